@@ -15,13 +15,13 @@ import type { MatchingLines } from "./results/log-lines.ts";
 import type { WorkerData } from "./results/read.ts";
 
 /** A run's specification and the conductor's record, which suffice to verify that the run was executed as planned. */
-export interface Protocol {
+export interface RunExecution {
   readonly spec: RunSpec;
   readonly conductor: ConductorResult;
 }
 
 /** A run with intact result files, and the measurements derived from them. */
-export interface MeasuredRun extends Protocol {
+export interface MeasuredRun extends RunExecution {
   readonly folder: string;
   readonly experiment: Experiment;
   readonly objectives: readonly Objective[];
@@ -49,7 +49,7 @@ export interface MeasuredRun extends Protocol {
 }
 
 /** A measured run with the checker outcomes and metrics that validity checks and objectives evaluate. */
-export interface WholeRun extends MeasuredRun {
+export interface CompleteRun extends MeasuredRun {
   readonly checked: readonly CheckerOutcome[];
   /** The value of each metric, in the metric's unit. Metrics without a value are absent. */
   readonly metrics: Readonly<Record<string, number>>;

@@ -4,10 +4,10 @@ import type { Objective } from "../schema/objectives/objectives.ts";
 import { quantiles } from "../schema/objectives/sample-requirements.ts";
 import type { ObjectiveResult } from "../schema/results/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
-import type { WholeRun } from "./measured-run.ts";
+import type { CompleteRun } from "./measured-run.ts";
 import { worstValue } from "./metrics/promql.ts";
-import { type Metrics, whyEmpty, whyNoRunValue } from "./metrics/run-metrics.ts";
-import { ownValue } from "./metrics/system-metrics.ts";
+import { type Metrics, emptyMetricReason, missingRunMetricReason } from "./metrics/run-metrics.ts";
+import { systemMetricValue } from "./metrics/system-metrics.ts";
 import { formatMetric, formatRatio } from "./report/format.ts";
 
 /**
@@ -17,15 +17,15 @@ import { formatMetric, formatRatio } from "./report/format.ts";
 export function judgeObjectives(
   objectives: readonly Objective[],
   metrics: Metrics,
-  run: WholeRun | null,
+  run: CompleteRun | null,
 ): ObjectiveResult[] {
   return objectives.map((objective) => {
     const { metric, kind, min, max } = objective;
-    const value = judgedValue(objective, metrics, run);
+    const value = objectiveValue(objective, metrics, run);
     const reason =
       value === null
-        ? whyNoValue(objective, run)
-        : (whyMissed(objective, value) ?? (run === null ? undefined : whyEmpty(metric, run)));
+        ? missingValueReason(objective, run)
+        : (missReason(objective, value) ?? (run === null ? undefined : emptyMetricReason(metric, run)));
     return {
       metric,
       kind,
@@ -46,13 +46,13 @@ export const isCountExceeded = ({ kind, value, max = Number.POSITIVE_INFINITY }:
  * Returns the value to compare with the bounds. Two objectives on the same PromQL expression each use their own worst
  * value.
  */
-function judgedValue(objective: Objective, metrics: Metrics, run: WholeRun | null): number | null {
+function objectiveValue(objective: Objective, metrics: Metrics, run: CompleteRun | null): number | null {
   if (objective.promql === undefined || run === null) return metrics[objective.metric] ?? null;
   const value = worstValue(objective, run);
   return value !== undefined && Number.isFinite(value) ? value : null;
 }
 
-function whyMissed({ kind, min, max }: Objective, value: number): string | undefined {
+function missReason({ kind, min, max }: Objective, value: number): string | undefined {
   if (Number.isNaN(value)) {
     return "the value is not a number";
   }
@@ -64,14 +64,14 @@ function whyMissed({ kind, min, max }: Objective, value: number): string | undef
     : undefined;
 }
 
-function whyNoValue(objective: Objective, run: WholeRun | null): string {
+function missingValueReason(objective: Objective, run: CompleteRun | null): string {
   const { metric, promql, log } = objective;
   if (run === null) {
     return "the results are incomplete";
   }
   if (promql !== undefined) return worstValue(objective, run) === undefined ? "it had no value" : "it was infinite";
   if (log !== undefined) return "no log lines were collected";
-  const why = whyNoRunValue(metric, run) ?? ownValue(metric, run);
+  const why = missingRunMetricReason(metric, run) ?? systemMetricValue(metric, run);
   if (typeof why === "string") {
     return why;
   }

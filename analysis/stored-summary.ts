@@ -16,7 +16,7 @@ export async function readSummary(runFolder: string): Promise<Summary | undefine
 const isDamaged = ({ reasons }: Summary): boolean => reasons.some(({ check }) => check.startsWith("results-"));
 
 /** Returns a key for the user-defined objectives of a summary, without their results. */
-const objectivesOf = ({ objectives }: Summary): string =>
+const objectivesKey = ({ objectives }: Summary): string =>
   JSON.stringify(
     objectives
       // Strict metrics are excluded, because a strict violation replaces the user-defined objective.
@@ -28,11 +28,11 @@ const objectivesOf = ({ objectives }: Summary): string =>
  * Returns true if the stored verdict of a run remains authoritative, even if a later version would analyze the run
  * differently. It does not if the results were damaged at the time, or if the user has changed the objectives since.
  */
-export const stands = (earlier: Summary, anew: Summary): boolean =>
-  !isDamaged(earlier) && (isDamaged(anew) || objectivesOf(earlier) === objectivesOf(anew));
+export const isStoredVerdictValid = (earlier: Summary, recomputed: Summary): boolean =>
+  !isDamaged(earlier) && (isDamaged(recomputed) || objectivesKey(earlier) === objectivesKey(recomputed));
 
 /** Returns true if two summaries have the same verdict, the same failed checks and the same missed objectives. */
-export function agree(one: Summary, other: Summary): boolean {
+export function haveSameOutcome(one: Summary, other: Summary): boolean {
   const [first, second] = [one, other].map(({ verdict, reasons, objectives }) =>
     JSON.stringify([
       verdict,

@@ -1,7 +1,7 @@
 import { basename, dirname, join, resolve } from "node:path";
 import type { z } from "zod";
 import type { Objective } from "../schema/objectives/objectives.ts";
-import { servedOperations } from "../schema/objectives/sample-requirements.ts";
+import { failoverOperations } from "../schema/objectives/sample-requirements.ts";
 import { podChanges } from "../schema/results/pod-changes.ts";
 import {
   type ObjectiveResult,
@@ -13,41 +13,41 @@ import {
   type Verdict,
 } from "../schema/results/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
-import { hasViolation, resultOf, runCheckers, withViolations } from "./checkers/run-checkers.ts";
+import { hasViolation, toCheckerResult, runCheckers, withViolations } from "./checkers/run-checkers.ts";
 import { clockDriftMs } from "./checks/clock.ts";
 import { judgeValidity } from "./checks/validity.ts";
-import type { WholeRun } from "./measured-run.ts";
-import { collectWrites, failovers, unknownFailover } from "./metrics/failover.ts";
+import type { CompleteRun } from "./measured-run.ts";
+import { collectWrites, measureFailovers, unknownFailover } from "./metrics/failover.ts";
 import { faultEffects } from "./metrics/fault-effects.ts";
 import { longestHalt } from "./metrics/halt.ts";
 import { percentilesMs } from "./metrics/histogram.ts";
 import { linksSummary } from "./metrics/link-outcomes.ts";
 import { operationTotals } from "./metrics/merge-workers.ts";
 import { noiseFloors } from "./metrics/noise.ts";
-import { cutsOf } from "./metrics/partitioned-writes.ts";
-import { imagesDuring, unwantedRestarts } from "./metrics/pod-changes.ts";
-import { dueFrom } from "./metrics/rows.ts";
-import { boundedMetrics, type Metrics, metricsOf } from "./metrics/run-metrics.ts";
-import { failingOperations, failingResults } from "./metrics/success.ts";
+import { minorityPartitionsOf } from "./metrics/partitioned-writes.ts";
+import { imagesDuringRun, impliedRestartObjectives } from "./metrics/pod-changes.ts";
+import { rowsScheduledFrom } from "./metrics/rows.ts";
+import { splitUnboundedMetrics, type Metrics, computeMetrics } from "./metrics/run-metrics.ts";
+import { failingOperations, impliedSuccessObjectives } from "./metrics/success.ts";
 import { referenceOf } from "./metrics/system-metrics.ts";
 import { judgeObjectives } from "./objectives.ts";
 import { formatMs } from "./report/format.ts";
 import { type RunData, readRun, type WorkerData } from "./results/read.ts";
-import { agree, readSummary, stands } from "./stored-summary.ts";
+import { haveSameOutcome, readSummary, isStoredVerdictValid } from "./stored-summary.ts";
 import { writeAtomically } from "./write-atomically.ts";
 
 /** The contents of a run folder, and the results computed from them. */
 export interface Analysis {
   readonly data: RunData;
   /** The measured run. Null if the results are damaged, in which case the summary has reasons but no metrics. */
-  readonly whole: WholeRun | null;
+  readonly completeRun: CompleteRun | null;
   /** The authoritative verdict and metrics of the run. */
   readonly summary: Summary;
   /**
    * The freshly computed summary. It differs from `summary` only if a stored verdict takes precedence over a different
    * new one.
    */
-  readonly anew: Summary;
+  readonly recomputed: Summary;
   /** True if the run has no stored verdict that is still valid. */
   readonly isFirst: boolean;
 }
@@ -69,22 +69,22 @@ export async function analyse(runFolder: string): Promise<Analysis> {
 /** Reads and analyzes a run folder without writing anything. */
 export async function analyseRun(runFolder: string): Promise<Analysis> {
   const data = await readRun(runFolder);
-  const whole = await wholeRun(data);
+  const whole = await measureRun(data);
   const amended = (whole?.checked ?? []).reduce(
     (sum, { judgement }) => judgement.amend?.(sum) ?? sum,
     summarySchema.parse(summaryOf(data, whole)),
   );
   const anew = summarySchema.parse(amended);
   const found = await readSummary(runFolder);
-  const earlier = found !== undefined && stands(found, anew) ? found : undefined;
+  const earlier = found !== undefined && isStoredVerdictValid(found, anew) ? found : undefined;
   const summary =
-    earlier === undefined || agree(earlier, anew)
+    earlier === undefined || haveSameOutcome(earlier, anew)
       ? anew
       : { ...(anew.checkers && { checkers: anew.checkers }), ...earlier };
-  return { data, whole, summary, anew, isFirst: earlier === undefined };
+  return { data, completeRun: whole, summary, recomputed: anew, isFirst: earlier === undefined };
 }
 
-async function wholeRun(data: RunData): Promise<WholeRun | null> {
+async function measureRun(data: RunData): Promise<CompleteRun | null> {
   const { spec, experiment, conductor, workers } = data;
   if (data.damage.length > 0 || spec === null || experiment === null || conductor === null) {
     return null;
@@ -107,22 +107,22 @@ async function wholeRun(data: RunData): Promise<WholeRun | null> {
     measureFromMs,
     objectives: experiment.objectives,
     totals: operationTotals(workers),
-    ...disturbances({ spec, conductor, workers, measureFromMs }, systemOf(experiment.network).writes),
+    ...measureDisturbances({ spec, conductor, workers, measureFromMs }, systemOf(experiment.network).writes),
   };
   const checked = await runCheckers(measured);
-  return { ...measured, checked, ...boundedMetrics(metricsOf(measured, checked)), noise: noiseFloors(measured) };
+  return { ...measured, checked, ...splitUnboundedMetrics(computeMetrics(measured, checked)), noise: noiseFloors(measured) };
 }
 
 /** Computes the failovers, fault effects and halt, which all need the writes in chronological order. */
-function disturbances(
-  run: Pick<WholeRun, "spec" | "conductor" | "workers" | "measureFromMs">,
+function measureDisturbances(
+  run: Pick<CompleteRun, "spec" | "conductor" | "workers" | "measureFromMs">,
   writes: readonly string[],
-): Pick<WholeRun, "failovers" | "effects" | "halt"> {
+): Pick<CompleteRun, "failovers" | "effects" | "halt"> {
   const { spec, workers, measureFromMs } = run;
   const { faults } = run.conductor;
-  const judged = collectWrites(workers, servedOperations(Object.keys(spec.operations), writes));
-  const halt = longestHalt(dueFrom(judged, measureFromMs));
-  const found = failovers(judged, faults, measureFromMs, cutsOf(faults, spec), halt);
+  const judged = collectWrites(workers, failoverOperations(Object.keys(spec.operations), writes));
+  const halt = longestHalt(rowsScheduledFrom(judged, measureFromMs));
+  const found = measureFailovers(judged, faults, measureFromMs, minorityPartitionsOf(faults, spec), halt);
   return {
     failovers: found,
     effects: faultEffects(faults, judged, workers, found),
@@ -130,11 +130,11 @@ function disturbances(
   };
 }
 
-function summaryOf(data: RunData, whole: WholeRun | null): z.input<typeof summarySchema> {
+function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof summarySchema> {
   const { spec, experiment, conductor, environment } = data;
   const folder = resolve(data.folder);
   const metrics: Metrics = whole?.metrics ?? {};
-  const objectives = judged(experiment?.objectives ?? [], whole);
+  const objectives = evaluateAllObjectives(experiment?.objectives ?? [], whole);
   const { reasons, warnings, checks } = judgeValidity(data, whole, objectives);
   const properties = whole?.checked.flatMap((outcome) => outcome.properties);
   const links = whole === null ? null : linksSummary(whole);
@@ -149,13 +149,13 @@ function summaryOf(data: RunData, whole: WholeRun | null): z.input<typeof summar
     verdict: verdictOf(reasons, objectives, properties ?? []),
     valid: reasons.length === 0,
     reasons,
-    warnings: [...warnings, ...remarksOn(data, whole)],
+    warnings: [...warnings, ...generalWarnings(data, whole)],
     checks,
     ...(properties && { properties }),
     objectives,
     metrics: { ...metrics },
     operations: whole === null ? {} : operationsOf(whole),
-    ...(whole && { checkers: whole.checked.map(resultOf) }),
+    ...(whole && { checkers: whole.checked.map(toCheckerResult) }),
     ...(spec &&
       conductor?.members && { members: { pods: conductor.members.pods, changes: podChanges({ spec, conductor }) } }),
     faults: (conductor?.faults ?? []).map((fault, position) => ({
@@ -175,12 +175,12 @@ function summaryOf(data: RunData, whole: WholeRun | null): z.input<typeof summar
     workers: spec?.workers ?? null,
     arrival: spec?.arrival.kind ?? null,
     environment:
-      environment && conductor ? { ...environment, images: imagesDuring(environment, conductor) } : environment,
+      environment && conductor ? { ...environment, images: imagesDuringRun(environment, conductor) } : environment,
   };
 }
 
 /** Returns the summary fields that describe a fault's effect on operations. */
-function disturbanceOf(whole: WholeRun | null, position: number) {
+function disturbanceOf(whole: CompleteRun | null, position: number) {
   const { failoverMs, thresholdMs, clients, ...counts } = whole?.failovers[position] ?? unknownFailover;
   return {
     failover_ms: failoverMs,
@@ -196,12 +196,12 @@ function disturbanceOf(whole: WholeRun | null, position: number) {
  * Evaluates the user-defined objectives and the implied ones: no checker finds a violation, no member crashes, and, if
  * all others are met, most requests of each operation succeed.
  */
-function judged(objectives: readonly Objective[], whole: WholeRun | null): ObjectiveResult[] {
+function evaluateAllObjectives(objectives: readonly Objective[], whole: CompleteRun | null): ObjectiveResult[] {
   const metrics = whole?.metrics ?? {};
   const written = judgeObjectives(objectives, metrics, whole);
-  const results = whole === null ? written : withViolations([...written, ...unwantedRestarts(whole)], whole.checked);
+  const results = whole === null ? written : withViolations([...written, ...impliedRestartObjectives(whole)], whole.checked);
   return results.every(({ met }) => met) && !hasViolation(whole?.checked ?? [])
-    ? [...results, ...failingResults(failingOperations(whole?.totals.keys() ?? [], objectives, metrics), metrics)]
+    ? [...results, ...impliedSuccessObjectives(failingOperations(whole?.totals.keys() ?? [], objectives, metrics), metrics)]
     : results;
 }
 
@@ -218,7 +218,7 @@ function clockOf({ index, result }: WorkerData): NonNullable<Summary["clocks"]>[
 }
 
 /** Returns warnings that help to interpret a run, but do not affect its validity. */
-function remarksOn({ experiment, spec, environment }: RunData, whole: WholeRun | null): Reason[] {
+function generalWarnings({ experiment, spec, environment }: RunData, whole: CompleteRun | null): Reason[] {
   const remarks: Reason[] = [];
   const add = (check: string, text: string, fix: string): void => void remarks.push({ check, text, fix });
   if (experiment?.objectives.length === 0) {
@@ -249,9 +249,9 @@ function remarksOn({ experiment, spec, environment }: RunData, whole: WholeRun |
   return remarks;
 }
 
-const mostFailureGroups = 5;
+const maxFailureGroups = 5;
 
-function operationsOf({ spec, totals, metrics }: WholeRun): Summary["operations"] {
+function operationsOf({ spec, totals, metrics }: CompleteRun): Summary["operations"] {
   const seconds = spec.phases.measureMs / 1000;
   return Object.fromEntries(
     [...totals].map(([name, operation]) => [
@@ -262,7 +262,7 @@ function operationsOf({ spec, totals, metrics }: WholeRun): Summary["operations"
         count: operation.succeeded + operation.failed,
         errors: operation.failed,
         errors_by_code: { ...operation.errorsByCode },
-        ...(operation.failures.length > 0 && { failures: operation.failures.slice(0, mostFailureGroups) }),
+        ...(operation.failures.length > 0 && { failures: operation.failures.slice(0, maxFailureGroups) }),
         offered_rate: operation.offered / seconds,
         achieved_rate: metrics[`${name}.rate`] ?? 0,
         latency_ms: percentilesMs(operation.latency),

@@ -22,9 +22,9 @@ export async function baseGraphs(project: string, base: string, request: GraphRe
   const prefix = await git(project, ["rev-parse", "--show-prefix"]);
   try {
     await git(project, ["worktree", "add", "--quiet", "--detach", tree, base]);
-    const there = join(tree, prefix);
-    const others = await linkPackages(await git(project, ["rev-parse", "--show-toplevel"]), tree);
-    const graphs = await render(there, request, others).catch((cause: unknown) => {
+    const checkout = join(tree, prefix);
+    const foldersToInstall = await linkPackages(await git(project, ["rev-parse", "--show-toplevel"]), tree);
+    const graphs = await renderCheckout(checkout, request, foldersToInstall).catch((cause: unknown) => {
       const fix = "Fix the reported problem, or choose another commit with --base.";
       throw new EnvironmentError(`The base commit ${base} cannot be rendered: ${messageOf(cause)}`, fix, { cause });
     });
@@ -42,30 +42,30 @@ export async function baseGraphs(project: string, base: string, request: GraphRe
  *
  * @param foldersToInstall Folders whose dependencies differ from those installed in the working tree
  */
-async function render(there: string, request: GraphRequest, others: readonly string[]): Promise<StackGraph[]> {
-  const experiments = request.experiments.filter((file) => existsSync(join(there, file)));
-  const isOwn = existsSync(join(there, "stacks/sample.ts"));
-  const program = join(isOwn ? there : sourceRoot, "cli/orrery.js");
-  const cluster = isOwn && request.cluster ? ["--cluster"] : [];
+async function renderCheckout(checkout: string, request: GraphRequest, foldersToInstall: readonly string[]): Promise<StackGraph[]> {
+  const experiments = request.experiments.filter((file) => existsSync(join(checkout, file)));
+  const hasOrrerySource = existsSync(join(checkout, "stacks/sample.ts"));
+  const program = join(hasOrrerySource ? checkout : sourceRoot, "cli/orrery.js");
+  const cluster = hasOrrerySource && request.cluster ? ["--cluster"] : [];
   const args = ["ci", "graphs", "--json", ...cluster, "--targets", request.targets.join(","), ...experiments];
-  const ask = async (): Promise<StackGraph[]> =>
-    JSON.parse(await run(process.execPath, [program, ...args], { cwd: there }));
-  if (isOwn) {
-    await install(others);
-    return await ask();
+  const requestGraphs = async (): Promise<StackGraph[]> =>
+    JSON.parse(await run(process.execPath, [program, ...args], { cwd: checkout }));
+  if (hasOrrerySource) {
+    await installPackages(foldersToInstall);
+    return await requestGraphs();
   }
-  const graphs = await ask();
+  const graphs = await requestGraphs();
   // Few experiments need npm packages, so packages are installed only after a failure.
-  if (others.length === 0 || graphs.every(({ error }) => error === undefined)) return graphs;
+  if (foldersToInstall.length === 0 || graphs.every(({ error }) => error === undefined)) return graphs;
   try {
-    await install(others);
+    await installPackages(foldersToInstall);
   } catch (error) {
     return graphs.map((graph) => (graph.error ? { ...graph, error: `${graph.error}\n${messageOf(error)}` } : graph));
   }
-  return await ask();
+  return await requestGraphs();
 }
 
-async function install(folders: readonly string[]): Promise<void> {
+async function installPackages(folders: readonly string[]): Promise<void> {
   for (const cwd of folders) await run("npm", ["ci", "--ignore-scripts", "--no-audit", "--no-fund"], { cwd });
 }
 
@@ -77,22 +77,22 @@ async function install(folders: readonly string[]): Promise<void> {
  */
 async function linkPackages(installed: string, tree: string): Promise<string[]> {
   const listed = await git(tree, ["ls-files", "-z", "--", "package.json", "*/package.json"]);
-  const others: string[] = [];
+  const foldersToInstall: string[] = [];
   for (const folder of listed
     .split("\0")
     .filter((file) => file !== "")
     .map(dirname)) {
     const packages = join(installed, folder, "node_modules");
     if (!existsSync(packages)) continue;
-    const [ours, theirs] = await Promise.all([installed, tree].map((top) => wantedPackages(join(top, folder))));
+    const [ours, theirs] = await Promise.all([installed, tree].map((top) => readDependencySpec(join(top, folder))));
     if (ours === theirs) await symlink(packages, join(tree, folder, "node_modules"));
-    else others.push(join(tree, folder));
+    else foldersToInstall.push(join(tree, folder));
   }
-  return others;
+  return foldersToInstall;
 }
 
 /** Returns the contents of a folder's lockfiles, or of its package.json if it has no lockfile. */
-async function wantedPackages(folder: string): Promise<string> {
+async function readDependencySpec(folder: string): Promise<string> {
   const locks = ["package-lock.json", "npm-shrinkwrap.json", "yarn.lock", "pnpm-lock.yaml", "bun.lock"];
   const texts = await Promise.all(locks.map((name) => ifMissing(readFile(join(folder, name), "utf8"), "")));
   return texts.join("") || (await ifMissing(readFile(join(folder, "package.json"), "utf8"), ""));

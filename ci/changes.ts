@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { isCopied, sourcesOf } from "../images/parts.ts";
+import { isCopiedToImage, sourcesOf } from "../images/parts.ts";
 import { type ImageSpec, images } from "../images/table.ts";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
 import { experimentSchemaVersion } from "../schema/experiment.ts";
@@ -55,11 +55,11 @@ export async function experimentsAt(
 
 /** Returns the images that have changed build inputs, each with the inputs that changed. */
 export function changedImages(files: readonly string[]): { name: string; because: string[] }[] {
-  const copied = files.filter(isCopied);
+  const copied = files.filter(isCopiedToImage);
   const own = Object.entries<ImageSpec>(images).map(([name, spec]) => ({
     name,
     base: spec.base,
-    because: copied.filter((file) => inputsOf(spec).some((input) => file === input || file.startsWith(`${input}/`))),
+    because: copied.filter((file) => buildInputsOf(spec).some((input) => file === input || file.startsWith(`${input}/`))),
   }));
   return own.flatMap(({ name, base, because }) => {
     const rebased = own.find((image) => image.name === base && image.because.length > 0);
@@ -68,7 +68,7 @@ export function changedImages(files: readonly string[]): { name: string; because
   });
 }
 
-function inputsOf(spec: ImageSpec): string[] {
+function buildInputsOf(spec: ImageSpec): string[] {
   const parts = spec.parts.flatMap((part) => {
     switch (part.kind) {
       case "files":
@@ -102,7 +102,7 @@ export async function git(project: string, args: readonly string[]): Promise<str
 }
 
 /** Suggested fixes, by pattern in git's error message. For other errors, git's message already suggests a fix. */
-const remedies: readonly (readonly [RegExp, string])[] = [
+const gitErrorFixes: readonly (readonly [RegExp, string])[] = [
   [
     // `merge-base` prints nothing if the commits have no common ancestor.
     /unknown revision|ambiguous argument|not a valid|unable to resolve|bad (revision|object)|invalid reference|exited with 1:\s*$/i,
@@ -112,7 +112,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   [/ENOENT/, "Install git."],
 ];
 
-function gitFailure(said: string, cause?: unknown): EnvironmentError {
-  const fix = remedies.find(([pattern]) => pattern.test(said))?.[1] ?? "Fix this, then run the command again.";
-  return new EnvironmentError(`The change cannot be read from git: ${said}`, fix, { cause });
+function gitFailure(message: string, cause?: unknown): EnvironmentError {
+  const fix = gitErrorFixes.find(([pattern]) => pattern.test(message))?.[1] ?? "Fix this, then run the command again.";
+  return new EnvironmentError(`The change cannot be read from git: ${message}`, fix, { cause });
 }

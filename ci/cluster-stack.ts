@@ -5,7 +5,7 @@ import { EksNetwork } from "../eks/network.ts";
 import { type ClusterSettings, clusterSettingsSchema, tagsOf } from "../eks/settings.ts";
 import { type RenderedResource, render } from "../stacks/render.ts";
 
-const sample = clusterSettingsSchema.parse({
+const sampleSettings = clusterSettingsSchema.parse({
   region: "eu-west-1",
   owner: "sample",
   ttl: "8h",
@@ -14,7 +14,7 @@ const sample = clusterSettingsSchema.parse({
 });
 
 /** Returns mock values for the AWS outputs that other resources use as inputs. */
-const learned = (type: string): Record<string, unknown> => ({
+const mockOutputs = (type: string): Record<string, unknown> => ({
   arn: `arn:aws:sample:${type}`,
   ...(type === "aws:eks/cluster:Cluster"
     ? {
@@ -29,7 +29,7 @@ const learned = (type: string): Record<string, unknown> => ({
  * Renders every resource that `eks/program.ts` creates for an EKS cluster. The default settings enable all optional
  * parts.
  */
-export async function clusterGraph(settings: ClusterSettings = sample): Promise<RenderedResource[]> {
+export async function clusterGraph(settings: ClusterSettings = sampleSettings): Promise<RenderedResource[]> {
   return await render(() => {
     const provider = new Provider("aws", {
       region: settings.region as Region,
@@ -38,5 +38,5 @@ export async function clusterGraph(settings: ClusterSettings = sample): Promise<
     const { region, zones = ["a", "b"] } = settings;
     const network = new EksNetwork("network", { region, zones }, { provider });
     new EksCluster("cluster", { settings, network, partition: "aws", images: ["driver"] }, { provider });
-  }, learned);
+  }, mockOutputs);
 }

@@ -9,7 +9,7 @@ type Step = NonNullable<EngineEvent["resourcePreEvent"]>["metadata"];
  * The Pulumi engine steps that count as changes. A replacement counts once: its separate create and delete steps are
  * ignored.
  */
-const kinds: Readonly<Record<string, ResourceChange["kind"]>> = {
+const changeKinds: Readonly<Record<string, ResourceChange["kind"]>> = {
   create: "create",
   update: "update",
   replace: "replace",
@@ -20,18 +20,18 @@ const kinds: Readonly<Record<string, ResourceChange["kind"]>> = {
 export function engineChanges(events: readonly EngineEvent[]): ResourceChange[] {
   return events.flatMap(({ resourcePreEvent }) => {
     const step = resourcePreEvent?.metadata;
-    const kind = step === undefined ? undefined : kinds[step.op];
+    const kind = step === undefined ? undefined : changeKinds[step.op];
     if (step === undefined || kind === undefined || !isProviderResource(step)) {
       return [];
     }
-    const because = kind === "replace" ? forcedBy(step) : [];
+    const because = kind === "replace" ? replacementCauses(step) : [];
     return [changeOf(kind, stateOf(step, step.old?.inputs), stateOf(step, step.new?.inputs), because)];
   });
 }
 
 const isProviderResource = ({ type }: Step) => type.includes(":") && !/^(pulumi|orrery):/.test(type);
 
-function forcedBy(step: Step): string[] {
+function replacementCauses(step: Step): string[] {
   const detailed = Object.entries(step.detailedDiff ?? {})
     .filter(([, { diffKind }]) => diffKind.endsWith("-replace"))
     .map(([path]) => path);

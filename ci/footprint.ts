@@ -1,11 +1,11 @@
 import type { Footprint } from "../schema/results/preview.ts";
 import type { RenderedResource } from "../stacks/render.ts";
-import { needsOf, sum } from "../targets/preflight/needs.ts";
+import { resourceRequirementsOf, sum } from "../targets/preflight/needs.ts";
 
 /** Sums the resources that the Kubernetes objects of a graph request when all of them are running. */
 export function footprintOf(graph: readonly RenderedResource[]): Footprint {
   const objects = graph.filter((resource) => resource.type.startsWith("kubernetes:"));
-  const { pods, volumes } = needsOf(objects);
+  const { pods, volumes } = resourceRequirementsOf(objects);
   return {
     objects: objects.length,
     pods: pods.length,

@@ -15,7 +15,7 @@ export type ReplacingFields = (before: RenderedResource, after: RenderedResource
  * The provider settings that all cluster targets share. Without a cluster, the plugin computes the diff from the inputs
  * alone.
  */
-const settings = { "kubernetes:config:kubeconfig": "{}", "kubernetes:config:enableConfigMapMutable": "true" };
+const providerSettings = { "kubernetes:config:kubeconfig": "{}", "kubernetes:config:enableConfigMapMutable": "true" };
 
 /**
  * Starts Pulumi's Kubernetes plugin and passes `use` a function that queries it for fields that force a replacement.
@@ -37,15 +37,15 @@ export async function withKubernetesPlugin<Result>(
     const direct = { "grpc.enable_http_proxy": 0 };
     const client = new services.ResourceProviderClient(`127.0.0.1:${port}`, credentials.createInsecure(), direct);
     const configure = new messages.ConfigureRequest();
-    for (const [key, value] of Object.entries(settings)) configure.getVariablesMap().set(key, value);
-    await answer((done) => client.configure(configure, done));
+    for (const [key, value] of Object.entries(providerSettings)) configure.getVariablesMap().set(key, value);
+    await callPlugin((done) => client.configure(configure, done));
     return await use(async (before, after) => {
       if (!after.type.startsWith("kubernetes:")) return [];
       const request = new messages.DiffRequest();
       request.setUrn(after.urn);
       request.setOlds(structs.Struct.fromJavaScript(stateOf(before)));
-      request.setNews(structs.Struct.fromJavaScript(plain(after.inputs)));
-      return (await answer<DiffResponse>((done) => client.diff(request, done))).getReplacesList();
+      request.setNews(structs.Struct.fromJavaScript(toPluginJson(after.inputs)));
+      return (await callPlugin<DiffResponse>((done) => client.diff(request, done))).getReplacesList();
     });
   } finally {
     child.kill();
@@ -59,11 +59,11 @@ type Json = Parameters<typeof structs.Struct.fromJavaScript>[0];
  * Prepares fields for the plugin: removes undefined values, and the annotation that would make the plugin query a
  * cluster.
  */
-const plain = (fields: Fields): Json =>
+const toPluginJson = (fields: Fields): Json =>
   JSON.parse(JSON.stringify(fields, (key, value) => (key === "pulumi.com/replaceUnready" ? undefined : value)));
 
 /** Wraps a callback-style gRPC call in a promise. */
-async function answer<Response>(
+async function callPlugin<Response>(
   call: (done: (error: ServiceError | null, response: Response) => void) => void,
 ): Promise<Response> {
   return await new Promise((resolve, reject) => {
@@ -74,5 +74,5 @@ async function answer<Response>(
 /** Returns the Pulumi state of an object that matches its inputs exactly. */
 function stateOf({ name, inputs }: RenderedResource) {
   const metadata = { name, ...(inputs.metadata as Fields | undefined) };
-  return plain({ ...inputs, metadata, __inputs: inputs });
+  return toPluginJson({ ...inputs, metadata, __inputs: inputs });
 }

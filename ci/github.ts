@@ -63,15 +63,15 @@ export async function postPreview(event: unknown, preview: Preview, access: GitH
   // Failures are thrown, so Octokit does not need to log them.
   const silent = { debug() {}, info() {}, warn() {}, error() {} };
   const octokit = new Octokit({ auth: access.token, baseUrl: access.api, log: silent });
-  const place = { owner: repository.owner.login, repo: repository.name };
+  const repo = { owner: repository.owner.login, repo: repository.name };
   const head = `${origin.head_repository.owner.login}:${origin.head_branch}`;
-  return await explained(async () => {
-    const { data: open } = await octokit.rest.pulls.list({ ...place, head, state: "open" });
+  return await withGitHubErrors(async () => {
+    const { data: open } = await octokit.rest.pulls.list({ ...repo, head, state: "open" });
     const pull = open.find((candidate) => candidate.head.sha === origin.head_sha);
     if (pull === undefined) {
       return { action: "none", reason: `no open pull request from ${head} is at ${origin.head_sha}` };
     }
-    const issue = { ...place, issue_number: pull.number };
+    const issue = { ...repo, issue_number: pull.number };
     const comments = await octokit.paginate(octokit.rest.issues.listComments, { ...issue, per_page: 100 });
     const marker = markerOf(origin.name);
     const ours = comments.find(
@@ -79,7 +79,7 @@ export async function postPreview(event: unknown, preview: Preview, access: GitH
     );
     const body = `${marker}\n\n${previewMarkdown(preview)}`;
     if (ours !== undefined) {
-      await octokit.rest.issues.updateComment({ ...place, comment_id: ours.id, body });
+      await octokit.rest.issues.updateComment({ ...repo, comment_id: ours.id, body });
       return { action: "updated", pullRequest: pull.number };
     }
     if (preview.stacks.length === 0 && preview.images.length === 0) {
@@ -104,7 +104,7 @@ function parseEvent(event: unknown): z.output<typeof workflowRunSchema> {
   return parsed.data;
 }
 
-async function explained<Result>(action: () => Promise<Result>): Promise<Result> {
+async function withGitHubErrors<Result>(action: () => Promise<Result>): Promise<Result> {
   try {
     return await action();
   } catch (error) {

@@ -10,7 +10,7 @@ import type { ReplacingFields } from "./force-new.ts";
  * outlive it.
  */
 const statefulKinds = new Set(["PersistentVolumeClaim", "PersistentVolume", "Namespace", "Secret", "StorageClass"]);
-const longestDiff = 20_000; // The limit for the diff of one resource, in characters.
+const maxDiffLength = 20_000; // The limit for the diff of one resource, in characters.
 
 /**
  * Lists the changes between two graphs in the order of the newer graph, with deletions last. Resources are matched by
@@ -21,21 +21,21 @@ export async function diffGraphs(
   after: readonly RenderedResource[],
   replacingFields: ReplacingFields,
 ): Promise<ResourceChange[]> {
-  const old = new Map(custom(before).map((resource) => [resource.urn, resource]));
-  const current = custom(after);
+  const old = new Map(customResources(before).map((resource) => [resource.urn, resource]));
+  const current = customResources(after);
   const kept = new Set(current.map((resource) => resource.urn));
-  const gone = custom(before).filter((resource) => !kept.has(resource.urn));
-  const changes = current.map((resource) => difference(old.get(resource.urn), resource, replacingFields));
+  const gone = customResources(before).filter((resource) => !kept.has(resource.urn));
+  const changes = current.map((resource) => diffResource(old.get(resource.urn), resource, replacingFields));
   return [
     ...(await Promise.all(changes)).flat(),
     ...gone.map((resource) => changeOf("delete", resource, undefined, [])),
   ];
 }
 
-const custom = (graph: readonly RenderedResource[]) =>
+const customResources = (graph: readonly RenderedResource[]) =>
   graph.filter((resource) => resource.custom && !resource.type.startsWith("pulumi:providers:"));
 
-async function difference(
+async function diffResource(
   before: RenderedResource | undefined,
   after: RenderedResource,
   replacingFields: ReplacingFields,
@@ -54,21 +54,21 @@ export function changeOf(
   because: readonly string[],
 ): ResourceChange {
   const resource = (after ?? before) as RenderedResource;
-  return { ...named(resource), kind, because: because.slice(0, 50), diff: patch(text(before), text(after)) };
+  return { ...identifyResource(resource), kind, because: because.slice(0, 50), diff: unifiedDiff(resourceYaml(before), resourceYaml(after)) };
 }
 
-function named(resource: RenderedResource): Pick<ResourceChange, "type" | "name" | "stateful"> {
+function identifyResource(resource: RenderedResource): Pick<ResourceChange, "type" | "name" | "stateful"> {
   const stateful = statefulKinds.has(String(resource.inputs.kind));
   return { type: resource.type, name: objectName(resource), stateful };
 }
 
-const text = (resource: RenderedResource | undefined) =>
+const resourceYaml = (resource: RenderedResource | undefined) =>
   resource === undefined
     ? ""
     : stringify(withoutSecrets(resource), { sortMapEntries: true, aliasDuplicateObjects: false });
 
 /** Returns a unified diff without file headers. A long diff is truncated at a line boundary. */
-function patch(before: string, after: string): string {
+function unifiedDiff(before: string, after: string): string {
   const { hunks } = structuredPatch("", "", before, after, "", "", { context: 3 });
   const all = hunks
     .flatMap(({ oldStart, newStart, lines }) => [`@@ -${oldStart} +${newStart} @@`, ...lines])
@@ -77,9 +77,9 @@ function patch(before: string, after: string): string {
   if (all === "") {
     return "  only secret values change";
   }
-  if (all.length <= longestDiff) {
+  if (all.length <= maxDiffLength) {
     return all;
   }
-  const end = all.lastIndexOf("\n", longestDiff);
+  const end = all.lastIndexOf("\n", maxDiffLength);
   return `${all.slice(0, end)}\n… ${all.slice(end).split("\n").length - 1} more lines`;
 }

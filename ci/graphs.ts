@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
-import { deployedOf } from "../components/kubernetes/deployed.ts";
+import { parseDeployedObjects } from "../components/kubernetes/deployed.ts";
 import { planDeployment } from "../components/plan.ts";
 import { hashContext } from "../images/folder.ts";
 import { recipeOf } from "../images/table.ts";
@@ -35,7 +35,7 @@ export interface StackGraph {
   readonly error?: string | undefined;
 }
 
-export const isSamePlace = (one: StackGraph) => (other: StackGraph) =>
+export const isSameStack = (one: StackGraph) => (other: StackGraph) =>
   one.experiment === other.experiment && one.target === other.target;
 
 /**
@@ -70,10 +70,10 @@ async function graphsOf(
     try {
       const loaded = await loadExperiment(join(project, file));
       const place = named(loaded.experiment.name);
-      const deployed = deployedOf(before.find(isSamePlace(place))?.graph?.map(({ inputs }) => inputs) ?? []);
+      const deployed = parseDeployedObjects(before.find(isSameStack(place))?.graph?.map(({ inputs }) => inputs) ?? []);
       const traits = await targetTraits(target);
       const plan = planDeployment(loaded, traits, deployed);
-      const images = await imageNames(plan.images);
+      const images = await createImageResolver(plan.images);
       const graph = await sampleGraph(plan.experiment, { run: "sample", target: { ...traits, images }, deployed });
       graphs.push({ ...place, graph, data: plan.changes });
     } catch (error) {
@@ -88,7 +88,7 @@ async function graphsOf(
  * Returns a function that maps image names to references. Images built from a folder are tagged with the folder's
  * content hash. Built-in images get a constant placeholder tag.
  */
-async function imageNames(names: readonly string[]): Promise<(name: string) => string> {
+async function createImageResolver(names: readonly string[]): Promise<(name: string) => string> {
   const tags = new Map<string, string>();
   for (const name of names.filter(isFolderImage)) {
     const { context: folder = "" } = recipeOf(name);

@@ -1,9 +1,9 @@
 import { type CompareOptions, compareRuns } from "../analysis/compare/compare.ts";
-import { headline, renderComparisonMarkdown } from "../analysis/compare/text.ts";
+import { comparisonHeadline, renderComparisonMarkdown } from "../analysis/compare/text.ts";
 import { conclusion } from "../analysis/report/conclusion.ts";
-import { plural, sentence } from "../analysis/report/format.ts";
+import { plural, upperFirst } from "../analysis/report/format.ts";
 import { renderMarkdown } from "../analysis/report/markdown.ts";
-import { isBroken } from "../analysis/report/requirements.ts";
+import { isFailingProperty } from "../analysis/report/requirements.ts";
 import { InputError, messageOf, RunFailure } from "../schema/errors.ts";
 import type { Baseline, RunRecord } from "../schema/results/comparison.ts";
 import type { Summary } from "../schema/results/summary.ts";
@@ -31,7 +31,7 @@ export interface ExperimentJob {
   readonly comparison: CompareOptions;
 }
 
-type Finding = Pick<FileResult, "verdict" | "reason" | "details">;
+type PartialVerdict = Pick<FileResult, "verdict" | "reason" | "details">;
 
 /**
  * Runs an experiment until it has enough passing runs or one does not pass, and compares it with its baselines.
@@ -49,7 +49,7 @@ export async function checkExperiment(job: ExperimentJob, runner: ExperimentRunn
     await runner.destroy();
     return run;
   };
-  const resultOf = (findings: readonly Finding[]): FileResult => ({
+  const resultOf = (findings: readonly PartialVerdict[]): FileResult => ({
     file: job.file,
     verdict: worstVerdict(findings),
     reason: findings.map(({ reason }) => reason).join(" "),
@@ -65,7 +65,7 @@ export async function checkExperiment(job: ExperimentJob, runner: ExperimentRunn
         repeated.push(run.summary);
         run = await attempt();
       }
-      const finding = runFinding(run.summary);
+      const finding = verdictOfRun(run.summary);
       if (finding.verdict !== "pass") return resultOf([finding]);
       passed.push(run.record);
       const comparisons = job.baselines.map((baseline) => compareWith(baseline, passed, job.comparison));
@@ -74,7 +74,7 @@ export async function checkExperiment(job: ExperimentJob, runner: ExperimentRunn
       return resultOf([{ ...finding, reason: `${finding.reason} ${count}` }, ...comparisons]);
     }
   } catch (error) {
-    const findings = last === undefined || last.verdict === "pass" ? [] : [runFinding(last)];
+    const findings = last === undefined || last.verdict === "pass" ? [] : [verdictOfRun(last)];
     return { ...resultOf([noResult(job.file, messageOf(error)), ...findings]), error };
   }
 }
@@ -89,13 +89,13 @@ async function destroyAndRethrow(runner: ExperimentRunner, error: unknown): Prom
 /** Returns true for an invalid run that found no violation. A passing second attempt must not hide a violation. */
 const isRepeatable = (summary: Summary): boolean => summary.verdict === "invalid" && !hasViolation(summary);
 
-const hasViolation = ({ properties = [] }: Summary): boolean => properties.some(isBroken);
+const hasViolation = ({ properties = [] }: Summary): boolean => properties.some(isFailingProperty);
 
-function runFinding(summary: Summary): Finding {
+function verdictOfRun(summary: Summary): PartialVerdict {
   const isKept = summary.verdict === "invalid" && hasViolation(summary);
   return {
     verdict: summary.verdict,
-    reason: `${sentence(conclusion(summary))}${isKept ? " It was not repeated, because it found a violation." : ""}`,
+    reason: `${upperFirst(conclusion(summary))}${isKept ? " It was not repeated, because it found a violation." : ""}`,
     details: [renderMarkdown(summary)],
   };
 }
@@ -104,12 +104,12 @@ function compareWith(
   baseline: Baseline,
   runs: readonly RunRecord[],
   options: CompareOptions,
-): Finding & { readonly isComparable: boolean } {
+): PartialVerdict & { readonly isComparable: boolean } {
   try {
     const comparison = compareRuns(baseline, { runs }, options);
     return {
       verdict: comparison.outcome === "regression" ? "fail" : comparison.outcome,
-      reason: `Baseline ${baseline.name}: ${headline(comparison)}.`,
+      reason: `Baseline ${baseline.name}: ${comparisonHeadline(comparison)}.`,
       details: [renderComparisonMarkdown(comparison)],
       isComparable: true,
     };

@@ -1,7 +1,7 @@
 import { existsSync, globSync } from "node:fs";
 import { basename, relative, resolve } from "node:path";
 import { baselineNames, isBaselineName, parseBaseline, readBaseline } from "../analysis/compare/baseline.ts";
-import { InputError, refusal } from "../schema/errors.ts";
+import { InputError, fileInputError } from "../schema/errors.ts";
 import type { Baseline } from "../schema/results/comparison.ts";
 import { filesAt, git } from "./changes.ts";
 
@@ -11,7 +11,7 @@ import { filesAt, git } from "./changes.ts";
  * @throws InputError if the list is empty or any pattern matches nothing
  */
 export function matchFiles(patterns: readonly string[]): string[] {
-  if (patterns.length === 0) throw refusal("files", "the list is empty.", "Name an experiment or a study.");
+  if (patterns.length === 0) throw fileInputError("files", "the list is empty.", "Name an experiment or a study.");
   const matches = patterns.map((pattern) => ({
     pattern,
     files: existsSync(pattern) ? [pattern] : pattern === "" ? [] : globSync(pattern).sort(),

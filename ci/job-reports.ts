@@ -1,7 +1,7 @@
 import { appendFile, mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { type JunitSuite, junitSuites, loadSeconds, renderSuites } from "../analysis/report/junit.ts";
-import { code, inline, table } from "../analysis/report/markdown.ts";
+import { markdownCode, escapeMarkdown, markdownTable } from "../analysis/report/markdown.ts";
 import { writeAtomically } from "../analysis/write-atomically.ts";
 import type { Summary } from "../schema/results/summary.ts";
 import { type FileResult, worstVerdict } from "./job-result.ts";
@@ -18,9 +18,9 @@ export interface ReportPaths {
 
 /** GitHub drops a step summary above 1 MiB entirely. */
 const summaryLimitBytes = 1_000_000;
-const reasonLimit = 2_000;
+const maxReasonLength = 2_000;
 
-const signs = { pass: "✅", fail: "❌", error: "❌", invalid: "⚠️", inconclusive: "⚠️" } as const;
+const verdictIcons = { pass: "✅", fail: "❌", error: "❌", invalid: "⚠️", inconclusive: "⚠️" } as const;
 
 /** Replaces `summary.md` and `junit.xml` in the results folder. */
 export async function writeJobReports(files: readonly FileResult[], { results }: ReportPaths): Promise<void> {
@@ -55,20 +55,20 @@ function repetitionText({ experiment, run, reasons, properties = [] }: Summary):
   return `Run ${experiment}/${run} was invalid and was repeated on a new network: ${causes.join(" ")}`;
 }
 
-const shorten = (text: string): string => (text.length > reasonLimit ? `${text.slice(0, reasonLimit)}…` : text);
+const truncateReason = (text: string): string => (text.length > maxReasonLength ? `${text.slice(0, maxReasonLength)}…` : text);
 
 /** Renders the job summary, verdicts first. Sections that would exceed the size limit are omitted. */
 function jobMarkdown(files: readonly FileResult[], limitBytes: number): string {
   const verdict = worstVerdict(files);
   const sections = [
-    `# ${signs[verdict]} Orrery: ${verdict}`,
-    table(
+    `# ${verdictIcons[verdict]} Orrery: ${verdict}`,
+    markdownTable(
       ["file", "verdict", "reason"],
-      files.map((one) => [code(one.file), `${signs[one.verdict]} ${one.verdict}`, inline(shorten(one.reason))]),
+      files.map((one) => [markdownCode(one.file), `${verdictIcons[one.verdict]} ${one.verdict}`, escapeMarkdown(truncateReason(one.reason))]),
     ),
     ...files
       .flatMap(({ repeated }) => repeated)
-      .map((run) => `${signs.invalid} ${inline(shorten(repetitionText(run)))}`),
+      .map((run) => `${verdictIcons.invalid} ${escapeMarkdown(truncateReason(repetitionText(run)))}`),
     ...files.filter((one) => one.verdict !== "pass").flatMap(({ details }) => details),
     ...files.filter((one) => one.verdict === "pass").flatMap(({ details }) => details),
   ].map((section) => `${section.trimEnd()}\n\n`);
@@ -96,7 +96,7 @@ function verdictSuite(result: FileResult): JunitSuite {
   const outcome = verdict === "pass" ? "passed" : "failed";
   return {
     name: file,
-    cases: [{ name: "verdict", outcome, message: `${verdict}: ${shorten(reason)}`, text: explanation(result) }],
+    cases: [{ name: "verdict", outcome, message: `${verdict}: ${truncateReason(reason)}`, text: explanation(result) }],
     seconds: 0,
     started: null,
     properties: { verdict },

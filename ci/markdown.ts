@@ -2,9 +2,9 @@ import type { DataChange, Footprint, Preview, ResourceChange, StackPreview } fro
 import { formatBytes, formatCpu } from "../schema/units.ts";
 
 /** GitHub rejects comments longer than 65,536 characters. */
-const longestComment = 60_000;
+const maxCommentLength = 60_000;
 
-const signs: Readonly<Record<ResourceChange["kind"], string>> = {
+const changeLabels: Readonly<Record<ResourceChange["kind"], string>> = {
   create: "➕ create",
   update: "📝 update",
   replace: "♻️ replace",
@@ -12,7 +12,7 @@ const signs: Readonly<Record<ResourceChange["kind"], string>> = {
 };
 
 /** Stacks with identical changes, usually one experiment on several targets. */
-type Group = readonly [StackPreview, ...StackPreview[]];
+type StackGroup = readonly [StackPreview, ...StackPreview[]];
 
 /**
  * Renders a preview as Markdown for a pull request comment or a job summary. Stacks with identical changes share a
@@ -20,31 +20,31 @@ type Group = readonly [StackPreview, ...StackPreview[]];
  * span or fence, so it cannot mention users.
  */
 export function previewMarkdown(preview: Preview): string {
-  const groups = alike(preview.stacks);
+  const groups = groupIdenticalStacks(preview.stacks);
   const detailed = new Set(groups);
   for (;;) {
-    const text = page(preview, groups, detailed);
-    if (text.length <= longestComment || detailed.size === 0) {
-      return text.slice(0, longestComment);
+    const text = renderPreview(preview, groups, detailed);
+    if (text.length <= maxCommentLength || detailed.size === 0) {
+      return text.slice(0, maxCommentLength);
     }
-    const [longest] = [...detailed].sort(([left], [right]) => details(right).length - details(left).length);
-    detailed.delete(longest as Group);
+    const [longest] = [...detailed].sort(([left], [right]) => renderDiffs(right).length - renderDiffs(left).length);
+    detailed.delete(longest as StackGroup);
   }
 }
 
 /** Groups stacks with identical changes. The object count is ignored, because some targets have no Ingress. */
-function alike(stacks: readonly StackPreview[]): Group[] {
+function groupIdenticalStacks(stacks: readonly StackPreview[]): StackGroup[] {
   const key = ({ experiment, source, error, changes, data, before, after }: StackPreview) => {
-    const asked = [before, after].map((footprint) => footprint && { ...footprint, objects: 0 });
-    return JSON.stringify([experiment, source, error, changes, data, asked]);
+    const footprints = [before, after].map((footprint) => footprint && { ...footprint, objects: 0 });
+    return JSON.stringify([experiment, source, error, changes, data, footprints]);
   };
-  return [...Map.groupBy(stacks, key).values()] as unknown as Group[];
+  return [...Map.groupBy(stacks, key).values()] as unknown as StackGroup[];
 }
 
-function page(preview: Preview, groups: readonly Group[], detailed: ReadonlySet<Group>): string {
+function renderPreview(preview: Preview, groups: readonly StackGroup[], detailed: ReadonlySet<StackGroup>): string {
   const parts = ["## What this changes", `${code(preview.base.slice(0, 10))} → ${code(preview.head.slice(0, 10))}`];
   const lost = groups.flatMap((group) =>
-    group[0].data.filter(isLost).map((change) => `> - ${names(group)}: ${told(change)}`),
+    group[0].data.filter(isLost).map((change) => `> - ${stackNames(group)}: ${formatDataChange(change)}`),
   );
   if (lost.length > 0) {
     const title =
@@ -52,7 +52,7 @@ function page(preview: Preview, groups: readonly Group[], detailed: ReadonlySet<
     parts.push(["> [!CAUTION]", title, ...lost].join("\n"));
   }
   const risky = groups.flatMap((group) =>
-    group[0].changes.filter(losesState).map((change) => `> - ${names(group)}: ${describe(change)}`),
+    group[0].changes.filter(losesState).map((change) => `> - ${stackNames(group)}: ${formatChange(change)}`),
   );
   if (risky.length > 0) {
     parts.push(
@@ -62,7 +62,7 @@ function page(preview: Preview, groups: readonly Group[], detailed: ReadonlySet<
   if (groups.length === 0) {
     parts.push("No stack changes.");
   }
-  parts.push(...groups.map((group) => section(group, detailed.has(group))));
+  parts.push(...groups.map((group) => renderSection(group, detailed.has(group))));
   if (preview.images.length > 0) {
     const list = preview.images.map(({ name, because }) => `- ${code(name)}: ${because.map(code).join(", ")}`);
     parts.push(["### Images that are rebuilt", "Pods that run them are rolled.", "", ...list].join("\n"));
@@ -73,11 +73,11 @@ function page(preview: Preview, groups: readonly Group[], detailed: ReadonlySet<
   return `${parts.join("\n\n")}\n`;
 }
 
-const names = (group: Group) => group.map(({ stack }) => code(stack)).join(", ");
+const stackNames = (group: StackGroup) => group.map(({ stack }) => code(stack)).join(", ");
 
-function section(group: Group, detailed: boolean): string {
+function renderSection(group: StackGroup, detailed: boolean): string {
   const [stack] = group;
-  const head = `### ${names(group)}`;
+  const head = `### ${stackNames(group)}`;
   const targets = group.map(({ target }) => code(target)).join(", ");
   const origin = `${code(stack.experiment)} on ${targets}, ${stack.source === "engine" ? "previewed against the cluster" : "rendered without a cluster"}`;
   if (stack.error !== undefined) {
@@ -85,28 +85,28 @@ function section(group: Group, detailed: boolean): string {
   }
   const rows = stack.changes.map(
     (change) =>
-      `| ${signs[change.kind]}${losesState(change) ? " ⚠️" : ""} | ${code(shortType(change.type))} | ${code(change.name)} | ${change.because.map(code).join(", ")} |`,
+      `| ${changeLabels[change.kind]}${losesState(change) ? " ⚠️" : ""} | ${code(shortType(change.type))} | ${code(change.name)} | ${change.because.map(code).join(", ")} |`,
   );
   const table = ["| | resource | name | forced by |", "| --- | --- | --- | --- |", ...rows].join("\n");
-  const parts = [head, origin, counts(stack), ...stored(stack), table, totals(group)];
+  const parts = [head, origin, renderChangeCounts(stack), ...renderDataChanges(stack), table, renderTotals(group)];
   parts.push(
-    detailed ? details(stack) : "_Details left out: the comment would be too long; they are in the artifact._",
+    detailed ? renderDiffs(stack) : "_Details left out: the comment would be too long; they are in the artifact._",
   );
   return parts.join("\n\n");
 }
 
 /** Describes the effect on volume data, if the stack has volumes and is neither new nor removed. */
-function stored({ before, after, data }: StackPreview): string[] {
+function renderDataChanges({ before, after, data }: StackPreview): string[] {
   if (before === null || after === null || before.storage === 0) return [];
   const verdict = data.some(isLost) ? "**Data on volumes would be lost.**" : "Data on volumes is kept.";
-  const remark = (change: DataChange) => (isLost(change) ? "" : ", if the StorageClass can grow volumes");
-  return [[verdict, ...data.map((change) => `- ${told(change)}${remark(change)}`)].join("\n")];
+  const condition = (change: DataChange) => (isLost(change) ? "" : ", if the StorageClass can grow volumes");
+  return [[verdict, ...data.map((change) => `- ${formatDataChange(change)}${condition(change)}`)].join("\n")];
 }
 
 const isLost = ({ outcome }: DataChange) => outcome === "lost";
-const told = ({ field, before, after }: DataChange) => `${code(field)}: ${code(before)} → ${code(after)}`;
+const formatDataChange = ({ field, before, after }: DataChange) => `${code(field)}: ${code(before)} → ${code(after)}`;
 
-function counts({ changes }: StackPreview): string {
+function renderChangeCounts({ changes }: StackPreview): string {
   const number = (kind: ResourceChange["kind"]) => changes.filter((change) => change.kind === kind).length;
   const words = { create: "to create", update: "to update", replace: "to replace", delete: "to delete" } as const;
   return Object.entries(words)
@@ -116,7 +116,7 @@ function counts({ changes }: StackPreview): string {
     .join(", ");
 }
 
-function totals(group: Group): string {
+function renderTotals(group: StackGroup): string {
   const [{ before, after }] = group;
   const rows: (readonly [string, (footprint: Footprint) => string])[] = [
     ["Kubernetes objects", (footprint) => String(footprint.objects)],
@@ -138,16 +138,16 @@ function totals(group: Group): string {
   return ["| total | before | after |", "| --- | ---: | ---: |", ...lines].join("\n");
 }
 
-function details({ changes }: StackPreview): string {
-  const blocks = changes.map((change) => `${describe(change)}\n\n${fence(change.diff, "diff")}`);
+function renderDiffs({ changes }: StackPreview): string {
+  const blocks = changes.map((change) => `${formatChange(change)}\n\n${fence(change.diff, "diff")}`);
   return `<details><summary>Differences</summary>\n\n${blocks.join("\n\n")}\n\n</details>`;
 }
 
 const losesState = (change: ResourceChange) =>
   change.stateful && (change.kind === "replace" || change.kind === "delete");
 
-const describe = (change: ResourceChange) =>
-  `${signs[change.kind]} ${code(shortType(change.type))} ${code(change.name)}`;
+const formatChange = (change: ResourceChange) =>
+  `${changeLabels[change.kind]} ${code(shortType(change.type))} ${code(change.name)}`;
 
 /** Shortens `kubernetes:apps/v1:StatefulSet` to `StatefulSet`. Types of other providers are unchanged. */
 const shortType = (type: string) => (type.startsWith("kubernetes:") ? (type.split(":").at(-1) ?? type) : type);

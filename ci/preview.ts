@@ -15,7 +15,7 @@ export interface StackChange extends Omit<StackGraph, "graph"> {
   /** The changes reported by `pulumi preview`. If present, they are used instead of the diff of the two graphs. */
   readonly engine?: readonly ResourceChange[];
   /** Returns the price per hour, for targets that cost money. */
-  readonly costPerHour?: ((asked: Footprint) => number) | undefined;
+  readonly costPerHour?: ((footprint: Footprint) => number) | undefined;
 }
 
 /** Builds the preview of a pull request: every stack that would change, and the images that would be rebuilt. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { targetProgram } from "../targets/registry.ts";
 import { baseGraphs } from "./base.ts";
 import type { ChangeSet } from "./changes.ts";
-import { type GraphRequest, isSamePlace, type StackGraph, stackGraphs } from "./graphs.ts";
+import { type GraphRequest, isSameStack, type StackGraph, stackGraphs } from "./graphs.ts";
 import type { StackChange } from "./preview.ts";
 
 /**
@@ -22,7 +22,7 @@ export async function stackChanges(
   const now = await stackGraphs(project, { ...request, experiments }, old);
   const removed = old.filter(({ experiment }) => now.every((one) => one.experiment !== experiment));
   const failed = (one: StackGraph) => old.find(({ experiment, error }) => error && experiment === one.experiment);
-  const changes = now.map((one) => stackChange(base, failed(one) ?? old.find(isSamePlace(one)), one));
+  const changes = now.map((one) => stackChange(base, failed(one) ?? old.find(isSameStack(one)), one));
   return await Promise.all([...changes, ...removed.map((one) => stackChange(base, one, undefined))]);
 }
 

@@ -1,22 +1,22 @@
 import { join, resolve } from "node:path";
-import { recordOf } from "../analysis/compare/runs.ts";
-import { leadOf, studyOutcome } from "../analysis/study/outcome.ts";
+import { toLoadedRun } from "../analysis/compare/runs.ts";
+import { studyHeadline, studyOutcome } from "../analysis/study/outcome.ts";
 import { renderStudyMarkdown } from "../analysis/study/reports.ts";
 import { checkExperiment, type ExperimentRunner } from "../ci/job-experiment.ts";
 import { matchFiles, readBaselines } from "../ci/job-inputs.ts";
 import { jobText, publishJob, type ReportPaths, writeJobReports } from "../ci/job-reports.ts";
 import { type FileResult, noResult, worstVerdict } from "../ci/job-result.ts";
-import { exitCodes, formatProblem, messageOf, refusal } from "../schema/errors.ts";
+import { exitCodes, formatProblem, messageOf, fileInputError } from "../schema/errors.ts";
 import { readTextFile } from "../schema/files/text-file.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
 import { type LoadedStudy, loadStudy } from "../schema/study/load.ts";
 import { isStudy } from "../schema/study/study.ts";
 import { readExperiment } from "./read-experiment.ts";
 import { destroyAfterRuns } from "./stages/clean-up/clean-up.ts";
-import { announce } from "./stages/judge/judge.ts";
+import { printVerdict } from "./stages/judge/judge.ts";
 import { newRunId, type ReadyStack } from "./stages/request.ts";
 import { executeRun, setUp } from "./stages/run.ts";
-import { runOrResume } from "./studies/run-or-resume.ts";
+import { runOrResumeStudy } from "./studies/run-or-resume.ts";
 import { type ComparisonOptions, comparisonSettings } from "./terminal/comparison-options.ts";
 import type { ResultsOptions, Session } from "./terminal/session.ts";
 
@@ -37,7 +37,7 @@ const unfinished = "The job stopped before there was a verdict.";
 /** Runs `orrery ci run`. The reports are rewritten after each file, so a job that is killed leaves failing reports. */
 export async function runJob(patterns: readonly string[], options: JobOptions, session: Session): Promise<void> {
   if (/[\r\n]/.test(resolve(options.results))) {
-    throw refusal("--results", "the path contains a line break, which an output cannot hold.", "Use another folder.");
+    throw fileInputError("--results", "the path contains a line break, which an output cannot hold.", "Use another folder.");
   }
   await writeJobReports([noResult("job", unfinished)], options);
   const tasks = await readTasks(patterns, options, session).catch(async (error: unknown) => {
@@ -103,11 +103,11 @@ async function checkStudy(
   session: Session,
 ): Promise<FileResult> {
   const found = join(options.results, "found");
-  const { record } = await runOrResume(study, file, { ...options, found, restart: true, destroy: true }, session);
+  const { record } = await runOrResumeStudy(study, file, { ...options, found, restart: true, destroy: true }, session);
   return {
     file,
     verdict: studyOutcome(record),
-    reason: leadOf(record),
+    reason: studyHeadline(record),
     repeated: [],
     details: [renderStudyMarkdown(record)],
   };
@@ -122,14 +122,14 @@ function clusterRunner(loaded: LoadedExperiment, options: JobOptions, session: S
       const ready = await setUp(loaded, options, session);
       if (ready.wasDeployed) {
         const fix = `Run \`orrery destroy ${ready.stack.name}\` if it is no longer needed, or pass --set name=<another>.`;
-        throw refusal("name", `the network ${name} is already deployed, and a CI job needs a new one.`, fix);
+        throw fileInputError("name", `the network ${name} is already deployed, and a CI job needs a new one.`, fix);
       }
       owned = ready;
       const results = resolve(options.results);
       const outcome = await executeRun({ loaded, ...ready, run: newRunId(new Date()), results, ...session });
       // Standard output is reserved for the verdict of the job.
-      announce(outcome, { ...console, result: console.info });
-      return { summary: outcome.summary, record: recordOf(outcome.analysis).record };
+      printVerdict(outcome, { ...console, result: console.info });
+      return { summary: outcome.summary, record: toLoadedRun(outcome.analysis).record };
     },
     async destroy() {
       const ready = owned;

@@ -1,8 +1,8 @@
 import type { Command } from "commander";
-import { systemVerbs } from "./system-commands.ts";
+import { systemCommands } from "./system-commands.ts";
 
 /** The commands as `--help` lists them. Each group heading maps usage lines to descriptions. */
-export const verbGroups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+export const commandGroups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "Get started:": {
     "new [options] [system]": "create a project with an example experiment",
     "doctor [options] [experiment...]": "check this machine and the cluster target",
@@ -30,7 +30,7 @@ export const verbGroups: Readonly<Record<string, Readonly<Record<string, string>
     "up [options] <experiment...>": "deploy an experiment's network without running its workload",
     "status [options] <experiment>": "show the readiness and connections of a network's members",
     "open [options] <page> [experiment]": "open a network's web page, a dashboard or a run's report",
-    ...systemVerbs,
+    ...systemCommands,
     "destroy [options] <experiment>": "destroy a network and its data; collected results are kept",
     "gc [options]": "list and delete expired and orphaned networks",
   },
@@ -51,12 +51,12 @@ export const verbGroups: Readonly<Record<string, Readonly<Record<string, string>
   },
 };
 
-export const verbNames = Object.values(verbGroups)
+export const cliCommandNames = Object.values(commandGroups)
   .flatMap(Object.keys)
   .map((usage) => usage.split(" ", 1).join());
 
 /** Loads a command from the file of the same name in `commands/`. */
-export async function loadVerb(name: string): Promise<Command> {
+export async function loadCommand(name: string): Promise<Command> {
   const { command }: { readonly command: Command } = await import(`./commands/${name}.ts`);
   return command.name(name);
 }

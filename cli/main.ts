@@ -1,15 +1,15 @@
 import { Command, CommanderError } from "commander";
-import { configAbove } from "../components/config-file.ts";
+import { findConfigFile } from "../components/config-file.ts";
 import manifest from "../package.json" with { type: "json" };
 import { EnvironmentError, exitCodes, InputError, RunFailure } from "../schema/errors.ts";
 import { fileError } from "../toolchain/file-errors.ts";
-import { requestDirectly } from "../toolchain/proxy.ts";
-import { loadVerb, verbGroups, verbNames } from "./command-list.ts";
+import { disableGlobalProxy } from "../toolchain/proxy.ts";
+import { loadCommand, commandGroups, cliCommandNames } from "./command-list.ts";
 import { Interrupted, interruptSignals } from "./terminal/interrupt.ts";
 import { surviveClosedPipes } from "./terminal/pipes.ts";
 
 surviveClosedPipes();
-requestDirectly();
+disableGlobalProxy();
 const signals = interruptSignals();
 
 const program = new Command("orrery")
@@ -29,7 +29,7 @@ async function addCheckers(): Promise<void> {
 
 /** Registers the systems defined in the user's project. */
 async function addSystems(): Promise<void> {
-  const file = configAbove(process.cwd());
+  const file = findConfigFile(process.cwd());
   if (file === undefined) return;
   const { loadConfig } = await import("../components/system-package.ts"); // Imported lazily, because it loads slowly.
   await addCheckers();
@@ -38,14 +38,14 @@ async function addSystems(): Promise<void> {
 
 /** Loads only the invoked command. The others are placeholders for the help text and for suggestions. */
 async function addCommands(): Promise<void> {
-  const called = process.argv.slice(2).find((argument) => verbNames.includes(argument));
+  const called = process.argv.slice(2).find((argument) => cliCommandNames.includes(argument));
   if (called !== undefined) await addCheckers();
-  for (const [heading, verbs] of Object.entries(verbGroups)) {
+  for (const [heading, verbs] of Object.entries(commandGroups)) {
     program.commandsGroup(heading);
     for (const [line, description] of Object.entries(verbs)) {
       const [name = "", ...usage] = line.split(" ");
       const command =
-        name === called ? inheritSettings(await loadVerb(name)) : new Command(name).usage(usage.join(" "));
+        name === called ? inheritSettings(await loadCommand(name)) : new Command(name).usage(usage.join(" "));
       program.addCommand(command.description(description));
     }
   }
@@ -109,18 +109,18 @@ try {
       "\ninterrupted; `orrery destroy <experiment>` removes the resources created so far, including uncollected results\n",
     );
   } else if (!(error instanceof CommanderError)) {
-    process.stderr.write(`\norrery: ${await textOf(error)}\n`);
+    process.stderr.write(`\norrery: ${await formatError(error)}\n`);
   }
 }
 
 /** Formats an error for the user. Unexpected errors include the stack trace. */
-async function textOf(error: unknown): Promise<string | undefined> {
+async function formatError(error: unknown): Promise<string | undefined> {
   if (error instanceof InputError || error instanceof EnvironmentError || error instanceof RunFailure) {
     return error.message;
   }
   if (!(error instanceof Error)) return String(error);
   // Imported lazily, because the Kubernetes client loads slowly.
-  const { isPassing } = await import("./cluster/cluster-client.ts");
+  const { isTransientClusterError: isPassing } = await import("./cluster/cluster-client.ts");
   const [reason] = error.message.split("\n", 1);
   return isPassing(error) ? `the cluster did not respond: ${reason}. Retry when it is reachable.` : error.stack;
 }

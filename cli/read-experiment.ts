@@ -17,11 +17,11 @@ export async function readExperiment(
       ? { files: [], changes: {} }
       : await (await import("./cluster/deployed-network.ts")).deployedNetwork(network, options, session);
   const loaded = await loadExperiment([...deployed.files, ...files], { ...deployed.changes, ...options.set });
-  const idle =
+  const imageWarnings =
     options.image === undefined
       ? []
       : (await import("./stages/prepare/unused-images.ts")).unusedImages(options.image, loaded);
-  for (const warning of [...loaded.warnings, ...idle]) {
+  for (const warning of [...loaded.warnings, ...imageWarnings]) {
     session.console.warn(formatProblem(warning));
   }
   return loaded;

@@ -1,13 +1,13 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 
-const names = ["orrery.config.ts", "orrery.config.js"];
+const configFileNames = ["orrery.config.ts", "orrery.config.js"];
 
 /**
  * Finds the nearest `orrery.config.ts` in a folder or its ancestors. This is separate from `loadConfig`, which is slow
  * to import and which most projects do not need.
  */
-export function configAbove(folder: string): string | undefined {
-  const file = names.map((name) => join(folder, name)).find(existsSync);
-  return file ?? (folder === dirname(folder) ? undefined : configAbove(dirname(folder)));
+export function findConfigFile(folder: string): string | undefined {
+  const file = configFileNames.map((name) => join(folder, name)).find(existsSync);
+  return file ?? (folder === dirname(folder) ? undefined : findConfigFile(dirname(folder)));
 }

@@ -2,7 +2,7 @@ import { versionsOf } from "../schema/actions/upgrades.ts";
 import type { Experiment } from "../schema/experiment.ts";
 import { hasCollector } from "../schema/observe/observe.ts";
 import { systemOf } from "../schema/systems/index.ts";
-import { changesLinks, hitsByAgent } from "./workload/run-spec.ts";
+import { changesLinks, hasAgentMemberFaults } from "./workload/run-spec.ts";
 
 /** Returns true if the experiment serves web UIs, which get an Ingress if the cluster has an ingress class. */
 export function hasPages(experiment: Experiment): boolean {
@@ -24,7 +24,7 @@ export function imagesOf(experiment: Experiment, pulls: boolean): string[] {
     ...new Set(versionsOf(experiment).flatMap((network) => systemOf(network).images(network, pulls))),
     "shell",
     "driver",
-    ...(changesLinks(experiment) || hitsByAgent(experiment) ? ["fault-agent"] : []),
+    ...(changesLinks(experiment) || hasAgentMemberFaults(experiment) ? ["fault-agent"] : []),
     ...(observe.prometheus ? ["prometheus"] : []),
     ...(hasCollector(observe) ? ["otel-collector"] : []),
     ...(observe.traces === undefined ? [] : ["jaeger"]),

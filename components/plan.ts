@@ -2,11 +2,11 @@ import type { LoadedExperiment } from "../schema/load.ts";
 import type { TargetTraits } from "./cluster-target.ts";
 import { hasPages, imagesOf } from "./images.ts";
 import { type Deployed, nothingDeployed } from "./kubernetes/deployed.ts";
-import { changesOf, keepAssumed, knownRecord, knownSetup } from "./kubernetes/stored-data.ts";
+import { dataChangesOf, keepDeployedDefaults, deployedDataRecord, deployedSetupRecord } from "./kubernetes/stored-data.ts";
 import { storedData } from "./systems.ts";
 
 /** A deployment plan as plain data. The same experiment, target and earlier deployment always give the same plan. */
-export type Plan = ReturnType<typeof planDeployment>;
+export type DeploymentPlan = ReturnType<typeof planDeployment>;
 
 /** Plans a deployment. By default, it assumes that nothing is deployed yet. */
 export function planDeployment(
@@ -15,8 +15,8 @@ export function planDeployment(
   deployed: Deployed = nothingDeployed,
 ) {
   const stored = storedData(written, traits);
-  const known = { ...knownRecord(deployed, stored), ...knownSetup(deployed, stored) };
-  const experiment = keepAssumed(written, assumed, known);
+  const known = { ...deployedDataRecord(deployed, stored), ...deployedSetupRecord(deployed, stored) };
+  const experiment = keepDeployedDefaults(written, assumed, known);
   const wanted = storedData(experiment, traits);
   return {
     experiment, // Fields that the file does not set keep their deployed values.
@@ -26,6 +26,6 @@ export function planDeployment(
     deployed,
     known, // The settings that the existing data was created with.
     wanted, // The data that the new deployment needs.
-    changes: changesOf(known, wanted),
+    changes: dataChangesOf(known, wanted),
   };
 }

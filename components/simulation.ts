@@ -7,24 +7,24 @@ import { declaredZones, readsZoneLabels } from "../schema/placement/declared-zon
 import { type Endpoint, holdName } from "../schema/run/spec.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import type { ClusterTarget } from "./cluster-target.ts";
-import { type Deployed, keptTemplates, nothingDeployed } from "./kubernetes/deployed.ts";
-import { labelsOf, ownFileSystem } from "./kubernetes/labels.ts";
-import { expiring, securedNamespace } from "./kubernetes/namespace.ts";
+import { type Deployed, keepClaimTemplates, nothingDeployed } from "./kubernetes/deployed.ts";
+import { labelsOf, dedicatedFileSystemKey } from "./kubernetes/labels.ts";
+import { annotateExpiry, securedNamespace } from "./kubernetes/namespace.ts";
 import { denyAll } from "./kubernetes/network-policy.ts";
-import { scheduling } from "./kubernetes/scheduling.ts";
-import { knownRecord, recordOf } from "./kubernetes/stored-data.ts";
+import { applyScheduling } from "./kubernetes/scheduling.ts";
+import { deployedDataRecord, buildDataRecord } from "./kubernetes/stored-data.ts";
 import { conductorName, conductorPort, namespaceOf } from "./names.ts";
 import { Observability } from "./observability/observability.ts";
-import { createNetwork, createOutside, programsOf, securityOf, storedData } from "./systems.ts";
-import { ChaosMeshLinks, withProbes } from "./workload/chaos-mesh.ts";
+import { createNetwork, createClusterScopedObjects, upgradePatchBuilder, securityLevelOf, storedData } from "./systems.ts";
+import { ChaosMeshLinks, withLinkProbeSidecar } from "./workload/chaos-mesh.ts";
 import { Conductor, conductorSelector, driverSelector } from "./workload/conductor.ts";
 import { FaultAgents } from "./workload/fault-agents.ts";
-import { withHolds } from "./workload/holds.ts";
+import { withHoldContainer } from "./workload/holds.ts";
 import {
   changesLinks,
   changesNodes,
   faultsNeed,
-  hitsByAgent,
+  hasAgentMemberFaults,
   holdsMembers,
   requiredExpressions,
   upgradesMembers,
@@ -72,17 +72,17 @@ export class Simulation extends pulumi.ComponentResource {
   constructor(name: string, args: SimulationArgs, opts?: pulumi.ComponentResourceOptions) {
     const { experiment, target, rootSecret, connector } = args;
     const { deployed = nothingDeployed } = args;
-    const transformations = [scheduling(experiment), ...expiring(args.expires), keptTemplates(deployed)];
+    const transformations = [applyScheduling(experiment), ...annotateExpiry(args.expires), keepClaimTemplates(deployed)];
     super("orrery:components:Simulation", name, {}, { ...opts, provider: target.provider, transformations });
     const labels = labelsOf({ instance: experiment.name, name: experiment.name, component: "simulation" });
-    const place = namespaceOf(experiment.name);
-    const outside = createOutside("network", experiment, place, { parent: this });
+    const namespaceName = namespaceOf(experiment.name);
+    const outside = createClusterScopedObjects("network", experiment, namespaceName, { parent: this });
     const namespace = securedNamespace(
       `${name}-namespace`,
-      place,
+      namespaceName,
       {
-        level: securityOf(experiment),
-        labels: { ...labels, ...(faultsNeed(experiment, "own-file-system") && { [ownFileSystem]: "true" }) },
+        level: securityLevelOf(experiment),
+        labels: { ...labels, ...(faultsNeed(experiment, "own-file-system") && { [dedicatedFileSystemKey]: "true" }) },
       },
       { parent: this, dependsOn: [...outside] },
     );
@@ -91,23 +91,23 @@ export class Simulation extends pulumi.ComponentResource {
     const inside = { parent: this };
     denyAll(`${name}-deny-all`, { namespace: namespace.created, labels }, inside);
     const stored = storedData(experiment, target);
-    const data = recordOf(stored, knownRecord(deployed, stored));
+    const data = buildDataRecord(stored, deployedDataRecord(deployed, stored));
     const metadata = { name: dataRecordName, namespace: namespace.created, labels };
     new k8s.core.v1.ConfigMap(`${name}-${dataRecordName}`, { metadata, data }, inside);
 
     const { observe } = experiment;
     const isAwaited = requiredExpressions(experiment).length > 0;
-    const watching = new Observability(
+    const observability = new Observability(
       "observability",
       { experiment: experiment.name, observe, isAwaited, namespace, target },
       { parent: this }, // Some of its objects are cluster-scoped.
     );
-    const { telemetry } = watching;
+    const { telemetry } = observability;
     const callers = [driverSelector(experiment.name), conductorSelector(experiment.name)];
-    const isMeasuredInside = changesLinks(experiment) && target.networkFaults === "chaos-mesh";
+    const usesChaosMesh = changesLinks(experiment) && target.networkFaults === "chaos-mesh";
     const holds = holdsMembers(experiment);
     if (holds) new k8s.core.v1.ConfigMap(`${name}-holds`, { metadata: { ...metadata, name: holdName } }, inside);
-    const additions = [...(isMeasuredInside ? [withProbes(target)] : []), ...(holds ? [withHolds(target)] : [])];
+    const additions = [...(usesChaosMesh ? [withLinkProbeSidecar(target)] : []), ...(holds ? [withHoldContainer(target)] : [])];
     const network = createNetwork(
       "network",
       { experiment, target, namespace, rootSecret, callers, telemetry, deployed, connector },
@@ -131,17 +131,17 @@ export class Simulation extends pulumi.ComponentResource {
       },
       inside,
     );
-    watching.scrape(network, conductor);
-    const chaosMesh = isMeasuredInside
+    observability.scrape(network, conductor);
+    const chaosMesh = usesChaosMesh
       ? new ChaosMeshLinks("link-agents", { experiment, namespace, conductor, network }, inside)
       : undefined;
     const agents =
-      hitsByAgent(experiment) || (changesLinks(experiment) && !isMeasuredInside)
+      hasAgentMemberFaults(experiment) || (changesLinks(experiment) && !usesChaosMesh)
         ? new FaultAgents(
-            isMeasuredInside ? "fault-agents" : "link-agents",
+            usesChaosMesh ? "fault-agents" : "link-agents",
             {
               experiment: experiment.name,
-              namespace: place,
+              namespace: namespaceName,
               target,
               conductor,
               network,
@@ -164,9 +164,9 @@ export class Simulation extends pulumi.ComponentResource {
           network,
           conductor,
           linkAgents: changesLinks(injected) ? (chaosMesh ?? agents) : undefined,
-          memberAgents: hitsByAgent(injected) ? agents : undefined,
-          watching,
-          programOf: programsOf(experiment, { namespace: place, images: target.images }),
+          memberAgents: hasAgentMemberFaults(injected) ? agents : undefined,
+          watching: observability,
+          programOf: upgradePatchBuilder(experiment, { namespace: namespaceName, images: target.images }),
         },
         inside,
       );

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { z } from "zod";
 import { InputError, messageOf } from "../schema/errors.ts";
 import { addSystem, type Experiment } from "../schema/experiment.ts";
-import { importModule, notLoaded } from "../schema/load.ts";
+import { importModule, moduleLoadError } from "../schema/load.ts";
 import { systemNames } from "../schema/systems/index.ts";
 import type { NetworkComponent } from "./network-component.ts";
 import { registerChecker } from "./workload/project-checkers.ts";
@@ -27,7 +27,7 @@ export interface OrreryConfig {
 const packages = new Map<string, SystemPackage>();
 
 /** Reserved system names. A connector with one of these names would overwrite a folder of the driver image. */
-const taken = ["conductor", "core"];
+const reservedSystemNames = ["conductor", "core"];
 
 const url = z.instanceof(URL, { error: 'write new URL("./<file>", import.meta.url)' });
 const configSchema = z.strictObject({
@@ -38,7 +38,7 @@ const configSchema = z.strictObject({
           system: z
             .string()
             .regex(/^[a-z][a-z0-9-]*$/, { error: "a system's name is small letters, digits and dashes" })
-            .refine((name) => !taken.includes(name), { error: `a system cannot be called ${taken.join(" or ")}` }),
+            .refine((name) => !reservedSystemNames.includes(name), { error: `a system cannot be called ${reservedSystemNames.join(" or ")}` }),
         }),
         component: url,
         connector: url,
@@ -54,19 +54,19 @@ const configSchema = z.strictObject({
  * @throws InputError if the file cannot be loaded or lists an invalid system
  */
 export async function loadConfig(file: string): Promise<void> {
-  const refuse = (path: string, rule: string) => new InputError([{ at: file, path, rule }]);
+  const configError = (path: string, rule: string) => new InputError([{ at: file, path, rule }]);
   const loaded = await importModule(file);
   const config = z.object({ default: configSchema }).safeParse(loaded);
-  if (!config.success) throw refuse("", z.prettifyError(config.error));
+  if (!config.success) throw configError("", z.prettifyError(config.error));
   for (const entry of (loaded as { readonly default: Required<OrreryConfig> }).default.systems ?? []) {
     const { system } = entry.definition;
     if (packages.has(system)) continue;
     if (systemNames().some((name) => name === system))
-      throw refuse("systems", `there is a system "${system}" already.`);
+      throw configError("systems", `there is a system "${system}" already.`);
     try {
       addSystem(entry.definition);
     } catch (error) {
-      throw refuse("systems", `the definition of "${system}" is not complete: ${messageOf(error)}.`);
+      throw configError("systems", `the definition of "${system}" is not complete: ${messageOf(error)}.`);
     }
     packages.set(system, entry);
   }
@@ -81,7 +81,7 @@ export const packageOf = (system: string): SystemPackage | undefined => packages
  *
  * @throws InputError if the module cannot be loaded or does not export a network component
  */
-export function packagedComponent({ component }: SystemPackage): NetworkComponent<Experiment> {
+export function loadPackageComponent({ component }: SystemPackage): NetworkComponent<Experiment> {
   const file = fileURLToPath(component);
   const loaded = requireModule(file);
   if (typeof loaded.network?.create === "function") return loaded.network;
@@ -93,6 +93,6 @@ function requireModule(file: string) {
   try {
     return createRequire(import.meta.url)(file);
   } catch (error) {
-    throw notLoaded(file, error);
+    throw moduleLoadError(file, error);
   }
 }

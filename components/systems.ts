@@ -4,9 +4,9 @@ import type { Experiment } from "../schema/experiment.ts";
 import type { SystemName } from "../schema/systems/index.ts";
 import { CeramicNetwork } from "./ceramic/ceramic.ts";
 import { ceramicData } from "./ceramic/ceramic-plan.ts";
-import { namedProgram } from "./ceramic/pod.ts";
-import { CustomNetwork, customProgram } from "./custom/custom.ts";
-import { customData, runsAsRoot, type Section } from "./custom/custom-plan.ts";
+import { ceramicImageWithCommand } from "./ceramic/pod.ts";
+import { CustomNetwork, customUpgradePatch } from "./custom/custom.ts";
+import { customData, runsAsRoot, type CustomNetworkSection } from "./custom/custom-plan.ts";
 import { DhtNetwork } from "./dht/dht.ts";
 import { dhtData } from "./dht/dht-plan.ts";
 import type { Deployed } from "./kubernetes/deployed.ts";
@@ -19,26 +19,26 @@ import { MeshNetwork } from "./mesh/mesh.ts";
 import { namespaceOf } from "./names.ts";
 import type { ComponentOf, NetworkComponent, ProgramPlace, StorageTraits } from "./network-component.ts";
 import type { NetworkArgs, NetworkHandle } from "./network-handle.ts";
-import { observedVolumes } from "./observability/observability-plan.ts";
-import { createVolumes } from "./quorum/claims.ts";
+import { observabilityVolumes } from "./observability/observability-plan.ts";
+import { createLocalVolumes } from "./quorum/claims.ts";
 import { QuorumNetwork } from "./quorum/quorum.ts";
 import { quorumData } from "./quorum/quorum-plan.ts";
-import { packagedComponent, packageOf } from "./system-package.ts";
-import { bundleConnector, packagedConnector } from "./workload/packaged-connector.ts";
+import { loadPackageComponent, packageOf } from "./system-package.ts";
+import { bundleConnector, createConnectorConfigMap } from "./workload/packaged-connector.ts";
 import { bundleCheckers } from "./workload/project-checkers.ts";
-import type { RunPlace } from "./workload/run-spec.ts";
+import type { RunDeployment } from "./workload/run-spec.ts";
 
 /** The component of each built-in system. To add a system, add an entry here and a line in schema/systems/index.ts. */
 const systems: { readonly [Name in SystemName]: ComponentOf<Name> } = {
   ceramic: {
     create: (name, args, opts) => new CeramicNetwork(name, args, opts).handle,
-    program: (_, network) => namedProgram("image" in network ? String(network.image) : ""),
+    program: (_, network) => ceramicImageWithCommand("image" in network ? String(network.image) : ""),
     data: ({ network }, { pullsImages, storageClass }) => ceramicData(network, pullsImages, storageClass),
   },
   custom: {
     create: (name, args, opts) => new CustomNetwork(name, args, opts).handle,
     runsAsRoot: ({ network }) => runsAsRoot(network),
-    program: (experiment, network, place) => customProgram(experiment, network as Section, place),
+    program: (experiment, network, place) => customUpgradePatch(experiment, network as CustomNetworkSection, place),
     data: ({ name, network }) => customData(network, namespaceOf(name)),
   },
   dht: {
@@ -54,7 +54,7 @@ const systems: { readonly [Name in SystemName]: ComponentOf<Name> } = {
   },
   quorum: {
     create: (name, args, opts) => new QuorumNetwork(name, args, opts).handle,
-    outside: createVolumes,
+    outside: createLocalVolumes,
     data: ({ network, seed }, { pullsImages }) => quorumData(network, seed, pullsImages),
   },
 };
@@ -63,7 +63,7 @@ function componentOf({ network }: Experiment): NetworkComponent<Experiment> {
   const packaged = packageOf(network.system);
   return packaged === undefined
     ? (systems[network.system] as NetworkComponent<Experiment>)
-    : packagedComponent(packaged);
+    : loadPackageComponent(packaged);
 }
 
 /**
@@ -71,7 +71,7 @@ function componentOf({ network }: Experiment): NetworkComponent<Experiment> {
  *
  * @throws InputError if the code cannot be sent to the drivers
  */
-export async function projectCodeOf(
+export async function bundleProjectCode(
   experiment: Experiment,
 ): Promise<{ readonly connector?: string; readonly checkers: Record<string, string> }> {
   const packaged = packageOf(experiment.network.system);
@@ -91,14 +91,14 @@ export function createNetwork(
   const network = componentOf(args.experiment).create(name, args, opts);
   return connector === undefined
     ? network
-    : { ...network, connector: packagedConnector(connector, args, { parent: opts.parent }) };
+    : { ...network, connector: createConnectorConfigMap(connector, args, { parent: opts.parent }) };
 }
 
 /**
  * Creates the objects that a network needs outside its namespace. The namespace must be created after them and deleted
  * before them.
  */
-export const createOutside = (
+export const createClusterScopedObjects = (
   ...[name, experiment, namespace, opts]: Parameters<NonNullable<NetworkComponent<Experiment>["outside"]>>
 ): readonly pulumi.Resource[] => componentOf(experiment).outside?.(name, experiment, namespace, opts) ?? [];
 
@@ -106,13 +106,13 @@ export const createOutside = (
  * Returns a function that builds the members' container patch for another `network` section, or undefined if upgrades
  * change only the image.
  */
-export function programsOf(experiment: Experiment, place: ProgramPlace): RunPlace["programOf"] {
+export function upgradePatchBuilder(experiment: Experiment, place: ProgramPlace): RunDeployment["programOf"] {
   const { program } = componentOf(experiment);
   return program && ((network) => program(experiment, network, place));
 }
 
 /** Returns the strictest Pod Security Standard that all pods of an experiment meet. */
-export const securityOf = (experiment: Experiment): SecurityLevel =>
+export const securityLevelOf = (experiment: Experiment): SecurityLevel =>
   componentOf(experiment).runsAsRoot?.(experiment) ? "baseline" : "restricted";
 
 /** Describes all data that an experiment stores on volumes, for both the network and the observability stack. */
@@ -131,13 +131,13 @@ export function storedData(experiment: Experiment, target: StorageTraits): Store
     },
     version: versionText(network),
     ...(setup !== undefined && { setup }),
-    volumes: [...volumes, ...observedVolumes(observe)],
-    foundIn: (deployed) => ({ ...ownersIn(deployed), ...foundIn?.(deployed) }),
+    volumes: [...volumes, ...observabilityVolumes(observe)],
+    foundIn: (deployed) => ({ ...inferNameAndSystem(deployed), ...foundIn?.(deployed) }),
   };
 }
 
 /** Infers the name and the system of a deployed experiment from the labels of its StatefulSets. */
-function ownersIn({ sets }: Deployed): Record<string, string> {
+function inferNameAndSystem({ sets }: Deployed): Record<string, string> {
   const labels = sets.map((set) => set.labels).find((one) => (one[nameLabel] ?? "") in systems);
   return labels === undefined ? {} : { name: labels[instanceLabel] ?? "", "network.system": labels[nameLabel] ?? "" };
 }

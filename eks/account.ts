@@ -10,7 +10,7 @@ import type { ClusterSettings } from "./settings.ts";
 const excludeZoneIds = ["use1-az3", "usw1-az2", "cac1-az3"];
 
 /** The values that differ between AWS accounts and regions. */
-export interface AccountFacts {
+export interface AwsAccountInfo {
   /** The letters of the availability zones to use. */
   readonly zones: readonly string[];
   /** The AWS partition that appears in every ARN: `aws`, `aws-us-gov` or `aws-cn`. */
@@ -23,10 +23,10 @@ export interface AccountFacts {
  *
  * @throws RunError if the settings list a zone that the account cannot use
  */
-export async function accountFacts(
+export async function fetchAccountInfo(
   { region, zones }: Pick<ClusterSettings, "region" | "zones">,
   options: pulumi.InvokeOptions,
-): Promise<AccountFacts> {
+): Promise<AwsAccountInfo> {
   const filters = [{ name: "zone-type", values: ["availability-zone"] }]; // This excludes AWS Local Zones.
   const { names } = await getAvailabilityZones({ filters, excludeZoneIds }, options);
   const usable = names.map((name) => name.slice(region.length)).sort();

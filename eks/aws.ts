@@ -1,15 +1,15 @@
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
-import { type ExecResult, exec, explainMissing, readJson, tail } from "../toolchain/exec.ts";
+import { type ExecResult, exec, missingProgramHandler, tryParseJson, tail } from "../toolchain/exec.ts";
 
-const website = "https://docs.aws.amazon.com/cli/latest/userguide/getting-started-install.html";
+const awsCliInstallUrl = "https://docs.aws.amazon.com/cli/latest/userguide/getting-started-install.html";
 
 /**
  * Runs the AWS CLI. An EKS kubeconfig already requires the CLI for tokens, so it is used for all other AWS calls too.
  */
 const runAws = async (args: readonly string[], signal?: AbortSignal): Promise<ExecResult> =>
   await exec("aws", args, { signal, timeoutMs: 60_000 }).catch(
-    explainMissing("aws is not on PATH.", `Install it: ${website}`),
+    missingProgramHandler("aws is not on PATH.", `Install it: ${awsCliInstallUrl}`),
   );
 
 /**
@@ -24,7 +24,7 @@ export async function callerIdentity(
   const args = ["sts", "get-caller-identity", "--output", "json"];
   const result = await runAws(args, signal);
   if (result.code !== 0) throw credentialsError(result);
-  const { Account, Arn } = parse(z.object({ Account: z.string(), Arn: z.string() }), result, args);
+  const { Account, Arn } = parseAwsOutput(z.object({ Account: z.string(), Arn: z.string() }), result, args);
   return { account: Account, arn: Arn };
 }
 
@@ -40,8 +40,8 @@ export async function clusterStatus(
   const args = ["eks", "describe-cluster", "--name", name, "--region", region, "--output", "json"];
   const result = await runAws(args, signal);
   if (result.code !== 0 && result.stderr.includes("ResourceNotFoundException")) return undefined;
-  if (result.code !== 0) throw failed(args, result);
-  return parse(z.object({ cluster: z.object({ status: z.string(), version: z.string() }) }), result, args).cluster;
+  if (result.code !== 0) throw awsCommandError(args, result);
+  return parseAwsOutput(z.object({ cluster: z.object({ status: z.string(), version: z.string() }) }), result, args).cluster;
 }
 
 /** Returns an account quota in a region. The quota is identified by the codes that `aws service-quotas` uses. */
@@ -51,8 +51,8 @@ export async function serviceQuota(
 ): Promise<number> {
   const what = ["--service-code", quota.service, "--quota-code", quota.code];
   const args = ["service-quotas", "get-service-quota", ...what, "--region", region, "--output", "json"];
-  const result = await succeed(args);
-  return parse(z.object({ Quota: z.object({ Value: z.number() }) }), result, args).Quota.Value;
+  const result = await runAwsOrThrow(args);
+  return parseAwsOutput(z.object({ Quota: z.object({ Value: z.number() }) }), result, args).Quota.Value;
 }
 
 /**
@@ -65,7 +65,7 @@ export async function requireNoVolumes(cluster: string, region: string): Promise
   const filters = [`Name=tag:orrery.dev/cluster,Values=${cluster}`, "Name=tag:ebs.csi.aws.com/cluster,Values=true"];
   const query = ["--query", "Volumes[].VolumeId", "--output", "json"];
   const args = ["ec2", "describe-volumes", "--region", region, "--filters", ...filters, ...query];
-  const volumes = parse(z.array(z.string()), await succeed(args), args);
+  const volumes = parseAwsOutput(z.array(z.string()), await runAwsOrThrow(args), args);
   if (volumes.length === 0) return;
   throw new EnvironmentError(
     `The cluster ${cluster} still has volumes of experiments: ${volumes.join(", ")}.`,
@@ -80,16 +80,16 @@ export async function updateKubeconfig(
 ): Promise<void> {
   const { cluster, region, context, kubeconfig } = target;
   const place = ["--name", cluster, "--region", region, "--alias", context, "--kubeconfig", kubeconfig];
-  await succeed(["eks", "update-kubeconfig", ...place], signal);
+  await runAwsOrThrow(["eks", "update-kubeconfig", ...place], signal);
 }
 
-async function succeed(args: readonly string[], signal?: AbortSignal): Promise<ExecResult> {
+async function runAwsOrThrow(args: readonly string[], signal?: AbortSignal): Promise<ExecResult> {
   const result = await runAws(args, signal);
-  if (result.code !== 0) throw failed(args, result);
+  if (result.code !== 0) throw awsCommandError(args, result);
   return result;
 }
 
-const awsDocs = "aws configure sso && aws sso login, or AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
+const credentialsHint = "aws configure sso && aws sso login, or AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
 
 function credentialsError(result: ExecResult): EnvironmentError {
   const text = result.stderr;
@@ -100,7 +100,7 @@ function credentialsError(result: ExecResult): EnvironmentError {
     );
   }
   if (/Unable to locate credentials|NoCredentials/i.test(text)) {
-    return new EnvironmentError("There are no AWS credentials.", `Provide credentials: ${awsDocs}.`);
+    return new EnvironmentError("There are no AWS credentials.", `Provide credentials: ${credentialsHint}.`);
   }
   if (text.includes("Error loading SSO Token")) {
     return new EnvironmentError("No AWS login was found on this machine.", "Log in: aws sso login");
@@ -108,25 +108,25 @@ function credentialsError(result: ExecResult): EnvironmentError {
   if (/InvalidClientTokenId|SignatureDoesNotMatch|AuthFailure/.test(text)) {
     return new EnvironmentError(
       `AWS rejected the credentials: ${tail(result, 1)}`,
-      `Provide valid credentials: ${awsDocs}.`,
+      `Provide valid credentials: ${credentialsHint}.`,
     );
   }
-  return failed(["sts", "get-caller-identity"], result);
+  return awsCommandError(["sts", "get-caller-identity"], result);
 }
 
-function failed(args: readonly string[], result: ExecResult): EnvironmentError {
+function awsCommandError(args: readonly string[], result: ExecResult): EnvironmentError {
   return new EnvironmentError(
     `aws ${args.join(" ")} exited with ${result.code}: ${tail(result, 2)}`,
     "Check network access and the permissions of these credentials.",
   );
 }
 
-function parse<Schema extends z.ZodType>(
+function parseAwsOutput<Schema extends z.ZodType>(
   schema: Schema,
   result: ExecResult,
   args: readonly string[],
 ): z.output<Schema> {
-  const parsed = schema.safeParse(readJson(result.stdout));
+  const parsed = schema.safeParse(tryParseJson(result.stdout));
   if (parsed.success) return parsed.data;
   throw new EnvironmentError(
     `aws ${args.slice(0, 2).join(" ")} returned unexpected output: ${result.stdout.trim().slice(0, 200) || "nothing"}.`,

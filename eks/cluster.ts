@@ -8,17 +8,17 @@ import { Role } from "@pulumi/aws/iam/role.js";
 import { RolePolicyAttachment } from "@pulumi/aws/iam/rolePolicyAttachment.js";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { AccountFacts } from "./account.ts";
+import type { AwsAccountInfo } from "./account.ts";
 import { EksIngress } from "./ingress.ts";
 import type { EksNetwork } from "./network.ts";
-import { architectureOf, type ClusterSettings, supportOf, tagsOf } from "./settings.ts";
+import { architectureOf, type ClusterSettings, supportTierOf, tagsOf } from "./settings.ts";
 
 /** The name of the StorageClass that experiments use. */
 export const storageClass = "gp3";
-const managedPolicy = ({ partition }: Scope, name: string) => `arn:${partition}:iam::aws:policy/${name}`;
+const managedPolicy = ({ partition }: ClusterScope, name: string) => `arn:${partition}:iam::aws:policy/${name}`;
 const csiAccount = "system:serviceaccount:kube-system:ebs-csi-controller-sa";
 
-export interface EksClusterArgs extends Pick<AccountFacts, "partition"> {
+export interface EksClusterArgs extends Pick<AwsAccountInfo, "partition"> {
   readonly settings: ClusterSettings;
   readonly network: EksNetwork;
   /** The names of the images that need an ECR repository. */
@@ -49,7 +49,7 @@ export class EksCluster extends pulumi.ComponentResource {
 
   constructor(name: string, args: EksClusterArgs, opts?: pulumi.ComponentResourceOptions) {
     super("orrery:eks:EksCluster", name, {}, opts);
-    const scope: Scope = { name, ...args, parent: this };
+    const scope: ClusterScope = { name, ...args, parent: this };
     const controlPlane = createControlPlane(scope);
     const network = createAddon(scope, controlPlane, "vpc-cni", [], {
       // This add-on is created before the nodes, so that no pod starts without NetworkPolicy enforcement.
@@ -70,21 +70,21 @@ export class EksCluster extends pulumi.ComponentResource {
   }
 }
 
-interface Scope extends EksClusterArgs {
+interface ClusterScope extends EksClusterArgs {
   readonly name: string;
   readonly parent: pulumi.Resource;
 }
 
 /** Returns an IAM trust policy that allows only one service or account to assume a role. */
-const trust = (statement: Readonly<Record<string, unknown>>): string =>
+const trustPolicy = (statement: Readonly<Record<string, unknown>>): string =>
   JSON.stringify({ Version: "2012-10-17", Statement: [{ Effect: "Allow", ...statement }] });
 
 /** Creates an IAM role for an AWS service and attaches AWS-managed policies to it. */
-function createServiceRole(scope: Scope, name: string, service: string, policies: readonly string[]) {
+function createServiceRole(scope: ClusterScope, name: string, service: string, policies: readonly string[]) {
   const { parent } = scope;
   const role = new Role(
     `${name}-role`,
-    { assumeRolePolicy: trust({ Action: "sts:AssumeRole", Principal: { Service: service } }) },
+    { assumeRolePolicy: trustPolicy({ Action: "sts:AssumeRole", Principal: { Service: service } }) },
     { parent },
   );
   const attached = policies.map(
@@ -98,7 +98,7 @@ function createServiceRole(scope: Scope, name: string, service: string, policies
   return { role, attached };
 }
 
-function createControlPlane(scope: Scope): Cluster {
+function createControlPlane(scope: ClusterScope): Cluster {
   const { name, settings, network, parent } = scope;
   const { role, attached } = createServiceRole(scope, name, "eks.amazonaws.com", ["AmazonEKSClusterPolicy"]);
   return new Cluster(
@@ -107,7 +107,7 @@ function createControlPlane(scope: Scope): Cluster {
       name: settings.name,
       version: settings.kubernetes,
       // EKS upgrades the cluster when standard support ends.
-      upgradePolicy: { supportType: supportOf(settings.kubernetes) },
+      upgradePolicy: { supportType: supportTierOf(settings.kubernetes) },
       roleArn: role.arn,
       accessConfig: { authenticationMode: "API", bootstrapClusterCreatorAdminPermissions: true },
       kubernetesNetworkConfig: { serviceIpv4Cidr: "172.20.0.0/16" }, // This must match `serviceCidr` in target.ts.
@@ -127,7 +127,7 @@ function createControlPlane(scope: Scope): Cluster {
   );
 }
 
-function createNodes(scope: Scope, cluster: Cluster, needed: readonly pulumi.Resource[]): NodeGroup {
+function createNodes(scope: ClusterScope, cluster: Cluster, needed: readonly pulumi.Resource[]): NodeGroup {
   const { settings, network, parent } = scope;
   const name = `${scope.name}-nodes`;
   const { role, attached } = createServiceRole(scope, name, "ec2.amazonaws.com", [
@@ -170,7 +170,7 @@ function createNodes(scope: Scope, cluster: Cluster, needed: readonly pulumi.Res
 }
 
 function createAddon(
-  { name, parent }: Scope,
+  { name, parent }: ClusterScope,
   cluster: Cluster,
   addonName: string,
   needed: readonly pulumi.Resource[],
@@ -190,7 +190,7 @@ function createAddon(
  * Creates the EBS CSI driver add-on. It depends on its role policy, so that it can still delete volumes during
  * teardown.
  */
-function createVolumeDriver(scope: Scope, cluster: Cluster, nodes: NodeGroup): Addon {
+function createVolumeDriver(scope: ClusterScope, cluster: Cluster, nodes: NodeGroup): Addon {
   const { role, attached } = createVolumeRole(scope, cluster);
   const hooks = scope.beforeDeletion === undefined ? {} : { beforeDelete: [scope.beforeDeletion] };
   const settings = { serviceAccountRoleArn: role.arn };
@@ -201,7 +201,7 @@ function createVolumeDriver(scope: Scope, cluster: Cluster, nodes: NodeGroup): A
  * Creates the IAM role for the EBS CSI controller's ServiceAccount, which authenticates with cluster-issued tokens
  * (IRSA).
  */
-function createVolumeRole(scope: Scope, cluster: Cluster) {
+function createVolumeRole(scope: ClusterScope, cluster: Cluster) {
   const { name, parent } = scope;
   const issuer = cluster.identities.apply((identities) => identities[0]?.oidcs?.[0]?.issuer ?? "");
   const provider = new OpenIdConnectProvider(
@@ -211,7 +211,7 @@ function createVolumeRole(scope: Scope, cluster: Cluster) {
   );
   const assumeRolePolicy = pulumi.all([issuer, provider.arn]).apply(([url, arn]) => {
     const host = url.replace(/^https:\/\//, "");
-    return trust({
+    return trustPolicy({
       Action: "sts:AssumeRoleWithWebIdentity",
       Principal: { Federated: arn },
       Condition: { StringEquals: { [`${host}:sub`]: csiAccount, [`${host}:aud`]: "sts.amazonaws.com" } },
@@ -255,7 +255,7 @@ function kubeconfigOf({ region }: ClusterSettings, cluster: Cluster): pulumi.Out
  * behind.
  */
 function createStorageClass(
-  { name, settings, parent }: Scope,
+  { name, settings, parent }: ClusterScope,
   provider: k8s.Provider,
   needed: readonly pulumi.Resource[],
 ): void {
@@ -280,8 +280,8 @@ function createStorageClass(
   );
 }
 
-function createRepositories({ name, settings, images, parent }: Scope): Record<string, pulumi.Output<string>> {
-  const made = images.map((image) => {
+function createRepositories({ name, settings, images, parent }: ClusterScope): Record<string, pulumi.Output<string>> {
+  const repositories = images.map((image) => {
     const repository = new Repository(
       `${name}-image-${image}`,
       {
@@ -297,5 +297,5 @@ function createRepositories({ name, settings, images, parent }: Scope): Record<s
     );
     return [image, repository.repositoryUrl] as const;
   });
-  return Object.fromEntries(made);
+  return Object.fromEntries(repositories);
 }

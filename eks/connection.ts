@@ -1,12 +1,12 @@
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
-import { notLoadable, requireImages } from "../targets/images.ts";
+import { imagesNotLoadableError, requireImages } from "../targets/images.ts";
 import { kubeConfigOf, serverVersion } from "../targets/kube-client.ts";
 import type { TargetModule } from "../targets/module.ts";
 import { clusterOptions } from "../targets/options.ts";
 import { callerIdentity, clusterStatus, updateKubeconfig } from "./aws.ts";
 import { eksPreflight } from "./doctor.ts";
-import { placeOf } from "./place.ts";
+import { eksLocationOf } from "./place.ts";
 
 /**
  * The CLI side of the `eks` target. The stack in this folder creates the cluster. It is never created on demand,
@@ -19,7 +19,7 @@ export const eksModule: TargetModule = {
     region: z.string().optional().describe("AWS region of the cluster (default: AWS_REGION)"),
     ...clusterOptions,
   }),
-  ownContext: true,
+  managesContext: true,
   missing: ({ options }) => {
     const fix = "Add --target-option region=<region>, or set AWS_REGION.";
     return options.region === undefined ? [{ path: "--target-option", rule: "eks needs a region.", fix }] : [];
@@ -29,7 +29,7 @@ export const eksModule: TargetModule = {
     return region === undefined ? settings : { ...settings, options: { ...settings.options, region } };
   },
   find: async (settings) => {
-    const { cluster, region, connection } = placeOf(settings);
+    const { cluster, region, connection } = eksLocationOf(settings);
     await callerIdentity();
     if ((await clusterStatus(cluster, region))?.status !== "ACTIVE") return undefined;
     await updateKubeconfig({ cluster, region, ...connection });
@@ -38,7 +38,7 @@ export const eksModule: TargetModule = {
   prepare: async (settings, deployment, { signal }) => {
     // Missing image references are reported before any AWS call.
     await requireImages(eksModule, settings, deployment.images);
-    const { cluster, region, connection } = placeOf(settings);
+    const { cluster, region, connection } = eksLocationOf(settings);
     await callerIdentity(signal);
     const version = await requireCluster(cluster, region, signal);
     await updateKubeconfig({ cluster, region, ...connection }, signal);
@@ -51,7 +51,7 @@ export const eksModule: TargetModule = {
     };
   },
   load: async (_settings, names) => {
-    throw notLoadable(names);
+    throw imagesNotLoadableError(names);
   },
   preflight: eksPreflight,
 };

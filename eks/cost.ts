@@ -1,5 +1,5 @@
 import type { Footprint } from "../schema/results/preview.ts";
-import { type ClusterSettings, clusterSettingsSchema, supportOf } from "./settings.ts";
+import { type ClusterSettings, clusterSettingsSchema, supportTierOf } from "./settings.ts";
 
 /**
  * List prices in US dollars, excluding tax, discounts and data transfer, from AWS's public price pages:
@@ -41,15 +41,15 @@ export interface CostLine {
 }
 
 /** Returns the itemized hourly cost of a cluster, based on the price table. Experiment volumes are not included. */
-export function estimate(settings: ClusterSettings): CostLine[] {
+export function estimateHourlyCost(settings: ClusterSettings): CostLine[] {
   const { kubernetes, instanceTypes, nodes, disk, ingressAccess } = settings;
   // A load balancer has one public address per zone.
   const addresses = 1 + (ingressAccess.length > 0 ? (settings.zones?.length ?? 2) : 0);
   const known = instanceTypes.map((type) => prices.instancesPerHour[type]);
-  const dearest = known.some((price) => price === undefined)
+  const highestPrice = known.some((price) => price === undefined)
     ? undefined
     : Math.max(...known.map((price) => price ?? 0));
-  const support = supportOf(kubernetes);
+  const support = supportTierOf(kubernetes);
   return [
     {
       what: support === "STANDARD" ? "control plane" : `control plane in extended support of Kubernetes ${kubernetes}`,
@@ -62,7 +62,7 @@ export function estimate(settings: ClusterSettings): CostLine[] {
     },
     {
       what: `${nodes} nodes ${instanceTypes.join(" or ")}`,
-      ...(dearest === undefined ? {} : { perHour: nodes * dearest }),
+      ...(highestPrice === undefined ? {} : { perHour: nodes * highestPrice }),
     },
     ...(ingressAccess.length > 0 ? [{ what: "load balancer", perHour: prices.loadBalancerPerHour }] : []),
     { what: `${nodes} disks of ${disk} GiB`, perHour: (nodes * disk * prices.gp3PerGibMonth) / hoursPerMonth },
@@ -84,13 +84,13 @@ export function stackCost({ cpu, memory, pods, storage }: Footprint): number {
   const settings = clusterSettingsSchema.parse({ region: prices.region, owner: "estimate", ttl: "1h", private: true });
   const needed = [cpu / freePerNode.cpu, memory / freePerNode.memory, pods / freePerNode.pods];
   const nodes = Math.max(settings.nodes, ...needed.map(Math.ceil));
-  const cluster = estimate({ ...settings, nodes }).reduce((sum, line) => sum + (line.perHour ?? 0), 0);
+  const cluster = estimateHourlyCost({ ...settings, nodes }).reduce((sum, line) => sum + (line.perHour ?? 0), 0);
   return cluster + ((storage / 2 ** 30) * prices.gp3PerGibMonth) / hoursPerMonth;
 }
 
 /** Formats the cost estimate as one human-readable line. */
 export function describeCost(settings: ClusterSettings): string {
-  const lines = estimate(settings);
+  const lines = estimateHourlyCost(settings);
   const sum = lines.reduce((all, line) => all + (line.perHour ?? 0), 0);
   const unknown = lines.filter((line) => line.perHour === undefined).map((line) => line.what);
   const parts = lines.map((line) => `${line.what} ${line.perHour === undefined ? "?" : `$${line.perHour.toFixed(3)}`}`);

@@ -1,17 +1,17 @@
-import { attempt } from "../targets/attempt.ts";
+import { runCheck } from "../targets/attempt.ts";
 import type { TargetSettings } from "../targets/module.ts";
 import { type Check, doctor } from "../toolchain/doctor.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { callerIdentity, clusterStatus, serviceQuota } from "./aws.ts";
-import { placeOf } from "./place.ts";
+import { eksLocationOf } from "./place.ts";
 
 /** Checks this machine, the AWS credentials and the cluster status. */
 export async function eksPreflight(settings: TargetSettings): Promise<readonly Check[]> {
   const machine = await doctor(OrreryHome.fromEnvironment(), { target: "context" });
-  const credentials = await attempt("credentials", "valid AWS credentials", async () => (await callerIdentity()).arn);
-  const { cluster: name, region } = placeOf(settings);
+  const credentials = await runCheck("credentials", "valid AWS credentials", async () => (await callerIdentity()).arn);
+  const { cluster: name, region } = eksLocationOf(settings);
   if (credentials.status === "fail" || region === "") return [...machine, credentials];
-  const cluster = await attempt("cluster", "an EKS cluster that is ACTIVE", async () => {
+  const cluster = await runCheck("cluster", "an EKS cluster that is ACTIVE", async () => {
     const found = await clusterStatus(name, region);
     const state = found === undefined ? "none" : `${found.status}, Kubernetes ${found.version}`;
     const text = `${name} in ${region}: ${state}`;
@@ -36,7 +36,7 @@ async function quotaChecks(region: string): Promise<Check[]> {
     quotas.map(async (quota) => {
       const needed = `${quota.needed}, less what is in use (${quota.of})`;
       let isRead = false;
-      const checked = await attempt(`quota of ${quota.name}`, needed, async () => {
+      const checked = await runCheck(`quota of ${quota.name}`, needed, async () => {
         const value = await serviceQuota(quota, region);
         isRead = true;
         const fix = `aws service-quotas request-service-quota-increase --service-code ${quota.service} --quota-code ${quota.code} --desired-value <number> --region ${region}`;

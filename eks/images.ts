@@ -54,7 +54,7 @@ export class PublishedImages extends pulumi.ComponentResource {
         {
           context: { location },
           dockerfile: { location: `${location}/Containerfile` },
-          ...(base === undefined ? {} : { buildArgs: { BASE: baseOf(references, base, image) } }),
+          ...(base === undefined ? {} : { buildArgs: { BASE: baseImageReference(references, base, image) } }),
           platforms: [`linux/${nodes}`],
           tags: [pulumi.interpolate`${repository}:${tag}`],
           registries: [{ address: repository, username: login.userName, password: pulumi.secret(login.password) }],
@@ -70,7 +70,7 @@ export class PublishedImages extends pulumi.ComponentResource {
   }
 }
 
-function baseOf(
+function baseImageReference(
   references: Readonly<Record<string, pulumi.Output<string>>>,
   base: string,
   image: string,

@@ -34,7 +34,7 @@ export class EksIngress extends pulumi.ComponentResource {
 
   constructor(resource: string, args: EksIngressArgs, opts?: pulumi.ComponentResourceOptions) {
     super("orrery:eks:EksIngress", resource, {}, opts);
-    const scope: Scope = { resource, ...args, options: { parent: this, dependsOn: [...args.needed] } };
+    const scope: IngressScope = { resource, ...args, options: { parent: this, dependsOn: [...args.needed] } };
     const namespace = new k8s.core.v1.Namespace(
       `${resource}-namespace`,
       {
@@ -57,7 +57,7 @@ export class EksIngress extends pulumi.ComponentResource {
   }
 }
 
-interface Scope extends EksIngressArgs {
+interface IngressScope extends EksIngressArgs {
   readonly resource: string;
   readonly options: pulumi.CustomResourceOptions;
 }
@@ -68,7 +68,7 @@ const labels = { "app.kubernetes.io/name": name, "app.kubernetes.io/managed-by":
  * Creates the controller's ServiceAccount, which can only read the objects needed for routing and update the status of
  * Ingress objects.
  */
-function createAccount({ resource, options }: Scope, namespace: pulumi.Output<string>): pulumi.Output<string> {
+function createAccount({ resource, options }: IngressScope, namespace: pulumi.Output<string>): pulumi.Output<string> {
   const account = new k8s.core.v1.ServiceAccount(
     `${resource}-account`,
     { metadata: { name, namespace, labels }, automountServiceAccountToken: false },
@@ -101,7 +101,7 @@ function createAccount({ resource, options }: Scope, namespace: pulumi.Output<st
 }
 
 function createController(
-  { resource, options }: Scope,
+  { resource, options }: IngressScope,
   namespace: pulumi.Output<string>,
   account: pulumi.Output<string>,
 ): void {
@@ -159,7 +159,7 @@ function createController(
 }
 
 function createLoadBalancer(
-  { resource, settings, options }: Scope,
+  { resource, settings, options }: IngressScope,
   namespace: pulumi.Output<string>,
 ): pulumi.Output<string> {
   const annotation = (key: string) => `service.beta.kubernetes.io/aws-load-balancer-${key}`;

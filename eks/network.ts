@@ -7,12 +7,12 @@ import { RouteTableAssociation } from "@pulumi/aws/ec2/routeTableAssociation.js"
 import { Subnet } from "@pulumi/aws/ec2/subnet.js";
 import { Vpc } from "@pulumi/aws/ec2/vpc.js";
 import * as pulumi from "@pulumi/pulumi";
-import type { AccountFacts } from "./account.ts";
+import type { AwsAccountInfo } from "./account.ts";
 import { controlPlaneSubnet, vpcCidr } from "./addresses.ts";
 
 const anywhere = "0.0.0.0/0";
 
-export interface EksNetworkArgs extends Pick<AccountFacts, "zones"> {
+export interface EksNetworkArgs extends Pick<AwsAccountInfo, "zones"> {
   readonly region: string;
 }
 

@@ -9,7 +9,7 @@ import { OrreryHome } from "../toolchain/home.ts";
  * The EKS cluster that the target settings select, and Orrery's kubeconfig for it. The user's kubeconfig is not
  * modified.
  */
-export interface EksPlace {
+export interface EksLocation {
   readonly cluster: string;
   readonly region: string;
   readonly connection: TargetConnection;
@@ -29,7 +29,7 @@ export function withoutProfile(text: string): string {
   return stringify(config);
 }
 
-export function placeOf({ options }: TargetSettings): EksPlace {
+export function eksLocationOf({ options }: TargetSettings): EksLocation {
   const { cluster = "orrery", region = "" } = options;
   const kubeconfig = join(OrreryHome.fromEnvironment().root, "eks", region, cluster, "kubeconfig");
   return { cluster, region, connection: { name: "eks", kubeconfig, context: `eks-${cluster}` } };

@@ -3,7 +3,7 @@ import { Provider } from "@pulumi/aws/provider.js";
 import type { Region } from "@pulumi/aws/types/enums/index.js";
 import * as pulumi from "@pulumi/pulumi";
 import { readContexts } from "../images/contexts.ts";
-import { accountFacts } from "./account.ts";
+import { fetchAccountInfo } from "./account.ts";
 import { requireNoVolumes } from "./aws.ts";
 import { EksCluster } from "./cluster.ts";
 import { describeCost } from "./cost.ts";
@@ -28,7 +28,7 @@ const provider = new Provider("aws", {
 });
 const { name, region, contexts: folder } = parsed.data;
 const contexts = folder === undefined ? [] : await readContexts(folder);
-const { zones, partition } = await accountFacts(parsed.data, { provider });
+const { zones, partition } = await fetchAccountInfo(parsed.data, { provider });
 const network = new EksNetwork("network", { region, zones }, { provider });
 const beforeDeletion = new pulumi.ResourceHook("no-volumes-left", () => requireNoVolumes(name, region));
 const cluster = new EksCluster(

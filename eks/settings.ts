@@ -81,7 +81,7 @@ export function architectureOf(instanceType: string): "amd64" | "arm64" {
 }
 
 /** Returns the EKS support tier of a Kubernetes version. Extended support costs more. */
-export const supportOf = (kubernetes: string): "STANDARD" | "EXTENDED" =>
+export const supportTierOf = (kubernetes: string): "STANDARD" | "EXTENDED" =>
   Number(kubernetes.split(".")[1]) < oldestStandardMinor ? "EXTENDED" : "STANDARD";
 
 /** Returns the tags for every resource: the cluster name, the owner, the lifetime and the managing tool. */

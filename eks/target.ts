@@ -1,10 +1,10 @@
 import { requireImages } from "../targets/images.ts";
 import type { TargetProgram, TargetTraits } from "../targets/module.ts";
-import { traitsIn } from "../targets/options.ts";
-import { keptProvider } from "../targets/program-parts.ts";
+import { traitsFromOptions } from "../targets/options.ts";
+import { managedKubeconfigProvider } from "../targets/program-parts.ts";
 import { apiServerRange, controlPlaneCidr } from "./addresses.ts";
 import { stackCost } from "./cost.ts";
-import { placeOf, withoutProfile } from "./place.ts";
+import { eksLocationOf, withoutProfile } from "./place.ts";
 
 const traits: TargetProgram["traits"] = (options): TargetTraits => ({
   name: "eks",
@@ -12,7 +12,7 @@ const traits: TargetProgram["traits"] = (options): TargetTraits => ({
   serviceCidr: "172.20.0.0/16",
   apiServerCidr: controlPlaneCidr,
   pullsImages: true,
-  ...traitsIn(options),
+  ...traitsFromOptions(options),
 });
 
 /** The Pulumi side of the `eks` target, for a cluster that the stack in this folder created. */
@@ -20,8 +20,8 @@ export const eksProgram: TargetProgram = {
   traits,
   costPerHour: stackCost,
   create: async (settings, names) => {
-    const { connection } = placeOf(settings);
-    const provider = await keptProvider(connection, withoutProfile);
+    const { connection } = eksLocationOf(settings);
+    const provider = await managedKubeconfigProvider(connection, withoutProfile);
     // The import is lazy because the Kubernetes client is slow to load.
     const { apiServerAddresses } = await import("../targets/api-server.ts");
     return {

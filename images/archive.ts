@@ -14,7 +14,7 @@ export interface ImageArchive {
 }
 
 /** The folders, settings and callbacks for building the parts of an image. */
-export interface ImageWork {
+export interface ImageBuildContext {
   readonly home: OrreryHome;
   /** The target architecture, if one was requested. Only Docker can build for an architecture other than the host's. */
   readonly architecture?: Architecture | undefined;

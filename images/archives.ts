@@ -1,16 +1,16 @@
 import { createHash, type Hash } from "node:crypto";
 import { mkdir, readdir, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
-import { formerName } from "../schema/images/folder-image.ts";
+import { legacyImageName } from "../schema/images/folder-image.ts";
 import { type Architecture, hostArchitecture, nodeArchitecture } from "../toolchain/architecture.ts";
 import { exists, ifMissing } from "../toolchain/files.ts";
 import { type OrreryHome, requireDiskSpace } from "../toolchain/home.ts";
 import { withLock } from "../toolchain/lock.ts";
 import { type Progress, runTask, silentProgress, type WorkOptions } from "../toolchain/progress.ts";
-import type { ImageArchive, ImageWork } from "./archive.ts";
+import type { ImageArchive, ImageBuildContext } from "./archive.ts";
 import { buildFileOf, lastStageOf } from "./build-file.ts";
 import { hashContext } from "./folder.ts";
-import { fingerprint } from "./parts.ts";
+import { partFingerprint } from "./parts.ts";
 import { type ImageName, recipeOf } from "./table.ts";
 
 /** An image that has been built. */
@@ -19,10 +19,10 @@ export interface BuiltImage extends ImageArchive {
   readonly name: ImageName;
 }
 
-export type BuildOptions = WorkOptions & Pick<ImageWork, "architecture">;
+export type BuildOptions = WorkOptions & Pick<ImageBuildContext, "architecture">;
 
 /** Builds an image into the file `archive`, using either the host's tools or Docker. */
-export type ImageBuilder = (image: BuiltImage, archive: string, work: ImageWork) => Promise<void>;
+export type ImageBuilder = (image: BuiltImage, archive: string, work: ImageBuildContext) => Promise<void>;
 
 /**
  * Builds the named images that are not cached yet. An image's tag is a hash of all its inputs, so the same content is
@@ -42,7 +42,7 @@ export async function ensureImages(
   for (const name of names) {
     const image = await describeImage(home, name, architecture);
     built.push(image);
-    if (await isThere(image.archive)) continue;
+    if (await touchIfExists(image.archive)) continue;
     const onWait = (holder: string) => progress.note(`image ${name}: waiting for the build of ${holder}`);
     const work = { progress, signal, architecture };
     await withLock(lockOf(home), () => build(home, builder, image, work), { signal, onWait });
@@ -51,7 +51,7 @@ export async function ensureImages(
 }
 
 /** Returns true if the archive exists, and updates its modification time to mark it as recently used. */
-async function isThere(archive: string): Promise<boolean> {
+async function touchIfExists(archive: string): Promise<boolean> {
   const now = new Date();
   await utimes(archive, now, now).catch(() => undefined); // The file may belong to another user.
   return await exists(archive);
@@ -75,7 +75,7 @@ async function build(
     await rm(unfinished, { force: true });
     await builder(image, unfinished, { home, signal, architecture, onCompile });
     await rename(unfinished, image.archive);
-    await removeOlder(home, image);
+    await removeOldVersions(home, image);
   };
   await runTask(progress, task, write, { detail: () => image.reference });
 }
@@ -92,15 +92,15 @@ async function removeContexts(folder: string): Promise<void> {
  * the cache and need different versions.
  */
 const versionsKept = 2;
-const keptMs = 3_600_000;
+const minRetentionMs = 3_600_000;
 
 /** Removes old versions of an image from the cache. Clusters that still run an old version have their own copy. */
-async function removeOlder(home: OrreryHome, image: BuiltImage): Promise<void> {
+async function removeOldVersions(home: OrreryHome, image: BuiltImage): Promise<void> {
   const names = (await readdir(home.images)).filter((file) => isArchiveOf(image.name, file));
   const paths = names.map((name) => join(home.images, name));
   const versions = await Promise.all(paths.map(async (path) => ({ path, usedMs: (await stat(path)).mtimeMs })));
   const older = versions.toSorted((one, other) => other.usedMs - one.usedMs).slice(versionsKept);
-  for (const { path, usedMs } of older) if (usedMs < Date.now() - keptMs) await rm(path, { force: true });
+  for (const { path, usedMs } of older) if (usedMs < Date.now() - minRetentionMs) await rm(path, { force: true });
 }
 
 /** Returns the names of the images that have not been built from the current sources. */
@@ -113,7 +113,7 @@ export async function imagesToBuild(home: OrreryHome, names: readonly ImageName[
 }
 
 /** Returns the names of the images for which any version has been built on this machine. */
-export async function builtBefore(home: OrreryHome, names: readonly string[]): Promise<string[]> {
+export async function previouslyBuiltImages(home: OrreryHome, names: readonly string[]): Promise<string[]> {
   const archives = await ifMissing(readdir(home.images), []);
   return names.filter((name) => archives.some((file) => isArchiveOf(name, file)));
 }
@@ -124,7 +124,7 @@ export async function builtBefore(home: OrreryHome, names: readonly string[]): P
  */
 function isArchiveOf(name: string, file: string): boolean {
   const found = /^(.+)-[0-9a-f]{12}\.tar$/.exec(file)?.[1];
-  return found === name || found === formerName(name);
+  return found === name || found === legacyImageName(name);
 }
 
 /** Returns the reference that each image will have once it is built. */
@@ -149,7 +149,7 @@ export async function describeImage(
     reference: `orrery.dev/${known}:${tag}`,
     archive: join(home.images, `${known}-${tag}.tar`),
   });
-  const former = named(formerName(name));
+  const former = named(legacyImageName(name));
   return (await exists(former.archive)) ? former : named(name);
 }
 
@@ -157,31 +157,31 @@ export async function describeImage(
  * A cache of the tags of Orrery's built-in images. A command needs the tags in every step, but hashes the sources only
  * once.
  */
-const ownTags = new Map<string, Promise<string>>();
+const tagCache = new Map<string, Promise<string>>();
 
 /** Returns an image's tag, which is a hash of all its inputs and does not depend on the builder. */
 export async function contentTag(name: ImageName, architecture = hostArchitecture()): Promise<string> {
   const { context, parts } = recipeOf(name);
-  if (context !== undefined) return shorten(hashFor(architecture).update(await hashContext(context)));
+  if (context !== undefined) return shortDigest(hashFor(architecture).update(await hashContext(context)));
   // User files can change at any time, so this tag is not cached.
-  if (parts.some(({ kind }) => kind === "local")) return await ownTag(name, architecture);
+  if (parts.some(({ kind }) => kind === "local")) return await computeTag(name, architecture);
   const key = `${name} ${architecture}`;
-  const tag = ownTags.get(key) ?? ownTag(name, architecture);
-  ownTags.set(key, tag);
+  const tag = tagCache.get(key) ?? computeTag(name, architecture);
+  tagCache.set(key, tag);
   return await tag;
 }
 
-async function ownTag(name: ImageName, architecture: Architecture): Promise<string> {
+async function computeTag(name: ImageName, architecture: Architecture): Promise<string> {
   const spec = recipeOf(name);
   const hash = hashFor(architecture);
   if (spec.base !== undefined) hash.update(await contentTag(spec.base, architecture));
   hash.update(await buildFileOf(name, architecture)).update(await lastStageOf(name));
-  for (const part of spec.parts) hash.update(`\0${part.to}\0${await fingerprint(part)}`);
-  return shorten(hash);
+  for (const part of spec.parts) hash.update(`\0${part.to}\0${await partFingerprint(part)}`);
+  return shortDigest(hash);
 }
 
 const hashFor = (architecture: Architecture): Hash => createHash("sha256").update(nodeArchitecture(architecture));
-const shorten = (hash: Hash): string => hash.digest("hex").slice(0, 12);
+const shortDigest = (hash: Hash): string => hash.digest("hex").slice(0, 12);
 
 function lockOf(home: OrreryHome): string {
   const id = createHash("sha256").update(home.images).digest("hex").slice(0, 10);

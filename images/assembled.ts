@@ -1,11 +1,11 @@
 import { cp, lstat, mkdir, readdir, realpath, stat, symlink } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { messageOf, refusal } from "../schema/errors.ts";
+import { messageOf, fileInputError } from "../schema/errors.ts";
 import { type Assembly, goProgramName } from "../schema/images/assembled-image.ts";
 import { run } from "../toolchain/exec.ts";
 import { ifMissing } from "../toolchain/files.ts";
 import { unpackPackages } from "../toolchain/install/packages.ts";
-import type { ImageWork } from "./archive.ts";
+import type { ImageBuildContext } from "./archive.ts";
 import { condaPrefix } from "./conda.ts";
 import { hashFiles } from "./folder.ts";
 
@@ -47,7 +47,7 @@ export function assembledRecipe({ go, conda, files = {}, ...others }: Assembly) 
 }
 
 /** Adds busybox and its commands to an image's root folder, and links any missing script interpreters to it. */
-export async function placeBusybox(root: string, { home, signal }: ImageWork): Promise<void> {
+export async function placeBusybox(root: string, { home, signal }: ImageBuildContext): Promise<void> {
   const busybox = join(await unpackPackages(home, ["busybox-static"], { signal }), "bin/busybox");
   await cp(busybox, join(root, "busybox/busybox"));
   for (const command of (await run(busybox, ["--list"], { signal })).trim().split("\n")) {
@@ -64,7 +64,7 @@ export async function placeBusybox(root: string, { home, signal }: ImageWork): P
  *
  * @throws InputError if the path cannot be read
  */
-export async function hashLocal(source: string): Promise<string> {
+export async function hashUserFiles(source: string): Promise<string> {
   try {
     const path = await realpath(source);
     const info = await stat(path);
@@ -73,6 +73,6 @@ export async function hashLocal(source: string): Promise<string> {
     return await hashFiles(dirname(path), [basename(path)]);
   } catch (error) {
     const fix = "Paths are relative to the experiment's folder. If a build produces the file, run that build first.";
-    throw refusal("network.image.files", `${source} cannot be added to the image: ${messageOf(error)}.`, fix);
+    throw fileInputError("network.image.files", `${source} cannot be added to the image: ${messageOf(error)}.`, fix);
   }
 }

@@ -49,6 +49,6 @@ async function readBuildFile(name: ImageName): Promise<string> {
 }
 
 /** Returns the registry images that a Containerfile is based on. */
-export function imagesIn(buildFile: string): string[] {
+export function baseImagesIn(buildFile: string): string[] {
   return [...buildFile.matchAll(/^(?:ARG \w+=|FROM )(\S+@sha256:\S+|\S+\.\w+\/\S+)/gm)].map(([, image = ""]) => image);
 }

@@ -4,14 +4,14 @@ import { EnvironmentError, messageOf } from "../schema/errors.ts";
 import { exec } from "../toolchain/exec.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
 import { requireGo } from "../toolchain/install/go-build.ts";
-import { takesOverlay } from "../toolchain/overlay.ts";
+import { supportsOverlay } from "../toolchain/overlay.ts";
 import { runTask, silentProgress, type WorkOptions } from "../toolchain/progress.ts";
 import { resolveTools } from "../toolchain/toolchain.ts";
-import { userNamespaceFix, userNamespaceRefusal } from "../toolchain/user-namespaces.ts";
+import { userNamespaceFix, userNamespaceProblem } from "../toolchain/user-namespaces.ts";
 import { type ToolName, tools } from "../toolchain/versions.ts";
 import {
   type BuiltImage,
-  builtBefore,
+  previouslyBuiltImages,
   describeImage,
   ensureImages,
   type ImageBuilder,
@@ -21,7 +21,7 @@ import { lastStageOf } from "./build-file.ts";
 import { runBuildah } from "./buildah.ts";
 import { cargoBuild, requireRust } from "./cargo.ts";
 import { buildDockerfile } from "./dockerfile.ts";
-import { type PartContext, place } from "./parts.ts";
+import { type PartContext, addPartToContext } from "./parts.ts";
 import { type ImageName, recipeOf } from "./table.ts";
 
 interface BuildContext extends PartContext {
@@ -34,7 +34,7 @@ const toolNames = Object.keys(tools) as ToolName[];
 /**
  * Builds the named images that are not cached yet, using the host's compilers and buildah.
  *
- * @param tools The toolchain, which must include buildah and the tools from {@link toolsIn}.
+ * @param tools The toolchain, which must include buildah and the tools from {@link toolsForImages}.
  * @returns the reference and archive of each image, in the order of `names`
  * @throws EnvironmentError if a compiler is missing
  */
@@ -49,15 +49,15 @@ export async function buildImages(
       ...work,
       program: (name) => tools.path(name),
       buildah: tools.path("buildah"),
-      driver: (await takesOverlay(home.images)) ? "overlay" : "vfs",
+      driver: (await supportsOverlay(home.images)) ? "overlay" : "vfs",
     };
-    const refusal = await userNamespaceRefusal();
+    const refusal = await userNamespaceProblem();
     if (refusal !== undefined) {
       throw new EnvironmentError(`This user cannot build images: no user namespace: ${refusal}.`, userNamespaceFix);
     }
-    await intoStorage(image, context);
+    await buildIntoStorage(image, context);
     await buildah(context, ["push", "--quiet", image.reference, `docker-archive:${archive}:${image.reference}`]);
-    await emptyStorage(context);
+    await pruneStorage(context);
   };
   return await ensureImages(home, build, names, options);
 }
@@ -68,7 +68,7 @@ export async function buildImages(
  * @throws EnvironmentError if a compiler is missing
  */
 export async function requireCompilers(home: OrreryHome, names: readonly ImageName[]): Promise<void> {
-  const built = await builtBefore(home, names);
+  const built = await previouslyBuiltImages(home, names);
   for (const name of names) {
     if (built.includes(name)) continue;
     const spec = recipeOf(name);
@@ -98,33 +98,33 @@ export async function compileAhead(
 }
 
 /** Returns true if the image contains one of Orrery's Rust programs. */
-export const isRust = (name: ImageName): boolean => recipeOf(name).parts.some(({ kind }) => kind === "cargo");
+export const hasRustProgram = (name: ImageName): boolean => recipeOf(name).parts.some(({ kind }) => kind === "cargo");
 
 /** Returns the tools whose programs are in the named images. {@link buildImages} needs them in addition to buildah. */
-export function toolsIn(names: readonly ImageName[]): ToolName[] {
+export function toolsForImages(names: readonly ImageName[]): ToolName[] {
   const parts = names.flatMap((name) => recipeOf(name).parts);
   const held = parts.flatMap((part) => (part.kind === "tool" ? [part.program] : []));
   return toolNames.filter((tool) => tools[tool].programs.some((program) => held.includes(program)));
 }
 
 /** Builds an image into buildah's storage, after building its base image if that is missing. */
-async function intoStorage(image: BuiltImage, context: BuildContext): Promise<void> {
+async function buildIntoStorage(image: BuiltImage, context: BuildContext): Promise<void> {
   const spec = recipeOf(image.name);
   if (spec.context !== undefined) {
     const dockerfile = { file: spec.buildFile, folder: spec.context, tag: image.reference };
     const runc = async () => (await resolveTools(context.home, ["runc"], { signal: context.signal })).path("runc");
-    return await buildDockerfile(dockerfile, { ...context, storage: storage(context), runc });
+    return await buildDockerfile(dockerfile, { ...context, storage: storageArguments(context), runc });
   }
   const args: string[] = [];
   if (spec.base !== undefined) {
     const base = await describeImage(context.home, spec.base);
-    const present = await exec(context.buildah, [...storage(context), "inspect", "--type", "image", base.reference]);
-    if (present.code !== 0) await intoStorage(base, context);
+    const present = await exec(context.buildah, [...storageArguments(context), "inspect", "--type", "image", base.reference]);
+    if (present.code !== 0) await buildIntoStorage(base, context);
     args.push("--build-arg", `BASE=${base.reference}`);
   }
   const folder = await mkdtemp(join(context.home.images, "context-"));
   try {
-    for (const part of spec.parts) await place(part, folder, context);
+    for (const part of spec.parts) await addPartToContext(part, folder, context);
     const file = join(folder, "Containerfile");
     await writeFile(file, await lastStageOf(image.name));
     // A fixed timestamp makes the layers reproducible. The OCI format is used because the Docker format records the
@@ -137,7 +137,7 @@ async function intoStorage(image: BuiltImage, context: BuildContext): Promise<vo
 }
 
 /** Removes all images except the base image from buildah's storage, because they are already saved as archives. */
-async function emptyStorage(context: BuildContext): Promise<void> {
+async function pruneStorage(context: BuildContext): Promise<void> {
   const base = await describeImage(context.home, "base");
   const listed = await buildah(context, ["images", "--all", "--format", "{{.ID}} {{.Name}}:{{.Tag}}"]);
   for (const line of listed.split("\n")) {
@@ -146,13 +146,13 @@ async function emptyStorage(context: BuildContext): Promise<void> {
   }
 }
 
-function storage({ home, driver }: BuildContext): string[] {
+function storageArguments({ home, driver }: BuildContext): string[] {
   const folders = ["--root", join(home.images, `storage-${driver}`), "--runroot", join(home.images, "run")];
   return [...folders, "--storage-driver", driver];
 }
 
 const buildah = async (context: BuildContext, args: readonly string[]): Promise<string> =>
-  await runBuildah(context.buildah, storage(context), args, context.signal).catch((error: unknown) => {
+  await runBuildah(context.buildah, storageArguments(context), args, context.signal).catch((error: unknown) => {
     context.signal?.throwIfAborted();
     throw new EnvironmentError(messageOf(error), "Run `orrery doctor` to check that this machine can build images.");
   });

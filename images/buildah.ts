@@ -10,7 +10,7 @@ export const unsignedPolicy = join(sourceRoot, "images/policy.json");
 /**
  * The paths that buildah searches for a trust policy. If buildah was unpacked instead of installed, neither may exist.
  */
-const policies = ["/etc/containers/policy.json", join(homedir(), ".config/containers/policy.json")];
+const policyPaths = ["/etc/containers/policy.json", join(homedir(), ".config/containers/policy.json")];
 
 /**
  * Runs a buildah command.
@@ -23,8 +23,8 @@ export async function runBuildah(
   [command = "", ...args]: readonly string[],
   signal: AbortSignal | undefined,
 ): Promise<string> {
-  const isChecked = ["build", "pull", "push"].includes(command) && !policies.some((path) => existsSync(path));
-  const policy = isChecked ? ["--signature-policy", unsignedPolicy] : [];
+  const needsPolicy = ["build", "pull", "push"].includes(command) && !policyPaths.some((path) => existsSync(path));
+  const policy = needsPolicy ? ["--signature-policy", unsignedPolicy] : [];
   const env = { ...process.env, BUILDAH_ISOLATION: "chroot" };
   return await run(program, [...storage, command, ...policy, ...args], { env, signal });
 }

@@ -7,7 +7,7 @@ import { findProgram } from "../toolchain/find-program.ts";
 import { withLock } from "../toolchain/lock.ts";
 import { rustUser } from "../toolchain/rust-user.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
-import type { ImageWork } from "./archive.ts";
+import type { ImageBuildContext } from "./archive.ts";
 
 /**
  * Builds one program of a crate for the host system, whose libraries the base image also uses.
@@ -15,7 +15,7 @@ import type { ImageWork } from "./archive.ts";
  * @param crate The crate's folder, relative to the project root.
  * @returns the path of the program
  */
-export async function cargoBuild(crate: string, program: string, work: ImageWork): Promise<string> {
+export async function cargoBuild(crate: string, program: string, work: ImageBuildContext): Promise<string> {
   await requireRust(crate);
   const manifest = join(sourceRoot, crate, "Cargo.toml");
   const { home, ...user } = await rustUser(process.env);
@@ -30,8 +30,8 @@ export async function cargoBuild(crate: string, program: string, work: ImageWork
   const { signal } = work;
   const options = { ...user, env: { ...user.env, CARGO_TARGET_DIR: target }, signal };
   const build = async () => {
-    if (home !== undefined) await giveBack(join(home, ".cargo"), options);
-    await forgetOtherClones(manifest, target, options);
+    if (home !== undefined) await restoreUserOwnership(join(home, ".cargo"), options);
+    await cleanIfBuiltFromOtherClone(manifest, target, options);
     await run("cargo", args, { ...options, onLine });
   };
   await withLock(join(work.home.locks, `cargo-${basename(crate)}`), build, { signal });
@@ -42,7 +42,7 @@ export async function cargoBuild(crate: string, program: string, work: ImageWork
  * Transfers ownership of files that cargo created as root back to the user, whose cargo could not modify them
  * otherwise.
  */
-async function giveBack(folder: string, { uid, gid, signal }: ExecOptions): Promise<void> {
+async function restoreUserOwnership(folder: string, { uid, gid, signal }: ExecOptions): Promise<void> {
   const chown = ["-exec", "chown", "--no-dereference", `${uid}:${gid}`, "{}", "+"];
   await run("find", [folder, "-xdev", "-user", "root", ...chown], { signal });
 }
@@ -51,9 +51,9 @@ async function giveBack(folder: string, { uid, gid, signal }: ExecOptions): Prom
  * Cleans the crate if it was last built from another clone of the project. Clones share the target folder, and Cargo
  * would reuse the other clone's binary if it is newer than the sources in this clone.
  */
-async function forgetOtherClones(manifest: string, target: string, options: ExecOptions): Promise<void> {
-  const note = join(target, "built-from");
-  const last = await ifMissing(readFile(note, "utf8"), undefined);
+async function cleanIfBuiltFromOtherClone(manifest: string, target: string, options: ExecOptions): Promise<void> {
+  const markerFile = join(target, "built-from");
+  const last = await ifMissing(readFile(markerFile, "utf8"), undefined);
   if (last === manifest) return;
   await run("mkdir", ["-p", target], options);
   if ((await readdir(target)).includes("release")) {
@@ -61,8 +61,8 @@ async function forgetOtherClones(manifest: string, target: string, options: Exec
     if (name === undefined) throw new Error(`${manifest} must declare the crate's name`);
     await run("cargo", ["clean", "--release", "--locked", "--manifest-path", manifest, "--package", name], options);
   }
-  await writeFile(note, manifest);
-  if (options.uid !== undefined && options.gid !== undefined) await chown(note, options.uid, options.gid);
+  await writeFile(markerFile, manifest);
+  if (options.uid !== undefined && options.gid !== undefined) await chown(markerFile, options.uid, options.gid);
 }
 
 /**

@@ -3,19 +3,19 @@ import { dirname, join } from "node:path";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
 import { hostArchitecture } from "../toolchain/architecture.ts";
 import { run } from "../toolchain/exec.ts";
-import type { ImageWork } from "./archive.ts";
+import type { ImageBuildContext } from "./archive.ts";
 
 /** The installation prefix of conda packages in an image. Its `bin` folder is on the PATH. */
 export const condaPrefix = "/usr/local";
 
 /** Folders that are not needed at run time. */
-const unused = ["include", "man", "share/doc", "share/man"];
+const unusedFolders = ["include", "man", "share/doc", "share/man"];
 
 /**
  * Variables that make the conda solver target Debian 12, which Docker-built images are based on. By default, the solver
  * targets the host: macOS has no glibc, and a recent Linux allows builds that are too new for the image.
  */
-export const dockerImageSystem = { CONDA_OVERRIDE_GLIBC: "2.36", CONDA_OVERRIDE_LINUX: "4.18" };
+export const dockerCondaOverrides = { CONDA_OVERRIDE_GLIBC: "2.36", CONDA_OVERRIDE_LINUX: "4.18" };
 
 /**
  * Installs Linux packages from conda-forge with their dependencies into a folder, for use at {@link condaPrefix}.
@@ -26,7 +26,7 @@ export const dockerImageSystem = { CONDA_OVERRIDE_GLIBC: "2.36", CONDA_OVERRIDE_
 export async function placeConda(
   packages: readonly string[],
   folder: string,
-  { signal, architecture = hostArchitecture() }: ImageWork,
+  { signal, architecture = hostArchitecture() }: ImageBuildContext,
   system: NodeJS.ProcessEnv = {},
 ): Promise<void> {
   const cache = `${folder}-cache`;
@@ -50,5 +50,5 @@ export async function placeConda(
   } finally {
     await rm(cache, { recursive: true, force: true });
   }
-  for (const name of unused) await rm(join(folder, name), { recursive: true, force: true });
+  for (const name of unusedFolders) await rm(join(folder, name), { recursive: true, force: true });
 }

@@ -1,13 +1,13 @@
 import { cp, mkdir, readFile, realpath, rm, writeFile } from "node:fs/promises";
 import { join, relative, sep } from "node:path";
 import { z } from "zod";
-import { EnvironmentError, messageOf, refusal } from "../schema/errors.ts";
+import { EnvironmentError, messageOf, fileInputError } from "../schema/errors.ts";
 import { hostArchitecture } from "../toolchain/architecture.ts";
-import type { ImageWork } from "./archive.ts";
+import type { ImageBuildContext } from "./archive.ts";
 import { contentTag } from "./archives.ts";
 import { buildFileOf } from "./build-file.ts";
-import { buildFileIn } from "./folder.ts";
-import { placeSources } from "./parts.ts";
+import { findDockerfile } from "./folder.ts";
+import { addPartSourcesToContext } from "./parts.ts";
 import { type ImageName, images, recipeOf } from "./table.ts";
 
 const listFile = "contexts.json";
@@ -38,14 +38,14 @@ export type ContextList = z.output<typeof contextListSchema>;
 export async function writeContexts(
   names: readonly ImageName[],
   folder: string,
-  work: ImageWork,
+  work: ImageBuildContext,
 ): Promise<ContextList> {
   const list: ContextList = [];
   const arch = work.architecture ?? hostArchitecture();
   for (const { context } of names.map(recipeOf)) {
     if (context === undefined || relative(context, folder).split(sep)[0] === "..") continue;
     const rule = `${folder} is inside ${context}, from which an image is built.`;
-    throw refusal("--output", rule, "Choose a folder outside it.");
+    throw fileInputError("--output", rule, "Choose a folder outside it.");
   }
   for (const name of names) {
     const target = join(folder, name);
@@ -60,21 +60,21 @@ export async function writeContexts(
 }
 
 /** Writes a build context into an empty folder: a self-contained Containerfile and the files that it copies. */
-export async function writeContext(name: ImageName, folder: string, work: ImageWork): Promise<void> {
+export async function writeContext(name: ImageName, folder: string, work: ImageBuildContext): Promise<void> {
   const { base, parts, context } = recipeOf(name);
   if (context !== undefined) return await copyContext(context, folder);
   const buildFile = await buildFileOf(name, work.architecture);
   await writeFile(join(folder, "Containerfile"), buildFile);
   const all = [...(base === undefined ? [] : images[base].parts), ...parts];
   if (!buildFile.includes("COPY ")) return; // The upstream image is used unchanged.
-  for (const part of all) await placeSources(part, folder, work);
+  for (const part of all) await addPartSourcesToContext(part, folder, work);
 }
 
 /** Copies a user's folder, with its Dockerfile as the Containerfile. */
 async function copyContext(context: string, folder: string): Promise<void> {
   await cp(await realpath(context), folder, { recursive: true, verbatimSymlinks: true });
   await rm(join(folder, "Containerfile"), { force: true });
-  await writeFile(join(folder, "Containerfile"), await readFile(buildFileIn(context)));
+  await writeFile(join(folder, "Containerfile"), await readFile(findDockerfile(context)));
 }
 
 /**

@@ -5,12 +5,12 @@ import { EnvironmentError } from "../schema/errors.ts";
 import { docker, ensureImage, lastLine } from "../toolchain/docker-engine.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
 import { runTask, silentProgress, type WorkOptions } from "../toolchain/progress.ts";
-import type { ImageWork } from "./archive.ts";
+import type { ImageBuildContext } from "./archive.ts";
 import { type BuildOptions, type BuiltImage, ensureImages, imagesToBuild } from "./archives.ts";
-import { buildFileOf, imagesIn } from "./build-file.ts";
+import { buildFileOf, baseImagesIn } from "./build-file.ts";
 import { writeContext } from "./contexts.ts";
 import { dockerfileFailure } from "./dockerfile.ts";
-import { type PushedImage, type Registry, refused, taggedIn } from "./registry.ts";
+import { type PushedImage, type Registry, registryError, taggedReferenceIn } from "./registry.ts";
 import { type ImageName, recipeOf } from "./table.ts";
 
 /**
@@ -38,7 +38,7 @@ export async function pullCompilers(
   { progress = silentProgress, signal }: WorkOptions,
 ): Promise<string | undefined> {
   const files = await Promise.all((await imagesToBuild(home, names)).map((name) => buildFileOf(name)));
-  for (const reference of new Set(files.flatMap(imagesIn))) {
+  for (const reference of new Set(files.flatMap(baseImagesIn))) {
     const problem = await ensureImage(reference, { progress, signal });
     if (problem !== undefined) return `${reference} cannot be pulled: ${problem}`;
   }
@@ -54,11 +54,11 @@ export async function pushWithDocker(
   const pushed: PushedImage[] = [];
   const command = async (...args: string[]): Promise<string> => {
     const result = await docker(args, { signal });
-    if (result.code !== 0) throw refused(registry, new Error(lastLine(result)));
+    if (result.code !== 0) throw registryError(registry, new Error(lastLine(result)));
     return result.stdout;
   };
   for (const image of images) {
-    const tagged = taggedIn(registry, image);
+    const tagged = taggedReferenceIn(registry, image);
     const push = async () => {
       await command("load", "--input", image.archive);
       await command("tag", image.reference, tagged);
@@ -73,7 +73,7 @@ export async function pushWithDocker(
   return pushed;
 }
 
-async function build(image: BuiltImage, archive: string, work: ImageWork): Promise<void> {
+async function build(image: BuiltImage, archive: string, work: ImageBuildContext): Promise<void> {
   const { home, signal, architecture, onCompile } = work;
   const { name, reference } = image;
   const { context, buildFile } = recipeOf(name);
@@ -92,16 +92,16 @@ async function build(image: BuiltImage, archive: string, work: ImageWork): Promi
     const file = context === undefined ? join(folder, "Containerfile") : buildFile;
     const built = await docker([...command, "--tag", reference, "--file", file, context ?? folder], { signal, onLine });
     const output = `${built.stdout}\n${built.stderr}`;
-    if (built.code !== 0) throw context === undefined ? failure(name, output) : dockerfileFailure(file, output);
+    if (built.code !== 0) throw context === undefined ? dockerBuildError(name, output) : dockerfileFailure(file, output);
     const saved = await docker(["save", "--output", archive, reference], { signal });
-    if (saved.code !== 0) throw failure(name, lastLine(saved));
+    if (saved.code !== 0) throw dockerBuildError(name, lastLine(saved));
     await docker(["rmi", "--no-prune", reference], { signal }); // The layers stay in Docker's build cache.
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 }
 
-function failure(name: string, output: string): EnvironmentError {
+function dockerBuildError(name: string, output: string): EnvironmentError {
   const tail = stripVTControlCharacters(output).trim().split("\n").slice(-12).join("\n");
   const fix = output.includes("exec format error")
     ? "Building for another architecture needs emulation: https://docs.docker.com/build/building/multi-platform/#qemu"

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { EnvironmentError } from "../schema/errors.ts";
-import { advise, type Check } from "../toolchain/doctor.ts";
+import { advisoryCheck, type Check } from "../toolchain/doctor.ts";
 import { exec } from "../toolchain/exec.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
 import { setsLibraryPath } from "../toolchain/install/wrappers.ts";
@@ -53,16 +53,16 @@ async function isolation({ buildah, runc }: Builder): Promise<string[]> {
   return ["--isolation", process.getuid?.() === 0 ? "oci" : "rootless", "--runtime", await runc(), "--network", "host"];
 }
 
-const shownLines = 12;
-const longestLine = 400;
+const maxShownLines = 12;
+const maxLineLength = 400;
 
 /** Returns the error for a failed build of a user's Dockerfile, with the last lines of the buildah or Docker output. */
 export function dockerfileFailure(file: string, output: string): EnvironmentError {
   const lines = stripVTControlCharacters(output)
     .split("\n")
     .filter((line) => line.trim() !== "" && !line.includes("Failed, retrying in"))
-    .slice(-shownLines)
-    .map((line) => `    ${line.length > longestLine ? `${line.slice(0, longestLine)}…` : line}`);
+    .slice(-maxShownLines)
+    .map((line) => `    ${line.length > maxLineLength ? `${line.slice(0, maxLineLength)}…` : line}`);
   const isPull = /creating build container|failed to resolve source metadata/.test(lines.at(-1) ?? "");
   const fix = isPull
     ? "The base image cannot be pulled. Check its name in FROM, your login, and that this machine reaches the registry."
@@ -76,7 +76,7 @@ export function dockerfileFailure(file: string, output: string): EnvironmentErro
  */
 export async function dockerfileCheck(home: OrreryHome): Promise<Check> {
   const result = (isGood: boolean, found: string) =>
-    advise("Dockerfile", isGood, found, "to build images from folders", checkFix);
+    advisoryCheck("Dockerfile", isGood, found, "to build images from folders", checkFix);
   const [buildah, busybox, runc] = await Promise.all(
     ["buildah", "busybox", "runc"].map(async (name) => (await locateTool(home, name))?.programs[name]),
   );

@@ -10,7 +10,7 @@ import { InputError } from "../schema/errors.ts";
  *
  * @throws InputError if the folder has neither
  */
-export function buildFileIn(folder: string): string {
+export function findDockerfile(folder: string): string {
   const file = ["Dockerfile", "Containerfile"].map((name) => join(folder, name)).find((path) => existsSync(path));
   if (file !== undefined) return file;
   const rule = `there is no Dockerfile in ${folder}.`;
@@ -26,7 +26,7 @@ export async function hashContext(folder: string, files?: readonly string[]): Pr
   const ignored = dockerignore.default();
   const list = join(folder, ".dockerignore");
   if (existsSync(list)) ignored.add(await readFile(list, "utf8"));
-  const hash = createHash("sha256").update(await readFile(buildFileIn(folder)));
+  const hash = createHash("sha256").update(await readFile(findDockerfile(folder)));
   const names = files?.slice() ?? (await readdir(folder, { recursive: true }));
   return await hashFiles(folder, ignored.filter(names), hash, files === undefined ? undefined : 0o100);
 }

@@ -14,7 +14,7 @@ export interface InstalledPackage {
 }
 
 /** A dependency that has not been resolved yet. */
-interface Need {
+interface PackageDependency {
   readonly name: string;
   readonly optional: boolean;
   /**
@@ -43,26 +43,26 @@ const manifestSchema = z.object({
 export async function packagesImportedBy(root: string, folders: readonly string[]): Promise<InstalledPackage[]> {
   const names = await Promise.all(folders.map((folder) => importedPackages(join(root, folder))));
   const found = new Map<string, InstalledPackage>();
-  let needs: Need[] = [...new Set(names.flatMap((some) => [...some]))].map((name) => ({
+  let needs: PackageDependency[] = [...new Set(names.flatMap((some) => [...some]))].map((name) => ({
     name,
     optional: false,
     from: root,
   }));
   // Resolve breadth-first, so that a package's direct dependencies are placed before a deeper dependency can shadow
   // them.
-  while (needs.length > 0) needs = (await Promise.all(needs.map(locate))).flatMap((one) => add(one, found));
+  while (needs.length > 0) needs = (await Promise.all(needs.map(resolveDependency))).flatMap((one) => addPackage(one, found));
   return [...found.values()].sort((a, b) => (a.place < b.place ? -1 : 1));
 }
 
 /** Adds a package to `found` unless it is already there, and returns its dependencies. */
-function add(located: Located | undefined, found: Map<string, InstalledPackage>): Need[] {
+function addPackage(located: ResolvedDependency | undefined, found: Map<string, InstalledPackage>): PackageDependency[] {
   if (located === undefined) return [];
   const { need, folder, manifest } = located;
-  const visible = placesFor(need)
+  const visible = lookupPathsOf(need)
     .map((place) => found.get(place))
     .find((one) => one !== undefined);
   if (visible?.folder === folder) return [];
-  const place = (visible === undefined ? need.name : placesFor(need)[0]) as string;
+  const place = (visible === undefined ? need.name : lookupPathsOf(need)[0]) as string;
   found.set(place, { name: manifest.name, version: manifest.version, folder, place });
   return Object.keys(manifest.dependencies).map((name) => {
     return { name, optional: name in manifest.optionalDependencies, from: folder, place };
@@ -70,7 +70,7 @@ function add(located: Located | undefined, found: Map<string, InstalledPackage>)
 }
 
 /** Returns the paths at which Node.js searches for a dependency, nearest first. */
-function placesFor({ name, place }: Need): string[] {
+function lookupPathsOf({ name, place }: PackageDependency): string[] {
   const holders = place?.split("/node_modules/") ?? [];
   return [
     ...holders.map((_, index) => [...holders.slice(0, holders.length - index), name].join("/node_modules/")),
@@ -78,14 +78,14 @@ function placesFor({ name, place }: Need): string[] {
   ];
 }
 
-interface Located {
-  readonly need: Need;
+interface ResolvedDependency {
+  readonly need: PackageDependency;
   readonly folder: string;
   readonly manifest: z.output<typeof manifestSchema>;
 }
 
 /** Resolves a package as Node.js does, in the nearest `node_modules` at or above the dependent's folder. */
-async function locate(need: Need): Promise<Located | undefined> {
+async function resolveDependency(need: PackageDependency): Promise<ResolvedDependency | undefined> {
   for (let above = need.from; ; above = dirname(above)) {
     const folder = join(above, "node_modules", need.name);
     const text = await readFile(join(folder, "package.json"), "utf8").catch((error: NodeJS.ErrnoException) => {

@@ -7,7 +7,7 @@ import { run } from "../toolchain/exec.ts";
 import { exists } from "../toolchain/files.ts";
 import { withLock } from "../toolchain/lock.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
-import type { ImageWork } from "./archive.ts";
+import type { ImageBuildContext } from "./archive.ts";
 
 /** A separate npm project whose packages an image runs: a folder with package.json and package-lock.json. */
 export interface NpmProject {
@@ -20,15 +20,15 @@ export interface NpmProject {
 }
 
 /** Matches files that are not needed at run time: source maps, type declarations, documentation and npm metadata. */
-const notRun = /(\.map|\.d\.[cm]?ts|\.tsbuildinfo|\.md|\.markdown)$|\/\.package-lock\.json$|\/\.bin$/;
+const unneededFilePattern = /(\.map|\.d\.[cm]?ts|\.tsbuildinfo|\.md|\.markdown)$|\/\.package-lock\.json$|\/\.bin$/;
 /** Matches prebuilt binaries for operating systems other than Linux. */
-const foreign = /\/prebuilds\/(?!linux-)/;
+const otherPlatformPattern = /\/prebuilds\/(?!linux-)/;
 /** Matches intermediate files of a native build: objects, archives, and Makefiles that contain host paths. */
-const buildRest = /^\/build\/(?!Release(\/[^/]+\.node)?$)/;
+const buildArtifactPattern = /^\/build\/(?!Release(\/[^/]+\.node)?$)/;
 
 /** Returns a hash that changes if the project's packages change, without installing them. */
 export async function projectFingerprint(part: NpmProject): Promise<string> {
-  const rules = [notRun, foreign, buildRest].map(({ source }) => source);
+  const rules = [unneededFilePattern, otherPlatformPattern, buildArtifactPattern].map(({ source }) => source);
   const hash = createHash("sha256").update(JSON.stringify([rules, part.except ?? []]));
   return hash.update(await installFingerprint(part)).digest("hex");
 }
@@ -45,13 +45,13 @@ async function installFingerprint(part: NpmProject, cpu: string = process.arch):
  *
  * @throws EnvironmentError if npm cannot fetch the packages or a native addon cannot be built
  */
-export async function placeProject(part: NpmProject, to: string, work: ImageWork): Promise<void> {
-  const modules = join(await installed(part, work), "node_modules");
+export async function copyNpmProject(part: NpmProject, to: string, work: ImageBuildContext): Promise<void> {
+  const modules = join(await ensureInstalled(part, work), "node_modules");
   const skipped = new Set((part.except ?? []).map((path) => join(modules, path)));
   await cp(modules, to, {
     recursive: true,
     verbatimSymlinks: true,
-    filter: (path) => !skipped.has(path) && !isLeftOut(path.slice(modules.length), part.rebuild),
+    filter: (path) => !skipped.has(path) && !isExcludedFromImage(path.slice(modules.length), part.rebuild),
   });
 }
 
@@ -59,14 +59,14 @@ export async function placeProject(part: NpmProject, to: string, work: ImageWork
  * Returns true if images exclude this path under node_modules. `rebuilt` is the `rebuild` list of the
  * {@link NpmProject}.
  */
-export function isLeftOut(path: string, rebuilt: readonly string[] = []): boolean {
+export function isExcludedFromImage(path: string, rebuilt: readonly string[] = []): boolean {
   const built = rebuilt.find((name) => path.startsWith(`/${name}/`));
-  if (built !== undefined && buildRest.test(path.slice(built.length + 1))) return true;
-  return notRun.test(path) || foreign.test(path);
+  if (built !== undefined && buildArtifactPattern.test(path.slice(built.length + 1))) return true;
+  return unneededFilePattern.test(path) || otherPlatformPattern.test(path);
 }
 
 /** Installs the project into the cache if needed, and returns its folder. */
-async function installed(part: NpmProject, { home, signal, architecture }: ImageWork): Promise<string> {
+async function ensureInstalled(part: NpmProject, { home, signal, architecture }: ImageBuildContext): Promise<string> {
   const cpu = nodeArchitecture(architecture ?? hostArchitecture());
   const id = (await installFingerprint(part, cpu)).slice(0, 12);
   const name = part.project.replaceAll("/", "-");

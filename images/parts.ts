@@ -8,18 +8,18 @@ import { ifMissing } from "../toolchain/files.ts";
 import { runGoInstall } from "../toolchain/install/go-build.ts";
 import { alternativesScript, unpackedName, unpackPackages } from "../toolchain/install/packages.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
-import { ownSources, type ToolSpec } from "../toolchain/tool-spec.ts";
+import { projectSourceFolders, type ToolSpec } from "../toolchain/tool-spec.ts";
 import { tools } from "../toolchain/versions.ts";
-import type { ImageWork } from "./archive.ts";
-import { goInstallScript, hashLocal, placeBusybox } from "./assembled.ts";
+import type { ImageBuildContext } from "./archive.ts";
+import { goInstallScript, hashUserFiles, placeBusybox } from "./assembled.ts";
 import { cargoBuild } from "./cargo.ts";
-import { dockerImageSystem, placeConda } from "./conda.ts";
+import { dockerCondaOverrides, placeConda } from "./conda.ts";
 import { packagesImportedBy } from "./npm-packages.ts";
-import { placeProject, projectFingerprint } from "./npm-project.ts";
+import { copyNpmProject, projectFingerprint } from "./npm-project.ts";
 import type { ImagePart } from "./table.ts";
 
 /** The build context for image parts that may be toolchain programs. */
-export interface PartContext extends ImageWork {
+export interface PartContext extends ImageBuildContext {
   /** Returns the absolute path of a toolchain program. */
   readonly program: (name: string) => string;
 }
@@ -31,16 +31,16 @@ const rustSources = ["Cargo.toml", "Cargo.lock", "src", "build.rs"];
 const documentation = ["usr/share/doc", "usr/share/man", "usr/share/locale", "usr/share/lintian"];
 
 /** Matches the files of npm packages that are not needed at run time. */
-const notRun = /(\.d\.[cm]?ts|\.map|\.md|\.markdown)$|\/(test|tests|\.github)$/;
+const unneededFilePattern = /(\.d\.[cm]?ts|\.map|\.md|\.markdown)$|\/(test|tests|\.github)$/;
 
 /** Returns false for documentation and test files, which are excluded from images and do not trigger a rebuild. */
-export const isCopied = (path: string): boolean => !/(\.md|\.test\.ts|_test\.go)$/.test(path);
+export const isCopiedToImage = (path: string): boolean => !/(\.md|\.test\.ts|_test\.go)$/.test(path);
 
 /** Returns the source paths of a program, relative to the project root. */
 export function sourcesOf(part: Extract<ImagePart, { kind: "cargo" | "tool" }>): string[] {
   if (part.kind === "cargo") return rustSources.map((name) => `${part.crate}/${name}`);
   const { build = [] } = toolOf(part.program);
-  return build.flatMap((one) => [`${one.module}/go.mod`, `${one.module}/go.sum`, ...ownSources(one)]);
+  return build.flatMap((one) => [`${one.module}/go.mod`, `${one.module}/go.sum`, ...projectSourceFolders(one)]);
 }
 
 function toolOf(program: string): ToolSpec {
@@ -53,12 +53,12 @@ function toolOf(program: string): ToolSpec {
  * Returns a string that changes if the part changes, without building the part. It depends on the sources, not on the
  * compiler.
  */
-export async function fingerprint(part: ImagePart): Promise<string> {
+export async function partFingerprint(part: ImagePart): Promise<string> {
   switch (part.kind) {
     case "files":
       return await hashTree(join(sourceRoot, part.from));
     case "local":
-      return await hashLocal(part.from);
+      return await hashUserFiles(part.from);
     case "go":
       return `${part.program} ${await hashTree(join(sourceRoot, goInstallScript))}`;
     case "conda":
@@ -90,7 +90,7 @@ export async function fingerprint(part: ImagePart): Promise<string> {
 }
 
 /** Builds a part with the host's tools and compilers, and adds it to the build context. */
-export async function place(part: ImagePart, folder: string, context: PartContext): Promise<void> {
+export async function addPartToContext(part: ImagePart, folder: string, context: PartContext): Promise<void> {
   const to = join(folder, part.to);
   await mkdir(dirname(to), { recursive: true });
   switch (part.kind) {
@@ -109,7 +109,7 @@ export async function place(part: ImagePart, folder: string, context: PartContex
     case "cargo":
       return await cp(await cargoBuild(part.crate, part.program, context), to);
     case "npm-project":
-      return await placeProject(part, to, context);
+      return await copyNpmProject(part, to, context);
     case "node":
       return await cp(join(nodePackage(), "bin/node"), to);
     case "distribution": {
@@ -130,25 +130,25 @@ export async function place(part: ImagePart, folder: string, context: PartContex
  * Adds the inputs that Docker needs for a part to the build context: program sources, packages and plain files. Docker
  * provides Node.js and the distribution packages itself.
  */
-export async function placeSources(part: ImagePart, folder: string, work: ImageWork): Promise<void> {
+export async function addPartSourcesToContext(part: ImagePart, folder: string, work: ImageBuildContext): Promise<void> {
   switch (part.kind) {
     case "files":
     case "local":
     case "npm":
       return await copyPart(part, join(folder, part.to));
     case "conda":
-      return await placeConda(part.packages, join(folder, part.to), work, dockerImageSystem);
+      return await placeConda(part.packages, join(folder, part.to), work, dockerCondaOverrides);
     case "go":
       return await cp(join(sourceRoot, goInstallScript), join(folder, goInstallScript));
     case "tool":
     case "cargo":
       for (const path of sourcesOf(part)) {
         const from = join(sourceRoot, path);
-        if (existsSync(from)) await cp(from, join(folder, path), { recursive: true, filter: isCopied });
+        if (existsSync(from)) await cp(from, join(folder, path), { recursive: true, filter: isCopiedToImage });
       }
       return;
     case "npm-project": // Docker builds the native addons for the image's platform.
-      return await placeProject({ ...part, rebuild: [] }, join(folder, part.to), work);
+      return await copyNpmProject({ ...part, rebuild: [] }, join(folder, part.to), work);
     case "busybox": // Every assembled image has this part, and its Containerfile runs the script.
       return await cp(join(sourceRoot, alternativesScript), join(folder, alternativesScript));
     case "node":
@@ -161,7 +161,7 @@ async function copyPart(part: Extract<ImagePart, { kind: "files" | "local" | "np
   if (part.kind === "local")
     return await cp(await realpath(part.from), to, { recursive: true, verbatimSymlinks: true });
   if (part.kind === "files") {
-    return await cp(join(sourceRoot, part.from), to, { recursive: true, verbatimSymlinks: true, filter: isCopied });
+    return await cp(join(sourceRoot, part.from), to, { recursive: true, verbatimSymlinks: true, filter: isCopiedToImage });
   }
   for (const { folder, place } of await packagesImportedBy(sourceRoot, part.importedBy)) {
     await cp(folder, join(to, place), { recursive: true, filter: (path) => isPackageFile(folder, path) });
@@ -177,7 +177,7 @@ export const nodePackage = (): string =>
  * separately.
  */
 function isPackageFile(top: string, path: string): boolean {
-  return path === top || (basename(path) !== "node_modules" && !notRun.test(path));
+  return path === top || (basename(path) !== "node_modules" && !unneededFilePattern.test(path));
 }
 
 /**
@@ -193,7 +193,7 @@ export async function hashTree(path: string): Promise<string> {
     await pipeline(createReadStream(path), hash, { end: false });
     return hash.digest("hex");
   }
-  const entries = (await readdir(path, { withFileTypes: true })).filter(({ name }) => isCopied(name));
+  const entries = (await readdir(path, { withFileTypes: true })).filter(({ name }) => isCopiedToImage(name));
   for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
     if (entry.isSymbolicLink()) hash.update(`${entry.name}\0link ${await readlink(join(path, entry.name))}\0`);
     else hash.update(`${entry.name}\0${await hashTree(join(path, entry.name))}\0`);

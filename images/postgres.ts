@@ -1,5 +1,5 @@
 /** The PostgreSQL version in the Containerfile's paths. Other versions are symlinked to that folder. */
-const usualVersion = 15;
+const containerfileVersion = 15;
 
 /** The libraries that PostgreSQL needs, and a shell, which it uses to check the versions of its programs. */
 const libraries = `
@@ -47,7 +47,7 @@ export function postgresPart(distribution: string) {
     kind: "distribution" as const,
     packages,
     except: ["llvmjit.so", "llvmjit_types.bc", "bitcode"].map((name) => `${folder}/${version}/lib/${name}`),
-    ...(version === usualVersion ? {} : { links: { [`${folder}/${usualVersion}`]: String(version) } }),
+    ...(version === containerfileVersion ? {} : { links: { [`${folder}/${containerfileVersion}`]: String(version) } }),
     to: "root",
   };
 }

@@ -44,10 +44,10 @@ export async function pushImages(
   options: WorkOptions = {},
 ): Promise<PushedImage[]> {
   const progress = options.progress ?? silentProgress;
-  return await inStorage(home, buildah, options, async (command, folder) => {
+  return await withTemporaryStorage(home, buildah, options, async (command, folder) => {
     const pushed: PushedImage[] = [];
     for (const image of images) {
-      const tagged = taggedIn(registry, image);
+      const tagged = taggedReferenceIn(registry, image);
       const push = async () => {
         const id = (await command(["pull", "--quiet", `docker-archive:${image.archive}`])).trim();
         const digest = join(folder, "digest");
@@ -57,7 +57,7 @@ export async function pushImages(
       };
       const pushing = runTask(progress, `push ${tagged}`, push, { detail: (reference) => reference });
       const reference = await pushing.catch((error: unknown) => {
-        throw refused(registry, error);
+        throw registryError(registry, error);
       });
       pushed.push({ name: image.name, tagged, reference });
     }
@@ -81,7 +81,7 @@ export async function pullImage<Result>(
   const { name, isLocal } = parseReference(reference);
   const task = `pull ${reference}`;
   progress.start(task);
-  return await inStorage(home, buildah, { signal }, async (command, folder) => {
+  return await withTemporaryStorage(home, buildah, { signal }, async (command, folder) => {
     const archive = join(folder, "image.tar");
     const archived = "orrery.dev/pulled:latest";
     try {
@@ -111,17 +111,17 @@ export async function verifyImages(
   registry: Registry,
   options: WorkOptions = {},
 ): Promise<VerifiedImage[]> {
-  return await inStorage(home, buildah, options, async (command) => {
+  return await withTemporaryStorage(home, buildah, options, async (command) => {
     const verified: VerifiedImage[] = [];
     for (const image of images) {
-      const tagged = taggedIn(registry, image);
+      const tagged = taggedReferenceIn(registry, image);
       const here = (await command(["pull", "--quiet", `docker-archive:${image.archive}`])).trim();
       const tls = `--tls-verify=${!registry.insecure}`;
       const there = await command(["pull", "--quiet", "--policy", "always", tls, `docker://${tagged}`]).then(
         (id) => id.trim(),
         (error: unknown) => {
-          if (isAbsent(error)) return undefined;
-          throw refused(registry, error);
+          if (isImageNotFound(error)) return undefined;
+          throw registryError(registry, error);
         },
       );
       verified.push({
@@ -136,13 +136,13 @@ export async function verifyImages(
   });
 }
 
-export const taggedIn = (registry: Registry, image: BuiltImage): string =>
+export const taggedReferenceIn = (registry: Registry, image: BuiltImage): string =>
   `${registry.prefix}/${image.reference.slice(image.reference.lastIndexOf("/") + 1)}`;
 
 type Command = (args: readonly string[]) => Promise<string>;
 
 /** Runs buildah with temporary storage, so that the storage used for builds is not affected. */
-async function inStorage<Result>(
+async function withTemporaryStorage<Result>(
   home: OrreryHome,
   buildah: string,
   { signal }: WorkOptions,
@@ -157,9 +157,9 @@ async function inStorage<Result>(
   }
 }
 
-const isAbsent = (error: unknown): boolean => /manifest unknown|not found|name unknown/i.test((error as Error).message);
+const isImageNotFound = (error: unknown): boolean => /manifest unknown|not found|name unknown/i.test((error as Error).message);
 
-export function refused(registry: Registry, error: unknown): EnvironmentError {
+export function registryError(registry: Registry, error: unknown): EnvironmentError {
   return new EnvironmentError(
     `Pushing to or pulling from the registry ${registry.prefix} failed: ${(error as Error).message}`,
     `Log in with \`docker login\` or \`buildah login\`; a registry without TLS needs --insecure.`,

@@ -4,20 +4,20 @@ import { Enums, Models, Serialize, Spec } from "@cyclonedx/cyclonedx-library";
 import { PackageURL } from "packageurl-js";
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
-import { type ExecOptions, explainMissing, run } from "../toolchain/exec.ts";
+import { type ExecOptions, missingProgramHandler, run } from "../toolchain/exec.ts";
 import { distribution, unpackedPackages, unpackPackages } from "../toolchain/install/packages.ts";
 import { rustUser } from "../toolchain/rust-user.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
 import { locateTool } from "../toolchain/toolchain.ts";
 import { type ToolName, tools } from "../toolchain/versions.ts";
-import type { ImageWork } from "./archive.ts";
+import type { ImageBuildContext } from "./archive.ts";
 import type { BuiltImage } from "./archives.ts";
 import { packagesImportedBy } from "./npm-packages.ts";
 import { nodePackage } from "./parts.ts";
 import { type ImageName, type ImagePart, recipeOf } from "./table.ts";
 
 /** A versioned component of an image, such as a package or a binary. */
-interface Ingredient {
+interface SbomComponent {
   /** The package URL type (https://github.com/package-url/purl-spec). */
   readonly type: "deb" | "npm" | "cargo" | "golang" | "conda" | "generic";
   readonly namespace?: string | undefined;
@@ -33,9 +33,9 @@ interface Ingredient {
  *
  * @throws EnvironmentError if `go` or `cargo` is needed to list dependencies and is not installed
  */
-export async function softwareBill(image: BuiltImage, context: ImageWork): Promise<string> {
-  const ingredients = new Map<string, Ingredient>();
-  for (const one of await ingredientsOf(image.name, context)) ingredients.set(purlOf(one), one);
+export async function generateSbom(image: BuiltImage, context: ImageBuildContext): Promise<string> {
+  const ingredients = new Map<string, SbomComponent>();
+  for (const one of await imageComponents(image.name, context)) ingredients.set(purlOf(one), one);
   const bill = new Models.Bom();
   const tag = image.reference.slice(image.reference.lastIndexOf(":") + 1);
   bill.metadata.component = new Models.Component(Enums.ComponentType.Container, image.name, {
@@ -54,19 +54,19 @@ export async function softwareBill(image: BuiltImage, context: ImageWork): Promi
   return `${serializer.serialize(bill, { sortLists: true, space: 2 })}\n`;
 }
 
-function purlOf({ type, namespace, name, version }: Ingredient): string {
+function purlOf({ type, namespace, name, version }: SbomComponent): string {
   return new PackageURL(type, namespace, name, version, undefined, undefined).toString();
 }
 
-async function ingredientsOf(name: ImageName, context: ImageWork): Promise<Ingredient[]> {
+async function imageComponents(name: ImageName, context: ImageBuildContext): Promise<SbomComponent[]> {
   const spec = recipeOf(name);
   const lists = [];
-  for (const part of spec.parts) lists.push(await partIngredients(part, context));
-  if (spec.base !== undefined) lists.push(await ingredientsOf(spec.base, context));
+  for (const part of spec.parts) lists.push(await partComponents(part, context));
+  if (spec.base !== undefined) lists.push(await imageComponents(spec.base, context));
   return lists.flat();
 }
 
-async function partIngredients(part: ImagePart, context: ImageWork): Promise<Ingredient[]> {
+async function partComponents(part: ImagePart, context: ImageBuildContext): Promise<SbomComponent[]> {
   switch (part.kind) {
     case "files":
     case "local":
@@ -81,11 +81,11 @@ async function partIngredients(part: ImagePart, context: ImageWork): Promise<Ing
         return { type: "conda", name, version };
       });
     case "busybox":
-      return await partIngredients({ ...part, kind: "distribution", packages: ["busybox-static"] }, context);
+      return await partComponents({ ...part, kind: "distribution", packages: ["busybox-static"] }, context);
     case "tool":
-      return await programIngredients(part.program, context);
+      return await programComponents(part.program, context);
     case "cargo":
-      return await crates(join(sourceRoot, part.crate, "Cargo.toml"), context);
+      return await linkedCrates(join(sourceRoot, part.crate, "Cargo.toml"), context);
     case "npm":
       return await importedPackages(part.importedBy);
     case "npm-project":
@@ -103,28 +103,28 @@ async function partIngredients(part: ImagePart, context: ImageWork): Promise<Ing
   }
 }
 
-async function importedPackages(importedBy: readonly string[]): Promise<Ingredient[]> {
+async function importedPackages(importedBy: readonly string[]): Promise<SbomComponent[]> {
   const packages = await packagesImportedBy(sourceRoot, importedBy);
   return await Promise.all(
     packages.map(async ({ name, version, folder }) => {
       const { license } = manifestSchema.parse(JSON.parse(await readFile(join(folder, "package.json"), "utf8")));
-      return npmIngredient(name, version, license);
+      return npmComponent(name, version, license);
     }),
   );
 }
 
 /** Returns the packages in a lock file, excluding development dependencies. */
-async function lockedPackages(file: string): Promise<Ingredient[]> {
+async function lockedPackages(file: string): Promise<SbomComponent[]> {
   const { packages } = lockSchema.parse(JSON.parse(await readFile(file, "utf8")));
   return Object.entries(packages).flatMap(([path, { version, license, dev }]) => {
     const name = path.split("node_modules/").at(-1);
     return path === "" || name === undefined || version === undefined || dev === true
       ? []
-      : [npmIngredient(name, version, license)];
+      : [npmComponent(name, version, license)];
   });
 }
 
-function npmIngredient(full: string, version: string, license: string | undefined): Ingredient {
+function npmComponent(full: string, version: string, license: string | undefined): SbomComponent {
   const [, namespace, name = full] = /^(@[^/]+)\/(.+)$/.exec(full) ?? [];
   return { type: "npm", name, version, namespace, license };
 }
@@ -144,12 +144,12 @@ async function installedVersion(folder: string): Promise<string> {
 }
 
 /** Returns the crates that are linked into a crate's programs, excluding development and build dependencies. */
-async function crates(manifest: string, { signal }: ImageWork): Promise<Ingredient[]> {
+async function linkedCrates(manifest: string, { signal }: ImageBuildContext): Promise<SbomComponent[]> {
   const shape = ["--edges", "normal", "--prefix", "none", "--no-dedupe", "--format", "{p}|{l}"];
   const { env, uid, gid } = await rustUser(process.env);
   const options = { env, uid, gid, signal };
-  const text = await listed("cargo", ["tree", "--locked", "--manifest-path", manifest, ...shape], options);
-  return text.split("\n").flatMap((line): Ingredient[] => {
+  const text = await runListingTool("cargo", ["tree", "--locked", "--manifest-path", manifest, ...shape], options);
+  return text.split("\n").flatMap((line): SbomComponent[] => {
     const [, name, version, license] = /^(\S+) v(\S+)(?: \(.*\))?\|(.*)$/.exec(line) ?? [];
     if (name === undefined || version === undefined) return [];
     return [{ type: "cargo", name, version, license: license?.replaceAll("/", " OR ") || undefined }];
@@ -160,7 +160,7 @@ async function crates(manifest: string, { signal }: ImageWork): Promise<Ingredie
  * Returns the components of a toolchain program. Go binaries embed their module list. For other programs, only the
  * version is known.
  */
-async function programIngredients(program: string, context: ImageWork): Promise<Ingredient[]> {
+async function programComponents(program: string, context: ImageBuildContext): Promise<SbomComponent[]> {
   const name = (Object.keys(tools) as ToolName[]).find((tool) => tools[tool].programs.some((own) => own === program));
   const entry = name === undefined ? undefined : await locateTool(context.home, name, { signal: context.signal });
   const path = entry?.programs[program];
@@ -171,17 +171,17 @@ async function programIngredients(program: string, context: ImageWork): Promise<
     );
   }
   if (entry.origin === "package") return [{ type: "generic", name: entry.name, version: entry.version }];
-  const text = await listed("go", ["version", "-m", path], { signal: context.signal });
+  const text = await runListingTool("go", ["version", "-m", path], { signal: context.signal });
   return [{ type: "generic", name: program, version: entry.version }, ...goModules(text)];
 }
 
 /** Parses the modules from the output of `go version -m`. For a replaced module, only the replacement is listed. */
-export function goModules(text: string): Ingredient[] {
-  const modules: Ingredient[] = [];
+export function goModules(text: string): SbomComponent[] {
+  const modules: SbomComponent[] = [];
   for (const line of text.split("\n")) {
     const [, kind = "", path = "", version = ""] = line.split("\t");
     const cut = path.lastIndexOf("/");
-    const module: Ingredient = {
+    const module: SbomComponent = {
       type: "golang",
       namespace: cut < 0 ? undefined : path.slice(0, cut),
       name: path.slice(cut + 1),
@@ -195,7 +195,7 @@ export function goModules(text: string): Ingredient[] {
   return modules;
 }
 
-async function listed(file: string, args: readonly string[], options: ExecOptions): Promise<string> {
+async function runListingTool(file: string, args: readonly string[], options: ExecOptions): Promise<string> {
   const fix = "Install it: it is needed to list the dependencies linked into programs.";
-  return await run(file, args, options).catch(explainMissing(`${file} is not on PATH.`, fix));
+  return await run(file, args, options).catch(missingProgramHandler(`${file} is not on PATH.`, fix));
 }

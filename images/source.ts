@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import { formerName } from "../schema/images/folder-image.ts";
+import { legacyImageName } from "../schema/images/folder-image.ts";
 import { hostArchitecture } from "../toolchain/architecture.ts";
 import { sourceRoot } from "../toolchain/source-root.ts";
 import { runsOn } from "./image-architectures.ts";
@@ -11,7 +11,7 @@ import { type ImageName, isImageName, upstreamImage } from "./table.ts";
 export type ImageSource = { readonly reference: string } | { readonly build: ImageName };
 
 /** The inputs that determine the source of each image. */
-export interface ImageFacts {
+export interface ImageSourceOptions {
   /** The references that the user specified, by image name. */
   readonly named: Readonly<Record<string, string>>;
   /**
@@ -31,9 +31,9 @@ export interface ImageFacts {
  */
 export function imageSource(
   name: string,
-  { named, built, released = releasedImages() }: ImageFacts,
+  { named, built, released = releasedImages() }: ImageSourceOptions,
 ): ImageSource | undefined {
-  const chosen = namedReference(named, name);
+  const chosen = imageOverrideOf(named, name);
   if (chosen !== undefined) return { reference: chosen };
   const published = released[name] ?? upstreamImage(name);
   if (built !== undefined && isImageName(name)) {
@@ -44,8 +44,8 @@ export function imageSource(
 }
 
 /** Returns the reference that the user specified for an image, if any. */
-export const namedReference = (named: ImageFacts["named"], name: string): string | undefined =>
-  named[name] ?? named[formerName(name)];
+export const imageOverrideOf = (named: ImageSourceOptions["named"], name: string): string | undefined =>
+  named[name] ?? named[legacyImageName(name)];
 
 /**
  * The release workflow adds this file to each release. A git clone does not have it and builds Orrery's images locally.

@@ -4,7 +4,7 @@ import { type FolderImage, folderOf, isFolderImage } from "../schema/images/fold
 import { isPackagesImage, type PackagesImage, packagesIn } from "../schema/images/packages-image.ts";
 import { distribution } from "../toolchain/install/packages.ts";
 import { assembledRecipe } from "./assembled.ts";
-import { buildFileIn } from "./folder.ts";
+import { findDockerfile } from "./folder.ts";
 import type { NpmProject } from "./npm-project.ts";
 import { postgresPart } from "./postgres.ts";
 
@@ -322,7 +322,7 @@ export function isImageName(name: string): name is ImageName {
   return Object.hasOwn(images, name) || isPackagesImage(name) || isFolderImage(name) || isAssembledImage(name);
 }
 
-const nameTheExperiment = "Give `orrery images` the experiment file instead of this name.";
+const passExperimentFileHint = "Give `orrery images` the experiment file instead of this name.";
 
 /**
  * Returns the recipe of an image.
@@ -333,14 +333,14 @@ export function recipeOf(name: ImageName): ImageSpec {
   if (isFolderImage(name)) {
     const context = folderOf(name);
     if (context === undefined) {
-      throw new EnvironmentError(`Only the experiment that names its folder can build ${name}.`, nameTheExperiment);
+      throw new EnvironmentError(`Only the experiment that names its folder can build ${name}.`, passExperimentFileHint);
     }
-    return { description: `built from ${context}`, buildFile: buildFileIn(context), parts: [], context };
+    return { description: `built from ${context}`, buildFile: findDockerfile(context), parts: [], context };
   }
   if (isAssembledImage(name)) {
     const assembly = assemblyOf(name);
     if (assembly !== undefined) return assembledRecipe(assembly);
-    throw new EnvironmentError(`Only the experiment that describes ${name} can build it.`, nameTheExperiment);
+    throw new EnvironmentError(`Only the experiment that describes ${name} can build it.`, passExperimentFileHint);
   }
   if (!isPackagesImage(name)) return images[name];
   // BusyBox's sh and env would prefer BusyBox's built-in commands, such as awk, over those from the packages.

@@ -7,7 +7,7 @@ import { type ExecOptions, exec } from "../toolchain/exec.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
 import { type Progress, runTask } from "../toolchain/progress.ts";
 import { clusterConfig } from "./config.ts";
-import { explainDocker, nodeImages, nodeStates } from "./docker.ts";
+import { toDockerError, nodeImages, nodeStates } from "./docker.ts";
 import type { KindOptions } from "./options.ts";
 import { kindConfig, kindKubeconfig } from "./paths.ts";
 
@@ -53,7 +53,7 @@ export async function createCluster(context: KindContext, options: KindOptions):
   let done = 0;
   const onLine = (line: string) => context.progress.update(task, { done: ++done, detail: line.trim() });
   const detail = () => `${nodes} node${nodes === 1 ? "" : "s"}`;
-  const create = () => kind(context, args, `The kind cluster ${cluster} could not be created`, onLine);
+  const create = () => runKind(context, args, `The kind cluster ${cluster} could not be created`, onLine);
   await runTask(context.progress, task, create, { detail }).catch(async (error: Error) => {
     if (alreadyExists.test(error.message)) await rm(config);
     else await cleanUp(context, cluster);
@@ -65,10 +65,10 @@ export async function createCluster(context: KindContext, options: KindOptions):
 async function pullNodeImage(context: KindContext, reference: string): Promise<void> {
   const problem = await ensureImage(reference, context);
   if (problem === undefined) return;
-  throw new EnvironmentError(`The node image ${reference} cannot be pulled: ${problem}.`, reachable);
+  throw new EnvironmentError(`The node image ${reference} cannot be pulled: ${problem}.`, nodeImagePullFix);
 }
 
-const reachable =
+const nodeImagePullFix =
   "Let Docker reach the registry, name another image (--target-option node-image=<reference>), or use --target local.";
 
 /**
@@ -92,7 +92,7 @@ async function cleanUp(context: KindContext, cluster: string): Promise<void> {
 export async function deleteCluster(context: KindContext, cluster: string): Promise<void> {
   const kubeconfig = kindKubeconfig(context.home, cluster);
   const args = ["delete", "cluster", "--name", cluster, "--kubeconfig", kubeconfig];
-  await kind(context, args, `The kind cluster ${cluster} could not be deleted`);
+  await runKind(context, args, `The kind cluster ${cluster} could not be deleted`);
   await rm(dirname(kubeconfig), { recursive: true, force: true });
 }
 
@@ -101,7 +101,7 @@ export async function exportKubeconfig(context: KindContext, cluster: string): P
   const kubeconfig = kindKubeconfig(context.home, cluster);
   await mkdir(dirname(kubeconfig), { recursive: true });
   const args = ["export", "kubeconfig", "--name", cluster, "--kubeconfig", kubeconfig];
-  await kind(context, args, `The kubeconfig of the kind cluster ${cluster} cannot be read`);
+  await runKind(context, args, `The kubeconfig of the kind cluster ${cluster} cannot be read`);
 }
 
 /**
@@ -120,7 +120,7 @@ export async function loadImages(
     if (present.every((held) => held.has(reference))) continue;
     const args = ["load", "image-archive", archive, "--name", cluster];
     const failure = `The image ${reference} (${archive}) could not be loaded into the kind cluster`;
-    await runTask(context.progress, `load ${reference}`, () => kind(context, args, failure));
+    await runTask(context.progress, `load ${reference}`, () => runKind(context, args, failure));
   }
 }
 
@@ -129,7 +129,7 @@ export async function loadImages(
  *
  * @param failure The text that precedes kind's message in the error
  */
-async function kind(
+async function runKind(
   context: KindContext,
   args: readonly string[],
   failure: string,
@@ -137,29 +137,29 @@ async function kind(
 ): Promise<void> {
   const env = { ...process.env, KIND_EXPERIMENTAL_PROVIDER: "docker" };
   const result = await exec(context.kind, args, { env, signal: context.signal, ...(onLine && { onLine }) });
-  if (result.code !== 0) throw explainKind(failure, kindMessage(`${result.stdout}\n${result.stderr}`));
+  if (result.code !== 0) throw toKindError(failure, extractKindError(`${result.stdout}\n${result.stderr}`));
 }
 
 /**
  * Extracts the error message from kind's output. A quoted subcommand is replaced with the last line of that
  * subcommand's output.
  */
-function kindMessage(output: string): string {
-  const [told = ""] = /(?<=^ERROR: ).*/m.exec(output) ?? output.trim().split("\n").slice(-1);
+function extractKindError(output: string): string {
+  const [errorLine = ""] = /(?<=^ERROR: ).*/m.exec(output) ?? output.trim().split("\n").slice(-1);
   const printed = /^Command Output: ([\s\S]*?)(?:\n\nStack Trace:|$(?![\s\S]))/m
     .exec(output)?.[1]
     ?.trim()
     .split("\n")
     .at(-1);
-  const own = told.replace(/:? ?command ".*" failed with error: .*$/, "");
-  return [own, printed ?? ""]
+  const summary = errorLine.replace(/:? ?command ".*" failed with error: .*$/, "");
+  return [summary, printed ?? ""]
     .filter((text) => text !== "")
     .join(": ")
     .replace(/\.$/, "");
 }
 
-function explainKind(what: string, message: string): EnvironmentError {
-  if (/no space left on device|already in use|already allocated/i.test(message)) return explainDocker(what, message);
+function toKindError(what: string, message: string): EnvironmentError {
+  if (/no space left on device|already in use|already allocated/i.test(message)) return toDockerError(what, message);
   if (/could not find a log line/.test(message)) {
     const fix =
       "kind waits 30 seconds for a node. Try again when the machine is less busy, or with another node-image.";

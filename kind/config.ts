@@ -33,11 +33,11 @@ const nodeSchema = z.object({
   image: z.string(),
   extraPortMappings: z.array(z.object({ containerPort: z.number(), hostPort: z.number() })).default([]),
 });
-const madeSchema = z.object({ nodes: z.tuple([nodeSchema], nodeSchema) });
+const storedConfigSchema = z.object({ nodes: z.tuple([nodeSchema], nodeSchema) });
 
 /** Recovers the options from a {@link clusterConfig} result, as `--target-option` strings. */
-export function optionsIn(config: unknown): Readonly<Record<string, string>> {
-  const { nodes } = madeSchema.parse(config);
+export function optionsFromKindConfig(config: unknown): Readonly<Record<string, string>> {
+  const { nodes } = storedConfigSchema.parse(config);
   const [{ image, extraPortMappings }] = nodes;
   const port = (of: number) => extraPortMappings.find(({ containerPort }) => containerPort === of)?.hostPort ?? "";
   return {

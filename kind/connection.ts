@@ -4,20 +4,20 @@ import type { ImageArchive } from "../images/archive.ts";
 import type { ImageName } from "../images/table.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import { prepareDockerNodes } from "../targets/docker-nodes.ts";
-import { buildHere, planImages, requireImages } from "../targets/images.ts";
+import { buildImagesLocally, planImages, requireImages } from "../targets/images.ts";
 import { ensureIngress } from "../targets/ingress.ts";
 import { kubeConfigOf, serverVersion } from "../targets/kube-client.ts";
-import type { Preparing, TargetModule, TargetSettings } from "../targets/module.ts";
-import { requireMadeWith } from "../targets/options.ts";
+import type { PrepareContext, TargetModule, TargetSettings } from "../targets/module.ts";
+import { requireMatchingOptions } from "../targets/options.ts";
 import { dockerEngine } from "../toolchain/docker-engine.ts";
 import { ifMissing } from "../toolchain/files.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { withLock } from "../toolchain/lock.ts";
 import { resolveTools, type ToolEntry } from "../toolchain/toolchain.ts";
 import { createCluster, exportKubeconfig, type KindContext, kindState, loadImages } from "./cluster.ts";
-import { optionsIn } from "./config.ts";
+import { optionsFromKindConfig } from "./config.ts";
 import { kindPreflight } from "./doctor.ts";
-import { choosesItself, type KindOptions, kindOptions, kindOptionsOf } from "./options.ts";
+import { usesDefaultNodeImage, type KindOptions, kindOptions, kindOptionsOf } from "./options.ts";
 import { connectionOf, kindConfig } from "./paths.ts";
 
 /**
@@ -27,7 +27,7 @@ import { connectionOf, kindConfig } from "./paths.ts";
 export const kindModule: TargetModule = {
   takesImages: true,
   options: kindOptions,
-  ownContext: true,
+  managesContext: true,
   complete: (settings) => settings,
   find: async (settings) => {
     const { cluster } = kindOptionsOf(settings);
@@ -47,7 +47,7 @@ export const kindModule: TargetModule = {
     const { context, entries } = await kindContext(preparing);
     await withLock(
       join(context.home.locks, `kind-${options.cluster}`),
-      () => runningCluster(context, options, settings.options),
+      () => ensureClusterRunning(context, options, settings.options),
       preparing,
     );
     const connection = connectionOf(context.home, options.cluster);
@@ -55,7 +55,7 @@ export const kindModule: TargetModule = {
     const server = await serverVersion(config);
     const load = (image: ImageArchive) => loadIntoNodes(context, options.cluster, [image]);
     await prepareDockerNodes({ config, home: context.home, load }, { pull, references }, preparing);
-    const built = await bringImages(context, options.cluster, build);
+    const built = await buildAndLoadImages(context, options.cluster, build);
     if (hasPages) {
       const images = await requireImages(kindModule, settings, ["ingress"], context.home);
       // The node with this label is the one whose ports kind can map to the host.
@@ -80,7 +80,7 @@ export const kindModule: TargetModule = {
       );
     }
     const { context } = await kindContext(preparing);
-    return (await bringImages(context, cluster, names)).images;
+    return (await buildAndLoadImages(context, cluster, names)).images;
   },
   preflight: kindPreflight,
 };
@@ -89,13 +89,13 @@ export const kindModule: TargetModule = {
 export async function kindContext({
   progress,
   signal,
-}: Preparing): Promise<{ context: KindContext; entries: readonly ToolEntry[] }> {
+}: PrepareContext): Promise<{ context: KindContext; entries: readonly ToolEntry[] }> {
   const home = OrreryHome.fromEnvironment();
   const tools = await resolveTools(home, ["kind"], { progress, signal });
   return { context: { home, kind: tools.path("kind"), progress, signal }, entries: tools.entries };
 }
 
-async function runningCluster(
+async function ensureClusterRunning(
   context: KindContext,
   options: KindOptions,
   given: TargetSettings["options"],
@@ -108,7 +108,7 @@ async function runningCluster(
     );
   }
   if (found.state === "running") {
-    await requireAsked(context.home, options.cluster, given);
+    await requireRequestedOptions(context.home, options.cluster, given);
     await exportKubeconfig(context, options.cluster);
   } else {
     if (given["node-image"] === "built") {
@@ -121,9 +121,9 @@ async function runningCluster(
 /**
  * Returns the options that a cluster was created with. The result is empty if it was not created from this Orrery home.
  */
-async function madeWith(home: OrreryHome, cluster: string): Promise<Readonly<Record<string, string>>> {
+async function readCreationOptions(home: OrreryHome, cluster: string): Promise<Readonly<Record<string, string>>> {
   const config = await ifMissing(readFile(kindConfig(home, cluster), "utf8"), undefined);
-  return config === undefined ? {} : optionsIn(JSON.parse(config));
+  return config === undefined ? {} : optionsFromKindConfig(JSON.parse(config));
 }
 
 /**
@@ -131,21 +131,21 @@ async function madeWith(home: OrreryHome, cluster: string): Promise<Readonly<Rec
  * 0.24.
  */
 async function enforcesPolicies(home: OrreryHome, cluster: string): Promise<boolean> {
-  return /^(docker\.io\/)?kindest\/node:/.test((await madeWith(home, cluster))["node-image"] ?? "");
+  return /^(docker\.io\/)?kindest\/node:/.test((await readCreationOptions(home, cluster))["node-image"] ?? "");
 }
 
 /** Checks that an existing cluster matches the requested options, because its nodes and ports cannot be changed. */
-async function requireAsked(home: OrreryHome, cluster: string, given: TargetSettings["options"]): Promise<void> {
-  const made = await madeWith(home, cluster);
+async function requireRequestedOptions(home: OrreryHome, cluster: string, given: TargetSettings["options"]): Promise<void> {
+  const creationOptions = await readCreationOptions(home, cluster);
   const { "node-image": image = "auto", ...others } = given;
-  const asked = choosesItself(image) ? others : given;
+  const requested = usesDefaultNodeImage(image) ? others : given;
   const fix =
     "Remove it with `npx orrery kind down`, or name another: --target-option cluster=<name>. To use it as it is, pass options that match it.";
-  requireMadeWith(`The kind cluster ${cluster}`, made, asked, fix);
+  requireMatchingOptions(`The kind cluster ${cluster}`, creationOptions, requested, fix);
 }
 
-async function bringImages(context: KindContext, cluster: string, names: readonly ImageName[]) {
-  const built = await buildHere(names, context, context.home);
+async function buildAndLoadImages(context: KindContext, cluster: string, names: readonly ImageName[]) {
+  const built = await buildImagesLocally(names, context, context.home);
   await loadIntoNodes(context, cluster, built.images);
   return built;
 }

@@ -1,7 +1,7 @@
-import { attempt } from "../targets/attempt.ts";
+import { runCheck } from "../targets/attempt.ts";
 import type { TargetSettings } from "../targets/module.ts";
 import { dockerEngine, hasImage } from "../toolchain/docker-engine.ts";
-import { advise, type Check, doctor, inotifyCheck } from "../toolchain/doctor.ts";
+import { advisoryCheck, type Check, doctor, inotifyCheck } from "../toolchain/doctor.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { kindState } from "./cluster.ts";
 import { kindOptionsOf } from "./options.ts";
@@ -14,18 +14,18 @@ export async function kindPreflight(settings: TargetSettings): Promise<readonly 
   const checks = await doctor(OrreryHome.fromEnvironment(), { target: "context", byDocker: true, tools: ["kind"] });
   // The default inotify limits are often too low for several nodes.
   if (process.platform === "linux" && nodes > 1) checks.push(await inotifyCheck());
-  const docker = await attempt("docker", "a running Docker Engine", async () => (await dockerEngine()).version);
+  const docker = await runCheck("docker", "a running Docker Engine", async () => (await dockerEngine()).version);
   if (docker.status === "fail") return [...checks, docker];
   return [
     ...checks,
     docker,
     await resourcesCheck(),
-    await attempt("kind cluster", "running, or absent (created on demand)", async () => {
+    await runCheck("kind cluster", "running, or absent (created on demand)", async () => {
       const found = await kindState(cluster);
       if (found.state !== "broken") return `${cluster}: ${found.state}`;
       return { found: found.detail, fix: "Remove it with `npx orrery kind down`." };
     }),
-    await attempt("node image", "a node image", async () => {
+    await runCheck("node image", "a node image", async () => {
       return `${image.split("@")[0]}: ${(await hasImage(image)) ? "present" : "will be pulled"}`;
     }),
   ];
@@ -38,5 +38,5 @@ async function resourcesCheck(): Promise<Check> {
   const found = `${cpus} CPUs, ${(memory / gib).toFixed(1)} GiB`;
   const fix =
     "Give Docker more resources (Docker Desktop: Settings, Resources), or use a smaller network with fewer workers.";
-  return advise("docker resources", isEnough, found, "3 CPUs, 6 GiB", fix);
+  return advisoryCheck("docker resources", isEnough, found, "3 CPUs, 6 GiB", fix);
 }

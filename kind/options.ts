@@ -7,7 +7,7 @@ import { kindNodeImage } from "../toolchain/versions.ts";
  * Returns true if a `node-image` value selects the default image. `built` is a legacy value from versions up to
  * December 2026, which could build the image.
  */
-export const choosesItself = (image: string): boolean => image === "auto" || image === "built";
+export const usesDefaultNodeImage = (image: string): boolean => image === "auto" || image === "built";
 
 /** The `--target-option` values for kind. */
 export const kindOptions = z.strictObject({
@@ -23,7 +23,7 @@ export const kindOptions = z.strictObject({
     .string()
     .regex(/^\S+$/, "is not an image reference")
     .default("auto")
-    .transform((image) => (choosesItself(image) ? kindNodeImage : image))
+    .transform((image) => (usesDefaultNodeImage(image) ? kindNodeImage : image))
     .describe("node image (default: the official image)"),
 });
 

@@ -1,7 +1,7 @@
 import { requireImages } from "../targets/images.ts";
 import { ingressClass } from "../targets/ingress-class.ts";
 import type { TargetProgram, TargetTraits } from "../targets/module.ts";
-import { keptProvider } from "../targets/program-parts.ts";
+import { managedKubeconfigProvider } from "../targets/program-parts.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { kindOptionsOf } from "./options.ts";
 import { connectionOf } from "./paths.ts";
@@ -24,7 +24,7 @@ export const kindProgram: TargetProgram = {
     const home = OrreryHome.fromEnvironment();
     return {
       ...traits,
-      provider: await keptProvider(connectionOf(home, kindOptionsOf(settings).cluster)),
+      provider: await managedKubeconfigProvider(connectionOf(home, kindOptionsOf(settings).cluster)),
       images: await requireImages({ takesImages: true }, settings, images, home),
     };
   },

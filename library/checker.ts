@@ -1,9 +1,9 @@
 /** The package `orrery/checker`: the interface for custom checkers. All exports are stable. */
 import type { Checker } from "../checkers/checker.ts";
 
-export type { Doubt, Judgement, Violation } from "../analysis/checkers/judgement.ts";
+export type { EvidenceGap as Doubt, Judgement, Violation } from "../analysis/checkers/judgement.ts";
 export type { RecordedOperation, RecordedRun } from "../analysis/checkers/recorded-run.ts";
-export { html, table } from "../analysis/report/html/markup.ts";
+export { html, htmlTable as table } from "../analysis/report/html/markup.ts";
 export type { Checker } from "../checkers/checker.ts";
 export type { PropertyDefinition } from "../schema/checkers/definition.ts";
 export type { Recorder } from "../workloads/core/recorder.ts";

@@ -1,27 +1,27 @@
 import { z } from "zod";
 import type { TargetConnection } from "../components/cluster-target.ts";
 import type { ImageArchive } from "../images/archive.ts";
-import { buildImages, compileAhead, isRust, toolsIn } from "../images/build.ts";
+import { buildImages, compileAhead, hasRustProgram, toolsForImages } from "../images/build.ts";
 import { parseReference } from "../images/reference.ts";
 import { pullImage } from "../images/registry.ts";
 import type { ImageName } from "../images/table.ts";
 import { versionsOf } from "../schema/actions/upgrades.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import { imagesNamedIn } from "../schema/images/image-references.ts";
-import { buildHere, buildsItself, type PulledImage, planImages, requireImages } from "../targets/images.ts";
+import { buildImagesLocally, prefersHostCompilers, type PulledImage, planImages, requireImages } from "../targets/images.ts";
 import { ensureIngressIfUsed } from "../targets/ingress.ts";
 import { kubeConfigOf } from "../targets/kube-client.ts";
-import type { Preparing, TargetModule, TargetSettings } from "../targets/module.ts";
+import type { PrepareContext, TargetModule, TargetSettings } from "../targets/module.ts";
 import { doctor } from "../toolchain/doctor.ts";
 import { OrreryHome } from "../toolchain/home.ts";
-import { hasRoomForTwoCompilers, sideBySide } from "../toolchain/parallel.ts";
+import { hasMemoryForTwoCompilers, runTaskGroup } from "../toolchain/parallel.ts";
 import { installedKubernetesPlugin } from "../toolchain/pulumi.ts";
-import { clusterTools, imageTools, pulumiTools, resolveTools, startTools, type Tools } from "../toolchain/toolchain.ts";
-import { type ClusterInfo, clusterStatus, clusterUp, imagesIn, importImages, patientStatus } from "./cluster/index.ts";
+import { clusterTools, imageTools, pulumiTools, resolveTools, startResolvingTools, type Tools } from "../toolchain/toolchain.ts";
+import { type ClusterInfo, clusterStatus, clusterUp, listClusterImages, importImages, awaitClusterStatus } from "./cluster/index.ts";
 import { requireCapableMachine, requireNamespaces } from "./cluster/requirements.ts";
 
 /** How long commands that only locate the cluster wait for it to respond, in milliseconds. */
-const findMs = 60_000;
+const findTimeoutMs = 60_000;
 
 /**
  * The CLI side of the `local` target. It starts the embedded cluster if necessary, and imports images that are built or
@@ -30,22 +30,22 @@ const findMs = 60_000;
 export const localModule: TargetModule = {
   takesImages: true,
   options: z.strictObject({}),
-  ownContext: true,
+  managesContext: true,
   complete: (settings) => settings,
   find: async () => {
     if (process.platform !== "linux") return undefined;
-    const cluster = await patientStatus(OrreryHome.fromEnvironment(), {}, findMs);
+    const cluster = await awaitClusterStatus(OrreryHome.fromEnvironment(), {}, findTimeoutMs);
     return cluster.state === "running" || cluster.state === "outdated" ? connectionOf(cluster) : undefined;
   },
   prepare: async (settings, { experiment, images: names, hasPages }, options) => {
     const home = OrreryHome.fromEnvironment();
     const { build, pull } = await planImages(settings, names, options.progress);
     // These checks run first, so that problems are reported before minutes of building.
-    const own = (await buildsItself(home, build)) ? build : [];
+    const hostBuilt = (await prefersHostCompilers(home, build)) ? build : [];
     await requireCapableMachine((await clusterStatus(home)).state === "running");
-    const { cluster, tools } = await bringUp(home, build, own, options);
+    const { cluster, tools } = await bringUp(home, build, hostBuilt, options);
     const named = imagesNamedIn(versionsOf(experiment)).map((reference) => ({ reference }));
-    await bringPulled(home, [...pull, ...named], options);
+    await pullAndImportImages(home, [...pull, ...named], options);
     await serveIngresses(cluster, settings, options, hasPages);
     return {
       connection: connectionOf(cluster),
@@ -56,12 +56,12 @@ export const localModule: TargetModule = {
   },
   load: async (_settings, names, preparing) => {
     const home = OrreryHome.fromEnvironment();
-    const cluster = await patientStatus(home, preparing);
+    const cluster = await awaitClusterStatus(home, preparing);
     if (cluster.state !== "running") {
       throw new EnvironmentError(`The local cluster is ${cluster.state}.`, "Start it with `npx orrery local up`.");
     }
     await requireNamespaces();
-    const { images } = await buildHere(names, preparing, home);
+    const { images } = await buildImagesLocally(names, preparing, home);
     await importImages(home, images, preparing);
     return images;
   },
@@ -77,17 +77,17 @@ export const localModule: TargetModule = {
 async function bringUp(
   home: OrreryHome,
   build: readonly ImageName[],
-  own: readonly ImageName[],
-  options: Preparing,
+  hostBuilt: readonly ImageName[],
+  options: PrepareContext,
 ): Promise<{ readonly cluster: ClusterInfo; readonly tools: Tools }> {
-  const forImages = [...imageTools, ...toolsIn(own)];
+  const forImages = [...imageTools, ...toolsForImages(hostBuilt)];
   const needed = [...clusterTools, ...forImages, ...pulumiTools];
   const plugin = (await installedKubernetesPlugin(home)) === undefined ? ["kubernetes-plugin"] : [];
-  return await sideBySide(options.signal, async (start) => {
-    const tools = await startTools(home, [...needed, ...plugin], options, start);
+  return await runTaskGroup(options.signal, async (start) => {
+    const tools = await startResolvingTools(home, [...needed, ...plugin], options, start);
     const compiled = start(async (signal) => {
-      if (!hasRoomForTwoCompilers()) await tools([...needed, ...plugin]);
-      await compileAhead(home, own, { ...options, signal });
+      if (!hasMemoryForTwoCompilers()) await tools([...needed, ...plugin]);
+      await compileAhead(home, hostBuilt, { ...options, signal });
     });
     // The cluster needs the pause image to start, so it is built before the other images.
     const pause = start(
@@ -99,16 +99,16 @@ async function bringUp(
     });
     start(async (signal) => {
       await pause;
-      const doing = { ...options, signal };
-      const groups = [build.filter((name) => !isRust(name)), build.filter(isRust)];
+      const workOptions = { ...options, signal };
+      const groups = [build.filter((name) => !hasRustProgram(name)), build.filter(hasRustProgram)];
       for (const names of groups.filter(({ length }) => length > 0)) {
-        if (names.some(isRust)) await compiled;
+        if (names.some(hasRustProgram)) await compiled;
         const images =
-          own === build
-            ? await buildImages(home, await tools(forImages), names, doing)
-            : (await buildHere(names, doing, home)).images;
+          hostBuilt === build
+            ? await buildImages(home, await tools(forImages), names, workOptions)
+            : (await buildImagesLocally(names, workOptions, home)).images;
         await cluster;
-        await importImages(home, images, doing);
+        await importImages(home, images, workOptions);
       }
     });
     return { cluster: await cluster, tools: await tools(needed) };
@@ -125,26 +125,26 @@ const connectionOf = (cluster: ClusterInfo): TargetConnection => ({
 export async function serveIngresses(
   cluster: ClusterInfo,
   settings: TargetSettings,
-  options: Preparing,
-  areComing = false,
+  options: PrepareContext,
+  expectsIngresses = false,
 ): Promise<void> {
-  const bringImage = async () => {
+  const provideImage = async () => {
     const home = OrreryHome.fromEnvironment();
     const { build, pull } = await planImages(settings, ["ingress"], options.progress);
-    await importImages(home, (await buildHere(build, options, home)).images, options);
-    await bringPulled(home, pull, options);
+    await importImages(home, (await buildImagesLocally(build, options, home)).images, options);
+    await pullAndImportImages(home, pull, options);
     return (await requireImages(localModule, settings, ["ingress"], home))("ingress");
   };
-  await ensureIngressIfUsed(kubeConfigOf(connectionOf(cluster)), bringImage, options, areComing);
+  await ensureIngressIfUsed(kubeConfigOf(connectionOf(cluster)), provideImage, options, expectsIngresses);
 }
 
 /**
  * Pulls missing images on the host and imports them, because the cluster cannot reach a registry. If a pull fails,
  * builds the fallback image if there is one.
  */
-async function bringPulled(home: OrreryHome, images: readonly PulledImage[], options: Preparing): Promise<void> {
+async function pullAndImportImages(home: OrreryHome, images: readonly PulledImage[], options: PrepareContext): Promise<void> {
   const buildah = (await resolveTools(home, ["buildah"], options)).path("buildah");
-  const present = await imagesIn(home, options.signal);
+  const present = await listClusterImages(home, options.signal);
   const refused: ImageName[] = [];
   for (const { reference, otherwise } of images) {
     if (present.has(parseReference(reference).name)) continue;
@@ -155,6 +155,6 @@ async function bringPulled(home: OrreryHome, images: readonly PulledImage[], opt
       refused.push(otherwise);
     });
   }
-  const built = await buildHere(refused, options, home);
+  const built = await buildImagesLocally(refused, options, home);
   await importImages(home, built.images, options);
 }

@@ -6,17 +6,17 @@ import { ingressClass } from "../targets/ingress-class.ts";
 import type { TargetProgram, TargetTraits } from "../targets/module.ts";
 import { clusterProvider } from "../targets/program-parts.ts";
 import { OrreryHome } from "../toolchain/home.ts";
-import { localNodes } from "../toolchain/proxy.ts";
+import { localNodesCidr } from "../toolchain/proxy.ts";
 import { serviceCidr } from "./cluster/addresses.ts";
 import { storageClassName } from "./cluster/config.ts";
-import { patientStatus } from "./cluster/index.ts";
+import { awaitClusterStatus } from "./cluster/index.ts";
 
 const traits: TargetTraits = {
   name: "local",
   ingressClass,
   storageClass: storageClassName,
   serviceCidr,
-  apiServerCidr: localNodes,
+  apiServerCidr: localNodesCidr,
   pullsImages: false,
 };
 
@@ -25,7 +25,7 @@ export const localProgram: TargetProgram = {
   traits: () => traits,
   create: async (settings, images): Promise<ClusterTarget> => {
     const home = OrreryHome.fromEnvironment();
-    const cluster = await patientStatus(home);
+    const cluster = await awaitClusterStatus(home);
     // A preview changes nothing, so it is also allowed on a cluster that an earlier Orrery version started.
     if (cluster.state !== "running" && !(cluster.state === "outdated" && pulumi.runtime.isDryRun())) {
       throw new EnvironmentError(

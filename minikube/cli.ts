@@ -1,12 +1,12 @@
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
-import { type ExecOptions, type ExecResult, exec, explainMissing, readJson, tail } from "../toolchain/exec.ts";
+import { type ExecOptions, type ExecResult, exec, missingProgramHandler, tryParseJson, tail } from "../toolchain/exec.ts";
 import { type MinikubeOptions, megabytes } from "./options.ts";
 import { findMinikube } from "./program.ts";
 
-const missing = explainMissing("minikube is not on PATH.", "Install it: https://minikube.sigs.k8s.io/docs/start");
+const throwMinikubeMissing = missingProgramHandler("minikube is not on PATH.", "Install it: https://minikube.sigs.k8s.io/docs/start");
 const minikube = async (args: readonly string[], options: ExecOptions): Promise<ExecResult> =>
-  await exec((await findMinikube()) ?? "minikube", args, options).catch(missing);
+  await exec((await findMinikube()) ?? "minikube", args, options).catch(throwMinikubeMissing);
 
 /**
  * The addons that Orrery enables in every cluster: Ingress for web apps, a volume provisioner, and a default
@@ -37,7 +37,7 @@ const profileSchema = z
      * The options that the profile was created with, as `--target-option` strings with sizes in megabytes. Values that
      * minikube does not report are omitted.
      */
-    made: textsOf({
+    made: stringifyDefinedValues({
       cpus: Config?.CPUs,
       memory: Config?.Memory && `${Config.Memory}mb`,
       disk: Config?.DiskSize && `${Config.DiskSize}mb`,
@@ -46,7 +46,7 @@ const profileSchema = z
     }),
   }));
 
-const textsOf = (values: Readonly<Record<string, string | number | undefined>>): Record<string, string> =>
+const stringifyDefinedValues = (values: Readonly<Record<string, string | number | undefined>>): Record<string, string> =>
   Object.fromEntries(Object.entries(values).flatMap(([key, value]) => (value ? [[key, String(value)]] : [])));
 
 /** A profile as reported by `minikube profile list`. `valid` is false if its files are damaged. */
@@ -68,13 +68,13 @@ const eventSchema = z.object({ type: z.string(), data: z.record(z.string(), z.st
  * @throws EnvironmentError if minikube is not installed
  */
 export async function version(): Promise<string> {
-  const text = await succeed(["version", "--output=json"]);
-  return parse(z.object({ minikubeVersion: z.string() }), text, "version").minikubeVersion;
+  const text = await runMinikubeOrThrow(["version", "--output=json"]);
+  return parseMinikubeOutput(z.object({ minikubeVersion: z.string() }), text, "version").minikubeVersion;
 }
 
 export async function profiles(signal?: AbortSignal): Promise<Profile[]> {
-  const text = await succeed(["profile", "list", "--output=json"], signal);
-  const { valid, invalid } = parse(profilesSchema, text, "profile list");
+  const text = await runMinikubeOrThrow(["profile", "list", "--output=json"], signal);
+  const { valid, invalid } = parseMinikubeOutput(profilesSchema, text, "profile list");
   return [
     ...(valid ?? []).map((profile) => ({ ...profile, valid: true })),
     ...(invalid ?? []).map((profile) => ({ ...profile, valid: false })),
@@ -116,10 +116,10 @@ export async function start(
   };
   const result = await minikube(startArgs(options, isNew), { signal, onLine });
   if (result.code === 0) return;
-  const words = reasons.flatMap(({ message = "", advice = "" }) => [message, advice.includes("{{") ? "" : advice]);
+  const messages = reasons.flatMap(({ message = "", advice = "" }) => [message, advice.includes("{{") ? "" : advice]);
   throw new StartFailure(
     reasons.flatMap(({ name }) => name || []),
-    [...new Set(words.map((text) => text.trim()).filter(Boolean))].join(" ") || tail(result),
+    [...new Set(messages.map((text) => text.trim()).filter(Boolean))].join(" ") || tail(result),
   );
 }
 
@@ -148,49 +148,49 @@ export function startArgs(options: MinikubeOptions, isNew: boolean): string[] {
 }
 
 export async function deleteProfile(profile: string): Promise<void> {
-  await succeed(["delete", `--profile=${profile}`]);
+  await runMinikubeOrThrow(["delete", `--profile=${profile}`]);
 }
 
 /** Returns the names of the enabled addons. */
 export async function enabledAddons(profile: string): Promise<string[]> {
-  const text = await succeed(["addons", "list", "--output=json", `--profile=${profile}`]);
-  const all = Object.entries(parse(addonsSchema, text, "addons list"));
+  const text = await runMinikubeOrThrow(["addons", "list", "--output=json", `--profile=${profile}`]);
+  const all = Object.entries(parseMinikubeOutput(addonsSchema, text, "addons list"));
   return all.filter(([, addon]) => addon.Status === "enabled").map(([name]) => name);
 }
 
 export async function enableAddon(profile: string, addon: string, signal?: AbortSignal): Promise<void> {
-  await succeed(["addons", "enable", addon, `--profile=${profile}`], signal);
+  await runMinikubeOrThrow(["addons", "enable", addon, `--profile=${profile}`], signal);
 }
 
 /** Returns the references of the images on the cluster's nodes. */
 export async function images(profile: string): Promise<Set<string>> {
-  const text = await succeed(["image", "ls", "--format=json", `--profile=${profile}`]);
-  return new Set((parse(imagesSchema, text, "image ls") ?? []).flatMap((image) => image.repoTags ?? []));
+  const text = await runMinikubeOrThrow(["image", "ls", "--format=json", `--profile=${profile}`]);
+  return new Set((parseMinikubeOutput(imagesSchema, text, "image ls") ?? []).flatMap((image) => image.repoTags ?? []));
 }
 
 export async function loadImage(profile: string, archive: string, signal?: AbortSignal): Promise<void> {
-  await succeed(["image", "load", archive, `--profile=${profile}`], signal);
+  await runMinikubeOrThrow(["image", "load", archive, `--profile=${profile}`], signal);
 }
 
-async function succeed(args: readonly string[], signal?: AbortSignal): Promise<string> {
+async function runMinikubeOrThrow(args: readonly string[], signal?: AbortSignal): Promise<string> {
   const result = await minikube(args, { signal });
-  if (result.code !== 0) throw failed(args, result);
+  if (result.code !== 0) throw minikubeCommandError(args, result);
   return result.stdout;
 }
 
 /** Matches the prefix of a failure reason in minikube's output. A box with hints may follow the reason. */
-const exiting = /Exiting due to \w+: /;
+const exitReasonPrefix = /Exiting due to \w+: /;
 
-function failed(args: readonly string[], result: ExecResult): EnvironmentError {
-  const [, reason] = result.stderr.split(exiting);
+function minikubeCommandError(args: readonly string[], result: ExecResult): EnvironmentError {
+  const [, reason] = result.stderr.split(exitReasonPrefix);
   return new EnvironmentError(
     `minikube ${args.join(" ")} exited with ${result.code}: ${reason?.trim().split("\n", 1)[0] ?? tail(result)}`,
     "`minikube logs` shows details; `minikube delete` removes a damaged profile.",
   );
 }
 
-function parse<Schema extends z.ZodType>(schema: Schema, text: string, what: string): z.output<Schema> {
-  const parsed = schema.safeParse(readJson(text));
+function parseMinikubeOutput<Schema extends z.ZodType>(schema: Schema, text: string, what: string): z.output<Schema> {
+  const parsed = schema.safeParse(tryParseJson(text));
   if (parsed.success) return parsed.data;
   throw new EnvironmentError(
     `minikube ${what} returned unexpected output: ${text.trim().slice(0, 200) || "nothing"}.`,
@@ -200,5 +200,5 @@ function parse<Schema extends z.ZodType>(schema: Schema, text: string, what: str
 }
 
 function readEvent(line: string): z.output<typeof eventSchema> | undefined {
-  return eventSchema.safeParse(readJson(line)).data;
+  return eventSchema.safeParse(tryParseJson(line)).data;
 }

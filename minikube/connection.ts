@@ -3,11 +3,11 @@ import type { TargetConnection } from "../components/cluster-target.ts";
 import type { ImageArchive } from "../images/archive.ts";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
 import { prepareDockerNodes } from "../targets/docker-nodes.ts";
-import { buildHere, planImages } from "../targets/images.ts";
-import { answered, kubeConfigOf, serverVersion } from "../targets/kube-client.ts";
+import { buildImagesLocally, planImages } from "../targets/images.ts";
+import { withClusterErrors, kubeConfigOf, serverVersion } from "../targets/kube-client.ts";
 import { defaultKubeconfig } from "../targets/kubeconfig.ts";
-import type { Preparing, TargetModule, TargetSettings } from "../targets/module.ts";
-import { requireMadeWith } from "../targets/options.ts";
+import type { PrepareContext, TargetModule, TargetSettings } from "../targets/module.ts";
+import { requireMatchingOptions } from "../targets/options.ts";
 import { type DockerEngine, dockerEngine } from "../toolchain/docker-engine.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { type Progress, runTask } from "../toolchain/progress.ts";
@@ -24,7 +24,7 @@ import { ensureMinikube, findMinikube } from "./program.ts";
 export const minikubeModule: TargetModule = {
   takesImages: true,
   options: minikubeOptions,
-  ownContext: false,
+  managesContext: false,
   complete: (settings) => {
     const profile = settings.options.profile ?? minikubeOptions.shape.profile.parse(undefined);
     return { ...settings, context: settings.context ?? profile };
@@ -49,7 +49,7 @@ export const minikubeModule: TargetModule = {
     const load = (image: ImageArchive) => loadImages(options.profile, [image], preparing);
     const cluster = { config, home: OrreryHome.fromEnvironment(), load };
     await prepareDockerNodes(cluster, { pull, references: deployment.references }, preparing);
-    const { images } = await buildHere(build, preparing);
+    const { images } = await buildImagesLocally(build, preparing);
     await loadImages(options.profile, images, preparing);
     return {
       connection,
@@ -61,7 +61,7 @@ export const minikubeModule: TargetModule = {
   load: async (settings, names, preparing) => {
     const { profile } = minikubeOptionsOf(settings);
     await requireRunning(profile, preparing);
-    const { images } = await buildHere(names, preparing);
+    const { images } = await buildImagesLocally(names, preparing);
     await loadImages(profile, images, preparing);
     return images;
   },
@@ -80,7 +80,7 @@ const connectionOf = (profile: string): TargetConnection => ({
  */
 async function enforcesPolicies(config: KubeConfig): Promise<boolean> {
   const api = config.makeApiClient(AppsV1Api);
-  const { items } = await answered(config, () => api.listNamespacedDaemonSet({ namespace: "kube-system" }));
+  const { items } = await withClusterErrors(config, () => api.listNamespacedDaemonSet({ namespace: "kube-system" }));
   const images = items.flatMap(({ spec }) => spec?.template.spec?.containers.map(({ image = "" }) => image) ?? []);
   return images.some(
     (image) =>
@@ -88,7 +88,7 @@ async function enforcesPolicies(config: KubeConfig): Promise<boolean> {
   );
 }
 
-async function requireRunning(profile: string, { signal }: Preparing): Promise<void> {
+async function requireRunning(profile: string, { signal }: PrepareContext): Promise<void> {
   const found = (await minikube.profiles(signal)).find((one) => one.name === profile);
   if (found?.running === true) return;
   throw new EnvironmentError(
@@ -101,7 +101,7 @@ async function ensureCluster(
   options: MinikubeOptions,
   engine: DockerEngine,
   given: TargetSettings["options"],
-  preparing: Preparing,
+  preparing: PrepareContext,
 ): Promise<void> {
   const { profile } = options;
   const existing = (await minikube.profiles(preparing.signal)).find((one) => one.name === profile);
@@ -119,18 +119,18 @@ async function ensureCluster(
   }
   if (existing !== undefined) {
     const fix = `Delete it (minikube delete -p ${profile}), or name another: --target-option profile=<name>. To use it as it is, pass options that match it.`;
-    requireMadeWith(`The minikube profile ${profile}`, existing.made, inMegabytes(given), fix);
+    requireMatchingOptions(`The minikube profile ${profile}`, existing.made, inMegabytes(given), fix);
   }
   if (existing?.running === true) return;
   if (existing === undefined) {
     requireOneNode(options);
-    requireRoom(options, engine);
+    requireDockerCapacity(options, engine);
   }
   await startCluster(options, existing === undefined, preparing);
 }
 
 /** Checks that Docker has enough memory and CPUs for a node. minikube itself checks later, and only for memory. */
-function requireRoom(options: MinikubeOptions, engine: DockerEngine): void {
+function requireDockerCapacity(options: MinikubeOptions, engine: DockerEngine): void {
   const have = Math.floor(engine.memory / 2 ** 20);
   if (megabytes(options.memory) > have) {
     throw new EnvironmentError(
@@ -147,7 +147,7 @@ function requireRoom(options: MinikubeOptions, engine: DockerEngine): void {
 }
 
 /** Creates or starts the cluster. On failure, a new cluster is deleted and an existing cluster is kept. */
-async function startCluster(options: MinikubeOptions, isNew: boolean, preparing: Preparing): Promise<void> {
+async function startCluster(options: MinikubeOptions, isNew: boolean, preparing: PrepareContext): Promise<void> {
   const task = `${isNew ? "create" : "start"} the minikube cluster ${options.profile}`;
   const { progress, signal } = preparing;
   let done = 0;
@@ -184,7 +184,7 @@ const remedies: Readonly<Record<string, string>> = {
   GUEST_DRIVER_MISMATCH: "Use another profile: --target-option profile=<name>",
 };
 
-async function ensureAddons(profile: string, { progress, signal }: Preparing): Promise<void> {
+async function ensureAddons(profile: string, { progress, signal }: PrepareContext): Promise<void> {
   const enabled = await minikube.enabledAddons(profile);
   for (const addon of minikube.addons.filter((name) => !enabled.includes(name))) {
     const enable = () => minikube.enableAddon(profile, addon, signal);

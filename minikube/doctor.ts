@@ -1,5 +1,5 @@
 import { EnvironmentError } from "../schema/errors.ts";
-import { attempt } from "../targets/attempt.ts";
+import { runCheck } from "../targets/attempt.ts";
 import type { TargetSettings } from "../targets/module.ts";
 import { dockerEngine } from "../toolchain/docker-engine.ts";
 import { type Check, doctor } from "../toolchain/doctor.ts";
@@ -12,21 +12,21 @@ import { findMinikube } from "./program.ts";
 export async function minikubePreflight(settings: TargetSettings): Promise<readonly Check[]> {
   const machine = await doctor(OrreryHome.fromEnvironment(), { target: "context", byDocker: true });
   const { profile, ...options } = minikubeOptionsOf(settings);
-  const isHere = (await findMinikube()) !== undefined;
+  const isInstalled = (await findMinikube()) !== undefined;
   return [
     ...machine,
-    await attempt("minikube", "v1.32 or later", async () =>
-      isHere ? await minikube.version() : "not installed yet: official release",
+    await runCheck("minikube", "v1.32 or later", async () =>
+      isInstalled ? await minikube.version() : "not installed yet: official release",
     ),
-    await attempt("docker", "a running engine with enough free capacity for the nodes", async () => {
+    await runCheck("docker", "a running engine with enough free capacity for the nodes", async () => {
       const engine = await dockerEngine();
       const found = `${engine.version}, ${engine.cpus} CPUs, ${Math.floor(engine.memory / 2 ** 20)} MB`;
       const fits = megabytes(options.memory) * options.nodes <= engine.memory / 2 ** 20;
       const enough = fits && options.cpus <= engine.cpus;
       return enough ? found : { found, fix: "Ask for less: --target-option memory=<size> cpus=<number>" };
     }),
-    await attempt("profile", "none, or one with the driver docker", async () => {
-      const found = isHere ? (await minikube.profiles()).find((one) => one.name === profile) : undefined;
+    await runCheck("profile", "none, or one with the driver docker", async () => {
+      const found = isInstalled ? (await minikube.profiles()).find((one) => one.name === profile) : undefined;
       if (found === undefined) requireOneNode(options);
       if (found === undefined) return `${profile} would be created`;
       const state = `${profile}, driver ${found.driver || "unknown"}, ${found.running ? "running" : "stopped"}`;

@@ -1,6 +1,6 @@
 import type { ImageArchive } from "../images/archive.ts";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
-import type { Preparing } from "../targets/module.ts";
+import type { PrepareContext } from "../targets/module.ts";
 import { runTask } from "../toolchain/progress.ts";
 import * as minikube from "./cli.ts";
 
@@ -8,7 +8,7 @@ import * as minikube from "./cli.ts";
  * Loads missing images into minikube and verifies the result, because `minikube image load` can succeed without loading
  * an image.
  */
-export async function loadImages(profile: string, built: readonly ImageArchive[], preparing: Preparing): Promise<void> {
+export async function loadImages(profile: string, built: readonly ImageArchive[], preparing: PrepareContext): Promise<void> {
   if (built.length === 0) return;
   const { progress, signal } = preparing;
   const missing = async () => {

@@ -12,8 +12,8 @@ export async function findMinikube(): Promise<string | undefined> {
     const program = join(folder, "minikube");
     if (await isExecutable(program)) return program;
   }
-  const brought = await locateTool(OrreryHome.fromEnvironment(), "minikube", { environment: {} });
-  return brought?.programs.minikube;
+  const installed = await locateTool(OrreryHome.fromEnvironment(), "minikube", { environment: {} });
+  return installed?.programs.minikube;
 }
 
 /** Installs minikube into the cache if it cannot be found. */

@@ -1,6 +1,6 @@
 import { requireImages } from "../targets/images.ts";
 import type { TargetProgram, TargetTraits } from "../targets/module.ts";
-import { checkedProvider, factsOf } from "../targets/program-parts.ts";
+import { checkedProvider, queryClusterTraits } from "../targets/program-parts.ts";
 
 const traits: TargetTraits = {
   name: "minikube",
@@ -19,7 +19,7 @@ export const minikubeProgram: TargetProgram = {
   create: async ({ context = "orrery", ...settings }, images) => ({
     ...traits,
     provider: await checkedProvider(context),
-    ...(await factsOf(context)),
+    ...(await queryClusterTraits(context)),
     images: await requireImages({ takesImages: true }, settings, images),
   }),
 };

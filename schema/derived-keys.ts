@@ -20,11 +20,11 @@ export const runToken = (conductorKey: string, run: string): string =>
 export const linkAgentToken = (conductorKey: string): string => deriveKey(conductorKey, "link-agents").toString("hex");
 
 /** The PKCS #8 prefixes (RFC 8410) that precede the 32 bytes of a private key. */
-const pkcs8Heads = { ed25519: "302e020100300506032b657004220420", x25519: "302e020100300506032b656e04220420" };
+const pkcs8Prefixes = { ed25519: "302e020100300506032b657004220420", x25519: "302e020100300506032b656e04220420" };
 
 /** Creates a private key from its 32-byte seed. */
-export function privateKeyOf(seed: Uint8Array, curve: keyof typeof pkcs8Heads): KeyObject {
-  const key = Buffer.concat([Buffer.from(pkcs8Heads[curve], "hex"), seed]);
+export function privateKeyOf(seed: Uint8Array, curve: keyof typeof pkcs8Prefixes): KeyObject {
+  const key = Buffer.concat([Buffer.from(pkcs8Prefixes[curve], "hex"), seed]);
   return createPrivateKey({ key, format: "der", type: "pkcs8" });
 }
 

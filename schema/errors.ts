@@ -21,11 +21,11 @@ export interface Problem {
 export function formatProblem(problem: Problem): string {
   const where = [problem.at, problem.path].filter((part) => part !== undefined && part !== "").join(" ");
   const fix = problem.fix === undefined ? "" : ` ${problem.fix}`;
-  return `${where === "" ? "" : `${shorten(where)}: `}${shorten(problem.rule)}${fix}`;
+  return `${where === "" ? "" : `${truncateMiddle(where)}: `}${truncateMiddle(problem.rule)}${fix}`;
 }
 
 /** Omits the middle of a text that quotes a very long input. */
-const shorten = (text: string): string => (text.length > 2_000 ? `${text.slice(0, 200)}…${text.slice(-200)}` : text);
+const truncateMiddle = (text: string): string => (text.length > 2_000 ? `${text.slice(0, 200)}…${text.slice(-200)}` : text);
 
 /** A user's file or option is invalid, and nothing was changed. The error lists every problem found. Exit code 3. */
 export class InputError extends Error {
@@ -38,7 +38,7 @@ export class InputError extends Error {
 }
 
 /** Creates an `InputError` for a file or a line, rather than for a specific field. */
-export const refusal = (at: string, rule: string, fix?: string): InputError =>
+export const fileInputError = (at: string, rule: string, fix?: string): InputError =>
   new InputError([{ at, path: "", rule, ...(fix === undefined ? {} : { fix }) }]);
 
 /** The machine, the cluster or an installed tool does not meet a requirement, and nothing was changed. Exit code 3. */
@@ -77,7 +77,7 @@ export const exitCodes = {
 } as const;
 
 /** Joins up to three names, followed by the number of remaining names. */
-export const nameSome = (names: readonly string[]): string =>
+export const formatNameList = (names: readonly string[]): string =>
   names.length <= 3 ? names.join(", ") : `${names.slice(0, 3).join(", ")} and ${names.length - 3} more`;
 
 /** Returns the message of an error, including the messages of its causes. */

@@ -1,18 +1,18 @@
-import { actionProblems, changesOfNumber } from "./actions/actions.ts";
+import { actionProblems, resizeActions } from "./actions/actions.ts";
 import { requestProblems } from "./actions/request-problems.ts";
-import { type Finding, found, orLess, orMore, toProblem } from "./advice/fixes.ts";
+import { type ValidationFinding, collectFindings, orLess, orMore, toProblem } from "./advice/fixes.ts";
 import { experimentRulesOf } from "./checkers/experiment-rules.ts";
 import { waiverProblems } from "./checkers/waivers.ts";
 import type { Problem } from "./errors.ts";
 import type { Experiment } from "./experiment.ts";
-import { heightProblems, timelinesOf } from "./faults/block-trigger-problems.ts";
+import { blockTriggerProblems, groupFaultsByTrigger } from "./faults/block-trigger-problems.ts";
 import { faultTraits } from "./faults/faults.ts";
-import { lateStartProblems, meetingProblems } from "./faults/overlaps.ts";
-import { occurrences } from "./faults/timing.ts";
-import { linkProblems, memberProblems } from "./links/problems.ts";
+import { lateStartProblems, faultOverlapProblems } from "./faults/overlaps.ts";
+import { faultOccurrences } from "./faults/timing.ts";
+import { linkProblems, memberSelectionProblems } from "./links/problems.ts";
 import { logProblems, logWarnings } from "./logs/problems.ts";
 import { objectiveProblems, objectiveWarnings } from "./objectives/problems.ts";
-import { traitsOf } from "./observe/promql.ts";
+import { analyzePromql } from "./observe/promql.ts";
 import { placementProblems, withDeclaredZones } from "./placement/declared-zones.ts";
 import { type AnySystem, systemOf } from "./systems/index.ts";
 
@@ -28,19 +28,19 @@ export function crossFieldProblems(written: Experiment): Problem[] {
     ...system.loadProblems(network, workload),
     ...(system.faultProblems?.(network, faults) ?? []),
     ...faults.flatMap((fault, index) => [
-      ...timeProblems(occurrences(fault).at(-1) ?? fault, `faults[${index}]`, workload.phases),
+      ...timeProblems(faultOccurrences(fault).at(-1) ?? fault, `faults[${index}]`, workload.phases),
       ...eventProblems(fault, index, system, workload),
       ...targetProblems(experiment, system, index),
     ]),
     ...actionProblems({ network, actions, members: system.members(network), resizable: system.resizable }),
     ...actions.flatMap((action, index) => timeProblems(action, `actions[${index}]`, workload.phases)),
-    ...heightProblems(experiment, system),
+    ...blockTriggerProblems(experiment, system),
     ...requestProblems(experiment, system),
-    ...measuredMemberProblems(experiment),
+    ...linkResizeProblems(experiment),
     ...stageProblems(workload),
     ...(network.links === undefined ? [] : linkProblems("all", membersOf(experiment, system), "network.links")),
     ...lateStartProblems(faults, system.members(network)),
-    ...timelinesOf(faults).flatMap((timeline) => meetingProblems(timeline, system.members(network))),
+    ...groupFaultsByTrigger(faults).flatMap((timeline) => faultOverlapProblems(timeline, system.members(network))),
     ...objectiveProblems(experiment, system),
     ...experimentRulesOf(system).flatMap((checker) => checker.problems?.(experiment, system) ?? []),
     ...waiverProblems(experiment, system),
@@ -54,37 +54,37 @@ type Fault = Experiment["faults"][number];
 
 /** Returns a problem if a fault or action starts or ends after the measure phase. */
 function timeProblems(
-  { at, for: lasts = 0 }: { readonly at: number; readonly for?: number | undefined },
+  { at, for: durationMs = 0 }: { readonly at: number; readonly for?: number | undefined },
   path: string,
   phases: Experiment["workload"]["phases"],
-): Finding[] {
+): ValidationFinding[] {
   const what = path.startsWith("faults") ? "fault" : "action";
-  const longer = { "workload.phases.measure": orMore(`${at + lasts + 5_000}ms`) };
+  const longer = { "workload.phases.measure": orMore(`${at + durationMs + 5_000}ms`) };
   const after = `ms into a measure phase of ${phases.measure} ms, so nothing would be measured after it.`;
   if (at >= phases.measure) {
     const earlier = { [`${path}.at`]: orLess(`${Math.floor(phases.measure / 2)}ms`) };
     return [{ path: `${path}.at`, rule: `the ${what} starts ${at} ${after}`, fix: [earlier, longer] }];
   }
   const fix = ["start it earlier", "shorten its duration", longer];
-  return at + lasts < phases.measure
+  return at + durationMs < phases.measure
     ? []
-    : [{ path: `${path}.for`, rule: `the fault ends ${at + lasts} ${after}`, fix }];
+    : [{ path: `${path}.for`, rule: `the fault ends ${at + durationMs} ${after}`, fix }];
 }
 
 /** The maximum number of load peaks. The run plan lists every peak and must fit in a ConfigMap. */
-const mostPeaks = 1_000;
+const maxPeaks = 1_000;
 
 /** Returns a problem if the stages outlast the measure phase, or if there are too many peaks for the run plan. */
-function stageProblems({ arrival, phases }: Experiment["workload"]): Finding[] {
-  if ("peaks" in arrival && arrival.peaks !== undefined && phases.measure / arrival.peaks.every > mostPeaks) {
-    const rule = `the measure phase would have more than ${mostPeaks} peaks.`;
-    const every = orMore(`${Math.ceil(phases.measure / mostPeaks / 1000)}s`);
+function stageProblems({ arrival, phases }: Experiment["workload"]): ValidationFinding[] {
+  if ("peaks" in arrival && arrival.peaks !== undefined && phases.measure / arrival.peaks.every > maxPeaks) {
+    const rule = `the measure phase would have more than ${maxPeaks} peaks.`;
+    const every = orMore(`${Math.ceil(phases.measure / maxPeaks / 1000)}s`);
     return [{ path: "workload.arrival.peaks.every", rule, fix: { "workload.arrival.peaks.every": every } }];
   }
-  const lastsMs = "stages" in arrival ? arrival.stages.reduce((sum, { ms }) => sum + ms, 0) : 0;
-  if (lastsMs <= phases.measure) return [];
-  const rule = `its stages last ${lastsMs / 1000} s, and the measure phase ${phases.measure / 1000} s.`;
-  return [{ path: "workload.arrival.stages", rule, fix: { "workload.phases.measure": orMore(`${lastsMs / 1000}s`) } }];
+  const totalMs = "stages" in arrival ? arrival.stages.reduce((sum, { ms }) => sum + ms, 0) : 0;
+  if (totalMs <= phases.measure) return [];
+  const rule = `its stages last ${totalMs / 1000} s, and the measure phase ${phases.measure / 1000} s.`;
+  return [{ path: "workload.arrival.stages", rule, fix: { "workload.phases.measure": orMore(`${totalMs / 1000}s`) } }];
 }
 
 /** Returns a problem if a fault waits for an event that cannot occur, or both waits for an event and repeats. */
@@ -93,9 +93,9 @@ function eventProblems(
   index: number,
   { writes }: AnySystem,
   { operations }: Experiment["workload"],
-): Finding[] {
+): ValidationFinding[] {
   const place = `faults[${index}]`;
-  return found(
+  return collectFindings(
     when !== undefined &&
       repeat !== undefined && {
         path: `${place}.repeat`,
@@ -116,12 +116,12 @@ function eventProblems(
  * Returns a problem for each link setting or link fault if actions change the membership, because links are measured at
  * all members for the entire run.
  */
-function measuredMemberProblems({ network, faults, actions }: Experiment): Finding[] {
+function linkResizeProblems({ network, faults, actions }: Experiment): ValidationFinding[] {
   const measured = [
     ...(network.links === undefined ? [] : ["network.links"]),
     ...faults.flatMap((fault, index) => ("links" in fault ? `faults[${index}]` : [])),
   ];
-  return changesOfNumber(actions).length === 0
+  return resizeActions(actions).length === 0
     ? []
     : measured.map((path) => ({
         path,
@@ -136,7 +136,7 @@ const membersOf = ({ network }: Experiment, system: AnySystem) => ({
 });
 
 /** Returns a problem if a fault would target no member or have no effect. */
-function targetProblems(experiment: Experiment, system: AnySystem, index: number): Finding[] {
+function targetProblems(experiment: Experiment, system: AnySystem, index: number): ValidationFinding[] {
   const fault = experiment.faults[index] as Fault;
   const place = `faults[${index}]`;
   const network = membersOf(experiment, system);
@@ -145,12 +145,12 @@ function targetProblems(experiment: Experiment, system: AnySystem, index: number
     return [{ path: `${place}.links`, rule: "the copies alternate only if the fault repeats.", fix }];
   }
   if ("links" in fault) return linkProblems(fault.links, network, `${place}.links`);
-  const own = faultTraits[fault.kind].problems?.(fault, place, { cpuLimit: system.cpuLimit(experiment.network) });
-  return [...memberProblems(fault.target, network, `${place}.target`), ...(own ?? [])];
+  const kindProblems = faultTraits[fault.kind].problems?.(fault, place, { cpuLimit: system.cpuLimit(experiment.network) });
+  return [...memberSelectionProblems(fault.target, network, `${place}.target`), ...(kindProblems ?? [])];
 }
 
-const observeProblems = ({ observe }: Experiment): Finding[] =>
-  found(
+const observeProblems = ({ observe }: Experiment): ValidationFinding[] =>
+  collectFindings(
     ...(["goose", "grafana"] as const).map(
       (name) =>
         observe[name] &&
@@ -163,7 +163,7 @@ const observeProblems = ({ observe }: Experiment): Finding[] =>
   );
 
 /** Only a warning, because the Prometheus of a newer distribution may run the expression. */
-function newerSyntaxWarnings({ objectives, faults, observe }: Experiment): Finding[] {
+function newerSyntaxWarnings({ objectives, faults, observe }: Experiment): ValidationFinding[] {
   const expressions = [
     ...objectives.map(({ promql }, index) => [`objectives[${index}].promql`, promql]),
     ...faults.map(({ when }, index) => [
@@ -173,7 +173,7 @@ function newerSyntaxWarnings({ objectives, faults, observe }: Experiment): Findi
     ...Object.values(observe.charts ?? {}).map((promql) => ["observe.charts", promql]),
   ];
   return expressions.flatMap(([path = "", promql]) =>
-    (promql === undefined ? [] : traitsOf(promql).newerSyntax).map((syntax) => ({
+    (promql === undefined ? [] : analyzePromql(promql).newerSyntax).map((syntax) => ({
       path,
       rule: `Prometheus 2.42, which most clusters run for Orrery, does not support ${syntax}.`,
       fix: "Write the expression without it.",

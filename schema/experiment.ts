@@ -1,16 +1,16 @@
 import { z } from "zod";
 import { actionSchema } from "./actions/actions.ts";
 import { requestActionSchema } from "./actions/request-action.ts";
-import { imageUpgrade } from "./actions/upgrades.ts";
+import { imageUpgradeSchema } from "./actions/upgrades.ts";
 import type { MeasuredSystem } from "./checkers/measured-system.ts";
 import { faultSchema } from "./faults/faults.ts";
 import { linkFaultKinds } from "./faults/link-faults.ts";
 import { withDeadline } from "./faults/timing.ts";
 import { objectiveSchema } from "./objectives/objectives.ts";
-import { failoverNeeds } from "./objectives/sample-requirements.ts";
+import { failoverRequirements } from "./objectives/sample-requirements.ts";
 import { observeSchema } from "./observe/observe.ts";
 import { placementSchema } from "./placement/section.ts";
-import { type AnySystem, type SystemName, systems, withDescribed } from "./systems/index.ts";
+import { type AnySystem, type SystemName, systems, withSectionOverrides } from "./systems/index.ts";
 import { durationSchema } from "./units.ts";
 import { arrivalSchema } from "./workload/arrival.ts";
 
@@ -51,7 +51,7 @@ type Definition = MeasuredSystem &
 function experimentSchemaOf<D extends Definition>(definition: D, recorded = false) {
   const network: D["network"] = definition.network;
   const parameters: D["parameters"] = definition.parameters;
-  const { upgrade = imageUpgrade } = definition as D & Partial<Pick<AnySystem, "upgrade">>;
+  const { upgrade = imageUpgradeSchema } = definition as D & Partial<Pick<AnySystem, "upgrade">>;
   const schema = z.strictObject({
     schema: z.literal(experimentSchemaVersion, {
       error: (issue) => `${JSON.stringify(issue.input)} is not a version this program reads`,
@@ -141,18 +141,18 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
         examples: ["8h"],
       }),
   });
-  return schema.overwrite((experiment) => ({ ...experiment, ...deadlinesOf(experiment as unknown as Timed) }));
+  return schema.overwrite((experiment) => ({ ...experiment, ...withDefaultDeadlines(experiment as unknown as TimedSections) }));
 }
 
-interface Timed {
+interface TimedSections {
   readonly workload: { readonly phases: { readonly measure: number } };
   readonly faults: readonly { readonly at: number }[];
   readonly actions: readonly { readonly at: number }[];
 }
 
 /** Fills in the default `by` of faults and actions, which depends on the measure phase. */
-function deadlinesOf({ workload, faults, actions }: Timed): object {
-  const fill = (one: { readonly at: number }) => withDeadline(one, workload.phases.measure - failoverNeeds.onsetMs);
+function withDefaultDeadlines({ workload, faults, actions }: TimedSections): object {
+  const fill = (one: { readonly at: number }) => withDeadline(one, workload.phases.measure - failoverRequirements.onsetMs);
   return { faults: faults.map(fill), actions: actions.map(fill) };
 }
 
@@ -180,7 +180,7 @@ export function experimentSchema<Name extends SystemName>(system: Name, recorded
 export function schemaFor(system: SystemName, network: unknown, recorded: boolean): Schemas[SystemName] {
   const definition = systems[system];
   if (!("described" in definition)) return experimentSchema(system, recorded);
-  return experimentSchemaOf(withDescribed(definition, network), recorded) as unknown as Schemas[SystemName];
+  return experimentSchemaOf(withSectionOverrides(definition, network), recorded) as unknown as Schemas[SystemName];
 }
 
 /** The experiment type for a system from an external package, derived from the type of its definition. */

@@ -5,7 +5,7 @@ import { systemNames } from "./systems/index.ts";
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
 /** Top-level `x-` keys, which exist only to define YAML anchors. */
-const sharedParts = { "^x-": { description: "Values to reuse through aliases (*name) and merge keys (<<: *name)." } };
+const extensionKeys = { "^x-": { description: "Values to reuse through aliases (*name) and merge keys (<<: *name)." } };
 
 /** Returns the JSON Schema (2020-12) of the experiment file for editors, with one alternative per system. */
 export function experimentJsonSchema(): JsonSchema {
@@ -13,7 +13,7 @@ export function experimentJsonSchema(): JsonSchema {
     .map((name) => experimentSchema(name))
     .map((schema) => {
       const { $schema: _, ...system } = writtenJsonSchema(schema);
-      return { ...system, patternProperties: sharedParts };
+      return { ...system, patternProperties: extensionKeys };
     });
   const $schema = "https://json-schema.org/draft/2020-12/schema";
   return { title: "Orrery experiment", $schema, ...withDefinitions({ anyOf: systems }) };
@@ -27,12 +27,12 @@ const keywords = ["properties", "items", "prefixItems", "additionalProperties", 
 
 /** Moves repeated subschemas into `$defs`, each named after the first field that uses it. */
 function withDefinitions(schema: JsonSchema): JsonSchema {
-  const places = new Map<string, number>();
+  const useCounts = new Map<string, number>();
   JSON.stringify(schema, (_, part: unknown) => {
     if (!isNode(part)) return part;
     const text = JSON.stringify(part);
-    places.set(text, (places.get(text) ?? 0) + 1);
-    return places.get(text) === 1 ? part : undefined;
+    useCounts.set(text, (useCounts.get(text) ?? 0) + 1);
+    return useCounts.get(text) === 1 ? part : undefined;
   });
   const names = new Map<string, string>();
   const $defs: Record<string, unknown> = {};
@@ -45,7 +45,7 @@ function withDefinitions(schema: JsonSchema): JsonSchema {
         Object.entries(part).map(([key, value]) => [key, withReferences(value, keywords.includes(key) ? field : key)]),
       );
     const isSchema = (part.type ?? part.anyOf ?? part.oneOf) !== undefined;
-    if (!isSchema || places.get(text) === 1 || text.length < 100) return content();
+    if (!isSchema || useCounts.get(text) === 1 || text.length < 100) return content();
     if (!names.has(text)) {
       const name = [...names.values()].includes(field) ? `${field}-${names.size}` : field;
       names.set(text, name);
@@ -56,16 +56,16 @@ function withDefinitions(schema: JsonSchema): JsonSchema {
   return { ...(withReferences(schema, "") as JsonSchema), $defs };
 }
 
-const written = new WeakMap<z.ZodType, JsonSchema>();
+const inputSchemaCache = new WeakMap<z.ZodType, JsonSchema>();
 
 /**
  * Returns the JSON Schema of a zod schema's input, for error messages. It keeps the examples of quantities, which zod
  * omits.
  */
 export function writtenJsonSchema(schema: z.ZodType): JsonSchema {
-  const known = written.get(schema);
+  const known = inputSchemaCache.get(schema);
   if (known !== undefined) return known;
-  const made = z.toJSONSchema(schema, {
+  const converted = z.toJSONSchema(schema, {
     io: "input",
     unrepresentable: "any",
     override: ({ zodSchema, jsonSchema }) => {
@@ -73,8 +73,8 @@ export function writtenJsonSchema(schema: z.ZodType): JsonSchema {
       if (Array.isArray(examples)) jsonSchema.examples ??= examples;
     },
   });
-  written.set(schema, made);
-  return made;
+  inputSchemaCache.set(schema, converted);
+  return converted;
 }
 
 /**
@@ -82,12 +82,12 @@ export function writtenJsonSchema(schema: z.ZodType): JsonSchema {
  *
  * @param written The document. If given, only the alternatives that match its mappings best are followed.
  */
-export function nodesAt(schema: JsonSchema, path: readonly PropertyKey[], written?: unknown): JsonSchema[] {
+export function schemaNodesAt(schema: JsonSchema, path: readonly PropertyKey[], written?: unknown): JsonSchema[] {
   let value = written;
-  let nodes = closest(alternatives(schema), value);
+  let nodes = bestMatchingNodes(alternatives(schema), value);
   for (const segment of path) {
     value = childOf(value, segment);
-    nodes = closest(
+    nodes = bestMatchingNodes(
       nodes.flatMap((node) => schemasOfChild(node, segment)),
       value,
     );
@@ -100,13 +100,13 @@ export const childOf = (value: unknown, key: PropertyKey): unknown =>
   typeof value === "object" && value !== null ? Reflect.get(value, key) : undefined;
 
 function schemasOfChild(node: JsonSchema, segment: PropertyKey): JsonSchema[] {
-  const properties = record(node.properties)[String(segment)];
+  const properties = asSchemaNode(node.properties)[String(segment)];
   const next = typeof segment === "number" ? node.items : (properties ?? node.additionalProperties);
   return isNode(next) ? alternatives(next) : [];
 }
 
 /** Drops the object schemas that match a mapping worse than another one does. */
-function closest(nodes: JsonSchema[], value: unknown): JsonSchema[] {
+function bestMatchingNodes(nodes: JsonSchema[], value: unknown): JsonSchema[] {
   const objects = nodes.filter(({ type }) => type === "object");
   if (!isNode(value) || objects.length < 2) return nodes;
   const distances = new Map(objects.map((node) => [node, distance(node, value)]));
@@ -115,7 +115,7 @@ function closest(nodes: JsonSchema[], value: unknown): JsonSchema[] {
 }
 
 /** The number of entries of a list or mapping that are compared to recognize an alternative. */
-const comparedEntries = 30;
+const maxComparedEntries = 30;
 
 /**
  * Counts the keys of a value that a schema does not accept. A wrong constant, such as another `kind`, counts as
@@ -126,23 +126,23 @@ function distance(node: JsonSchema, value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;
   const type = Array.isArray(value) ? "array" : "object";
   const keys = Array.isArray(value) ? [...value.keys()] : Object.keys(value);
-  return keys.slice(0, comparedEntries).reduce((sum: number, key) => {
+  return keys.slice(0, maxComparedEntries).reduce((sum: number, key) => {
     const children = schemasOfChild(node, key).filter((child) => child.type !== undefined);
     if (children.length === 0) return sum + (type === "object" && node.additionalProperties === false ? 1 : 0);
     return sum + Math.min(...children.map((child) => distance(child, childOf(value, key))));
   }, 0);
 }
 
-/** Returns the names of the properties that the schema accepts at a path; see {@link nodesAt}. */
-export const keysAt = (schema: JsonSchema, path: readonly PropertyKey[], written?: unknown): string[] => [
+/** Returns the names of the properties that the schema accepts at a path; see {@link schemaNodesAt}. */
+export const schemaKeysAt = (schema: JsonSchema, path: readonly PropertyKey[], written?: unknown): string[] => [
   ...new Set(
-    nodesAt(schema, path, written).flatMap((node) => [...Object.keys(record(node.properties)), ...namesOf(node)]),
+    schemaNodesAt(schema, path, written).flatMap((node) => [...Object.keys(asSchemaNode(node.properties)), ...enumKeysOf(node)]),
   ),
 ];
 
 /** Returns the allowed keys of a record whose keys are an enum. */
-function namesOf(node: JsonSchema): string[] {
-  const names = record(node.propertyNames).enum;
+function enumKeysOf(node: JsonSchema): string[] {
+  const names = asSchemaNode(node.propertyNames).enum;
   return Array.isArray(names) ? names.map(String) : [];
 }
 
@@ -155,6 +155,6 @@ export function isNode(value: unknown): value is JsonSchema {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-function record(value: unknown): JsonSchema {
+function asSchemaNode(value: unknown): JsonSchema {
   return isNode(value) ? value : {};
 }

@@ -1,23 +1,23 @@
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { z } from "zod";
-import { parseOptions, pathText, problemsOf, segmentsOf } from "./advice/zod-issues.ts";
-import { InputError, messageOf, type Problem, refusal } from "./errors.ts";
+import { parseOptions, pathText, zodErrorToProblems, parsePath } from "./advice/zod-issues.ts";
+import { InputError, messageOf, type Problem, fileInputError } from "./errors.ts";
 import { type Experiment, schemaFor, type WrittenExperiment } from "./experiment.ts";
 import { crossFieldProblems, experimentWarnings } from "./experiment-problems.ts";
 import { stringifyExactJson, unsafeIntegersIn } from "./files/exact-numbers.ts";
-import { parseYaml, requireShallow } from "./files/parse-yaml.ts";
-import { withTexts } from "./files/preserve-scalars.ts";
-import { type Locate, placed } from "./files/source-positions.ts";
+import { parseYaml, checkNestingDepth } from "./files/parse-yaml.ts";
+import { preserveScalarSource } from "./files/preserve-scalars.ts";
+import { type Locate, withSourceLocation } from "./files/source-positions.ts";
 import { readTextFile } from "./files/text-file.ts";
 import { decodeText } from "./files/yaml-checks.ts";
 import { readDocuments, YamlDocument } from "./files/yaml-documents.ts";
 import { writtenJsonSchema } from "./json-schema.ts";
-import type { Assumed } from "./keramik/convert.ts";
+import type { AssumedFields } from "./keramik/convert.ts";
 import { missingNetwork } from "./keramik/missing-network.ts";
 import { readKeramik } from "./keramik/read.ts";
 import { isKeramik, resourcesIn } from "./keramik/resources.ts";
-import { expressionsOf, readsCollector } from "./observe/observe.ts";
+import { promqlExpressionsOf, readsCollector } from "./observe/observe.ts";
 import { builtInSystems, type SystemName, systemNames } from "./systems/index.ts";
 
 /** A validated and resolved experiment, with its sources. */
@@ -29,7 +29,7 @@ export interface LoadedExperiment {
   readonly source: string;
   readonly warnings: readonly Problem[];
   /** The fields whose deployed values take precedence over their defaults, if any. */
-  readonly assumed?: Assumed;
+  readonly assumed?: AssumedFields;
   /** The files that the experiment was read from. For Keramik resources, the Network's file comes first. */
   readonly files: readonly string[];
   /** The field overrides that were applied. */
@@ -88,7 +88,7 @@ const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
  */
 export async function nameOfExperiment(file: string): Promise<string> {
   const { text } = await readSource(file);
-  requireShallow(text, file);
+  checkNestingDepth(text, file);
   const names = parseYaml(text).trees.map((document) =>
     document.get("kind") === "Network"
       ? document.getIn(["metadata", "name"])
@@ -114,7 +114,7 @@ async function importExperiment(file: string): Promise<unknown> {
   await readTextFile(file, example);
   const module = await importModule(file);
   if ("experiment" in module) return module.experiment;
-  throw refusal(file, "the module exports no `experiment`.", "Write `export const experiment = {...}`.");
+  throw fileInputError(file, "the module exports no `experiment`.", "Write `export const experiment = {...}`.");
 }
 
 /**
@@ -126,19 +126,19 @@ export async function importModule(file: string): Promise<Readonly<Record<string
   try {
     return await import(pathToFileURL(resolve(file)).href);
   } catch (error) {
-    throw notLoaded(file, error);
+    throw moduleLoadError(file, error);
   }
 }
 
 /**
  * Returns the error for a user's module that failed to load. An InputError that the module threw is returned unchanged.
  */
-export function notLoaded(file: string, error: unknown): InputError {
+export function moduleLoadError(file: string, error: unknown): InputError {
   if (error instanceof InputError) return error;
   const rule = `the module cannot be loaded: ${messageOf(error)}.`;
   const fix = 'Write "type": "module" in the nearest package.json.';
-  const isCommon = /outside a module|token 'export'/.test(rule);
-  return refusal(file, rule, isCommon ? fix : undefined);
+  const isCommonJs = /outside a module|token 'export'/.test(rule);
+  return fileInputError(file, rule, isCommonJs ? fix : undefined);
 }
 
 /** Checks and resolves an experiment written as a TypeScript object. */
@@ -162,7 +162,7 @@ function readExperiment(sources: readonly Source[], changes: Changes, options: P
   const unchanged = sources.length === 1 && Object.keys(changes).length === 0 ? sources[0]?.text : undefined;
   const resources = resourcesIn(documents);
   if (resources.some(isKeramik)) {
-    const { written, assumed, source, files, warnings, retell } = readKeramik(resources, changes);
+    const { written, assumed, source, files, warnings, translateProblem: retell } = readKeramik(resources, changes);
     const resolved = resolveExperiment(written, () => files[0], { ...options, retell });
     return {
       ...resolved,
@@ -176,24 +176,24 @@ function readExperiment(sources: readonly Source[], changes: Changes, options: P
   const [document, second] = documents;
   if (second !== undefined) {
     const fix = "Put each experiment into its own file, and run them one after the other.";
-    throw refusal(second.locate([]) ?? second.file, "the file has a second YAML document here.", fix);
+    throw fileInputError(second.locate([]) ?? second.file, "the file has a second YAML document here.", fix);
   }
   if (String(document?.valueAt(["schema"])).startsWith("orrery/study/")) {
     const fix = `Run it with \`orrery study ${document?.file}\`.`;
-    throw refusal(document?.locate([]) ?? "", "this is a study, not an experiment.", fix);
+    throw fileInputError(document?.locate([]) ?? "", "this is a study, not an experiment.", fix);
   }
   for (const [path, text] of Object.entries(changes)) if (document !== undefined) changeField(document, path, text);
   const locate = document?.locate ?? (() => sources[0]?.file);
-  const texts = () => fieldsOf(document?.texts);
-  const resolved = resolveExperiment(fieldsOf(document?.value), locate, { ...options, texts });
+  const texts = () => withoutExtensionKeys(document?.texts);
+  const resolved = resolveExperiment(withoutExtensionKeys(document?.value), locate, { ...options, texts });
   const source = document?.includes === true ? undefined : unchanged;
   const warnings = [...sources.flatMap((one) => one.warnings ?? []), ...resolved.warnings];
   return { ...resolved, warnings, source: source ?? String(document), files: sources.map(({ file }) => file), changes };
 }
 
 function changeField(document: YamlDocument, path: string, text: string): void {
-  const segments = segmentsOf(path);
-  const valuesNow = () => [document.valueAt(segments), fieldsOf(document.value)].map((value) => JSON.stringify(value));
+  const segments = parsePath(path);
+  const valuesNow = () => [document.valueAt(segments), withoutExtensionKeys(document.value)].map((value) => JSON.stringify(value));
   const [value, fields] = valuesNow();
   document.set(segments, text);
   const [newValue, newFields] = valuesNow();
@@ -209,7 +209,7 @@ function documentsIn({ text, file, generated }: Source): YamlDocument[] {
 }
 
 /** Removes the top-level keys that exist only to define YAML anchors, such as `x-common: &common ...`. */
-function fieldsOf(written: unknown): unknown {
+function withoutExtensionKeys(written: unknown): unknown {
   if (typeof written !== "object" || written === null || Array.isArray(written)) return written;
   return Object.fromEntries(Object.entries(written).filter(([key]) => !key.startsWith("x-")));
 }
@@ -226,13 +226,13 @@ function resolveExperiment(
   locate: Locate,
   { recorded = false, retell = (problem) => problem, texts }: ResolveOptions = {},
 ): Pick<LoadedExperiment, "experiment" | "warnings"> {
-  const place = (problem: Problem): Problem => retell(placed(problem, locate));
+  const withLocation = (problem: Problem): Problem => retell(withSourceLocation(problem, locate));
   if (typeof written !== "object" || written === null || Array.isArray(written)) {
     throw new InputError([
-      place({ path: "", rule: "an experiment is a mapping of keys to values.", fix: "Start from examples/kv.yaml." }),
+      withLocation({ path: "", rule: "an experiment is a mapping of keys to values.", fix: "Start from examples/kv.yaml." }),
     ]);
   }
-  const system = systemIn(written, place);
+  const system = systemIn(written, withLocation);
   const schema = schemaFor(system, "network" in written ? written.network : undefined, recorded);
   const rounded: Problem[] = [];
   const warnOfRounding = (path: readonly PropertyKey[], digits: string, value: number): void => {
@@ -240,17 +240,17 @@ function resolveExperiment(
     rounded.push({ path: pathText(path), rule, fix: `Write ${value.toExponential()} if that is close enough.` });
   };
   const given =
-    texts === undefined ? written : withTexts(written, texts(), () => writtenJsonSchema(schema), warnOfRounding);
+    texts === undefined ? written : preserveScalarSource(written, texts(), () => writtenJsonSchema(schema), warnOfRounding);
   const result = schema.safeParse(given, parseOptions);
   if (!result.success) {
-    throw new InputError(problemsOf(result.error, writtenJsonSchema(schema), given).map(place));
+    throw new InputError(zodErrorToProblems(result.error, writtenJsonSchema(schema), given).map(withLocation));
   }
   const experiment = withPrometheus(result.data);
   const problems = recorded ? [] : crossFieldProblems(experiment);
   if (problems.length > 0) {
-    throw new InputError(problems.map(place));
+    throw new InputError(problems.map(withLocation));
   }
-  return { experiment, warnings: [...rounded, ...experimentWarnings(experiment)].map(place) };
+  return { experiment, warnings: [...rounded, ...experimentWarnings(experiment)].map(withLocation) };
 }
 
 /**
@@ -258,7 +258,7 @@ function resolveExperiment(
  */
 function withPrometheus(experiment: Experiment): Experiment {
   const { observe, network } = experiment;
-  const expressions = expressionsOf(experiment);
+  const expressions = promqlExpressionsOf(experiment);
   if (expressions.length === 0 || observe.prometheus) return experiment;
   // The members of a system from an external package may send metrics of any name to the collector.
   const isUnused = builtInSystems.includes(network.system) && !expressions.some(readsCollector);
@@ -268,7 +268,7 @@ function withPrometheus(experiment: Experiment): Experiment {
   } as Experiment;
 }
 
-function systemIn(written: object, place: (problem: Problem) => Problem): SystemName {
+function systemIn(written: object, withLocation: (problem: Problem) => Problem): SystemName {
   const network: unknown = "network" in written ? written.network : undefined;
   const name: unknown =
     typeof network === "object" && network !== null && "system" in network ? network.system : undefined;
@@ -276,7 +276,7 @@ function systemIn(written: object, place: (problem: Problem) => Problem): System
   if (known === undefined) {
     const found = name === undefined ? "no system is named" : `there is no system ${JSON.stringify(name)}`;
     throw new InputError([
-      place({ path: "network.system", rule: `${found}.`, fix: `Write one of ${systemNames().join(", ")}.` }),
+      withLocation({ path: "network.system", rule: `${found}.`, fix: `Write one of ${systemNames().join(", ")}.` }),
     ]);
   }
   return known;

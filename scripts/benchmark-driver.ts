@@ -28,16 +28,16 @@ const seconds = (warmupMs + measureMs) / 1000 + 1;
 const trueP99Ms = 90;
 
 /** The load mode: a fixed rate (`rate`), or the maximum throughput over a fixed number of connections (`most`). */
-type Pace = "rate" | "most";
+type LoadMode = "rate" | "most";
 
-interface Sender {
+interface LoadGenerator {
   readonly name: string;
   /** The supported modes. `rate` is missing if the generator cannot send at a fixed rate. */
-  readonly paces: readonly Pace[];
-  start(url: string, pace: Pace): Promise<Sending>;
+  readonly paces: readonly LoadMode[];
+  start(url: string, pace: LoadMode): Promise<RunningGenerator>;
 }
 
-interface Sending {
+interface RunningGenerator {
   readonly pid: number;
   /** Waits for the process to exit and returns the p99 latency that it reports, in milliseconds. */
   p99Ms(): Promise<number>;
@@ -52,11 +52,11 @@ export async function compareDrivers(): Promise<string> {
   const url = `http://127.0.0.1:${port}`;
   const lines = [["", `CPU at ${rate}/s`, "highest rate", "CPU at that", `p99 of ${trueP99Ms} ms`].map(cell).join("")];
   try {
-    for (const make of [ourDriver, wrk, autocannon, k6]) {
+    for (const create of [ourDriver, wrk, autocannon, k6]) {
       try {
-        lines.push(await measure(await make(home), stub, url));
+        lines.push(await measure(await create(home), stub, url));
       } catch (error) {
-        lines.push(`${make.name}: ${messageOf(error).split("\n")[0]}`);
+        lines.push(`${create.name}: ${messageOf(error).split("\n")[0]}`);
       }
     }
   } finally {
@@ -67,32 +67,32 @@ export async function compareDrivers(): Promise<string> {
 
 const cell = (text: string): string => text.padEnd(18);
 
-async function measure({ name, paces, start }: Sender, stub: ChildProcess, url: string): Promise<string> {
-  const ask = async (stalls: boolean): Promise<number> => {
+async function measure({ name, paces, start }: LoadGenerator, stub: ChildProcess, url: string): Promise<string> {
+  const queryRequestCount = async (stalls: boolean): Promise<number> => {
     stub.send({ stalls });
     const [{ requests }] = (await once(stub, "message")) as [{ requests: number }];
     return requests;
   };
-  const run = async (pace: Pace, stalls: boolean) => {
-    const before = await ask(stalls);
+  const run = async (pace: LoadMode, stalls: boolean) => {
+    const before = await queryRequestCount(stalls);
     const sending = await start(url, pace);
-    while ((await ask(stalls)) < before + 100) await sleep(10);
+    while ((await queryRequestCount(stalls)) < before + 100) await sleep(10);
     await sleep(warmupMs);
     const cpuMs = await cpuMsOf(sending.pid);
-    const requests = await ask(stalls);
-    const beganMs = performance.now();
+    const requests = await queryRequestCount(stalls);
+    const startMs = performance.now();
     await sleep(measureMs);
-    const sent = (await ask(stalls)) - requests;
+    const sent = (await queryRequestCount(stalls)) - requests;
     const result = {
       cpu: `${(((await cpuMsOf(sending.pid)) - cpuMs) / sent).toFixed(3)} ms`,
-      rate: `${Math.round((1000 * sent) / (performance.now() - beganMs))}/s`,
+      rate: `${Math.round((1000 * sent) / (performance.now() - startMs))}/s`,
     };
     return { ...result, p99: `${(await sending.p99Ms()).toFixed(1)} ms` };
   };
-  const most = await run("most", false);
+  const atMaxRate = await run("most", false);
   const steady = paces.includes("rate") ? await run("rate", false) : undefined;
   const stalled = await run(steady === undefined ? "most" : "rate", true);
-  return [name, steady?.cpu ?? "has no fixed rate", most.rate, most.cpu, stalled.p99].map(cell).join("");
+  return [name, steady?.cpu ?? "has no fixed rate", atMaxRate.rate, atMaxRate.cpu, stalled.p99].map(cell).join("");
 }
 
 /** Returns the CPU time that a process has used so far. The kernel counts in ticks of 10 ms. */
@@ -101,9 +101,9 @@ async function cpuMsOf(pid: number): Promise<number> {
   return 10 * (Number(fields[11]) + Number(fields[12]));
 }
 
-async function ourDriver(): Promise<Sender> {
+async function ourDriver(): Promise<LoadGenerator> {
   let runs = 0;
-  const start = async (url: string, pace: Pace): Promise<Sending> => {
+  const start = async (url: string, pace: LoadMode): Promise<RunningGenerator> => {
     const stage = await Stage.set();
     const conductor = await stage.startConductor();
     runs += 1;
@@ -134,13 +134,13 @@ async function ourDriver(): Promise<Sender> {
 }
 
 /** Starts a load generator. `p99In` extracts the p99 latency from its output. */
-function started(program: string, args: readonly string[], p99In: (output: string) => number, env = {}): Sending {
+function startGenerator(program: string, args: readonly string[], p99In: (output: string) => number, env = {}): RunningGenerator {
   const child = spawn(program, args, { stdio: ["ignore", "pipe", "ignore"], env: { ...process.env, ...env } });
   const output = child.stdout.setEncoding("utf8").toArray();
   return { pid: child.pid ?? 0, p99Ms: async () => p99In((await output).join("")) };
 }
 
-async function wrk(): Promise<Sender> {
+async function wrk(): Promise<LoadGenerator> {
   const folder = await unpackPackages(OrreryHome.fromEnvironment(), ["wrk", "libluajit-5.1-2"]);
   const libraries = globSync("usr/lib/*", { cwd: folder }).map((found) => join(folder, found));
   const args = ["--threads", "1", "--connections", String(connections), "--duration", `${seconds}s`, "--latency"];
@@ -149,17 +149,17 @@ async function wrk(): Promise<Sender> {
     return Number(value) * (unit === "us" ? 0.001 : unit === "s" ? 1000 : 1);
   };
   const start = async (url: string) =>
-    started(join(folder, "usr/bin/wrk"), [...args, url], p99In, { LD_LIBRARY_PATH: libraries.join(delimiter) });
+    startGenerator(join(folder, "usr/bin/wrk"), [...args, url], p99In, { LD_LIBRARY_PATH: libraries.join(delimiter) });
   return { name: "wrk", paces: ["most"], start };
 }
 
-async function autocannon(home: string): Promise<Sender> {
+async function autocannon(home: string): Promise<LoadGenerator> {
   const folder = join(home, `autocannon-${versions.autocannon}`);
   const program = join(folder, "node_modules", "autocannon", "autocannon.js");
   if (!existsSync(program)) await run("npm", ["install", "--prefix", folder, `autocannon@${versions.autocannon}`]);
   const args = [program, "--json", "--connections", String(connections), "--duration", String(seconds)];
-  const start = async (url: string, pace: Pace) =>
-    started(
+  const start = async (url: string, pace: LoadMode) =>
+    startGenerator(
       process.execPath,
       [...args, ...(pace === "rate" ? ["--overallRate", String(rate)] : []), url],
       (output) => JSON.parse(output).latency.p99,
@@ -167,12 +167,12 @@ async function autocannon(home: string): Promise<Sender> {
   return { name: "autocannon", paces: ["rate", "most"], start };
 }
 
-async function k6(home: string): Promise<Sender> {
+async function k6(home: string): Promise<LoadGenerator> {
   const program = join(home, "k6");
   if (!existsSync(program)) {
     await run("go", ["install", `go.k6.io/k6@${versions.k6}`], { cwd: home, env: { ...process.env, GOBIN: home } });
   }
-  const start = async (url: string, pace: Pace) => {
+  const start = async (url: string, pace: LoadMode) => {
     const scenario =
       pace === "rate"
         ? { executor: "constant-arrival-rate", rate, timeUnit: "1s", preAllocatedVUs: 1000 }
@@ -187,7 +187,7 @@ export default () => { http.get("${url}/"); };
 export const handleSummary = ({ metrics }) => ({ stdout: String(metrics.http_req_duration.values["p(99)"]) });
 `,
     );
-    return started(program, ["run", "--quiet", "--no-usage-report", script], Number);
+    return startGenerator(program, ["run", "--quiet", "--no-usage-report", script], Number);
   };
   return { name: "k6", paces: ["rate", "most"], start };
 }

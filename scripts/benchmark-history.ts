@@ -18,9 +18,9 @@ for (const [name, keys, load] of loads) {
   const histories = Array.from({ length: keys }, (_, seed) => simulateRegister({ ...load, seed }));
   const count = keys * load.accesses;
   const before = process.cpuUsage();
-  const answers = new Set(histories.map((one) => isLinearizable(one, initialValue(one), { steps: 1e9 })));
+  const results = new Set(histories.map((one) => isLinearizable(one, initialValue(one), { steps: 1e9 })));
   const { user, system } = process.cpuUsage(before);
-  console.log(`${name}: ${count} operations, ${[...answers].join()}, ${((user + system) / 1e6).toFixed(2)} s`);
+  console.log(`${name}: ${count} operations, ${[...results].join()}, ${((user + system) / 1e6).toFixed(2)} s`);
 }
 
 const stale = simulateRegister({ seed: 1, accesses: 100_000, clients: 2, values: "unique", deletes: 0, stale: 0.001 });

@@ -8,7 +8,7 @@ import { uniformRandom } from "../test/support/random.ts";
 import { startAtMs } from "../test/support/results/operation-results.ts";
 import { makeRunFolder } from "../test/support/results/results.ts";
 import { EventLog } from "../workloads/core/event-log.ts";
-import { Recorder } from "../workloads/core/operation-stats.ts";
+import { OperationStats } from "../workloads/core/operation-stats.ts";
 
 /**
  * The simulated run lasts one hour at 5,000/s from four workers: 18 million operations, half of them writes. The leader
@@ -26,7 +26,7 @@ const outageMs = (killAtMs: number): number => (killAtMs === kills.at(-1) ? 6_00
 const query = "SELECT operation, count(*), quantile_cont(latency_us, 0.99) FROM events GROUP BY 1";
 
 /** Times `orrery report` and `orrery sql` on the simulated one-hour run, and returns a table. */
-export async function judgeLongRun(): Promise<string> {
+export async function benchmarkLongRun(): Promise<string> {
   const results = await mkdtemp(join(tmpdir(), "orrery-benchmark-"));
   const folder = join(results, "kv", run);
   const events = (worker: number): string => join(results, `${worker}.parquet`);
@@ -52,8 +52,8 @@ export async function judgeLongRun(): Promise<string> {
     return [
       "| of 18 million operations | seconds | CPU seconds | memory, MiB |",
       "| --- | ---: | ---: | ---: |",
-      measured("report", ["report", `kv/${run}`, "--results", results]),
-      measured("sql", ["sql", `kv/${run}`, query, "--results", results]),
+      measureCommand("report", ["report", `kv/${run}`, "--results", results]),
+      measureCommand("sql", ["sql", `kv/${run}`, query, "--results", results]),
     ].join("\n");
   } finally {
     await rm(results, { recursive: true, force: true });
@@ -64,7 +64,7 @@ export async function judgeLongRun(): Promise<string> {
 async function recordWorker(worker: number, file: string): Promise<WorkerResult["operations"]> {
   const startUs = startAtMs * 1_000;
   const log = new EventLog(worker, run);
-  const recorder = new Recorder(["put", "get"], startUs, startUs + warmupMs * 1_000, log);
+  const recorder = new OperationStats(["put", "get"], startUs, startUs + warmupMs * 1_000, log);
   const gapUs = (1e6 * workers) / ratePerSecond;
   const random = uniformRandom(worker + 1);
   const values = new Map<string, string>();
@@ -96,20 +96,20 @@ function servedFromUs(atUs: number): number {
 }
 
 /** Runs an `orrery` command and returns a table row with its duration and resource usage. */
-function measured(name: string, args: readonly string[]): string {
-  const tell = "process.on('exit', () => console.error('took', JSON.stringify(process.resourceUsage())))";
-  const env = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(tell)}` };
-  const began = performance.now();
+function measureCommand(name: string, args: readonly string[]): string {
+  const usageHook = "process.on('exit', () => console.error('took', JSON.stringify(process.resourceUsage())))";
+  const env = { ...process.env, NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(usageHook)}` };
+  const startMs = performance.now();
   const cli = fileURLToPath(new URL("../cli/orrery.js", import.meta.url));
   const { status, stdout, stderr } = spawnSync(process.execPath, [cli, ...args], { env, encoding: "utf8" });
-  const seconds = (performance.now() - began) / 1_000;
-  const took = /^took (.*)$/m.exec(stderr)?.[1];
+  const seconds = (performance.now() - startMs) / 1_000;
+  const usageJson = /^took (.*)$/m.exec(stderr)?.[1];
   // An invalid run may be analyzed faster, which would distort the result.
   const isJudged = name !== "report" || stdout.startsWith("PASS");
-  if (status !== 0 || took === undefined || !isJudged) {
+  if (status !== 0 || usageJson === undefined || !isJudged) {
     throw new Error(`orrery ${name} ended with ${status}\n${stdout}${stderr}`);
   }
-  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(took) as NodeJS.ResourceUsage;
+  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(usageJson) as NodeJS.ResourceUsage;
   const cells = [`orrery ${name}`, seconds, (userCPUTime + systemCPUTime) / 1e6, maxRSS / 1_024];
   return `| ${cells.map((cell) => (typeof cell === "number" ? cell.toFixed(0) : cell)).join(" | ")} |`;
 }

@@ -13,12 +13,12 @@ import { freePorts } from "../test/support/ports.ts";
 import { kwokModule, kwokVersion, startFakeCluster } from "../test/support/stubs/fake-nodes.ts";
 import { exec } from "../toolchain/exec.ts";
 import { OrreryHome } from "../toolchain/home.ts";
-import { measured, type Usage } from "./benchmark-scale/measure.ts";
-import { run, simulateRun } from "./benchmark-scale/simulated-run.ts";
+import { spawnMeasured, type ProcessUsage } from "./benchmark-scale/measure.ts";
+import { simulatedRunId, simulateRun } from "./benchmark-scale/simulated-run.ts";
 
 registerBuiltInCheckers();
 
-const experimentOf = (name: string, members: number, port: number): string => `schema: orrery/v1
+const experimentYaml = (name: string, members: number, port: number): string => `schema: orrery/v1
 name: ${name}
 network:
   system: custom
@@ -38,13 +38,13 @@ objectives: [{metric: lost_writes, max: 0}]
 async function measureSize(members: number, folder: string, results: string) {
   const name = `scale-${members}-${process.pid}`;
   const file = join(folder, "experiment.yaml");
-  const runFolder = join(results, name, run);
+  const runFolder = join(results, name, simulatedRunId);
   const [port = 0] = await freePorts(1);
-  await writeFile(file, experimentOf(name, members, port));
+  await writeFile(file, experimentYaml(name, members, port));
   const cluster = await startFakeCluster(OrreryHome.fromEnvironment(), folder, Math.max(2, Math.ceil(members / 50)));
   const orrery = (...args: string[]) => {
     console.error(`${members} members: orrery ${args[0]}`);
-    return measured(["cli/orrery.js", ...args], { KUBECONFIG: cluster.kubeconfig }).usage;
+    return spawnMeasured(["cli/orrery.js", ...args], { KUBECONFIG: cluster.kubeconfig }).usage;
   };
   const target = [
     file,
@@ -62,12 +62,12 @@ async function measureSize(members: number, folder: string, results: string) {
     const during = await simulateRun(await loadExperiment(file), cluster, { folder, runFolder, memberPort: port });
     await orrery("destroy", file, "--context", "bare", "--remove");
     const judge = 'await (await import("./analysis/summary.ts")).analyse(process.argv[1])';
-    const judging = await measured(["--input-type=module", "--eval", judge, runFolder]).usage;
+    const judging = await spawnMeasured(["--input-type=module", "--eval", judge, runFolder]).usage;
     const report = await orrery("report", name, "--results", results);
     const { verdict } = JSON.parse(await readFile(join(runFolder, "summary.json"), "utf8"));
     if (verdict !== "pass")
       throw new Error(`the run in ${runFolder} has the verdict ${verdict}, so its figures do not count`);
-    const steps: Record<string, Usage> = { preview, up, ...during, judging, report };
+    const steps: Record<string, ProcessUsage> = { preview, up, ...during, judging, report };
     return { steps, bytes: (await stat(join(runFolder, "report.html"))).size };
   } finally {
     await cluster.stop();

@@ -26,17 +26,17 @@ const orders: readonly ((first: Happened, second: Happened) => boolean)[] = [
   (first, second) => second.atMs > first.atMs && second.atMs < first.backMs,
   (first, second) => second.atMs > first.backMs && second.atMs < first.backMs + 3_000,
 ];
-const bug =
+const simulatedBug =
   (name: string, isArmed: (fault: Happened, all: readonly Happened[]) => boolean): Weakness =>
   (faults, random) =>
     faults.find((fault) => fault.name === name && isArmed(fault, faults) && random() < hitRate)?.atMs;
 const twoEvents = events.flatMap((first) =>
   events.flatMap((second) =>
-    orders.map((follows) => bug(second, (fault, all) => all.some((one) => one.name === first && follows(one, fault)))),
+    orders.map((follows) => simulatedBug(second, (fault, all) => all.some((one) => one.name === first && follows(one, fault)))),
   ),
 );
 const families = {
-  "one event": [...events, "kill all members", "partition halves"].map((name) => bug(name, () => true)),
+  "one event": [...events, "kill all members", "partition halves"].map((name) => simulatedBug(name, () => true)),
   "two events": twoEvents,
   "two events, time of the damage unknown": twoEvents.map(
     (weakness): Weakness =>
@@ -54,8 +54,8 @@ function measure(weakness: Weakness, seed: number) {
     search.add(network.make(next));
     const finding = search.findings.get("lost-writes");
     if (finding === undefined) continue;
-    times.foundMs = Math.min(times.foundMs, search.experience.spentMs);
-    if (finding.schedule.faults.length <= 2 && finding.counted.broke > 0) times.shortMs = search.experience.spentMs;
+    times.foundMs = Math.min(times.foundMs, search.history.spentMs);
+    if (finding.schedule.faults.length <= 2 && finding.counted.broke > 0) times.shortMs = search.history.spentMs;
   }
   return times;
 }

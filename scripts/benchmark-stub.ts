@@ -8,13 +8,13 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
  * Each message from the parent process turns stall mode on or off. The reply contains the number of requests so far.
  */
 const stallMs = 100;
-const answer = "HTTP/1.1 200 OK\r\ncontent-length: 5\r\n\r\nvalue";
+const response = "HTTP/1.1 200 OK\r\ncontent-length: 5\r\n\r\nvalue";
 
 let requests = 0;
 let stalls = false;
-const held: (() => void)[] = [];
+const heldReplies: (() => void)[] = [];
 
-const isStill = (): boolean => stalls && Date.now() % 1000 < stallMs;
+const isStalled = (): boolean => stalls && Date.now() % 1000 < stallMs;
 
 function serve(socket: Socket): void {
   socket.setNoDelay(true);
@@ -22,15 +22,15 @@ function serve(socket: Socket): void {
   socket.on("data", (chunk) => {
     const count = chunk.toString("latin1").split("\r\n\r\n").length - 1;
     requests += count;
-    const reply = () => socket.write(answer.repeat(count));
-    if (!isStill()) reply();
-    else if (held.push(reply) === 1) setTimeout(release, stallMs - (Date.now() % 1000));
+    const reply = () => socket.write(response.repeat(count));
+    if (!isStalled()) reply();
+    else if (heldReplies.push(reply) === 1) setTimeout(release, stallMs - (Date.now() % 1000));
   });
 }
 
 function release(): void {
-  if (isStill()) setTimeout(release, 1);
-  else for (const reply of held.splice(0)) reply();
+  if (isStalled()) setTimeout(release, 1);
+  else for (const reply of heldReplies.splice(0)) reply();
 }
 
 const server = createServer(serve).listen(0, "127.0.0.1", () => {

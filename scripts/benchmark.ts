@@ -8,7 +8,7 @@ import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { resolveTools } from "../toolchain/toolchain.ts";
 import { compareDrivers } from "./benchmark-driver.ts";
-import { judgeLongRun } from "./benchmark-report.ts";
+import { benchmarkLongRun } from "./benchmark-report.ts";
 
 registerBuiltInCheckers();
 
@@ -25,27 +25,27 @@ const cli = join(project, "cli", "orrery.js");
 const experiment = join(project, "examples", "kv.yaml");
 const results = await mkdtemp(join(tmpdir(), "orrery-benchmark-"));
 
-interface Measured {
+interface StepTiming {
   readonly step: string;
   readonly seconds: number;
   readonly target: string;
 }
-const measured: Measured[] = [];
+const timings: StepTiming[] = [];
 
-function timed(
+function timeStep(
   step: string,
   target: string,
   program: string,
   args: readonly string[],
   env: NodeJS.ProcessEnv = {},
 ): { readonly stdout: string; readonly stderr: string } {
-  const began = performance.now();
+  const startMs = performance.now();
   const { status, stdout, stderr } = spawnSync(program, args, {
     cwd: project,
     env: { ...process.env, ...env, CI: "true" },
     encoding: "utf8",
   });
-  measured.push({ step, seconds: (performance.now() - began) / 1000, target });
+  timings.push({ step, seconds: (performance.now() - startMs) / 1000, target });
   if (status !== 0) {
     throw new Error(`${step}: exit code ${status}\n${stderr}`);
   }
@@ -66,19 +66,19 @@ async function driverCpu(): Promise<string> {
 }
 
 const orrery = (step: string, target: string, ...args: string[]) =>
-  timed(step, target, process.execPath, [cli, ...args]);
+  timeStep(step, target, process.execPath, [cli, ...args]);
 
 /** Benchmarks three kv members and then three etcd members on loopback, and returns a table. */
-async function loadKvMembers(): Promise<string> {
+async function benchmarkKv(): Promise<string> {
   const home = OrreryHome.fromEnvironment();
   const etcd = (await resolveTools(home, ["etcd"])).path("etcd");
   const target = process.env.CARGO_TARGET_DIR ?? join(home.cache, "cargo", "kv");
   const manifest = join(project, "nodes", "kv", "Cargo.toml");
   const parts = ["--release", "--locked", "--manifest-path", manifest, "--bin", "orrery-kv", "--example", "bench"];
-  timed("kv members and their load, compiled", "–", "cargo", ["build", ...parts], { CARGO_TARGET_DIR: target });
+  timeStep("kv members and their load, compiled", "–", "cargo", ["build", ...parts], { CARGO_TARGET_DIR: target });
   const bench = join(target, "release", "examples", "bench");
   const programs = [join(target, "release", "orrery-kv"), etcd];
-  return timed("kv members and etcd on loopback, loaded", "–", bench, programs).stdout;
+  return timeStep("kv members and etcd on loopback, loaded", "–", bench, programs).stdout;
 }
 
 /** Times the startup of the local cluster and a complete run on it. */
@@ -95,7 +95,7 @@ async function timeSteps(): Promise<void> {
   );
   const deployed = /have joined, (.+) after/.exec(run.stderr)?.[1] ?? "?";
   const env = JSON.parse(orrery("orrery env", "–", "env", "--json").stdout) as NodeJS.ProcessEnv;
-  timed("pulumi preview, no change", "3 s", "pulumi", ["preview", "--stack", "kv-local", "--expect-no-changes"], env);
+  timeStep("pulumi preview, no change", "3 s", "pulumi", ["preview", "--stack", "kv-local", "--expect-no-changes"], env);
   orrery("destroy", "15 s", "destroy", experiment);
   console.log(
     `${cpus().length} cores, ${cpus()[0]?.model ?? "unknown CPU"}; deployed ${deployed} after pulumi up began (target 20 s)`,
@@ -104,9 +104,9 @@ async function timeSteps(): Promise<void> {
 }
 
 const parts: Readonly<Record<string, () => Promise<string>>> = {
-  kv: loadKvMembers,
+  kv: benchmarkKv,
   driver: compareDrivers,
-  report: judgeLongRun,
+  report: benchmarkLongRun,
 };
 const [part] = process.argv.slice(2);
 const chosen = part === undefined ? Object.values(parts) : [parts[part]];
@@ -117,7 +117,7 @@ try {
       throw new Error(`there is no benchmark ${part}; leave it out, or write ${Object.keys(parts).join(", ")}`);
     console.log(`\n${await compare()}`);
   }
-  for (const { step, seconds, target } of measured) {
+  for (const { step, seconds, target } of timings) {
     console.log(`${step.padEnd(44)} ${seconds.toFixed(1).padStart(6)} s   target ${target}`);
   }
 } finally {

@@ -2,7 +2,7 @@ import { yamlText } from "../schema/advice/fixes.ts";
 import { experimentSchema } from "../schema/experiment.ts";
 import { isNode, type JsonSchema, writtenJsonSchema } from "../schema/json-schema.ts";
 import { metricForms } from "../schema/objectives/metrics.ts";
-import { systemNames, systems, withDescribed } from "../schema/systems/index.ts";
+import { systemNames, systems, withSectionOverrides } from "../schema/systems/index.ts";
 
 /**
  * Generates the pages in docs/fields/, keyed by path: one for the fields common to all experiments, and one for each
@@ -14,11 +14,11 @@ export function fieldPages(): ReadonlyMap<string, string> {
   const [first = []] = rows.values();
   const pages = [...rows].map(([name, own]) => {
     const { title, roles } = systems[name];
-    const system = withDescribed(systems[name], { operations: { get: { reads: "body" }, put: { writes: true } } });
+    const system = withSectionOverrides(systems[name], { operations: { get: { reads: "body" }, put: { writes: true } } });
     const isDescribed = system.operations !== systems[name].operations;
     return [
       `docs/fields/${name}.md`,
-      `${made}
+      `${generatedNotice}
 # Fields: ${title}
 An experiment with \`system: ${name}\` has these fields in addition to [the common fields](README.md);
 [\`examples/${name}.yaml\`](../../examples/${name}.yaml) is an example. Member roles: ${roles.map((role) => `\`${role}\``).join(", ")}.
@@ -37,7 +37,7 @@ ${metricForms(system).join("\n")}
   return new Map([
     [
       "docs/fields/README.md",
-      `${made}
+      `${generatedNotice}
 # Fields of every experiment
 ${systemNames()
   .map((name) => `[${name}](${name}.md)`)
@@ -54,7 +54,7 @@ ${table(first.filter(isShared))}
   ]);
 }
 
-const made = "<!-- generated from schema/ by npm run generate -->";
+const generatedNotice = "<!-- generated from schema/ by npm run generate -->";
 
 const table = (rows: readonly string[]): string =>
   ["| field | value | default | meaning |", "| --- | --- | --- | --- |", ...rows].join("\n");
@@ -83,7 +83,7 @@ function rowsOf(schema: JsonSchema): string[] {
  *
  * @param firstPaths The path at which each field first occurred
  */
-function fieldsOf(schema: JsonSchema, path: string, told: Map<string, string>): Field[] {
+function fieldsOf(schema: JsonSchema, path: string, firstPaths: Map<string, string>): Field[] {
   const alternatives = alternativesOf(schema);
   const kinds = new Set(alternatives.flatMap((one) => kindOf(one) ?? [])).size;
   return alternatives.flatMap((alternative) => {
@@ -95,17 +95,17 @@ function fieldsOf(schema: JsonSchema, path: string, told: Map<string, string>): 
       const isRequired = Array.isArray(required) && required.includes(name);
       const need = !isRequired ? "" : kinds === 0 && alternatives.length > 1 ? "one of several" : "required";
       const text = JSON.stringify([name, field]);
-      const first = told.get(text) ?? at;
-      told.set(text, first);
+      const first = firstPaths.get(text) ?? at;
+      firstPaths.set(text, first);
       const shown = kind !== undefined && isKind ? { ...alternative, ...field } : field;
       const cells = first === at ? cellsOf(shown, need) : ` |  | same as \`${first}\``;
       const own = { path: at, cells, ...(isKind ? {} : { kind }), kinds };
-      return first === at ? [own, ...fieldsOf(field, at, told)] : [own];
+      return first === at ? [own, ...fieldsOf(field, at, firstPaths)] : [own];
     });
     return [
       ...fields,
-      ...(isNode(items) ? fieldsOf(items, `${path}[]`, told) : []),
-      ...(isNode(others) ? fieldsOf(others, `${path}.<name>`, told) : []),
+      ...(isNode(items) ? fieldsOf(items, `${path}[]`, firstPaths) : []),
+      ...(isNode(others) ? fieldsOf(others, `${path}.<name>`, firstPaths) : []),
     ];
   });
 }
@@ -126,22 +126,22 @@ function alternativesOf(schema: JsonSchema): JsonSchema[] {
 }
 
 function cellsOf(field: JsonSchema, need: string): string {
-  const { description = "", examples = [], default: usual } = field;
+  const { description = "", examples = [], default: defaultValue } = field;
   const [example] = Array.isArray(examples) ? examples : [];
-  const isEmpty = usual === undefined || (typeof usual === "object" && Object.keys(usual ?? {}).length === 0);
-  const isTold = example === undefined || example === usual || typeof example === "number" || field.enum !== undefined;
-  const shown = isTold ? "" : ` For example ${code(example)}.`;
-  const cells = [shownValue(field), need || (isEmpty ? "" : code(usual)), `${description}${shown}`];
+  const isEmpty = defaultValue === undefined || (typeof defaultValue === "object" && Object.keys(defaultValue ?? {}).length === 0);
+  const isExampleRedundant = example === undefined || example === defaultValue || typeof example === "number" || field.enum !== undefined;
+  const shown = isExampleRedundant ? "" : ` For example ${code(example)}.`;
+  const cells = [describeType(field), need || (isEmpty ? "" : code(defaultValue)), `${description}${shown}`];
   return cells.map((cell) => cell.replaceAll("|", "\\|").trim()).join(" | ");
 }
 
 const code = (value: unknown): string => `\`${yamlText(value)}\``;
 
-function shownValue(field: JsonSchema): string {
+function describeType(field: JsonSchema): string {
   const { type, unit, minimum, maximum, enum: names, const: value, propertyNames } = field;
   if (value !== undefined) return code(value);
   if (Array.isArray(names)) return names.map(code).join(", ");
-  if (isNode(propertyNames) && Array.isArray(propertyNames.enum)) return `by name: ${shownValue(propertyNames)}`;
+  if (isNode(propertyNames) && Array.isArray(propertyNames.enum)) return `by name: ${describeType(propertyNames)}`;
   if (type === "integer" || type === "number") return `${rangeOf(minimum, maximum)} ${unit ?? ""}`;
   return typeof unit === "string" ? unit : (valueNames[String(type)] ?? "");
 }
@@ -156,12 +156,12 @@ const valueNames: Readonly<Record<string, string>> = {
 
 function rangeOf(minimum: unknown, maximum: unknown): string {
   const bounds = [minimum, maximum].map((bound) => (Math.abs(Number(bound)) < 2 ** 53 - 1 ? Number(bound) : undefined));
-  const [least, most] = bounds.map((bound) => bound?.toLocaleString("en-US"));
-  return least === undefined
-    ? most === undefined
+  const [min, max] = bounds.map((bound) => bound?.toLocaleString("en-US"));
+  return min === undefined
+    ? max === undefined
       ? "number"
-      : `up to ${most}`
-    : most === undefined
-      ? `${least} or more`
-      : `${least} to ${most}`;
+      : `up to ${max}`
+    : max === undefined
+      ? `${min} or more`
+      : `${min} to ${max}`;
 }

@@ -1,5 +1,5 @@
 import { readFile, writeFile } from "node:fs/promises";
-import { withTables } from "../analysis/sql/document.ts";
+import { regenerateResultsDoc } from "../analysis/sql/document.ts";
 import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { experimentJsonSchema } from "../schema/json-schema.ts";
 import { fieldPages } from "./field-pages.ts";
@@ -11,7 +11,7 @@ registerBuiltInCheckers();
 const generated = new Map([
   ["schema/experiment.schema.json", `${JSON.stringify(experimentJsonSchema(), null, 2)}\n`],
   ...fieldPages(),
-  ["docs/results.md", withTables(await readFile("docs/results.md", "utf8"))],
+  ["docs/results.md", regenerateResultsDoc(await readFile("docs/results.md", "utf8"))],
   ["nodes/racecourse/contracts/Racecourse.json", await compileContract("nodes/racecourse/contracts/Racecourse.sol")],
   ["workloads/quorum/contracts/Storage.json", await compileContract("workloads/quorum/contracts/Storage.sol")],
 ]);

@@ -18,7 +18,7 @@ import { faultChoices } from "../schema/study/fault-choices.ts";
 import type { StudyRecord } from "../schema/study/record.ts";
 import { studySchemaVersion } from "../schema/study/study.ts";
 import { type KnownBug, knownBugs } from "./known-bugs/examples.ts";
-import { isReproduced, markdownTable, type Outcome, type Row, validRuns } from "./known-bugs/table.ts";
+import { isReproduced, markdownTable, type Outcome, type KnownBugRow, validRuns } from "./known-bugs/table.ts";
 
 registerBuiltInCheckers();
 
@@ -41,7 +41,7 @@ if (unknown !== undefined) throw new Error(`examples/known-bugs has no ${unknown
  *
  * @param kind The folder of the study's results
  */
-async function study(
+async function runStudy(
   { name, file }: KnownBug,
   kind: string,
   { fields, flags }: { readonly fields: object; readonly flags: readonly string[] },
@@ -67,9 +67,9 @@ async function study(
   return await read();
 }
 
-async function side(bug: KnownBug, kind: string, ...flags: string[]): Promise<Outcome[]> {
+async function runVariant(bug: KnownBug, kind: string, ...flags: string[]): Promise<Outcome[]> {
   const isComplete = (record?: StudyRecord) => validRuns(record?.runs ?? []).length >= runs;
-  return (await study(bug, kind, { fields: { repeat: runs }, flags }, isComplete))?.runs ?? [];
+  return (await runStudy(bug, kind, { fields: { repeat: runs }, flags }, isComplete))?.runs ?? [];
 }
 
 /**
@@ -77,12 +77,12 @@ async function side(bug: KnownBug, kind: string, ...flags: string[]): Promise<Ou
  * settings. They try only faults that leave synced data intact, because only then is a lost write a bug in the system
  * under test.
  */
-async function search(bug: KnownBug): Promise<Row["search"]> {
+async function runSearch(bug: KnownBug): Promise<KnownBugRow["search"]> {
   const choices = faultChoices((await loadExperiment(bug.file)).experiment, "all");
   const kinds = [...new Set(choices.flatMap(({ fault, forgets }) => (forgets ? [] : fault.kind)))];
   const flags = ["--budget", values.search, "--found", join(values.results, "found", bug.name)];
   const isComplete = (record?: StudyRecord) => values.search === "none" || record?.current === null;
-  return await study(
+  return await runStudy(
     bug,
     "search",
     { fields: { break: { with: kinds, for: "15m", recover: "30s" } }, flags },
@@ -90,11 +90,11 @@ async function search(bug: KnownBug): Promise<Row["search"]> {
   );
 }
 
-const rows: Row[] = [];
+const rows: KnownBugRow[] = [];
 for (const bug of bugs) {
-  const faulty = await side(bug, "faulty");
-  const fixed = await side(bug, "fixed", "--set", bug.fixed);
-  rows.push({ bug, faulty, fixed, search: await search(bug) });
+  const faulty = await runVariant(bug, "faulty");
+  const fixed = await runVariant(bug, "fixed", "--set", bug.fixed);
+  rows.push({ bug, faulty, fixed, search: await runSearch(bug) });
 }
 console.log(markdownTable(rows));
 process.exitCode = rows.every((row) => isReproduced(row, runs)) ? 0 : 1;

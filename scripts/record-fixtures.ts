@@ -13,7 +13,7 @@ import { exec } from "../toolchain/exec.ts";
  */
 const [tool = "", ...names] = process.argv.slice(2);
 const file = `test/fixtures/${tool}/answers.json`;
-const answers: Record<string, { readonly args: readonly string[]; readonly code: number | null }> = JSON.parse(
+const fixtures: Record<string, { readonly args: readonly string[]; readonly code: number | null }> = JSON.parse(
   await readFile(file, "utf8"),
 );
 const versionArgs: Readonly<Record<string, readonly string[]>> = {
@@ -24,7 +24,7 @@ const versionArgs: Readonly<Record<string, readonly string[]>> = {
 const source = `recorded: ${tool} ${(await exec(tool, versionArgs[tool] ?? [])).stdout.trim()}`;
 
 /** Redacts user-specific data: folders, the account number, the caller's identity and the cluster's address. */
-const own = (text: string) =>
+const redact = (text: string) =>
   text
     .replaceAll("orrery-fixtures", "orrery")
     .replaceAll(process.env.MINIKUBE_HOME || homedir(), "/home/user")
@@ -33,10 +33,10 @@ const own = (text: string) =>
     .replaceAll(/(:(?:user|assumed-role)\/)[^"\s]+/g, "$1example");
 
 for (const name of names) {
-  const known = answers[name];
+  const known = fixtures[name];
   if (known === undefined) throw new Error(`${file} has no answer ${name}`);
   const { code, stdout, stderr } = await exec(tool, known.args);
   if ((code === 0) !== (known.code === 0)) throw new Error(`This is not what ${name} stands for:\n${stdout}${stderr}`);
-  Object.assign(answers, { [name]: { source, args: known.args, code, stdout: own(stdout), stderr: own(stderr) } });
+  Object.assign(fixtures, { [name]: { source, args: known.args, code, stdout: redact(stdout), stderr: redact(stderr) } });
 }
-await writeFile(file, `${JSON.stringify(answers, null, 2)}\n`);
+await writeFile(file, `${JSON.stringify(fixtures, null, 2)}\n`);

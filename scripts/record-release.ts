@@ -34,8 +34,8 @@ process.stderr.write(`test/releases/${name} has the records of ${name}\n`);
  * of the examples, its commands, and the fields of its results.
  */
 async function recordInterface(checkout: string, output: string): Promise<void> {
-  const askCheckout = join(project, "scripts/release/ask-checkout.ts");
-  const ask = async (question: string) => await run(process.execPath, [askCheckout, checkout, question]);
+  const inspectScript = join(project, "scripts/release/ask-checkout.ts");
+  const inspect = async (question: string) => await run(process.execPath, [inspectScript, checkout, question]);
   const files = (await readdir(join(checkout, "examples"))).filter((name) => name.endsWith(".yaml"));
   const texts = await Promise.all(files.map((name) => readFile(join(checkout, "examples", name), "utf8")));
   const examples = files.filter((_, index) => !isStudy(texts[index] ?? ""));
@@ -43,9 +43,9 @@ async function recordInterface(checkout: string, output: string): Promise<void> 
   for (const name of [...examples, "connectors", "setup"]) // The examples include files from the two folders.
     await cp(join(checkout, "examples", name), join(output, "examples", name), { recursive: true });
   await cp(join(checkout, "docs/results.md"), join(output, "results.md"));
-  await writeFile(join(output, "commands.json"), await ask("commands"));
-  await writeFile(join(output, "summary-fields.json"), await ask("summary"));
-  await writeCompressed(join(output, "accepted.json.gz"), JSON.parse(await ask("accepted")));
+  await writeFile(join(output, "commands.json"), await inspect("commands"));
+  await writeFile(join(output, "summary-fields.json"), await inspect("summary"));
+  await writeCompressed(join(output, "accepted.json.gz"), JSON.parse(await inspect("accepted")));
   const graphs: Record<string, unknown> = {};
   for (const name of examples) {
     const args = ["cli/orrery.js", "render", join("examples", name), "--target", "local", "--json"];

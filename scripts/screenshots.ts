@@ -8,7 +8,7 @@ import { basename, resolve } from "node:path";
 import { chromium, type Locator } from "playwright-core";
 import { runFolders } from "../analysis/results/run-folders.ts";
 import { registerBuiltInCheckers } from "../checkers/index.ts";
-import { servePage } from "../cli/ui/server.ts";
+import { serveUi } from "../cli/ui/server.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { lineProgress } from "../toolchain/progress.ts";
 import { resolveTools } from "../toolchain/toolchain.ts";
@@ -20,13 +20,13 @@ const [results = "results"] = process.argv.slice(2);
 const [before, last] = (await runFolders(resolve(results), "kv")).slice(-2).map((folder) => basename(folder));
 if (before === undefined || last === undefined) throw new Error(`${results} has no two runs of kv`);
 const tools = await resolveTools(OrreryHome.fromEnvironment(), ["chromium"], { progress: lineProgress(write) });
-const served = await servePage({ results: resolve(results), warn: write });
+const served = await serveUi({ results: resolve(results), warn: write });
 const browser = await chromium.launch({ executablePath: tools.path("chromium"), args: ["--no-sandbox"] });
 try {
   const page = await browser.newPage({ viewport: { width: 1_100, height: 900 } });
   const body = page.locator("body");
   /** Takes a screenshot of the area from the top of one element to the bottom of another. */
-  const shoot = async (name: string, from: Locator, to: Locator): Promise<void> => {
+  const capture = async (name: string, from: Locator, to: Locator): Promise<void> => {
     const start = await from.boundingBox();
     const end = await to.boundingBox();
     if (start === null || end === null) throw new Error(`${name}: what it is to show is not on the page`);
@@ -37,11 +37,11 @@ try {
   };
 
   await page.goto(`${served.url}${served.links.compare}?run=kv/${before}&run=kv/${last}`);
-  await shoot("ui", body, page.locator("#curves figure").nth(1));
+  await capture("ui", body, page.locator("#curves figure").nth(1));
   await page.goto(served.url + served.links.report("kv", last));
-  await shoot("report", body, page.locator("#time figure").nth(1));
+  await capture("report", body, page.locator("#time figure").nth(1));
   await page.emulateMedia({ colorScheme: "dark" });
-  await shoot("report-members", page.locator("#members"), page.locator("#members figure").last());
+  await capture("report-members", page.locator("#members"), page.locator("#members figure").last());
 } finally {
   await browser.close();
   await served.close();

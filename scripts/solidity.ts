@@ -22,7 +22,7 @@ const outputSchema = z.object({
 });
 
 /** A warning that the compiler emits for every contract that targets this EVM version. */
-const oldEvm = /Support for EVM versions older than london is deprecated/;
+const oldEvmWarning = /Support for EVM versions older than london is deprecated/;
 
 /**
  * Compiles the contract that has the same name as its Solidity file. The target is the Berlin EVM, because GoQuorum
@@ -45,8 +45,8 @@ export async function compileContract(file: string): Promise<string> {
     },
   };
   const { errors, contracts } = outputSchema.parse(JSON.parse(solc.compile(JSON.stringify(input))));
-  const said = errors.map(({ formattedMessage }) => formattedMessage).filter((text) => !oldEvm.test(text));
-  if (said.length > 0) throw new Error(said.join("\n"));
+  const messages = errors.map(({ formattedMessage }) => formattedMessage).filter((text) => !oldEvmWarning.test(text));
+  if (messages.length > 0) throw new Error(messages.join("\n"));
   const contract = contracts[source]?.[basename(file, ".sol")];
   if (contract === undefined) throw new Error(`${file} holds no contract of its name`);
   const artifact = {

@@ -1,4 +1,4 @@
-import { lossProblems } from "../components/kubernetes/stored-data.ts";
+import { dataLossProblems } from "../components/kubernetes/stored-data.ts";
 import { InputError } from "../schema/errors.ts";
 import type { DataChange } from "../schema/results/preview.ts";
 
@@ -13,7 +13,7 @@ export function refuseDataLoss(
   changes: readonly DataChange[],
   { override, isAllowed, ...file }: { readonly override: string; readonly isAllowed?: boolean; readonly at?: string },
 ): boolean {
-  const problems = lossProblems(changes, override).map((problem) => ({ ...file, ...problem }));
+  const problems = dataLossProblems(changes, override).map((problem) => ({ ...file, ...problem }));
   if (problems.length > 0 && !isAllowed) throw new InputError(problems);
   return problems.length > 0;
 }

@@ -1,7 +1,7 @@
 import { dirname, resolve } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { registerBuiltInCheckers } from "../checkers/index.ts";
-import { configAbove } from "../components/config-file.ts";
+import { findConfigFile } from "../components/config-file.ts";
 import { loadConfig } from "../components/system-package.ts";
 import { EnvironmentError, InputError } from "../schema/errors.ts";
 import { type Changes, experimentFiles, type LoadedExperiment, loadExperiment } from "../schema/load.ts";
@@ -38,7 +38,7 @@ async function readExperiment(): Promise<LoadedExperiment> {
   }
   const paths = files.map((file) => resolve(project, file));
   for (const folder of [...paths.map(dirname), project]) {
-    const systems = configAbove(folder);
+    const systems = findConfigFile(folder);
     if (systems !== undefined) await loadConfig(systems);
   }
   const loaded = await loadExperiment(paths, config.getObject<Changes>("set"));

@@ -8,13 +8,13 @@ export interface RenderedFile {
 }
 
 /** The kinds that must be applied before all others, in order. */
-const first = ["Namespace", "StorageClass", "ServiceAccount", "Role", "ClusterRole", "Secret", "ConfigMap"];
+const applyFirstKinds = ["Namespace", "StorageClass", "ServiceAccount", "Role", "ClusterRole", "Secret", "ConfigMap"];
 
 /** Whether secret values are masked, so that the output is safe to show, or included, so that it can be applied. */
-export type Secrets = "left out" | "written";
+export type SecretHandling = "left out" | "written";
 
 /** Renders the Kubernetes objects of a resource graph as a multi-document YAML stream. */
-export function manifests(resources: readonly RenderedResource[], secrets: Secrets = "left out"): string {
+export function manifests(resources: readonly RenderedResource[], secrets: SecretHandling = "left out"): string {
   return kubernetesObjects(resources)
     .map((resource) => objectText(resource, secrets))
     .join("---\n");
@@ -27,7 +27,7 @@ export function manifests(resources: readonly RenderedResource[], secrets: Secre
  */
 export function kustomization(
   resources: readonly RenderedResource[],
-  secretValues: Secrets = "left out",
+  secretValues: SecretHandling = "left out",
 ): RenderedFile[] {
   const objects = kubernetesObjects(resources);
   const files = objects
@@ -44,18 +44,18 @@ export function kustomization(
     ...(secrets.length > 0 ? { generatorOptions: { disableNameSuffixHash: true }, secretGenerator: secrets } : {}),
   };
   return [
-    { path: "kustomization.yaml", text: stringify(kustomization, forKubernetes) },
+    { path: "kustomization.yaml", text: stringify(kustomization, kubernetesYamlOptions) },
     ...files,
     ...(secretValues === "written" ? objects.flatMap(secretFiles) : []),
   ];
 }
 
 /** Kubernetes tools parse YAML 1.1, so strings such as `off`, `yes` and `0o644` must be quoted. */
-const forKubernetes = { compat: "yaml-1.1" } as const;
+const kubernetesYamlOptions = { compat: "yaml-1.1" } as const;
 
-const objectText = (resource: RenderedResource, secrets: Secrets): string =>
+const objectText = (resource: RenderedResource, secrets: SecretHandling): string =>
   stringify(secrets === "written" ? resource.inputs : withoutSecrets(resource), {
-    ...forKubernetes,
+    ...kubernetesYamlOptions,
     sortMapEntries: true,
   });
 
@@ -133,7 +133,7 @@ export function operatorStack(settings: OperatorStackSettings): string {
       },
     },
   ];
-  return objects.map((object) => stringify(object, forKubernetes)).join("---\n");
+  return objects.map((object) => stringify(object, kubernetesYamlOptions)).join("---\n");
 }
 
 /**
@@ -142,8 +142,8 @@ export function operatorStack(settings: OperatorStackSettings): string {
  */
 function kubernetesObjects(resources: readonly RenderedResource[]): RenderedResource[] {
   const rank = ({ inputs }: RenderedResource) => {
-    const at = first.indexOf(String(inputs.kind));
-    return at < 0 ? first.length : at;
+    const at = applyFirstKinds.indexOf(String(inputs.kind));
+    return at < 0 ? applyFirstKinds.length : at;
   };
   return resources
     .filter((resource) => resource.type.startsWith("kubernetes:"))

@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isRootSecret } from "../components/kubernetes/identity.ts";
 import { Simulation } from "../components/simulation.ts";
-import { projectCodeOf } from "../components/systems.ts";
+import { bundleProjectCode } from "../components/systems.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
 import type { TargetSettings } from "../targets/module.ts";
@@ -35,7 +35,7 @@ export async function deployExperiment(loaded: LoadedExperiment): Promise<Output
   const program = await targetProgram(config.get("target") ?? "local");
   const traits = program.traits(settings.options);
   const { plan, prepare } = await planUpdate(loaded, traits, settings);
-  const projectCode = await projectCodeOf(plan.experiment);
+  const projectCode = await bundleProjectCode(plan.experiment);
   const target = await program.create(settings, plan.images);
   const keepsSizes = pulumi.runtime.isDryRun();
   if (!keepsSizes) await prepare();

@@ -31,21 +31,21 @@ const secretSignature = "4dabf18193072939515e22adb298388d";
  */
 export async function render(
   build: () => void | Promise<void>,
-  learned?: (type: string) => Readonly<Record<string, unknown>>,
-  found?: (type: string) => Readonly<Record<string, unknown>>,
+  mockOutputs?: (type: string) => Readonly<Record<string, unknown>>,
+  mockExisting?: (type: string) => Readonly<Record<string, unknown>>,
 ): Promise<RenderedResource[]> {
   const inputs = new Map<string, Record<string, unknown>>();
   const read = new Set<string>();
-  const made: pulumi.ResourceTransformationArgs[] = [];
+  const registrations: pulumi.ResourceTransformationArgs[] = [];
   await pulumi.runtime.setMocks(
     {
       newResource: (args) => {
         if (args.id) {
           read.add(`${args.type}\n${args.name}`);
-          return { id: args.id, state: { ...found?.(args.type) } };
+          return { id: args.id, state: { ...mockExisting?.(args.type) } };
         }
         inputs.set(`${args.type}\n${args.name}`, args.inputs);
-        return { id: `${args.name}-id`, state: { ...args.inputs, ...learned?.(args.type) } };
+        return { id: `${args.name}-id`, state: { ...args.inputs, ...mockOutputs?.(args.type) } };
       },
       call: (args) => {
         throw new Error(`render: the program calls ${args.token}, which only a provider can answer`);
@@ -53,14 +53,14 @@ export async function render(
     },
     "orrery",
     "render",
-    learned === undefined,
+    mockOutputs === undefined,
     "organization",
   );
   // The error is rethrown later, because throwing inside the program would leave Pulumi's promises unhandled.
   let failure: unknown;
   await pulumi.runtime.runInPulumiStack(async () => {
     pulumi.runtime.registerStackTransformation((registered) => {
-      made.push(registered);
+      registrations.push(registered);
       return undefined;
     });
     try {
@@ -75,19 +75,19 @@ export async function render(
   if (failure !== undefined) {
     throw failure;
   }
-  const described = await Promise.all(made.map((registered) => describe(registered, inputs)));
+  const described = await Promise.all(registrations.map((registered) => toRenderedResource(registered, inputs)));
   return described.filter(({ type, name }) => !read.has(`${type}\n${name}`));
 }
 
-async function describe(
+async function toRenderedResource(
   { resource, opts }: pulumi.ResourceTransformationArgs,
   inputs: ReadonlyMap<string, Record<string, unknown>>,
 ): Promise<RenderedResource> {
-  const urn = await resolved(resource.urn);
+  const urn = await outputToPromise(resource.urn);
   const [, , qualifiedType = "", name = ""] = urn.replace(/^urn:pulumi:/, "").split("::");
   const type = qualifiedType.split("$").at(-1) ?? "";
   const secrets: string[] = [];
-  const plain = unwrap(inputs.get(`${type}\n${name}`) ?? {}, "", secrets);
+  const plain = unwrapSecrets(inputs.get(`${type}\n${name}`) ?? {}, "", secrets);
   return {
     type,
     name,
@@ -99,23 +99,23 @@ async function describe(
   };
 }
 
-function resolved(output: pulumi.Output<string>): Promise<string> {
+function outputToPromise(output: pulumi.Output<string>): Promise<string> {
   return new Promise((resolve) => void output.apply(resolve));
 }
 
-function unwrap(value: unknown, path: string, secrets: string[]): unknown {
+function unwrapSecrets(value: unknown, path: string, secrets: string[]): unknown {
   if (Array.isArray(value)) {
-    return value.map((item, index) => unwrap(item, `${path}[${index}]`, secrets));
+    return value.map((item, index) => unwrapSecrets(item, `${path}[${index}]`, secrets));
   }
   if (!isRecord(value)) {
     return value;
   }
   if (secretSignature in value) {
     secrets.push(path);
-    return unwrap(value.value, path, secrets);
+    return unwrapSecrets(value.value, path, secrets);
   }
   return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key, unwrap(item, path === "" ? key : `${path}.${key}`, secrets)]),
+    Object.entries(value).map(([key, item]) => [key, unwrapSecrets(item, path === "" ? key : `${path}.${key}`, secrets)]),
   );
 }
 

@@ -4,7 +4,7 @@ import type { ClusterTarget } from "../components/cluster-target.ts";
 import { ConfigError } from "../components/kubernetes/config-error.ts";
 import type { Deployed } from "../components/kubernetes/deployed.ts";
 import { Simulation } from "../components/simulation.ts";
-import { projectCodeOf } from "../components/systems.ts";
+import { bundleProjectCode } from "../components/systems.ts";
 import { InputError } from "../schema/errors.ts";
 import type { Experiment } from "../schema/experiment.ts";
 import { type RenderedResource, render } from "./render.ts";
@@ -38,7 +38,7 @@ export interface SampleSettings {
 }
 
 /** Returns placeholder contents for a user-provided Secret, as {@link sampleSecret} does for the root secret. */
-const found = (type: string): Record<string, unknown> =>
+const mockExistingResource = (type: string): Record<string, unknown> =>
   type === "kubernetes:core/v1:Secret" ? { data: { sample: Buffer.from(sampleSecret).toString("base64") } } : {};
 
 /**
@@ -47,7 +47,7 @@ const found = (type: string): Record<string, unknown> =>
  * @throws InputError if the experiment cannot be deployed to this target
  */
 export async function sampleGraph(experiment: Experiment, settings: SampleSettings = {}): Promise<RenderedResource[]> {
-  const projectCode = await projectCodeOf(experiment);
+  const projectCode = await bundleProjectCode(experiment);
   const graph = render(
     () => {
       new Simulation("simulation", {
@@ -60,7 +60,7 @@ export async function sampleGraph(experiment: Experiment, settings: SampleSettin
       });
     },
     undefined,
-    found,
+    mockExistingResource,
   );
   return await graph.catch((error: unknown) => {
     throw error instanceof ConfigError ? new InputError([{ path: "", rule: error.message }]) : error;

@@ -1,15 +1,15 @@
 import type { KubeConfig } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
-import { type Deployed, deployedOf } from "../components/kubernetes/deployed.ts";
-import { asDeployed, type SizedVolume, type StoredData } from "../components/kubernetes/stored-data.ts";
+import { type Deployed, parseDeployedObjects } from "../components/kubernetes/deployed.ts";
+import { withDeployedClaimNames, type SizedVolume, type StoredData } from "../components/kubernetes/stored-data.ts";
 import { namespaceOf } from "../components/names.ts";
-import { type Plan, planDeployment } from "../components/plan.ts";
+import { type DeploymentPlan, planDeployment } from "../components/plan.ts";
 import { storedData } from "../components/systems.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
 import type { TargetSettings, TargetTraits } from "../targets/module.ts";
 import { resourcesInState } from "../targets/program-parts.ts";
 import type { TargetName } from "../targets/registry.ts";
-import type { DataPlace } from "../targets/volumes.ts";
+import type { DataLocation } from "../targets/volumes.ts";
 import { refuseDataLoss } from "./data-loss.ts";
 
 /**
@@ -23,12 +23,12 @@ export async function planUpdate(
   loaded: LoadedExperiment,
   target: TargetTraits,
   settings: TargetSettings,
-): Promise<{ readonly plan: Plan; readonly prepare: () => Promise<void> }> {
-  const place = async (): Promise<DataPlace> => ({
+): Promise<{ readonly plan: DeploymentPlan; readonly prepare: () => Promise<void> }> {
+  const place = async (): Promise<DataLocation> => ({
     config: await kubeConfigOf(target.name as TargetName, settings),
     namespace: namespaceOf(loaded.experiment.name),
   });
-  const deployed = await deployedNow(storedData(loaded.experiment, target), place);
+  const deployed = await readDeployed(storedData(loaded.experiment, target), place);
   const plan = planDeployment(loaded, target, deployed);
   const override = `pulumi destroy --stack ${pulumi.getStack()}`;
   refuseDataLoss(plan.changes, { override });
@@ -36,15 +36,15 @@ export async function planUpdate(
     return { plan, prepare: async () => undefined };
   }
   // Imported lazily, because it loads slowly.
-  const { changesOfData, growVolumes, retainVolumes } = await import("../targets/volumes.ts");
-  const there = await place();
-  const data = asDeployed(deployed, plan.wanted);
-  refuseDataLoss(await changesOfData(there, plan.known, data), { override });
+  const { dataChangesOnCluster: changesOfData, growVolumes, retainVolumes } = await import("../targets/volumes.ts");
+  const location = await place();
+  const data = withDeployedClaimNames(deployed, plan.wanted);
+  refuseDataLoss(await changesOfData(location, plan.known, data), { override });
   return {
     plan,
     prepare: async () => {
-      await retainVolumes(there);
-      await growVolumes(there, data.volumes);
+      await retainVolumes(location);
+      await growVolumes(location, data.volumes);
     },
   };
 }
@@ -53,13 +53,13 @@ export async function planUpdate(
  * Returns the stack's deployed objects from its Pulumi state. An interrupted update may have left volumes without their
  * StatefulSet, so in that case the claims are read from the cluster.
  */
-async function deployedNow(wanted: StoredData, place: () => Promise<DataPlace>): Promise<Deployed> {
+async function readDeployed(wanted: StoredData, place: () => Promise<DataLocation>): Promise<Deployed> {
   const resources = await resourcesInState();
-  const deployed = deployedOf(resources.map(({ outputs }) => outputs));
+  const deployed = parseDeployedObjects(resources.map(({ outputs }) => outputs));
   const hasNamespace = resources.some(({ type }) => type === "kubernetes:core/v1:Namespace");
   const isKnown = ({ set }: SizedVolume) => set === undefined || deployed.sets.some(({ name }) => name === set);
   if (!hasNamespace || wanted.volumes.every(isKnown)) return deployed;
-  const { deployedIn } = await import("../targets/volumes.ts");
+  const { readDeployedObjects: deployedIn } = await import("../targets/volumes.ts");
   const { claims } = await deployedIn(await place());
   return { ...deployed, claims };
 }

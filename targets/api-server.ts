@@ -1,6 +1,6 @@
 import { ApiException, DiscoveryV1Api, type V1EndpointSlice } from "@kubernetes/client-node";
 import type { ClusterTarget, TargetConnection } from "../components/cluster-target.ts";
-import { answered, kubeConfigOf } from "./kube-client.ts";
+import { withClusterErrors, kubeConfigOf } from "./kube-client.ts";
 
 /**
  * Returns the API server's endpoint port behind its Service. Some network plugins match NetworkPolicies against that
@@ -21,7 +21,7 @@ export async function apiServerAddresses(connection: TargetConnection): Promise<
 async function endpoints(connection: TargetConnection): Promise<V1EndpointSlice | undefined> {
   const config = kubeConfigOf(connection);
   const api = config.makeApiClient(DiscoveryV1Api);
-  return await answered(config, async () => {
+  return await withClusterErrors(config, async () => {
     return await api.readNamespacedEndpointSlice({ name: "kubernetes", namespace: "default" });
   }).catch((error: Error) => {
     if (!(error.cause instanceof ApiException)) throw error;

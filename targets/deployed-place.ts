@@ -7,27 +7,27 @@ import type { TargetConnection } from "../components/cluster-target.ts";
 import { EnvironmentError, InputError } from "../schema/errors.ts";
 import { yamlValue } from "../schema/files/parse-yaml.ts";
 import { OrreryHome } from "../toolchain/home.ts";
-import { answered, coreApi, kubeConfigOf, namespaceUid, readKubeconfig } from "./kube-client.ts";
+import { withClusterErrors, coreApi, kubeConfigOf, namespaceUid, readKubeconfig } from "./kube-client.ts";
 import { isKubeconfigText } from "./kubeconfig.ts";
 
 /** A kubeconfig and a context in it, which together select a cluster. */
-export type Access = Pick<TargetConnection, "kubeconfig" | "context">;
+export type ClusterAccess = Pick<TargetConnection, "kubeconfig" | "context">;
 
 /** The cluster and namespace to which a stack was deployed, according to its Pulumi state. */
-export interface DeployedPlace {
+export interface StackLocation {
   readonly stack: string;
   readonly namespace: { readonly name: string; readonly uid: string };
-  readonly access: Access;
+  readonly access: ClusterAccess;
 }
 
 /**
  * Returns true if Pulumi's provider treats both as the same cluster. The contexts must match, and so must the
  * kubeconfig paths or the inline cluster settings.
  */
-export const isSameAccess = (one: Access, other: Access): boolean =>
+export const isSameAccess = (one: ClusterAccess, other: ClusterAccess): boolean =>
   one.context === other.context &&
   (one.kubeconfig === other.kubeconfig ||
-    (isKubeconfigText(one.kubeconfig) && isDeepStrictEqual(clusterIn(one), clusterIn(other))));
+    (isKubeconfigText(one.kubeconfig) && isDeepStrictEqual(clusterEntryOf(one), clusterEntryOf(other))));
 
 /**
  * Returns true if a stack was deployed to a cluster other than the chosen one and no longer exists there, because
@@ -39,7 +39,7 @@ export const isSameAccess = (one: Access, other: Access): boolean =>
  * @throws InputError if the stack is still deployed on the other cluster
  * @throws EnvironmentError if the other cluster does not respond
  */
-export async function isPlaceLost({ stack, namespace, access }: DeployedPlace, chosen: Access): Promise<boolean> {
+export async function isPreviousDeploymentGone({ stack, namespace, access }: StackLocation, chosen: ClusterAccess): Promise<boolean> {
   if (isSameAccess(access, chosen)) return false;
   const here = configOf(chosen);
   if ((await namespaceUid(here, namespace.name)) === namespace.uid) return false;
@@ -47,19 +47,19 @@ export async function isPlaceLost({ stack, namespace, access }: DeployedPlace, c
   try {
     const there = configOf(access);
     if ((await namespaceUid(there, namespace.name)) !== namespace.uid) return true;
-    throw deployedElsewhere(stack, nameOf(access, there), nameOf(chosen, here));
+    throw deployedElsewhereError(stack, describeAccess(access, there), describeAccess(chosen, here));
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
     throw new EnvironmentError(
       `Stack ${stack} is deployed to another cluster, which cannot be queried. ${error.what}`,
-      `Restore access to that cluster. ${forgetting(stack)}`,
+      `Restore access to that cluster. ${deleteUnreachableHint(stack)}`,
       { cause: error },
     );
   }
 }
 
 /** Returns true if Orrery has deleted the cluster, which also deletes the kubeconfig that Orrery stores for it. */
-const isClusterDeleted = ({ kubeconfig }: Access): boolean =>
+const isClusterDeleted = ({ kubeconfig }: ClusterAccess): boolean =>
   kubeconfig.startsWith(OrreryHome.fromEnvironment().root + sep) && !existsSync(kubeconfig);
 
 /**
@@ -73,31 +73,31 @@ export async function requireDeletable({
   stack,
   namespace,
   access,
-}: Omit<DeployedPlace, "namespace"> & Partial<DeployedPlace>): Promise<boolean> {
+}: Omit<StackLocation, "namespace"> & Partial<StackLocation>): Promise<boolean> {
   if (isClusterDeleted(access)) return false;
   try {
     const config = configOf(access);
     const { name = "default", uid } = namespace ?? {};
     const found = await namespaceUid(config, name);
     if (uid === undefined) return true; // There is no namespace to check, and the cluster has responded.
-    if (found === uid) await answered(config, () => coreApi(config).deleteNamespace({ name, dryRun: "All" }));
+    if (found === uid) await withClusterErrors(config, () => coreApi(config).deleteNamespace({ name, dryRun: "All" }));
     return found === undefined || found === uid;
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
-    const isAnswered = error.cause instanceof ApiException;
-    if (!isAnswered && process.env.PULUMI_K8S_DELETE_UNREACHABLE === "true") return false;
+    const hasResponded = error.cause instanceof ApiException;
+    if (!hasResponded && process.env.PULUMI_K8S_DELETE_UNREACHABLE === "true") return false;
     throw new EnvironmentError(
       `Stack ${stack} cannot be destroyed now, and nothing was changed. ${error.what}`,
-      isAnswered ? error.fix : `${error.fix} ${forgetting(stack)}`,
+      hasResponded ? error.fix : `${error.fix} ${deleteUnreachableHint(stack)}`,
       { cause: error },
     );
   }
 }
 
-const forgetting = (stack: string): string =>
+const deleteUnreachableHint = (stack: string): string =>
   `If the cluster no longer exists: PULUMI_K8S_DELETE_UNREACHABLE=true npx orrery destroy ${stack}`;
 
-function deployedElsewhere(stack: string, there: string, here: string): InputError {
+function deployedElsewhereError(stack: string, there: string, here: string): InputError {
   const rule = `stack ${stack} is deployed to another cluster: ${there}. You selected ${here}.`;
   const fix = `Destroy it there first, with its data: \`orrery destroy ${stack}\`. Or keep it, and give the experiment another \`name:\` for this cluster.`;
   return new InputError([{ path: "", rule, fix }]);
@@ -108,22 +108,22 @@ function deployedElsewhere(stack: string, there: string, here: string): InputErr
  *
  * @throws InputError or EnvironmentError if the update would delete deployed resources
  */
-export async function requireSameCluster(place: DeployedPlace, chosen: Access): Promise<void> {
+export async function requireSameCluster(place: StackLocation, chosen: ClusterAccess): Promise<void> {
   const { kubeconfig } = place.access;
   if (isSameAccess(place.access, chosen) || !(isKubeconfigText(kubeconfig) || existsSync(kubeconfig))) return;
   const before = readKubeconfig(place.access.kubeconfig);
   const now = configOf(chosen);
   before.setCurrentContext(place.access.context);
-  if (isDeepStrictEqual(clusterIn(place.access), clusterIn(chosen)) || (await isPlaceLost(place, chosen))) return;
+  if (isDeepStrictEqual(clusterEntryOf(place.access), clusterEntryOf(chosen)) || (await isPreviousDeploymentGone(place, chosen))) return;
   throw new EnvironmentError(
-    `Stack ${place.stack} was deployed with ${nameOf(place.access, before)}. Pulumi would treat ${nameOf(chosen, now)} as another cluster and delete the deployed resources.`,
+    `Stack ${place.stack} was deployed with ${describeAccess(place.access, before)}. Pulumi would treat ${describeAccess(chosen, now)} as another cluster and delete the deployed resources.`,
     "Use the original context, or run `npx orrery up`, which can update the connection settings.",
   );
 }
 
-const configOf = (access: Access): KubeConfig => kubeConfigOf({ name: "", ...access });
+const configOf = (access: ClusterAccess): KubeConfig => kubeConfigOf({ name: "", ...access });
 
-const nameOf = ({ kubeconfig, context }: Access, config: KubeConfig): string =>
+const describeAccess = ({ kubeconfig, context }: ClusterAccess, config: KubeConfig): string =>
   `context ${context} in ${isKubeconfigText(kubeconfig) ? "the stack's state" : kubeconfig} (${config.getCurrentCluster()?.server})`;
 
 const kubeconfigSchema = z.object({
@@ -135,7 +135,7 @@ const kubeconfigSchema = z.object({
  * Returns the context's raw cluster entry from the kubeconfig. Pulumi's provider treats different entries as different
  * clusters.
  */
-function clusterIn({ kubeconfig, context }: Access): unknown {
+function clusterEntryOf({ kubeconfig, context }: ClusterAccess): unknown {
   const text = isKubeconfigText(kubeconfig) ? kubeconfig : readFileSync(kubeconfig, "utf8");
   const { contexts, clusters } = kubeconfigSchema.parse(
     yamlValue(text, isKubeconfigText(kubeconfig) ? "kubeconfig" : kubeconfig),

@@ -8,10 +8,10 @@ import { parseReference } from "../images/reference.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import { docker, ensureImage, hasImage, lastLine } from "../toolchain/docker-engine.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
-import { buildHere, type PulledImage } from "./images.ts";
+import { buildImagesLocally, type PulledImage } from "./images.ts";
 import { removeKindnetLimits } from "./kindnet.ts";
-import { answered, coreApi } from "./kube-client.ts";
-import type { Preparing } from "./module.ts";
+import { withClusterErrors, coreApi } from "./kube-client.ts";
+import type { PrepareContext } from "./module.ts";
 
 export interface DockerCluster {
   readonly config: KubeConfig;
@@ -20,7 +20,7 @@ export interface DockerCluster {
   readonly load: (image: ImageArchive) => Promise<void>;
 }
 
-interface Transfer extends DockerCluster, Preparing {
+interface ImageTransferContext extends DockerCluster, PrepareContext {
   readonly architecture: string;
   /** The image names that each node has, by the name of the node's container. */
   readonly nodes: ReadonlyMap<string, readonly string[]>;
@@ -33,7 +33,7 @@ interface Transfer extends DockerCluster, Preparing {
 export async function prepareDockerNodes(
   cluster: DockerCluster,
   { pull, references = [] }: { pull: readonly PulledImage[]; references?: readonly string[] | undefined },
-  preparing: Preparing,
+  preparing: PrepareContext,
 ): Promise<void> {
   await removeKindnetLimits(cluster.config, preparing);
   await loadPulledImages(cluster, [...pull, ...references.map((reference) => ({ reference }))], preparing);
@@ -46,21 +46,21 @@ export async function prepareDockerNodes(
 async function loadPulledImages(
   cluster: DockerCluster,
   images: readonly PulledImage[],
-  preparing: Preparing,
+  preparing: PrepareContext,
 ): Promise<void> {
   // Kubernetes pulls the tag `latest` for every pod, even if the node has it.
   const loadable = images.filter(({ reference }) => !parseReference(reference).name.endsWith(":latest"));
   const transfer = loadable.length === 0 ? undefined : await inspectNodes(cluster, preparing);
   if (transfer === undefined) return;
   for (const { reference, otherwise } of loadable) {
-    const problem = await bringImage(reference, transfer);
+    const problem = await transferImage(reference, transfer);
     if (problem === undefined) continue;
     if (otherwise === undefined) {
       preparing.progress.note(`the nodes have to pull ${reference} themselves: ${problem}`);
       continue;
     }
     preparing.progress.note(`the image ${otherwise} is built here instead of ${reference}: ${problem}`);
-    const built = await buildHere([otherwise], preparing, cluster.home).catch((error: unknown) => {
+    const built = await buildImagesLocally([otherwise], preparing, cluster.home).catch((error: unknown) => {
       if (!(error instanceof EnvironmentError)) throw error;
       throw new EnvironmentError(
         `The image ${reference} is unavailable (${problem}), and its substitute cannot be built: ${error.what}`,
@@ -73,12 +73,12 @@ async function loadPulledImages(
 }
 
 /** Returns undefined if a node has another container runtime, as older minikube profiles do. */
-async function inspectNodes(cluster: DockerCluster, preparing: Preparing): Promise<Transfer | undefined> {
-  const { items } = await answered(cluster.config, () => coreApi(cluster.config).listNode());
+async function inspectNodes(cluster: DockerCluster, preparing: PrepareContext): Promise<ImageTransferContext | undefined> {
+  const { items } = await withClusterErrors(cluster.config, () => coreApi(cluster.config).listNode());
   const nodes = new Map<string, string[]>();
   for (const { metadata: { name = "" } = {}, status } of items) {
     if (!status?.nodeInfo?.containerRuntimeVersion.startsWith("containerd:")) return undefined;
-    nodes.set(name, (await succeed([...imagesCommand(name), "list", "--quiet"], preparing)).split("\n"));
+    nodes.set(name, (await runDockerOrThrow([...imagesCommand(name), "list", "--quiet"], preparing)).split("\n"));
   }
   return { ...cluster, ...preparing, nodes, architecture: items[0]?.status?.nodeInfo?.architecture ?? "" };
 }
@@ -89,15 +89,15 @@ async function inspectNodes(cluster: DockerCluster, preparing: Preparing): Promi
  * @returns the reason why Docker cannot provide the image, or undefined if it can or if the nodes already have the
  * image
  */
-async function bringImage(reference: string, transfer: Transfer): Promise<string | undefined> {
+async function transferImage(reference: string, transfer: ImageTransferContext): Promise<string | undefined> {
   const { nodes, architecture, progress, signal } = transfer;
   const { name } = parseReference(reference);
   const isOnNodes = [...nodes.values()].every((names) => names.includes(name));
   if (isOnNodes && (name.includes("@") || !(await hasImage(reference, { signal })))) return undefined;
-  const refusal = await ensureImage(reference, transfer);
-  if (refusal !== undefined) return refusal;
+  const pullProblem = await ensureImage(reference, transfer);
+  if (pullProblem !== undefined) return pullProblem;
   const format = "{{.Id}} {{.Architecture}}";
-  const [id = "", found] = (await succeed(["image", "inspect", "--format", format, reference], transfer)).split(" ");
+  const [id = "", found] = (await runDockerOrThrow(["image", "inspect", "--format", format, reference], transfer)).split(" ");
 
   // An archive cannot carry a digest, and a tag can move. The alias identifies both the name and the content.
   const prefix = `orrery.dev/pulled-${createHash("sha256").update(name).digest("hex").slice(0, 12)}:`;
@@ -106,18 +106,18 @@ async function bringImage(reference: string, transfer: Transfer): Promise<string
   const older = new Set(loadedBefore.filter((held) => held !== alias));
   if (found !== architecture) {
     const mismatch = `Docker has it for ${found}, and the nodes are ${architecture}`;
-    if (older.size > 0) throw outdated(reference, `${mismatch}.`);
+    if (older.size > 0) throw outdatedImageError(reference, `${mismatch}.`);
     return isOnNodes ? undefined : mismatch;
   }
   try {
     if ([...nodes.values()].some((names) => !names.includes(alias))) await loadAs(alias, reference, transfer);
     for (const node of nodes.keys()) {
-      await succeed([...imagesCommand(node), "tag", "--force", alias, name], transfer);
-      if (older.size > 0) await succeed([...imagesCommand(node), "remove", ...older], transfer);
+      await runDockerOrThrow([...imagesCommand(node), "tag", "--force", alias, name], transfer);
+      if (older.size > 0) await runDockerOrThrow([...imagesCommand(node), "remove", ...older], transfer);
     }
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
-    if (older.size > 0) throw outdated(reference, error.what);
+    if (older.size > 0) throw outdatedImageError(reference, error.what);
     // Docker before version 28 cannot export one platform of a multi-platform image from its containerd store.
     progress.note(`the nodes have to pull ${reference} themselves: ${error.what}`);
     return undefined;
@@ -128,16 +128,16 @@ async function bringImage(reference: string, transfer: Transfer): Promise<string
   return undefined;
 }
 
-async function loadAs(alias: string, reference: string, transfer: Transfer): Promise<void> {
+async function loadAs(alias: string, reference: string, transfer: ImageTransferContext): Promise<void> {
   const { home, architecture, signal } = transfer;
   await mkdir(home.images, { recursive: true });
   const folder = await mkdtemp(join(home.images, "pulled-"));
   const archive = join(folder, "image.tar");
   try {
-    await succeed(["tag", reference, alias], transfer);
+    await runDockerOrThrow(["tag", reference, alias], transfer);
     // Without --platform, the archive lists platforms whose layers were never pulled, and kind cannot load it.
     const saved = await docker(["save", "--platform", `linux/${architecture}`, "--output", archive, alias], { signal });
-    if (saved.code !== 0) await succeed(["save", "--output", archive, alias], transfer);
+    if (saved.code !== 0) await runDockerOrThrow(["save", "--output", archive, alias], transfer);
     await transfer.load({ reference: alias, archive });
   } finally {
     await docker(["rmi", "--no-prune", alias], {});
@@ -145,7 +145,7 @@ async function loadAs(alias: string, reference: string, transfer: Transfer): Pro
   }
 }
 
-const outdated = (reference: string, reason: string): EnvironmentError =>
+const outdatedImageError = (reference: string, reason: string): EnvironmentError =>
   new EnvironmentError(
     `The nodes have an outdated version of ${reference}, and the current one cannot be loaded: ${reason}`,
     "Correct this, or delete the cluster, and run the command again.",
@@ -161,7 +161,7 @@ const imagesCommand = (node: string): string[] => [
   "images",
 ];
 
-async function succeed(args: readonly string[], { signal }: Preparing): Promise<string> {
+async function runDockerOrThrow(args: readonly string[], { signal }: PrepareContext): Promise<string> {
   const result = await docker(args, { signal });
   if (result.code === 0) return result.stdout.trim();
   const fix = "Check `docker info` and `docker ps --all`.";

@@ -1,9 +1,9 @@
-import { type BuiltImage, builtBefore, imageReferences, imagesToBuild } from "../images/archives.ts";
-import { buildImages, requireCompilers, toolsIn } from "../images/build.ts";
+import { type BuiltImage, previouslyBuiltImages, imageReferences, imagesToBuild } from "../images/archives.ts";
+import { buildImages, requireCompilers, toolsForImages } from "../images/build.ts";
 import { buildWithDocker, pullCompilers } from "../images/docker.ts";
 import { runsOn } from "../images/image-architectures.ts";
 import { parseReference } from "../images/reference.ts";
-import { type ImageFacts, imageSource, namedReference } from "../images/source.ts";
+import { type ImageSourceOptions, imageSource, imageOverrideOf } from "../images/source.ts";
 import { type ImageName, isImageName } from "../images/table.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import { assemblyOf } from "../schema/images/assembled-image.ts";
@@ -11,7 +11,7 @@ import { hostArchitecture } from "../toolchain/architecture.ts";
 import { dockerEngine } from "../toolchain/docker-engine.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { hasApt } from "../toolchain/install/apt.ts";
-import { unreachable } from "../toolchain/network.ts";
+import { unreachableReason } from "../toolchain/network.ts";
 import type { Progress, WorkOptions } from "../toolchain/progress.ts";
 import { imageTools, resolveTools, type ToolEntry } from "../toolchain/toolchain.ts";
 import type { TargetModule, TargetSettings } from "./module.ts";
@@ -33,8 +33,8 @@ export async function findImages(
   names: readonly string[],
   home: OrreryHome = OrreryHome.fromEnvironment(),
 ): Promise<FoundImages> {
-  const built = takesImages ? await builtBefore(home, names) : undefined;
-  const unnamed = built?.filter((name) => namedReference(settings.images, name) === undefined);
+  const built = takesImages ? await previouslyBuiltImages(home, names) : undefined;
+  const unnamed = built?.filter((name) => imageOverrideOf(settings.images, name) === undefined);
   const references = await imageReferences(home, (unnamed ?? []).filter(isImageName));
   const find = (name: string) => {
     const source = imageSource(name, { named: settings.images, built });
@@ -43,7 +43,7 @@ export async function findImages(
   const missing = names.filter((name) => find(name) === undefined);
   return {
     images: (name) => find(name) ?? `orrery.dev/${name}:missing`,
-    ...(missing.length === 0 ? {} : { missing: missingImages(missing, takesImages) }),
+    ...(missing.length === 0 ? {} : { missing: missingImagesError(missing, takesImages) }),
   };
 }
 
@@ -67,7 +67,7 @@ export async function requireImages(...args: Parameters<typeof findImages>): Pro
 export function pulledReference(name: string, named: TargetSettings["images"]): string {
   const source = imageSource(name, { named });
   if (source !== undefined && "reference" in source) return source.reference;
-  throw missingImages([name], false);
+  throw missingImagesError([name], false);
 }
 
 /** An image that is pulled from a registry. */
@@ -93,14 +93,14 @@ export async function planImages(
   settings: TargetSettings,
   names: readonly string[],
   progress: Progress,
-  { home = OrreryHome.fromEnvironment(), ...facts }: { readonly home?: OrreryHome } & Pick<ImageFacts, "released"> = {},
+  { home = OrreryHome.fromEnvironment(), ...facts }: { readonly home?: OrreryHome } & Pick<ImageSourceOptions, "released"> = {},
 ): Promise<ImagePlan> {
   const build: ImageName[] = [];
   const pull: PulledImage[] = [];
-  const built = await builtBefore(home, names);
+  const built = await previouslyBuiltImages(home, names);
   for (const name of names) {
     const source = imageSource(name, { named: settings.images, built, ...facts });
-    if (source === undefined) throw missingImages([name], true);
+    if (source === undefined) throw missingImagesError([name], true);
     const published = assemblyOf(name)?.pull;
     if ("build" in source) {
       if (published !== undefined) {
@@ -110,10 +110,10 @@ export async function planImages(
         progress.note(`${name} is used instead of ${published}: ${reason}`);
       }
       build.push(source.build);
-    } else if (!isImageName(name) || namedReference(settings.images, name) !== undefined) {
+    } else if (!isImageName(name) || imageOverrideOf(settings.images, name) !== undefined) {
       pull.push(source);
     } else {
-      const reason = await unreachable(parseReference(source.reference).registry);
+      const reason = await unreachableReason(parseReference(source.reference).registry);
       if (reason === undefined) {
         if (published !== undefined) progress.note(`the image ${published} is pulled from its registry`);
         pull.push({ ...source, otherwise: name });
@@ -130,7 +130,7 @@ export async function planImages(
  * Builds the named images unless they are cached, and returns them with the tools used. Uses Docker if possible, and
  * the host's compilers otherwise.
  */
-export async function buildHere(
+export async function buildImagesLocally(
   names: readonly ImageName[],
   preparing: WorkOptions,
   home: OrreryHome = OrreryHome.fromEnvironment(),
@@ -141,7 +141,7 @@ export async function buildHere(
   const problem = missing.length === 0 ? undefined : await dockerProblem(home, missing, preparing);
   if (problem === undefined) return { images: await buildWithDocker(home, names, preparing), tools: [] };
   preparing.progress?.note(`images are built with the compilers of this machine: ${problem}`);
-  const tools = await resolveTools(home, [...imageTools, ...toolsIn(names)], preparing);
+  const tools = await resolveTools(home, [...imageTools, ...toolsForImages(names)], preparing);
   return { images: await buildImages(home, tools, names, preparing), tools: tools.entries };
 }
 
@@ -151,14 +151,14 @@ export async function buildHere(
  *
  * @throws EnvironmentError naming the missing tools if neither method is available
  */
-export async function buildsItself(home: OrreryHome, names: readonly ImageName[]): Promise<boolean> {
-  const unlessMissing = (error: unknown): EnvironmentError => {
+export async function prefersHostCompilers(home: OrreryHome, names: readonly ImageName[]): Promise<boolean> {
+  const asEnvironmentError = (error: unknown): EnvironmentError => {
     if (error instanceof EnvironmentError) return error;
     throw error;
   };
-  const missing = await requireCompilers(home, names).then(() => undefined, unlessMissing);
+  const missing = await requireCompilers(home, names).then(() => undefined, asEnvironmentError);
   if (missing === undefined && process.getuid?.() === 0 && (await hasApt())) return true;
-  if (!((await dockerEngine().catch(unlessMissing)) instanceof EnvironmentError)) return false;
+  if (!((await dockerEngine().catch(asEnvironmentError)) instanceof EnvironmentError)) return false;
   if (missing !== undefined) throw missing;
   return true;
 }
@@ -178,7 +178,7 @@ async function dockerProblem(
   return await pullCompilers(home, names, preparing);
 }
 
-function missingImages(names: readonly string[], takesImages: boolean): EnvironmentError {
+function missingImagesError(names: readonly string[], takesImages: boolean): EnvironmentError {
   const others = names.filter((name) => !isImageName(name));
   if (others.length > 0) {
     return new EnvironmentError(
@@ -186,7 +186,7 @@ function missingImages(names: readonly string[], takesImages: boolean): Environm
       `Bring your own: ${others.map((name) => `--image ${name}=<reference>`).join(" ")}`,
     );
   }
-  if (!takesImages) return notLoadable(names);
+  if (!takesImages) return imagesNotLoadableError(names);
   return new EnvironmentError(
     `Images that were never built on this machine: ${names.join(", ")}.`,
     `\`npx orrery up\` builds them, and so does \`npx orrery images build ${names.join(" ")}\`.`,
@@ -194,7 +194,7 @@ function missingImages(names: readonly string[], takesImages: boolean): Environm
 }
 
 /** Returns the error for a target that cannot load locally built images. */
-export function notLoadable(names: readonly string[]): EnvironmentError {
+export function imagesNotLoadableError(names: readonly string[]): EnvironmentError {
   return new EnvironmentError(
     `The cluster pulls its images from a registry and cannot run images of this machine: ${names.join(", ")}.`,
     `Push them (npx orrery images push <registry> ${names.join(" ")}) and pass the printed references: ${names

@@ -32,7 +32,7 @@ export async function ensureIngress(
     for (const object of ingressObjects(pod)) {
       await api.patch(object, undefined, undefined, "orrery", true, PatchStrategy.ServerSideApply);
     }
-    await rolledOut(config.makeApiClient(AppsV1Api), signal);
+    await waitForRollout(config.makeApiClient(AppsV1Api), signal);
   };
   const detail = () => `class ${ingressClass}`;
   await runTask(progress, "ingress controller", deploy, { detail }).catch((error: unknown) => {
@@ -51,14 +51,14 @@ export async function ensureIngress(
  */
 export async function ensureIngressIfUsed(
   config: KubeConfig,
-  bringImage: () => Promise<string>,
+  provideImage: () => Promise<string>,
   options: WorkOptions,
-  areComing: boolean,
+  expectsIngresses: boolean,
 ): Promise<void> {
   const present = () => config.makeApiClient(NetworkingV1Api).listIngressForAllNamespaces({ limit: 1 });
-  if (!areComing && (await present()).items.length === 0) return;
+  if (!expectsIngresses && (await present()).items.length === 0) return;
   try {
-    await ensureIngress(config, { image: await bringImage() }, options);
+    await ensureIngress(config, { image: await provideImage() }, options);
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error;
     options.progress?.note(
@@ -67,14 +67,14 @@ export async function ensureIngressIfUsed(
   }
 }
 
-async function rolledOut(api: AppsV1Api, signal: AbortSignal | undefined): Promise<void> {
+async function waitForRollout(api: AppsV1Api, signal: AbortSignal | undefined): Promise<void> {
   const deadline = Date.now() + deadlineMs;
   for (;;) {
     signal?.throwIfAborted();
     const { metadata, spec, status } = await api.readNamespacedDeployment({ name, namespace: name });
-    const isSeen = (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0);
+    const isObserved = (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0);
     const wanted = spec?.replicas ?? 1;
-    if (isSeen && status?.updatedReplicas === wanted && status.availableReplicas === wanted) return;
+    if (isObserved && status?.updatedReplicas === wanted && status.availableReplicas === wanted) return;
     if (Date.now() > deadline) throw new Error(`no pod is ready after ${deadlineMs / 1000} s`);
     await new Promise((done) => setTimeout(done, 1000));
   }
@@ -117,7 +117,7 @@ const ports = { web: 8000, websecure: 8443, probes: 8080 } as const;
  * The arguments for Traefik's ingress-nginx provider. Unlike Traefik's older provider, it redirects HTTP to HTTPS for
  * hosts with TLS.
  */
-const provider = Object.entries({
+const providerArgs = Object.entries({
   controllerclass: ingressController,
   publishstatusaddress: "$(NODE_ADDRESS)",
   httpentrypoint: "web",
@@ -134,7 +134,7 @@ const args = [
   `--entrypoints.websecure.address=:${ports.websecure}`,
   `--entrypoints.traefik.address=:${ports.probes}`,
   "--providers.kubernetesingressnginx=true",
-  ...provider,
+  ...providerArgs,
   "--ping=true",
   "--global.checknewversion=false",
   "--global.sendanonymoususage=false",

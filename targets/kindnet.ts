@@ -2,8 +2,8 @@ import { setTimeout as delay } from "node:timers/promises";
 import { AppsV1Api, type KubeConfig, type V1DaemonSet } from "@kubernetes/client-node";
 import { EnvironmentError } from "../schema/errors.ts";
 import { runTask } from "../toolchain/progress.ts";
-import { answered } from "./kube-client.ts";
-import type { Preparing } from "./module.ts";
+import { withClusterErrors } from "./kube-client.ts";
+import type { PrepareContext } from "./module.ts";
 
 const name = "kindnet";
 const namespace = "kube-system";
@@ -15,10 +15,10 @@ const rolloutLimitMs = 120_000;
  *
  * @throws EnvironmentError if the new pods do not become available
  */
-export async function removeKindnetLimits(config: KubeConfig, { progress, signal }: Preparing): Promise<void> {
+export async function removeKindnetLimits(config: KubeConfig, { progress, signal }: PrepareContext): Promise<void> {
   const api = config.makeApiClient(AppsV1Api);
   const read = async () => {
-    const { items } = await answered(config, () => api.listNamespacedDaemonSet({ namespace }));
+    const { items } = await withClusterErrors(config, () => api.listNamespacedDaemonSet({ namespace }));
     return items.find(({ metadata }) => metadata?.name === name);
   };
   const kindnet = await read();
@@ -29,7 +29,7 @@ export async function removeKindnetLimits(config: KubeConfig, { progress, signal
   });
   if (body.length === 0 && isUpdated(kindnet)) return;
   await runTask(progress, "remove the resource limits of kindnet", async () => {
-    if (body.length > 0) await answered(config, () => api.patchNamespacedDaemonSet({ name, namespace, body }));
+    if (body.length > 0) await withClusterErrors(config, () => api.patchNamespacedDaemonSet({ name, namespace, body }));
     const endMs = performance.now() + rolloutLimitMs;
     while (!isAvailable(await read())) {
       if (performance.now() > endMs) {

@@ -20,7 +20,7 @@ const throttledLimitMs = 60_000;
  * Retries a request that the API server rejected without acting on it. It retries after HTTP 429, and once after HTTP
  * 401, because a token may expire in transit. The kubeconfig's credential plugin then issues a new token.
  */
-async function repeatRejected<Result>(request: () => Result): Promise<Result> {
+async function retryRejected<Result>(request: () => Result): Promise<Result> {
   const endMs = performance.now() + throttledLimitMs;
   for (let hasRenewed = false; ; ) {
     try {
@@ -42,7 +42,7 @@ class GuardedConfig extends KubeConfig {
       get(client, name) {
         const method: unknown = Reflect.get(client, name);
         if (typeof method !== "function") return method;
-        return (...args: unknown[]) => repeatRejected(() => method.apply(client, args));
+        return (...args: unknown[]) => retryRejected(() => method.apply(client, args));
       },
     });
   }
@@ -106,7 +106,7 @@ export function kubeConfigOf(connection: TargetConnection): KubeConfig {
  * @throws EnvironmentError if the cluster does not respond
  */
 export async function serverVersion(config: KubeConfig): Promise<string> {
-  return await answered(config, async () => (await config.makeApiClient(VersionApi).getCode()).gitVersion);
+  return await withClusterErrors(config, async () => (await config.makeApiClient(VersionApi).getCode()).gitVersion);
 }
 
 /**
@@ -114,15 +114,15 @@ export async function serverVersion(config: KubeConfig): Promise<string> {
  *
  * @throws EnvironmentError if the cluster is unreachable, rejects the credentials, or denies the request
  */
-export async function answered<Result>(config: KubeConfig, ask: () => Promise<Result>): Promise<Result> {
+export async function withClusterErrors<Result>(config: KubeConfig, request: () => Promise<Result>): Promise<Result> {
   try {
-    return await ask();
+    return await request();
   } catch (error) {
-    throw error instanceof EnvironmentError ? error : unanswered(config, error);
+    throw error instanceof EnvironmentError ? error : toClusterError(config, error);
   }
 }
 
-function unanswered(config: KubeConfig, error: unknown): EnvironmentError {
+function toClusterError(config: KubeConfig, error: unknown): EnvironmentError {
   const cluster = `The cluster of context "${config.getCurrentContext()}"`;
   const { code, body } = error instanceof ApiException ? error : { code: 0, body: undefined };
   if (code === 401) {
@@ -131,7 +131,7 @@ function unanswered(config: KubeConfig, error: unknown): EnvironmentError {
   }
   if (code === 403) {
     const fix = "Request read permission, or use another user in the kubeconfig.";
-    return new EnvironmentError(`${cluster} denied a request: ${messageIn(body)}.`, fix, { cause: error });
+    return new EnvironmentError(`${cluster} denied a request: ${statusMessageOf(body)}.`, fix, { cause: error });
   }
   const server = config.getCurrentCluster()?.server ?? "an unknown address";
   return new EnvironmentError(
@@ -142,7 +142,7 @@ function unanswered(config: KubeConfig, error: unknown): EnvironmentError {
 }
 
 /** Returns the message of a Kubernetes Status, which the client provides as either an object or a string. */
-export function messageIn(body: unknown): string {
+export function statusMessageOf(body: unknown): string {
   const text = typeof body === "string" ? body : JSON.stringify(body ?? {});
   const [, message = ""] = /"message":("(?:[^"\\]|\\.)*")/.exec(text) ?? [];
   return message === "" ? "forbidden" : String(JSON.parse(message));
@@ -156,6 +156,6 @@ export const coreApi = (config: KubeConfig): CoreV1Api => config.makeApiClient(C
  */
 export async function namespaceUid(config: KubeConfig, name: string): Promise<string | undefined> {
   const fieldSelector = `metadata.name=${name}`;
-  const { items } = await answered(config, () => coreApi(config).listNamespace({ fieldSelector }));
+  const { items } = await withClusterErrors(config, () => coreApi(config).listNamespace({ fieldSelector }));
   return items[0]?.metadata?.uid;
 }

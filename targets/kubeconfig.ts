@@ -36,7 +36,7 @@ export function defaultKubeconfig(env: NodeJS.ProcessEnv = process.env): string 
   if (first === undefined) return paths[0] ?? "";
   const absolute = files.map(({ path, content }) => withAbsolutePaths(content, dirname(path)));
   if (others.length === 0 && isDeepStrictEqual([first.content], absolute)) return first.path;
-  return keepMerged(OrreryHome.fromEnvironment(env), paths, mergeKubeconfigs(absolute));
+  return writeMergedKubeconfig(OrreryHome.fromEnvironment(env), paths, mergeKubeconfigs(absolute));
 }
 
 /**
@@ -105,15 +105,15 @@ function withAbsolutePaths(config: Kubeconfig, folder: string): Kubeconfig {
 const isRecord = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
 
 /** Writes the merged kubeconfig and returns its path. It may contain credentials, so only its owner can read it. */
-function keepMerged(home: OrreryHome, paths: readonly string[], config: Kubeconfig): string {
+function writeMergedKubeconfig(home: OrreryHome, paths: readonly string[], config: Kubeconfig): string {
   const folder = join(home.root, "kubeconfigs");
   const name = createHash("sha256").update(paths.join(delimiter)).digest("hex").slice(0, 12);
   const path = join(folder, `merged-${name}`);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const own = `${path}.${process.pid}`;
-  writeFileSync(own, `# Merged from ${paths.join(", ")}; written again whenever it is used.\n${stringify(config)}`, {
+  const temporary = `${path}.${process.pid}`;
+  writeFileSync(temporary, `# Merged from ${paths.join(", ")}; written again whenever it is used.\n${stringify(config)}`, {
     mode: 0o600,
   });
-  renameSync(own, path); // The rename is atomic, so other processes never read a partial file.
+  renameSync(temporary, path); // The rename is atomic, so other processes never read a partial file.
   return path;
 }

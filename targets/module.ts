@@ -42,7 +42,7 @@ export interface TargetProgram {
    * Returns the list price of a cluster dedicated to this stack, in US dollars per hour. It is absent for targets
    * without an hourly cost.
    */
-  readonly costPerHour?: (asked: Footprint) => number;
+  readonly costPerHour?: (footprint: Footprint) => number;
   /**
    * Returns the deployment target for the cluster that the settings select.
    *
@@ -64,7 +64,7 @@ export interface Deployment {
 }
 
 /** The progress reporter and abort signal for preparing a cluster. */
-export interface Preparing {
+export interface PrepareContext {
   readonly progress: Progress;
   readonly signal: AbortSignal;
 }
@@ -85,7 +85,7 @@ export interface TargetModule {
   readonly takesImages: boolean;
   readonly options: TargetOptionsSchema;
   /** True if the target determines its kubeconfig context, so users must not specify one. */
-  readonly ownContext: boolean;
+  readonly managesContext: boolean;
   /** Returns a problem for each required setting that is missing. It is absent if all settings have defaults. */
   readonly missing?: (settings: TargetSettings) => readonly Problem[];
   /** Fills in the settings that the stack configuration must record, such as the context of a minikube profile. */
@@ -103,7 +103,7 @@ export interface TargetModule {
    *
    * @throws EnvironmentError with the missing requirement and a suggested fix
    */
-  readonly prepare: (settings: TargetSettings, deployment: Deployment, preparing: Preparing) => Promise<ReadyCluster>;
+  readonly prepare: (settings: TargetSettings, deployment: Deployment, preparing: PrepareContext) => Promise<ReadyCluster>;
   /**
    * Builds images on this machine and loads them into the nodes of a running cluster. Changes nothing else.
    *
@@ -114,7 +114,7 @@ export interface TargetModule {
   readonly load: (
     settings: TargetSettings,
     names: readonly ImageName[],
-    preparing: Preparing,
+    preparing: PrepareContext,
   ) => Promise<readonly BuiltImage[]>;
   /** Checks the machine, tools and credentials for this target. Changes nothing. */
   readonly preflight: (settings: TargetSettings) => Promise<readonly Check[]>;

@@ -25,7 +25,7 @@ export const clusterOptions = {
 };
 
 /** Returns the cluster traits that the options specify. */
-export function traitsIn({
+export function traitsFromOptions({
   ingressClass,
   storageClass,
   networkFaults,
@@ -39,7 +39,7 @@ export function traitsIn({
 
 /** Validates a target's settings without accessing the machine or the cluster, and returns all problems. */
 export function settingsProblems(target: string, module: TargetModule, settings: TargetSettings): Problem[] {
-  const { ownContext, options } = module;
+  const { managesContext: ownContext, options } = module;
   const fix = `Omit --context, or omit --target ${target} to use that context directly.`;
   const context = { path: "--context", rule: `target ${target} uses its own context.`, fix };
   return [
@@ -53,7 +53,7 @@ function optionProblems(target: string, schema: TargetOptionsSchema, options: Ta
   return issues.map((issue) => {
     if (issue.code === "unrecognized_keys") {
       const rule = `target ${target} has no option ${issue.keys.join(", ")}.`;
-      return { path: "--target-option", rule, fix: `It has ${described(schema)}.` };
+      return { path: "--target-option", rule, fix: `It has ${formatOptions(schema)}.` };
     }
     const name = String(issue.path[0]);
     const meaning = schema.shape[name]?.description;
@@ -66,7 +66,7 @@ function optionProblems(target: string, schema: TargetOptionsSchema, options: Ta
 }
 
 /** Formats the available options, for example `nodes (number of nodes), cluster (its name)`. */
-function described({ shape }: TargetOptionsSchema): string {
+function formatOptions({ shape }: TargetOptionsSchema): string {
   const options = Object.entries(shape).map(([name, { description }]) => `${name} (${description})`);
   return options.length === 0 ? "none" : options.join(", ");
 }
@@ -76,16 +76,16 @@ function described({ shape }: TargetOptionsSchema): string {
  *
  * @throws EnvironmentError listing each difference
  */
-export function requireMadeWith(
+export function requireMatchingOptions(
   cluster: string,
-  made: Readonly<Record<string, string>>,
+  creationOptions: Readonly<Record<string, string>>,
   given: TargetSettings["options"],
   fix: string,
 ): void {
-  const others = Object.entries(made).filter(([key, value]) => given[key] !== undefined && given[key] !== value);
-  if (others.length === 0) return;
+  const mismatches = Object.entries(creationOptions).filter(([key, value]) => given[key] !== undefined && given[key] !== value);
+  if (mismatches.length === 0) return;
   const list = (values: readonly (readonly [string, string | undefined])[]) =>
     values.map(([key, value]) => `${key}=${value || "none"}`).join(", ");
-  const asked = list(others.map(([key]) => [key, given[key]]));
-  throw new EnvironmentError(`${cluster} was created with ${list(others)}, but you requested ${asked}.`, fix);
+  const requested = list(mismatches.map(([key]) => [key, given[key]]));
+  throw new EnvironmentError(`${cluster} was created with ${list(mismatches)}, but you requested ${requested}.`, fix);
 }

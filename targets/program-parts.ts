@@ -4,7 +4,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import type { ClusterTarget, TargetConnection } from "../components/cluster-target.ts";
 import { EnvironmentError } from "../schema/errors.ts";
-import type { DeployedPlace } from "./deployed-place.ts";
+import type { StackLocation } from "./deployed-place.ts";
 import { defaultKubeconfig } from "./kubeconfig.ts";
 
 const providerSettings = {
@@ -33,7 +33,7 @@ export async function checkedProvider(
   context: string,
   kubeconfig: string = defaultKubeconfig(),
 ): Promise<k8s.Provider> {
-  const place = await placeInState();
+  const place = await stackLocationInState();
   if (place !== undefined && !(place.access.kubeconfig === kubeconfig && place.access.context === context)) {
     // The import is lazy because the Kubernetes client is slow to load.
     const { requireSameCluster } = await import("./deployed-place.ts");
@@ -43,23 +43,23 @@ export async function checkedProvider(
 }
 
 /** Queries a context's cluster for the properties that cannot be derived from the settings. */
-export async function factsOf(context: string): Promise<Pick<ClusterTarget, "apiServerPort">> {
+export async function queryClusterTraits(context: string): Promise<Pick<ClusterTarget, "apiServerPort">> {
   // The import is lazy because the Kubernetes client is slow to load.
   const { apiServerPort } = await import("./api-server.ts");
   return await apiServerPort({ name: "context", kubeconfig: defaultKubeconfig(), context });
 }
 
-const placeSchema = z.object({
+const stackLocationSchema = z.object({
   namespace: z.object({ metadata: z.object({ name: z.string(), uid: z.string() }) }),
   access: z.object({ kubeconfig: z.string(), context: z.string() }),
 });
 
 /** Returns the cluster and namespace of this stack, according to its Pulumi state. */
-async function placeInState(): Promise<DeployedPlace | undefined> {
+async function stackLocationInState(): Promise<StackLocation | undefined> {
   const resources = await resourcesInState();
   const outputsOf = (type: string) => resources.find((resource) => resource.type === type)?.outputs;
   const [namespace, access] = ["kubernetes:core/v1:Namespace", "pulumi:providers:kubernetes"].map(outputsOf);
-  const { data } = placeSchema.safeParse({ namespace, access });
+  const { data } = stackLocationSchema.safeParse({ namespace, access });
   return data && { stack: pulumi.getStack(), namespace: data.namespace.metadata, access: data.access };
 }
 
@@ -84,7 +84,7 @@ export async function resourcesInState(): Promise<{ readonly type: string; reado
  * machines. By default, the path is stored.
  * @throws EnvironmentError if the CLI has not written the kubeconfig yet
  */
-export async function keptProvider(
+export async function managedKubeconfigProvider(
   { name, kubeconfig, context }: TargetConnection,
   toState?: (text: string) => string,
 ): Promise<k8s.Provider> {
@@ -99,4 +99,4 @@ export async function keptProvider(
 }
 
 /** Creates the provider for the cluster in which this program runs as a pod. */
-export const ownCluster = (): k8s.Provider => new k8s.Provider("cluster", providerSettings);
+export const inClusterProvider = (): k8s.Provider => new k8s.Provider("cluster", providerSettings);

@@ -1,6 +1,6 @@
 import { BlockList, isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
-import { localNodes } from "../toolchain/proxy.ts";
+import { localNodesCidr } from "../toolchain/proxy.ts";
 
 /**
  * Returns true if a server address belongs to a stopped local cluster. The address is then unassigned, and an unrelated
@@ -8,21 +8,21 @@ import { localNodes } from "../toolchain/proxy.ts";
  *
  * @param hostCidrs This machine's addresses in CIDR notation, such as `198.19.130.1/30`
  */
-export function isStoppedCluster(server: string, own: readonly string[] = ownNetworks()): boolean {
+export function isStoppedCluster(server: string, hostCidrs: readonly string[] = hostNetworks()): boolean {
   const hostname = URL.parse(server)?.hostname ?? "";
-  if (!isIPv4(hostname) || !holds(localNodes, hostname)) return false;
-  return !own.some(
-    (network) => isIPv4(addressOf(network)) && holds(localNodes, addressOf(network)) && holds(network, hostname),
+  if (!isIPv4(hostname) || !cidrContains(localNodesCidr, hostname)) return false;
+  return !hostCidrs.some(
+    (network) => isIPv4(addressOf(network)) && cidrContains(localNodesCidr, addressOf(network)) && cidrContains(network, hostname),
   );
 }
 
 const addressOf = (network: string): string => network.replace(/\/.*/, "");
 
-function holds(network: string, address: string): boolean {
+function cidrContains(network: string, address: string): boolean {
   const list = new BlockList();
   list.addSubnet(addressOf(network), Number(network.split("/")[1]), "ipv4");
   return list.check(address, "ipv4");
 }
 
-const ownNetworks = (): string[] =>
+const hostNetworks = (): string[] =>
   Object.values(networkInterfaces()).flatMap((all) => (all ?? []).flatMap(({ cidr }) => cidr ?? []));

@@ -7,24 +7,24 @@ import {
   setHeaderOptions,
   type V1StatefulSet,
 } from "@kubernetes/client-node";
-import { type Deployed, deployedOf } from "../components/kubernetes/deployed.ts";
-import { changesOf, type DataRecord, type SizedVolume, type StoredData } from "../components/kubernetes/stored-data.ts";
+import { type Deployed, parseDeployedObjects } from "../components/kubernetes/deployed.ts";
+import { dataChangesOf, type DataRecord, type SizedVolume, type StoredData } from "../components/kubernetes/stored-data.ts";
 import { RunFailure } from "../schema/errors.ts";
 import type { DataChange } from "../schema/results/preview.ts";
 import { formatBytes } from "../schema/units.ts";
-import { answered, coreApi } from "./kube-client.ts";
-import { amount } from "./preflight/needs.ts";
+import { withClusterErrors, coreApi } from "./kube-client.ts";
+import { quantityToNumber } from "./preflight/needs.ts";
 
 /** The cluster and namespace that hold an experiment's data. */
-export interface DataPlace {
+export interface DataLocation {
   readonly config: KubeConfig;
   readonly namespace: string;
 }
 
 /** Returns the deployed StatefulSets, claims and ConfigMaps that the data in a namespace depends on. */
-export async function deployedIn({ config, namespace }: DataPlace): Promise<Deployed> {
+export async function readDeployedObjects({ config, namespace }: DataLocation): Promise<Deployed> {
   const core = coreApi(config);
-  const lists = await answered(config, () =>
+  const lists = await withClusterErrors(config, () =>
     Promise.all([
       config.makeApiClient(AppsV1Api).listNamespacedStatefulSet({ namespace }),
       core.listNamespacedPersistentVolumeClaim({ namespace }),
@@ -32,19 +32,19 @@ export async function deployedIn({ config, namespace }: DataPlace): Promise<Depl
     ]),
   );
   const kinds = ["StatefulSet", "PersistentVolumeClaim", "ConfigMap"]; // List items do not include their kind.
-  return deployedOf(lists.flatMap(({ items }, index) => items.map((item) => ({ ...item, kind: kinds[index] }))));
+  return parseDeployedObjects(lists.flatMap(({ items }, index) => items.map((item) => ({ ...item, kind: kinds[index] }))));
 }
 
 /**
- * Compares data settings like {@link changesOf}, but marks a volume expansion as data loss if the StorageClass does not
+ * Compares data settings like {@link dataChangesOf}, but marks a volume expansion as data loss if the StorageClass does not
  * support it.
  */
-export async function changesOfData(place: DataPlace, known: DataRecord, wanted: StoredData): Promise<DataChange[]> {
-  const changes = changesOf(known, wanted);
+export async function dataChangesOnCluster(place: DataLocation, known: DataRecord, wanted: StoredData): Promise<DataChange[]> {
+  const changes = dataChangesOf(known, wanted);
   if (!changes.some(({ outcome }) => outcome === "grows")) return changes;
-  const { items } = await answered(place.config, () => place.config.makeApiClient(StorageV1Api).listStorageClass());
+  const { items } = await withClusterErrors(place.config, () => place.config.makeApiClient(StorageV1Api).listStorageClass());
   const growing = new Set(items.filter((one) => one.allowVolumeExpansion === true).map((one) => one.metadata?.name));
-  const stuck = (await smallClaims(place, wanted.volumes)).filter(({ storageClass }) => !growing.has(storageClass));
+  const stuck = (await undersizedClaims(place, wanted.volumes)).filter(({ storageClass }) => !growing.has(storageClass));
   return changes.map((change) => {
     const claim = stuck.find(({ field }) => field === change.field);
     if (claim === undefined) return change;
@@ -57,7 +57,7 @@ export async function changesOfData(place: DataPlace, known: DataRecord, wanted:
  * Ensures that volumes outlive their StatefulSets. StatefulSets from Orrery versions up to December 2026 would delete
  * their volumes when replaced or removed.
  */
-export async function retainVolumes({ config, namespace }: DataPlace): Promise<void> {
+export async function retainVolumes({ config, namespace }: DataLocation): Promise<void> {
   const apps = config.makeApiClient(AppsV1Api);
   const core = coreApi(config);
   const policy = { whenDeleted: "Retain", whenScaled: "Retain" };
@@ -65,12 +65,12 @@ export async function retainVolumes({ config, namespace }: DataPlace): Promise<v
   const sets = async () => (await apps.listNamespacedStatefulSet({ namespace })).items;
   for (const { metadata, spec } of await sets()) {
     const isKept = spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted !== "Delete";
-    if (!isKept) await apps.patchNamespacedStatefulSet({ name: metadata?.name ?? "", namespace, body }, asMerge);
+    if (!isKept) await apps.patchNamespacedStatefulSet({ name: metadata?.name ?? "", namespace, body }, mergePatchOptions);
   }
-  const isSeen = ({ metadata, status }: V1StatefulSet) =>
+  const isObserved = ({ metadata, status }: V1StatefulSet) =>
     (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0);
-  await untilTrue(
-    async () => (await sets()).every(isSeen),
+  await waitForController(
+    async () => (await sets()).every(isObserved),
     `StatefulSets in ${namespace} have not applied the policy to retain their volumes`,
   );
   // Kubernetes removes the owner reference only from the claims of current members, not from those of removed members.
@@ -80,7 +80,7 @@ export async function retainVolumes({ config, namespace }: DataPlace): Promise<v
     const others = owners.filter(({ kind }) => kind !== "StatefulSet");
     if (others.length === owners.length) continue;
     const body = { metadata: { ownerReferences: others } };
-    await core.patchNamespacedPersistentVolumeClaim({ name: metadata?.name ?? "", namespace, body }, asMerge);
+    await core.patchNamespacedPersistentVolumeClaim({ name: metadata?.name ?? "", namespace, body }, mergePatchOptions);
   }
 }
 
@@ -88,32 +88,32 @@ export async function retainVolumes({ config, namespace }: DataPlace): Promise<v
  * Expands volumes in place while the pods keep running. Claim templates are immutable, so the affected StatefulSets are
  * deleted with their pods and claims orphaned. The recreated StatefulSets adopt them.
  */
-export async function growVolumes(place: DataPlace, volumes: readonly SizedVolume[]): Promise<void> {
+export async function growVolumes(place: DataLocation, volumes: readonly SizedVolume[]): Promise<void> {
   const { config, namespace } = place;
-  for (const { name, bytes } of await smallClaims(place, volumes)) {
+  for (const { name, bytes } of await undersizedClaims(place, volumes)) {
     const body = { spec: { resources: { requests: { storage: formatBytes(bytes) } } } };
-    await coreApi(config).patchNamespacedPersistentVolumeClaim({ name, namespace, body }, asMerge);
+    await coreApi(config).patchNamespacedPersistentVolumeClaim({ name, namespace, body }, mergePatchOptions);
   }
   const api = config.makeApiClient(AppsV1Api);
   const { items } = await api.listNamespacedStatefulSet({ namespace });
   for (const { metadata, spec } of items) {
     const name = metadata?.name ?? "";
-    const outgrown = spec?.volumeClaimTemplates?.some((template) =>
+    const isUndersized = spec?.volumeClaimTemplates?.some((template) =>
       volumes.some(
-        ({ set, claim, bytes }) => set === name && claim === template.metadata?.name && requested(template) < bytes,
+        ({ set, claim, bytes }) => set === name && claim === template.metadata?.name && requestedBytes(template) < bytes,
       ),
     );
-    if (outgrown === true) await releasePods(api, namespace, name);
+    if (isUndersized === true) await releasePods(api, namespace, name);
   }
 }
 
-const asMerge = setHeaderOptions("Content-Type", PatchStrategy.MergePatch);
+const mergePatchOptions = setHeaderOptions("Content-Type", PatchStrategy.MergePatch);
 const controllerLimitMs = 300_000; // A busy machine can need minutes for work that normally takes a second.
 
 /** Deletes a StatefulSet and orphans its pods and claims. */
 async function releasePods(api: AppsV1Api, namespace: string, name: string): Promise<void> {
   await api.deleteNamespacedStatefulSet({ name, namespace, propagationPolicy: "Orphan" });
-  await untilTrue(async () => {
+  await waitForController(async () => {
     const { items } = await api.listNamespacedStatefulSet({ namespace, fieldSelector: `metadata.name=${name}` });
     return items.length === 0;
   }, `StatefulSet ${name} in ${namespace} still exists after it was deleted to expand its volumes`);
@@ -124,19 +124,19 @@ async function releasePods(api: AppsV1Api, namespace: string, name: string): Pro
  *
  * @throws RunFailure on timeout
  */
-async function untilTrue(holds: () => Promise<boolean>, otherwise: string): Promise<void> {
+async function waitForController(condition: () => Promise<boolean>, timeoutMessage: string): Promise<void> {
   const deadline = Date.now() + controllerLimitMs;
   while (Date.now() < deadline) {
-    if (await holds()) return;
+    if (await condition()) return;
     await delay(200);
   }
   throw new RunFailure(
-    `${otherwise}, after ${controllerLimitMs / 1000} s. The pods keep running. ` +
+    `${timeoutMessage}, after ${controllerLimitMs / 1000} s. The pods keep running. ` +
       "Check the finalizers and kube-controller-manager, then run the command again.",
   );
 }
 
-interface SmallClaim {
+interface UndersizedClaim {
   readonly name: string;
   readonly field: string;
   readonly storageClass: string | undefined;
@@ -144,12 +144,12 @@ interface SmallClaim {
 }
 
 /** Returns the claims that request less than the desired volume size. */
-async function smallClaims({ config, namespace }: DataPlace, volumes: readonly SizedVolume[]): Promise<SmallClaim[]> {
-  const { items } = await answered(config, () => coreApi(config).listNamespacedPersistentVolumeClaim({ namespace }));
+async function undersizedClaims({ config, namespace }: DataLocation, volumes: readonly SizedVolume[]): Promise<UndersizedClaim[]> {
+  const { items } = await withClusterErrors(config, () => coreApi(config).listNamespacedPersistentVolumeClaim({ namespace }));
   return items.flatMap((item) => {
     const name = item.metadata?.name ?? "";
     const volume = volumes.find((one) => isClaimOf(one, name));
-    return volume === undefined || requested(item) >= volume.bytes
+    return volume === undefined || requestedBytes(item) >= volume.bytes
       ? []
       : [{ name, field: volume.field, bytes: volume.bytes, storageClass: item.spec?.storageClassName }];
   });
@@ -160,6 +160,6 @@ const isClaimOf = ({ claim, set }: SizedVolume, name: string): boolean =>
     ? name === claim
     : name.startsWith(`${claim}-${set}-`) && /^\d+$/.test(name.slice(`${claim}-${set}-`.length));
 
-const requested = (claim: {
+const requestedBytes = (claim: {
   readonly spec?: { readonly resources?: { readonly requests?: Readonly<Record<string, string>> } };
-}): number => amount(claim.spec?.resources?.requests?.storage);
+}): number => quantityToNumber(claim.spec?.resources?.requests?.storage);

@@ -8,16 +8,16 @@ import { ifMissing } from "./files.ts";
 import type { ToolSpec, VersionProbe } from "./tool-spec.ts";
 
 /** The methods for installing a tool, in the order in which they are tried. */
-export const madeFrom = ["release", "conda-forge", "build", "package"] as const;
+export const installMethods = ["release", "conda-forge", "build", "package"] as const;
 
 /** The source of a resolved tool. */
-export type ToolSource = "cache" | "path" | (typeof madeFrom)[number];
+export type ToolSource = "cache" | "path" | (typeof installMethods)[number];
 
 const manifestFile = "orrery-tool.json";
 const manifestSchema = z.object({
   name: z.string(),
   version: z.string(),
-  source: z.enum(madeFrom),
+  source: z.enum(installMethods),
   /** How the content was verified at installation, for example `sha256 pinned` or `go.sum`. */
   verified: z.string(),
   /** The path of each program relative to the folder, by program name. */
@@ -33,7 +33,7 @@ const manifestSchema = z.object({
 export type Manifest = z.output<typeof manifestSchema>;
 
 /** The result of a cache lookup. */
-export type Lookup =
+export type CacheLookup =
   | { readonly state: "absent" }
   | { readonly state: "corrupt"; readonly reason: string }
   | { readonly state: "intact"; readonly manifest: Manifest };
@@ -42,7 +42,7 @@ export type Lookup =
  * Reads a cache folder's manifest and verifies every file against its digest. Files with an unchanged stamp are not
  * hashed again.
  */
-export async function lookUp(folder: string, options: { readonly readOnly?: boolean } = {}): Promise<Lookup> {
+export async function lookUpCacheFolder(folder: string, options: { readonly readOnly?: boolean } = {}): Promise<CacheLookup> {
   const path = join(folder, manifestFile);
   const text = await ifMissing(readFile(path, "utf8"), undefined);
   if (text === undefined) return { state: "absent" };
@@ -66,7 +66,7 @@ export async function lookUp(folder: string, options: { readonly readOnly?: bool
 }
 
 /** Hashes the folder's files and writes the manifest, which marks the folder as complete. */
-export async function seal(folder: string, content: Omit<Manifest, "files">): Promise<Manifest> {
+export async function sealCacheFolder(folder: string, content: Omit<Manifest, "files">): Promise<Manifest> {
   const files: Manifest["files"] = {};
   for (const entry of await readdir(folder, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile() || entry.name === manifestFile) continue;
@@ -86,19 +86,19 @@ export async function seal(folder: string, content: Omit<Manifest, "files">): Pr
  *
  * @param place Puts the programs into the given folder
  */
-export async function makeFolder(
+export async function createToolFolder(
   folder: string,
   spec: Pick<ToolSpec, "probe" | "programs">,
   origin: Omit<Manifest, "files" | "programs">,
   place: (bin: string) => Promise<void>,
 ): Promise<Manifest> {
-  await freshFolder(folder);
+  await recreateFolder(folder);
   const bin = join(folder, "bin");
   await mkdir(bin);
   await place(bin);
   if (spec.probe !== undefined) await requireVersion(origin, spec.probe, bin);
   const programs = Object.fromEntries(spec.programs.map((program) => [program, join("bin", program)]));
-  return await seal(folder, { ...origin, programs });
+  return await sealCacheFolder(folder, { ...origin, programs });
 }
 
 async function requireVersion(
@@ -117,7 +117,7 @@ async function requireVersion(
 }
 
 /** Creates an empty folder, and deletes any previous content. */
-export async function freshFolder(folder: string): Promise<void> {
+export async function recreateFolder(folder: string): Promise<void> {
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
 }
@@ -133,9 +133,9 @@ function parseManifest(text: string): Manifest | undefined {
 
 async function writeManifest(folder: string, manifest: Manifest): Promise<void> {
   const path = join(folder, manifestFile);
-  const own = `${path}.${process.pid}`;
-  await writeFile(own, `${JSON.stringify(manifest, undefined, 1)}\n`);
-  await rename(own, path);
+  const temporary = `${path}.${process.pid}`;
+  await writeFile(temporary, `${JSON.stringify(manifest, undefined, 1)}\n`);
+  await rename(temporary, path);
 }
 
 async function stampOf(path: string): Promise<string | undefined> {

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
-import { type ExecOptions, type ExecResult, exec, explainMissing, readJson, tail } from "./exec.ts";
+import { type ExecOptions, type ExecResult, exec, missingProgramHandler, tryParseJson, tail } from "./exec.ts";
 import { silentProgress, type WorkOptions } from "./progress.ts";
 
 /** The version and resources of a Docker engine. */
@@ -25,10 +25,10 @@ const infoSchema = z.object({
  */
 export async function dockerEngine(options: ExecOptions = {}): Promise<DockerEngine> {
   const result = await docker(["info", "--format", "{{json .}}"], { timeoutMs: 30_000, ...options });
-  const info = infoSchema.safeParse(readJson(result.stdout)).data;
+  const info = infoSchema.safeParse(tryParseJson(result.stdout)).data;
   // If the engine is unreachable, docker prints only client information. Older versions still exit with code 0.
   const problem = info?.ServerErrors?.join(" ") || (info?.ServerVersion ? "" : lastLine(result));
-  if (info === undefined || problem !== "") throw engineProblem(problem);
+  if (info === undefined || problem !== "") throw dockerEngineError(problem);
   return { version: info.ServerVersion, cpus: info.NCPU, memory: info.MemTotal };
 }
 
@@ -40,7 +40,7 @@ export async function dockerEngine(options: ExecOptions = {}): Promise<DockerEng
 export async function docker(args: readonly string[], options: ExecOptions): Promise<ExecResult> {
   const fix =
     "Install Docker (https://docs.docker.com/get-started/get-docker), or name another target. --target local needs Linux and root.";
-  const missing = explainMissing("This target needs Docker; there is no docker on PATH.", fix);
+  const missing = missingProgramHandler("This target needs Docker; there is no docker on PATH.", fix);
   return await exec("docker", args, options).catch(missing);
 }
 
@@ -67,7 +67,7 @@ export async function ensureImage(
   return lastLine(result);
 }
 
-export function engineProblem(message: string): EnvironmentError {
+export function dockerEngineError(message: string): EnvironmentError {
   if (/permission denied/i.test(message)) {
     return new EnvironmentError(
       `Docker denies access to this user: ${message}.`,

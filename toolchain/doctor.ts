@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { availableParallelism, totalmem } from "node:os";
 import { exec } from "./exec.ts";
-import { type Found, findProgram } from "./find-program.ts";
+import { type ProgramSearchResult, findProgram } from "./find-program.ts";
 import { freeBytes, minimumFreeBytes, type OrreryHome } from "./home.ts";
 import { hasApt } from "./install/apt.ts";
 import { condaClient } from "./install/conda.ts";
@@ -11,7 +11,7 @@ import { installedKubernetesPlugin } from "./pulumi.ts";
 import { rustUser } from "./rust-user.ts";
 import { currentPlatform, type ToolSpec } from "./tool-spec.ts";
 import { clusterTools, imageTools, locateTool, pulumiTools } from "./toolchain.ts";
-import { userNamespaceFix, userNamespaceRefusal } from "./user-namespaces.ts";
+import { userNamespaceFix, userNamespaceProblem } from "./user-namespaces.ts";
 import { compareVersions } from "./version-range.ts";
 import { type ToolName, tools } from "./versions.ts";
 
@@ -38,8 +38,8 @@ export interface DoctorOptions {
 
 const localTools = [...clusterTools, ...imageTools];
 const minimumNode = "22.19.0";
-const forGo = "Install Go (https://go.dev/dl).";
-const existingContext = "Use a cluster you can reach: npx orrery run <experiment> --context <kubeconfig context>";
+const installGoFix = "Install Go (https://go.dev/dl).";
+const existingContextFix = "Use a cluster you can reach: npx orrery run <experiment> --context <kubeconfig context>";
 
 /**
  * Checks this machine against a target's requirements. Builds, downloads and writes nothing, and takes about a second.
@@ -48,8 +48,8 @@ export async function doctor(home: OrreryHome, options: DoctorOptions): Promise<
   const environment = options.environment ?? process.env;
   const local = options.target === "local";
   // Go writes telemetry to the configuration folder. Setting that folder to /dev/null prevents the writes.
-  const uncounted = { ...environment, XDG_CONFIG_HOME: "/dev/null", GOTOOLCHAIN: "local" };
-  const go = await findProgram(goProbe, uncounted);
+  const withoutTelemetry = { ...environment, XDG_CONFIG_HOME: "/dev/null", GOTOOLCHAIN: "local" };
+  const go = await findProgram(goProbe, withoutTelemetry);
   const apt = await hasApt();
   const groups = await Promise.all([
     machineChecks(home),
@@ -59,7 +59,7 @@ export async function doctor(home: OrreryHome, options: DoctorOptions): Promise<
     toolChecks(home, [...pulumiTools, ...(local ? localTools : []), ...(options.tools ?? [])], go, apt, environment),
     pluginCheck(home, go, environment),
   ]);
-  return [...groups.flat(), ...(options.byDocker ? [] : [local ? aptCheck(apt) : soften(aptCheck(apt))])];
+  return [...groups.flat(), ...(options.byDocker ? [] : [local ? aptCheck(apt) : downgradeToWarning(aptCheck(apt))])];
 }
 
 async function machineChecks(home: OrreryHome): Promise<Check[]> {
@@ -75,21 +75,21 @@ async function machineChecks(home: OrreryHome): Promise<Check[]> {
   return [
     check("node", compareVersions(node, minimumNode) >= 0, node, `${minimumNode} or later`, forNode),
     check("disk", free >= minimumFreeBytes, `${gib(free)} free for ${home.cache}`, gib(minimumFreeBytes), forDisk),
-    advise("memory", memory >= 4 * 1024 ** 3, gib(memory), "4 GiB", forMemory),
-    advise("cpu", cores >= 2, `${cores} cores`, "2 cores", forCpu),
+    advisoryCheck("memory", memory >= 4 * 1024 ** 3, gib(memory), "4 GiB", forMemory),
+    advisoryCheck("cpu", cores >= 2, `${cores} cores`, "2 cores", forCpu),
   ];
 }
 
 async function kernelChecks(): Promise<Check[]> {
   const platform = currentPlatform();
   const isSupported = platform === "linux-x64" || platform === "linux-arm64";
-  const system = check("system", isSupported, platform, "linux-x64 or linux-arm64", existingContext);
+  const system = check("system", isSupported, platform, "linux-x64 or linux-arm64", existingContextFix);
   if (!isSupported) return [system];
   const isRoot = process.getuid?.() === 0;
   const user = isRoot ? "root" : `uid ${process.getuid?.()}`;
   return [
     system,
-    check("user", isRoot, user, "root", `Run it with sudo. ${existingContext}`),
+    check("user", isRoot, user, "root", `Run it with sudo. ${existingContextFix}`),
     ...(isRoot ? await namespaceChecks() : []),
     await overlayCheck(),
     await inotifyCheck(),
@@ -100,22 +100,22 @@ async function kernelChecks(): Promise<Check[]> {
 /** Checks that this user can create user namespaces. The check is skipped for root, which does not need them. */
 async function userNamespaceCheck(): Promise<Check[]> {
   if (process.platform !== "linux" || process.getuid?.() === 0) return [];
-  const refusal = await userNamespaceRefusal();
+  const refusal = await userNamespaceProblem();
   const found = refusal ?? "can be created";
-  return [advise("user namespaces", refusal === undefined, found, "to build images as this user", userNamespaceFix)];
+  return [advisoryCheck("user namespaces", refusal === undefined, found, "to build images as this user", userNamespaceFix)];
 }
 
 /** Checks that namespaces and veth pairs can be created, using temporary namespaces. */
 async function namespaceChecks(): Promise<Check[]> {
-  const outside = `outside of a restricted container. ${existingContext}`;
-  const made = await attempt("unshare", ["--mount", "--net", "--pid", "--uts", "--ipc", "--fork", "true"]);
-  const ip = await attempt("ip", ["-V"]);
+  const outside = `outside of a restricted container. ${existingContextFix}`;
+  const unshareError = await probeProgram("unshare", ["--mount", "--net", "--pid", "--uts", "--ipc", "--fork", "true"]);
+  const ip = await probeProgram("ip", ["-V"]);
   const forIp = `Install it: ${installHint(tools.iproute2.packages)}`;
   const add = ["ip", "link", "add", "orrery0", "type", "veth", "peer", "name", "orrery1"];
-  const veth = await attempt("unshare", ["--net", ...add]);
+  const veth = await probeProgram("unshare", ["--net", ...add]);
   const forVeth = `Load the module (modprobe veth), or run ${outside}`;
   return [
-    check("namespaces", made === "", made || "can be created", "mount, net, pid, uts, ipc", `Run ${outside}`),
+    check("namespaces", unshareError === "", unshareError || "can be created", "mount, net, pid, uts, ipc", `Run ${outside}`),
     ip === ""
       ? check("veth", veth === "", veth || "can be created", "virtual Ethernet pairs", forVeth)
       : check("ip", false, ip, "to connect the cluster", forIp),
@@ -125,7 +125,7 @@ async function namespaceChecks(): Promise<Check[]> {
 async function overlayCheck(): Promise<Check> {
   const has = /\boverlay$/m.test(await readFile("/proc/filesystems", "utf8"));
   const fix = "Without it images are copied, which is slow and large: modprobe overlay.";
-  return advise("overlay", has, has ? "supported" : "not loaded", "overlay file system", fix);
+  return advisoryCheck("overlay", has, has ? "supported" : "not loaded", "overlay file system", fix);
 }
 
 /**
@@ -133,9 +133,9 @@ async function overlayCheck(): Promise<Check> {
  * processes share the limit.
  */
 export async function inotifyCheck(): Promise<Check> {
-  const most = Number(await readFile("/proc/sys/fs/inotify/max_user_instances", "utf8"));
+  const maxInstances = Number(await readFile("/proc/sys/fs/inotify/max_user_instances", "utf8"));
   const fix = "Large networks need more: sysctl -w fs.inotify.max_user_instances=1024";
-  return advise("inotify", most >= 512, `${most} instances`, "512 instances", fix);
+  return advisoryCheck("inotify", maxInstances >= 512, `${maxInstances} instances`, "512 instances", fix);
 }
 
 async function cgroupCheck(): Promise<Check> {
@@ -158,16 +158,16 @@ async function cgroups(): Promise<{ version: 1 | 2; controllers: string[] }> {
 /** The `rust-version` of the crates in nodes/. */
 const rustVersion = "1.90";
 
-async function compilerChecks(go: Found, environment: NodeJS.ProcessEnv, local: boolean): Promise<Check[]> {
-  const compiler = (name: string, found: Found, needed: string, fix: string) =>
+async function compilerChecks(go: ProgramSearchResult, environment: NodeJS.ProcessEnv, local: boolean): Promise<Check[]> {
+  const compiler = (name: string, found: ProgramSearchResult, needed: string, fix: string) =>
     found.programs === undefined
-      ? advise(name, false, found.reason, needed, fix)
-      : advise(name, true, found.version, needed, fix);
-  const goCheck = compiler("go", go, `${oldestGo} or later, to build tools that have no binary release`, forGo);
+      ? advisoryCheck(name, false, found.reason, needed, fix)
+      : advisoryCheck(name, true, found.version, needed, fix);
+  const goCheck = compiler("go", go, `${oldestGo} or later, to build tools that have no binary release`, installGoFix);
   if (!local) return [goCheck];
   const { env, ...user } = await rustUser(environment);
-  const ofCargo = { command: ["cargo", "--version"], pattern: /cargo (\d+\.\d+\.\d+)/, min: rustVersion } as const;
-  const cargo = await findProgram(ofCargo, env, user);
+  const cargoProbe = { command: ["cargo", "--version"], pattern: /cargo (\d+\.\d+\.\d+)/, min: rustVersion } as const;
+  const cargo = await findProgram(cargoProbe, env, user);
   const cc = await findProgram({ command: ["cc", "--version"], pattern: /(\d+\.\d+(?:\.\d+)?)/ }, environment);
   const forC = "Install a C compiler: apt-get install gcc libc6-dev, or dnf install gcc.";
   return [
@@ -180,7 +180,7 @@ async function compilerChecks(go: Found, environment: NodeJS.ProcessEnv, local: 
 async function toolChecks(
   home: OrreryHome,
   names: readonly ToolName[],
-  go: Found,
+  go: ProgramSearchResult,
   apt: boolean,
   environment: NodeJS.ProcessEnv,
 ): Promise<Check[]> {
@@ -190,7 +190,7 @@ async function toolChecks(
       const spec: ToolSpec = tools[name];
       const entry = await locateTool(home, name, { environment });
       if (entry !== undefined) return check(name, true, `${entry.version} (${entry.source})`, neededVersion(spec), "");
-      return planned(name, spec, { go, apt, conda });
+      return missingToolCheck(name, spec, { go, apt, conda });
     }),
   );
 }
@@ -199,23 +199,23 @@ async function toolChecks(
  * Returns the check for a tool that is not installed. It lists the available installation methods, and fails if there
  * are none.
  */
-function planned(
+function missingToolCheck(
   name: string,
   spec: ToolSpec,
-  { go, apt, conda }: { readonly go: Found; readonly apt: boolean; readonly conda: boolean },
+  { go, apt, conda }: { readonly go: ProgramSearchResult; readonly apt: boolean; readonly conda: boolean },
 ): Check {
-  const ways: string[] = [];
-  if (spec.release !== undefined && currentPlatform() !== "win32-x64") ways.push("official release");
-  if (spec.condaForge !== undefined && conda) ways.push("conda-forge");
-  if (spec.build !== undefined && go.programs !== undefined) ways.push("Go build");
-  if (spec.packages !== undefined && apt) ways.push(`package ${spec.packages.debian}, unpacked`);
-  const found = ways.length === 0 ? "missing" : `not installed yet: ${ways.join(", else ")}`;
+  const methods: string[] = [];
+  if (spec.release !== undefined && currentPlatform() !== "win32-x64") methods.push("official release");
+  if (spec.condaForge !== undefined && conda) methods.push("conda-forge");
+  if (spec.build !== undefined && go.programs !== undefined) methods.push("Go build");
+  if (spec.packages !== undefined && apt) methods.push(`package ${spec.packages.debian}, unpacked`);
+  const found = methods.length === 0 ? "missing" : `not installed yet: ${methods.join(", else ")}`;
   const install = spec.neverFromPath === true ? withoutAptFix : `Install it: ${installHint(spec.packages)}`;
-  const fix = spec.build === undefined ? install : forGo;
-  return check(name, ways.length > 0, found, neededVersion(spec), fix);
+  const fix = spec.build === undefined ? install : installGoFix;
+  return check(name, methods.length > 0, found, neededVersion(spec), fix);
 }
 
-async function pluginCheck(home: OrreryHome, go: Found, environment: NodeJS.ProcessEnv): Promise<Check[]> {
+async function pluginCheck(home: OrreryHome, go: ProgramSearchResult, environment: NodeJS.ProcessEnv): Promise<Check[]> {
   const name = "kubernetes plugin";
   const installed = await installedKubernetesPlugin(home, environment);
   if (installed !== undefined) return [check(name, true, installed.pluginText, "any", "")];
@@ -235,7 +235,7 @@ const neededVersion = ({ probe, version }: ToolSpec): string =>
  *
  * @returns the error message, or an empty string on success
  */
-async function attempt(file: string, args: readonly string[]): Promise<string> {
+async function probeProgram(file: string, args: readonly string[]): Promise<string> {
   try {
     const result = await exec(file, args, { timeoutMs: 5000 });
     return result.code === 0 ? "" : result.stderr.trim() || `${file} exited with ${result.code}`;
@@ -251,8 +251,8 @@ export function check(name: string, isGood: boolean, found: string, needed: stri
 }
 
 /** Like {@link check}, but warns instead of failing. */
-export const advise = (...facts: Parameters<typeof check>): Check => soften(check(...facts));
+export const advisoryCheck = (...facts: Parameters<typeof check>): Check => downgradeToWarning(check(...facts));
 
-function soften(result: Check): Check {
+function downgradeToWarning(result: Check): Check {
   return result.status === "fail" ? { ...result, status: "warn" } : result;
 }

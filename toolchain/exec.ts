@@ -95,7 +95,7 @@ export async function run(file: string, args: readonly string[], options: ExecOp
  * Returns an error handler for running a program that users must install. The handler converts ENOENT to an
  * EnvironmentError, and rethrows any other error.
  */
-export const explainMissing =
+export const missingProgramHandler =
   (what: string, fix: string) =>
   (error: NodeJS.ErrnoException): never => {
     throw error.code === "ENOENT" ? new EnvironmentError(what, fix, { cause: error }) : error;
@@ -108,7 +108,7 @@ export function tail(result: ExecResult, lines = 4): string {
 }
 
 /** Parses a program's output as JSON. Returns undefined for other output, such as a plain-text error. */
-export function readJson(text: string): unknown {
+export function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -34,9 +34,9 @@ export function fileError(error: unknown, fix?: string): EnvironmentError | unde
   const { code = "", syscall = "", path } = error instanceof Error ? (error as NodeJS.ErrnoException) : {};
   const known = reasons[code];
   if (known === undefined || syscall === "") return undefined;
-  const [reason, usual] = known;
+  const [reason, defaultFix] = known;
   const what = `${path ?? "A file"} cannot be ${actions[syscall] ?? "changed"}: ${reason} (${code}).`;
-  return new EnvironmentError(what, fix ?? usual, { cause: error });
+  return new EnvironmentError(what, fix ?? defaultFix, { cause: error });
 }
 
 /**

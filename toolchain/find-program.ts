@@ -3,10 +3,10 @@ import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
 import { type ExecOptions, exec } from "./exec.ts";
 import type { ToolSpec, VersionProbe } from "./tool-spec.ts";
-import { describeRange, isAccepted } from "./version-range.ts";
+import { describeRange, isVersionInRange } from "./version-range.ts";
 
 /** The result of searching PATH for a tool. */
-export type Found =
+export type ProgramSearchResult =
   | { readonly programs: Readonly<Record<string, string>>; readonly version: string; readonly reason?: undefined }
   | { readonly programs: undefined; readonly reason: string };
 
@@ -18,7 +18,7 @@ export async function findOnPath(
   spec: Omit<ToolSpec, "version">,
   environment: NodeJS.ProcessEnv,
   options: Pick<ExecOptions, "signal" | "uid" | "gid"> = {},
-): Promise<Found> {
+): Promise<ProgramSearchResult> {
   const probe = spec.probe;
   if (probe === undefined || spec.neverFromPath === true) return { programs: undefined, reason: "not taken from PATH" };
   const reasons: string[] = [];
@@ -33,8 +33,8 @@ export async function findOnPath(
     }
     const result = await exec(program, args, { ...options, env: environment, timeoutMs: 10_000 });
     const version = probe.pattern.exec(`${result.stdout}\n${result.stderr}`)?.[1];
-    if (version === undefined) reasons.push(`${program} does not report its version${said(result.stderr)}`);
-    else if (!isAccepted(version, probe)) {
+    if (version === undefined) reasons.push(`${program} does not report its version${formatOutputSuffix(result.stderr)}`);
+    else if (!isVersionInRange(version, probe)) {
       reasons.push(`${program} is version ${version}, but ${describeRange(probe)} is required`);
     } else {
       return { programs: Object.fromEntries(spec.programs.map((one) => [one, join(folder, one)])), version };
@@ -48,22 +48,22 @@ export async function findProgram(
   probe: VersionProbe,
   environment: NodeJS.ProcessEnv,
   options?: Parameters<typeof findOnPath>[2],
-): Promise<Found> {
+): Promise<ProgramSearchResult> {
   return await findOnPath({ programs: [probe.command[0]], probe }, environment, options);
 }
 
-const said = (stderr: string) => {
+const formatOutputSuffix = (stderr: string) => {
   const [first] = stderr.trim().split("\n");
   return first ? `; its output was: ${first}` : "";
 };
 
 /** Returns the folders to search for a tool. */
 export function searchPath({ folders = [] }: Pick<ToolSpec, "folders">, environment: NodeJS.ProcessEnv): string[] {
-  const own = (environment.PATH ?? "").split(delimiter).filter((folder) => folder !== "");
+  const pathFolders = (environment.PATH ?? "").split(delimiter).filter((folder) => folder !== "");
   // Daemons are installed in these folders, but non-root users seldom have them on PATH.
-  const system = process.platform === "linux" && own.length > 0 ? ["/usr/local/sbin", "/usr/sbin", "/sbin"] : [];
+  const system = process.platform === "linux" && pathFolders.length > 0 ? ["/usr/local/sbin", "/usr/sbin", "/sbin"] : [];
   const extra = folders.map((folder) => folder.replace(/^~/, environment.HOME ?? homedir()));
-  return [...new Set([...own, ...system, ...extra])];
+  return [...new Set([...pathFolders, ...system, ...extra])];
 }
 
 /** Returns true if the path is a file that this user can execute. */

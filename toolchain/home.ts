@@ -70,8 +70,8 @@ export class OrreryHome extends HomeFolders {
    * @throws EnvironmentError naming the folder, the reason and the variable to set
    */
   async prepare(): Promise<void> {
-    await makeWritable(this.root, "ORRERY_HOME");
-    await makeWritable(this.cache, "ORRERY_CACHE");
+    await ensureWritableFolder(this.root, "ORRERY_HOME");
+    await ensureWritableFolder(this.cache, "ORRERY_CACHE");
   }
 
   /**
@@ -81,18 +81,18 @@ export class OrreryHome extends HomeFolders {
    * @returns the path of the passphrase file
    */
   async ensurePassphrase(): Promise<string> {
-    if (await holdsText(this.passphrase)) return this.passphrase;
-    await makeWritable(this.root, "ORRERY_HOME");
-    const own = `${this.passphrase}.${process.pid}-${randomBytes(4).toString("hex")}`;
-    await writeFile(own, `${randomBytes(32).toString("base64url")}\n`, { mode: 0o600, flag: "wx" });
+    if (await isNonBlankFile(this.passphrase)) return this.passphrase;
+    await ensureWritableFolder(this.root, "ORRERY_HOME");
+    const temporary = `${this.passphrase}.${process.pid}-${randomBytes(4).toString("hex")}`;
+    await writeFile(temporary, `${randomBytes(32).toString("base64url")}\n`, { mode: 0o600, flag: "wx" });
     try {
-      await link(own, this.passphrase);
+      await link(temporary, this.passphrase);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
     } finally {
-      await rm(own);
+      await rm(temporary);
     }
-    if (await holdsText(this.passphrase)) return this.passphrase;
+    if (await isNonBlankFile(this.passphrase)) return this.passphrase;
     throw new EnvironmentError(
       `The passphrase file ${this.passphrase} is empty, so the stacks of this home cannot be read.`,
       "Restore it from a backup, or remove it and the state folder next to it to start from scratch.",
@@ -129,7 +129,7 @@ export async function freeBytes(path: string): Promise<number> {
   }
 }
 
-async function makeWritable(folder: string, variable: string): Promise<void> {
+async function ensureWritableFolder(folder: string, variable: string): Promise<void> {
   try {
     await mkdir(folder, { recursive: true, mode: 0o755 });
     await access(folder, constants.W_OK | constants.X_OK);
@@ -142,4 +142,4 @@ async function makeWritable(folder: string, variable: string): Promise<void> {
   }
 }
 
-const holdsText = async (file: string): Promise<boolean> => (await ifMissing(readFile(file, "utf8"), "")).trim() !== "";
+const isNonBlankFile = async (file: string): Promise<boolean> => (await ifMissing(readFile(file, "utf8"), "")).trim() !== "";

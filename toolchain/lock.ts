@@ -29,9 +29,9 @@ export interface LockOptions {
 }
 
 /** The interval at which a holder refreshes its lock's modification time, in milliseconds. */
-const touchMs = 5_000;
+const refreshIntervalMs = 5_000;
 /** A lock from another host is considered abandoned if it has not been refreshed for this many milliseconds. */
-const abandonedMs = 300_000;
+const abandonedAfterMs = 300_000;
 
 /**
  * Runs `body` while holding the lock at `path`, which is exclusive both across and within processes. Waits indefinitely
@@ -47,7 +47,7 @@ export async function withLock<T>(path: string, body: () => Promise<T>, options:
   const token = await acquire(path, options);
   const touching = setInterval(() => {
     touch(path).catch(() => {}); // A failure is ignored, because the next refresh follows soon.
-  }, touchMs).unref();
+  }, refreshIntervalMs).unref();
   try {
     return await body();
   } finally {
@@ -64,9 +64,9 @@ async function touch(lock: string): Promise<void> {
 async function release(path: string, token: string): Promise<void> {
   // This machine was suspended for so long that another host took over the lock.
   if ((await readOwner(path))?.token !== token) return;
-  const away = `${path}.released-${token}`;
-  await rename(path, away);
-  await rm(away, { recursive: true });
+  const released = `${path}.released-${token}`;
+  await rename(path, released);
+  await rm(released, { recursive: true });
 }
 
 async function acquire(path: string, options: LockOptions): Promise<string> {
@@ -74,28 +74,28 @@ async function acquire(path: string, options: LockOptions): Promise<string> {
   const owner: Owner = {
     token: randomUUID(),
     pid: process.pid,
-    started: await startOf(process.pid),
+    started: await processStartTime(process.pid),
     host: hostname(),
   };
   const mine = `${path}.new-${owner.token}`;
   await mkdir(mine);
   await writeFile(join(mine, ownerFile), JSON.stringify(owner));
-  let told = false;
+  let hasReportedWait = false;
   try {
     for (;;) {
       options.signal?.throwIfAborted();
       await touch(mine); // Refresh the modification time, because the wait may have been long.
-      if (await moved(mine, path)) return owner.token;
+      if (await tryRename(mine, path)) return owner.token;
       const holder = await readOwner(path);
       if (holder === undefined) continue;
       if (await isStale(path, holder)) {
-        await moved(path, `${path}.stale-${holder.token}`);
+        await tryRename(path, `${path}.stale-${holder.token}`);
         await removeOldStale(path);
         continue;
       }
       const isOther = holder.pid !== process.pid || holder.host !== hostname();
-      if (isOther && !told) options.onWait?.(`process ${holder.pid} on ${holder.host} (lock ${path})`);
-      told ||= isOther;
+      if (isOther && !hasReportedWait) options.onWait?.(`process ${holder.pid} on ${holder.host} (lock ${path})`);
+      hasReportedWait ||= isOther;
       await sleep(100, undefined, options.signal === undefined ? {} : { signal: options.signal });
     }
   } catch (error) {
@@ -104,7 +104,7 @@ async function acquire(path: string, options: LockOptions): Promise<string> {
   }
 }
 
-async function moved(from: string, to: string): Promise<boolean> {
+async function tryRename(from: string, to: string): Promise<boolean> {
   try {
     await rename(from, to);
     return true;
@@ -125,16 +125,16 @@ async function isStale(path: string, owner: Owner): Promise<boolean> {
   if (owner.host !== hostname()) {
     // The lock may have been released in the meantime.
     const touched = await stat(join(path, ownerFile)).catch(() => undefined);
-    return touched !== undefined && Date.now() - touched.mtimeMs > abandonedMs;
+    return touched !== undefined && Date.now() - touched.mtimeMs > abandonedAfterMs;
   }
-  return (await startOf(owner.pid)) !== owner.started;
+  return (await processStartTime(owner.pid)) !== owner.started;
 }
 
 /**
  * Returns the start time of a process, `alive` if the platform does not provide it, or an empty string if the process
  * does not exist.
  */
-async function startOf(pid: number): Promise<string> {
+async function processStartTime(pid: number): Promise<string> {
   try {
     process.kill(pid, 0);
   } catch (error) {

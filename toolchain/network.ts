@@ -1,7 +1,7 @@
 import { EnvHttpProxyAgent, fetch, type Response } from "undici";
 
 const connectTimeoutMs = 5000;
-const verdicts = new Map<string, Promise<string | undefined>>();
+const reachabilityCache = new Map<string, Promise<string | undefined>>();
 let probeHost = probe;
 let agent: EnvHttpProxyAgent | undefined;
 
@@ -23,30 +23,30 @@ export class NetworkError extends Error {
  *
  * @returns the reason why the host is unreachable, or `undefined` if it is reachable
  */
-export async function unreachable(origin: string): Promise<string | undefined> {
-  const reason = offline();
+export async function unreachableReason(origin: string): Promise<string | undefined> {
+  const reason = offlineReason();
   if (reason !== undefined) return reason;
-  let verdict = verdicts.get(origin);
-  if (verdict === undefined) {
-    verdict = probeHost(origin);
-    verdicts.set(origin, verdict);
+  let result = reachabilityCache.get(origin);
+  if (result === undefined) {
+    result = probeHost(origin);
+    reachabilityCache.set(origin, result);
   }
-  return await verdict;
+  return await result;
 }
 
 /** Returns a message if the user has disabled downloads with ORRERY_OFFLINE, and undefined otherwise. */
-export function offline(): string | undefined {
+export function offlineReason(): string | undefined {
   const { ORRERY_OFFLINE: value = "" } = process.env;
   return ["", "0", "false", "no"].includes(value) ? undefined : `ORRERY_OFFLINE=${value} is set`;
 }
 
 /**
- * Clears the cached results of {@link unreachable}, for tests.
+ * Clears the cached results of {@link unreachableReason}, for tests.
  *
  * @param stub Replaces the probe request until the next call
  */
 export function forgetReachability(stub = probe): void {
-  verdicts.clear();
+  reachabilityCache.clear();
   probeHost = stub;
 }
 
@@ -55,7 +55,7 @@ export function forgetReachability(stub = probe): void {
  *
  * @throws NetworkError if the host does not respond
  */
-export async function get(
+export async function httpGet(
   url: string,
   headers: Record<string, string>,
   signal: AbortSignal | undefined,

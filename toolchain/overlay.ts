@@ -6,7 +6,7 @@ import { exec } from "./exec.ts";
  * Returns true if the file system of `folder` supports a writable overlay. The test runs in a temporary mount
  * namespace.
  */
-export async function takesOverlay(folder: string): Promise<boolean> {
+export async function supportsOverlay(folder: string): Promise<boolean> {
   await mkdir(folder, { recursive: true });
   // The name is unique because another command may run this test concurrently.
   const probe = await mkdtemp(join(folder, "overlay-probe-"));

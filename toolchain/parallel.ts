@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 
 /** Starts a task. The task receives a signal that is aborted if another task fails. */
-export type Start = <Result>(work: (signal: AbortSignal) => Promise<Result>) => Promise<Result>;
+export type StartTask = <Result>(work: (signal: AbortSignal) => Promise<Result>) => Promise<Result>;
 
 /**
  * Runs a plan that starts concurrent tasks. Each task runs immediately and awaits its own dependencies. If one task
@@ -9,26 +9,26 @@ export type Start = <Result>(work: (signal: AbortSignal) => Promise<Result>) => 
  *
  * @throws the first failure, because later failures are its consequences
  */
-export async function sideBySide<Result>(
+export async function runTaskGroup<Result>(
   signal: AbortSignal | undefined,
-  plan: (start: Start) => Promise<Result>,
+  plan: (start: StartTask) => Promise<Result>,
 ): Promise<Result> {
   const failed = new AbortController();
   const either = AbortSignal.any([failed.signal, ...(signal === undefined ? [] : [signal])]);
   const failures: unknown[] = [];
-  const works: Promise<unknown>[] = [];
-  const start: Start = (work) => {
+  const tasks: Promise<unknown>[] = [];
+  const start: StartTask = (work) => {
     const result = work(either);
     result.catch((error: unknown) => {
       failures.push(error);
       // The other tasks rethrow the abort reason, so using this error as the reason would report it several times.
       failed.abort(new Error("canceled because another step failed"));
     });
-    works.push(result);
+    tasks.push(result);
     return result;
   };
   const planned = start(() => plan(start));
-  for (const work of works) await Promise.allSettled([work]); // The plan may add tasks to the array during this loop.
+  for (const work of tasks) await Promise.allSettled([work]); // The plan may add tasks to the array during this loop.
   signal?.throwIfAborted();
   if (failed.signal.aborted) throw failures[0];
   return await planned;
@@ -38,6 +38,6 @@ export async function sideBySide<Result>(
 const compilerBytes = 2 * 1024 ** 3;
 
 /** Returns true if there is enough memory to run two kinds of compilers concurrently, each on all processors. */
-export function hasRoomForTwoCompilers(memory: number = process.availableMemory()): boolean {
+export function hasMemoryForTwoCompilers(memory: number = process.availableMemory()): boolean {
   return memory >= 2 * availableParallelism() * compilerBytes;
 }

@@ -78,14 +78,14 @@ export function lineProgress(write: (line: string) => void): Progress {
   return {
     start(task, size) {
       last.set(task, Date.now());
-      write(`${task}: started${size?.total === undefined ? "" : ` (${amount(size.total, size.unit)})`}`);
+      write(`${task}: started${size?.total === undefined ? "" : ` (${formatAmount(size.total, size.unit)})`}`);
     },
     update(task, step) {
       if (Date.now() - (last.get(task) ?? 0) < 10_000) return;
       last.set(task, Date.now());
-      const total = step.total === undefined ? "" : ` of ${amount(step.total, step.unit)}`;
+      const total = step.total === undefined ? "" : ` of ${formatAmount(step.total, step.unit)}`;
       const left = step.etaMs === undefined ? "" : `, about ${Math.ceil(step.etaMs / 1000)} s left`;
-      write(`${task}: ${amount(step.done, step.unit)}${total}${left}`);
+      write(`${task}: ${formatAmount(step.done, step.unit)}${total}${left}`);
     },
     done: (task, detail) => write(`${task}: done${detail === undefined ? "" : ` (${detail})`}`),
     fail: (task, reason) => write(`${task}: failed: ${reason}`),
@@ -107,7 +107,7 @@ export function startEta(offset = 0, startedAt = Date.now()) {
   };
 }
 
-function amount(count: number, unit: ProgressUnit | undefined): string {
+function formatAmount(count: number, unit: ProgressUnit | undefined): string {
   if (unit === "bytes") return `${(count / 1e6).toFixed(1)} MB`;
   return unit === undefined ? String(count) : `${count} ${unit}`;
 }

@@ -3,9 +3,9 @@ import { homedir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { isExecutable } from "./find-program.ts";
 import type { OrreryHome } from "./home.ts";
-import { besideProxy } from "./proxy.ts";
-import { pruneWhenComplete, type ResolveOptions, resolveTools, type Tools } from "./toolchain.ts";
-import { compareVersions, isAccepted, type VersionRange } from "./version-range.ts";
+import { noProxyEnv } from "./proxy.ts";
+import { pruneGoCachesIfDone, type ResolveOptions, resolveTools, type Tools } from "./toolchain.ts";
+import { compareVersions, isVersionInRange, type VersionRange } from "./version-range.ts";
 
 /** The environment that `pulumi` needs to manage the stacks of an Orrery home. */
 export interface PulumiEnvironment {
@@ -19,9 +19,9 @@ export interface PulumiEnvironment {
 
 type Plugin = Pick<PulumiEnvironment, "pluginPath" | "pluginText">;
 
-const program = "pulumi-resource-kubernetes";
+const pluginExecutable = "pulumi-resource-kubernetes";
 /** The accepted versions of an installed plugin. The minimum is the version that Orrery builds from source. */
-const accepted: VersionRange = { min: "4.25.0", below: "5.0.0" };
+const acceptedPluginVersions: VersionRange = { min: "4.25.0", below: "5.0.0" };
 
 /** Returns the URL of the Pulumi backend that stores the stacks of an Orrery home. */
 export const backendUrl = (home: OrreryHome, environment: NodeJS.ProcessEnv = process.env): string =>
@@ -53,7 +53,7 @@ export async function pulumiEnvironment(
     PULUMI_BACKEND_URL: backendUrl(home, environment),
     PULUMI_CONFIG_PASSPHRASE_FILE: await home.ensurePassphrase(),
     PULUMI_SKIP_UPDATE_CHECK: "true",
-    ...besideProxy(environment),
+    ...noProxyEnv(environment),
     PATH: [...new Set([...folders, ...tools.env.PATH.split(delimiter)])].join(delimiter),
   };
   return { env, ...plugin };
@@ -63,12 +63,12 @@ export async function pulumiEnvironment(
 export async function kubernetesPlugin(home: OrreryHome, options: ResolveOptions = {}): Promise<Plugin> {
   const installed = await installedKubernetesPlugin(home, options.environment);
   if (installed !== undefined) {
-    await pruneWhenComplete(home, options, ["kubernetes-plugin"]);
+    await pruneGoCachesIfDone(home, options, ["kubernetes-plugin"]);
     return installed;
   }
-  const made = await resolveTools(home, ["kubernetes-plugin"], options);
-  const isBuilt = made.entries.some(({ origin }) => origin === "build");
-  return { pluginPath: made.path(program), pluginText: isBuilt ? "built from source" : "official release" };
+  const resolved = await resolveTools(home, ["kubernetes-plugin"], options);
+  const isBuilt = resolved.entries.some(({ origin }) => origin === "build");
+  return { pluginPath: resolved.path(pluginExecutable), pluginText: isBuilt ? "built from source" : "official release" };
 }
 
 /** Returns the Kubernetes plugin on PATH or in a Pulumi plugin folder, if any. Changes nothing. */
@@ -79,7 +79,7 @@ export async function installedKubernetesPlugin(
   for (const folder of (environment.PATH ?? "").split(delimiter)) {
     // Skip Orrery's cached plugin, which `orrery env` puts on PATH and which may come from an earlier version.
     if (folder === "" || folder.startsWith(home.tools)) continue;
-    const pluginPath = join(folder, program);
+    const pluginPath = join(folder, pluginExecutable);
     if (await isExecutable(pluginPath)) return { pluginPath, pluginText: "on PATH" };
   }
   const standard = join(environment.HOME ?? homedir(), ".pulumi");
@@ -99,8 +99,8 @@ async function pluginsIn(folder: string): Promise<{ readonly path: string; reado
   for (const name of names) {
     const version = /^resource-kubernetes-v(\d+\.\d+\.\d+)$/.exec(name)?.[1];
     // Pulumi leaves a `.partial` file next to a folder whose download is incomplete.
-    if (version === undefined || !isAccepted(version, accepted) || names.includes(`${name}.partial`)) continue;
-    const path = join(folder, name, program);
+    if (version === undefined || !isVersionInRange(version, acceptedPluginVersions) || names.includes(`${name}.partial`)) continue;
+    const path = join(folder, name, pluginExecutable);
     if (await isExecutable(path)) found.push({ path, version });
   }
   return found;

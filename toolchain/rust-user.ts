@@ -4,7 +4,7 @@ import { type ExecOptions, exec } from "./exec.ts";
 import { isExecutable } from "./find-program.ts";
 
 /** The folder of rustup's programs, relative to the user's home folder. */
-const inHome = ".cargo/bin";
+const cargoBinFolder = ".cargo/bin";
 
 /** The user and environment that cargo runs with. */
 export interface RustUser extends Required<Pick<ExecOptions, "env">>, Pick<ExecOptions, "uid" | "gid"> {
@@ -23,9 +23,9 @@ export async function rustUser(environment: NodeJS.ProcessEnv): Promise<RustUser
   const { SUDO_UID: uid = "0", HOME = homedir() } = environment;
   if (process.getuid?.() !== 0 || uid === "0") return { env };
   const [, , , gid, , home = ""] = (await exec("getent", ["passwd", uid], { env })).stdout.trim().split(":");
-  const cargo = (folder: string) => isExecutable(join(folder, inHome, "cargo"));
-  const isOwn = home === "" || (HOME !== home && (await cargo(HOME)));
-  if (isOwn || !(await cargo(home))) return { env };
-  const PATH = [join(home, inHome), environment.PATH].join(delimiter);
+  const cargo = (folder: string) => isExecutable(join(folder, cargoBinFolder, "cargo"));
+  const usesCurrentUser = home === "" || (HOME !== home && (await cargo(HOME)));
+  if (usesCurrentUser || !(await cargo(home))) return { env };
+  const PATH = [join(home, cargoBinFolder), environment.PATH].join(delimiter);
   return { env: { ...env, PATH, HOME: home }, uid: Number(uid), gid: Number(gid), home };
 }

@@ -1,36 +1,36 @@
 import { createHash } from "node:crypto";
 import { readdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { type Manifest, madeFrom } from "./cache.ts";
+import { type Manifest, installMethods } from "./cache.ts";
 import type { OrreryHome } from "./home.ts";
 import { distribution, shortHash } from "./install/packages.ts";
-import { forPlatform, type GoBuild, linkerFlags, ownSources, type ToolContext, type ToolSpec } from "./tool-spec.ts";
+import { forPlatform, type GoBuild, linkerFlags, projectSourceFolders, type ToolContext, type ToolSpec } from "./tool-spec.ts";
 
 /** Returns the installation methods that a tool supports, in the order in which they are tried. */
-export function waysOf({ release, condaForge, build, packages }: ToolSpec): Manifest["source"][] {
-  const ways = { release, "conda-forge": condaForge, build, package: packages };
-  return madeFrom.filter((way) => ways[way] !== undefined);
+export function installMethodsOf({ release, condaForge, build, packages }: ToolSpec): Manifest["source"][] {
+  const methods = { release, "conda-forge": condaForge, build, package: packages };
+  return installMethods.filter((way) => methods[way] !== undefined);
 }
 
 /**
  * Returns the cache folder for a tool and an installation method. The name includes a hash of all inputs that determine
  * the content, so a cached folder is never outdated.
  */
-export async function folderOf(
+export async function toolCacheFolder(
   context: Pick<ToolContext, "home" | "platform" | "sources">,
   name: string,
   spec: ToolSpec,
   source: Manifest["source"],
 ): Promise<string> {
-  const words = [name, spec.version, source, context.platform];
-  if (source === "release") words.push(...(spec.release ?? []).map((file) => forPlatform(file.url, context.platform)));
-  if (source === "conda-forge") words.push(...Object.keys(spec.condaForge?.packages ?? {}), ...spec.programs);
-  if (source === "build") for (const build of spec.build ?? []) words.push(await buildKey(context.sources, build));
+  const keyParts = [name, spec.version, source, context.platform];
+  if (source === "release") keyParts.push(...(spec.release ?? []).map((file) => forPlatform(file.url, context.platform)));
+  if (source === "conda-forge") keyParts.push(...Object.keys(spec.condaForge?.packages ?? {}), ...spec.programs);
+  if (source === "build") for (const build of spec.build ?? []) keyParts.push(await buildKey(context.sources, build));
   if (source === "package") {
     // Wrappers contain absolute paths, and the unpacked dependencies vary by system.
-    words.push(spec.packages?.debian ?? "", distribution(), context.home.tools);
+    keyParts.push(spec.packages?.debian ?? "", distribution(), context.home.tools);
   }
-  return join(context.home.tools, `${name}-${source}-${shortHash(words)}`);
+  return join(context.home.tools, `${name}-${source}-${shortHash(keyParts)}`);
 }
 
 /**
@@ -43,7 +43,7 @@ async function buildKey(sources: string, build: GoBuild): Promise<string> {
   hash.update(JSON.stringify([build.package, build.output, build.links, linkerFlags(build)]));
   if (build.cgo !== undefined || build.tags !== undefined) hash.update(JSON.stringify([build.cgo, build.tags]));
   const files = [join(module, "go.mod"), join(module, "go.sum")];
-  for (const folder of ownSources(build)) {
+  for (const folder of projectSourceFolders(build)) {
     const entries = await readdir(join(sources, folder), { recursive: true, withFileTypes: true });
     const names = entries.filter((entry) => entry.isFile() && isCompiled(entry.name));
     files.push(...names.map((entry) => join(entry.parentPath, entry.name)).sort());
@@ -66,7 +66,7 @@ export async function removeSuperseded(home: OrreryHome, name: string): Promise<
     builds.push({ folder, madeAt: (await stat(folder)).mtimeMs });
   }
   builds.sort((left, right) => right.madeAt - left.madeAt);
-  for (const { folder, madeAt } of builds.slice(3)) {
-    if (Date.now() - madeAt > 24 * 3_600_000) await rm(folder, { recursive: true, force: true });
+  for (const { folder, madeAt: builtAtMs } of builds.slice(3)) {
+    if (Date.now() - builtAtMs > 24 * 3_600_000) await rm(folder, { recursive: true, force: true });
   }
 }

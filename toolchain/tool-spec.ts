@@ -93,7 +93,7 @@ export interface GoBuild {
 export const linkerFlags = ({ ldflags = [] }: GoBuild): string[] => ["-s", "-w", ...ldflags];
 
 /** Returns the folders of Orrery's sources for a build, relative to the project root. */
-export const ownSources = ({ module, package: path, sources }: GoBuild): readonly string[] =>
+export const projectSourceFolders = ({ module, package: path, sources }: GoBuild): readonly string[] =>
   sources ?? (path.startsWith(".") ? [join(module, path)] : []);
 
 /** The name of a tool's package in each distribution. */

@@ -1,18 +1,18 @@
 import { delimiter, dirname, join } from "node:path";
 import { EnvironmentError } from "../schema/errors.ts";
-import { lookUp, type Manifest, type ToolSource } from "./cache.ts";
+import { lookUpCacheFolder, type Manifest, type ToolSource } from "./cache.ts";
 import { findOnPath } from "./find-program.ts";
 import { type OrreryHome, requireDiskSpace } from "./home.ts";
-import { condaClient, makeFromConda } from "./install/conda.ts";
+import { condaClient, installFromConda } from "./install/conda.ts";
 import { buildWithGo, pruneBuildCache, requireBuildSpace } from "./install/go-build.ts";
-import { installHint, makeFromPackages } from "./install/packages.ts";
-import { makeFromRelease, ReleaseUnavailable } from "./install/release.ts";
+import { installHint, installFromPackages } from "./install/packages.ts";
+import { installFromRelease, ReleaseUnavailable } from "./install/release.ts";
 import { withLock } from "./lock.ts";
-import { unreachable } from "./network.ts";
-import { type Start, sideBySide } from "./parallel.ts";
+import { unreachableReason } from "./network.ts";
+import { type StartTask, runTaskGroup } from "./parallel.ts";
 import { silentProgress, type WorkOptions } from "./progress.ts";
 import { sourceRoot } from "./source-root.ts";
-import { folderOf, removeSuperseded, waysOf } from "./tool-folder.ts";
+import { toolCacheFolder, removeSuperseded, installMethodsOf } from "./tool-folder.ts";
 import { currentPlatform, type Platform, type ToolContext, type ToolSpec, type ToolTable } from "./tool-spec.ts";
 import { type ToolName, tools } from "./versions.ts";
 
@@ -107,8 +107,8 @@ export async function resolveTools(
   names: readonly ToolName[],
   options: ResolveOptions = {},
 ): Promise<Tools> {
-  return await sideBySide(options.signal, async (start) => {
-    const tools = await startTools(home, names, options, start);
+  return await runTaskGroup(options.signal, async (start) => {
+    const tools = await startResolvingTools(home, names, options, start);
     return await tools(names);
   });
 }
@@ -119,19 +119,19 @@ export async function resolveTools(
  *
  * @returns a function that waits for a subset of the tools
  */
-export async function startTools(
+export async function startResolvingTools(
   home: OrreryHome,
   names: readonly string[],
   options: ResolveOptions,
-  start: Start,
+  start: StartTask,
 ): Promise<(names: readonly string[]) => Promise<Tools>> {
   const context = contextOf(home, options);
   await home.prepare();
   const wanted = [...new Set(names)];
-  const looked = await Promise.all(wanted.map((name) => find(context, name, specOf(context, name))));
-  const entries = new Map(wanted.map((name, index) => [name, Promise.resolve(looked[index])]));
-  const missing = wanted.filter((_name, index) => looked[index] === undefined);
-  const built = await willBeBuilt(context, missing);
+  const existing = await Promise.all(wanted.map((name) => findTool(context, name, specOf(context, name))));
+  const entries = new Map(wanted.map((name, index) => [name, Promise.resolve(existing[index])]));
+  const missing = wanted.filter((_name, index) => existing[index] === undefined);
+  const built = await toolsToBuild(context, missing);
   await announceBuilds(context, built);
   // Package-only tools go first. If apt is missing, the user then learns this before installing the other tools by
   // hand.
@@ -146,7 +146,7 @@ export async function startTools(
       const turn = before;
       const entry = start(async (signal) => {
         await turn;
-        return await make({ ...context, signal }, name, specOf(context, name));
+        return await installTool({ ...context, signal }, name, specOf(context, name));
       });
       entries.set(name, entry);
       before = entry;
@@ -155,13 +155,13 @@ export async function startTools(
   if (built.length > 0) {
     start(async () => {
       await Promise.all(entries.values());
-      await pruneWhenComplete(home, context);
+      await pruneGoCachesIfDone(home, context);
     });
   }
   return async (some) => {
-    const made = await Promise.all([...new Set(some)].map((name) => entries.get(name)));
+    const installed = await Promise.all([...new Set(some)].map((name) => entries.get(name)));
     return toolsOf(
-      made.flatMap((entry) => entry ?? []),
+      installed.flatMap((entry) => entry ?? []),
       context,
     );
   };
@@ -170,16 +170,16 @@ export async function startTools(
 /**
  * Returns the tools that must be built from source, because neither a release nor a conda-forge package is available.
  */
-async function willBeBuilt(context: Context, names: readonly string[]): Promise<string[]> {
+async function toolsToBuild(context: Context, names: readonly string[]): Promise<string[]> {
   const { platform, environment } = context;
-  const answers = names.map(async (name) => {
+  const results = names.map(async (name) => {
     const { build, release, condaForge } = specOf(context, name);
     if (build === undefined) return [];
-    if (release?.[0] !== undefined && (await unreachable(new URL(release[0].url).origin)) === undefined) return [];
+    if (release?.[0] !== undefined && (await unreachableReason(new URL(release[0].url).origin)) === undefined) return [];
     if (condaForge !== undefined && (await condaClient(platform, environment)) !== undefined) return [];
     return [name];
   });
-  return (await Promise.all(answers)).flat();
+  return (await Promise.all(results)).flat();
 }
 
 /**
@@ -207,40 +207,40 @@ export async function locateTool(
   return (await fromCache(context, name, spec, { readOnly: true })) ?? (await onPath(context, name, spec));
 }
 
-async function find(context: Context, name: string, spec: ToolSpec): Promise<ToolEntry | undefined> {
+async function findTool(context: Context, name: string, spec: ToolSpec): Promise<ToolEntry | undefined> {
   requirePlatform(context, name, spec);
   return (await fromCache(context, name, spec)) ?? (await onPath(context, name, spec));
 }
 
-async function make(context: Context, name: string, spec: ToolSpec): Promise<ToolEntry> {
+async function installTool(context: Context, name: string, spec: ToolSpec): Promise<ToolEntry> {
   const lock = join(context.home.locks, name);
   const onWait = (holder: string) => context.progress.note(`${name}: waiting for ${holder}, which is installing it`);
   return await withLock(
     lock,
     async () => {
-      const meanwhile = await fromCache(context, name, spec, { isQuiet: true });
-      if (meanwhile !== undefined) return meanwhile;
+      const cached = await fromCache(context, name, spec, { isQuiet: true });
+      if (cached !== undefined) return cached;
       await requireDiskSpace(context.home.cache);
-      return await makeLocked(context, name, spec);
+      return await installWhileLocked(context, name, spec);
     },
     { signal: context.signal, onWait },
   );
 }
 
-const makers = {
-  release: makeFromRelease,
-  "conda-forge": makeFromConda,
+const installers = {
+  release: installFromRelease,
+  "conda-forge": installFromConda,
   build: buildWithGo,
-  package: makeFromPackages,
+  package: installFromPackages,
 } as const;
 
-async function makeLocked(context: Context, name: string, spec: ToolSpec): Promise<ToolEntry> {
+async function installWhileLocked(context: Context, name: string, spec: ToolSpec): Promise<ToolEntry> {
   const onPath = await findOnPath(spec, context.environment, { signal: context.signal });
   const tried = [`not in the cache ${context.home.tools}`, onPath.reason ?? "on PATH"];
-  for (const source of waysOf(spec)) {
-    const folder = await folderOf(context, name, spec, source);
+  for (const source of installMethodsOf(spec)) {
+    const folder = await toolCacheFolder(context, name, spec, source);
     try {
-      const manifest = await makers[source](context, name, spec, folder, tried);
+      const manifest = await installers[source](context, name, spec, folder, tried);
       if (source === "build") await removeSuperseded(context.home, name);
       return entryOf(name, folder, manifest, source);
     } catch (error) {
@@ -260,9 +260,9 @@ async function fromCache(
   spec: ToolSpec,
   options: { readonly readOnly?: boolean; readonly isQuiet?: boolean } = {},
 ): Promise<ToolEntry | undefined> {
-  for (const source of waysOf(spec)) {
-    const folder = await folderOf(context, name, spec, source);
-    const result = await lookUp(folder, options);
+  for (const source of installMethodsOf(spec)) {
+    const folder = await toolCacheFolder(context, name, spec, source);
+    const result = await lookUpCacheFolder(folder, options);
     if (result.state === "intact") return entryOf(name, folder, result.manifest, "cache");
     // The corrupt folder is emptied later, under the tool's lock, when the tool is reinstalled.
     if (result.state === "corrupt" && options.isQuiet !== true)
@@ -290,7 +290,7 @@ function entryOf(name: string, folder: string, manifest: Manifest, source: ToolS
  *
  * @param unwanted The tools that will never be built on this machine
  */
-export async function pruneWhenComplete(
+export async function pruneGoCachesIfDone(
   home: OrreryHome,
   options: ResolveOptions = {},
   unwanted: readonly string[] = [],
@@ -329,12 +329,12 @@ function toolsOf(entries: readonly ToolEntry[], context: Context): Tools {
   }
   // Plugin folders are kept off PATH, because they contain programs with generic names such as `bridge` and `static`.
   const ordinary = entries.filter((entry) => context.table[entry.name]?.programFolder === undefined);
-  const made = ordinary.filter((entry) => entry.source !== "path").map((entry) => entry.path);
+  const installed = ordinary.filter((entry) => entry.source !== "path").map((entry) => entry.path);
   const found = ordinary.filter((entry) => entry.source === "path").map((entry) => entry.path);
-  const own = (context.environment.PATH ?? "").split(delimiter).filter((folder) => folder !== "");
+  const userFolders = (context.environment.PATH ?? "").split(delimiter).filter((folder) => folder !== "");
   const system =
     process.platform === "win32" ? [] : ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
-  const PATH = [...new Set([...made, ...own, ...system, ...found])].join(delimiter);
+  const PATH = [...new Set([...installed, ...userFolders, ...system, ...found])].join(delimiter);
   return {
     path(name) {
       const path = programs.get(name);

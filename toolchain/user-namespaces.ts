@@ -1,7 +1,7 @@
 import { messageOf } from "../schema/errors.ts";
 import { exec } from "./exec.ts";
 
-/** The suggested fix if {@link userNamespaceRefusal} reports a problem. */
+/** The suggested fix if {@link userNamespaceProblem} reports a problem. */
 export const userNamespaceFix =
   "Allow it (Ubuntu: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0), build as root, or name images with --image.";
 
@@ -11,10 +11,10 @@ export const userNamespaceFix =
  *
  * @returns the system's error message, or undefined if user namespaces work or are not needed
  */
-export async function userNamespaceRefusal(): Promise<string | undefined> {
+export async function userNamespaceProblem(): Promise<string | undefined> {
   if (process.platform !== "linux" || process.getuid?.() === 0) return undefined;
-  const useRights = ["unshare", "--mount", "true"];
-  const tried = exec("unshare", ["--user", "--map-root-user", ...useRights]);
+  const privilegedCommand = ["unshare", "--mount", "true"];
+  const tried = exec("unshare", ["--user", "--map-root-user", ...privilegedCommand]);
   return await tried.then(
     ({ code, stderr }) => (code === 0 ? undefined : stderr.trim() || `unshare exited with ${code}`),
     messageOf, // This handles a missing `unshare` program.

@@ -16,7 +16,7 @@ export function compareVersions(left: string, right: string): number {
 }
 
 /** Returns true if a version is in the range. */
-export function isAccepted(version: string, { min, below }: VersionRange): boolean {
+export function isVersionInRange(version: string, { min, below }: VersionRange): boolean {
   if (min !== undefined && compareVersions(version, min) < 0) return false;
   return below === undefined || compareVersions(version, below) < 0;
 }

@@ -41,7 +41,7 @@ const pulumiVersionFlag = `-X github.com/pulumi/pulumi/sdk/v3/go/common/version.
  * The performance-critical packages: Go's standard library, and those that handle every API request, DNS lookup and
  * event.
  */
-const busyPackages = [
+const hotPathPackages = [
   "std",
   "golang.org/x/...",
   "google.golang.org/grpc/...",
@@ -53,7 +53,7 @@ const busyPackages = [
   "github.com/miekg/dns/...",
 ];
 /** The shared settings for builds of `toolchain/go.mod`. */
-const mainBuild = { module: "toolchain", inlined: busyPackages } as const;
+const mainBuild = { module: "toolchain", inlined: hotPathPackages } as const;
 
 /** The shared settings for programs that use the Kubernetes client. */
 const clientBuild = { ...mainBuild, standIns: [kubernetesClient] } as const;
@@ -73,7 +73,7 @@ const gethBuild = { module: "nodes/quorum/geth", ldflags: ["-checklinkname=0"] }
  * @param checksums The release file that lists the digest. The fallback is the GitHub API, which limits anonymous
  * requests.
  */
-function onGitHub(
+function gitHubReleaseFile(
   repository: string,
   version: string,
   file: string,
@@ -105,7 +105,7 @@ function kubernetesFile(program: string): ReleaseFile {
 }
 
 /** Returns the tool definition for a program that is built from this project's sources. */
-const own = (program: string, build: Omit<GoBuild, "output">) =>
+const projectTool = (program: string, build: Omit<GoBuild, "output">) =>
   ({ version: "1", programs: [program], build: [{ ...build, output: program }] }) as const;
 
 const kubernetesPrograms = [
@@ -129,7 +129,7 @@ export const tools = {
     probe: { command: ["pulumi", "version"], pattern: /v?(\d+\.\d+\.\d+)/, min: "3.230.0", below: "4.0.0" },
     folders: [`~/.pulumi/versions/${pulumiVersion}/bin`, "~/.pulumi/bin"],
     release: [
-      onGitHub(
+      gitHubReleaseFile(
         "pulumi/pulumi",
         pulumiVersion,
         `pulumi-v${pulumiVersion}-{os}-{x64}.tar.gz`,
@@ -166,7 +166,7 @@ export const tools = {
     anySystem: true,
     programs: ["pulumi-resource-kubernetes"],
     release: [
-      onGitHub(
+      gitHubReleaseFile(
         "pulumi/pulumi-kubernetes",
         kubernetesPluginVersion,
         `pulumi-resource-kubernetes-v${kubernetesPluginVersion}-{os}-{amd64}.tar.gz`,
@@ -231,7 +231,7 @@ export const tools = {
     programs: ["coredns"],
     probe: { command: ["coredns", "--version"], pattern: /CoreDNS-(\d+\.\d+\.\d+)/, min: "1.11.0", below: "2.0.0" },
     release: [
-      onGitHub(
+      gitHubReleaseFile(
         "coredns/coredns",
         corednsVersion,
         `coredns_${corednsVersion}_linux_{amd64}.tgz`,
@@ -241,21 +241,21 @@ export const tools = {
     ],
     build: [{ ...clientBuild, package: "./cmd/coredns", output: "coredns", cpuSeconds: 10 }],
   },
-  pause: own("pause", { ...mainBuild, package: "./cmd/pause" }),
-  "volume-provisioner": own("volume-provisioner", {
+  pause: projectTool("pause", { ...mainBuild, package: "./cmd/pause" }),
+  "volume-provisioner": projectTool("volume-provisioner", {
     ...clientBuild,
     package: "./cmd/volume-provisioner",
     cpuSeconds: 3,
     cpuSecondsAlone: 90,
   }),
-  "network-policy": own("network-policy", {
+  "network-policy": projectTool("network-policy", {
     ...clientBuild,
     package: "./cmd/network-policy",
     cpuSeconds: 4,
     cpuSecondsAlone: 90,
   }),
-  "quorum-agent": own("orrery-quorum", { module: "nodes/quorum", package: "./agent", ldflags: ["-checklinkname=0"] }),
-  dht: own("orrery-dht", { module: "nodes/dht", package: "." }),
+  "quorum-agent": projectTool("orrery-quorum", { module: "nodes/quorum", package: "./agent", ldflags: ["-checklinkname=0"] }),
+  dht: projectTool("orrery-dht", { module: "nodes/dht", package: "." }),
   "otel-collector": {
     version: collectorVersion,
     programs: ["otelcol"],
@@ -263,7 +263,7 @@ export const tools = {
     neverFromPath: true,
     probe: { command: ["otelcol", "--version"], pattern: /version v?(\d+\.\d+\.\d+)/ },
     release: [
-      onGitHub(
+      gitHubReleaseFile(
         "open-telemetry/opentelemetry-collector-releases",
         collectorVersion,
         `otelcol_${collectorVersion}_{os}_{amd64}.tar.gz`,
@@ -284,7 +284,7 @@ export const tools = {
     version: jaegerVersion,
     programs: ["jaeger"],
     release: [
-      onGitHub(
+      gitHubReleaseFile(
         "jaegertracing/jaeger",
         jaegerModuleVersion,
         `jaeger-${jaegerVersion}-{os}-{amd64}.tar.gz`,
@@ -303,7 +303,7 @@ export const tools = {
     neverFromPath: true,
     probe: { command: ["kubo", "version", "--number"], pattern: /(\d+\.\d+\.\d+)/ },
     // The release has only SHA-512 checksum files.
-    release: [onGitHub("ipfs/kubo", kuboVersion, `kubo_v${kuboVersion}_{os}-{amd64}.tar.gz`, { kubo: "kubo/ipfs" })],
+    release: [gitHubReleaseFile("ipfs/kubo", kuboVersion, `kubo_v${kuboVersion}_{os}-{amd64}.tar.gz`, { kubo: "kubo/ipfs" })],
     build: [{ module: "toolchain/kubo", package: "github.com/ipfs/kubo/cmd/ipfs", output: "kubo" }],
   },
   traefik: {
@@ -312,7 +312,7 @@ export const tools = {
     neverFromPath: true, // The program is copied into an image.
     probe: { command: ["traefik", "version"], pattern: /Version:\s+(\d+\.\d+\.\d+)/ },
     release: [
-      onGitHub(
+      gitHubReleaseFile(
         "traefik/traefik",
         traefikVersion,
         `traefik_v${traefikVersion}_{os}_{amd64}.tar.gz`,
@@ -350,7 +350,7 @@ export const tools = {
     programs: ["minikube"],
     probe: { command: ["minikube", "version", "--short"], pattern: /v(\d+\.\d+\.\d+)/, min: "1.32.0" },
     release: [
-      onGitHub(
+      gitHubReleaseFile(
         "kubernetes/minikube",
         minikubeVersion,
         "minikube-{os}-{amd64}",

@@ -4,9 +4,9 @@ import { z } from "zod";
 import { log } from "../nodes/shared/log.ts";
 import { resizableSchema } from "../schema/actions/membership-api.ts";
 import { exitCodes, messageOf } from "../schema/errors.ts";
-import { inCluster, type KubernetesAccess } from "./conductor/api-server.ts";
+import { inClusterAccess, type KubernetesAccess } from "./conductor/api-server.ts";
 import { Kubernetes } from "./conductor/kubernetes.ts";
-import { Members } from "./conductor/membership.ts";
+import { MembershipController } from "./conductor/membership.ts";
 import { Runs } from "./conductor/runs.ts";
 import { createServer } from "./conductor/server.ts";
 import { parseRunKey } from "./conductor/token.ts";
@@ -32,18 +32,18 @@ const environmentSchema = z.object({
 
 type Environment = z.output<typeof environmentSchema>;
 
-async function accessOf(environment: Environment): Promise<KubernetesAccess> {
+async function resolveKubernetesAccess(environment: Environment): Promise<KubernetesAccess> {
   const { ORRERY_KUBERNETES_URL: url, ORRERY_KUBERNETES_TOKEN_FILE: tokenFile } = environment;
-  return url !== undefined && tokenFile !== undefined ? { url, tokenFile } : await inCluster(process.env);
+  return url !== undefined && tokenFile !== undefined ? { url, tokenFile } : await inClusterAccess(process.env);
 }
 
 async function main(): Promise<void> {
   const environment = environmentSchema.parse(process.env);
   const runKey = parseRunKey(await readFile(environment.ORRERY_RUN_KEY_FILE, "utf8"));
   const now = (): number => systemClock.nowUs() / 1000;
-  const kubernetes = new Kubernetes(await accessOf(environment));
+  const kubernetes = new Kubernetes(await resolveKubernetesAccess(environment));
   const { ORRERY_MEMBERS: network, ORRERY_NAMESPACE: namespace } = environment;
-  const members = network && new Members(network, { namespace, kubernetes, connector: loadConnector });
+  const members = network && new MembershipController(network, { namespace, kubernetes, connector: loadConnector });
   void members?.watch();
   const runs = new Runs(environment.ORRERY_DATA_DIR, namespace, {
     runKey,

@@ -13,9 +13,9 @@ export interface Judgement {
   readonly notApplicable?: readonly string[];
   readonly violations?: readonly Violation[];
   /** Reasons why the checker could not judge the run. */
-  readonly unknown?: readonly Doubt[];
+  readonly unknown?: readonly EvidenceGap[];
   /** Doubts that do not affect the verdict. */
-  readonly warnings?: readonly Doubt[];
+  readonly warnings?: readonly EvidenceGap[];
   /** A sentence that states how much was checked, for the list of validity checks. */
   readonly coverage: string;
   /** A clause for the conclusion of the run, such as `of 637 acknowledged writes, none was lost`. */
@@ -41,7 +41,7 @@ export interface Violation {
 }
 
 /** A problem with the evidence, and its remedy. */
-export interface Doubt {
+export interface EvidenceGap {
   readonly text: string;
   readonly fix: string;
   /** The property that lacks evidence. @default all properties of the checker */

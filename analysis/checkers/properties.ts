@@ -4,9 +4,9 @@ import type { Experiment } from "../../schema/experiment.ts";
 import type { Objective } from "../../schema/objectives/objectives.ts";
 import type { PropertyResult } from "../../schema/results/summary.ts";
 import type { CheckerOutcome, JudgedViolation } from "../measured-run.ts";
-import type { BuiltInJudgement, Doubt, Violation } from "./judgement.ts";
+import type { BuiltInJudgement, EvidenceGap, Violation } from "./judgement.ts";
 
-type Declared = Pick<RegisteredChecker, "name" | "title" | "check" | "metrics" | "properties" | "violations">;
+type CheckerDeclaration = Pick<RegisteredChecker, "name" | "title" | "check" | "metrics" | "properties" | "violations">;
 type Requirements = Pick<Experiment, "objectives" | "waive">;
 
 /**
@@ -16,13 +16,13 @@ type Requirements = Pick<Experiment, "objectives" | "waive">;
  *
  * @throws Error if the judgement names a property or a kind of violation that the checker does not declare
  */
-export function outcomeOf(checker: Declared, judgement: BuiltInJudgement, experiment: Requirements): CheckerOutcome {
+export function evaluateChecker(checker: CheckerDeclaration, judgement: BuiltInJudgement, experiment: Requirements): CheckerOutcome {
   requireDeclaredProperties(checker, judgement);
   const { waive = [] } = experiment;
   const violations = (judgement.violations ?? []).map((one) => judgeViolation(one, checker, judgement, experiment));
   const doubts = (judgement.unknown ?? []).filter(({ property = "" }) => !waive.includes(property));
   const held = { ...(checker.properties === undefined && coverageAsEvidence(checker, judgement)), ...judgement.held };
-  const unproved: Doubt[] = [];
+  const unproved: EvidenceGap[] = [];
 
   const stateOf = (name: string, title: string): Omit<PropertyResult, "name" | "checker" | "title"> | undefined => {
     const own = violations.filter(({ property }) => property === name);
@@ -64,21 +64,21 @@ export function outcomeOf(checker: Declared, judgement: BuiltInJudgement, experi
 const withoutPeriod = (text: string): string => text.replace(/\.$/, "");
 
 /** Returns `coverage` as the evidence for a checker that declares no properties. */
-const coverageAsEvidence = ({ name }: Declared, { coverage }: BuiltInJudgement): Record<string, string> => ({
+const coverageAsEvidence = ({ name }: CheckerDeclaration, { coverage }: BuiltInJudgement): Record<string, string> => ({
   [name]: coverage || "the checker reported no violation",
 });
 
-function requireDeclaredProperties(checker: Declared, judgement: BuiltInJudgement): void {
+function requireDeclaredProperties(checker: CheckerDeclaration, judgement: BuiltInJudgement): void {
   const { held = {}, notChecked = {}, notApplicable = [], unknown = [] } = judgement;
   const doubted = unknown.flatMap(({ property }) => property ?? []);
   const named = [...Object.keys(held), ...Object.keys(notChecked), ...notApplicable, ...doubted];
-  const stray = named.find((name) => !Object.hasOwn(propertiesOf(checker), name));
-  if (stray !== undefined) throw new Error(`judge returned the property ${stray}, which is not in its \`properties\``);
+  const undeclared = named.find((name) => !Object.hasOwn(propertiesOf(checker), name));
+  if (undeclared !== undefined) throw new Error(`judge returned the property ${undeclared}, which is not in its \`properties\``);
 }
 
 function judgeViolation(
   violation: Violation,
-  checker: Declared,
+  checker: CheckerDeclaration,
   { metrics }: BuiltInJudgement,
   { objectives, waive = [] }: Requirements,
 ): JudgedViolation {

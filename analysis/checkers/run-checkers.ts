@@ -6,7 +6,7 @@ import { systemOf } from "../../schema/systems/index.ts";
 import type { CheckerOutcome, MeasuredRun } from "../measured-run.ts";
 import { LoggedOperation } from "../results/events.ts";
 import type { BuiltInJudgement } from "./judgement.ts";
-import { outcomeOf } from "./properties.ts";
+import { evaluateChecker } from "./properties.ts";
 import type { AnalyzedRun, JudgingChecker, RecordedOperation } from "./recorded-run.ts";
 import { observationStorages } from "./stored-observations.ts";
 
@@ -20,26 +20,26 @@ export async function runCheckers(run: MeasuredRun): Promise<CheckerOutcome[]> {
     const checker = allCheckers().find((one) => one.name === name);
     try {
       if (checker === undefined) throw new Error("orrery.config.ts does not list it");
-      const judgement = await judgeWith(checker as JudgingChecker, run);
-      if (judgement !== undefined) results.push(outcomeOf(checker, judgement, run.experiment));
+      const judgement = await runChecker(checker as JudgingChecker, run);
+      if (judgement !== undefined) results.push(evaluateChecker(checker, judgement, run.experiment));
     } catch (error) {
       const text = `the checker ${name} could not judge the run: ${messageOf(error).replace(/\.$/, "")}.`;
       const fix = "Fix the checker. To judge this run again, delete its summary.json and run `orrery report`.";
       const judgement = { metrics: {}, unknown: [{ text, fix }], coverage: "", section: () => null };
-      results.push(outcomeOf(checker ?? { name, title: name, metrics: {} }, judgement, run.experiment));
+      results.push(evaluateChecker(checker ?? { name, title: name, metrics: {} }, judgement, run.experiment));
     }
   }
   return results;
 }
 
-const doubt = z.strictObject({
+const evidenceGapSchema = z.strictObject({
   text: z.string(),
   fix: z.string(),
   property: z.string().optional(),
   machine: z.literal(true).optional(),
   check: z.string().optional(),
 });
-const doubts = z.array(doubt).optional();
+const evidenceGapsSchema = z.array(evidenceGapSchema).optional();
 const textsByProperty = z.record(z.string(), z.string().min(1)).optional();
 /** Unknown keys are rejected, because a misspelled `violations` would otherwise pass the run. */
 const judgementSchema = z.strictObject({
@@ -59,15 +59,15 @@ const judgementSchema = z.strictObject({
       }),
     )
     .optional(),
-  unknown: doubts,
-  warnings: doubts,
+  unknown: evidenceGapsSchema,
+  warnings: evidenceGapsSchema,
   coverage: z.string(),
   text: z.string().optional(),
   tables: z.array(textTableSchema).optional(),
   section: z.function().optional(),
 });
 
-async function judgeWith(checker: JudgingChecker, run: MeasuredRun): Promise<BuiltInJudgement | undefined> {
+async function runChecker(checker: JudgingChecker, run: MeasuredRun): Promise<BuiltInJudgement | undefined> {
   const observations = run.workers.map((worker) => worker.observations[checker.name]);
   const analyzed: AnalyzedRun = {
     ...run,
@@ -82,8 +82,8 @@ async function judgeWith(checker: JudgingChecker, run: MeasuredRun): Promise<Bui
   const { error } = judgementSchema.safeParse(judgement);
   if (error !== undefined)
     throw new Error(`judge returned an invalid result: ${z.prettifyError(error).replaceAll(/\s+/g, " ")}`);
-  const stray = Object.keys(judgement?.metrics ?? {}).find((name) => !Object.hasOwn(checker.metrics, name));
-  if (stray !== undefined) throw new Error(`judge returned the metric ${stray}, which is not in its \`metrics\``);
+  const undeclared = Object.keys(judgement?.metrics ?? {}).find((name) => !Object.hasOwn(checker.metrics, name));
+  if (undeclared !== undefined) throw new Error(`judge returned the metric ${undeclared}, which is not in its \`metrics\``);
   return judgement;
 }
 
@@ -133,7 +133,7 @@ export function withViolations(
 }
 
 /** Returns the checker's entry in summary.json. */
-export const resultOf = ({ checker, judgement: { text, tables = [] }, violations }: CheckerOutcome): CheckerResult => ({
+export const toCheckerResult = ({ checker, judgement: { text, tables = [] }, violations }: CheckerOutcome): CheckerResult => ({
   name: checker.name,
   title: checker.title,
   ...(text !== undefined && { text }),

@@ -1,15 +1,15 @@
 import type { Reason } from "../../schema/results/summary.ts";
-import type { Protocol } from "../measured-run.ts";
+import type { RunExecution } from "../measured-run.ts";
 
 /** A problem that a validity check found. A failure makes the run invalid; a warning does not. */
-export type Finding = Omit<Reason, "check"> & { readonly check?: string; readonly severity: "failure" | "warning" };
+export type CheckFinding = Omit<Reason, "check"> & { readonly check?: string; readonly severity: "failure" | "warning" };
 
 /** Collects the findings of a validity check. */
-export class Findings {
-  readonly all: Finding[] = [];
+export class CheckFindings {
+  readonly all: CheckFinding[] = [];
 
   /** @param about `machine` if the cause is that the machine or the drivers on it were too slow */
-  add(severity: Finding["severity"], text: string, fix: string, about?: "machine"): void {
+  add(severity: CheckFinding["severity"], text: string, fix: string, about?: "machine"): void {
     this.all.push({ severity, text, fix, ...(about && { machine: true }) });
   }
 
@@ -28,4 +28,4 @@ export class Findings {
  * @returns A summary of the measured values, which the report shows if there are no findings. Null if the check does
  * not apply.
  */
-export type Check<Run extends Protocol> = (run: Run, found: Findings) => string | null;
+export type ValidityCheck<Run extends RunExecution> = (run: Run, found: CheckFindings) => string | null;

@@ -1,12 +1,12 @@
 import type { WorkerResult } from "../../schema/results/run-files.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import type { WholeRun } from "../measured-run.ts";
+import type { CompleteRun } from "../measured-run.ts";
 import { formatCount, formatMs } from "../report/format.ts";
-import { eachOperation } from "../results/events.ts";
+import { forEachOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
-import type { Check, Findings } from "./check.ts";
+import type { ValidityCheck, CheckFindings } from "./check.ts";
 import { reasons } from "./reasons.ts";
-import { thresholds } from "./thresholds.ts";
+import { validityThresholds } from "./thresholds.ts";
 
 const fixes = reasons.clock;
 
@@ -14,14 +14,14 @@ const fixes = reasons.clock;
  * Checks that the clocks agree, that every worker followed the planned phases, and that the event log has no impossible
  * timestamps.
  */
-export const clockCheck: Check<WholeRun> = (run, found) => {
+export const clockCheck: ValidityCheck<CompleteRun> = (run, found) => {
   const { workers, spec, startAtMs } = run;
-  const resolution = resolutionOf(run);
+  const resolution = driftLimitOf(run);
   for (const worker of workers) {
     checkRoundTrip(worker, found);
-    checkMovement(worker, resolution, found);
+    checkDrift(worker, resolution, found);
     checkPhases(worker, spec, startAtMs, found);
-    checkTimes(worker, spec, startAtMs, found);
+    checkEventTimestamps(worker, spec, startAtMs, found);
   }
   const worst = Math.max(0, ...workers.map(({ result }) => result.clock.roundTripMs));
   const drifts = workers.flatMap(({ result }) => clockDriftMs(result) ?? []);
@@ -30,10 +30,10 @@ export const clockCheck: Check<WholeRun> = (run, found) => {
   return `Every worker's clock offset is known to within ${formatMs(worst / 2)}${drift}.`;
 };
 
-function checkRoundTrip({ index, result }: WorkerData, found: Findings): void {
+function checkRoundTrip({ index, result }: WorkerData, found: CheckFindings): void {
   const { roundTripMs } = result.clock;
-  if (roundTripMs > thresholds.clockRoundTripWarnMs) {
-    const severity = roundTripMs > thresholds.clockRoundTripMs ? "failure" : "warning";
+  if (roundTripMs > validityThresholds.clockRoundTripWarnMs) {
+    const severity = roundTripMs > validityThresholds.clockRoundTripMs ? "failure" : "warning";
     found.add(
       severity,
       `worker ${index}'s clock offset is only known to within ${formatMs(roundTripMs / 2)}.`,
@@ -46,10 +46,10 @@ function checkRoundTrip({ index, result }: WorkerData, found: Findings): void {
  * Returns the largest clock drift that the objectives tolerate, in milliseconds, and a text that explains the effect of
  * exceeding it.
  */
-function resolutionOf({ objectives }: WholeRun): { readonly limitMs: number; readonly judged: string } {
+function driftLimitOf({ objectives }: CompleteRun): { readonly limitMs: number; readonly judged: string } {
   const bounds = objectives.flatMap(({ metric, max }) => (metric === "failover" && max !== undefined ? max : []));
-  const limitMs = Math.min(thresholds.clockMovedMs, ...bounds.map((bound) => bound * thresholds.clockShareOfBound));
-  return limitMs < thresholds.clockMovedMs
+  const limitMs = Math.min(validityThresholds.clockMovedMs, ...bounds.map((bound) => bound * validityThresholds.clockShareOfBound));
+  return limitMs < validityThresholds.clockMovedMs
     ? {
         limitMs,
         judged: `failover cannot be timed precisely enough for its objective of ${formatMs(Math.min(...bounds))}`,
@@ -69,10 +69,10 @@ export function clockDriftMs({ clock }: WorkerResult): number | null {
  * Reports a clock that drifted from the conductor's by more than the measurement uncertainty, or that was stepped
  * during the run.
  */
-function checkMovement(
+function checkDrift(
   { index, result }: WorkerData,
-  { limitMs, judged }: ReturnType<typeof resolutionOf>,
-  found: Findings,
+  { limitMs, judged }: ReturnType<typeof driftLimitOf>,
+  found: CheckFindings,
 ): void {
   const { clock, node } = result;
   const drift = clockDriftMs(result);
@@ -80,47 +80,47 @@ function checkMovement(
     const text = `worker ${index}'s clock was only compared before the run, so its drift is unknown.`;
     found.warning(text, fixes.unanswered);
   } else {
-    const doubtMs = (clock.roundTripMs + (clock.end?.roundTripMs ?? 0)) / 2;
-    const provenMs = Math.abs(drift) - doubtMs;
-    const text = `worker ${index}'s clock (${node}) drifted ${formatMs(Math.abs(drift))} ± ${formatMs(doubtMs)} against the conductor's during the run`;
+    const uncertaintyMs = (clock.roundTripMs + (clock.end?.roundTripMs ?? 0)) / 2;
+    const provenMs = Math.abs(drift) - uncertaintyMs;
+    const text = `worker ${index}'s clock (${node}) drifted ${formatMs(Math.abs(drift))} ± ${formatMs(uncertaintyMs)} against the conductor's during the run`;
     if (provenMs > limitMs) {
       found.failure(`${text}: ${judged}.`, fixes.steady);
-    } else if (provenMs > thresholds.clockRoundTripWarnMs / 2) {
+    } else if (provenMs > validityThresholds.clockRoundTripWarnMs / 2) {
       found.warning(`${text}.`, fixes.steady);
     }
   }
   const stepMs = Math.abs(clock.wallStepMs ?? 0);
-  if (stepMs > thresholds.clockMovedMs) {
+  if (stepMs > validityThresholds.clockMovedMs) {
     const text = `the wall clock of ${node} was set by ${formatMs(stepMs)} during the run, or the machine slept: timestamps from before and after are not comparable.`;
     found.failure(text, fixes.steady);
   }
 }
 
-function checkPhases({ index, result }: WorkerData, spec: RunSpec, startAtMs: number, found: Findings): void {
-  const besideMs = result.startAtMs - startAtMs;
-  if (Math.abs(besideMs) > thresholds.clockSlackMs) {
-    found.failure(`worker ${index} started ${formatMs(besideMs)} off the shared start time.`, fixes.again);
+function checkPhases({ index, result }: WorkerData, spec: RunSpec, startAtMs: number, found: CheckFindings): void {
+  const startOffsetMs = result.startAtMs - startAtMs;
+  if (Math.abs(startOffsetMs) > validityThresholds.clockSlackMs) {
+    found.failure(`worker ${index} started ${formatMs(startOffsetMs)} off the shared start time.`, fixes.again);
     return;
   }
   const measure = result.phases.find(({ name }) => name === "measure");
   const fromMs = spec.phases.warmupMs;
   const toMs = fromMs + spec.phases.measureMs;
   const isOff = (atMs: number | undefined, plannedMs: number): boolean =>
-    atMs === undefined || Math.abs(atMs - plannedMs) > thresholds.phaseSlackMs;
+    atMs === undefined || Math.abs(atMs - plannedMs) > validityThresholds.phaseSlackMs;
   if (isOff(measure?.startMs, fromMs) || isOff(measure?.endMs, toMs)) {
     const measured = measure === undefined ? "not at all" : `from ${measure.startMs} to ${measure.endMs} ms`;
     found.failure(`worker ${index} measured ${measured}; planned was ${fromMs} to ${toMs} ms.`, fixes.again);
   }
 }
 
-function checkTimes(worker: WorkerData, spec: RunSpec, startAtMs: number, found: Findings): void {
-  const slackUs = thresholds.clockSlackMs * 1000;
+function checkEventTimestamps(worker: WorkerData, spec: RunSpec, startAtMs: number, found: CheckFindings): void {
+  const slackUs = validityThresholds.clockSlackMs * 1000;
   const startUs = startAtMs * 1000;
   const measureUs = startUs + spec.phases.warmupMs * 1000;
   const endUs = measureUs + spec.phases.measureMs * 1000;
-  const latestUs = endUs + (spec.timeoutMs + spec.phases.cooldownMs + thresholds.lateAnswerSlackMs) * 1000;
+  const latestUs = endUs + (spec.timeoutMs + spec.phases.cooldownMs + validityThresholds.lateAnswerSlackMs) * 1000;
   let impossible = 0;
-  eachOperation([worker], ({ measured, intendedUs, sentUs, completedUs }) => {
+  forEachOperation([worker], ({ measured, intendedUs, sentUs, completedUs }) => {
     const inPhase = measured
       ? intendedUs >= measureUs - slackUs && intendedUs <= endUs + slackUs
       : intendedUs >= startUs - slackUs && intendedUs <= measureUs + slackUs;

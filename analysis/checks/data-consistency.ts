@@ -1,27 +1,27 @@
 import { parseMetric } from "../../schema/objectives/metrics.ts";
 import {
-  failoverNeeds,
+  failoverRequirements,
   minBeyondPercentile,
   operationsNeeded,
-  servedOperations,
+  failoverOperations,
 } from "../../schema/objectives/sample-requirements.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { WholeRun } from "../measured-run.ts";
+import type { CompleteRun } from "../measured-run.ts";
 import { decodeHistogram, percentilesMs } from "../metrics/histogram.ts";
-import { measuredOperations } from "../metrics/measured-operations.ts";
-import { failedOf } from "../metrics/merge-workers.ts";
-import { Numbers, nearestRank } from "../metrics/numbers.ts";
+import { visitMeasuredOperations } from "../metrics/measured-operations.ts";
+import { failureCountOf } from "../metrics/merge-workers.ts";
+import { FloatList, nearestRank } from "../metrics/numbers.ts";
 import { faultName, formatCount, formatMs, plural } from "../report/format.ts";
-import { eachOperation, type LoggedOperation } from "../results/events.ts";
+import { forEachOperation, type LoggedOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
-import type { Check, Findings } from "./check.ts";
+import type { ValidityCheck, CheckFindings } from "./check.ts";
 import { reasons } from "./reasons.ts";
-import { thresholds } from "./thresholds.ts";
+import { validityThresholds } from "./thresholds.ts";
 
 /**
  * Checks that the three independent records of the operations agree: the counters, the histograms and the event log.
  */
-export const agreementCheck: Check<WholeRun> = ({ workers }, found) => {
+export const eventConsistencyCheck: ValidityCheck<CompleteRun> = ({ workers }, found) => {
   for (const worker of workers) {
     const names = new Set([...Object.keys(worker.result.operations), ...worker.events.operations]);
     for (const name of names) compareRecords(worker, name, found);
@@ -30,7 +30,7 @@ export const agreementCheck: Check<WholeRun> = ({ workers }, found) => {
   return `${formatCount(rows)} events agree with the counters and the histograms.`;
 };
 
-function compareRecords(worker: WorkerData, name: string, found: Findings): void {
+function compareRecords(worker: WorkerData, name: string, found: CheckFindings): void {
   const counted = worker.result.operations[name];
   const { report } = reasons["events-disagree"];
   const differ = (text: string): void => found.failure(`worker ${worker.index}, ${name}: ${text}.`, report);
@@ -45,7 +45,7 @@ function compareRecords(worker: WorkerData, name: string, found: Findings): void
     }
     return counter === other;
   };
-  const answered = counted.succeeded + failedOf(counted);
+  const answered = counted.succeeded + failureCountOf(counted);
   compare("operations offered", counted.offered, counted.sent + counted.dropped);
   compare("operations sent", counted.sent, latenciesUs.length);
   compare("operations answered", answered, latenciesUs.length);
@@ -66,7 +66,7 @@ function compareRecords(worker: WorkerData, name: string, found: Findings): void
   const exact = (nearestRank(latenciesUs, 0.99) ?? 0) / 1000;
   const recorded = percentilesMs(latency)?.p99 ?? 0;
   // The tolerance is 1 µs of rounding on each side, plus the width of a histogram bucket.
-  if (!agree.includes(false) && Math.abs(recorded - exact) > 0.002 + exact * thresholds.histogramResolution) {
+  if (!agree.includes(false) && Math.abs(recorded - exact) > 0.002 + exact * validityThresholds.histogramResolution) {
     differ(`p99 is ${formatMs(recorded)} by the histogram, ${formatMs(exact)} by the events`);
   }
 }
@@ -74,7 +74,7 @@ function compareRecords(worker: WorkerData, name: string, found: Findings): void
 /** Counts all events of an operation, and returns the outcomes and latencies of those in the measure phase. */
 function measuredEvents(worker: WorkerData, name: string) {
   const outcomes = new Map<string, number>();
-  const latenciesUs = new Numbers();
+  const latenciesUs = new FloatList();
   let succeeded = 0;
   let logged = 0;
   const count = (one: LoggedOperation): void => {
@@ -84,12 +84,12 @@ function measuredEvents(worker: WorkerData, name: string) {
     if (one.ok) succeeded += 1;
     else outcomes.set(one.outcome, (outcomes.get(one.outcome) ?? 0) + 1);
   };
-  eachOperation([worker], count, [name]);
+  forEachOperation([worker], count, [name]);
   return { outcomes: new Map([["ok", succeeded], ...outcomes]), latenciesUs: latenciesUs.all, logged };
 }
 
 /** Checks that there are enough samples above every percentile that has an objective. */
-export const sampleCheck: Check<WholeRun> = (run, found) => {
+export const sampleSizeCheck: ValidityCheck<CompleteRun> = (run, found) => {
   const { serve, more } = reasons["too-few-operations"];
   const all = [...run.totals.values()].reduce((sum, operation) => sum + operation.latency.totalCount, 0);
   if (all === 0) found.failure("no operation was answered in the measure phase.", serve);
@@ -100,7 +100,7 @@ export const sampleCheck: Check<WholeRun> = (run, found) => {
       continue; // Checkers verify the sample size of their percentiles themselves.
     }
     const needed = operationsNeeded(wanted.percentile);
-    const count = measuredOperations(run, wanted);
+    const count = visitMeasuredOperations(run, wanted);
     if (count < needed) {
       const text = `the objective on ${metric} is based on ${plural(count, "operation")}; it needs ${formatCount(needed)}, so that ${minBeyondPercentile} lie beyond it.`;
       found.failure(text, more);
@@ -113,7 +113,7 @@ export const sampleCheck: Check<WholeRun> = (run, found) => {
  * Checks that an outage as short as the failover objective is distinguishable from the latency noise of the healthy
  * network.
  */
-export const failoverCheck: Check<WholeRun> = (run, found) => {
+export const failoverCheck: ValidityCheck<CompleteRun> = (run, found) => {
   const { failovers } = run;
   if (failovers.length === 0) {
     return null;
@@ -123,12 +123,12 @@ export const failoverCheck: Check<WholeRun> = (run, found) => {
   const bounds = judged.flatMap(({ max }) => max ?? []);
   const strictest = Math.min(...bounds);
   const coarsest = Math.max(0, ...failovers.map((failover) => failover.thresholdMs ?? 0));
-  const gapMs = writeGapMs(run);
+  const gapMs = meanWriteIntervalMs(run);
   if (failovers.some(({ state }) => state === "unknown")) {
     const text = "failover is unknown: too few writes preceded the fault to establish normal latency.";
     found.add(judged.length > 0 ? "failure" : "warning", text, later);
   }
-  if (bounds.length > 0) checkWatched(run, strictest, gapMs, found);
+  if (bounds.length > 0) checkTimeAfterFaults(run, strictest, gapMs, found);
   // Failover is accurate to one write interval, so a value that exceeds the bound by more than one interval is a
   // definite miss.
   const { failover = Number.POSITIVE_INFINITY } = run.metrics;
@@ -147,8 +147,8 @@ export const failoverCheck: Check<WholeRun> = (run, found) => {
  * Returns the mean interval between scheduled writes in the measure phase, which is the resolution of the failover
  * time.
  */
-function writeGapMs({ spec, experiment, totals }: WholeRun): number {
-  const names = servedOperations([...totals.keys()], systemOf(experiment.network).writes);
+function meanWriteIntervalMs({ spec, experiment, totals }: CompleteRun): number {
+  const names = failoverOperations([...totals.keys()], systemOf(experiment.network).writes);
   const due = names.reduce((sum, name) => sum + (totals.get(name)?.offered ?? 0), 0);
   return spec.phases.measureMs / Math.max(1, due);
 }
@@ -157,16 +157,16 @@ function writeGapMs({ spec, experiment, totals }: WholeRun): number {
  * Reports faults that started too close to the end of the run to show whether they disrupted writes, or whether writes
  * recovered in time.
  */
-function checkWatched(
-  { conductor, failovers, measureFromMs, spec }: WholeRun,
+function checkTimeAfterFaults(
+  { conductor, failovers, measureFromMs, spec }: CompleteRun,
   boundMs: number,
   gapMs: number,
-  found: Findings,
+  found: CheckFindings,
 ): void {
   const endMs = measureFromMs + spec.phases.measureMs;
   for (const [position, { index, kind, actedAtMs }] of conductor.faults.entries()) {
     const state = failovers[position]?.state;
-    const neededMs = state === "not-recovered" ? boundMs + gapMs : state === "none" ? failoverNeeds.onsetMs : 0;
+    const neededMs = state === "not-recovered" ? boundMs + gapMs : state === "none" ? failoverRequirements.onsetMs : 0;
     const watchedMs = endMs - (actedAtMs ?? endMs);
     if (watchedMs < neededMs) {
       const text = `the measure phase ended ${formatMs(watchedMs)} after ${faultName({ index, kind })}, too soon to say whether failover takes at most ${formatMs(boundMs)}.`;

@@ -2,16 +2,16 @@ import type { PercentileName } from "../../schema/objectives/metric-names.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import { scheduleOf } from "../../schema/workload/schedule.ts";
-import type { WholeRun } from "../measured-run.ts";
+import type { CompleteRun } from "../measured-run.ts";
 import { byPercentile, mergeHistograms, percentilesMs } from "../metrics/histogram.ts";
-import { latencyMetric } from "../metrics/measured-operations.ts";
-import { Numbers, nearestRank } from "../metrics/numbers.ts";
+import { parseLatencyMetric } from "../metrics/measured-operations.ts";
+import { FloatList, nearestRank } from "../metrics/numbers.ts";
 import { formatCount, formatMs, formatRatio } from "../report/format.ts";
-import { eachOperation } from "../results/events.ts";
+import { forEachOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
-import type { Check, Findings } from "./check.ts";
+import type { ValidityCheck, CheckFindings } from "./check.ts";
 import { reasons } from "./reasons.ts";
-import { thresholds } from "./thresholds.ts";
+import { validityThresholds } from "./thresholds.ts";
 
 const { relieve, tooSlow } = reasons["driver-saturated"];
 
@@ -19,21 +19,21 @@ const { relieve, tooSlow } = reasons["driver-saturated"];
  * Checks that the load was offered as planned, and that the latencies come from the network rather than from the
  * driver.
  */
-export const saturationCheck: Check<WholeRun> = (run, found) => {
+export const saturationCheck: ValidityCheck<CompleteRun> = (run, found) => {
   const { spec, workers, totals } = run;
   const all = [...totals.values()];
   const offered = all.reduce((sum, operation) => sum + operation.offered, 0);
   const sent = all.reduce((sum, operation) => sum + operation.sent, 0);
   const dropped = all.reduce((sum, operation) => sum + operation.dropped, 0);
-  checkOffered(spec, offered, found);
+  checkOfferedLoad(spec, offered, found);
   if (dropped > 0) {
     const text = `${formatCount(dropped)} of ${formatCount(offered)} operations were never sent: too many were in flight.`;
     found.failure(text, tooSlow);
-  } else if (offered > 0 && sent / offered < thresholds.minOfferedShare) {
+  } else if (offered > 0 && sent / offered < validityThresholds.minOfferedShare) {
     found.failure(`only ${formatRatio(sent / offered)} of the operations due were sent.`, relieve);
   }
-  const late = workers.map((worker) => ({ worker, byMs: latenessOf(worker) }));
-  for (const { worker, byMs } of late) checkOwnDelay(worker, byMs, run, found);
+  const late = workers.map((worker) => ({ worker, byMs: sendDelaysMs(worker) }));
+  for (const { worker, byMs } of late) checkDriverDelay(worker, byMs, run, found);
   const lateness = Math.max(0, ...late.map(({ byMs }) => nearestRank(byMs, 0.99) ?? 0));
   return `${formatRatio(offered === 0 ? 0 : sent / offered)} of ${formatCount(offered)} operations due were sent, 99 % of them within ${formatMs(lateness)} of their due time.`;
 };
@@ -42,7 +42,7 @@ export const saturationCheck: Check<WholeRun> = (run, found) => {
  * Checks the offered load of an open-model run. Fewer operations than planned mean that the driver fell behind its
  * schedule.
  */
-function checkOffered(spec: RunSpec, offered: number, found: Findings): void {
+function checkOfferedLoad(spec: RunSpec, offered: number, found: CheckFindings): void {
   if (spec.arrival.kind !== "open") {
     return;
   }
@@ -51,10 +51,10 @@ function checkOffered(spec: RunSpec, offered: number, found: Findings): void {
     warmupMs,
     warmupMs + measureMs,
   );
-  const byChance = spec.arrival.process === "poisson" ? thresholds.poissonSigmas * Math.sqrt(planned) : 0;
+  const byChance = spec.arrival.process === "poisson" ? validityThresholds.poissonSigmas * Math.sqrt(planned) : 0;
   // Each worker's count can be off by one operation at the phase boundaries.
-  const least = planned * thresholds.minOfferedShare - byChance - spec.workers;
-  const most = planned / thresholds.minOfferedShare + byChance + spec.workers;
+  const least = planned * validityThresholds.minOfferedShare - byChance - spec.workers;
+  const most = planned / validityThresholds.minOfferedShare + byChance + spec.workers;
   if (offered < least || offered > most) {
     const text = `${formatCount(offered)} operations were offered where the rate plans ${formatCount(planned)}.`;
     found.failure(text, relieve, offered < least ? "machine" : undefined);
@@ -62,9 +62,9 @@ function checkOffered(spec: RunSpec, offered: number, found: Findings): void {
 }
 
 /** Returns the actual minus the scheduled send time of each operation in the measure phase, in milliseconds. */
-function latenessOf(worker: WorkerData): Float64Array {
-  const late = new Numbers();
-  eachOperation([worker], ({ measured, intendedUs, sentUs }) => {
+function sendDelaysMs(worker: WorkerData): Float64Array {
+  const late = new FloatList();
+  forEachOperation([worker], ({ measured, intendedUs, sentUs }) => {
     if (measured) {
       late.push((sentUs - intendedUs) / 1000);
     }
@@ -78,7 +78,7 @@ function latenessOf(worker: WorkerData): Float64Array {
  * warning. If one is missed, the delay may be the cause, so the run is invalid. A delay of more than half the median
  * latency always invalidates the run, because the driver did not offer the configured load.
  */
-function checkOwnDelay(worker: WorkerData, lateByMs: Float64Array, run: WholeRun, found: Findings): void {
+function checkDriverDelay(worker: WorkerData, lateByMs: Float64Array, run: CompleteRun, found: CheckFindings): void {
   const operations = Object.values(worker.result.operations);
   const latency = percentilesMs(mergeHistograms(operations.map((operation) => operation.latency)));
   if (latency === null) {
@@ -90,12 +90,12 @@ function checkOwnDelay(worker: WorkerData, lateByMs: Float64Array, run: WholeRun
   const delayMs = isOpen
     ? byPercentile((name) => nearestRank(lateByMs, quantiles[name]) ?? 0)
     : { p50, p90: p99, p95: p99, p99, p999: max, max };
-  const limitMs = isOpen ? thresholds.latenessMs : thresholds.eventLoopDelayMs;
+  const limitMs = isOpen ? validityThresholds.latenessMs : validityThresholds.eventLoopDelayMs;
   const what = isOpen ? "sent operations late by" : "noticed answers late by up to";
   const share = (percentile: PercentileName): string =>
     `worker ${worker.index} ${what} ${formatMs(delayMs[percentile])} (${percentile}), of a ${percentile} latency of ${formatMs(latency[percentile])}`;
   const excessive = (percentile: PercentileName): boolean =>
-    delayMs[percentile] > limitMs && delayMs[percentile] > thresholds.maxOwnShare * latency[percentile];
+    delayMs[percentile] > limitMs && delayMs[percentile] > validityThresholds.maxOwnShare * latency[percentile];
   const blamed = missedPercentiles(run).filter(({ percentile }) => excessive(percentile));
   if (excessive("p50")) {
     found.failure(`${share("p50")}.`, relieve, "machine");
@@ -109,9 +109,9 @@ function checkOwnDelay(worker: WorkerData, lateByMs: Float64Array, run: WholeRun
 }
 
 /** Returns the latency percentiles whose objective is missed. */
-function missedPercentiles(run: WholeRun): { metric: string; percentile: PercentileName }[] {
+function missedPercentiles(run: CompleteRun): { metric: string; percentile: PercentileName }[] {
   return run.objectives.flatMap(({ metric, max = Number.POSITIVE_INFINITY }) => {
-    const wanted = latencyMetric(metric, run);
+    const wanted = parseLatencyMetric(metric, run);
     return wanted !== undefined && (run.metrics[metric] ?? 0) > max ? [{ metric, percentile: wanted.percentile }] : [];
   });
 }
@@ -120,26 +120,26 @@ function missedPercentiles(run: WholeRun): { metric: string; percentile: Percent
  * Warns if a driver is close to its resource limits. It never fails a run, because `saturationCheck` measures the
  * actual consequences.
  */
-export const busyCheck: Check<WholeRun> = ({ spec, workers }, found) => {
+export const driverHeadroomCheck: ValidityCheck<CompleteRun> = ({ spec, workers }, found) => {
   const { measureMs } = spec.phases;
   for (const { index, result } of workers) {
     const { cpu, eventLoopDelayMs, maxInFlight, inFlightLimit = Number.POSITIVE_INFINITY } = result.health;
     const { usedSeconds = 0, throttledSeconds = 0, limitCores = null } = cpu ?? {};
-    if (eventLoopDelayMs.p99 > thresholds.eventLoopDelayMs) {
+    if (eventLoopDelayMs.p99 > validityThresholds.eventLoopDelayMs) {
       const text = `worker ${index}'s event loop was delayed by ${formatMs(eventLoopDelayMs.p99)} (p99).`;
       found.warning(text, relieve, "machine");
     }
     const used = limitCores === null ? 0 : (1000 * usedSeconds) / (limitCores * measureMs);
-    if (used > thresholds.maxCpuShare) {
+    if (used > validityThresholds.maxCpuShare) {
       const text = `worker ${index} used ${formatRatio(used)} of its limit of ${limitCores} CPU cores in the measure phase.`;
       found.warning(text, relieve, "machine");
     }
-    if (spec.arrival.kind === "open" && maxInFlight > thresholds.maxInFlightShare * inFlightLimit) {
+    if (spec.arrival.kind === "open" && maxInFlight > validityThresholds.maxInFlightShare * inFlightLimit) {
       const text = `worker ${index} had ${formatCount(maxInFlight)} operations in flight, of ${formatCount(inFlightLimit)} it allows; beyond that it drops them.`;
       found.warning(text, relieve);
     }
     const throttled = (1000 * throttledSeconds) / measureMs;
-    if (throttled > thresholds.maxThrottledShare) {
+    if (throttled > validityThresholds.maxThrottledShare) {
       const text = `worker ${index} was throttled for ${formatRatio(throttled)} of the measure phase.`;
       found.warning(text, relieve, "machine");
     }

@@ -1,8 +1,8 @@
-import { nameSome } from "../../schema/errors.ts";
-import { countOfTarget, faultTraits } from "../../schema/faults/faults.ts";
+import { formatNameList } from "../../schema/errors.ts";
+import { targetMemberCount, faultTraits } from "../../schema/faults/faults.ts";
 import { isBlockEvent } from "../../schema/faults/timing.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
-import { isPlace } from "../../schema/placement/zones.ts";
+import { isTopologySelector } from "../../schema/placement/zones.ts";
 import type {
   FaultEvidence,
   PlannedFault,
@@ -10,16 +10,16 @@ import type {
   PlannedMemberFault,
   PlannedUpgrade,
 } from "../../schema/run/spec.ts";
-import type { Protocol } from "../measured-run.ts";
-import { faultName, formatMs, meantText, plural } from "../report/format.ts";
-import type { Check, Findings } from "./check.ts";
+import type { RunExecution } from "../measured-run.ts";
+import { faultName, formatMs, faultTargetText, plural } from "../report/format.ts";
+import type { ValidityCheck, CheckFindings } from "./check.ts";
 import { reasons } from "./reasons.ts";
-import { thresholds } from "./thresholds.ts";
+import { validityThresholds } from "./thresholds.ts";
 
 const fixes = reasons.faults;
 
 /** Checks that every planned fault was applied to its target at the planned time. */
-export const faultsCheck: Check<Protocol> = ({ spec, conductor }, found) => {
+export const faultsCheck: ValidityCheck<RunExecution> = ({ spec, conductor }, found) => {
   if (spec.faults.length === 0) {
     return null;
   }
@@ -34,7 +34,7 @@ export const faultsCheck: Check<Protocol> = ({ spec, conductor }, found) => {
   return `${plural(spec.faults.length, "fault")} proved applied, at most ${formatMs(Math.max(0, ...delays))} after the planned time.`;
 };
 
-function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: Protocol, found: Findings): void {
+function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExecution, found: CheckFindings): void {
   const name = faultName(planned);
   const { actedAtMs } = evidence;
   const { warmupMs, measureMs } = run.spec.phases;
@@ -53,7 +53,7 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: Protoco
   } else if ("program" in planned) {
     checkVersions(planned, evidence, run, found);
   } else if ("request" in planned) {
-    const wanted = countOfTarget(targetOf(planned, evidence));
+    const wanted = targetMemberCount(targetOf(planned, evidence));
     const ok = evidence.answers?.filter((one) => one.ok).length ?? 0;
     if (ok !== wanted) found.failure(`${name} targeted ${plural(wanted, "pod")}, but succeeded at ${ok}.`, fixes.look);
   } else if ("target" in planned) {
@@ -62,41 +62,41 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: Protoco
     else checkDuration(planned, evidence, found);
   }
   if (isBlockEvent(planned.when)) checkHeight(evidence, found);
-  if (isUnforeseen(planned)) checkCollisions(evidence, run, found);
+  if (isResolvedAtRunTime(planned)) checkCollisions(evidence, run, found);
   const delayMs = actedAtMs - evidence.plannedAtMs;
   if (actedAtMs >= measureFromMs + measureMs || actedAtMs < startAtMs) {
     found.failure(`${name} acted outside the measure phase, so its effect was not measured.`, fixes.look);
-  } else if (delayMs > thresholds.faultDelayMs) {
+  } else if (delayMs > validityThresholds.faultDelayMs) {
     found.warning(`${name} acted ${formatMs(delayMs)} after the planned time.`, fixes.late);
   }
 }
 
 /** Returns the target of a fault. The members on a node or in a zone are known only after the fault is injected. */
 const targetOf = ({ target }: Pick<PlannedMemberFault, "target">, evidence: FaultEvidence) =>
-  isPlace(target) ? (evidence.target ?? target) : target;
+  isTopologySelector(target) ? (evidence.target ?? target) : target;
 
 /**
  * Returns true if a fault's start time or members are determined at run time, so validation could not rule out an
  * overlap with another fault.
  */
-const isUnforeseen = (fault: PlannedFault): boolean =>
-  isBlockEvent(fault.when) || ("target" in fault && isPlace(fault.target));
+const isResolvedAtRunTime = (fault: PlannedFault): boolean =>
+  isBlockEvent(fault.when) || ("target" in fault && isTopologySelector(fault.target));
 
 /** Checks that a fault started within one block of its height. */
-function checkHeight(fault: FaultEvidence, found: Findings): void {
+function checkHeight(fault: FaultEvidence, found: CheckFindings): void {
   const name = faultName(fault);
   const { wanted = 0, seen = null } = fault.height ?? {};
   if (seen === null || seen < wanted) found.failure(`${name} has no evidence that its height was reached.`, fixes.look);
   else if (seen > wanted + 1) found.warning(`${name} acted at height ${seen} instead of ${wanted}.`, fixes.heightLate);
 }
 
-function checkCollisions(fault: FaultEvidence, { spec, conductor }: Protocol, found: Findings): void {
+function checkCollisions(fault: FaultEvidence, { spec, conductor }: RunExecution, found: CheckFindings): void {
   const name = faultName(fault);
   // These faults report the overlap when they are checked.
-  const later = spec.faults.filter((other) => isUnforeseen(other) && other.index > fault.index);
+  const later = spec.faults.filter((other) => isResolvedAtRunTime(other) && other.index > fault.index);
   for (const other of conductor.faults) {
     if (other.index === fault.index || later.some(({ index }) => index === other.index)) continue;
-    const pod = fault.members.find(({ pod }) => lastsUntil(fault, other, pod) && lastsUntil(other, fault, pod))?.pod;
+    const pod = fault.members.find(({ pod }) => isStillActiveAt(fault, other, pod) && isStillActiveAt(other, fault, pod))?.pod;
     if (pod !== undefined)
       found.failure(`${name} and ${faultName(other)} hit ${pod} at the same time.`, fixes.collided);
   }
@@ -106,19 +106,19 @@ function checkCollisions(fault: FaultEvidence, { spec, conductor }: Protocol, fo
  * Returns true if the first fault affected `pod` and had not ended there when the second fault started. A crash may end
  * a fault.
  */
-const lastsUntil = (one: FaultEvidence, { actedAtMs }: FaultEvidence, pod: string): boolean =>
+const isStillActiveAt = (one: FaultEvidence, { actedAtMs }: FaultEvidence, pod: string): boolean =>
   actedAtMs !== null &&
   faultTraits[one.kind].changes === undefined && // Actions wait for faults, and may overlap them.
   one.members.some((hit) => hit.pod === pod && !hit.endedByCrash && (hit.readyAtMs ?? Infinity) > actedAtMs);
 
 /** Checks that the fault affected links and ended on time. The `links` check verifies the effect on packets. */
-function checkLinks(planned: PlannedLinkFault, evidence: FaultEvidence, found: Findings): void {
+function checkLinks(planned: PlannedLinkFault, evidence: FaultEvidence, found: CheckFindings): void {
   const { actedAtMs, healedAtMs } = evidence;
   const name = faultName(planned);
   const lastedMs = (healedAtMs ?? 0) - (actedAtMs ?? 0);
   if (!linksOf(evidence)?.size) {
     found.failure(`${name}: no link between two members matched the fault.`, fixes.noLinks);
-  } else if (lastedMs - planned.forMs > thresholds.pauseOverrunMs) {
+  } else if (lastedMs - planned.forMs > validityThresholds.pauseOverrunMs) {
     const text = `${name} lasted ${formatMs(lastedMs)} instead of ${formatMs(planned.forMs)}.`;
     found.warning(text, fixes.overran);
   }
@@ -128,8 +128,8 @@ function checkLinks(planned: PlannedLinkFault, evidence: FaultEvidence, found: F
 function checkVersions(
   planned: PlannedUpgrade,
   { members }: FaultEvidence,
-  { conductor }: Protocol,
-  found: Findings,
+  { conductor }: RunExecution,
+  found: CheckFindings,
 ): void {
   const name = faultName(planned);
   const { image } = planned.program;
@@ -145,26 +145,26 @@ function checkVersions(
 }
 
 /** Checks the number, role and ordinals of the affected members. */
-function checkTarget(planned: PlannedMemberFault, evidence: FaultEvidence, found: Findings): void {
+function checkTarget(planned: PlannedMemberFault, evidence: FaultEvidence, found: CheckFindings): void {
   const name = faultName(planned);
   const target = targetOf(planned, evidence);
   const { kind } = planned;
   const { members } = evidence;
-  const wanted = countOfTarget(target);
+  const wanted = targetMemberCount(target);
   const hit = members.filter((member) => member.goneAtMs !== null);
   if (hit.length !== wanted) {
     const text = `${name} targeted ${plural(wanted, "pod")}, but ${hit.length} were observed to be ${faultTraits[kind].state}.`;
     found.failure(text, fixes.look);
   }
-  const meant = "role" in target ? `a ${target.role}` : meantText({ target });
+  const expectedTarget = "role" in target ? `a ${target.role}` : faultTargetText({ target });
   for (const { pod, role, ordinal } of members) {
-    const isMeant = "ordinals" in target ? target.ordinals.includes(ordinal) : "role" in target && role === target.role;
-    if (!isMeant) found.failure(`${name} hit ${pod}, a ${role}, but the target was ${meant}.`, fixes.look);
+    const isTargeted = "ordinals" in target ? target.ordinals.includes(ordinal) : "role" in target && role === target.role;
+    if (!isTargeted) found.failure(`${name} hit ${pod}, a ${role}, but the target was ${expectedTarget}.`, fixes.look);
   }
 }
 
 /** Checks that the affected members restarted after the requested downtime, and that deleted pods were replaced. */
-function checkRestart(planned: PlannedMemberFault, { members }: FaultEvidence, found: Findings): void {
+function checkRestart(planned: PlannedMemberFault, { members }: FaultEvidence, found: CheckFindings): void {
   const name = faultName(planned);
   const { forMs } = planned;
   for (const { pod, uid, replacementUid, down } of members) {
@@ -172,7 +172,7 @@ function checkRestart(planned: PlannedMemberFault, { members }: FaultEvidence, f
       const downMs = down?.fromMs == null || down.untilMs === null ? 0 : down.untilMs - down.fromMs;
       const text = `${name}: ${pod} was kept down for ${formatMs(downMs)} instead of ${formatMs(forMs)}.`;
       if (downMs < forMs) found.failure(text, fixes.look);
-      else if (downMs - forMs > thresholds.downtimeOverrunMs) found.warning(text, fixes.overran);
+      else if (downMs - forMs > validityThresholds.downtimeOverrunMs) found.warning(text, fixes.overran);
     }
     if (replacementUid === uid) found.failure(`${name}: ${pod} was not replaced.`, fixes.look);
   }
@@ -180,17 +180,17 @@ function checkRestart(planned: PlannedMemberFault, { members }: FaultEvidence, f
     goneAtMs !== null && readyAtMs === null ? pod : [],
   );
   if (unready.length > 0) {
-    const text = `${name}: ${nameSome(unready)} ${unready.length === 1 ? "was" : "were"} not ready again before the run ended.`;
+    const text = `${name}: ${formatNameList(unready)} ${unready.length === 1 ? "was" : "were"} not ready again before the run ended.`;
     found.warning(text, fixes.measureLonger);
   }
 }
 
 /** Checks that the fault did not last much longer than requested. `applied` already covers the minimum duration. */
-function checkDuration(planned: PlannedMemberFault, { members, actedAtMs }: FaultEvidence, found: Findings): void {
+function checkDuration(planned: PlannedMemberFault, { members, actedAtMs }: FaultEvidence, found: CheckFindings): void {
   const wantedMs = planned.forMs ?? 0;
   for (const { pod, readyAtMs } of members) {
     const lastedMs = (readyAtMs ?? 0) - (actedAtMs ?? 0);
-    if (readyAtMs !== null && lastedMs - wantedMs > thresholds.pauseOverrunMs) {
+    if (readyAtMs !== null && lastedMs - wantedMs > validityThresholds.pauseOverrunMs) {
       const { state } = faultTraits[planned.kind];
       const text = `${faultName(planned)}: ${pod} was ${state} for ${formatMs(lastedMs)} instead of ${formatMs(wantedMs)}.`;
       found.warning(text, fixes.overran);

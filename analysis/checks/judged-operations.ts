@@ -1,12 +1,12 @@
 import { parseMetric } from "../../schema/objectives/metrics.ts";
 import { judgedOperations } from "../../schema/objectives/sample-requirements.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { WholeRun } from "../measured-run.ts";
-import { measuredOperations } from "../metrics/measured-operations.ts";
-import { whyEmpty } from "../metrics/run-metrics.ts";
+import type { CompleteRun } from "../measured-run.ts";
+import { visitMeasuredOperations } from "../metrics/measured-operations.ts";
+import { emptyMetricReason } from "../metrics/run-metrics.ts";
 import { isMeasured } from "../metrics/system-metrics.ts";
 import { plural } from "../report/format.ts";
-import type { Check } from "./check.ts";
+import type { ValidityCheck } from "./check.ts";
 import { reasons } from "./reasons.ts";
 
 const fixes = reasons["nothing-judged"];
@@ -15,20 +15,20 @@ const fixes = reasons["nothing-judged"];
  * Checks that the load produced data for every objective. Operations that the network failed count as data, so they do
  * not invalidate the run.
  */
-export const judgedCheck: Check<WholeRun> = (run, found) => {
+export const objectiveDataCheck: ValidityCheck<CompleteRun> = (run, found) => {
   const metrics = [...new Set(run.objectives.map(({ metric }) => metric))];
   for (const metric of metrics) {
-    const why = whyUnjudged(metric, run);
+    const why = missingDataReason(metric, run);
     if (why !== undefined) found.failure(`the objective on ${metric} judged nothing: ${why}.`, fixes.more);
   }
   return metrics.length === 0 ? null : `The run has data for ${plural(metrics.length, "metric")} with objectives.`;
 };
 
-function whyUnjudged(metric: string, run: WholeRun): string | undefined {
+function missingDataReason(metric: string, run: CompleteRun): string | undefined {
   const { experiment, spec, totals } = run;
   const system = systemOf(experiment.network);
-  const empty = whyEmpty(metric, run);
-  if (metric === "gap") return isTooLong(run) ? undefined : empty;
+  const empty = emptyMetricReason(metric, run);
+  if (metric === "gap") return isGapTooLong(run) ? undefined : empty;
   const isOffered = (names: readonly string[]): boolean => names.some((name) => (totals.get(name)?.offered ?? 0) > 0);
   const judged = judgedOperations(metric, system, Object.keys(spec.operations));
   const parsed = parseMetric(metric, system);
@@ -36,7 +36,7 @@ function whyUnjudged(metric: string, run: WholeRun): string | undefined {
     const names = judged.length === 0 ? `operation of ${system.title}` : judged.join(" or ");
     return `no ${names} was due in the measure phase`;
   }
-  if (parsed?.stage !== undefined && measuredOperations(run, parsed) === 0) {
+  if (parsed?.stage !== undefined && visitMeasuredOperations(run, parsed) === 0) {
     return `no operation was due during ${parsed.stage}`;
   }
   const own = parsed?.own;
@@ -49,5 +49,5 @@ function whyUnjudged(metric: string, run: WholeRun): string | undefined {
  * Returns true if the `gap` objective is missed. This counts even if nothing was sent during the gap, because
  * closed-model users may have been waiting for responses.
  */
-const isTooLong = ({ objectives, metrics: { gap = 0 } }: WholeRun): boolean =>
+const isGapTooLong = ({ objectives, metrics: { gap = 0 } }: CompleteRun): boolean =>
   objectives.some(({ metric, max = Number.POSITIVE_INFINITY }) => metric === "gap" && gap > max);

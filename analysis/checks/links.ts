@@ -1,13 +1,13 @@
 import { linksOf } from "../../schema/links/link-set.ts";
 import type { LinkAspect, NetworkEvidence } from "../../schema/links/links.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
-import type { Protocol } from "../measured-run.ts";
-import { aspects, type Comparison, compareLinks, linkTolerances } from "../metrics/link-aspects.ts";
-import { type LinkChange, outcomesOf, profileChange } from "../metrics/link-outcomes.ts";
+import type { RunExecution } from "../measured-run.ts";
+import { linkAspectRules, type LinkComparison, compareLinks, linkTolerances } from "../metrics/link-aspects.ts";
+import { type LinkChange, linkOutcomesOf, profileChange } from "../metrics/link-outcomes.ts";
 import { type LinkPeriod, type LinkReading, linkKey, linkPeriods, podsReplaced } from "../metrics/links.ts";
-import { aspectText, aspectWords } from "../report/fault-text.ts";
+import { formatAspect, aspectFormats } from "../report/fault-text.ts";
 import { faultName, formatCount, formatMs, formatTenths, plural } from "../report/format.ts";
-import type { Check, Findings } from "./check.ts";
+import type { ValidityCheck, CheckFindings } from "./check.ts";
 import { reasons } from "./reasons.ts";
 
 const fixes = reasons.links;
@@ -15,10 +15,10 @@ const fixes = reasons.links;
  * The maximum time that a replacement pod may serve before a link fault applies to it. The conductor polls for new pods
  * every 500 ms, and most pods take longer to become ready.
  */
-const mostUnchangedMs = 1_000;
+const maxUnshapedMs = 1_000;
 
 /** Checks that every shaped link behaved as configured, and that all other links were unaffected. */
-export const linksCheck: Check<Protocol> = ({ spec, conductor }, found) => {
+export const linksCheck: ValidityCheck<RunExecution> = ({ spec, conductor }, found) => {
   const { network, faults, startAtMs } = conductor;
   const { profile } = spec.linkAgents ?? {};
   if (profile === undefined && !spec.faults.some((fault) => "links" in fault)) {
@@ -31,8 +31,8 @@ export const linksCheck: Check<Protocol> = ({ spec, conductor }, found) => {
   const periods = linkPeriods(network, faults);
   const comparisons = periods.flatMap(compareLinks);
   const measureFromMs = (startAtMs ?? 0) + spec.phases.warmupMs;
-  for (const period of periods) checkCounted(period, measureFromMs, found);
-  const changes: NamedChange[] = faults.flatMap(({ applied, shape, ...fault }) =>
+  for (const period of periods) checkProbeCounts(period, measureFromMs, found);
+  const changes: NamedLinkChange[] = faults.flatMap(({ applied, shape, ...fault }) =>
     applied && shape !== undefined
       ? { name: faultName(fault), fault: fault.index, shapes: [shape], links: linksOf(fault) }
       : [],
@@ -40,18 +40,18 @@ export const linksCheck: Check<Protocol> = ({ spec, conductor }, found) => {
   if (profile !== undefined) {
     changes.push({ name: `the profile ${profile.name}`, ...profileChange(profile) });
   }
-  checkAsked(comparisons, measureFromMs, found);
+  checkTolerances(comparisons, measureFromMs, found);
   if (periods.every(({ miscounted }) => miscounted.pods.length === 0)) {
-    for (const change of changes) checkProven(change, comparisons, found);
+    for (const change of changes) checkEnoughProbes(change, comparisons, found);
   }
   for (const change of changes) checkReplacements(change, network, conductor, found);
-  checkOthers(periods, measureFromMs, found);
+  checkUnshapedLinks(periods, measureFromMs, found);
   if (profile !== undefined) checkProfile(network, profile.name, measureFromMs, found);
   checkAgents(network, faults, found);
-  return `${network.changedBy === undefined ? "" : `${network.changedBy} changed the links. `}${summaryOf(periods, comparisons, spec.endpoints.length)}`;
+  return `${network.changedBy === undefined ? "" : `${network.changedBy} changed the links. `}${describeProbes(periods, comparisons, spec.endpoints.length)}`;
 };
 
-function summaryOf(periods: readonly LinkPeriod[], comparisons: readonly Comparison[], members: number): string {
+function describeProbes(periods: readonly LinkPeriod[], comparisons: readonly LinkComparison[], members: number): string {
   const readings = periods.flatMap((period) => period.readings);
   const probes = readings.reduce((sum, { link }) => sum + link.sent, 0);
   const links = new Set(readings.map(({ link }) => linkKey(link))).size;
@@ -68,15 +68,15 @@ function summaryOf(periods: readonly LinkPeriod[], comparisons: readonly Compari
  * Reports pods whose probe counts are incomplete. Their links are not evaluated, so a fault on these links is
  * unverified.
  */
-function checkCounted(period: LinkPeriod, measureFromMs: number, found: Findings): void {
+function checkProbeCounts(period: LinkPeriod, measureFromMs: number, found: CheckFindings): void {
   const { miscounted } = period;
   if (miscounted.pods.length === 0) return;
-  const text = `${whenText(period, measureFromMs)}, the fault agent did not report all probes of ${miscounted.pods.join(", ")}, so the state of ${plural(miscounted.links, "link")} is unknown.`;
+  const text = `${describePeriodStart(period, measureFromMs)}, the fault agent did not report all probes of ${miscounted.pods.join(", ")}, so the state of ${plural(miscounted.links, "link")} is unknown.`;
   found.failure(text, fixes.quieter, "machine");
 }
 
 /** Reports links outside the tolerance. A deviation that recurs in several periods of the run is reported once. */
-function checkAsked(comparisons: readonly Comparison[], measureFromMs: number, found: Findings): void {
+function checkTolerances(comparisons: readonly LinkComparison[], measureFromMs: number, found: CheckFindings): void {
   const wrong = comparisons.filter(({ off, isOffTogether }) => off.length > 0 || isOffTogether);
   for (const alike of Map.groupBy(wrong, ({ aspect, asked }) => `${aspect} ${asked}`).values()) {
     const [comparison] = alike.sort((a, b) => b.off.length - a.off.length);
@@ -86,10 +86,10 @@ function checkAsked(comparisons: readonly Comparison[], measureFromMs: number, f
     const others = off.length > 1 ? `; ${off.length - 1} more of ${plural(readings.length, "link")} were off too` : "";
     const what =
       worst === undefined
-        ? `${plural(readings.length, "link")} together had ${together(comparison)}`
-        : `the link from ${worst.link.from} to ${worst.link.to} ${differs(aspect, asked, worst)}${others}`;
-    const text = `${whenText(period, measureFromMs)}, ${what}.`;
-    if (isOfMachine(comparison)) found.failure(text, fixes.quieter, "machine");
+        ? `${plural(readings.length, "link")} together had ${describeCombinedDeviation(comparison)}`
+        : `the link from ${worst.link.from} to ${worst.link.to} ${describeDeviation(aspect, asked, worst)}${others}`;
+    const text = `${describePeriodStart(period, measureFromMs)}, ${what}.`;
+    if (isCausedByMachine(comparison)) found.failure(text, fixes.quieter, "machine");
     else found.failure(text, fixes.agents);
   }
 }
@@ -98,7 +98,7 @@ function checkAsked(comparisons: readonly Comparison[], measureFromMs: number, f
  * Returns true if the machine caused the deviation: unshaped links also had delayed packets at about the same time,
  * which explains it.
  */
-function isOfMachine({ aspect, asked, period, off }: Comparison): boolean {
+function isCausedByMachine({ aspect, asked, period, off }: LinkComparison): boolean {
   if (period.wanderMs > linkTolerances.delayMs) return ["delay", "jitter", "bandwidth"].includes(aspect);
   const hadStalls = period.readings.some(({ usualSpreadMs }) => (usualSpreadMs ?? 0) > linkTolerances.latePacketsMs);
   const isOnlyHeldUp = ({ link: { delayMs }, addedMs }: LinkReading): boolean => {
@@ -110,58 +110,58 @@ function isOfMachine({ aspect, asked, period, off }: Comparison): boolean {
 }
 
 /** Describes a deviation, such as `had a delay of 0.1 ms, 49.9 ms off the 50 ms asked for`. */
-function differs(aspect: LinkAspect, asked: number, reading: LinkReading): string {
+function describeDeviation(aspect: LinkAspect, asked: number, reading: LinkReading): string {
   const { link } = reading;
-  const found = aspects[aspect].measured(reading);
+  const found = linkAspectRules[aspect].measured(reading);
   if (aspect === "cut") {
     return `should have been cut, but ${formatCount(link.received)} of ${plural(link.sent, "probe")} came through`;
   }
-  const { noun } = aspectWords[aspect];
+  const { noun } = aspectFormats[aspect];
   if (found === null) {
-    return `should have had ${noun} of ${aspectText(aspect, asked)}, but nothing was measured`;
+    return `should have had ${noun} of ${formatAspect(aspect, asked)}, but nothing was measured`;
   }
-  const measured = `had ${noun} of ${aspectText(aspect, found)}`;
+  const measured = `had ${noun} of ${formatAspect(aspect, found)}`;
   if (asked > 0) {
-    return `${measured}, ${aspectText(aspect, Math.abs(found - asked))} off the ${aspectText(aspect, asked)} asked for`;
+    return `${measured}, ${formatAspect(aspect, Math.abs(found - asked))} off the ${formatAspect(aspect, asked)} asked for`;
   }
   return `${measured}, and ${link.shape === undefined ? "should have been unchanged" : "none was asked for"}`;
 }
 
 /** Describes a deviation in a packet ratio that is significant only across all links combined. */
-function together({ aspect, asked, readings }: Comparison): string {
-  const shares = readings.map((reading) => aspects[aspect].measured(reading) ?? 0);
+function describeCombinedDeviation({ aspect, asked, readings }: LinkComparison): string {
+  const shares = readings.map((reading) => linkAspectRules[aspect].measured(reading) ?? 0);
   const mean = shares.reduce((sum, share) => sum + share, 0) / shares.length;
-  return `${aspectWords[aspect].noun} of ${aspectText(aspect, mean)}, ${aspectText(aspect, Math.abs(mean - asked))} off the ${aspectText(aspect, asked)} asked for`;
+  return `${aspectFormats[aspect].noun} of ${formatAspect(aspect, mean)}, ${formatAspect(aspect, Math.abs(mean - asked))} off the ${formatAspect(aspect, asked)} asked for`;
 }
 
-function whenText({ fromAtMs }: LinkPeriod, measureFromMs: number): string {
+function describePeriodStart({ fromAtMs }: LinkPeriod, measureFromMs: number): string {
   const afterMs = fromAtMs - measureFromMs;
   return afterMs < 0 ? "before the measure phase" : `from ${formatTenths(afterMs)} on`;
 }
 
-interface NamedChange extends LinkChange {
+interface NamedLinkChange extends LinkChange {
   readonly name: string;
 }
 
 /** Reports link changes for which too few probes were sent to verify the effect. */
-function checkProven({ name, ...change }: NamedChange, comparisons: readonly Comparison[], found: Findings): void {
-  const outcomes = outcomesOf(change, comparisons);
+function checkEnoughProbes({ name, ...change }: NamedLinkChange, comparisons: readonly LinkComparison[], found: CheckFindings): void {
+  const outcomes = linkOutcomesOf(change, comparisons);
   if (outcomes.length > 0 && outcomes.every(({ probes }) => probes === 0)) {
     found.failure(`${name}: the affected links were not measured.`, fixes.agents);
     return;
   }
   for (const { aspect, asked, probes, state } of outcomes) {
-    const text = `${name}: ${plural(probes, "probe")} cannot distinguish ${aspectWords[aspect].noun} of ${aspectText(aspect, asked.most)} from none.`;
+    const text = `${name}: ${plural(probes, "probe")} cannot distinguish ${aspectFormats[aspect].noun} of ${formatAspect(aspect, asked.most)} from none.`;
     if (state === "unproven") found.warning(text, fixes.longer);
   }
 }
 
 /** Reports replacement pods that served for too long before the change was applied to their links. */
 function checkReplacements(
-  { name, fault, links }: NamedChange,
+  { name, fault, links }: NamedLinkChange,
   { periods }: NetworkEvidence,
-  { faults, members: watched }: Protocol["conductor"],
-  found: Findings,
+  { faults, members: watched }: RunExecution["conductor"],
+  found: CheckFindings,
 ): void {
   const concerned = periods.filter((period) => fault === undefined || period.faults.includes(fault));
   const fromAtMs = concerned[0]?.fromAtMs ?? 0;
@@ -173,7 +173,7 @@ function checkReplacements(
     const changedAtMs = concerned.find(({ pods }) => pods?.[pod] === replacementUid)?.fromAtMs ?? toAtMs;
     const goneAtMs = watched?.pods.find(({ uid }) => uid === replacementUid)?.goneAtMs ?? toAtMs;
     const lateMs = Math.min(changedAtMs, goneAtMs) - Math.max(fromAtMs, readyAtMs);
-    if (lateMs > mostUnchangedMs) {
+    if (lateMs > maxUnshapedMs) {
       const text = `${name}: the pod that replaced ${pod} served for ${formatTenths(lateMs)} without it.`;
       found.failure(text, fixes.agents);
     }
@@ -181,10 +181,10 @@ function checkReplacements(
 }
 
 /** Warns if unshaped links also had delayed packets, which indicates a busy machine. */
-function checkOthers(periods: readonly LinkPeriod[], measureFromMs: number, found: Findings): void {
+function checkUnshapedLinks(periods: readonly LinkPeriod[], measureFromMs: number, found: CheckFindings): void {
   const [worst] = periods.toSorted((a, b) => b.wanderMs - a.wanderMs);
   if (worst !== undefined && worst.wanderMs > linkTolerances.delayMs) {
-    const text = `${whenText(worst, measureFromMs)}, unchanged links delivered packets ${formatMs(worst.wanderMs)} later than usual at the median, which limits the accuracy of measured delays.`;
+    const text = `${describePeriodStart(worst, measureFromMs)}, unchanged links delivered packets ${formatMs(worst.wanderMs)} later than usual at the median, which limits the accuracy of measured delays.`;
     found.warning(text, fixes.quieter, "machine");
   }
 }
@@ -193,8 +193,8 @@ function checkOthers(periods: readonly LinkPeriod[], measureFromMs: number, foun
  * Checks that the profile was measured on the links before the measure phase started. A conductor that exits restores
  * all links, and its replacement only has measurements since its own start.
  */
-function checkProfile({ periods }: NetworkEvidence, name: string, measureFromMs: number, found: Findings): void {
-  const first = periods.find(isChanged);
+function checkProfile({ periods }: NetworkEvidence, name: string, measureFromMs: number, found: CheckFindings): void {
+  const first = periods.find(hasShapedLinks);
   if (first === undefined || first.fromAtMs > measureFromMs) {
     found.failure(
       `the profile ${name} was not confirmed on the links when the measure phase started.`,
@@ -203,20 +203,20 @@ function checkProfile({ periods }: NetworkEvidence, name: string, measureFromMs:
   }
 }
 
-const isChanged = ({ links }: NetworkEvidence["periods"][number]): boolean =>
+const hasShapedLinks = ({ links }: NetworkEvidence["periods"][number]): boolean =>
   links.some(({ shape }) => shape !== undefined);
 
 /** Reports the problems that the fault agents and the conductor recorded. */
 function checkAgents(
   { periods, agents, problems, undisturbed }: NetworkEvidence,
   faults: readonly FaultEvidence[],
-  found: Findings,
+  found: CheckFindings,
 ): void {
   for (const { node, overrun } of agents) {
     const text = `${plural(overrun, "packet")} to pods on ${node} were lost because the fault agent could not keep up.`;
     if (overrun > 0) found.failure(text, fixes.quieter, "machine");
   }
-  const changed = periods.filter(isChanged);
+  const changed = periods.filter(hasShapedLinks);
   const during = problems.filter(({ atMs, what }) => {
     const replaced = [...podsReplaced(faults, { fromAtMs: atMs, toAtMs: atMs })];
     const isDuring = changed.some(({ fromAtMs, toAtMs }) => fromAtMs <= atMs && atMs <= toAtMs);

@@ -1,16 +1,16 @@
-import { unambiguous } from "../../schema/expressions/regex-dialects.ts";
+import { disambiguatePattern } from "../../schema/expressions/regex-dialects.ts";
 import { hiddenRestartsFix, hiddenRestartsRule } from "../../schema/logs/restart-loops.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { WholeRun } from "../measured-run.ts";
+import type { CompleteRun } from "../measured-run.ts";
 import { plural } from "../report/format.ts";
-import type { Check } from "./check.ts";
+import type { ValidityCheck } from "./check.ts";
 import { reasons } from "./reasons.ts";
 
 /**
  * Checks that the logs are complete and that each pattern could be evaluated. Otherwise, a line that an objective
  * forbids could go unnoticed.
  */
-export const logLinesCheck: Check<WholeRun> = ({ objectives, conductor, logged }, found) => {
+export const logLinesCheck: ValidityCheck<CompleteRun> = ({ objectives, conductor, logged }, found) => {
   const judged = objectives.flatMap(({ log, min = 0, max = Number.POSITIVE_INFINITY }) =>
     log === undefined ? [] : { log, min, max, lines: logged.find((one) => one.log === log) },
   );
@@ -31,7 +31,7 @@ export const logLinesCheck: Check<WholeRun> = ({ objectives, conductor, logged }
     const isMet = (count: number) => count >= min && count <= max;
     const other = lines?.count === 0 ? lines.otherReadings.find(({ count }) => isMet(count) !== isMet(0)) : undefined;
     if (other === undefined) continue;
-    const literal = unambiguous(log) === log ? `(?:${log})` : unambiguous(log);
+    const literal = disambiguatePattern(log) === log ? `(?:${log})` : disambiguatePattern(log);
     found.failure(
       `/${log}/ matches no line as RE2, but ${plural(other.count, "line")} when read as ${other.dialect}, which changes the result.`,
       `Write ${other.spelling} to count these lines, or ${literal} if they are not meant.`,
@@ -44,13 +44,13 @@ export const logLinesCheck: Check<WholeRun> = ({ objectives, conductor, logged }
  * Warns of crashes inside a running container. Kubernetes counts only container restarts, so these crashes need other
  * evidence.
  */
-export const hiddenRestartsCheck: Check<WholeRun> = (
+export const hiddenRestartsCheck: ValidityCheck<CompleteRun> = (
   { experiment: { network, workload }, conductor, crashReports },
   found,
 ) => {
   const pods = conductor.members?.pods ?? [];
   const unseen = crashReports.filter(({ pod, container, atMs }) => {
-    const isSoonAfter = (endMs: number | null) => endMs !== null && Math.abs(endMs - atMs) <= noticedWithinMs;
+    const isSoonAfter = (endMs: number | null) => endMs !== null && Math.abs(endMs - atMs) <= exitDetectionMs;
     const hasEnded = pods.some(
       (record) =>
         record.pod === pod &&
@@ -72,4 +72,4 @@ export const hiddenRestartsCheck: Check<WholeRun> = (
 };
 
 /** The maximum time that the conductor needs to detect that a container has exited. */
-const noticedWithinMs = 5_000;
+const exitDetectionMs = 5_000;

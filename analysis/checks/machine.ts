@@ -1,38 +1,38 @@
 import type { Objective } from "../../schema/objectives/objectives.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { MeasuredRun, WholeRun } from "../measured-run.ts";
-import { latencyMetric } from "../metrics/measured-operations.ts";
+import type { MeasuredRun, CompleteRun } from "../measured-run.ts";
+import { parseLatencyMetric } from "../metrics/measured-operations.ts";
 import { judgeObjectives } from "../objectives.ts";
 import { formatRatio } from "../report/format.ts";
-import { eachOperation, type LoggedOperation } from "../results/events.ts";
+import { forEachOperation, type LoggedOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
-import type { Check, Findings } from "./check.ts";
+import type { ValidityCheck, CheckFindings } from "./check.ts";
 import { reasons } from "./reasons.ts";
-import { thresholds } from "./thresholds.ts";
+import { validityThresholds } from "./thresholds.ts";
 
-type Second = NonNullable<WorkerData["result"]["health"]["supply"]>[number];
+type CpuSample = NonNullable<WorkerData["result"]["health"]["supply"]>[number];
 
 /**
  * Returns the indicators of a CPU shortage on a driver or its node, each as a getter for a ratio, a threshold and a
  * description.
  */
-const shortageSigns = (maxStolen: number): (readonly [(second: Second) => number | null, number, string])[] => [
+const shortageIndicators = (maxStolen: number): (readonly [(second: CpuSample) => number | null, number, string])[] => [
   [({ nodeStolen }) => nodeStolen, maxStolen, "the hypervisor withheld CPU time from the node"],
-  [({ nodeBusy }) => nodeBusy, thresholds.maxNodeBusy, "the node had no CPU left"],
-  [({ throttled }) => throttled, thresholds.maxThrottled, "the driver was throttled by its CPU limit"],
-  [({ waited }) => waited, thresholds.maxCpuWait, "the driver had to wait for a CPU"],
-  [({ loopBusy }) => loopBusy, thresholds.maxLoopBusy, "the driver's event loop was saturated"],
+  [({ nodeBusy }) => nodeBusy, validityThresholds.maxNodeBusy, "the node had no CPU left"],
+  [({ throttled }) => throttled, validityThresholds.maxThrottled, "the driver was throttled by its CPU limit"],
+  [({ waited }) => waited, validityThresholds.maxCpuWait, "the driver had to wait for a CPU"],
+  [({ loopBusy }) => loopBusy, validityThresholds.maxLoopBusy, "the driver's event loop was saturated"],
 ];
 
 /** Maps each second since the start of the run to the description of its CPU shortage, or to null if there was none. */
-type Shortages = ReadonlyMap<number, string | null>;
+type CpuShortages = ReadonlyMap<number, string | null>;
 
 /**
  * Invalidates a run that missed an objective during a CPU shortage, because such a miss is no evidence against the
  * network. Only shortages that coincide with the failed or slow operations count, not those before or after them.
  */
-export const machineCheck: Check<WholeRun> = (run, found) => {
-  const shortages = run.workers.map((worker) => shortagesOf(worker, thresholds.maxNodeStolen));
+export const cpuStarvationCheck: ValidityCheck<CompleteRun> = (run, found) => {
+  const shortages = run.workers.map((worker) => shortagesOf(worker, validityThresholds.maxNodeStolen));
   const seconds = shortages.flatMap((known) => [...known.values()]);
   if (seconds.length === 0) {
     return null;
@@ -44,8 +44,8 @@ export const machineCheck: Check<WholeRun> = (run, found) => {
   return `The machine lacked CPU for ${formatRatio(short)} of the measure phase${missed.length === 0 ? ", and no objective was missed" : ""}.`;
 };
 
-function shortagesOf({ result }: WorkerData, maxStolen: number): Shortages {
-  const signs = shortageSigns(maxStolen);
+function shortagesOf({ result }: WorkerData, maxStolen: number): CpuShortages {
+  const signs = shortageIndicators(maxStolen);
   const known = new Map<number, string | null>();
   for (const second of result.health.supply ?? []) {
     const [, , sign = null] = signs.find(([share, bound]) => (share(second) ?? 0) > bound) ?? [];
@@ -69,7 +69,7 @@ export function wasShortOfCpu(
   { workers, startAtMs }: Pick<MeasuredRun, "workers" | "startAtMs">,
   fromMs: number,
   toMs: number,
-  maxStolen: number = thresholds.maxNodeStolen,
+  maxStolen: number = validityThresholds.maxNodeStolen,
 ): boolean {
   const isInPeriod = (second: number) => second * 1000 >= fromMs - startAtMs - 1000 && second * 1000 < toMs - startAtMs;
   const seconds = workers.flatMap((worker) => [...shortagesOf(worker, maxStolen)].filter(([at]) => isInPeriod(at)));
@@ -77,14 +77,14 @@ export function wasShortOfCpu(
 }
 
 /** Invalidates the run if most of the operations that count against an objective ran during a CPU shortage. */
-function checkObjective(run: WholeRun, objective: Objective, shortages: readonly Shortages[], found: Findings): void {
-  const counted = countSigns(run, shortages, troubleOf(run, objective));
+function checkObjective(run: CompleteRun, objective: Objective, shortages: readonly CpuShortages[], found: CheckFindings): void {
+  const counted = countByShortage(run, shortages, countsAgainstObjective(run, objective));
   // A missed rate cannot be attributed to individual operations, so all of them count.
-  const signs = counted.size > 0 ? counted : countSigns(run, shortages, () => true);
+  const signs = counted.size > 0 ? counted : countByShortage(run, shortages, () => true);
   const all = [...signs.values()].reduce((sum, count) => sum + count, 0);
   const excused = 1 - (signs.get(null) ?? 0) / all;
   const [main] = [...signs].filter(([sign]) => sign !== null).sort(([, a], [, b]) => b - a);
-  if (main === undefined || excused < thresholds.minStarvedShare) {
+  if (main === undefined || excused < validityThresholds.minStarvedShare) {
     return;
   }
   const text = `the objective on ${objective.metric} is missed, but ${formatRatio(excused)} of the operations that count against it came when CPU was short: ${main[0]}.`;
@@ -92,12 +92,12 @@ function checkObjective(run: WholeRun, objective: Objective, shortages: readonly
 }
 
 /** Counts the operations of the measure phase by the CPU shortage that they ran in. The key null means no shortage. */
-function countSigns(run: WholeRun, shortages: readonly Shortages[], counts: (operation: LoggedOperation) => boolean) {
+function countByShortage(run: CompleteRun, shortages: readonly CpuShortages[], counts: (operation: LoggedOperation) => boolean) {
   const signs = new Map<string | null, number>();
   run.workers.forEach((worker, position) => {
-    eachOperation([worker], (operation) => {
+    forEachOperation([worker], (operation) => {
       if (operation.measured && counts(operation)) {
-        const sign = signDuring(operation, run.startAtMs, shortages[position]);
+        const sign = shortageDuring(operation, run.startAtMs, shortages[position]);
         signs.set(sign, (signs.get(sign) ?? 0) + 1);
       }
     });
@@ -109,8 +109,8 @@ function countSigns(run: WholeRun, shortages: readonly Shortages[], counts: (ope
  * Returns a predicate for the operations that count against an objective: those that failed or were slower than it
  * allows.
  */
-function troubleOf(run: WholeRun, { metric, max }: Objective): (operation: LoggedOperation) => boolean {
-  const latency = latencyMetric(metric, run);
+function countsAgainstObjective(run: CompleteRun, { metric, max }: Objective): (operation: LoggedOperation) => boolean {
+  const latency = parseLatencyMetric(metric, run);
   const names = latency?.subject === "writes" ? systemOf(run.experiment.network).writes : [latency?.subject];
   const disturbedMs = run.failovers.find(({ thresholdMs }) => thresholdMs !== null)?.thresholdMs;
   const allowedMs = (latency === undefined ? disturbedMs : max) ?? Number.POSITIVE_INFINITY;
@@ -121,10 +121,10 @@ function troubleOf(run: WholeRun, { metric, max }: Objective): (operation: Logge
  * Returns the description of a CPU shortage if there was one for at least half of the operation's duration, and
  * otherwise null.
  */
-function signDuring(
+function shortageDuring(
   { intendedUs, completedUs }: LoggedOperation,
   startAtMs: number,
-  shortages: Shortages | undefined,
+  shortages: CpuShortages | undefined,
 ): string | null {
   const second = (us: number): number => Math.floor((us / 1000 - startAtMs) / 1000);
   const found: (string | null)[] = [];

@@ -1,22 +1,22 @@
 import { sharedNodeText } from "../../schema/placement/zones.ts";
 import { incidentText } from "../../schema/results/node-incidents.ts";
 import { podChanges } from "../../schema/results/pod-changes.ts";
-import type { Protocol } from "../measured-run.ts";
+import type { RunExecution } from "../measured-run.ts";
 import { firstPods, placementOf } from "../metrics/placement.ts";
 import { formatMs, plural } from "../report/format.ts";
 import type { RunData } from "../results/read.ts";
-import type { Check } from "./check.ts";
+import type { ValidityCheck } from "./check.ts";
 import { reasons } from "./reasons.ts";
 
 /** A run with the description of its cluster. */
-export type RunInCluster = Protocol & Pick<RunData, "experiment" | "environment">;
+export type RunInCluster = RunExecution & Pick<RunData, "experiment" | "environment">;
 
 const fixes = reasons.members;
 /** The wait for a node above which a member is down noticeably longer than the experiment specifies. */
-const longWaitMs = 15_000;
+const maxSchedulingWaitMs = 15_000;
 
 /** Checks that no member was removed by something outside the experiment, such as a node failure or an eviction. */
-export const membersCheck: Check<RunInCluster> = (run, found) => {
+export const membersCheck: ValidityCheck<RunInCluster> = (run, found) => {
   const { members, startAtMs, endedInWarmUp } = run.conductor;
   if (members === undefined || startAtMs === null) return null;
   const { nodeIncidents = [], nodes = [], nodeWatchProblem } = run.environment ?? {};
@@ -48,7 +48,7 @@ export const membersCheck: Check<RunInCluster> = (run, found) => {
     found.failure(`the run was ended during the warm-up${why}.`, fixes.again);
   }
   const [waited] = members.pods.filter(
-    ({ seenAtMs, unschedulable }) => (unschedulable?.untilMs ?? 0) - seenAtMs > longWaitMs,
+    ({ seenAtMs, unschedulable }) => (unschedulable?.untilMs ?? 0) - seenAtMs > maxSchedulingWaitMs,
   );
   if (waited !== undefined) {
     const waitMs = (waited.unschedulable?.untilMs ?? 0) - waited.seenAtMs;

@@ -1,15 +1,15 @@
 import type { Objective } from "../../schema/objectives/objectives.ts";
-import type { WholeRun } from "../measured-run.ts";
-import { latencyMetric } from "../metrics/measured-operations.ts";
+import type { CompleteRun } from "../measured-run.ts";
+import { parseLatencyMetric } from "../metrics/measured-operations.ts";
 import { formatMs } from "../report/format.ts";
-import type { Check, Findings } from "./check.ts";
+import type { ValidityCheck, CheckFindings } from "./check.ts";
 import { reasons } from "./reasons.ts";
-import { thresholds } from "./thresholds.ts";
+import { validityThresholds } from "./thresholds.ts";
 
 const { longer, quieter } = reasons["noise-floor"];
 
 /** Checks that random variation, in the run or on the machine, is too small to decide an objective. */
-export const noiseCheck: Check<WholeRun> = (run, found) => {
+export const noiseCheck: ValidityCheck<CompleteRun> = (run, found) => {
   const { noise, workers, objectives } = run;
   const idle = workers.flatMap(({ index, result }) => {
     const delay = result.health.idle?.eventLoopDelayMs;
@@ -22,19 +22,19 @@ export const noiseCheck: Check<WholeRun> = (run, found) => {
   const worst = idle.reduce((most, { delayMs }) => Math.max(most, delayMs), 0);
   for (const objective of objectives) {
     checkNoise(run, objective, found);
-    checkIdle(run, objective, worst, found);
+    checkIdleDelay(run, objective, worst, found);
   }
-  if (found.all.length === 0 && worst > thresholds.eventLoopDelayMs) {
+  if (found.all.length === 0 && worst > validityThresholds.eventLoopDelayMs) {
     const text = `before the load began, a driver's p99 timer delay was ${formatMs(worst)}: the machine was busy.`;
     found.warning(text, quieter, "machine");
   }
-  const told = floors.map(([metric, floor]) => `${metric} ±${formatMs(floor)}`).join(", ");
+  const floorsText = floors.map(([metric, floor]) => `${metric} ±${formatMs(floor)}`).join(", ");
   const machine = idle.length === 0 ? "" : ` On idle drivers, the p99 timer delay was ${formatMs(worst)}.`;
-  return `${told === "" ? "Too few operations to estimate the run's noise." : `Random variation (95 %): ${told}.`}${machine}`;
+  return `${floorsText === "" ? "Too few operations to estimate the run's noise." : `Random variation (95 %): ${floorsText}.`}${machine}`;
 };
 
 /** Warns if a value is so close to its bound that random variation may have decided the result. */
-function checkNoise({ noise, metrics }: WholeRun, { metric, min, max }: Objective, found: Findings): void {
+function checkNoise({ noise, metrics }: CompleteRun, { metric, min, max }: Objective, found: CheckFindings): void {
   const floor = noise[metric];
   const value = metrics[metric];
   for (const bound of [min, max]) {
@@ -48,8 +48,8 @@ function checkNoise({ noise, metrics }: WholeRun, { metric, min, max }: Objectiv
  * Reports a missed latency bound that even the idle machine's timer delay exceeds. A miss by more than that delay is
  * not attributed to the machine.
  */
-function checkIdle(run: WholeRun, { metric, max }: Objective, idleMs: number, found: Findings): void {
-  const value = latencyMetric(metric, run) === undefined ? undefined : run.metrics[metric];
+function checkIdleDelay(run: CompleteRun, { metric, max }: Objective, idleMs: number, found: CheckFindings): void {
+  const value = parseLatencyMetric(metric, run) === undefined ? undefined : run.metrics[metric];
   if (max !== undefined && value !== undefined && value > max && value <= max + idleMs && idleMs >= max) {
     const text = `the objective on ${metric} is missed, but before the load began a driver's p99 timer delay was ${formatMs(idleMs)}, over the bound of ${formatMs(max)}: this machine cannot measure lower latencies.`;
     found.failure(text, quieter, "machine");

@@ -1,24 +1,24 @@
-import { nameSome } from "../../schema/errors.ts";
+import { formatNameList } from "../../schema/errors.ts";
 import type { Objective } from "../../schema/objectives/objectives.ts";
-import { type ExpressionTraits, traitsOf } from "../../schema/observe/promql.ts";
-import { type Evaluation, evaluationMs } from "../../schema/results/telemetry-files.ts";
-import { lengthOf, type Stretch } from "../../schema/workload/schedule.ts";
-import type { WholeRun } from "../measured-run.ts";
-import { unwantedRestarts } from "../metrics/pod-changes.ts";
+import { type ExpressionTraits, analyzePromql } from "../../schema/observe/promql.ts";
+import { type Evaluation, scrapeIntervalMs } from "../../schema/results/telemetry-files.ts";
+import { totalDurationMs, type TimeWindow } from "../../schema/workload/schedule.ts";
+import type { CompleteRun } from "../measured-run.ts";
+import { impliedRestartObjectives } from "../metrics/pod-changes.ts";
 import {
   evaluationOf,
   isBetween,
   isUnusedCounter,
-  isUsable,
+  isUsableValue,
   longestScrapeGapMs,
-  numberOf,
+  parseSampleValue,
   type ScrapeWindow,
   scrapeWindows,
-  timeJudged,
-  unreadMembers,
+  objectiveTimeRanges,
+  unscrapedMembers,
   valuesBetween,
-  valuesJudged,
-  violates,
+  objectiveValues,
+  violatesBounds,
 } from "../metrics/promql.ts";
 import {
   type Downtime,
@@ -30,14 +30,14 @@ import {
 } from "../metrics/scrape-coverage.ts";
 import { judgeObjectives } from "../objectives.ts";
 import { formatMetric, plural } from "../report/format.ts";
-import { type Check, type Finding, Findings } from "./check.ts";
+import { type ValidityCheck, type CheckFinding, CheckFindings } from "./check.ts";
 import { reasons } from "./reasons.ts";
 
 const fixes = reasons.expressions;
 
 /** A PromQL objective with the data that is needed to validate it. */
-interface Subject {
-  readonly run: WholeRun;
+interface PromqlCheckInput {
+  readonly run: CompleteRun;
   readonly objective: Objective;
   readonly evaluation: Evaluation;
   readonly traits: ExpressionTraits;
@@ -49,42 +49,42 @@ interface Subject {
  * Checks that Prometheus has data from every member for the entire evaluated period. If the run missed an objective
  * anyway, data gaps are only warnings.
  */
-export const expressionsCheck: Check<WholeRun> = (run, found) => {
+export const promqlCheck: ValidityCheck<CompleteRun> = (run, found) => {
   const judged = run.objectives.filter(({ promql }) => promql !== undefined);
   if (judged.length === 0) return null;
   if (run.observed === null) {
     found.failure("Prometheus data could not be collected: metrics.json is missing.", fixes.prometheus);
     return "";
   }
-  const gaps = new Findings();
+  const gaps = new CheckFindings();
   const isOlder = run.observed.evaluations === undefined;
-  const unread = unreadMembers(run);
+  const unread = unscrapedMembers(run);
   if (unread.length > 0) {
     (isOlder ? found : gaps).failure(`Prometheus never read the metrics of ${unread.join(", ")}.`, fixes.members);
   }
   for (const objective of judged) {
     const evaluation = evaluationOf(objective, run);
-    const { length } = valuesJudged(objective, run);
+    const { length } = objectiveValues(objective, run);
     if (evaluation?.problem !== undefined) {
       found.failure(`Prometheus could not evaluate ${objective.metric}: ${evaluation.problem}`, fixes.prometheus);
-    } else if (length === 0) found.failure(...whyNoValue(objective, evaluation));
+    } else if (length === 0) found.failure(...explainMissingValue(objective, evaluation));
     else if (evaluation === undefined) checkOlderResults(objective, length, run, found);
     else {
-      const traits = traitsOf(evaluation.expression);
+      const traits = analyzePromql(evaluation.expression);
       const windows = scrapeWindows(objective, run, evaluation);
       const subject = { run, objective, evaluation, traits, windows, down: downtimes(run, evaluation) };
       for (const check of [checkScrapes, checkPresence, checkResults, checkClosingScrapes]) check(subject, gaps);
     }
   }
-  const fails = [...judgeObjectives(run.objectives, run.metrics, run), ...unwantedRestarts(run)].some(
+  const fails = [...judgeObjectives(run.objectives, run.metrics, run), ...impliedRestartObjectives(run)].some(
     ({ met }) => !met,
   );
-  const distinct = new Map<string, Finding>(gaps.all.map((finding) => [finding.text, finding]));
+  const distinct = new Map<string, CheckFinding>(gaps.all.map((finding) => [finding.text, finding]));
   for (const { severity, text, fix } of distinct.values()) found.add(fails ? "warning" : severity, text, fix);
   return `Prometheus had values for ${plural(judged.length, "expression")}.`;
 };
 
-function whyNoValue({ metric, promql }: Objective, evaluation: Evaluation | undefined): [text: string, fix: string] {
+function explainMissingValue({ metric, promql }: Objective, evaluation: Evaluation | undefined): [text: string, fix: string] {
   const similar = evaluation?.inputs.flatMap(({ similarNames = [] }) => similarNames) ?? [];
   if (evaluation?.series.some(({ points }) => points.some(([, value]) => typeof value !== "number"))) {
     return [`The expression ${metric} was never a finite number.`, fixes.undefined];
@@ -95,9 +95,9 @@ function whyNoValue({ metric, promql }: Objective, evaluation: Evaluation | unde
 }
 
 /** Checks results in the older format, which has neither scrape times nor NaN values. */
-function checkOlderResults(objective: Objective, values: number, run: WholeRun, found: Findings): void {
-  const lastsMs = objective.during === "run" ? run.spec.phases.measureMs : lengthOf(timeJudged(objective, run));
-  const evaluations = Math.floor(lastsMs / evaluationMs);
+function checkOlderResults(objective: Objective, values: number, run: CompleteRun, found: CheckFindings): void {
+  const lastsMs = objective.during === "run" ? run.spec.phases.measureMs : totalDurationMs(objectiveTimeRanges(objective, run));
+  const evaluations = Math.floor(lastsMs / scrapeIntervalMs);
   if (values < evaluations / 2) {
     found.warning(
       `The expression ${objective.metric} had a value in only ${values} of ${evaluations} evaluations.`,
@@ -106,14 +106,14 @@ function checkOlderResults(objective: Objective, values: number, run: WholeRun, 
   }
 }
 
-const at = (atMs: number | undefined, { measureFromMs }: WholeRun): string =>
+const formatRunTime = (atMs: number | undefined, { measureFromMs }: CompleteRun): string =>
   `${(((atMs ?? 0) - measureFromMs) / 1000).toFixed(1)} s`;
 
 /**
  * Reports missed scrapes. An aggregation hides a member that is not scraped, and the Prometheus lookback repeats stale
  * samples.
  */
-function checkScrapes({ run, evaluation, traits, windows, down }: Subject, found: Findings): void {
+function checkScrapes({ run, evaluation, traits, windows, down }: PromqlCheckInput, found: CheckFindings): void {
   const hasSource = evaluation.inputs.some(({ members, others }) => members.length + others.length > 0);
   if (!hasSource && traits.selectors.some(({ name }) => name !== undefined)) {
     found.failure(`Prometheus scraped no target that ${evaluation.expression} selects.`, fixes.members);
@@ -123,18 +123,18 @@ function checkScrapes({ run, evaluation, traits, windows, down }: Subject, found
       const missing = windows.flatMap((window) => missedScrapes(member, window, down));
       if (missing.length === 0) continue;
       const count = `${plural(missing.length, "scrape")} of ${member.pod}`;
-      found.failure(`Prometheus missed ${count} while it was up, the first at ${at(missing[0], run)}.`, fixes.members);
+      found.failure(`Prometheus missed ${count} while it was up, the first at ${formatRunTime(missing[0], run)}.`, fixes.members);
     }
     for (const { pod, missing } of windows.flatMap((window) => missedSamples(input, window, down, run))) {
       if (missing.length === 0) continue;
       const what = pod === undefined ? input.selector : `${input.selector} of ${pod}`;
-      found.failure(`The metric ${what} had no recent sample at ${at(missing[0], run)}.`, fixes.prometheus);
+      found.failure(`The metric ${what} had no recent sample at ${formatRunTime(missing[0], run)}.`, fixes.prometheus);
     }
   }
 }
 
 /** Reports members that respond to scrapes but omit the metric, or report NaN or a stale sample for it. */
-function checkPresence({ run, objective, evaluation, traits, windows, down }: Subject, found: Findings): void {
+function checkPresence({ run, objective, evaluation, traits, windows, down }: PromqlCheckInput, found: CheckFindings): void {
   if (isUnusedCounter(objective, evaluation)) {
     found.warning(`No member ever exported ${objective.promql}, so it counts as 0.`, `${fixes.absent} ${fixes.names}`);
     return;
@@ -147,7 +147,7 @@ function checkPresence({ run, objective, evaluation, traits, windows, down }: Su
     const silent = requiresEveryMember(objective, traits) ? membersWithoutSample(members, windows, down) : [];
     if (silent.length > 0) {
       found.failure(
-        `The metric ${selector} was absent or NaN in every scrape of ${nameSome(silent)}.`,
+        `The metric ${selector} was absent or NaN in every scrape of ${formatNameList(silent)}.`,
         fixes.someMembers,
       );
     }
@@ -156,14 +156,14 @@ function checkPresence({ run, objective, evaluation, traits, windows, down }: Su
       for (const { pod, stops, starts } of all) {
         // A metric that only the leader exports can move to another member.
         const moved = (atMs: number) =>
-          all.some((other) => other.pod !== pod && other.starts.some((ms) => Math.abs(ms - atMs) < 2 * evaluationMs));
+          all.some((other) => other.pod !== pod && other.starts.some((ms) => Math.abs(ms - atMs) < 2 * scrapeIntervalMs));
         const stop = stops.find((atMs) => !moved(atMs));
         if (stop !== undefined) {
-          const text = `The pod ${pod} stopped reporting a current number for ${selector} at ${at(stop, run)}.`;
+          const text = `The pod ${pod} stopped reporting a current number for ${selector} at ${formatRunTime(stop, run)}.`;
           found.add(traits.handlesAbsence ? "warning" : "failure", text, fixes.absent);
         }
         if (starts.length > 0 && traits.countsEvents && traits.hasRange) {
-          const text = `The counter ${selector} appeared on ${pod} at ${at(starts[0], run)}, and a rate does not count its first value.`;
+          const text = `The counter ${selector} appeared on ${pod} at ${formatRunTime(starts[0], run)}, and a rate does not count its first value.`;
           found.add(objective.max === 0 ? "failure" : "warning", text, fixes.newCounter);
         }
       }
@@ -203,7 +203,7 @@ function membersWithoutSample(
 }
 
 /** Returns the first gap in `times` that is longer than one missed scrape and that `isExcused` does not accept. */
-function firstGap(times: readonly number[], { fromMs, toMs }: Stretch, isExcused: (gap: Stretch) => boolean) {
+function firstGap(times: readonly number[], { fromMs, toMs }: TimeWindow, isExcused: (gap: TimeWindow) => boolean) {
   const edges = [fromMs, ...times.filter((atMs) => atMs > fromMs && atMs < toMs), toMs];
   return edges
     .slice(1)
@@ -215,27 +215,27 @@ function firstGap(times: readonly number[], { fromMs, toMs }: Stretch, isExcused
  * Reports gaps in the result of the expression. They can occur even with complete inputs: a quantile without
  * observations is NaN, and a short range is empty.
  */
-function checkResults({ run, objective, evaluation, traits, windows, down }: Subject, found: Findings): void {
+function checkResults({ run, objective, evaluation, traits, windows, down }: PromqlCheckInput, found: CheckFindings): void {
   if (isUnusedCounter(objective, evaluation)) return;
   const series = evaluation.series.map(({ labels, points }) => ({
     labels,
-    usable: points.flatMap(([atMs, value]) => (isUsable(objective, numberOf(value)) ? atMs : [])),
-    unusable: points.flatMap(([atMs, value]) => (isUsable(objective, numberOf(value)) ? [] : atMs)),
+    usable: points.flatMap(([atMs, value]) => (isUsableValue(objective, parseSampleValue(value)) ? atMs : [])),
+    unusable: points.flatMap(([atMs, value]) => (isUsableValue(objective, parseSampleValue(value)) ? [] : atMs)),
   }));
-  const report = (severity: Finding["severity"], what: string, gap: Stretch | undefined, fix: string) => {
+  const report = (severity: CheckFinding["severity"], what: string, gap: TimeWindow | undefined, fix: string) => {
     if (gap)
       found.add(
         severity,
-        `The expression ${what} had no finite value from ${at(gap.fromMs, run)} to ${at(gap.toMs, run)}.`,
+        `The expression ${what} had no finite value from ${formatRunTime(gap.fromMs, run)} to ${formatRunTime(gap.toMs, run)}.`,
         fix,
       );
   };
   /**
    * Accepts a gap that a downtime covers, with a margin of two scrapes at each end, because a rate needs two samples.
    */
-  const excusedBy = (pod: string | undefined) => (gap: Stretch) => {
+  const excusedBy = (pod: string | undefined) => (gap: TimeWindow) => {
     for (let atMs = gap.fromMs; atMs <= gap.toMs; atMs += evaluation.stepMs) {
-      if (!wasDown(down, pod, { fromMs: atMs - 2 * evaluationMs, toMs: atMs + evaluationMs })) return false;
+      if (!wasDown(down, pod, { fromMs: atMs - 2 * scrapeIntervalMs, toMs: atMs + scrapeIntervalMs })) return false;
     }
     return true;
   };
@@ -245,9 +245,9 @@ function checkResults({ run, objective, evaluation, traits, windows, down }: Sub
   const anyUsable = [...new Set(series.flatMap(({ usable }) => usable))].sort((left, right) => left - right);
   for (const { judged } of windows) {
     // A series that the load creates has no rate until its second sample, two scrapes after the start.
-    const window = { ...judged, fromMs: Math.max(judged.fromMs, run.startAtMs + (traits.hasRange ? evaluationMs : 0)) };
+    const window = { ...judged, fromMs: Math.max(judged.fromMs, run.startAtMs + (traits.hasRange ? scrapeIntervalMs : 0)) };
     const empty = firstGap(anyUsable, window, (gap) => sources.every((pod) => excusedBy(pod)(gap)));
-    const isUndefined = (gap: Stretch | undefined, unusable: readonly number[]) =>
+    const isUndefined = (gap: TimeWindow | undefined, unusable: readonly number[]) =>
       gap !== undefined && unusable.some((atMs) => isBetween(gap, atMs));
     const hasNaN = series.some(({ unusable }) => isUndefined(empty, unusable));
     const isIntended = !hasNaN && (traits.filters || (traits.countsEvents && objective.min === undefined));
@@ -268,10 +268,10 @@ function checkResults({ run, objective, evaluation, traits, windows, down }: Sub
  * Reports a violation that first appears in the scrapes just after a window, because it may have started inside the
  * window. It prevents a pass, unless a change of load or a fault at the end of the window explains it.
  */
-function checkClosingScrapes({ run, objective, evaluation, traits, windows }: Subject, found: Findings): void {
-  if (valuesJudged(objective, run).some((value) => violates(objective, value))) return;
+function checkClosingScrapes({ run, objective, evaluation, traits, windows }: PromqlCheckInput, found: CheckFindings): void {
+  if (objectiveValues(objective, run).some((value) => violatesBounds(objective, value))) return;
   for (const { toMs, closing } of windows) {
-    const value = valuesBetween(objective, evaluation, closing).find((one) => violates(objective, one));
+    const value = valuesBetween(objective, evaluation, closing).find((one) => violatesBounds(objective, one));
     if (value === undefined) continue;
     const isLoadOver = toMs >= run.measureFromMs + run.spec.phases.measureMs;
     const isFallingRate = traits.hasRange && value < (objective.min ?? value);
@@ -280,13 +280,13 @@ function checkClosingScrapes({ run, objective, evaluation, traits, windows }: Su
     );
     const isExplained = isLoadOver ? isFallingRate : faultStarts || loadChangesAt(toMs, run);
     const shown = Number.isFinite(value) ? formatMetric("value", value) : "infinite";
-    const text = `The expression ${objective.metric} was ${shown} in the first scrape after ${at(toMs, run)}, where its window ends; it may have been so before.`;
+    const text = `The expression ${objective.metric} was ${shown} in the first scrape after ${formatRunTime(toMs, run)}, where its window ends; it may have been so before.`;
     found.add(isExplained ? "warning" : "failure", text, fixes.edge);
   }
 }
 
 /** Returns true if a load stage starts at `atMs` and does not keep the level at which the previous stage ended. */
-function loadChangesAt(atMs: number, { spec, startAtMs }: WholeRun): boolean {
+function loadChangesAt(atMs: number, { spec, startAtMs }: CompleteRun): boolean {
   const levels = spec.arrival.levels ?? [];
   let endMs = startAtMs;
   return levels.some(({ ms, to }, index) => {

@@ -1,4 +1,4 @@
-const relieveDriver = "Lower the rate, add workers (workload.workers), or use nodes with more free CPU.";
+const driverOverloadFix = "Lower the rate, add workers (workload.workers), or use nodes with more free CPU.";
 
 /**
  * The title of each validity check, and the suggested fixes for its findings. docs/invalid.md explains when each one
@@ -55,12 +55,12 @@ export const reasons = {
   },
   "driver-saturated": {
     title: "Did the driver keep up with the configured load?",
-    relieve: relieveDriver,
-    tooSlow: `The network answers too slowly for this rate and timeout. ${relieveDriver}`,
+    relieve: driverOverloadFix,
+    tooSlow: `The network answers too slowly for this rate and timeout. ${driverOverloadFix}`,
   },
   "driver-busy": {
     title: "Was the driver far from its limits?",
-    relieve: relieveDriver,
+    relieve: driverOverloadFix,
   },
   "machine-starved": {
     title: "Did the drivers and the network have enough CPU while objectives were missed?",

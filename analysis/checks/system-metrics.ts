@@ -1,16 +1,16 @@
 import { parseMetric, runMetricsOf } from "../../schema/objectives/metrics.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { WholeRun } from "../measured-run.ts";
-import { notesOf, ownValue } from "../metrics/system-metrics.ts";
+import type { CompleteRun } from "../measured-run.ts";
+import { metricNotesOf, systemMetricValue } from "../metrics/system-metrics.ts";
 import { formatMetric } from "../report/format.ts";
-import type { Check } from "./check.ts";
+import type { ValidityCheck } from "./check.ts";
 import { reasons } from "./reasons.ts";
 
 /**
  * Checks the system-specific metrics that the connector reported. Warns if a metric is below the minimum that the
  * system definition expects, or is not declared there.
  */
-export const ownMetricsCheck: Check<WholeRun> = (run, found) => {
+export const systemMetricsCheck: ValidityCheck<CompleteRun> = (run, found) => {
   const system = systemOf(run.experiment.network);
   const { define, logs } = reasons["own-metrics"];
   const names = [...new Set(run.workers.flatMap(({ result }) => Object.keys(result.own ?? {})))];
@@ -23,18 +23,18 @@ export const ownMetricsCheck: Check<WholeRun> = (run, found) => {
     ([name, { merge }]) => merge !== undefined && names.includes(name),
   );
   for (const [name, { kind, expected }] of measured) {
-    const value = ownValue(name, run);
+    const value = systemMetricValue(name, run);
     if (expected === undefined || value === undefined) continue;
     if (typeof value === "string") {
       found.warning(`${name} has no value: ${value}.`, logs);
     } else if (value < expected.min) {
       const less = `${name} is ${formatMetric(kind, value)}, less than ${formatMetric(kind, expected.min)}`;
-      found.warning([less, ...notesOf(name, run)].join(": "), expected.fix);
+      found.warning([less, ...metricNotesOf(name, run)].join(": "), expected.fix);
     }
   }
   const texts = measured.flatMap(([name, { kind }]) => {
     const value = run.metrics[name];
-    return value === undefined ? [] : [[`${name} ${formatMetric(kind, value)}`, ...notesOf(name, run)].join(": ")];
+    return value === undefined ? [] : [[`${name} ${formatMetric(kind, value)}`, ...metricNotesOf(name, run)].join(": ")];
   });
   return texts.join("; ");
 };

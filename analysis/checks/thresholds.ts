@@ -3,7 +3,7 @@
  * not offered, latency that the driver caused, or missing evidence. Symptoms such as CPU throttling only *warn*,
  * because they also occur in good runs on a shared two-core machine that hosts both the cluster and the driver.
  */
-export const thresholds = {
+export const validityThresholds = {
   /**
    * The minimum ratio of offered to planned load, and of sent to offered load. A 1 % shortfall is not noticeable in a
    * rate.

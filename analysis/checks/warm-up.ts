@@ -1,24 +1,24 @@
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
-import type { WholeRun } from "../measured-run.ts";
-import { latencyMetric, measuredOperations } from "../metrics/measured-operations.ts";
-import { Numbers, nearestRank } from "../metrics/numbers.ts";
-import { type Steadiness, steadiness } from "../metrics/steady-state.ts";
+import type { CompleteRun } from "../measured-run.ts";
+import { parseLatencyMetric, visitMeasuredOperations } from "../metrics/measured-operations.ts";
+import { FloatList, nearestRank } from "../metrics/numbers.ts";
+import { type SteadyState, detectSteadyState } from "../metrics/steady-state.ts";
 import { formatCount, formatMs } from "../report/format.ts";
-import { eachOperation } from "../results/events.ts";
-import type { Check, Findings } from "./check.ts";
+import { forEachOperation } from "../results/events.ts";
+import type { ValidityCheck, CheckFindings } from "./check.ts";
 import { reasons } from "./reasons.ts";
 
 const fixes = reasons["warm-up"];
 
 /** Checks that the warm-up served operations, and that latency had stabilized when the measure phase started. */
-export const warmupCheck: Check<WholeRun> = (run, found) => {
-  const warm = answeredInWarmup(run);
+export const warmupCheck: ValidityCheck<CompleteRun> = (run, found) => {
+  const warm = countWarmupSuccesses(run);
   if (warm === 0) {
     const text = "no operation was answered in the warm-up, so connections and caches were cold when measuring began.";
     found.warning(text, fixes.begin);
   }
-  const steady = steadiness(run);
-  if (steady !== null && steady.settledMs > 0) tellUnsettled(run, steady, found);
+  const steady = detectSteadyState(run);
+  if (steady !== null && steady.settledMs > 0) reportUnstableStart(run, steady, found);
   const settled =
     steady === null
       ? "too few operations came before the first fault to say whether latency had settled"
@@ -26,9 +26,9 @@ export const warmupCheck: Check<WholeRun> = (run, found) => {
   return `${formatCount(warm)} operations were answered in ${formatMs(run.spec.phases.warmupMs)} of warm-up; ${settled}.`;
 };
 
-function answeredInWarmup({ workers }: WholeRun): number {
+function countWarmupSuccesses({ workers }: CompleteRun): number {
   let answered = 0;
-  eachOperation(workers, ({ measured, ok }) => {
+  forEachOperation(workers, ({ measured, ok }) => {
     answered += !measured && ok ? 1 : 0;
   });
   return answered;
@@ -38,12 +38,12 @@ function answeredInWarmup({ workers }: WholeRun): number {
  * Reports unstable latency at the start of the measure phase: as a failure if it changes the result of an objective,
  * and otherwise as a warning.
  */
-function tellUnsettled(run: WholeRun, { settledMs, lookedMs, beforeMs, afterMs }: Steadiness, found: Findings): void {
+function reportUnstableStart(run: CompleteRun, { settledMs, lookedMs, beforeMs, afterMs }: SteadyState, found: CheckFindings): void {
   const text = `the first ${formatMs(settledMs)} of the measure phase differed from the rest: latency was ${formatMs(beforeMs)} at the median, afterwards ${formatMs(afterMs)}`;
   const seconds = Math.ceil((run.spec.phases.warmupMs + settledMs) / 1000);
   const never = settledMs >= lookedMs / 2;
   const fix = `${fixes.longer} It needs at least ${seconds}s${never ? ", or more if latency is still changing then: the estimate is limited to half of the examined time" : ""}.`;
-  const decided = decidedByBeginning(run, settledMs);
+  const decided = objectivesDecidedByStart(run, settledMs);
   if (decided.length === 0) found.warning(`${text}.`, fix);
   for (const { metric, met } of decided) {
     found.failure(`${text}. Without them the objective on ${metric} would be ${met ? "missed" : "met"}.`, fix);
@@ -51,15 +51,15 @@ function tellUnsettled(run: WholeRun, { settledMs, lookedMs, beforeMs, afterMs }
 }
 
 /** Returns the latency objectives whose result changes if the first `settledMs` of the measure phase are excluded. */
-function decidedByBeginning(run: WholeRun, settledMs: number): { metric: string; met: boolean }[] {
+function objectivesDecidedByStart(run: CompleteRun, settledMs: number): { metric: string; met: boolean }[] {
   const settledAtMs = run.measureFromMs + settledMs;
   return run.objectives.flatMap(({ metric, min = Number.NEGATIVE_INFINITY, max = Number.POSITIVE_INFINITY }) => {
-    const wanted = latencyMetric(metric, run);
+    const wanted = parseLatencyMetric(metric, run);
     if (wanted === undefined) {
       return [];
     }
-    const latencies = { all: new Numbers(), settled: new Numbers() };
-    measuredOperations(run, wanted, (dueMs, latencyMs) => {
+    const latencies = { all: new FloatList(), settled: new FloatList() };
+    visitMeasuredOperations(run, wanted, (dueMs, latencyMs) => {
       latencies.all.push(latencyMs);
       if (dueMs >= settledAtMs) latencies.settled.push(latencyMs);
     });

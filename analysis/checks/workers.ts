@@ -1,12 +1,12 @@
-import type { Protocol } from "../measured-run.ts";
+import type { RunExecution } from "../measured-run.ts";
 import { formatMs, plural } from "../report/format.ts";
-import type { Check } from "./check.ts";
+import type { ValidityCheck } from "./check.ts";
 import { reasons } from "./reasons.ts";
 
 const fixes = reasons.workers;
 
 /** Checks that every worker joined before the start and delivered its results. */
-export const workersCheck: Check<Protocol> = ({ spec, conductor }, found) => {
+export const workersCheck: ValidityCheck<RunExecution> = ({ spec, conductor }, found) => {
   const { startAtMs, workers } = conductor;
   if (startAtMs === null) {
     found.failure("the run never started: the workers did not all reach the barrier.", fixes.makeRoom);

@@ -2,13 +2,13 @@ import { existsSync } from "node:fs";
 import { mkdir, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
-import { messageOf, refusal } from "../../schema/errors.ts";
+import { messageOf, fileInputError } from "../../schema/errors.ts";
 import { type Baseline, baselineSchema, baselineVersion } from "../../schema/results/comparison.ts";
 import { type CurvePoint, decodeHistogram, emptyHistogram, percentileCurve } from "../metrics/histogram.ts";
-import { type TimePoint, timeline } from "../metrics/merge-workers.ts";
+import { type TimePoint, mergeTimeline } from "../metrics/merge-workers.ts";
 import { writeAtomically } from "../write-atomically.ts";
-import { todaysConditions } from "./conditions.ts";
-import type { ReadRun } from "./runs.ts";
+import { upgradeConditions } from "./conditions.ts";
+import type { LoadedRun } from "./runs.ts";
 
 /** Baseline names start with a letter, unlike run IDs, and are valid file names on every platform. */
 const namePattern = /^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/;
@@ -16,7 +16,7 @@ const namePattern = /^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/;
 export const isBaselineName = (name: string): boolean => namePattern.test(name);
 
 /** The merged runs of a baseline, which a report draws in the background of its charts. */
-export interface Overlay {
+export interface BaselineOverlay {
   /** Percentile curves by operation. */
   readonly curves: ReadonlyMap<string, readonly CurvePoint[]>;
   /** The rates averaged over the runs, and the latency merged from all runs. */
@@ -28,7 +28,7 @@ export interface Overlay {
  *
  * @throws InputError if the name is invalid
  */
-export function makeBaseline(name: string, runs: readonly ReadRun[], now: Date): Baseline {
+export function createBaseline(name: string, runs: readonly LoadedRun[], now: Date): Baseline {
   requireName(name);
   const merged = mergedLatency(runs);
   return {
@@ -42,14 +42,14 @@ export function makeBaseline(name: string, runs: readonly ReadRun[], now: Date):
 }
 
 /** Returns the chart overlay of a stored baseline. */
-export function overlayOfBaseline(baseline: Baseline): Overlay {
+export function overlayOfBaseline(baseline: Baseline): BaselineOverlay {
   const curves = Object.entries(baseline.latency).map(
     ([operation, encoded]) => [operation, percentileCurve(decodeHistogram(encoded))] as const,
   );
   return { curves: new Map(curves), timeline: baseline.timeline };
 }
 
-function mergedLatency(runs: readonly ReadRun[]): Map<string, Histogram> {
+function mergedLatency(runs: readonly LoadedRun[]): Map<string, Histogram> {
   const merged = new Map<string, Histogram>();
   for (const [operation, latency] of runs.flatMap((run) => [...run.latency])) {
     merged.set(operation, merged.get(operation) ?? emptyHistogram());
@@ -58,10 +58,10 @@ function mergedLatency(runs: readonly ReadRun[]): Map<string, Histogram> {
   return merged;
 }
 
-function meanTimeline(runs: readonly ReadRun[]): TimePoint[] {
+function meanTimeline(runs: readonly LoadedRun[]): TimePoint[] {
   const workers = runs.flatMap((run) => run.workers.map((result) => ({ result })));
   const warmup = workers[0]?.result.phases.find(({ name }) => name === "warmup");
-  return timeline(workers, warmup === undefined ? 0 : warmup.endMs - warmup.startMs).map((point) => ({
+  return mergeTimeline(workers, warmup === undefined ? 0 : warmup.endMs - warmup.startMs).map((point) => ({
     ...point,
     offeredRate: point.offeredRate / runs.length,
     achievedRate: point.achievedRate / runs.length,
@@ -69,12 +69,12 @@ function meanTimeline(runs: readonly ReadRun[]): TimePoint[] {
   }));
 }
 
-const fileOf = (folder: string, name: string): string => join(folder, `${name}.json`);
+const baselinePath = (folder: string, name: string): string => join(folder, `${name}.json`);
 
 /** Writes `<folder>/<name>.json`, atomically replacing an existing file. */
 export async function writeBaseline(folder: string, baseline: Baseline): Promise<string> {
   await mkdir(folder, { recursive: true });
-  const file = fileOf(folder, baseline.name);
+  const file = baselinePath(folder, baseline.name);
   await writeAtomically(file, `${JSON.stringify(baseline, null, 2)}\n`);
   return file;
 }
@@ -86,7 +86,7 @@ export async function writeBaseline(folder: string, baseline: Baseline): Promise
  */
 export async function readBaseline(folder: string, name: string): Promise<Baseline | undefined> {
   requireName(name);
-  const file = fileOf(folder, name);
+  const file = baselinePath(folder, name);
   return existsSync(file) ? parseBaseline(await readFile(file, "utf8"), file, name) : undefined;
 }
 
@@ -94,11 +94,11 @@ export async function readBaseline(folder: string, name: string): Promise<Baseli
 export function parseBaseline(text: string, file: string, name: string): Baseline {
   try {
     const baseline = baselineSchema.parse(JSON.parse(text));
-    const runs = baseline.runs.map((run) => ({ ...run, conditions: todaysConditions(run.conditions) }));
+    const runs = baseline.runs.map((run) => ({ ...run, conditions: upgradeConditions(run.conditions) }));
     return { ...baseline, runs };
   } catch (error) {
     const rule = `this is not a baseline of version ${baselineVersion}: ${messageOf(error)}.`;
-    throw refusal(file, rule, `Set it again: npx orrery baseline set ${name} <run...>`);
+    throw fileInputError(file, rule, `Set it again: npx orrery baseline set ${name} <run...>`);
   }
 }
 
@@ -118,6 +118,6 @@ export async function baselineNames(folder: string): Promise<string[]> {
 function requireName(name: string): void {
   if (!isBaselineName(name)) {
     const fix = "A name is 1 to 40 lower-case letters, digits and dashes, starting with a letter.";
-    throw refusal(name, "this is not a valid baseline name.", fix);
+    throw fileInputError(name, "this is not a valid baseline name.", fix);
   }
 }

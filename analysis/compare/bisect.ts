@@ -1,6 +1,6 @@
 import type { Comparison, RunRecord } from "../../schema/results/comparison.ts";
 import { type CompareOptions, compareRuns } from "./compare.ts";
-import { defaultJudgeOptions } from "./significance.ts";
+import { defaultSignificanceOptions } from "./significance.ts";
 
 /** Executes the given number of valid runs of a version and returns their records. */
 export type RunVersion = (version: string, runs: number) => Promise<readonly RunRecord[]>;
@@ -9,7 +9,7 @@ export type RunVersion = (version: string, runs: number) => Promise<readonly Run
 export interface BisectOptions extends CompareOptions {
   /** The initial number of runs per version. It can grow to `maxRuns`. */
   readonly runs: number;
-  readonly mostRuns: number;
+  readonly maxRuns: number;
   /** Called after each comparison. */
   readonly onStep?: (step: BisectStep) => void;
 }
@@ -36,7 +36,7 @@ export interface BisectResult {
 }
 
 /** The maximum number of comparisons per version: the initial one, and two more with additional runs. */
-const looks = 3;
+const maxComparisonsPerVersion = 3;
 
 /**
  * Uses binary search to find the first version that is worse than the first in the list. The last version is compared
@@ -51,7 +51,7 @@ export async function bisect(
   options: BisectOptions,
 ): Promise<BisectResult> {
   const steps: BisectStep[] = [];
-  const judgeVersion = versionJudge(versions[0] ?? "", runVersion, options);
+  const judgeVersion = createVersionComparer(versions[0] ?? "", runVersion, options);
   const outcomeOf = async (version: string): Promise<Comparison["outcome"]> => {
     const step = await judgeVersion(version);
     steps.push(step);
@@ -96,13 +96,13 @@ function nextVersion(good: number, bad: number, unclear: ReadonlySet<number>): n
  * Repeated testing increases the false positive rate, so alpha is divided among the comparisons (Bonferroni
  * correction).
  */
-function versionJudge(
+function createVersionComparer(
   good: string,
   runVersion: RunVersion,
   options: BisectOptions,
 ): (version: string) => Promise<BisectStep> {
   const known = new Map<string, readonly RunRecord[]>();
-  const alpha = (options.alpha ?? defaultJudgeOptions.alpha) / looks;
+  const alpha = (options.alpha ?? defaultSignificanceOptions.alpha) / maxComparisonsPerVersion;
   const runsOf = async (version: string, wanted: number): Promise<readonly RunRecord[]> => {
     const before = known.get(version) ?? [];
     const runs = before.length < wanted ? [...before, ...(await runVersion(version, wanted - before.length))] : before;
@@ -111,15 +111,15 @@ function versionJudge(
   };
   return async (version) => {
     let wanted = options.runs;
-    for (let look = 1; ; look += 1) {
+    for (let attempt = 1; ; attempt += 1) {
       const baseline = { runs: await runsOf(good, wanted) };
       const candidate = { runs: await runsOf(version, wanted) };
       const comparison = compareRuns(baseline, candidate, { ...options, alpha });
       const { outcome } = comparison;
-      if (outcome !== "inconclusive" || look === looks || wanted >= options.mostRuns) {
+      if (outcome !== "inconclusive" || attempt === maxComparisonsPerVersion || wanted >= options.maxRuns) {
         return { version, outcome, runs: candidate.runs.length, comparison };
       }
-      wanted = Math.min(options.mostRuns, wanted + (comparison.more_runs ?? wanted));
+      wanted = Math.min(options.maxRuns, wanted + (comparison.more_runs ?? wanted));
     }
   };
 }

@@ -1,4 +1,4 @@
-import { InputError, refusal } from "../../schema/errors.ts";
+import { InputError, fileInputError } from "../../schema/errors.ts";
 import {
   type Comparison,
   type ComparisonOutcome,
@@ -9,18 +9,18 @@ import {
 } from "../../schema/results/comparison.ts";
 import type { Reason } from "../../schema/results/summary.ts";
 import { plural } from "../report/format.ts";
-import { type Measure, matches, measuresOf, type Threshold, whyOnlyShown } from "./metrics.ts";
-import { defaultJudgeOptions, type JudgeOptions, judge, type Sample } from "./significance.ts";
+import { type ComparisonRule, matchesPattern, comparisonRulesOf, type Threshold, displayOnlyReason } from "./metrics.ts";
+import { defaultSignificanceOptions, type SignificanceOptions, compareSamples, type MetricSample } from "./significance.ts";
 
 /** The runs on one side of a comparison: the baseline or the candidate. */
-export interface Side {
+export interface ComparisonSide {
   /** The name of the stored baseline that the runs come from. */
   readonly name?: string | undefined;
   readonly runs: readonly RunRecord[];
 }
 
 /** The user-configurable options of a comparison. */
-export interface CompareOptions extends Partial<JudgeOptions> {
+export interface CompareOptions extends Partial<SignificanceOptions> {
   readonly thresholds?: readonly Threshold[];
   /** Restricts the evaluation to these metrics. `*` matches any part of a name. */
   readonly metrics?: readonly string[];
@@ -41,9 +41,9 @@ export interface CompareOptions extends Partial<JudgeOptions> {
  *
  * @throws InputError if the runs are not comparable, or have no value for a requested metric
  */
-export function compareRuns(baseline: Side, candidate: Side, options: CompareOptions = {}): Comparison {
+export function compareRuns(baseline: ComparisonSide, candidate: ComparisonSide, options: CompareOptions = {}): Comparison {
   const runs = [...baseline.runs, ...candidate.runs];
-  const settings = { ...defaultJudgeOptions, ...options };
+  const settings = { ...defaultSignificanceOptions, ...options };
   requireComparable(runs, options.allow);
   const noBaseline = failingRuns(baseline);
   if (noBaseline.length > 0) {
@@ -53,7 +53,7 @@ export function compareRuns(baseline: Side, candidate: Side, options: CompareOpt
     return invalidComparison(baseline, candidate, [...(options.leftOut ?? []), ...left]);
   }
   const samples = samplesOf(baseline, candidate, options);
-  const { metrics, tests } = judge(samples, settings);
+  const { metrics, tests } = compareSamples(samples, settings);
   const failing = failingRuns(candidate);
   const outcome = failing.length > 0 ? "regression" : outcomeOf(metrics);
   return comparisonSchema.parse({
@@ -62,7 +62,7 @@ export function compareRuns(baseline: Side, candidate: Side, options: CompareOpt
     metrics,
     alpha: settings.alpha,
     tests,
-    more_runs: outcome === "inconclusive" ? mostOf(metrics) : null,
+    more_runs: outcome === "inconclusive" ? additionalRunsNeeded(metrics) : null,
     warnings: [
       ...failing.flatMap(failingReasons),
       ...differenceReasons(runs, "conditions", "This difference was allowed, but it may explain the findings."),
@@ -71,15 +71,15 @@ export function compareRuns(baseline: Side, candidate: Side, options: CompareOpt
         "surroundings",
         "Run both sides on the same versions to be sure that it does not matter.",
       ),
-      ...mixedImages(baseline, "baseline"),
-      ...mixedImages(candidate, "candidate"),
+      ...mixedImageWarnings(baseline, "baseline"),
+      ...mixedImageWarnings(candidate, "candidate"),
       ...orderWarning(baseline, candidate),
     ],
   });
 }
 
 /** The name of the check that fails if most requests of an operation failed. */
-export const failingCheck = "operations-failed";
+export const operationsFailedCheck = "operations-failed";
 
 /** Name of the check that fails when a run has a violation that no metric counts. */
 export const violationCheck = "property-violated";
@@ -87,13 +87,13 @@ export const violationCheck = "property-violated";
 /** Returns the checks that make a candidate a regression and a baseline unusable, whatever its metrics are. */
 export const failingChecks = (run: RunRecord): string[] => failingReasons(run).map(({ check }) => check);
 
-const failingRuns = ({ runs }: Side): RunRecord[] => runs.filter((run) => failingChecks(run).length > 0);
+const failingRuns = ({ runs }: ComparisonSide): RunRecord[] => runs.filter((run) => failingChecks(run).length > 0);
 
 function failingReasons({ run, failing = [], violated = [] }: RunRecord): Reason[] {
   const reasons: Reason[] = [];
   if (failing.length > 0) {
     const text = `In ${run} most of ${failing.join(" and ")} failed, and no objective allows that.`;
-    reasons.push({ check: failingCheck, text, fix: "Its report lists the errors." });
+    reasons.push({ check: operationsFailedCheck, text, fix: "Its report lists the errors." });
   }
   if (violated.length > 0) {
     const text = `Run ${run} violated ${violated.join(" and ")}.`;
@@ -104,16 +104,16 @@ function failingReasons({ run, failing = [], violated = [] }: RunRecord): Reason
 
 /** Returns a comparison with the outcome `invalid`, which lists the runs but no metrics. */
 export const invalidComparison = (
-  baseline: Side,
-  candidate: Side,
+  baseline: ComparisonSide,
+  candidate: ComparisonSide,
   leftOut: Comparison["left_out"] = [],
 ): Comparison => ({
   schema: comparisonVersion,
   outcome: "invalid",
-  baseline: sideOf(baseline),
-  candidate: sideOf(candidate),
+  baseline: describeSide(baseline),
+  candidate: describeSide(candidate),
   metrics: [],
-  alpha: defaultJudgeOptions.alpha,
+  alpha: defaultSignificanceOptions.alpha,
   tests: 0,
   more_runs: null,
   left_out: leftOut,
@@ -133,7 +133,7 @@ function outcomeOf(metrics: readonly MetricComparison[]): ComparisonOutcome {
  * Returns the number of additional runs needed to decide all unclear metrics, or null if one of them would need too
  * many.
  */
-function mostOf(metrics: readonly MetricComparison[]): number | null {
+function additionalRunsNeeded(metrics: readonly MetricComparison[]): number | null {
   const unclear = metrics.filter(({ finding }) => finding === "unclear").map(({ more_runs }) => more_runs);
   return unclear.includes(null) ? null : Math.max(...unclear.map((runs) => runs ?? 0));
 }
@@ -149,7 +149,7 @@ export function requireComparable(runs: readonly RunRecord[], allow: readonly st
   const all = runs.map(({ experiment, run }) => `${experiment}/${run}`);
   const twice = [...new Set(all.filter((key, index) => all.indexOf(key) !== index))];
   const differing = differences(runs, "conditions").filter(
-    ({ path }) => !allow.some((pattern) => matches(pattern, path)),
+    ({ path }) => !allow.some((pattern) => matchesPattern(pattern, path)),
   );
   const problems = [
     ...twice.map((key) => ({
@@ -166,12 +166,12 @@ export function requireComparable(runs: readonly RunRecord[], allow: readonly st
   if (problems.length > 0) throw new InputError(problems);
 }
 
-function samplesOf(baseline: Side, candidate: Side, options: CompareOptions): Sample[] {
+function samplesOf(baseline: ComparisonSide, candidate: ComparisonSide, options: CompareOptions): MetricSample[] {
   const runs = [...baseline.runs, ...candidate.runs];
-  const measures = measuresOf(runs, options.thresholds ?? []);
-  const asked = (metric: string): boolean => options.metrics?.some((pattern) => matches(pattern, metric)) ?? false;
+  const measures = comparisonRulesOf(runs, options.thresholds ?? []);
+  const isRequested = (metric: string): boolean => options.metrics?.some((pattern) => matchesPattern(pattern, metric)) ?? false;
   const unknown = [...(options.metrics ?? []), ...(options.thresholds ?? []).map(({ pattern }) => pattern)].filter(
-    (pattern) => !measures.some(({ metric }) => matches(pattern, metric)),
+    (pattern) => !measures.some(({ metric }) => matchesPattern(pattern, metric)),
   );
   if (unknown.length > 0 || measures.length === 0) {
     const known = measures.map(({ metric }) => metric).join(", ");
@@ -186,11 +186,11 @@ function samplesOf(baseline: Side, candidate: Side, options: CompareOptions): Sa
   const { groupOf = () => "" } = options;
   const others = Map.groupBy(candidate.runs, groupOf);
   const alike = [...Map.groupBy(baseline.runs, groupOf)].map(([group, own]) => [own, others.get(group) ?? []] as const);
-  return measures.flatMap((measure): Sample[] => {
+  return measures.flatMap((measure): MetricSample[] => {
     const missing = runs.filter(({ values }) => values[measure.metric] === undefined).length;
-    if (missing > 0 && asked(measure.metric)) {
+    if (missing > 0 && isRequested(measure.metric)) {
       const rule = `${plural(missing, "run")} of ${runs.length} have no value for this metric.`;
-      throw refusal(measure.metric, rule, "Leave those runs or this metric out.");
+      throw fileInputError(measure.metric, rule, "Leave those runs or this metric out.");
     }
     const first = valuesOf(baseline.runs, measure);
     const second = valuesOf(candidate.runs, measure);
@@ -198,8 +198,8 @@ function samplesOf(baseline: Side, candidate: Side, options: CompareOptions): Sa
       missing > 0
         ? `${plural(missing, "run")} of ${runs.length} had no value`
         : options.metrics === undefined
-          ? (whyUnbounded([...first, ...second]) ?? whyOnlyShown(measure.metric, runs))
-          : asked(measure.metric)
+          ? (unboundedReason([...first, ...second]) ?? displayOnlyReason(measure.metric, runs))
+          : isRequested(measure.metric)
             ? undefined
             : "not asked for";
     const strata = alike
@@ -209,12 +209,12 @@ function samplesOf(baseline: Side, candidate: Side, options: CompareOptions): Sa
   });
 }
 
-const whyUnbounded = (values: readonly number[]): string | undefined =>
+const unboundedReason = (values: readonly number[]): string | undefined =>
   values.every((value) => value === Number.POSITIVE_INFINITY)
     ? "it was worse than could be measured in every run"
     : undefined;
 
-function valuesOf(runs: readonly RunRecord[], { metric, better }: Measure): number[] {
+function valuesOf(runs: readonly RunRecord[], { metric, better }: ComparisonRule): number[] {
   const unbounded = better === "lower" ? Number.POSITIVE_INFINITY : 0;
   return runs.flatMap(({ values }) => {
     const value = values[metric];
@@ -222,7 +222,7 @@ function valuesOf(runs: readonly RunRecord[], { metric, better }: Measure): numb
   });
 }
 
-function sideOf({ name, runs }: Side): Comparison["baseline"] {
+function describeSide({ name, runs }: ComparisonSide): Comparison["baseline"] {
   return {
     ...(name === undefined ? {} : { name }),
     runs: runs.map(({ experiment, run }) => ({ experiment, run })),
@@ -262,9 +262,9 @@ export const differencesSince = (earlier: RunRecord, now: RunRecord): string[] =
   );
 
 const valuesText = ({ values }: ReturnType<typeof differences>[number]): string =>
-  [...values].map(([value, runs]) => `${value} in ${some(runs)}`).join(", ");
+  [...values].map(([value, runs]) => `${value} in ${abbreviateRunList(runs)}`).join(", ");
 
-const some = (runs: readonly string[]): string =>
+const abbreviateRunList = (runs: readonly string[]): string =>
   runs.length <= 2 ? runs.join(" and ") : `${runs[0]} and ${runs.length - 1} more`;
 
 const reason = (check: string, text: string, fix: string): Reason => ({ check, text, fix });
@@ -274,7 +274,7 @@ const differenceReasons = (runs: readonly RunRecord[], group: "conditions" | "su
     reason(`${group}-differ`, `The runs differ in ${one.path}: ${valuesText(one)}.`, fix),
   );
 
-const mixedImages = ({ runs }: Side, which: string): Reason[] =>
+const mixedImageWarnings = ({ runs }: ComparisonSide, which: string): Reason[] =>
   Object.entries(imagesOf(runs))
     .filter(([, references]) => references.length > 1)
     .map(([name, references]) => {
@@ -286,7 +286,7 @@ const mixedImages = ({ runs }: Side, which: string): Reason[] =>
  * Warns if all runs of one side preceded all runs of the other, because a change of the machine over time could then
  * explain a difference.
  */
-function orderWarning(baseline: Side, candidate: Side): Reason[] {
+function orderWarning(baseline: ComparisonSide, candidate: ComparisonSide): Reason[] {
   const [before, after] = [baseline, candidate].map(({ runs }) =>
     runs.flatMap(({ started }) => (started === null ? [] : Date.parse(started))),
   ) as [number[], number[]];

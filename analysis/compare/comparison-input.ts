@@ -1,14 +1,14 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type InputError, refusal } from "../../schema/errors.ts";
+import { type InputError, fileInputError } from "../../schema/errors.ts";
 import type { Comparison } from "../../schema/results/comparison.ts";
 import { experimentNames } from "../results/run-folders.ts";
 import { baselineNames, isBaselineName, readBaseline } from "./baseline.ts";
-import { type CompareOptions, compareRuns, invalidComparison, type Side } from "./compare.ts";
-import { type ReadRun, readRunRecord } from "./runs.ts";
+import { type CompareOptions, compareRuns, invalidComparison, type ComparisonSide } from "./compare.ts";
+import { type LoadedRun, readRunRecord } from "./runs.ts";
 
 /** The folders in which runs and baselines are looked up. */
-export interface Places {
+export interface ComparisonFolders {
   /** The folder that contains the run results. */
   readonly results: string;
   /** The folder that contains the stored baselines. */
@@ -16,14 +16,14 @@ export interface Places {
 }
 
 /** One side of a comparison, loaded from disk. */
-export interface ReadSide extends Side {
+export interface LoadedSide extends ComparisonSide {
   /** The run folders, in argument order. Runs from a stored baseline have none. */
   readonly folders: readonly string[];
   readonly invalid: Omit<Comparison["left_out"][number], "side">[];
 }
 
 /** Splits comma-separated arguments into the names of runs or baselines. */
-const namesOf = (arguments_: readonly string[]): string[] =>
+const splitNames = (arguments_: readonly string[]): string[] =>
   arguments_.flatMap((argument) => argument.split(",")).filter((name) => name !== "");
 
 /**
@@ -31,13 +31,13 @@ const namesOf = (arguments_: readonly string[]): string[] =>
  *
  * @throws InputError if a name matches none of these
  */
-export async function readSide(arguments_: readonly string[], places: Places): Promise<ReadSide> {
-  const names = namesOf(arguments_);
-  const runs: Side["runs"][number][] = [];
+export async function readSide(arguments_: readonly string[], places: ComparisonFolders): Promise<LoadedSide> {
+  const names = splitNames(arguments_);
+  const runs: ComparisonSide["runs"][number][] = [];
   const folders: string[] = [];
-  const invalid: ReadSide["invalid"] = [];
+  const invalid: LoadedSide["invalid"] = [];
   for (const name of names) {
-    const folder = await findFolder(name, places.results);
+    const folder = await findRunFolder(name, places.results);
     const baseline =
       folder === undefined && isBaselineName(name) ? await readBaseline(places.baselines, name) : undefined;
     if (folder !== undefined) {
@@ -51,7 +51,7 @@ export async function readSide(arguments_: readonly string[], places: Places): P
     } else if (baseline !== undefined) {
       runs.push(...baseline.runs);
     } else {
-      throw await nothingSuch(name, places);
+      throw await notFoundError(name, places);
     }
   }
   return {
@@ -72,7 +72,7 @@ export interface CompareNamedOptions extends CompareOptions {
 export interface NamedComparison {
   readonly comparison: Comparison;
   /** Undefined when invalid runs left nothing to compare. */
-  readonly candidate: ReadSide | undefined;
+  readonly candidate: LoadedSide | undefined;
 }
 
 /**
@@ -83,7 +83,7 @@ export interface NamedComparison {
 export async function compareNamed(
   baselineNames: readonly string[],
   candidateNames: readonly string[],
-  places: Places,
+  places: ComparisonFolders,
   options?: CompareNamedOptions,
 ): Promise<NamedComparison> {
   return compareSides(await readSide(baselineNames, places), await readSide(candidateNames, places), options);
@@ -91,8 +91,8 @@ export async function compareNamed(
 
 /** Compares two sides that are already loaded. */
 export function compareSides(
-  baseline: ReadSide,
-  candidate: ReadSide,
+  baseline: LoadedSide,
+  candidate: LoadedSide,
   { leaveOutInvalid = false, ...options }: CompareNamedOptions = {},
 ): NamedComparison {
   const invalid = [
@@ -110,12 +110,12 @@ export function compareSides(
  *
  * @throws InputError if a run does not exist
  */
-export async function readRuns(arguments_: readonly string[], places: Places): Promise<ReadRun[]> {
-  const runs: ReadRun[] = [];
-  for (const name of namesOf(arguments_)) {
-    const folder = await findFolder(name, places.results);
+export async function readRuns(arguments_: readonly string[], places: ComparisonFolders): Promise<LoadedRun[]> {
+  const runs: LoadedRun[] = [];
+  for (const name of splitNames(arguments_)) {
+    const folder = await findRunFolder(name, places.results);
     if (folder === undefined) {
-      throw await nothingSuch(name, places);
+      throw await notFoundError(name, places);
     }
     runs.push(await readRunRecord(folder));
   }
@@ -126,19 +126,19 @@ export async function readRuns(arguments_: readonly string[], places: Places): P
  * Returns the folder of a run that is named by path, by `experiment/run`, or by an ID that is unique among all
  * experiments.
  */
-async function findFolder(name: string, results: string): Promise<string | undefined> {
+async function findRunFolder(name: string, results: string): Promise<string | undefined> {
   const asExperiment = (await experimentNames(results)).map((experiment) => join(results, experiment, name));
   const candidates = [resolve(name), join(results, name), ...asExperiment];
   const found = [...new Set(candidates)].filter((candidate) => existsSync(join(candidate, "conductor.json")));
   if (found.length > 1) {
-    throw refusal(name, `several runs have this name: ${found.join(", ")}.`, "Write experiment/run.");
+    throw fileInputError(name, `several runs have this name: ${found.join(", ")}.`, "Write experiment/run.");
   }
   return found[0];
 }
 
-async function nothingSuch(name: string, { results, baselines }: Places): Promise<InputError> {
+async function notFoundError(name: string, { results, baselines }: ComparisonFolders): Promise<InputError> {
   const known = await baselineNames(baselines);
   const others = known.length === 0 ? "there are no baselines yet" : `baselines are ${known.join(", ")}`;
   const rule = `there is no such run in ${results} and no such baseline in ${baselines}.`;
-  return refusal(name, rule, `\`orrery results\` lists runs; ${others}.`);
+  return fileInputError(name, rule, `\`orrery results\` lists runs; ${others}.`);
 }

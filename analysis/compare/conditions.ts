@@ -20,7 +20,7 @@ export function experimentConditions(experiment: Experiment): Conditions {
  * Upgrades conditions that an earlier version of Orrery stored, by adding the defaults of settings that were introduced
  * later.
  */
-export function todaysConditions(stored: Conditions): Conditions {
+export function upgradeConditions(stored: Conditions): Conditions {
   const system = systemNames().find((name) => JSON.stringify(name) === stored["network.system"]);
   if (system === undefined) return stored;
   return experimentConditions(withDefaults(experimentSchema(system), unflatten(stored)) as Experiment);
@@ -40,9 +40,9 @@ export function flatten(value: unknown, path = ""): Record<string, string> {
 }
 
 function unflatten(values: Conditions): unknown {
-  const whole = new Document({});
-  for (const [path, text] of Object.entries(values)) whole.setIn(path.split("."), JSON.parse(text));
-  return whole.toJS();
+  const document = new Document({});
+  for (const [path, text] of Object.entries(values)) document.setIn(path.split("."), JSON.parse(text));
+  return document.toJS();
 }
 
 /**
@@ -54,13 +54,13 @@ function withDefaults(schema: z.core.$ZodType, value: unknown): unknown {
     return withDefaults(schema.unwrap(), value);
   }
   if (schema instanceof z.ZodUnion) {
-    const option = schema.options.find((one) => isOf(one, value));
+    const option = schema.options.find((one) => matchesObjectSchema(one, value));
     return option === undefined ? value : withDefaults(option, value);
   }
   if (schema instanceof z.ZodPipe && schema.in instanceof z.ZodUnion) {
     return withDefaults(schema.in, value); // The step after the union does not change the shape of the value.
   }
-  if (schema instanceof z.ZodPipe && isOf(schema.in, value)) {
+  if (schema instanceof z.ZodPipe && matchesObjectSchema(schema.in, value)) {
     // This is an input-only form, which parsing converts to the current one.
     return schema.safeParse(value).data ?? value;
   }
@@ -80,8 +80,8 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 /** Returns true if a value is an object that has no fields outside the schema and matches its literal fields. */
-function isOf(schema: z.core.$ZodType, value: unknown): boolean {
-  if (schema instanceof z.ZodPipe) return isOf(schema.in, value);
+function matchesObjectSchema(schema: z.core.$ZodType, value: unknown): boolean {
+  if (schema instanceof z.ZodPipe) return matchesObjectSchema(schema.in, value);
   if (!(schema instanceof z.ZodObject) || !isObject(value)) return false;
   return Object.entries(value).every(([key, inner]) => {
     const field = schema.shape[key];

@@ -1,5 +1,5 @@
 import { allCheckers, strictViolationOf } from "../../schema/checkers/registry.ts";
-import { refusal } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
 import type { MetricKind } from "../../schema/objectives/metric-names.ts";
 import { type Metric, parseMetric } from "../../schema/objectives/metrics.ts";
 import { operationsNeeded } from "../../schema/objectives/sample-requirements.ts";
@@ -8,7 +8,7 @@ import { systems } from "../../schema/systems/index.ts";
 import { formatCount } from "../report/format.ts";
 
 /** Rules for comparing the values of a metric. */
-export interface Measure {
+export interface ComparisonRule {
   readonly metric: string;
   readonly kind: MetricKind;
   readonly better: "lower" | "higher";
@@ -26,28 +26,28 @@ export interface Measure {
 }
 
 /** A relative scale with a threshold of 5 %. */
-const relative = { scale: "relative", threshold: 0.05, floor: 0.001 } as const;
+const relativeScale = { scale: "relative", threshold: 0.05, floor: 0.001 } as const;
 
 /**
  * The default rules by metric kind. The threshold is 5 % for a latency or rate, and 0.1 percentage points for a ratio,
  * because going from 0.1 % to 1 % of failures is ten times worse. For a count, which is typically of lost data, any
  * increase matters.
  */
-const defaults: Readonly<Record<MetricKind, Omit<Measure, "metric" | "kind">>> = {
-  duration: { better: "lower", ...relative },
-  rate: { better: "higher", ...relative },
+const defaultRulesByKind: Readonly<Record<MetricKind, Omit<ComparisonRule, "metric" | "kind">>> = {
+  duration: { better: "lower", ...relativeScale },
+  rate: { better: "higher", ...relativeScale },
   ratio: { better: "higher", scale: "absolute", threshold: 0.001, floor: 0 },
   count: { better: "lower", scale: "absolute", threshold: 0, floor: 0, flawless: 0 },
-  value: { better: "lower", ...relative },
+  value: { better: "lower", ...relativeScale },
 };
 
 /**
  * Overrides by metric. `achieved_ratio` is compared like a rate, because a backlog from the warm-up shifts it by tenths
  * of a percent in either direction.
  */
-const exceptions: Readonly<Record<string, Partial<Measure>>> = {
-  achieved_ratio: relative,
-  "writes.balance": relative,
+const ruleOverrides: Readonly<Record<string, Partial<ComparisonRule>>> = {
+  achieved_ratio: relativeScale,
+  "writes.balance": relativeScale,
 };
 
 /**
@@ -67,13 +67,13 @@ const systemMetrics = {
   times: Object.assign({}, ...Object.values(systems).map(({ times }) => times)),
 } as const;
 
-const parsed = (metric: string, runs: readonly RunRecord[]): Metric | undefined => {
+const parseComparedMetric = (metric: string, runs: readonly RunRecord[]): Metric | undefined => {
   const operations = runs.flatMap((run) => Object.keys(run.operations));
   return parseMetric(metric, { ...systemMetrics, operations, writes: operations }, allCheckers());
 };
 
 /** Returns the unit in which a change of a metric is written. */
-const unitOf = ({ kind, scale }: Pick<Measure, "kind" | "scale">): Threshold["unit"] =>
+const unitOf = ({ kind, scale }: Pick<ComparisonRule, "kind" | "scale">): Threshold["unit"] =>
   scale === "relative" ? "%" : kind === "ratio" ? "pp" : "";
 
 /**
@@ -86,31 +86,31 @@ export function parseThreshold(text: string): Threshold {
   const value = Number(number);
   if (pattern === undefined || (unit !== "" && (value <= 0 || value >= 100))) {
     const fix = "Write metric=10% for latencies and rates, metric=0.5pp for ratios, metric=2 for counts.";
-    throw refusal("--threshold", `"${text}" is not a valid threshold.`, fix);
+    throw fileInputError("--threshold", `"${text}" is not a valid threshold.`, fix);
   }
   return { pattern, unit: unit === "%" ? "%" : unit === "pp" ? "pp" : "", value: unit === "" ? value : value / 100 };
 }
 
-export const matches = (pattern: string, metric: string): boolean =>
-  new RegExp(`^${pattern.split("*").map(escaped).join(".*")}$`).test(metric);
+export const matchesPattern = (pattern: string, metric: string): boolean =>
+  new RegExp(`^${pattern.split("*").map(escapeRegExp).join(".*")}$`).test(metric);
 
-const escaped = (text: string): string => text.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");
+const escapeRegExp = (text: string): string => text.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");
 
 /**
  * Returns the comparison rules for every metric that has a value in any run, in order of first appearance.
  *
  * @throws InputError if a threshold has the wrong unit for its metric
  */
-export function measuresOf(runs: readonly RunRecord[], thresholds: readonly Threshold[]): Measure[] {
+export function comparisonRulesOf(runs: readonly RunRecord[], thresholds: readonly Threshold[]): ComparisonRule[] {
   const names = [...new Set(runs.flatMap((run) => Object.keys(run.values)))];
   return names.flatMap((metric) => {
-    const told = runs.find(({ expressions }) => expressions?.[metric] !== undefined)?.expressions?.[metric];
-    const { kind = told && "value", own, definition } = parsed(metric, runs) ?? {};
+    const declaredDirection = runs.find(({ expressions }) => expressions?.[metric] !== undefined)?.expressions?.[metric];
+    const { kind = declaredDirection && "value", own, definition } = parseComparedMetric(metric, runs) ?? {};
     if (kind === undefined) {
       return [];
     }
-    const { better = told, threshold = relative.threshold } = own ?? {};
-    const rules = better === undefined ? defaults[kind] : { ...relative, better, threshold };
+    const { better = declaredDirection, threshold = relativeScale.threshold } = own ?? {};
+    const rules = better === undefined ? defaultRulesByKind[kind] : { ...relativeScale, better, threshold };
     const { floor = rules.floor } = definition ?? {};
     const strict = strictViolationOf(metric);
     const flawless = strict?.min ?? strict?.max;
@@ -120,15 +120,15 @@ export function measuresOf(runs: readonly RunRecord[], thresholds: readonly Thre
       ...rules,
       floor,
       ...(flawless !== undefined && { threshold: 0, flawless }),
-      ...exceptions[metric],
+      ...ruleOverrides[metric],
     };
-    const asked = thresholds.findLast(({ pattern }) => matches(pattern, metric));
-    if (asked !== undefined && asked.unit !== unitOf(measure)) {
-      const rule = `changes of ${metric} are written "2${unitOf(measure)}", not "2${asked.unit}".`;
+    const userThreshold = thresholds.findLast(({ pattern }) => matchesPattern(pattern, metric));
+    if (userThreshold !== undefined && userThreshold.unit !== unitOf(measure)) {
+      const rule = `changes of ${metric} are written "2${unitOf(measure)}", not "2${userThreshold.unit}".`;
       const fix = "Write 10% for shares of the baseline, 0.5pp for ratios, a whole number for counts.";
-      throw refusal("--threshold", rule, fix);
+      throw fileInputError("--threshold", rule, fix);
     }
-    return asked === undefined ? measure : { ...measure, threshold: asked.value };
+    return userThreshold === undefined ? measure : { ...measure, threshold: userThreshold.value };
   });
 }
 
@@ -136,9 +136,9 @@ export function measuresOf(runs: readonly RunRecord[], thresholds: readonly Thre
  * Returns the reason why a metric is displayed but evaluated only on request, or undefined if it is evaluated by
  * default.
  */
-export function whyOnlyShown(metric: string, runs: readonly RunRecord[]): string | undefined {
+export function displayOnlyReason(metric: string, runs: readonly RunRecord[]): string | undefined {
   const open = runs.every(({ conditions }) => conditions["workload.arrival.rate"] !== undefined);
-  const found = parsed(metric, runs);
+  const found = parseComparedMetric(metric, runs);
   const ofChecker = found?.checker?.whyNotCompared?.(found);
   if (ofChecker !== undefined) return ofChecker;
   const { subject = "", member, measure, percentile, own, scopes = [], stage } = found ?? {};

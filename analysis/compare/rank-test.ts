@@ -1,4 +1,4 @@
-import { median, sorted } from "../metrics/numbers.ts";
+import { median, sortedFloats } from "../metrics/numbers.ts";
 
 /** The values of both sides that were measured under the same conditions. */
 export interface Stratum {
@@ -22,7 +22,7 @@ export interface RankTest {
  * The largest combined sample size for which the exact distribution is computed. Above it, the normal approximation is
  * accurate to 1e-3.
  */
-const exactUpTo = 60;
+const maxExactSampleSize = 60;
 
 /**
  * Runs the Mann-Whitney U test (Annals of Mathematical Statistics 18, 1947). Values are ranked within their stratum,
@@ -34,7 +34,7 @@ const exactUpTo = 60;
  * corrections. Infinite values are allowed; NaN is not.
  */
 export function rankTest(strata: readonly Stratum[]): RankTest {
-  const isExact = strata.every(({ first, second }) => first.length + second.length <= exactUpTo);
+  const isExact = strata.every(({ first, second }) => first.length + second.length <= maxExactSampleSize);
   let counts = Float64Array.of(1);
   let at = 0;
   let u = 0;
@@ -50,7 +50,7 @@ export function rankTest(strata: readonly Stratum[]): RankTest {
     variance += ((first.length * second.length) / 12) * (all + 1 - tied / Math.max(1, all * (all - 1)));
     if (isExact) {
       at += Math.round(2 * rankSum);
-      counts = convolved(counts, rankSumCounts(ties, second.length));
+      counts = convolve(counts, rankSumCounts(ties, second.length));
     }
   }
   const beyond = (distance: number): number =>
@@ -74,7 +74,7 @@ function exactTails(counts: Float64Array, at: number): { greater: number; less: 
 }
 
 /** Returns the distribution of the sum of two independent variables. The counts of the first one may be scaled. */
-function convolved(one: Float64Array, other: Float64Array): Float64Array<ArrayBuffer> {
+function convolve(one: Float64Array, other: Float64Array): Float64Array<ArrayBuffer> {
   if (one.length === 1) return Float64Array.from(other); // Skip the scaling, so that integer counts stay exact.
   const all = other.reduce((sum, count) => sum + count, 0);
   const sums = new Float64Array(one.length + other.length - 1);
@@ -114,8 +114,8 @@ const compareNumbers = (a: number, b: number): number => (a < b ? -1 : a > b ? 1
 /**
  * Caches the results of `rankSumCounts`, because thousands of consecutive tests have the same sample sizes and ties.
  */
-const knownCounts = new Map<string, Float64Array>();
-const knownCountsLimit = 64;
+const rankSumCache = new Map<string, Float64Array>();
+const maxRankSumCacheSize = 64;
 
 /**
  * Counts the ways to choose `taken` ranked values for each rank sum. The index is twice the sum, so that the half ranks
@@ -123,7 +123,7 @@ const knownCountsLimit = 64;
  */
 function rankSumCounts(ties: readonly number[], taken: number): Float64Array {
   const key = `${taken}:${ties.join()}`;
-  const known = knownCounts.get(key);
+  const known = rankSumCache.get(key);
   if (known !== undefined) {
     return known;
   }
@@ -145,25 +145,25 @@ function rankSumCounts(ties: readonly number[], taken: number): Float64Array {
     }
   }
   const found = counts[taken] as Float64Array;
-  if (knownCounts.size >= knownCountsLimit) {
-    knownCounts.clear();
+  if (rankSumCache.size >= maxRankSumCacheSize) {
+    rankSumCache.clear();
   }
-  knownCounts.set(key, found);
+  rankSumCache.set(key, found);
   return found;
 }
 
 /** Returns the differences of all pairs within each stratum. The difference of two equal infinities is 0. */
-const differences = (strata: readonly Stratum[]): number[] =>
+const pairwiseDifferences = (strata: readonly Stratum[]): number[] =>
   strata.flatMap(({ first, second }) => first.flatMap((x) => second.map((y) => (x === y ? 0 : y - x))));
 
 /**
  * Estimates how far the second side lies above the first, as the median of all pairwise differences (Hodges and
  * Lehmann, 1963).
  */
-export const shiftOf = (strata: readonly Stratum[]): number => median(differences(strata));
+export const estimateShift = (strata: readonly Stratum[]): number => median(pairwiseDifferences(strata));
 
 /** Runs the rank test after adding `shift` to the values of the first side. */
-export const rankTestAfter = (strata: readonly Stratum[], shift: number): RankTest =>
+export const rankTestWithShift = (strata: readonly Stratum[], shift: number): RankTest =>
   rankTest(strata.map(({ first, second }) => ({ first: first.map((value) => value + shift), second })));
 
 export interface Interval {
@@ -176,10 +176,10 @@ export interface Interval {
  * probability of `1 - alpha`. Returns null if there are too few values to reject any shift.
  */
 export function shiftInterval(strata: readonly Stratum[], alpha: number): Interval | null {
-  const shifts = sorted(differences(strata).filter(Number.isFinite));
-  const low = shifts[firstWhere(shifts, (shift) => rankTestAfter(strata, shift).greater > alpha)];
-  const high = shifts[firstWhere(shifts, (shift) => rankTestAfter(strata, shift).less <= alpha) - 1];
-  const isBounded = rankTestAfter(strata, Number.MAX_VALUE).less <= alpha;
+  const shifts = sortedFloats(pairwiseDifferences(strata).filter(Number.isFinite));
+  const low = shifts[firstWhere(shifts, (shift) => rankTestWithShift(strata, shift).greater > alpha)];
+  const high = shifts[firstWhere(shifts, (shift) => rankTestWithShift(strata, shift).less <= alpha) - 1];
+  const isBounded = rankTestWithShift(strata, Number.MAX_VALUE).less <= alpha;
   return low === undefined || high === undefined || !isBounded ? null : { low, high };
 }
 
@@ -202,7 +202,7 @@ function firstWhere(values: Float64Array, holds: (value: number) => boolean): nu
  * Corrects p-values for multiple comparisons to control the family-wise error rate (Holm, Scandinavian Journal of
  * Statistics 6, 1979). The order is preserved.
  */
-export function holm(pValues: readonly number[]): number[] {
+export function holmCorrection(pValues: readonly number[]): number[] {
   const order = pValues.map((_, index) => index).sort((a, b) => (pValues[a] ?? 1) - (pValues[b] ?? 1));
   const corrected = new Array<number>(pValues.length).fill(1);
   let largest = 0;

@@ -1,9 +1,9 @@
-import { normalQuantile, rankTestAfter, type Stratum } from "./rank-test.ts";
+import { normalQuantile, rankTestWithShift, type Stratum } from "./rank-test.ts";
 
 /** The statistical power: the probability that a comparison with the recommended number of runs is conclusive. */
 const power = 0.8;
 /** The largest number of additional runs per side that is worth recommending. */
-const mostRuns = 100;
+const maxAdditionalRuns = 100;
 
 /**
  * Returns the runs per side that a one-sided rank test needs to be significant at `alpha` with 80 % power.
@@ -19,7 +19,7 @@ export function noetherRuns(superiority: number, alpha: number): number {
  * Returns the minimum number of runs per side at which a rank test can be significant, which requires that the two
  * sides do not overlap.
  */
-export function leastRuns(alpha: number): number {
+export function minRunsForSignificance(alpha: number): number {
   let runs = 1;
   let ways = 2; // The number of ways to choose one side's values from all values.
   while (1 / ways > alpha) {
@@ -34,16 +34,16 @@ export function leastRuns(alpha: number): number {
  * true one. If the change reaches the margin, the goal is to show that it is significant. Otherwise, the goal is to
  * rule out a change as large as the margin. Returns null if more than 100 runs would be needed.
  */
-export function furtherRuns(
+export function estimateAdditionalRuns(
   { strata, margin }: { readonly strata: readonly Stratum[]; readonly margin: number },
   shift: number,
   { alpha, tests }: { readonly alpha: number; readonly tests: number },
 ): number | null {
   const matters = Math.abs(shift) >= margin;
   const level = matters ? alpha / (2 * tests) : alpha;
-  const { u, pairs } = rankTestAfter(strata, matters ? 0 : margin);
-  const needed = Math.max(leastRuns(level), noetherRuns(u / pairs, level));
+  const { u, pairs } = rankTestWithShift(strata, matters ? 0 : margin);
+  const needed = Math.max(minRunsForSignificance(level), noetherRuns(u / pairs, level));
   const runsOf = (side: keyof Stratum): number => strata.reduce((sum, stratum) => sum + stratum[side].length, 0);
   const more = Math.ceil(needed) - Math.min(runsOf("first"), runsOf("second"));
-  return more > mostRuns ? null : Math.max(1, more);
+  return more > maxAdditionalRuns ? null : Math.max(1, more);
 }

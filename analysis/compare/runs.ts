@@ -2,13 +2,13 @@ import type { Histogram } from "hdr-histogram-js";
 import type { RunRecord } from "../../schema/results/comparison.ts";
 import type { Environment, WorkerResult } from "../../schema/results/run-files.ts";
 import type { Summary } from "../../schema/results/summary.ts";
-import type { WholeRun } from "../measured-run.ts";
+import type { CompleteRun } from "../measured-run.ts";
 import { failingOperations } from "../metrics/success.ts";
 import { type Analysis, analyseRun } from "../summary.ts";
 import { experimentConditions, flatten } from "./conditions.ts";
 
 /** A run that has been loaded for a comparison. */
-export interface ReadRun {
+export interface LoadedRun {
   readonly record: RunRecord;
   /** The validity checks that the run failed. An invalid run is never compared. */
   readonly against: readonly string[];
@@ -23,10 +23,10 @@ export interface ReadRun {
  *
  * @throws InputError if the folder does not exist
  */
-export const readRunRecord = async (folder: string): Promise<ReadRun> => recordOf(await analyseRun(folder));
+export const readRunRecord = async (folder: string): Promise<LoadedRun> => toLoadedRun(await analyseRun(folder));
 
 /** Converts the analysis of a run into the form that comparisons use. */
-export function recordOf({ data, whole, summary: judged, anew: summary }: Analysis): ReadRun {
+export function toLoadedRun({ data, completeRun: whole, summary: judged, recomputed: summary }: Analysis): LoadedRun {
   const operations = Object.entries(summary.operations);
   const record = {
     experiment: summary.experiment,
@@ -59,7 +59,7 @@ export function recordOf({ data, whole, summary: judged, anew: summary }: Analys
 }
 
 /** Returns the violated properties that have no metric, because a comparison of metrics would not detect them. */
-function violatedWithoutMetric(whole: WholeRun | null): Pick<RunRecord, "violated"> {
+function violatedWithoutMetric(whole: CompleteRun | null): Pick<RunRecord, "violated"> {
   const properties = (whole?.checked ?? [])
     .flatMap(({ violations }) => violations)
     .flatMap(({ isAllowed, rule, property }) => (isAllowed || rule.metric !== undefined ? [] : property));
@@ -69,14 +69,14 @@ function violatedWithoutMetric(whole: WholeRun | null): Pick<RunRecord, "violate
 /**
  * Derives whether higher or lower is better for PromQL and log metrics. Only their objectives provide this information.
  */
-function expressionsOf(whole: WholeRun | null): Pick<RunRecord, "expressions"> {
+function expressionsOf(whole: CompleteRun | null): Pick<RunRecord, "expressions"> {
   const own = whole?.objectives.filter(({ promql, log }) => promql !== undefined || log !== undefined) ?? [];
   const better = own.map(({ metric, max }) => [metric, max === undefined ? "higher" : "lower"] as const);
   return better.length === 0 ? {} : { expressions: Object.fromEntries(better) };
 }
 
 /** Returns the metric values, with null for those that were too bad to be measured. */
-function valuesOf(whole: WholeRun | null): RunRecord["values"] {
+function valuesOf(whole: CompleteRun | null): RunRecord["values"] {
   return { ...whole?.metrics, ...Object.fromEntries((whole?.unbounded ?? []).map((metric) => [metric, null])) };
 }
 

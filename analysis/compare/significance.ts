@@ -1,11 +1,11 @@
-import type { Finding, MetricComparison } from "../../schema/results/comparison.ts";
+import type { MetricOutcome, MetricComparison } from "../../schema/results/comparison.ts";
 import { median } from "../metrics/numbers.ts";
-import type { Measure } from "./metrics.ts";
-import { holm, type Interval, rankTest, rankTestAfter, type Stratum, shiftInterval, shiftOf } from "./rank-test.ts";
-import { furtherRuns } from "./runs-needed.ts";
+import type { ComparisonRule } from "./metrics.ts";
+import { holmCorrection, type Interval, rankTest, rankTestWithShift, type Stratum, shiftInterval, estimateShift } from "./rank-test.ts";
+import { estimateAdditionalRuns } from "./runs-needed.ts";
 
 /** The values of one metric, one per run. Infinity means that the value was too bad to be measured. */
-export interface Sample extends Measure {
+export interface MetricSample extends ComparisonRule {
   readonly baseline: readonly number[];
   readonly candidate: readonly number[];
   /** The reason why the metric is displayed but not evaluated. */
@@ -15,7 +15,7 @@ export interface Sample extends Measure {
 }
 
 /** Error rates that a comparison accepts. */
-export interface JudgeOptions {
+export interface SignificanceOptions {
   /**
    * The probability of reporting a change when no metric changed, and of passing a metric that is worse by its
    * threshold.
@@ -28,35 +28,35 @@ export interface JudgeOptions {
   readonly resamples: number;
 }
 
-export const defaultJudgeOptions: JudgeOptions = { alpha: 0.05, resamples: 4_000 };
+export const defaultSignificanceOptions: SignificanceOptions = { alpha: 0.05, resamples: 4_000 };
 
 /** Runs the statistical tests on a sample, without the correction for multiple comparisons. */
-function tested(sample: Sample) {
+function testSample(sample: MetricSample) {
   const { better, scale, threshold, floor, onlyShown } = sample;
   const sign = better === "lower" ? 1 : -1;
   // Transform the values so that a change is an additive shift, and a positive shift is a deterioration.
-  const place = (value: number): number => sign * (scale === "relative" ? Math.log(Math.max(value, floor)) : value);
+  const transform = (value: number): number => sign * (scale === "relative" ? Math.log(Math.max(value, floor)) : value);
   const margin = scale === "relative" ? sign * Math.log(1 + sign * threshold) : threshold;
-  const strata = sample.strata.map(({ first, second }) => ({ first: first.map(place), second: second.map(place) }));
-  const withoutTest = onlyShown === undefined ? settled(sample) : { finding: "shown" as const, why: onlyShown };
-  return { sample, strata, margin, withoutTest, test: rankTest(strata), shift: shiftOf(strata) };
+  const strata = sample.strata.map(({ first, second }) => ({ first: first.map(transform), second: second.map(transform) }));
+  const withoutTest = onlyShown === undefined ? classifyWithoutTest(sample) : { finding: "shown" as const, why: onlyShown };
+  return { sample, strata, margin, withoutTest, test: rankTest(strata), shift: estimateShift(strata) };
 }
-type Tested = ReturnType<typeof tested>;
+type TestedSample = ReturnType<typeof testSample>;
 
 /**
  * Classifies every metric. A metric is *worse* (or *better*) if its corrected p-value is at most alpha and its change
  * reaches the threshold. It is *no worse* if the rank test rules out a change as large as the threshold. Everything
  * else is *unclear*.
  */
-export function judge(
-  samples: readonly Sample[],
-  options: JudgeOptions,
+export function compareSamples(
+  samples: readonly MetricSample[],
+  options: SignificanceOptions,
 ): { metrics: MetricComparison[]; tests: number } {
-  const all = samples.map(tested);
-  const family = all.filter(isTest);
-  const corrected = holm(family.map(({ test }) => test.twoSided));
+  const all = samples.map(testSample);
+  const family = all.filter(countsAsTest);
+  const corrected = holmCorrection(family.map(({ test }) => test.twoSided));
   const metrics = all.map((one) =>
-    describe(one, corrected[family.indexOf(one)] ?? 1, { ...options, tests: Math.max(1, family.length) }),
+    toMetricComparison(one, corrected[family.indexOf(one)] ?? 1, { ...options, tests: Math.max(1, family.length) }),
   );
   return { metrics, tests: family.length };
 }
@@ -65,17 +65,17 @@ export function judge(
  * Returns true if a metric counts toward the multiple-comparison correction. A metric with the same value in every run
  * can never be significant, so it is excluded (Tarone, Biometrics 46, 1990).
  */
-const isTest = ({ sample: { baseline, candidate }, withoutTest }: Tested): boolean =>
+const countsAsTest = ({ sample: { baseline, candidate }, withoutTest }: TestedSample): boolean =>
   withoutTest === undefined && new Set([...baseline, ...candidate]).size > 1;
 
 /** Converts a shift back into a fraction of the baseline, or into the metric's unit. */
-function changeOf({ better, scale }: Measure, shift: number): number {
+function changeOf({ better, scale }: ComparisonRule, shift: number): number {
   const signed = better === "lower" ? shift : -shift;
   return scale === "relative" ? Math.expm1(signed) : signed;
 }
 
 /** Classifies a correctness metric, such as lost writes, without a statistical test if one side had no violations. */
-function settled({ flawless, baseline, candidate }: Sample): { finding: Finding; why: string } | undefined {
+function classifyWithoutTest({ flawless, baseline, candidate }: MetricSample): { finding: MetricOutcome; why: string } | undefined {
   if (flawless === undefined) {
     return undefined;
   }
@@ -87,10 +87,10 @@ function settled({ flawless, baseline, candidate }: Sample): { finding: Finding;
     : undefined;
 }
 
-function describe(
-  one: Tested,
+function toMetricComparison(
+  one: TestedSample,
   corrected: number,
-  options: JudgeOptions & { readonly tests: number },
+  options: SignificanceOptions & { readonly tests: number },
 ): MetricComparison {
   const { sample, strata, withoutTest, test, shift } = one;
   const { metric, kind, better, scale, threshold } = sample;
@@ -103,48 +103,48 @@ function describe(
     better,
     finding,
     ...(withoutTest === undefined ? {} : { why: withoutTest.why }),
-    baseline: spread(sample.baseline),
-    candidate: spread(sample.candidate),
-    difference: finite(shiftOf(sample.strata)),
+    baseline: summarizeValues(sample.baseline),
+    candidate: summarizeValues(sample.candidate),
+    difference: finiteOrNull(estimateShift(sample.strata)),
     scale,
-    change: finite(changeOf(sample, shift)),
+    change: finiteOrNull(changeOf(sample, shift)),
     interval: intervalOf(sample, interval),
     threshold,
     cliffs_delta: sign * ((2 * test.u) / test.pairs - 1) + 0,
     p: test.twoSided,
     p_corrected: corrected,
-    more_runs: finding === "unclear" ? furtherRuns(one, shift, options) : null,
+    more_runs: finding === "unclear" ? estimateAdditionalRuns(one, shift, options) : null,
   };
 }
 
 function findingOf(
-  { strata, margin, shift }: Tested,
+  { strata, margin, shift }: TestedSample,
   corrected: number,
   interval: Interval | null,
   alpha: number,
-): Finding {
+): MetricOutcome {
   if (corrected <= alpha && Math.abs(shift) >= margin) {
     return shift > 0 ? "worse" : "better";
   }
-  return interval !== null && rankTestAfter(strata, margin).less <= alpha ? "no-worse" : "unclear";
+  return interval !== null && rankTestWithShift(strata, margin).less <= alpha ? "no-worse" : "unclear";
 }
 
-function intervalOf(sample: Sample, interval: Interval | null): MetricComparison["interval"] {
+function intervalOf(sample: MetricSample, interval: Interval | null): MetricComparison["interval"] {
   if (interval === null) {
     return null;
   }
   const ends = [changeOf(sample, interval.low), changeOf(sample, interval.high)].sort((a, b) => a - b);
-  return { low: finite(ends[0]), high: finite(ends[1]) };
+  return { low: finiteOrNull(ends[0]), high: finiteOrNull(ends[1]) };
 }
 
-function spread(values: readonly number[]): MetricComparison["baseline"] {
+function summarizeValues(values: readonly number[]): MetricComparison["baseline"] {
   return {
     runs: values.length,
-    median: finite(median(values)),
-    min: finite(Math.min(...values)),
-    max: finite(Math.max(...values)),
+    median: finiteOrNull(median(values)),
+    min: finiteOrNull(Math.min(...values)),
+    max: finiteOrNull(Math.max(...values)),
   };
 }
 
-const finite = (value: number | undefined): number | null =>
+const finiteOrNull = (value: number | undefined): number | null =>
   value !== undefined && Number.isFinite(value) ? value + 0 : null;

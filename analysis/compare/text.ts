@@ -1,12 +1,12 @@
 import { styleText } from "node:util";
-import { nameSome } from "../../schema/errors.ts";
-import type { Comparison, Finding, MetricComparison } from "../../schema/results/comparison.ts";
+import { formatNameList } from "../../schema/errors.ts";
+import type { Comparison, MetricOutcome, MetricComparison } from "../../schema/results/comparison.ts";
 import { formatMetric, formatRatio, plural } from "../report/format.ts";
-import { table as markdownTable } from "../report/markdown.ts";
-import { clean, type RenderOptions, table, wrapText } from "../report/terminal.ts";
-import { failingCheck, violationCheck } from "./compare.ts";
+import { markdownTable } from "../report/markdown.ts";
+import { sanitizeForTerminal, type TerminalRenderOptions, terminalTable, wrapText } from "../report/terminal.ts";
+import { operationsFailedCheck, violationCheck } from "./compare.ts";
 
-export const words: Readonly<Record<Finding, string>> = {
+export const findingLabels: Readonly<Record<MetricOutcome, string>> = {
   worse: "worse",
   unclear: "unclear",
   "no-worse": "no worse",
@@ -17,23 +17,23 @@ const styles = { worse: "red", unclear: "yellow", "no-worse": "green", better: "
 const outcomeStyles = { pass: "green", regression: "red", inconclusive: "yellow", invalid: "yellow" } as const;
 
 /** Renders a comparison for a terminal. The text ends with a newline. */
-export function renderComparison(comparison: Comparison, options: RenderOptions): string {
+export function renderComparison(comparison: Comparison, options: TerminalRenderOptions): string {
   const paint = (style: Parameters<typeof styleText>[0], text: string): string =>
     options.color ? styleText(style, text, { validateStream: false }) : text;
-  const wrap = (text: string, indent: number): string => wrapText(clean(text), options.width, indent);
-  const rows = inOrder(comparison.metrics).map((metric) => [
-    paint(styles[metric.finding], words[metric.finding]),
-    clean(metric.metric),
-    ...cellsOf(metric),
+  const wrap = (text: string, indent: number): string => wrapText(sanitizeForTerminal(text), options.width, indent);
+  const rows = sortByFinding(comparison.metrics).map((metric) => [
+    paint(styles[metric.finding], findingLabels[metric.finding]),
+    sanitizeForTerminal(metric.metric),
+    ...comparisonCells(metric),
   ]);
   const outcome = paint(["bold", outcomeStyles[comparison.outcome]], comparison.outcome.toUpperCase());
   const sections = [
-    `${outcome}  ${clean(headline(comparison))}`,
-    sidesText(comparison)
+    `${outcome}  ${sanitizeForTerminal(comparisonHeadline(comparison))}`,
+    describeSides(comparison)
       .map((line) => wrap(line, 2))
       .join("\n"),
-    comparison.metrics.length === 0 ? "" : table(columnsOf(comparison), rows, paint),
-    [...notes(comparison), ...comparison.left_out.map(leftOutText)].map((line) => wrap(`- ${line}`, 2)).join("\n"),
+    comparison.metrics.length === 0 ? "" : terminalTable(comparisonColumns(comparison), rows, paint),
+    [...comparisonNotes(comparison), ...comparison.left_out.map(describeExcludedRun)].map((line) => wrap(`- ${line}`, 2)).join("\n"),
     comparison.warnings
       .flatMap(({ check, text, fix }) => [wrap(`- ${check}: ${text}`, 4), paint("dim", wrap(`    ${fix}`, 4))])
       .join("\n"),
@@ -43,21 +43,21 @@ export function renderComparison(comparison: Comparison, options: RenderOptions)
 
 /** Renders a comparison as Markdown, for a pull request. */
 export function renderComparisonMarkdown(comparison: Comparison): string {
-  const judged = inOrder(comparison.metrics).filter(({ finding }) => finding !== "shown");
+  const judged = sortByFinding(comparison.metrics).filter(({ finding }) => finding !== "shown");
   const sections = [
-    `### ${capital(comparison.outcome)}: ${headline(comparison)}`,
-    sidesText(comparison)
+    `### ${capitalize(comparison.outcome)}: ${comparisonHeadline(comparison)}`,
+    describeSides(comparison)
       .map((line) => `- ${escapeCell(line)}`)
       .join("\n"),
     judged.length === 0
       ? ""
       : markdownTable(
-          columnsOf(comparison),
-          judged.map((metric) => [words[metric.finding], `\`${metric.metric}\``, ...cellsOf(metric)].map(escapeCell)),
+          comparisonColumns(comparison),
+          judged.map((metric) => [findingLabels[metric.finding], `\`${metric.metric}\``, ...comparisonCells(metric)].map(escapeCell)),
         ),
     [
-      ...notes(comparison),
-      ...comparison.left_out.map(leftOutText),
+      ...comparisonNotes(comparison),
+      ...comparison.left_out.map(describeExcludedRun),
       ...comparison.warnings.map(({ text, fix }) => `${text} ${fix}`),
     ]
       .map((line) => `- ${escapeCell(line)}`)
@@ -67,11 +67,11 @@ export function renderComparisonMarkdown(comparison: Comparison): string {
 }
 
 /** Sorts metrics by the severity of their finding, and otherwise keeps their order. */
-export const inOrder = (metrics: readonly MetricComparison[]): MetricComparison[] =>
-  order.flatMap((finding) => metrics.filter((metric) => metric.finding === finding));
-const order = ["worse", "unclear", "better", "no-worse", "shown"] as const;
+export const sortByFinding = (metrics: readonly MetricComparison[]): MetricComparison[] =>
+  findingOrder.flatMap((finding) => metrics.filter((metric) => metric.finding === finding));
+const findingOrder = ["worse", "unclear", "better", "no-worse", "shown"] as const;
 
-export const columnsOf = ({ alpha }: Comparison): string[] => [
+export const comparisonColumns = ({ alpha }: Comparison): string[] => [
   "finding",
   "metric",
   "baseline:",
@@ -81,7 +81,7 @@ export const columnsOf = ({ alpha }: Comparison): string[] => [
   "p:",
 ];
 
-export function cellsOf(metric: MetricComparison): string[] {
+export function comparisonCells(metric: MetricComparison): string[] {
   const value = (of: number | null): string => (of === null ? "unbounded" : formatMetric(metric.kind, of));
   const { interval } = metric;
   return [
@@ -89,7 +89,7 @@ export function cellsOf(metric: MetricComparison): string[] {
     value(metric.candidate.median),
     changeText(metric, metric.change),
     interval === null ? "-" : `${changeText(metric, interval.low)} to ${changeText(metric, interval.high)}`,
-    metric.finding === "shown" ? "-" : pText(metric.p_corrected),
+    metric.finding === "shown" ? "-" : formatPValue(metric.p_corrected),
   ];
 }
 
@@ -103,19 +103,19 @@ function changeText({ scale, kind }: MetricComparison, change: number | null): s
   return `${rounded > 0 ? "+" : ""}${rounded.toLocaleString("en-GB")}${unit}`;
 }
 
-const pText = (p: number): string => (p < 0.001 ? "< 0.001" : p.toFixed(3));
+const formatPValue = (p: number): string => (p < 0.001 ? "< 0.001" : p.toFixed(3));
 
-export function headline(comparison: Comparison): string {
-  const named = (finding: Finding): string[] =>
+export function comparisonHeadline(comparison: Comparison): string {
+  const named = (finding: MetricOutcome): string[] =>
     comparison.metrics.filter((metric) => metric.finding === finding).map(({ metric }) => metric);
   switch (comparison.outcome) {
     case "regression":
       if (comparison.warnings.some(({ check }) => check === violationCheck)) return "the candidate violated a property";
-      return comparison.warnings.some(({ check }) => check === failingCheck)
+      return comparison.warnings.some(({ check }) => check === operationsFailedCheck)
         ? "most operations failed, and no objective allows that"
-        : `${nameSome(named("worse"))} worse than the baseline`;
+        : `${formatNameList(named("worse"))} worse than the baseline`;
     case "pass":
-      return `no metric is worse than the baseline by its threshold or more${named("better").length > 0 ? `; ${nameSome(named("better"))} better` : ""}`;
+      return `no metric is worse than the baseline by its threshold or more${named("better").length > 0 ? `; ${formatNameList(named("better"))} better` : ""}`;
     case "invalid":
       return `${plural(comparison.left_out.length, "run")} cannot be used, so nothing is compared`;
     case "inconclusive":
@@ -123,10 +123,10 @@ export function headline(comparison: Comparison): string {
   }
 }
 
-export function sidesText({ baseline, candidate }: Comparison): string[] {
+export function describeSides({ baseline, candidate }: Comparison): string[] {
   const describe = (side: Comparison["baseline"]): string => {
     const ids = side.runs.map(({ experiment, run }) => `${experiment}/${run}`);
-    return `${side.name === undefined ? "" : `${side.name}, `}${plural(ids.length, "run")}: ${nameSome(ids)}`;
+    return `${side.name === undefined ? "" : `${side.name}, `}${plural(ids.length, "run")}: ${formatNameList(ids)}`;
   };
   const changed = Object.keys({ ...baseline.images, ...candidate.images })
     .filter((name) => baseline.images[name]?.join() !== candidate.images[name]?.join())
@@ -137,7 +137,7 @@ export function sidesText({ baseline, candidate }: Comparison): string[] {
 const imageText = ({ images }: Comparison["baseline"], name: string): string => images[name]?.join(" and ") ?? "none";
 
 /** Returns notes on the statistical method, and on the additional runs that would decide unclear metrics. */
-export function notes(comparison: Comparison): string[] {
+export function comparisonNotes(comparison: Comparison): string[] {
   const { metrics, tests, alpha, outcome, more_runs } = comparison;
   if (outcome === "invalid") {
     return [];
@@ -153,7 +153,7 @@ export function notes(comparison: Comparison): string[] {
     ...lines,
     more_runs !== null
       ? `About ${more_runs} more ${more_runs === 1 ? "run" : "runs"} per side would probably settle it.`
-      : `More than 100 runs per side would be needed for ${nameSome(stubborn.map(({ metric }) => metric))}: the difference is too near the threshold for runs that vary this much. Measure longer, on a quieter machine, or set another --threshold.`,
+      : `More than 100 runs per side would be needed for ${formatNameList(stubborn.map(({ metric }) => metric))}: the difference is too near the threshold for runs that vary this much. Measure longer, on a quieter machine, or set another --threshold.`,
   ];
 }
 
@@ -166,8 +166,8 @@ function thresholdsText(metrics: readonly MetricComparison[]): string {
   return [...new Set(texts)].join(", ");
 }
 
-export const leftOutText = (run: Comparison["left_out"][number]): string =>
+export const describeExcludedRun = (run: Comparison["left_out"][number]): string =>
   `${run.experiment}/${run.run} of the ${run.side} is not used: ${run.checks.join(", ")}.`;
 
-const escapeCell = (text: string): string => clean(text).replaceAll("|", "\\|");
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+const escapeCell = (text: string): string => sanitizeForTerminal(text).replaceAll("|", "\\|");
+const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

@@ -10,8 +10,8 @@ import type { Objective } from "../../schema/objectives/objectives.ts";
 import type { WrittenFault } from "../../schema/study/fault-choices.ts";
 import type { FaultSearchRange } from "../../schema/study/load.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { fileName } from "./run-findings.ts";
-import { type Frame, seconds } from "./schedule.ts";
+import { metricSlug } from "./run-findings.ts";
+import { type BaseExperiment, toSecondsString } from "./schedule.ts";
 
 /** An objective in the form in which it is written in an experiment file. */
 type WrittenObjective = Readonly<Record<string, string | number>>;
@@ -26,7 +26,7 @@ function objectiveOf(
   return { metric, ...(min !== undefined && { min: written(min) }), ...(max !== undefined && { max: written(max) }) };
 }
 
-const lateKinds = memberFaultKinds.filter((kind) => faultTraits[kind].startsLate);
+const lateStartKinds = memberFaultKinds.filter((kind) => faultTraits[kind].startsLate);
 
 /** Without this objective, a run in which most requests were sent during a fault would fail. */
 const anySuccessRatio: WrittenObjective = { metric: "success_ratio", min: 0 };
@@ -38,7 +38,7 @@ const shortestRecoverMs = 5_000;
  * Returns the base experiment of a fault search. It keeps only the objectives that must hold despite faults. Objectives
  * on latencies, rates and success ratios are dropped, because a fault slows down any network.
  */
-export function frameOf(experiment: Experiment, search?: Pick<FaultSearchRange, "choices" | "recover">): Frame {
+export function baseExperiment(experiment: Experiment, search?: Pick<FaultSearchRange, "choices" | "recover">): BaseExperiment {
   const { arrival, phases } = experiment.workload;
   const { choices = [], recover } = search ?? {};
   const load =
@@ -47,20 +47,20 @@ export function frameOf(experiment: Experiment, search?: Pick<FaultSearchRange, 
       : "stages" in arrival
         ? undefined
         : { path: "workload.arrival.rate", amount: arrival.rate, unit: "/s" };
-  const kinds = choices.flatMap(({ fault, mayLast }) => (mayLast ? [fault.kind, ...lateKinds] : [fault.kind]));
+  const kinds = choices.flatMap(({ fault, mayLast }) => (mayLast ? [fault.kind, ...lateStartKinds] : [fault.kind]));
   return {
     settings: {
       ...(kinds.length > 0 && { prepareFor: yamlText([...new Set(kinds)]) }),
-      "workload.phases.warmup": seconds(Math.min(phases.warmup, 3_000)),
+      "workload.phases.warmup": toSecondsString(Math.min(phases.warmup, 3_000)),
       ...(experiment.actions.length > 0 && { actions: "[]" }),
       observe: "{}",
       stopOnViolation: "true",
       ...(recover !== undefined && { recover: `${Math.max(recover, shortestRecoverMs) / 1000}s` }),
-      objectives: listText([...objectivesOf(experiment).map(writtenObjective), anySuccessRatio]),
+      objectives: toYamlList([...faultIndependentObjectives(experiment).map(writtenObjective), anySuccessRatio]),
     },
     ...(load && { load }),
     ...waivers(experiment),
-    ...fewerMembers(experiment),
+    ...smallerNetwork(experiment),
   };
 }
 
@@ -68,7 +68,7 @@ export function frameOf(experiment: Experiment, search?: Pick<FaultSearchRange, 
  * Some properties can only be checked with a specific fault. Runs with other faults waive them, or these runs would all
  * be inconclusive.
  */
-function waivers({ network, waive = [] }: Experiment): Pick<Frame, "waive"> {
+function waivers({ network, waive = [] }: Experiment): Pick<BaseExperiment, "waive"> {
   const system = systemOf(network);
   const waivedWith = (faults: readonly WrittenFault[]) =>
     experimentRulesOf(system).flatMap((checker) => checker.waivedInSearch?.(system, faults) ?? []);
@@ -76,32 +76,32 @@ function waivers({ network, waive = [] }: Experiment): Pick<Frame, "waive"> {
 }
 
 /** The smallest network in which a majority remains while one member is down. */
-const leastMembers = 3;
+const minMembers = 3;
 
 /**
  * Returns a smaller variant of the network, if one field sets the member count and no other setting requires all
  * members.
  */
-function fewerMembers(experiment: Experiment): Pick<Frame, "smaller"> {
+function smallerNetwork(experiment: Experiment): Pick<BaseExperiment, "smaller"> {
   const { network } = experiment;
   const { members, validators } = systemOf(network);
   if (validators?.twins.length) return {}; // With fewer members, the twins would have a larger share of the weight.
   const all = members(network);
-  const withLeast = (field: string) => ({ ...network, [field]: leastMembers });
+  const withMinMembers = (field: string) => ({ ...network, [field]: minMembers });
   const setsMembers = ([field, value]: [string, unknown]) =>
-    value === all && members(withLeast(field)) === leastMembers;
+    value === all && members(withMinMembers(field)) === minMembers;
   const field = Object.entries(network).find(setsMembers)?.[0];
-  if (field === undefined || all <= leastMembers) return {};
-  const smaller = { ...experiment, network: withLeast(field) } as Experiment;
+  if (field === undefined || all <= minMembers) return {};
+  const smaller = { ...experiment, network: withMinMembers(field) } as Experiment;
   // Problems in faults, actions and objectives are ignored, because the search replaces these sections.
   const needsAll = crossFieldProblems(smaller).some(({ path }) => !/^(faults|actions|objectives)/.test(path));
-  return needsAll ? {} : { smaller: { path: `network.${field}`, experiment: smaller, members: leastMembers } };
+  return needsAll ? {} : { smaller: { path: `network.${field}`, experiment: smaller, members: minMembers } };
 }
 
-const listText = (items: readonly WrittenObjective[]): string =>
+const toYamlList = (items: readonly WrittenObjective[]): string =>
   items.length === 0 ? "[]" : items.map((item) => `- ${yamlText(item)}\n`).join("");
 
-function objectivesOf(experiment: Experiment): Objective[] {
+function faultIndependentObjectives(experiment: Experiment): Objective[] {
   const isStrict = (metric: string): boolean =>
     strictViolationOf(metric, checkersOf(systemOf(experiment.network))) !== undefined;
   return experiment.objectives.filter(({ kind, metric }) => /count|value/.test(kind) || isStrict(metric));
@@ -116,11 +116,11 @@ function writtenObjective({ metric, min, max, ...source }: Objective): WrittenOb
 }
 
 /** Returns the objectives of the experiment that reproduces a finding: the one that it misses, if the finding has a metric. */
-export function objectivesFor(what: string, experiment: Experiment): string {
+export function reproducerObjectives(what: string, experiment: Experiment): string {
   const kinds = violationKinds(checkersOf(systemOf(experiment.network)));
   const kind = what === "crash" ? { metric: "restarts", max: 0 } : kinds.get(what);
-  const name = fileName(kind?.metric ?? what);
-  const own = objectivesOf(experiment).filter(({ metric }) => fileName(metric) === name);
-  if (own.length > 0 || kind?.metric === undefined) return listText(own.map(writtenObjective));
-  return listText([objectiveOf({ ...kind, metric: kind.metric }, experiment)]);
+  const name = metricSlug(kind?.metric ?? what);
+  const own = faultIndependentObjectives(experiment).filter(({ metric }) => metricSlug(metric) === name);
+  if (own.length > 0 || kind?.metric === undefined) return toYamlList(own.map(writtenObjective));
+  return toYamlList([objectiveOf({ ...kind, metric: kind.metric }, experiment)]);
 }

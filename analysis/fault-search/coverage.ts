@@ -1,9 +1,9 @@
-import { type Seen, survived, tookEffect } from "../../schema/study/fault-search.ts";
+import { type RunFindings, survived, tookEffect } from "../../schema/study/fault-search.ts";
 import type { StudyRecord } from "../../schema/study/record.ts";
 import { formatRatio } from "../report/format.ts";
 
 /** A kind of fault with its target, and the results of its runs. */
-export interface TriedFault {
+export interface FaultCoverage {
   readonly name: string;
   /** The number of times that the fault took effect in runs that are conclusive or have a finding. */
   readonly acted: number;
@@ -13,17 +13,17 @@ export interface TriedFault {
   readonly broke: number;
 }
 
-const nameOf = ({ kind, whom }: Seen["faults"][number]): string => `${kind} ${whom}`;
+const nameOf = ({ kind, whom }: RunFindings["faults"][number]): string => `${kind} ${whom}`;
 
 /** Lists all faults of a search, the most frequent first. */
-export function triedFaults({ runs }: Pick<StudyRecord, "runs">): TriedFault[] {
+export function faultCoverageOf({ runs }: Pick<StudyRecord, "runs">): FaultCoverage[] {
   const results = runs.flatMap(({ seen }) => seen ?? []);
   const names = new Set(results.flatMap(({ faults }) => faults.map(nameOf)));
   const tried = [...names].map((name) => {
     const own = results.filter(({ faults }) => faults.some((fault) => nameOf(fault) === name && tookEffect(fault)));
     return {
       name,
-      acted: own.flatMap(actedIn).filter((fault) => nameOf(fault) === name).length,
+      acted: own.flatMap(effectiveFaults).filter((fault) => nameOf(fault) === name).length,
       survived: own.filter(survived).length,
       broke: own.filter(({ broken }) => broken.length > 0).length,
     };
@@ -32,10 +32,10 @@ export function triedFaults({ runs }: Pick<StudyRecord, "runs">): TriedFault[] {
 }
 
 /** Counts pairs of consecutive faults. The key names both kinds, such as `kill, pause`. */
-export function triedPairs({ runs }: Pick<StudyRecord, "runs">): ReadonlyMap<string, number> {
+export function countFaultPairs({ runs }: Pick<StudyRecord, "runs">): ReadonlyMap<string, number> {
   const pairs = new Map<string, number>();
   for (const { seen } of runs) {
-    const acted = actedIn(seen).toSorted((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
+    const acted = effectiveFaults(seen).toSorted((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
     acted.slice(1).forEach(({ kind }, index) => {
       const pair = `${acted[index]?.kind}, ${kind}`;
       pairs.set(pair, (pairs.get(pair) ?? 0) + 1);
@@ -44,17 +44,17 @@ export function triedPairs({ runs }: Pick<StudyRecord, "runs">): ReadonlyMap<str
   return pairs;
 }
 
-const actedIn = (seen: Seen | undefined) =>
+const effectiveFaults = (seen: RunFindings | undefined) =>
   seen !== undefined && (seen.conclusive || seen.broken.length > 0) ? seen.faults.filter(tookEffect) : [];
 
 /**
  * Returns the upper 95 % confidence bound of the failure rate, given that none of `runs` failed. Each run is one trial,
  * because its faults share the state of the network and the checks after the load.
  */
-export const ruledOut = (runs: number): number => 1 - 0.05 ** (1 / runs);
+export const failureRateUpperBound = (runs: number): number => 1 - 0.05 ** (1 / runs);
 
 /** Returns a text such as `failure in over 3 % of runs`. The bound is valid only for a fault without a failed run. */
-export const ruledOutText = (fault: TriedFault): string =>
+export const ruledOutText = (fault: FaultCoverage): string =>
   fault.survived === 0 || fault.broke > 0
     ? "nothing"
-    : `failure in over ${formatRatio(ruledOut(fault.survived), 0)} of runs`;
+    : `failure in over ${formatRatio(failureRateUpperBound(fault.survived), 0)} of runs`;

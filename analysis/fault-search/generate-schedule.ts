@@ -1,7 +1,7 @@
 import { faultTraits } from "../../schema/faults/faults.ts";
 import type { FaultChoice } from "../../schema/study/fault-choices.ts";
-import type { Experience } from "./history.ts";
-import { type Gap, gaps, type Schedule, type TimedFault } from "./schedule.ts";
+import type { SearchHistory } from "./history.ts";
+import { type FaultTiming, faultTimings, type FaultSchedule, type TimedFault } from "./schedule.ts";
 
 /** The parameters of a fault search: which faults it may inject, and its time budget. */
 export interface SearchPlan {
@@ -21,22 +21,22 @@ export interface SearchPlan {
 }
 
 /** The start time of the first fault, which leaves time to write data that could be lost. */
-export const firstMs = 3_000;
+export const firstFaultAtMs = 3_000;
 /** The latest start time of a fault. The first run is short, because most bugs need only one or two faults. */
-const lastMs = { first: 30_000, usual: 75_000 };
+const lastFaultAtMs = { first: 30_000, usual: 75_000 };
 /**
  * Returns the fault durations to choose from, the shortest first. Each side of a partition of twins needs time to
  * finalize a block.
  */
-export const lengthsOf = ({ separatesTwins }: FaultChoice): number[] =>
+export const faultDurationsMs = ({ separatesTwins }: FaultChoice): number[] =>
   separatesTwins ? [10_000, 15_000, 30_000] : [3_000, 3_000, 5_000, 5_000, 10_000];
 /** After this many faults in close succession, the network gets time to recover. */
-const mostInARow = 8;
+const maxConsecutiveFaults = 8;
 
 /** A fault, and its timing relative to the previous fault. */
-interface Step {
+interface ScheduleStep {
   readonly choice: FaultChoice;
-  readonly gap: Gap;
+  readonly gap: FaultTiming;
 }
 
 /**
@@ -65,10 +65,10 @@ const startsLate = ({ fault }: FaultChoice): boolean => faultTraits[fault.kind].
  * Returns true if a step may follow another fault. Twins that are already separated cannot be separated again in the
  * same way.
  */
-const canFollow = ({ choice, gap }: Step, before: FaultChoice): boolean =>
+const canFollow = ({ choice, gap }: ScheduleStep, before: FaultChoice): boolean =>
   !startsLate(choice) && !(gap === "during" && choice === before && choice.separatesTwins);
 
-const stepName = (before: FaultChoice | undefined, { choice, gap }: Step): string =>
+const stepName = (before: FaultChoice | undefined, { choice, gap }: ScheduleStep): string =>
   `${before?.name ?? ""}, ${gap}: ${choice.name}`;
 
 /**
@@ -76,14 +76,14 @@ const stepName = (before: FaultChoice | undefined, { choice, gap }: Step): strin
  * either alone or together with the previous fault. Earlier attempts lower that chance, which spreads the search over
  * members and pairs of faults.
  */
-export function drawSchedule(plan: SearchPlan, experience: Experience, random: () => number): Schedule {
-  const tried = triedSteps(experience);
+export function generateSchedule(plan: SearchPlan, history: SearchHistory, random: () => number): FaultSchedule {
+  const tried = countAttempts(history);
   const faults: TimedFault[] = [];
-  const steps = plan.choices.flatMap((choice) => gaps.map((gap): Step => ({ choice, gap })));
-  const firstThatFits = (candidates: readonly { readonly step: Step }[]): TimedFault | undefined => {
+  const steps = plan.choices.flatMap((choice) => faultTimings.map((gap): ScheduleStep => ({ choice, gap })));
+  const firstThatFits = (candidates: readonly { readonly step: ScheduleStep }[]): TimedFault | undefined => {
     for (const { step } of candidates) {
-      const fault = placed(step, faults, { plan, experience, random });
-      const lasting = faults.filter((one) => experience.endOf(one) > fault.atMs).length;
+      const fault = scheduleFault(step, faults, { plan, experience: history, random });
+      const lasting = faults.filter((one) => history.endOf(one) > fault.atMs).length;
       if (lasting < plan.atOnce && plan.allows([...faults, fault])) return fault;
     }
     return undefined;
@@ -92,18 +92,18 @@ export function drawSchedule(plan: SearchPlan, experience: Experience, random: (
     const before = faults.at(-1)?.choice;
     const row = faults.slice(faults.findLastIndex(({ gap }) => gap === "later"));
     const candidates = steps
-      .filter((step) => isFair(step, row) && (before === undefined || canFollow(step, before)))
+      .filter((step) => isSurvivable(step, row) && (before === undefined || canFollow(step, before)))
       .map((step) => ({ step, chance: chanceOf(step, before, tried) * weights.jitter ** random() }))
       .sort((one, other) => other.chance - one.chance);
     const fault = firstThatFits(candidates);
-    if (fault === undefined || fault.atMs > (experience.runs.length === 0 ? lastMs.first : lastMs.usual)) break;
+    if (fault === undefined || fault.atMs > (history.runs.length === 0 ? lastFaultAtMs.first : lastFaultAtMs.usual)) break;
     faults.push(fault);
     countAttempt(tried, before, fault);
   }
-  return { faults, measureMs: lengthFor(faults, experience, plan.recoverMs), load: 1 };
+  return { faults, measureMs: measureDurationMs(faults, history, plan.recoverMs), load: 1 };
 }
 
-function countAttempt(tried: Map<string, number>, before: FaultChoice | undefined, step: Step): void {
+function countAttempt(tried: Map<string, number>, before: FaultChoice | undefined, step: ScheduleStep): void {
   for (const name of [stepName(before, step), step.choice.name]) tried.set(name, (tried.get(name) ?? 0) + 1);
 }
 
@@ -112,7 +112,7 @@ function countAttempt(tried: Map<string, number>, before: FaultChoice | undefine
  * applied, usually because its members were still down, its first miss counts only for the pair, so the fault is
  * retried in another pair.
  */
-function triedSteps({ runs }: Pick<Experience, "runs">): Map<string, number> {
+function countAttempts({ runs }: Pick<SearchHistory, "runs">): Map<string, number> {
   const tried = new Map<string, number>();
   const missed = new Set<string>();
   for (const { schedule, seen } of runs.filter(({ seen }) => seen.conclusive || seen.broken.length > 0)) {
@@ -135,11 +135,11 @@ function triedSteps({ runs }: Pick<Experience, "runs">): Map<string, number> {
  *
  * @param row The faults since the network last had time to recover
  */
-const isFair = ({ choice, gap }: Step, row: readonly TimedFault[]): boolean =>
+const isSurvivable = ({ choice, gap }: ScheduleStep, row: readonly TimedFault[]): boolean =>
   gap === "later" ||
-  (row.length > 0 && row.length < mostInARow && !(choice.forgets && row.some((fault) => fault.choice.forgets)));
+  (row.length > 0 && row.length < maxConsecutiveFaults && !(choice.forgets && row.some((fault) => fault.choice.forgets)));
 
-function chanceOf(step: Step, before: FaultChoice | undefined, tried: ReadonlyMap<string, number>): number {
+function chanceOf(step: ScheduleStep, before: FaultChoice | undefined, tried: ReadonlyMap<string, number>): number {
   const untried = (name: string): number => weights.retry ** (tried.get(name) ?? 0);
   const { choice, gap } = step;
   const single = weights.single * 2 ** -choice.rank * untried(choice.name);
@@ -148,25 +148,25 @@ function chanceOf(step: Step, before: FaultChoice | undefined, tried: ReadonlyMa
   return single + pair * (choice === before ? weights.same : 1);
 }
 
-interface Means {
+interface SchedulingContext {
   readonly plan: Pick<SearchPlan, "recoverMs">;
-  readonly experience: Experience;
+  readonly experience: SearchHistory;
   readonly random: () => number;
 }
 
-function placed({ choice, gap }: Step, faults: readonly TimedFault[], { plan, experience, random }: Means): TimedFault {
+function scheduleFault({ choice, gap }: ScheduleStep, faults: readonly TimedFault[], { plan, experience: history, random }: SchedulingContext): TimedFault {
   const before = faults.at(-1);
-  const overMs = Math.max(0, ...faults.map((fault) => experience.endOf(fault)));
+  const overMs = Math.max(0, ...faults.map((fault) => history.endOf(fault)));
   const soonMs = 200 + 1_300 * random();
   const atMs =
     before === undefined
-      ? firstMs
+      ? firstFaultAtMs
       : gap === "back"
         ? overMs + soonMs
         : gap === "during"
-          ? before.atMs + experience.leaderMs(before.choice.fault) + soonMs
+          ? before.atMs + history.leaderMs(before.choice.fault) + soonMs
           : overMs + plan.recoverMs / 2;
-  const lengths = lengthsOf(choice);
+  const lengths = faultDurationsMs(choice);
   const forMs = lengths[Math.floor(random() * lengths.length)] ?? 5_000;
   const lasts = choice.lasts || (choice.mayLast === true && random() < 0.5);
   return {
@@ -178,5 +178,5 @@ function placed({ choice, gap }: Step, faults: readonly TimedFault[], { plan, ex
 }
 
 /** Returns a duration for the measure phase that is long enough to observe the recovery from all faults. */
-export const lengthFor = (faults: readonly TimedFault[], experience: Experience, recoverMs: number): number =>
-  Math.ceil((Math.max(firstMs, ...faults.map((fault) => experience.endOf(fault))) + recoverMs + 3_000) / 1_000) * 1_000;
+export const measureDurationMs = (faults: readonly TimedFault[], history: SearchHistory, recoverMs: number): number =>
+  Math.ceil((Math.max(firstFaultAtMs, ...faults.map((fault) => history.endOf(fault))) + recoverMs + 3_000) / 1_000) * 1_000;

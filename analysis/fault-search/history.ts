@@ -1,40 +1,40 @@
-import { type Seen, tookEffect } from "../../schema/study/fault-search.ts";
+import { type RunFindings, tookEffect } from "../../schema/study/fault-search.ts";
 import { median } from "../metrics/numbers.ts";
-import { type Schedule, scheduleText, type TimedFault } from "./schedule.ts";
+import { type FaultSchedule, scheduleKey, type TimedFault } from "./schedule.ts";
 
 /** The result of one run of a fault search. */
-export interface Made {
+export interface SearchRun {
   readonly run: string;
-  readonly seen: Seen;
+  readonly seen: RunFindings;
   /** The duration of the run, or null if the command was interrupted during it. */
   readonly tookMs: number | null;
 }
 
 /** A run of a fault search, with the schedule that it was given. */
-export interface Tried extends Made {
-  readonly schedule: Schedule;
+export interface ScheduledRun extends SearchRun {
+  readonly schedule: FaultSchedule;
 }
 
 /**
  * The assumed overhead of a run in addition to its measure phase, until it has been measured. The first run is not
  * representative, because it may build images.
  */
-const usualBesideMs = 20_000;
+const defaultOverheadMs = 20_000;
 
 /** The assumed times until a member recovers and until a new leader is elected, before any have been measured. */
-const usualMs = { back: 4_000, leader: 2_000 };
+const defaultRecoveryMs = { back: 4_000, leader: 2_000 };
 
 /** The runs of a search so far, and the estimates that are derived from them. */
-export class Experience {
-  readonly runs: Tried[] = [];
+export class SearchHistory {
+  readonly runs: ScheduledRun[] = [];
   spentMs = 0;
   /** Medians over the runs so far, by fault kind and quantity. */
   readonly #medians = new Map<string, number>();
 
-  add(schedule: Schedule, made: Made): Tried {
-    const usualMs = schedule.measureMs + this.besideLoadMs;
-    const tookMs = this.runs.length === 0 ? Math.min(made.tookMs ?? usualMs, 3 * usualMs) : (made.tookMs ?? usualMs);
-    const tried = { ...made, schedule, tookMs };
+  add(schedule: FaultSchedule, result: SearchRun): ScheduledRun {
+    const usualMs = schedule.measureMs + this.overheadMs;
+    const tookMs = this.runs.length === 0 ? Math.min(result.tookMs ?? usualMs, 3 * usualMs) : (result.tookMs ?? usualMs);
+    const tried = { ...result, schedule, tookMs };
     this.runs.push(tried);
     this.spentMs += tookMs;
     this.#medians.clear();
@@ -42,34 +42,34 @@ export class Experience {
   }
 
   /** The typical overhead of a run in addition to its measure phase. */
-  get besideLoadMs(): number {
+  get overheadMs(): number {
     const times = this.runs.slice(1).map(({ tookMs, schedule }) => (tookMs ?? 0) - schedule.measureMs);
-    return times.length === 0 ? usualBesideMs : median(times);
+    return times.length === 0 ? defaultOverheadMs : median(times);
   }
 
   /** Counts the runs of a schedule that are conclusive for a finding, and how many of them reproduced it. */
-  count(schedule: Schedule, what: string): Counted {
-    const own = this.runs.filter((tried) => isSame(tried.schedule, schedule));
-    const broke = own.filter((tried) => breaks(tried, what)).length;
-    const held = own.filter((tried) => !breaks(tried, what) && tellsAll(tried)).length;
-    return { broke, of: broke + held, untold: own.length - broke - held };
+  count(schedule: FaultSchedule, what: string): ReproductionCount {
+    const own = this.runs.filter((tried) => isSameSchedule(tried.schedule, schedule));
+    const broke = own.filter((tried) => hasFinding(tried, what)).length;
+    const held = own.filter((tried) => !hasFinding(tried, what) && isFullyConclusive(tried)).length;
+    return { broke, of: broke + held, inconclusive: own.length - broke - held };
   }
 
   /** Estimates when the network will have recovered from a fault, based on earlier runs. */
   endOf({ choice, atMs, forMs }: TimedFault): number {
     if (choice.lasts) return atMs + (forMs ?? 0);
-    return atMs + (forMs ?? 0) + this.#usual(choice.fault.kind, "back");
+    return atMs + (forMs ?? 0) + this.#typicalMs(choice.fault.kind, "back");
   }
 
   /** Estimates the time from a fault until a new leader is elected. */
   leaderMs({ kind }: TimedFault["choice"]["fault"]): number {
-    return this.#usual(kind, "leader");
+    return this.#typicalMs(kind, "leader");
   }
 
-  #usual(kind: string, what: keyof typeof usualMs): number {
+  #typicalMs(kind: string, what: keyof typeof defaultRecoveryMs): number {
     const known = this.#medians.get(`${kind} ${what}`);
     if (known !== undefined) return known;
-    const pick = ({ backMs, downMs = 0, leaderMs }: Seen["faults"][number]) =>
+    const pick = ({ backMs, downMs = 0, leaderMs }: RunFindings["faults"][number]) =>
       what === "leader" ? leaderMs : backMs && backMs - downMs;
     const times = this.runs.flatMap(({ seen }) =>
       seen.faults.flatMap((fault) => {
@@ -77,28 +77,28 @@ export class Experience {
         return ms === null || fault.atMs === null ? [] : ms - fault.atMs;
       }),
     );
-    const ms = times.length === 0 ? usualMs[what] : median(times);
+    const ms = times.length === 0 ? defaultRecoveryMs[what] : median(times);
     this.#medians.set(`${kind} ${what}`, ms);
     return ms;
   }
 }
 
-export interface Counted {
+export interface ReproductionCount {
   readonly broke: number;
   readonly of: number;
   /** The number of inconclusive runs. */
-  readonly untold: number;
+  readonly inconclusive: number;
 }
 
 /** Returns true if two schedules have the same faults and the same load. */
-export const isSame = (one: Schedule, other: Schedule): boolean =>
-  one === other || scheduleText(one) === scheduleText(other);
+export const isSameSchedule = (one: FaultSchedule, other: FaultSchedule): boolean =>
+  one === other || scheduleKey(one) === scheduleKey(other);
 
 /**
  * Returns true if a run is conclusive and all of its faults took effect. Only such a run shows that the network
  * survives a schedule.
  */
-const tellsAll = ({ seen }: Tried): boolean => seen.conclusive && seen.faults.every(tookEffect);
+const isFullyConclusive = ({ seen }: ScheduledRun): boolean => seen.conclusive && seen.faults.every(tookEffect);
 
-export const breaks = ({ seen }: Pick<Tried, "seen">, what: string): boolean =>
+export const hasFinding = ({ seen }: Pick<ScheduledRun, "seen">, what: string): boolean =>
   seen.broken.some((broken) => broken.what === what);

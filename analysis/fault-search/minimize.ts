@@ -1,22 +1,22 @@
 import { violationKinds } from "../../schema/checkers/registry.ts";
-import { firstMs, lengthFor, lengthsOf, type SearchPlan } from "./generate-schedule.ts";
-import { breaks, type Counted, type Experience, isSame, type Made, type Tried } from "./history.ts";
-import type { Schedule, TimedFault } from "./schedule.ts";
-import { suspects } from "./suspects.ts";
+import { firstFaultAtMs, measureDurationMs, faultDurationsMs, type SearchPlan } from "./generate-schedule.ts";
+import { hasFinding, type ReproductionCount, type SearchHistory, isSameSchedule, type SearchRun, type ScheduledRun } from "./history.ts";
+import type { FaultSchedule, TimedFault } from "./schedule.ts";
+import { suspectSequences } from "./suspects.ts";
 
 /**
  * A generator that yields the schedules to run, one at a time, and receives the result of each run before it yields the
  * next.
  */
-export type Runs<Result> = Generator<Schedule, Result, Made>;
+export type SearchSteps<Result> = Generator<FaultSchedule, Result, SearchRun>;
 
 /** A failure that the search found, and the smallest schedule that still reproduces it. */
-export interface Finding {
+export interface SearchFinding {
   readonly what: string;
   readonly text: string;
-  readonly schedule: Schedule;
+  readonly schedule: FaultSchedule;
   /** The number of runs of this schedule, and how many of them reproduced the failure. */
-  readonly counted: Counted;
+  readonly counted: ReproductionCount;
   /**
    * The ID of the last run of this schedule that reproduced the failure, or of a run of another schedule if there is
    * none.
@@ -25,12 +25,12 @@ export interface Finding {
 }
 
 /** The criterion for reproducing a failure: at most `misses` of `runs` runs may pass. */
-interface Rule {
+interface ReproductionRule {
   readonly runs: number;
   readonly misses: number;
   /**
    * The number of inconclusive runs after which the schedule counts as not reproducing the failure. Defaults to
-   * {@link mostUntold}.
+   * {@link maxInconclusiveRuns}.
    */
   readonly untold?: number;
 }
@@ -38,57 +38,57 @@ interface Rule {
 /**
  * The number of runs that are used to estimate the reproduction rate of the final schedule, even for a rare finding.
  */
-const countedRuns = 8;
-const rules = {
+const sampleRunCount = 8;
+const reproductionRules = {
   /** For schedules whose reproduction rate is unknown. */
   likely: { runs: 3, misses: 1 },
   /** For simplifications of a schedule that reproduced the failure every time. */
   always: { runs: 3, misses: 0 },
   /** For the final schedule, which must reproduce the failure reliably for the user. */
-  surely: { runs: countedRuns, misses: 0 },
+  surely: { runs: sampleRunCount, misses: 0 },
   /** For a schedule that repeats faults that are known to cause the failure. */
   again: { runs: 2, misses: 1 },
-} as const satisfies Readonly<Record<string, Rule>>;
+} as const satisfies Readonly<Record<string, ReproductionRule>>;
 
 const attemptsPerSuspect = 3;
 /** The number of inconclusive runs after which a schedule is abandoned. */
-const mostUntold = 3;
+const maxInconclusiveRuns = 3;
 /**
  * The acceptable fraction of runs that miss the finding. Faults are repeated within a run to reach it, up to
- * {@link mostTimes} times.
+ * {@link maxRepetitions} times.
  */
-const missed = 0.05;
-const mostTimes = 6;
-const longestMs = 150_000;
-const weakLoad = 0.25;
+const maxMissRate = 0.05;
+const maxRepetitions = 6;
+const maxMeasureMs = 150_000;
+const reducedLoadFactor = 0.25;
 /**
  * Returns true for crashes and for violations that a metric counts, which need only `shortRecoveryMs` of load after the
  * faults. A missing recovery has no metric.
  */
-const showsAtOnce = (what: string): boolean => what === "crash" || violationKinds().get(what)?.metric !== undefined;
-const soonMs = 5_000;
+const isDetectedImmediately = (what: string): boolean => what === "crash" || violationKinds().get(what)?.metric !== undefined;
+const shortRecoveryMs = 5_000;
 
 /** Reduces the schedule that triggered a finding to a minimal one that reproduces it. */
-export class Shortening {
-  readonly #what: string;
+export class ScheduleMinimizer {
+  readonly #findingKind: string;
   readonly #plan: SearchPlan;
-  readonly #experience: Experience;
+  readonly #history: SearchHistory;
   /** The total search time at which this minimization must stop. */
   #untilMs: number;
-  readonly #report: (finding: Finding) => void;
+  readonly #report: (finding: SearchFinding) => void;
   /** How long a run continues after its last fault. */
-  readonly #afterwardsMs: number;
+  readonly #recoveryMs: number;
   /** The smallest schedule that is known to reproduce the failure. */
-  #best: Schedule | undefined;
+  #best: FaultSchedule | undefined;
 
-  constructor(what: string, plan: SearchPlan, experience: Experience, report: (finding: Finding) => void) {
-    this.#what = what;
+  constructor(what: string, plan: SearchPlan, history: SearchHistory, report: (finding: SearchFinding) => void) {
+    this.#findingKind = what;
     this.#plan = plan;
-    this.#experience = experience;
+    this.#history = history;
     // A quarter of the remaining time is reserved for other findings.
-    this.#untilMs = experience.spentMs + (plan.forMs - experience.spentMs) * 0.75;
+    this.#untilMs = history.spentMs + (plan.forMs - history.spentMs) * 0.75;
     this.#report = report;
-    this.#afterwardsMs = showsAtOnce(what) ? Math.min(soonMs, plan.recoverMs) : plan.recoverMs;
+    this.#recoveryMs = isDetectedImmediately(what) ? Math.min(shortRecoveryMs, plan.recoverMs) : plan.recoverMs;
   }
 
   /**
@@ -96,33 +96,33 @@ export class Shortening {
    *
    * @param failingRun The run in which the failure was first observed
    */
-  *from(sight: Tried): Runs<void> {
-    this.#take(sight.schedule);
-    const cause = yield* this.#cause(sight);
+  *minimize(failingRun: ScheduledRun): SearchSteps<void> {
+    this.#setBest(failingRun.schedule);
+    const cause = yield* this.#findCause(failingRun);
     if (cause === undefined) {
-      yield* this.#countRuns(this.#best ?? sight.schedule);
+      yield* this.#countRuns(this.#best ?? failingRun.schedule);
       return;
     }
     const fewest = yield* this.#withFewerFaults(cause);
-    this.#take(fewest);
+    this.#setBest(fewest);
     const best = yield* this.#simplified(fewest);
-    this.#take(best);
-    yield* this.#countRuns(yield* this.#surely(best));
+    this.#setBest(best);
+    yield* this.#countRuns(yield* this.#ensureReliable(best));
   }
 
   /** Returns a short schedule that reproduces the finding in most runs, if necessary by repeating its faults. */
-  *#cause(sight: Tried): Runs<Schedule | undefined> {
-    const narrowed = yield* this.#narrowed(sight);
+  *#findCause(failingRun: ScheduledRun): SearchSteps<FaultSchedule | undefined> {
+    const narrowed = yield* this.#narrowDown(failingRun);
     const none = this.#scheduleOf([]);
-    if (yield* this.#breaks(none, rules.always)) return none;
+    if (yield* this.#reproduces(none, reproductionRules.always)) return none;
     for (const { schedule } of narrowed.toReversed()) {
-      if (yield* this.#breaks(schedule, rules.likely)) return schedule;
-      const often = this.#often(schedule, mostTimes);
-      if (often !== undefined && (yield* this.#breaks(often, rules.likely))) return often;
+      if (yield* this.#reproduces(schedule, reproductionRules.likely)) return schedule;
+      const repeated = this.#withRepetitions(schedule, maxRepetitions);
+      if (repeated !== undefined && (yield* this.#reproduces(repeated, reproductionRules.likely))) return repeated;
     }
-    const [pair] = suspects(sight, this.#what);
-    const often = pair && this.#often(this.#scheduleOf(pair), mostTimes);
-    return often !== undefined && (yield* this.#breaks(often, rules.likely)) ? often : undefined;
+    const [pair] = suspectSequences(failingRun, this.#findingKind);
+    const repeated = pair && this.#withRepetitions(this.#scheduleOf(pair), maxRepetitions);
+    return repeated !== undefined && (yield* this.#reproduces(repeated, reproductionRules.likely)) ? repeated : undefined;
   }
 
   /**
@@ -131,41 +131,41 @@ export class Shortening {
    *
    * @returns The runs that had the finding, each with fewer faults than the previous one
    */
-  *#narrowed(sight: Tried): Runs<Tried[]> {
-    const schedules = suspects(sight, this.#what).map((faults) => this.#scheduleOf(faults));
+  *#narrowDown(failingRun: ScheduledRun): SearchSteps<ScheduledRun[]> {
+    const schedules = suspectSequences(failingRun, this.#findingKind).map((faults) => this.#scheduleOf(faults));
     for (let attempts = 1; attempts <= attemptsPerSuspect; attempts += 1) {
       for (const schedule of schedules) {
-        if (!(yield* this.#breaks(schedule, { runs: attempts, misses: attempts - 1, untold: attempts }))) continue;
-        this.#take(schedule);
-        return [sight, ...(yield* this.#narrowed(this.#lastFailure(schedule) as Tried))];
+        if (!(yield* this.#reproduces(schedule, { runs: attempts, misses: attempts - 1, untold: attempts }))) continue;
+        this.#setBest(schedule);
+        return [failingRun, ...(yield* this.#narrowDown(this.#lastFailure(schedule) as ScheduledRun))];
       }
     }
-    return [sight];
+    return [failingRun];
   }
 
   /** Tries to remove half of the faults, then a quarter, and finally individual faults. */
-  *#withFewerFaults(from: Schedule): Runs<Schedule> {
+  *#withFewerFaults(from: FaultSchedule): SearchSteps<FaultSchedule> {
     let best = from;
     for (let size = Math.ceil(from.faults.length / 2); size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
       for (let first = best.faults.length - size; first >= 0 && best.faults.length > 1; first -= size) {
         const fewer = this.#scheduleOf(best.faults.toSpliced(first, size), best);
-        if (fewer.faults.length > 0 && (yield* this.#breaks(fewer, rules.likely))) best = fewer;
+        if (fewer.faults.length > 0 && (yield* this.#reproduces(fewer, reproductionRules.likely))) best = fewer;
       }
     }
     return best;
   }
 
   /** Returns the simplifications other than removing faults: shorter faults, less load and fewer members. */
-  #simplerBy({ faults }: Schedule): ((one: Schedule) => Schedule)[] {
+  #simplifications({ faults }: FaultSchedule): ((one: FaultSchedule) => FaultSchedule)[] {
     return [
-      ...faults.map((_, index) => (one: Schedule) => this.#withShorterFault(one, index)),
-      (one) => ({ ...one, load: weakLoad }),
+      ...faults.map((_, index) => (one: FaultSchedule) => this.#withShorterFault(one, index)),
+      (one) => ({ ...one, load: reducedLoadFactor }),
       (one) => withFewerMembers(one, this.#plan.fewerMembers),
     ];
   }
 
-  #simplest(from: Schedule): Schedule {
-    const simplest = this.#simplerBy(from).reduce((one, step) => step(one), from);
+  #simplest(from: FaultSchedule): FaultSchedule {
+    const simplest = this.#simplifications(from).reduce((one, step) => step(one), from);
     return this.#plan.allows(simplest.faults, simplest.members) ? simplest : from;
   }
 
@@ -173,20 +173,20 @@ export class Shortening {
    * Applies all simplifications at once. If the failure then disappears, tries them one at a time and keeps those that
    * preserve it.
    */
-  *#simplified(from: Schedule): Runs<Schedule> {
-    if (yield* this.#breaks(this.#simplest(from), this.#ruleAfter(from))) return this.#simplest(from);
+  *#simplified(from: FaultSchedule): SearchSteps<FaultSchedule> {
+    if (yield* this.#reproduces(this.#simplest(from), this.#ruleAfter(from))) return this.#simplest(from);
     let best = from;
-    for (const step of this.#simplerBy(from)) {
+    for (const step of this.#simplifications(from)) {
       const next = step(best);
-      const isNew = !isSame(next, best) && this.#plan.allows(next.faults, next.members);
-      if (isNew && (yield* this.#breaks(next, this.#ruleAfter(best)))) best = next;
+      const isNew = !isSameSchedule(next, best) && this.#plan.allows(next.faults, next.members);
+      if (isNew && (yield* this.#reproduces(next, this.#ruleAfter(best)))) best = next;
     }
     return best;
   }
 
-  #withShorterFault(from: Schedule, index: number): Schedule {
+  #withShorterFault(from: FaultSchedule, index: number): FaultSchedule {
     const { forMs, ...fault } = from.faults[index] as TimedFault;
-    const leastMs = fault.choice.lasts ? Math.min(...lengthsOf(fault.choice)) : 0;
+    const leastMs = fault.choice.lasts ? Math.min(...faultDurationsMs(fault.choice)) : 0;
     if (forMs === undefined || forMs <= leastMs) return from;
     return this.#scheduleOf(from.faults.with(index, leastMs === 0 ? fault : { ...fault, forMs: leastMs }), from);
   }
@@ -196,29 +196,29 @@ export class Shortening {
    * to check, repeats its faults within a run, because a few runs cannot distinguish "always" from "three times in
    * four".
    */
-  *#surely(from: Schedule): Runs<Schedule> {
+  *#ensureReliable(from: FaultSchedule): SearchSteps<FaultSchedule> {
     if (from.repeat !== undefined || from.faults.length === 0) return from;
-    const canBeCounted = this.#spentAfter(from, countedRuns - this.#has(from).of) <= this.#untilMs;
-    if (canBeCounted && (yield* this.#breaks(from, rules.surely))) return from;
-    const { broke, of } = this.#has(from);
-    const often = this.#often(from, Math.max(2, Math.ceil(Math.log(missed) / Math.log(1 - broke / (of + 1)))));
-    if (often === undefined) return from;
+    const canBeCounted = this.#spentAfter(from, sampleRunCount - this.#countOf(from).of) <= this.#untilMs;
+    if (canBeCounted && (yield* this.#reproduces(from, reproductionRules.surely))) return from;
+    const { broke, of } = this.#countOf(from);
+    const repeated = this.#withRepetitions(from, Math.max(2, Math.ceil(Math.log(maxMissRate) / Math.log(1 - broke / (of + 1)))));
+    if (repeated === undefined) return from;
     // These runs take priority over the search for other findings.
-    this.#untilMs = Math.min(this.#plan.forMs, Math.max(this.#untilMs, this.#spentAfter(often, rules.again.runs)));
-    return (yield* this.#breaks(often, rules.again)) ? often : from;
+    this.#untilMs = Math.min(this.#plan.forMs, Math.max(this.#untilMs, this.#spentAfter(repeated, reproductionRules.again.runs)));
+    return (yield* this.#reproduces(repeated, reproductionRules.again)) ? repeated : from;
   }
 
-  *#countRuns(schedule: Schedule): Runs<void> {
-    this.#take(schedule);
-    while (this.#has(schedule).of < countedRuns && (yield* this.#make(schedule)));
+  *#countRuns(schedule: FaultSchedule): SearchSteps<void> {
+    this.#setBest(schedule);
+    while (this.#countOf(schedule).of < sampleRunCount && (yield* this.#runOnce(schedule)));
   }
 
-  #often({ faults, ...others }: Schedule, times: number): Schedule | undefined {
-    const endMs = Math.max(...faults.map((fault) => this.#experience.endOf(fault)));
-    const everyMs = Math.ceil((endMs - firstMs) / 1_000) * 1_000 + 3_000;
-    const most = Math.floor((longestMs - firstMs - this.#afterwardsMs) / everyMs);
-    const repeat = { everyMs, times: Math.min(times, most, mostTimes) };
-    const measureMs = lengthFor(faults, this.#experience, this.#afterwardsMs) + (repeat.times - 1) * everyMs;
+  #withRepetitions({ faults, ...others }: FaultSchedule, times: number): FaultSchedule | undefined {
+    const endMs = Math.max(...faults.map((fault) => this.#history.endOf(fault)));
+    const everyMs = Math.ceil((endMs - firstFaultAtMs) / 1_000) * 1_000 + 3_000;
+    const most = Math.floor((maxMeasureMs - firstFaultAtMs - this.#recoveryMs) / everyMs);
+    const repeat = { everyMs, times: Math.min(times, most, maxRepetitions) };
+    const measureMs = measureDurationMs(faults, this.#history, this.#recoveryMs) + (repeat.times - 1) * everyMs;
     return repeat.times < 2 ? undefined : { ...others, faults, repeat, measureMs };
   }
 
@@ -226,11 +226,11 @@ export class Shortening {
    * Builds a schedule that moves the faults to the start of the run. The load and the repetitions are copied from
    * `like`.
    */
-  #scheduleOf(faults: readonly TimedFault[], like?: Schedule): Schedule {
-    const earlier = (faults[0]?.atMs ?? firstMs) - firstMs;
+  #scheduleOf(faults: readonly TimedFault[], like?: FaultSchedule): FaultSchedule {
+    const earlier = (faults[0]?.atMs ?? firstFaultAtMs) - firstFaultAtMs;
     const moved = faults.map((fault) => ({ ...fault, atMs: fault.atMs - earlier }));
-    const measureMs = lengthFor(moved, this.#experience, this.#afterwardsMs);
-    if (like?.repeat !== undefined) return this.#often({ ...like, faults: moved }, like.repeat.times) ?? like;
+    const measureMs = measureDurationMs(moved, this.#history, this.#recoveryMs);
+    if (like?.repeat !== undefined) return this.#withRepetitions({ ...like, faults: moved }, like.repeat.times) ?? like;
     return { load: 1, ...like, faults: moved, measureMs };
   }
 
@@ -238,54 +238,54 @@ export class Shortening {
    * Returns the rule for simplifications of a schedule, which must reproduce the failure as reliably as the schedule
    * itself.
    */
-  #ruleAfter(schedule: Schedule): Rule {
-    const { broke, of } = this.#has(schedule);
-    return broke === of ? rules.always : rules.likely;
+  #ruleAfter(schedule: FaultSchedule): ReproductionRule {
+    const { broke, of } = this.#countOf(schedule);
+    return broke === of ? reproductionRules.always : reproductionRules.likely;
   }
 
-  *#breaks(schedule: Schedule, { runs, misses, untold }: Rule): Runs<boolean> {
+  *#reproduces(schedule: FaultSchedule, { runs, misses, untold }: ReproductionRule): SearchSteps<boolean> {
     for (;;) {
-      const { broke, of } = this.#has(schedule);
+      const { broke, of } = this.#countOf(schedule);
       if (of - broke > misses) return false;
       if (broke >= runs - misses) return true;
-      if (!(yield* this.#make(schedule, untold))) return false;
+      if (!(yield* this.#runOnce(schedule, untold))) return false;
     }
   }
 
   /** Runs a schedule once more. Returns false if the time budget is used up or too many runs were inconclusive. */
-  *#make(schedule: Schedule, untold = mostUntold): Runs<boolean> {
-    if (this.#spentAfter(schedule, 1) > this.#untilMs || this.#has(schedule).untold >= untold) return false;
-    this.#experience.add(schedule, yield schedule);
-    const { broke, of } = this.#has(schedule);
+  *#runOnce(schedule: FaultSchedule, untold = maxInconclusiveRuns): SearchSteps<boolean> {
+    if (this.#spentAfter(schedule, 1) > this.#untilMs || this.#countOf(schedule).inconclusive >= untold) return false;
+    this.#history.add(schedule, yield schedule);
+    const { broke, of } = this.#countOf(schedule);
     // The schedule being tried is always smaller than the best one so far.
-    this.#tell(broke > 0 && broke === of ? schedule : (this.#best ?? schedule));
+    this.#reportFinding(broke > 0 && broke === of ? schedule : (this.#best ?? schedule));
     return true;
   }
 
   /** Estimates the total search time after additional runs of a schedule. */
-  #spentAfter({ measureMs }: Schedule, runs: number): number {
-    return this.#experience.spentMs + runs * (measureMs + this.#experience.besideLoadMs);
+  #spentAfter({ measureMs }: FaultSchedule, runs: number): number {
+    return this.#history.spentMs + runs * (measureMs + this.#history.overheadMs);
   }
 
-  #has(schedule: Schedule): Counted {
-    return this.#experience.count(schedule, this.#what);
+  #countOf(schedule: FaultSchedule): ReproductionCount {
+    return this.#history.count(schedule, this.#findingKind);
   }
 
-  #take(schedule: Schedule): void {
+  #setBest(schedule: FaultSchedule): void {
     this.#best = schedule;
-    this.#tell(schedule);
+    this.#reportFinding(schedule);
   }
 
   /** Returns the last run of a schedule that had the finding, or else the last run of any schedule that had it. */
-  #lastFailure(schedule: Schedule): Tried | undefined {
-    const broken = this.#experience.runs.filter((tried) => breaks(tried, this.#what));
-    return broken.findLast((tried) => isSame(tried.schedule, schedule)) ?? broken.at(-1);
+  #lastFailure(schedule: FaultSchedule): ScheduledRun | undefined {
+    const broken = this.#history.runs.filter((tried) => hasFinding(tried, this.#findingKind));
+    return broken.findLast((tried) => isSameSchedule(tried.schedule, schedule)) ?? broken.at(-1);
   }
 
-  #tell(schedule: Schedule): void {
+  #reportFinding(schedule: FaultSchedule): void {
     const clearest = this.#lastFailure(schedule);
-    const text = clearest?.seen.broken.find(({ what }) => what === this.#what)?.text ?? "";
-    this.#report({ what: this.#what, text, schedule, counted: this.#has(schedule), run: clearest?.run ?? "" });
+    const text = clearest?.seen.broken.find(({ what }) => what === this.#findingKind)?.text ?? "";
+    this.#report({ what: this.#findingKind, text, schedule, counted: this.#countOf(schedule), run: clearest?.run ?? "" });
   }
 }
 
@@ -293,7 +293,7 @@ export class Shortening {
  * Returns the schedule for a smaller network. It is unchanged if a fault selects members by ordinal or by weight, which
  * depend on the network size.
  */
-function withFewerMembers(from: Schedule, members: number | undefined): Schedule {
+function withFewerMembers(from: FaultSchedule, members: number | undefined): FaultSchedule {
   const isNamed = from.faults.some(({ choice }) => /"(ordinals|weight)"/.test(JSON.stringify(choice.fault)));
   return members === undefined || isNamed ? from : { ...from, members };
 }

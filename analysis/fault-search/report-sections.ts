@@ -3,17 +3,17 @@ import { survived } from "../../schema/study/fault-search.ts";
 import type { Found, StudyRecord } from "../../schema/study/record.ts";
 import { plural } from "../report/format.ts";
 import type { Section } from "../report/html/document.ts";
-import { type Html, html, matrix, nothing, table } from "../report/html/markup.ts";
-import { ruledOutText, triedFaults, triedPairs } from "./coverage.ts";
-import { confidenceText, inconclusiveText, shareText, wordsOf } from "./text.ts";
-import { timeline } from "./timeline.ts";
+import { type Html, html, htmlMatrix, emptyHtml, htmlTable } from "../report/html/markup.ts";
+import { ruledOutText, faultCoverageOf, countFaultPairs } from "./coverage.ts";
+import { confidenceText, inconclusiveText, formatReproductionRate, findingTitle } from "./text.ts";
+import { faultTimelineFigure } from "./timeline.ts";
 
 /**
  * Returns the report sections of a fault search: its findings, the faults that it tried, and its runs.
  *
  * @param summaries The summaries of the runs that the findings refer to, if these runs still exist
  */
-export function searchSections(
+export function faultSearchSections(
   record: StudyRecord,
   summaries: ReadonlyMap<string, Summary>,
   linkTo: (run: string) => string,
@@ -21,11 +21,11 @@ export function searchSections(
   const { found = [] } = record;
   const finding = (one: Found): Html => {
     const summary = summaries.get(one.run);
-    return html`<h3>${wordsOf(one.what)}</h3>
-<p>${shareText(one)}: ${one.faults}. ${one.text}. <a href="${linkTo(one.run)}">Its clearest run</a>. <code>orrery run ${one.file}</code> reproduces it.</p>
-${summary === undefined ? nothing : timeline(summary, `timeline-${one.what}`)}`;
+    return html`<h3>${findingTitle(one.what)}</h3>
+<p>${formatReproductionRate(one)}: ${one.faults}. ${one.text}. <a href="${linkTo(one.run)}">Its clearest run</a>. <code>orrery run ${one.file}</code> reproduces it.</p>
+${summary === undefined ? emptyHtml : faultTimelineFigure(summary, `timeline-${one.what}`)}`;
   };
-  const pairs = triedPairs(record);
+  const pairs = countFaultPairs(record);
   const kinds = [...new Set([...pairs.keys()].flatMap((pair) => pair.split(", ")))].sort();
   const most = Math.max(...pairs.values());
   return [
@@ -37,15 +37,15 @@ ${summary === undefined ? nothing : timeline(summary, `timeline-${one.what}`)}`;
     {
       id: "tried",
       title: "Tried",
-      content: html`${table(
+      content: html`${htmlTable(
         `How often each fault took effect in conclusive runs. ${confidenceText}`,
         ["fault", "injected:", "runs survived:", "runs with a finding:", "ruled out"],
-        triedFaults(record).map((fault) => [fault.name, fault.acted, fault.survived, fault.broke, ruledOutText(fault)]),
+        faultCoverageOf(record).map((fault) => [fault.name, fault.acted, fault.survived, fault.broke, ruledOutText(fault)]),
       )}
 ${
   kinds.length === 0
-    ? nothing
-    : matrix("How often a fault (column) directly followed another (row)", "first", kinds, (first, second) => {
+    ? emptyHtml
+    : htmlMatrix("How often a fault (column) directly followed another (row)", "first", kinds, (first, second) => {
         const count = pairs.get(`${first}, ${second}`);
         return count === undefined ? undefined : { text: String(count), share: count / most };
       })
@@ -54,13 +54,13 @@ ${
     {
       id: "runs",
       title: "Runs",
-      content: table(
+      content: htmlTable(
         `${plural(record.runs.length, "run")} in chronological order`,
         ["run", "faults:", "broke"],
         record.runs.map((one) => [
           html`<a href="${linkTo(one.run)}">${one.run}</a>`,
           one.seen?.faults.length ?? 0,
-          one.seen?.broken.map(({ what }) => wordsOf(what)).join(", ") ||
+          one.seen?.broken.map(({ what }) => findingTitle(what)).join(", ") ||
             (survived(one.seen) ? "nothing" : inconclusiveText(one)),
         ]),
       ),

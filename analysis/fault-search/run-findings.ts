@@ -1,16 +1,16 @@
 import { allCheckers, violationKinds } from "../../schema/checkers/registry.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
-import { isOnLinks } from "../../schema/links/link-set.ts";
+import { hasAffectedLinks } from "../../schema/links/link-set.ts";
 import type { PropertyResult, Summary } from "../../schema/results/summary.ts";
 import { endOfFault, type FaultEvidence } from "../../schema/run/spec.ts";
-import type { Broken, Seen } from "../../schema/study/fault-search.ts";
-import { Findings } from "../checks/check.ts";
+import type { ObservedFailure, RunFindings } from "../../schema/study/fault-search.ts";
+import { CheckFindings } from "../checks/check.ts";
 import { faultsCheck } from "../checks/faults.ts";
 import { wasShortOfCpu } from "../checks/machine.ts";
-import type { WholeRun } from "../measured-run.ts";
+import type { CompleteRun } from "../measured-run.ts";
 import { unexpectedExits } from "../metrics/pod-changes.ts";
 import { isCountExceeded } from "../objectives.ts";
-import { meantText } from "../report/format.ts";
+import { faultTargetText } from "../report/format.ts";
 import type { Analysis } from "../summary.ts";
 
 /** These checks invalidate individual faults, not the entire run. */
@@ -19,11 +19,11 @@ const faultChecks = ["faults", "links"];
 const beforeCrashMs = 10_000;
 
 /** Derives the findings of a run from the results that decided its verdict, and lists what its faults did. */
-export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">): Seen {
+export function runFindingsOf({ summary, completeRun: whole }: Pick<Analysis, "summary" | "whole">): RunFindings {
   if (whole === null) return { conclusive: false, broken: [], faults: [] };
   const since = (atMs: number | null): number | null => (atMs === null ? null : Math.round(atMs - whole.measureFromMs));
   const isComplete = whole.workers.every(({ result }) => result.phases.some(({ name }) => name === "cooldown"));
-  const broken = [...violations(summary), ...crashes(summary, whole), ...(isComplete ? missed(summary) : [])];
+  const broken = [...violationFindings(summary), ...crashFindings(summary, whole), ...(isComplete ? missedObjectiveFindings(summary) : [])];
   // A missed objective that is not a finding, such as a crash on a busy machine, does not show that the network
   // survived either.
   const isUnexplained = broken.length === 0 && summary.objectives.some(({ met }) => !met);
@@ -35,10 +35,10 @@ export function seenIn({ summary, whole }: Pick<Analysis, "summary" | "whole">):
     ...(notChecked.length > 0 && { notChecked }),
     faults: summary.faults.map((fault) => ({
       kind: fault.kind,
-      whom: meantText(fault),
+      whom: faultTargetText(fault),
       ...(fault.members.length > 0 && { pods: fault.members.map(({ pod }) => pod) }),
       atMs: fault.applied ? since(fault.actedAtMs) : null,
-      ...(fault.applied && isDoubted(fault, summary, whole) && { isUnproved: true }),
+      ...(fault.applied && isUnverified(fault, summary, whole) && { isUnproved: true }),
       backMs: since(endOfFault(fault)),
       ...(faultTraits[fault.kind].isReplaced && fault.forMs !== undefined && { downMs: fault.forMs }),
       leaderMs: fault.leaderAfter === fault.leaderBefore ? null : since(fault.leaderAfterAtMs),
@@ -58,16 +58,16 @@ function isDecided({ state, waived, checker }: PropertyResult): boolean {
  * Returns true if a validity check could not verify a fault. Link measurements are evaluated for all link faults
  * together.
  */
-function isDoubted(fault: FaultEvidence, { checks }: Summary, { spec, conductor }: WholeRun): boolean {
-  if (isOnLinks(fault) && checks.some(({ check, outcome }) => check === "links" && outcome === "failed")) return true;
-  const found = new Findings();
+function isUnverified(fault: FaultEvidence, { checks }: Summary, { spec, conductor }: CompleteRun): boolean {
+  if (hasAffectedLinks(fault) && checks.some(({ check, outcome }) => check === "links" && outcome === "failed")) return true;
+  const found = new CheckFindings();
   const planned = spec.faults.filter(({ index }) => index === fault.index);
   faultsCheck({ spec: { ...spec, faults: planned }, conductor }, found);
   return found.all.some(({ severity }) => severity === "failure");
 }
 
 /** Returns one finding for each kind of violation that a checker reported and that no objective or waiver allows. */
-export function violations({ checkers = [] }: Summary): Broken[] {
+export function violationFindings({ checkers = [] }: Summary): ObservedFailure[] {
   const all = checkers.flatMap((checker) => checker.violations).filter(({ allowed }) => !allowed);
   const firsts = all.filter(({ kind }, position) => all.findIndex((one) => one.kind === kind) === position);
   return firsts.map(({ kind, at_ms, text }) => ({ what: kind, atMs: at_ms, text }));
@@ -77,7 +77,7 @@ export function violations({ checkers = [] }: Summary): Broken[] {
  * Returns a finding if there were more crashes than the experiment allows. Crashes during a CPU shortage are not
  * counted.
  */
-function crashes({ objectives }: Summary, whole: WholeRun): Broken[] {
+function crashFindings({ objectives }: Summary, whole: CompleteRun): ObservedFailure[] {
   const exits = unexpectedExits(whole).filter(({ atMs }) => !wasShortOfCpu(whole, atMs - beforeCrashMs, atMs));
   const isExceeded = objectives.some(({ metric, max = Infinity }) => metric === "restarts" && exits.length > max);
   const [first] = exits;
@@ -89,19 +89,19 @@ function crashes({ objectives }: Summary, whole: WholeRun): Broken[] {
  * Returns a finding for each user-defined objective that a valid run missed. On a busy machine, only counts above their
  * limit are findings.
  */
-function missed(summary: Summary): Broken[] {
+function missedObjectiveFindings(summary: Summary): ObservedFailure[] {
   const { verdict, objectives, warnings } = summary;
   if (verdict !== "fail") return [];
   const isBusy = warnings.some(({ machine }) => machine);
-  const reported = ["restarts", ...violations(summary).map(({ what }) => violationKinds().get(what)?.metric)];
+  const reported = ["restarts", ...violationFindings(summary).map(({ what }) => violationKinds().get(what)?.metric)];
   return objectives
     .filter(({ met, value, implied, metric }) => !met && value !== null && !implied && !reported.includes(metric))
     .filter((objective) => !isBusy || isCountExceeded(objective))
-    .map(({ metric, reason = "" }) => ({ what: fileName(metric), atMs: null, text: `${metric}: ${reason}` }));
+    .map(({ metric, reason = "" }) => ({ what: metricSlug(metric), atMs: null, text: `${metric}: ${reason}` }));
 }
 
 /** Converts a metric into a file name. For example, `max(notes_to_copy)` becomes `max-notes-to-copy`. */
-export const fileName = (metric: string): string =>
+export const metricSlug = (metric: string): string =>
   metric
     .toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, "-")

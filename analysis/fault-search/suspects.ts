@@ -1,8 +1,8 @@
-import type { Tried } from "./history.ts";
+import type { ScheduledRun } from "./history.ts";
 import type { TimedFault } from "./schedule.ts";
 
 /** A fault on a member that the finding names is ranked as if it were this much closer in time to the failure. */
-const namedMemberMs = 5_000;
+const namedMemberBonusMs = 5_000;
 
 /**
  * Lists the sequences of consecutive faults that may have caused a finding, the most likely first: the fault closest to
@@ -10,7 +10,7 @@ const namedMemberMs = 5_000;
  * so that every pair of consecutive faults is in one of them. Each sequence has at least two faults, and fewer than the
  * run.
  */
-export function suspects({ schedule, seen }: Tried, what: string): (readonly TimedFault[])[] {
+export function suspectSequences({ schedule, seen }: ScheduledRun, what: string): (readonly TimedFault[])[] {
   const { atMs: damageMs = null, text = "" } = seen.broken.find((broken) => broken.what === what) ?? {};
   const isNamed = (pod: string): boolean => text.split(/[^\w-]+/).includes(pod);
   const times = schedule.repeat?.times ?? 1;
@@ -19,7 +19,7 @@ export function suspects({ schedule, seen }: Tried, what: string): (readonly Tim
       ...seen.faults.slice(index * times, (index + 1) * times).map(({ atMs, backMs, pods = [] }) => {
         if (atMs === null || damageMs === null) return Number.POSITIVE_INFINITY;
         const apartMs = Math.max(0, atMs - damageMs, damageMs - (backMs ?? atMs));
-        return apartMs - (pods.some(isNamed) ? namedMemberMs : 0);
+        return apartMs - (pods.some(isNamed) ? namedMemberBonusMs : 0);
       }),
     ),
   );

@@ -2,25 +2,25 @@ import { violationName } from "../../schema/results/violation-names.ts";
 import { survived } from "../../schema/study/fault-search.ts";
 import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { plural } from "../report/format.ts";
-import { ruledOutText, triedFaults, triedPairs } from "./coverage.ts";
+import { ruledOutText, faultCoverageOf, countFaultPairs } from "./coverage.ts";
 
 export const confidenceText = "Failure rates are ruled out with 95 % confidence; each run is one trial.";
 
 /** Converts a kind of finding into a title. For example, `lost-writes` becomes `Lost writes`. */
-export function wordsOf(what: string): string {
+export function findingTitle(what: string): string {
   const name = violationName(what);
   return (name.charAt(0).toUpperCase() + name.slice(1)).replaceAll("-", " ");
 }
 
 /** Summarizes the result of a fault search in one sentence. */
-export function searchLead(record: StudyRecord): string {
+export function faultSearchHeadline(record: StudyRecord): string {
   const { found = [], runs } = record;
-  const tried = triedFaults(record);
+  const tried = faultCoverageOf(record);
   const acted = tried.reduce((sum, fault) => sum + fault.acted, 0);
   const inconclusive = runs.filter(({ seen }) => seen?.conclusive !== true && (seen?.broken.length ?? 0) === 0).length;
   const invalid = inconclusive === 0 ? "" : `; ${inconclusive} inconclusive`;
   const effort = `${plural(acted, "fault")} in ${plural(runs.length, "run")}${invalid}`;
-  if (found.length > 0) return `${found.map(({ what }) => wordsOf(what)).join(", ")}: ${effort}.`;
+  if (found.length > 0) return `${found.map(({ what }) => findingTitle(what)).join(", ")}: ${effort}.`;
   const [first, ...others] = runs.map(({ seen }) => seen).filter(survived);
   if (first === undefined)
     return `No result: no fault took effect in a conclusive run (${plural(runs.length, "run")}${invalid}).`;
@@ -38,19 +38,19 @@ export function inconclusiveText({ seen, against, objectives }: StudyRun): strin
 }
 
 /** Formats a reproduction rate, such as `in 7 of 8 runs`. */
-export const shareText = ({ broke, of }: Pick<Found, "broke" | "of">): string => `in ${broke} of ${plural(of, "run")}`;
+export const formatReproductionRate = ({ broke, of }: Pick<Found, "broke" | "of">): string => `in ${broke} of ${plural(of, "run")}`;
 
 /** Renders the findings of a fault search for a terminal. If there are none, lists the faults that were tried. */
-export function searchText(record: StudyRecord): string {
+export function renderFaultSearch(record: StudyRecord): string {
   const { found = [] } = record;
   const findings = found.flatMap((one) => [
-    `  ${wordsOf(one.what)} ${shareText(one)}: ${one.faults}`,
+    `  ${findingTitle(one.what)} ${formatReproductionRate(one)}: ${one.faults}`,
     `    ${one.text}`,
     `    orrery run ${one.file}`,
   ]);
-  const tried = triedFaults(record).map(
+  const tried = faultCoverageOf(record).map(
     (fault) => `  ${fault.name}: injected ${plural(fault.acted, "time")}; ruled out: ${ruledOutText(fault)}`,
   );
-  const pairs = `${plural(triedPairs(record).size, "pair")} of fault kinds ran in sequence. ${confidenceText}`;
-  return [searchLead(record), "", ...(found.length > 0 ? findings : [...tried, "", pairs])].join("\n");
+  const pairs = `${plural(countFaultPairs(record).size, "pair")} of fault kinds ran in sequence. ${confidenceText}`;
+  return [faultSearchHeadline(record), "", ...(found.length > 0 ? findings : [...tried, "", pairs])].join("\n");
 }

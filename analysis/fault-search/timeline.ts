@@ -1,10 +1,10 @@
-import { isOnLinks } from "../../schema/links/link-set.ts";
+import { hasAffectedLinks } from "../../schema/links/link-set.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { membersHit } from "../metrics/links.ts";
-import { type Bar, type Lane, lanes } from "../report/charts/lanes.ts";
+import { type Bar, type Lane, renderLanes } from "../report/charts/lanes.ts";
 import { timeTicks } from "../report/charts/line-chart.ts";
 import { formatMs } from "../report/format.ts";
-import { type Html, nothing } from "../report/html/markup.ts";
+import { type Html, emptyHtml } from "../report/html/markup.ts";
 
 const colors = {
   leads: "var(--line-1)",
@@ -18,9 +18,9 @@ const colors = {
  * Draws the timeline of a run with one row per member. It shows the leaders, the faults, and the operations that prove
  * a violation.
  */
-export function timeline(summary: Summary, id: string): Html {
+export function faultTimelineFigure(summary: Summary, id: string): Html {
   const { started, phases, members, faults, checkers = [] } = summary;
-  if (started === null || phases === null || members === undefined) return nothing;
+  if (started === null || phases === null || members === undefined) return emptyHtml;
   const measureFromMs = Date.parse(started) + phases.warmup_ms;
   const place = (atMs: number): number => (atMs - measureFromMs) / phases.measure_ms;
   const pods = [...new Set(members.pods.map(({ pod }) => pod))].sort();
@@ -41,11 +41,11 @@ export function timeline(summary: Summary, id: string): Html {
         return { from: place(fromMs), to: toMs === null ? 1 : place(toMs), color: colors.hit, isFrame: true as const };
       }),
     ];
-    const told = hits.map(({ kind, fromMs }) => `${kind} at ${formatMs(fromMs - measureFromMs)}`);
-    return { name: pod, hint: `${pod}: ${told.join(", ") || "not hit"}`, bars };
+    const descriptions = hits.map(({ kind, fromMs }) => `${kind} at ${formatMs(fromMs - measureFromMs)}`);
+    return { name: pod, hint: `${pod}: ${descriptions.join(", ") || "not hit"}`, bars };
   });
   const onLinks = faults.flatMap(({ actedAtMs, healedAtMs, kind, ...fault }): Lane[] =>
-    !isOnLinks(fault) || actedAtMs === null
+    !hasAffectedLinks(fault) || actedAtMs === null
       ? []
       : [
           {
@@ -62,7 +62,7 @@ export function timeline(summary: Summary, id: string): Html {
     return { name, hint: `${name} at ${formatMs(fromMs)}`, bars: [{ from: fromMs / phases.measure_ms, to, color }] };
   });
   const all = [...rows, ...onLinks, ...proof];
-  return lanes({
+  return renderLanes({
     id,
     title: "What happened",
     description: `${all.map(({ hint }) => hint).join("; ")}.`,

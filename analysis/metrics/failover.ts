@@ -1,10 +1,10 @@
-import { failoverNeeds } from "../../schema/objectives/sample-requirements.ts";
+import { failoverRequirements } from "../../schema/objectives/sample-requirements.ts";
 import { endOfFault, type FaultEvidence } from "../../schema/run/spec.ts";
 import { LoggedOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
-import { Numbers, nearestRank } from "./numbers.ts";
-import { type Cut, type SentWrite, writesOfMajority } from "./partitioned-writes.ts";
-import { dueFrom, type Rows, rowsOf, sortedBy } from "./rows.ts";
+import { FloatList, nearestRank } from "./numbers.ts";
+import { type MinorityPartition, type SentWrite, writesOfMajority } from "./partitioned-writes.ts";
+import { rowsScheduledFrom, type Rows, lazyRows, sortRowsBy } from "./rows.ts";
 
 /**
  * The parameters for measuring failover as clients see it: the time from a fault until writes are served normally
@@ -35,7 +35,7 @@ export const failoverRules = {
 } as const;
 
 /** The fields of a write that are needed to measure failover. Both times are in milliseconds on the same clock. */
-export interface Write {
+export interface TimedWrite {
   readonly intendedMs: number;
   readonly completedMs: number;
   readonly ok: boolean;
@@ -74,9 +74,9 @@ export const unknownFailover: RunFailover = {
 };
 
 /** A sequence of disturbed writes, and the time at which the first undisturbed write after it was acknowledged. */
-interface Stretch {
-  readonly writes: readonly Write[];
-  readonly wholeAtMs: number;
+interface Disturbance {
+  readonly writes: readonly TimedWrite[];
+  readonly recoveredAtMs: number;
   /** True if a write that was scheduled after the fault was served on time before this disturbance started. */
   readonly followsService: boolean;
 }
@@ -92,14 +92,14 @@ interface Stretch {
  * @param onsetMs The time after the fault within which a disturbance must start.
  */
 export function failoverOf(
-  writes: Iterable<Write>,
+  writes: Iterable<TimedWrite>,
   actedAtMs: number,
   nextActMs: number,
   thresholdMs: number,
-  onsetMs: number = failoverNeeds.onsetMs,
+  onsetMs: number = failoverRequirements.onsetMs,
 ): Failover {
-  const setInByMs = Math.min(actedAtMs + onsetMs, nextActMs);
-  const all = stretchesOf(writes, actedAtMs, setInByMs, thresholdMs);
+  const onsetDeadlineMs = Math.min(actedAtMs + onsetMs, nextActMs);
+  const all = findDisturbances(writes, actedAtMs, onsetDeadlineMs, thresholdMs);
   const own = all.filter((stretch) => !isOutlier(stretch));
   const outages = own.filter(isOutage);
   const [longest] = (outages.length > 0 ? outages : own).sort((a, b) => lengthOf(b) - lengthOf(a));
@@ -108,19 +108,19 @@ export function failoverOf(
   }
   const failed = longest.writes.filter((write) => !write.ok).length;
   const counts = { thresholdMs, failed, delayed: longest.writes.length - failed };
-  return Number.isFinite(longest.wholeAtMs)
-    ? { state: "recovered", failoverMs: toMicroseconds(durationOf(longest, actedAtMs)), ...counts }
+  return Number.isFinite(longest.recoveredAtMs)
+    ? { state: "recovered", failoverMs: roundToMicroseconds(durationOf(longest, actedAtMs)), ...counts }
     : { state: "not-recovered", failoverMs: null, ...counts };
 }
 
-const isOutage = ({ writes, wholeAtMs }: Stretch): boolean =>
+const isOutage = ({ writes, recoveredAtMs: wholeAtMs }: Disturbance): boolean =>
   !Number.isFinite(wholeAtMs) || writes.some(({ ok }) => !ok);
 
 /**
  * Returns true for a single late write between writes that were served on time, because the network was serving while
  * it waited.
  */
-function isOutlier({ writes: [first, second], wholeAtMs, followsService }: Stretch): boolean {
+function isOutlier({ writes: [first, second], recoveredAtMs: wholeAtMs, followsService }: Disturbance): boolean {
   return followsService && first?.ok === true && second === undefined && wholeAtMs < first.completedMs;
 }
 
@@ -128,8 +128,8 @@ function isOutlier({ writes: [first, second], wholeAtMs, followsService }: Stret
  * Returns the time from the fault to the end of a disturbance, or only the waiting time if the disturbance is a brief,
  * separate spike.
  */
-function durationOf(stretch: Stretch, actedAtMs: number): number {
-  const sinceActMs = Math.max(0, stretch.wholeAtMs - actedAtMs);
+function durationOf(stretch: Disturbance, actedAtMs: number): number {
+  const sinceActMs = Math.max(0, stretch.recoveredAtMs - actedAtMs);
   const [first] = stretch.writes;
   if (first === undefined || isOutage(stretch) || first.intendedMs - actedAtMs <= failoverRules.quietMs)
     return sinceActMs;
@@ -145,19 +145,19 @@ function durationOf(stretch: Stretch, actedAtMs: number): number {
 /**
  * Rounds milliseconds to microsecond precision, which removes the floating-point error of subtracting epoch timestamps.
  */
-const toMicroseconds = (ms: number): number => Math.round(ms * 1000) / 1000;
+const roundToMicroseconds = (ms: number): number => Math.round(ms * 1000) / 1000;
 
-function lengthOf(stretch: Stretch): number {
-  return stretch.wholeAtMs - (stretch.writes[0]?.intendedMs ?? 0);
+function lengthOf(stretch: Disturbance): number {
+  return stretch.recoveredAtMs - (stretch.writes[0]?.intendedMs ?? 0);
 }
 
 /**
  * Finds the disturbances among the writes that completed after `afterMs`. Only those that start before
  * `onsetDeadlineMs` are returned.
  */
-function stretchesOf(writes: Iterable<Write>, afterMs: number, setInByMs: number, thresholdMs: number): Stretch[] {
-  const stretches: Stretch[] = [];
-  let current: Write[] = [];
+function findDisturbances(writes: Iterable<TimedWrite>, afterMs: number, onsetDeadlineMs: number, thresholdMs: number): Disturbance[] {
+  const stretches: Disturbance[] = [];
+  let current: TimedWrite[] = [];
   let wholeAtMs = Number.POSITIVE_INFINITY;
   let followsService = false;
   for (const write of writes) {
@@ -165,7 +165,7 @@ function stretchesOf(writes: Iterable<Write>, afterMs: number, setInByMs: number
     const last = current.at(-1);
     const isOver =
       last !== undefined && Number.isFinite(wholeAtMs) && write.intendedMs - last.intendedMs > failoverRules.quietMs;
-    const isLate = write.intendedMs >= setInByMs;
+    const isLate = write.intendedMs >= onsetDeadlineMs;
     // A write completes after its scheduled time, so later writes cannot make the disturbance end earlier.
     const isSettled = last === undefined || (isOver && write.intendedMs >= wholeAtMs);
     if (isLate && isSettled) break;
@@ -173,7 +173,7 @@ function stretchesOf(writes: Iterable<Write>, afterMs: number, setInByMs: number
     if (disturbed) {
       if (isOver) {
         if (isLate) break;
-        stretches.push({ writes: current, wholeAtMs, followsService });
+        stretches.push({ writes: current, recoveredAtMs: wholeAtMs, followsService });
         current = [];
         followsService = true;
       }
@@ -185,53 +185,53 @@ function stretchesOf(writes: Iterable<Write>, afterMs: number, setInByMs: number
       wholeAtMs = Math.min(wholeAtMs, write.completedMs);
     }
   }
-  return current.length === 0 ? stretches : [...stretches, { writes: current, wholeAtMs, followsService }];
+  return current.length === 0 ? stretches : [...stretches, { writes: current, recoveredAtMs: wholeAtMs, followsService }];
 }
 
 /**
  * Returns a function that skips the writes that must have completed before a given time. This avoids scanning all
  * writes for each fault.
  */
-export function openAt(writes: Rows<Write>): (atMs: number) => Rows<Write> {
+export function indexPendingWrites(writes: Rows<TimedWrite>): (atMs: number) => Rows<TimedWrite> {
   let longestMs = 0;
   for (const { intendedMs, completedMs } of writes) longestMs = Math.max(longestMs, completedMs - intendedMs);
-  return (atMs) => dueFrom(writes, atMs - longestMs - 1);
+  return (atMs) => rowsScheduledFrom(writes, atMs - longestMs - 1);
 }
 
 /**
  * Derives the latency above which a write counts as disturbed from the acknowledged writes in a period. Returns
  * undefined if there are too few.
  */
-export function disturbanceThreshold(writes: Rows<Write>, fromMs: number, toMs: number): number | undefined {
-  const usual = new Numbers();
+export function disturbanceThreshold(writes: Rows<TimedWrite>, fromMs: number, toMs: number): number | undefined {
+  const usual = new FloatList();
   let slowest = 0;
-  for (const { ok, intendedMs, completedMs } of dueFrom(writes, fromMs)) {
+  for (const { ok, intendedMs, completedMs } of rowsScheduledFrom(writes, fromMs)) {
     if (intendedMs > toMs) break;
     if (!ok || completedMs > toMs) continue;
     usual.push(completedMs - intendedMs);
     slowest = Math.max(slowest, completedMs - intendedMs);
   }
   const p99 = nearestRank(usual.all, 0.99);
-  if (p99 === undefined || usual.all.length < failoverNeeds.writesBefore) return undefined;
+  if (p99 === undefined || usual.all.length < failoverRequirements.writesBefore) return undefined;
   const { p99Factor, slowestFactor } = failoverRules;
-  return Math.max(failoverNeeds.shortestMs, Math.min(p99Factor * p99, slowestFactor * slowest));
+  return Math.max(failoverRequirements.shortestMs, Math.min(p99Factor * p99, slowestFactor * slowest));
 }
 
 /** Returns all operations with the given names from all workers and phases, ordered by scheduled time. */
 export function collectWrites(workers: readonly WorkerData[], operations: readonly string[]): Rows<SentWrite> {
   const logs = workers.map(({ events }) => events);
-  const found = new Numbers(); // Each number encodes both a row and the index of its event log.
+  const found = new FloatList(); // Each number encodes both a row and the index of its event log.
   for (const [log, { rows, operation, operations: names }] of logs.entries()) {
     const isWanted = names.map((name) => operations.includes(name));
     for (let row = 0; row < rows; row += 1) if (isWanted[operation[row] ?? -1]) found.push(row * logs.length + log);
   }
   const { all } = found;
-  const writes = rowsOf(all.length, (place) => {
+  const writes = lazyRows(all.length, (place) => {
     const row = Math.floor((all[place] ?? 0) / logs.length);
     const events = logs[(all[place] ?? 0) - row * logs.length];
     return events && new LoggedOperation(events, row);
   });
-  return sortedBy(writes, ({ intendedMs }) => intendedMs);
+  return sortRowsBy(writes, ({ intendedMs }) => intendedMs);
 }
 
 /**
@@ -245,11 +245,11 @@ export function collectWrites(workers: readonly WorkerData[], operations: readon
  * @param halt The longest halt of the run. If it starts during a fault that caused no other disturbance, it counts as
  * that fault's outage, however late it starts.
  */
-export function failovers(
+export function measureFailovers(
   writes: Rows<SentWrite>,
   faults: readonly FaultEvidence[],
   measureFromMs: number,
-  cuts: readonly Cut[],
+  cuts: readonly MinorityPartition[],
   halt?: { readonly fromMs: number },
 ): RunFailover[] {
   const acts = faults.flatMap((fault) => fault.actedAtMs ?? []).sort((a, b) => a - b);
@@ -261,8 +261,8 @@ export function failovers(
     disturbanceThreshold(writes, (measureFromMs + firstAct) / 2, firstAct) ??
     disturbanceThreshold(writes, Number.NEGATIVE_INFINITY, firstAct);
   if (thresholdMs === undefined) return faults.map(() => unknownFailover);
-  const all = openAt(writes);
-  const served = cuts.length === 0 ? undefined : openAt(writesOfMajority(writes, cuts, thresholdMs));
+  const all = indexPendingWrites(writes);
+  const served = cuts.length === 0 ? undefined : indexPendingWrites(writesOfMajority(writes, cuts, thresholdMs));
   return faults.map((fault) => {
     const { actedAtMs } = fault;
     if (actedAtMs === null) return unknownFailover;

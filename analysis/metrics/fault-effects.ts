@@ -1,12 +1,12 @@
-import { failoverNeeds } from "../../schema/objectives/sample-requirements.ts";
+import { failoverRequirements } from "../../schema/objectives/sample-requirements.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { endOfFault, type FaultEvidence } from "../../schema/run/spec.ts";
-import type { Stretch } from "../../schema/workload/schedule.ts";
-import { eachOperation } from "../results/events.ts";
+import type { TimeWindow } from "../../schema/workload/schedule.ts";
+import { forEachOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
-import { type Failover, failoverOf, openAt, unknownFailover, type Write } from "./failover.ts";
-import { type Halt, waitsOf } from "./halt.ts";
-import { joined, longestGap, Numbers } from "./numbers.ts";
+import { type Failover, failoverOf, indexPendingWrites, unknownFailover, type TimedWrite } from "./failover.ts";
+import { type Halt, acknowledgementGaps } from "./halt.ts";
+import { concatFloats, longestGap, FloatList } from "./numbers.ts";
 import type { Rows } from "./rows.ts";
 
 /** The behavior of the network during a fault and after its end. */
@@ -20,7 +20,7 @@ export type FaultEffect = NonNullable<Summary["faults"][number]["meanwhile"]>;
  */
 export function faultEffects(
   faults: readonly FaultEvidence[],
-  writes: Rows<Write>,
+  writes: Rows<TimedWrite>,
   workers: readonly WorkerData[],
   failovers: readonly Failover[],
 ): (FaultEffect | null)[] {
@@ -28,14 +28,14 @@ export function faultEffects(
   const spans = faults.map((fault) => {
     const toMs = endOfFault(fault);
     // A request action returns within milliseconds, and the change that it triggers happens afterward.
-    const afterMs = fault.answers === undefined ? 0 : failoverNeeds.onsetMs;
+    const afterMs = fault.answers === undefined ? 0 : failoverRequirements.onsetMs;
     return fault.actedAtMs === null || toMs === null ? null : { fromMs: fault.actedAtMs, toMs: toMs + afterMs };
   });
   const known = spans.filter((span) => span !== null);
   if (known.length === 0) return spans.map(() => null);
   const periods = periodsOf(workers, known);
-  const open = openAt(writes);
-  const waits = waitsOf(writes);
+  const open = indexPendingWrites(writes);
+  const waits = acknowledgementGaps(writes);
   return spans.map((span, position) => {
     if (span === null) return null;
     const { fromMs, toMs } = span;
@@ -45,20 +45,20 @@ export function faultEffects(
     const recovery = isWatched ? failoverOf(open(toMs), toMs, nextMs, thresholdMs) : unknownFailover;
     return {
       lasted_ms: toMs - fromMs,
-      ...meanwhile(periods, waits, span),
+      ...measureDuringFault(periods, waits, span),
       recovery: { state: recovery.state, ms: recovery.failoverMs },
     };
   });
 }
 
 /** The operations between two consecutive fault boundaries (a start or an end). */
-interface Period extends Stretch {
+interface FaultPeriod extends TimeWindow {
   due: number;
   failed: number;
   /** The time of the first success. `lastMs` is the last one, and `answered` has all of them if a fault is active. */
   firstMs: number;
   lastMs: number;
-  readonly answered: Numbers | undefined;
+  readonly answered: FloatList | undefined;
 }
 
 /**
@@ -66,12 +66,12 @@ interface Period extends Stretch {
  *
  * @param waits Periods without an acknowledged write. They are gaps even if reads succeeded.
  */
-function meanwhile(periods: readonly Period[], waits: readonly Halt[], { fromMs, toMs }: Stretch) {
+function measureDuringFault(periods: readonly FaultPeriod[], waits: readonly Halt[], { fromMs, toMs }: TimeWindow) {
   const during = periods.filter((period) => period.fromMs >= fromMs && period.toMs <= toMs);
   const before = Math.max(...periods.filter((period) => period.toMs <= fromMs).map(({ lastMs }) => lastMs));
   const after = Math.min(...periods.filter((period) => period.fromMs >= toMs).map(({ firstMs }) => firstMs));
   const ends = new Float64Array([before, after].filter(Number.isFinite));
-  const silentMs = longestGap(joined([ends, ...during.flatMap(({ answered }) => answered?.all ?? [])]));
+  const silentMs = longestGap(concatFloats([ends, ...during.flatMap(({ answered }) => answered?.all ?? [])]));
   const overlapping = waits.filter((wait) => wait.fromMs < toMs && wait.fromMs + wait.forMs > fromMs);
   return {
     operations: during.reduce((sum, { due }) => sum + due, 0),
@@ -81,20 +81,20 @@ function meanwhile(periods: readonly Period[], waits: readonly Halt[], { fromMs,
 }
 
 /** Counts all operations in one pass, however many faults there are. */
-function periodsOf(workers: readonly WorkerData[], faults: readonly Stretch[]): Period[] {
+function periodsOf(workers: readonly WorkerData[], faults: readonly TimeWindow[]): FaultPeriod[] {
   const earliest = Number.NEGATIVE_INFINITY;
   const latest = Number.POSITIVE_INFINITY;
   const bounds = [...new Set(faults.flatMap(({ fromMs, toMs }) => [fromMs, toMs]))].sort((a, b) => a - b);
-  const periods = [earliest, ...bounds].map((fromMs, place): Period => {
+  const periods = [earliest, ...bounds].map((fromMs, place): FaultPeriod => {
     const isFaulty = faults.some((fault) => fault.fromMs <= fromMs && fromMs < fault.toMs);
-    const answered = isFaulty ? new Numbers() : undefined;
+    const answered = isFaulty ? new FloatList() : undefined;
     return { fromMs, toMs: bounds[place] ?? latest, due: 0, failed: 0, firstMs: latest, lastMs: earliest, answered };
   });
   let place = 0; // The logs are almost in chronological order, so each lookup starts at the previous position.
-  const periodAt = (atMs: number): Period => {
+  const periodAt = (atMs: number): FaultPeriod => {
     while (place < bounds.length && atMs >= (bounds[place] ?? latest)) place += 1;
     while (place > 0 && atMs < (bounds[place - 1] ?? earliest)) place -= 1;
-    return periods[place] as Period;
+    return periods[place] as FaultPeriod;
   };
   const answeredAt = (atMs: number): void => {
     const period = periodAt(atMs);
@@ -103,7 +103,7 @@ function periodsOf(workers: readonly WorkerData[], faults: readonly Stretch[]): 
     period.answered?.push(atMs);
   };
   let endMs = earliest;
-  eachOperation(workers, ({ intendedMs, completedMs, ok }) => {
+  forEachOperation(workers, ({ intendedMs, completedMs, ok }) => {
     const period = periodAt(intendedMs);
     period.due += 1;
     if (ok) answeredAt(completedMs);

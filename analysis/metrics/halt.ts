@@ -1,6 +1,6 @@
-import type { Write } from "./failover.ts";
-import { longestGap, Numbers, nearestRank } from "./numbers.ts";
-import { type Rows, sortedBy } from "./rows.ts";
+import type { TimedWrite } from "./failover.ts";
+import { longestGap, FloatList, nearestRank } from "./numbers.ts";
+import { type Rows, sortRowsBy } from "./rows.ts";
 
 /** A period in which writes were scheduled but none was acknowledged. `fromMs` uses the same clock as the writes. */
 export interface Halt {
@@ -27,8 +27,8 @@ const haltRules = {
  * with an acknowledgement, or with the first write that was scheduled after it. It ends with the next acknowledgement,
  * or when the last write fails.
  */
-export function waitsOf(writes: Rows<Write>): Halt[] {
-  const latestFirst = sortedBy(writes, ({ completedMs }) => -completedMs);
+export function acknowledgementGaps(writes: Rows<TimedWrite>): Halt[] {
+  const latestFirst = sortRowsBy(writes, ({ completedMs }) => -completedMs);
   const waits: Halt[] = [];
   let endMs = latestFirst.at(0)?.completedMs ?? 0;
   let dueMs = Number.POSITIVE_INFINITY;
@@ -51,15 +51,15 @@ export function waitsOf(writes: Rows<Write>): Halt[] {
  *
  * @param writes The writes, ordered by scheduled time
  */
-export function longestHalt(writes: Rows<Write>): Halt | undefined {
-  if (!hasPause(writes)) return undefined;
-  const waits = waitsOf(writes);
+export function longestHalt(writes: Rows<TimedWrite>): Halt | undefined {
+  if (!mayHaveHalt(writes)) return undefined;
+  const waits = acknowledgementGaps(writes);
   const longest = waits.reduce<Halt | undefined>(
     (best, one) => (one.forMs > (best?.forMs ?? 0) ? one : best),
     undefined,
   );
   return longest !== undefined &&
-    longest.forMs >= Math.max(haltRules.leastMs, haltRules.usualFactor * usualMs(writes, waits, longest))
+    longest.forMs >= Math.max(haltRules.leastMs, haltRules.usualFactor * typicalWaitMs(writes, waits, longest))
     ? longest
     : undefined;
 }
@@ -68,8 +68,8 @@ export function longestHalt(writes: Rows<Write>): Halt | undefined {
  * Returns false if writes were acknowledged too often for a halt. This quick check keeps one timestamp per batch, which
  * can only overestimate gaps.
  */
-function hasPause(writes: Rows<Write>): boolean {
-  const times = new Numbers();
+function mayHaveHalt(writes: Rows<TimedWrite>): boolean {
+  const times = new FloatList();
   let lastMs = writes.at(0)?.intendedMs ?? 0;
   let batchMs = lastMs;
   times.push(lastMs);
@@ -87,9 +87,9 @@ function hasPause(writes: Rows<Write>): boolean {
 /**
  * Returns the typical wait of writes outside the longest gap. It is 0 if writes are mostly acknowledged individually.
  */
-function usualMs(writes: Rows<Write>, waits: readonly Halt[], longest: Halt): number {
+function typicalWaitMs(writes: Rows<TimedWrite>, waits: readonly Halt[], longest: Halt): number {
   let next = 0;
-  const waited = new Numbers();
+  const waited = new FloatList();
   for (const { intendedMs, completedMs } of writes) {
     let wait = waits[next];
     while (wait !== undefined && wait.fromMs + wait.forMs <= intendedMs) {

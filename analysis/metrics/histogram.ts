@@ -24,7 +24,7 @@ export function emptyHistogram(): Histogram {
  *
  * @throws Error if the text is not a histogram, or has a different resolution and so cannot be merged exactly.
  */
-export function addEncoded(histogram: Histogram, encoded: string): void {
+export function addEncodedHistogram(histogram: Histogram, encoded: string): void {
   const outer = Buffer.from(encoded, "base64");
   const isOfFormat = (cookie: number, format: number): boolean => (cookie & ~0xf0) === format;
   if (!isOfFormat(outer.readInt32BE(0), 0x1c849304)) throw new Error("it is not a compressed histogram");
@@ -61,13 +61,13 @@ export function addEncoded(histogram: Histogram, encoded: string): void {
  */
 const headerBytes = 40;
 
-/** Decodes a worker's histogram. Throws in the same cases as {@link addEncoded}. */
+/** Decodes a worker's histogram. Throws in the same cases as {@link addEncodedHistogram}. */
 export const decodeHistogram = (encoded: string): Histogram => mergeHistograms([encoded]);
 
 /** Merges encoded histograms from any workers or intervals, without loss of precision. */
 export function mergeHistograms(encoded: Iterable<string>): Histogram {
   const merged = emptyHistogram();
-  for (const text of encoded) addEncoded(merged, text);
+  for (const text of encoded) addEncodedHistogram(merged, text);
   return merged;
 }
 
@@ -76,7 +76,7 @@ export const byPercentile = <Value>(at: (name: PercentileName) => Value): Record
   return { p50: at("p50"), p90: at("p90"), p95: at("p95"), p99: at("p99"), p999: at("p999"), max: at("max") };
 };
 
-const msOf = (us: number): number => us / 1000;
+const usToMs = (us: number): number => us / 1000;
 
 /**
  * Returns the nearest-rank percentiles in milliseconds, each as the upper bound of its bucket. Returns null if there
@@ -96,7 +96,7 @@ export function percentilesMs(
     const rank = Math.max(1, Math.ceil(quantiles[name] * count - 1e-9));
     return rank > histogram.totalCount
       ? Number.POSITIVE_INFINITY
-      : msOf(histogram.getValueAtPercentile((100 * (rank - 0.5)) / histogram.totalCount));
+      : usToMs(histogram.getValueAtPercentile((100 * (rank - 0.5)) / histogram.totalCount));
   };
   return byPercentile(at);
 }
@@ -124,10 +124,10 @@ export function percentileCurve(histogram: Histogram, count = histogram.totalCou
   for (let step = 0; succeeded > 0; step += 1) {
     const odds = 10 ** (step / pointsPerDecade);
     if (odds >= lastOdds) {
-      points.push({ odds: lastOdds, ms: msOf(histogram.getValueAtPercentile(100)) });
+      points.push({ odds: lastOdds, ms: usToMs(histogram.getValueAtPercentile(100)) });
       break;
     }
-    points.push({ odds, ms: msOf(histogram.getValueAtPercentile((100 * (1 - 1 / odds) * count) / succeeded)) });
+    points.push({ odds, ms: usToMs(histogram.getValueAtPercentile((100 * (1 - 1 / odds) * count) / succeeded)) });
   }
   return points;
 }

@@ -1,5 +1,5 @@
 import { type LinkAspect, type LinkShape, linkAspects } from "../../schema/links/links.ts";
-import { type LinkPeriod, type LinkReading, leastProbes } from "./links.ts";
+import { type LinkPeriod, type LinkReading, minProbes } from "./links.ts";
 
 /** The maximum deviations of a measured link from its configured shape. */
 export const linkTolerances = {
@@ -23,14 +23,14 @@ export const linkTolerances = {
   bandwidthKnownAfterMs: 5_000,
 } as const;
 
-interface Aspect {
+interface LinkAspectRules {
   /** Returns the configured value in milliseconds, as a ratio or in bits per second. 0 means not configured. */
   readonly asked: (shape: LinkShape) => number;
   /** Returns the measured value in the same unit, or null if it is unknown. */
   readonly measured: (reading: LinkReading) => number | null;
   /** Whether links on which this aspect is not configured are also checked. */
   readonly isJudgedAtZero?: true;
-  readonly judge: (readings: readonly LinkReading[], period: LinkPeriod) => Judgement;
+  readonly judge: (readings: readonly LinkReading[], period: LinkPeriod) => LinkAspectResult;
   /**
    * Returns the allowed deviation below the configured value, in the same unit. Absent for ratios, which use a
    * statistical test.
@@ -38,7 +38,7 @@ interface Aspect {
   readonly tolerance?: (reading: LinkReading, period: LinkPeriod) => number;
 }
 
-interface Judgement {
+interface LinkAspectResult {
   readonly off: readonly LinkReading[];
   /** True if the links are out of tolerance in aggregate, which is possible even if no individual link is. */
   readonly isOffTogether: boolean;
@@ -47,7 +47,7 @@ interface Judgement {
 }
 
 /** The result for the links that have the same configured value of one aspect in one period. */
-export interface Comparison extends Judgement {
+export interface LinkComparison extends LinkAspectResult {
   readonly aspect: LinkAspect;
   readonly asked: number;
   readonly period: LinkPeriod;
@@ -55,11 +55,11 @@ export interface Comparison extends Judgement {
 }
 
 /** Defines an aspect that has one measured value per link, which must lie within a range. */
-const valued = (
-  asked: Aspect["asked"],
-  measured: Aspect["measured"],
-  range: (reading: LinkReading, period: LinkPeriod) => Range,
-): Aspect => ({
+const rangeAspect = (
+  asked: LinkAspectRules["asked"],
+  measured: LinkAspectRules["measured"],
+  range: (reading: LinkReading, period: LinkPeriod) => ExpectedRange,
+): LinkAspectRules => ({
   asked,
   measured,
   tolerance: (reading, period) => asked(reading.asked) - range(reading, period).low,
@@ -75,7 +75,7 @@ const valued = (
   },
 });
 
-interface Range {
+interface ExpectedRange {
   readonly low: number;
   readonly high: number;
   /** The value that an unshaped link would have. */
@@ -84,21 +84,21 @@ interface Range {
   readonly isDue?: boolean;
 }
 
-interface Counted {
+interface PacketCount {
   readonly count: number;
   readonly total: number;
 }
 
 /** Defines an aspect that is measured as a fraction of the packets. */
-const counted = (
-  asked: Aspect["asked"],
-  count: (reading: LinkReading) => Counted,
+const ratioAspect = (
+  asked: LinkAspectRules["asked"],
+  count: (reading: LinkReading) => PacketCount,
   most: (reading: LinkReading) => number,
-): Aspect => ({
+): LinkAspectRules => ({
   asked,
   measured: (reading) => shareOf(count(reading)),
   judge: (readings) => {
-    const isOff = ({ count: found, total }: Counted, least: number, highest: number): boolean =>
+    const isOff = ({ count: found, total }: PacketCount, least: number, highest: number): boolean =>
       binomialTails(found, total, least).atMost < linkTolerances.chance ||
       binomialTails(found, total, Math.min(1, highest)).atLeast < linkTolerances.chance;
     const all = readings.map((reading) => ({
@@ -123,52 +123,52 @@ const counted = (
   },
 });
 
-const shareOf = ({ count, total }: Counted): number | null => (total === 0 ? null : count / total);
+const shareOf = ({ count, total }: PacketCount): number | null => (total === 0 ? null : count / total);
 
-const lost = ({ link }: LinkReading): Counted => ({
+const lostPackets = ({ link }: LinkReading): PacketCount => ({
   count: Math.max(0, link.sent - link.received),
   total: link.sent,
 });
 
 /** Returns the highest packet ratio that is within the tolerance of a configured ratio. */
-const upTo = (share: number): number => share * (1 + linkTolerances.shareOfShare) + linkTolerances.strayShare;
+const maxAcceptedRatio = (share: number): number => share * (1 + linkTolerances.shareOfShare) + linkTolerances.strayShare;
 
-export const aspects: Readonly<Record<LinkAspect, Aspect>> = {
+export const linkAspectRules: Readonly<Record<LinkAspect, LinkAspectRules>> = {
   cut: {
     asked: ({ cut }) => (cut ? 1 : 0),
-    measured: (reading) => shareOf(lost(reading)),
+    measured: (reading) => shareOf(lostPackets(reading)),
     judge: (readings) => {
       const off = readings.filter(({ link }) => link.received > 0);
-      const isProven = off.length === 0 && readings.some(({ link }) => link.sent >= leastProbes);
+      const isProven = off.length === 0 && readings.some(({ link }) => link.sent >= minProbes);
       return { off, isOffTogether: false, isProven };
     },
   },
   delay: {
-    ...valued(
+    ...rangeAspect(
       ({ delayMs }) => delayMs,
-      ({ link, addedMs }) => (link.received < leastProbes ? null : addedMs),
+      ({ link, addedMs }) => (link.received < minProbes ? null : addedMs),
       delayRange,
     ),
     isJudgedAtZero: true,
   },
-  jitter: valued(({ jitterMs }) => jitterMs, jitterOf, jitterRange),
-  loss: { ...counted(({ loss }) => loss, lost, mostLost), isJudgedAtZero: true },
+  jitter: rangeAspect(({ jitterMs }) => jitterMs, jitterOf, jitterRange),
+  loss: { ...ratioAspect(({ loss }) => loss, lostPackets, maxAcceptedLoss), isJudgedAtZero: true },
   duplicates: {
-    ...counted(
+    ...ratioAspect(
       ({ duplicate }) => duplicate,
       ({ link }) => ({ count: Math.min(link.duplicates, link.received), total: link.received }),
-      ({ asked }) => upTo(asked.duplicate),
+      ({ asked }) => maxAcceptedRatio(asked.duplicate),
     ),
     isJudgedAtZero: true,
   },
-  reordering: counted(
+  reordering: ratioAspect(
     ({ reorder }) => reorder,
-    heldBack,
+    reorderedPackets,
     // One packet in twenty is later than the p95. If the p95 is close to the reordering delay, these packets are
     // indistinguishable from reordered ones.
-    ({ asked, usualSpreadMs }) => ((usualSpreadMs ?? 0) < asked.reorderMs / 2 ? upTo(asked.reorder) + 0.05 : 1),
+    ({ asked, usualSpreadMs }) => ((usualSpreadMs ?? 0) < asked.reorderMs / 2 ? maxAcceptedRatio(asked.reorder) + 0.05 : 1),
   ),
-  bandwidth: valued(
+  bandwidth: rangeAspect(
     ({ bitsPerSecond }) => bitsPerSecond ?? 0,
     ({ link }) => link.bitsPerSecond,
     ({ asked, lastedMs }) => ({
@@ -181,7 +181,7 @@ export const aspects: Readonly<Record<LinkAspect, Aspect>> = {
 };
 
 /** Counts the reordered packets. Returns no samples if the jitter is large enough to hide the reordering. */
-function heldBack({ asked, link }: LinkReading): Counted {
+function reorderedPackets({ asked, link }: LinkReading): PacketCount {
   const isHidden = asked.jitterMs > asked.reorderMs / 4;
   return isHidden
     ? { count: 0, total: 0 }
@@ -192,15 +192,15 @@ function heldBack({ asked, link }: LinkReading): Counted {
  * Returns the highest acceptable loss. A bandwidth-limited link may drop any amount, and packets in flight at the end
  * of a run count as lost.
  */
-function mostLost({ asked, lastedMs }: LinkReading): number {
+function maxAcceptedLoss({ asked, lastedMs }: LinkReading): number {
   const underWay = (asked.delayMs + asked.jitterMs + asked.reorderMs) / Math.max(1, lastedMs);
-  return asked.bitsPerSecond === null ? upTo(asked.loss) + underWay : 1;
+  return asked.bitsPerSecond === null ? maxAcceptedRatio(asked.loss) + underWay : 1;
 }
 
-function delayRange(reading: LinkReading, { wanderMs }: LinkPeriod): Range {
+function delayRange(reading: LinkReading, { wanderMs }: LinkPeriod): ExpectedRange {
   const { delayMs, jitterMs, reorder, reorderMs, bitsPerSecond } = reading.asked;
   const { delayMs: least, delayShare } = linkTolerances;
-  const tolerance = Math.max(least, delayShare * delayMs) + wanderMs + chanceOfMedian(reading);
+  const tolerance = Math.max(least, delayShare * delayMs) + wanderMs + medianSamplingErrorMs(reading);
   const heldBackMs = reorder < 0.5 ? Math.min(reorderMs, (jitterMs * reorder) / (1 - reorder)) : reorderMs;
   return { low: delayMs - tolerance, high: delayMs + tolerance + heldBackMs + queueMs(bitsPerSecond), absent: 0 };
 }
@@ -213,7 +213,7 @@ const queueMs = (bitsPerSecond: number | null): number =>
   bitsPerSecond === null ? 0 : Math.max(100, (45_000 * 8 * 1_000) / bitsPerSecond);
 
 /** Returns the sampling error of the median delay of a link's probes. */
-function chanceOfMedian({ asked, link, spreadMs, lastedMs }: LinkReading): number {
+function medianSamplingErrorMs({ asked, link, spreadMs, lastedMs }: LinkReading): number {
   const drawn = (2 * (spreadMs ?? 0)) / Math.sqrt(Math.max(1, link.received));
   // Order-preserving jitter takes about 20 times its width to traverse its range, so an incomplete traversal biases the
   // median.
@@ -221,19 +221,19 @@ function chanceOfMedian({ asked, link, spreadMs, lastedMs }: LinkReading): numbe
 }
 
 /** Returns the expected distance from p5 to p95 for the configured jitter. Delays cannot be negative. */
-const spreadOf = ({ delayMs, jitterMs }: LinkShape): number =>
+const expectedSpreadMs = ({ delayMs, jitterMs }: LinkShape): number =>
   delayMs + 0.9 * jitterMs - Math.max(0, delayMs - 0.9 * jitterMs);
 
 function jitterOf({ asked, link, spreadMs }: LinkReading): number | null {
-  return spreadMs === null || link.received < leastProbes ? null : (spreadMs * asked.jitterMs) / spreadOf(asked);
+  return spreadMs === null || link.received < minProbes ? null : (spreadMs * asked.jitterMs) / expectedSpreadMs(asked);
 }
 
-function jitterRange(reading: LinkReading): Range {
+function jitterRange(reading: LinkReading): ExpectedRange {
   const { asked, usualSpreadMs } = reading;
   const { jitterMs, reorder, bitsPerSecond } = asked;
-  const tolerance = linkTolerances.jitterShare * jitterMs + chanceOfMedian(reading);
+  const tolerance = linkTolerances.jitterShare * jitterMs + medianSamplingErrorMs(reading);
   const isBlurred = reorder > 0 || bitsPerSecond !== null;
-  const usual = ((usualSpreadMs ?? 0) * jitterMs) / spreadOf(asked);
+  const usual = ((usualSpreadMs ?? 0) * jitterMs) / expectedSpreadMs(asked);
   return {
     low: jitterMs - tolerance,
     high: isBlurred ? Number.POSITIVE_INFINITY : jitterMs + tolerance + usual + linkTolerances.latePacketsMs,
@@ -242,9 +242,9 @@ function jitterRange(reading: LinkReading): Range {
 }
 
 /** Compares the links of a period with their configuration, grouping links that have the same configured value. */
-export function compareLinks(period: LinkPeriod): Comparison[] {
+export function compareLinks(period: LinkPeriod): LinkComparison[] {
   return linkAspects.flatMap((aspect) => {
-    const { asked, isJudgedAtZero, judge, measured } = aspects[aspect];
+    const { asked, isJudgedAtZero, judge, measured } = linkAspectRules[aspect];
     const open = period.readings.filter((reading) => aspect === "cut" || !reading.asked.cut);
     const values = [...new Set(open.map((reading) => asked(reading.asked)))];
     return values
@@ -252,8 +252,8 @@ export function compareLinks(period: LinkPeriod): Comparison[] {
       .map((value) => {
         const readings = open.filter((reading) => asked(reading.asked) === value);
         const judged = judge(readings, period);
-        const far = (reading: LinkReading): number => Math.abs((measured(reading) ?? 0) - value);
-        const off = judged.off.toSorted((a, b) => far(b) - far(a));
+        const deviation = (reading: LinkReading): number => Math.abs((measured(reading) ?? 0) - value);
+        const off = judged.off.toSorted((a, b) => deviation(b) - deviation(a));
         return { aspect, asked: value, period, readings, ...judged, off };
       });
   });

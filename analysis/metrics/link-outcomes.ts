@@ -1,8 +1,8 @@
 import { type LinkSet, linksOf } from "../../schema/links/link-set.ts";
 import { type LinkAspect, type LinkProfile, type LinkShape, linkAspects } from "../../schema/links/links.ts";
 import type { LinkOutcome, Summary } from "../../schema/results/summary.ts";
-import type { Protocol } from "../measured-run.ts";
-import { aspects, type Comparison, compareLinks } from "./link-aspects.ts";
+import type { RunExecution } from "../measured-run.ts";
+import { linkAspectRules, type LinkComparison, compareLinks } from "./link-aspects.ts";
 import { type LinkPeriod, type LinkReading, linkKey, linkPeriods } from "./links.ts";
 import { median } from "./numbers.ts";
 
@@ -23,35 +23,35 @@ export const profileChange = ({ shapes }: LinkProfile): LinkChange => ({
  * Compares the configured shape of links with the probe measurements. Aspects that cannot be measured because the link
  * is cut are omitted.
  */
-export function outcomesOf({ fault, shapes, links }: LinkChange, comparisons: readonly Comparison[]): LinkOutcome[] {
-  const isOwn = ({ link }: LinkReading): boolean =>
+export function linkOutcomesOf({ fault, shapes, links }: LinkChange, comparisons: readonly LinkComparison[]): LinkOutcome[] {
+  const isAffected = ({ link }: LinkReading): boolean =>
     link.shape !== undefined && (links === undefined || links.has(link.from, link.to));
   const concerned = comparisons.filter(
-    ({ period, readings }) => (fault === undefined || period.faults.includes(fault)) && readings.some(isOwn),
+    ({ period, readings }) => (fault === undefined || period.faults.includes(fault)) && readings.some(isAffected),
   );
   return linkAspects.flatMap((aspect) => {
-    const most = Math.max(...shapes.map(aspects[aspect].asked));
-    const told = concerned.filter((one) => one.aspect === aspect && one.asked > 0);
-    const isHidden = told.length === 0 && concerned.some((one) => one.aspect === "cut");
-    return most === 0 || isHidden ? [] : outcomeOf(aspect, most, told, isOwn);
+    const most = Math.max(...shapes.map(linkAspectRules[aspect].asked));
+    const relevant = concerned.filter((one) => one.aspect === aspect && one.asked > 0);
+    const isHidden = relevant.length === 0 && concerned.some((one) => one.aspect === "cut");
+    return most === 0 || isHidden ? [] : outcomeOf(aspect, most, relevant, isAffected);
   });
 }
 
 function outcomeOf(
   aspect: LinkAspect,
   wanted: number,
-  told: readonly Comparison[],
-  isOwn: (reading: LinkReading) => boolean,
+  relevant: readonly LinkComparison[],
+  isAffected: (reading: LinkReading) => boolean,
 ): LinkOutcome {
-  const readings = told.flatMap((one) => one.readings.filter(isOwn));
-  const asked = told.length === 0 ? [wanted] : told.map((one) => one.asked);
-  const values = readings.flatMap((reading) => aspects[aspect].measured(reading) ?? []);
-  const tolerances = told.flatMap(({ period, readings: all }) =>
-    all.filter(isOwn).flatMap((reading) => aspects[aspect].tolerance?.(reading, period) ?? []),
+  const readings = relevant.flatMap((one) => one.readings.filter(isAffected));
+  const asked = relevant.length === 0 ? [wanted] : relevant.map((one) => one.asked);
+  const values = readings.flatMap((reading) => linkAspectRules[aspect].measured(reading) ?? []);
+  const tolerances = relevant.flatMap(({ period, readings: all }) =>
+    all.filter(isAffected).flatMap((reading) => linkAspectRules[aspect].tolerance?.(reading, period) ?? []),
   );
-  const off = new Set(told.flatMap((one) => one.off.filter(isOwn).map(({ link }) => linkKey(link))));
-  const isOff = off.size > 0 || told.some(({ isOffTogether }) => isOffTogether);
-  const isSettled = told.some((one) => one.isProven || one.off.length > 0);
+  const off = new Set(relevant.flatMap((one) => one.off.filter(isAffected).map(({ link }) => linkKey(link))));
+  const isOff = off.size > 0 || relevant.some(({ isOffTogether }) => isOffTogether);
+  const isSettled = relevant.some((one) => one.isProven || one.off.length > 0);
   return {
     aspect,
     asked: { least: Math.min(...asked), most: Math.max(...asked) },
@@ -101,7 +101,7 @@ function regionDelays({ regions, shapes }: LinkProfile, periods: readonly LinkPe
  * Summarizes the probe measurements of a run, both overall and per fault in the order of `faults`. Returns null if the
  * run changes no links.
  */
-export function linksSummary({ spec, conductor }: Protocol) {
+export function linksSummary({ spec, conductor }: RunExecution) {
   const { network, faults } = conductor;
   const { profile } = spec.linkAgents ?? {};
   if (profile === undefined && !spec.faults.some((fault) => "links" in fault)) return null;
@@ -119,7 +119,7 @@ export function linksSummary({ spec, conductor }: Protocol) {
             profile: {
               name: profile.name,
               regions: profile.regions,
-              measured: outcomesOf(profileChange(profile), alone),
+              measured: linkOutcomesOf(profileChange(profile), alone),
               // Probes that a killed pod did not receive do not affect delays, so no links are excluded.
               delays: regionDelays(profile, network === undefined ? [] : linkPeriods(network, [])),
             },
@@ -127,7 +127,7 @@ export function linksSummary({ spec, conductor }: Protocol) {
     },
     faults: faults.map(({ index, shape, ...fault }) => {
       const links = linksOf(fault);
-      return shape && links && outcomesOf({ fault: index, shapes: [shape], links }, comparisons);
+      return shape && links && linkOutcomesOf({ fault: index, shapes: [shape], links }, comparisons);
     }),
   };
 }

@@ -5,7 +5,7 @@ import {
   type LinkShape,
   type MeasuredLink,
   type NetworkEvidence,
-  plainLink,
+  unshapedLink,
 } from "../../schema/links/links.ts";
 import { type FaultEvidence, startOfFault } from "../../schema/run/spec.ts";
 import { median } from "./numbers.ts";
@@ -43,9 +43,9 @@ export interface LinkPeriod {
 type Period = NetworkEvidence["periods"][number];
 
 /** The minimum number of probes for a meaningful delay measurement. */
-export const leastProbes = 20;
+export const minProbes = 20;
 /** The normal variation of the median delay between periods in which the machine is not busy. */
-const stillCalmMs = 1;
+const calmToleranceMs = 1;
 
 /** Returns the lookup key of a link. */
 export const linkKey = ({ from, to }: Link): string => `${from} ${to}`;
@@ -63,7 +63,7 @@ export function linkPeriods(network: NetworkEvidence, faults: readonly FaultEvid
     const pods = miscountedPods(period);
     const counted = period.links.filter(({ from, to }) => !pods.includes(from) && !pods.includes(to));
     const miscounted = { pods, links: period.links.length - counted.length };
-    const readings = counted.map((link) => readingOf(link, period, undisturbed(link, periods, index)));
+    const readings = counted.map((link) => readingOf(link, period, unshapedMeasurements(link, periods, index)));
     const alone = readings.flatMap(({ link, addedMs }) => (link.shape === undefined ? (addedMs ?? []) : []));
     const { fromAtMs, toAtMs } = period;
     const wanderMs = alone.length === 0 ? 0 : Math.abs(median(alone));
@@ -118,9 +118,9 @@ export function podsReplaced(
  * Returns the measurements of a link from periods in which it was unshaped. Because clocks drift in a long run, only
  * the two nearest on each side are used, plus the current period if it qualifies.
  */
-function undisturbed(link: Link, periods: readonly Period[], index: number): MeasuredLink[] {
+function unshapedMeasurements(link: Link, periods: readonly Period[], index: number): MeasuredLink[] {
   const usual = periods.map(({ links }) =>
-    links.find((one) => linkKey(one) === linkKey(link) && one.shape === undefined && one.received >= leastProbes),
+    links.find((one) => linkKey(one) === linkKey(link) && one.shape === undefined && one.received >= minProbes),
   );
   const known = (found: typeof usual): MeasuredLink[] => found.flatMap((one) => one ?? []);
   return [
@@ -134,9 +134,9 @@ function undisturbed(link: Link, periods: readonly Period[], index: number): Mea
  * Returns the normal delay of a link. Periods in which a busy machine delayed most packets are excluded: their median
  * is far above their p5.
  */
-function usualDelayMs(delays: readonly NonNullable<MeasuredLink["delayMs"]>[]): number {
+function baselineDelayMs(delays: readonly NonNullable<MeasuredLink["delayMs"]>[]): number {
   const calmestMs = Math.min(...delays.map(({ p5, p50 }) => p50 - p5));
-  return median(delays.flatMap(({ p5, p50 }) => (p50 - p5 <= calmestMs + stillCalmMs ? p50 : [])));
+  return median(delays.flatMap(({ p5, p50 }) => (p50 - p5 <= calmestMs + calmToleranceMs ? p50 : [])));
 }
 
 function readingOf(link: MeasuredLink, period: Period, usual: readonly MeasuredLink[]): LinkReading {
@@ -144,9 +144,9 @@ function readingOf(link: MeasuredLink, period: Period, usual: readonly MeasuredL
   const delays = usual.flatMap((one) => one.delayMs ?? []);
   return {
     link,
-    asked: link.shape ?? plainLink,
+    asked: link.shape ?? unshapedLink,
     lastedMs: period.toAtMs - period.fromAtMs,
-    addedMs: delayMs === null || delays.length === 0 ? null : delayMs.p50 - usualDelayMs(delays),
+    addedMs: delayMs === null || delays.length === 0 ? null : delayMs.p50 - baselineDelayMs(delays),
     spreadMs: delayMs === null ? null : delayMs.p95 - delayMs.p5,
     usualSpreadMs: delays.length === 0 ? null : Math.max(...delays.map(({ p5, p95 }) => p95 - p5)),
   };

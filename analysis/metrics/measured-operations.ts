@@ -1,15 +1,15 @@
 import type { PercentileName } from "../../schema/objectives/metric-names.ts";
 import { type Metric, parseMetric } from "../../schema/objectives/metrics.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { type Stretch, stretchesOf } from "../../schema/workload/schedule.ts";
+import { type TimeWindow, namedWindows } from "../../schema/workload/schedule.ts";
 import type { MeasuredRun } from "../measured-run.ts";
-import { eachOperation, type LoggedOperation } from "../results/events.ts";
+import { forEachOperation, type LoggedOperation } from "../results/events.ts";
 
 /** A latency percentile of one operation, of all writes, or of the requests that one member served. */
 export type LatencyMetric = Pick<Metric, "subject" | "member"> & { readonly percentile: PercentileName };
 
 /** Parses the name of a latency percentile. Returns undefined for other metrics. */
-export function latencyMetric(
+export function parseLatencyMetric(
   name: string,
   { experiment }: Pick<MeasuredRun, "experiment">,
 ): LatencyMetric | undefined {
@@ -18,15 +18,15 @@ export function latencyMetric(
 }
 
 /** Returns the time ranges of the load stages with the given name, in epoch milliseconds. */
-export function stagesCalled(name: string, { spec, startAtMs }: Pick<MeasuredRun, "spec" | "startAtMs">): Stretch[] {
+export function stageTimeRanges(name: string, { spec, startAtMs }: Pick<MeasuredRun, "spec" | "startAtMs">): TimeWindow[] {
   const { warmupMs: warmup, measureMs: measure } = spec.phases;
-  return stretchesOf(name, spec.arrival.levels ?? [], { warmup, measure }).map(({ fromMs, toMs }) => ({
+  return namedWindows(name, spec.arrival.levels ?? [], { warmup, measure }).map(({ fromMs, toMs }) => ({
     fromMs: startAtMs + fromMs,
     toMs: startAtMs + toMs,
   }));
 }
 
-export const isWithin = (stretches: readonly Stretch[], atMs: number): boolean =>
+export const isWithin = (stretches: readonly TimeWindow[], atMs: number): boolean =>
   stretches.some(({ fromMs, toMs }) => atMs >= fromMs && atMs < toMs);
 
 /**
@@ -36,10 +36,10 @@ export const isWithin = (stretches: readonly Stretch[], atMs: number): boolean =
  * latency, so that they rank last.
  * @returns The number of operations
  */
-export function measuredOperations(
+export function visitMeasuredOperations(
   run: MeasuredRun,
   { subject, member, stage }: Pick<Metric, "subject" | "member" | "stage">,
-  take: (dueMs: number, latencyMs: number) => void = () => {},
+  visit: (dueMs: number, latencyMs: number) => void = () => {},
 ): number {
   const { workers, experiment, totals } = run;
   const names =
@@ -48,14 +48,14 @@ export function measuredOperations(
       : subject === "success_ratio"
         ? [...totals.keys()]
         : [subject];
-  const stretches = stage === undefined ? undefined : stagesCalled(stage, run);
+  const stretches = stage === undefined ? undefined : stageTimeRanges(stage, run);
   let count = 0;
-  const look = (one: LoggedOperation): void => {
+  const visitIfSelected = (one: LoggedOperation): void => {
     if (!one.measured || (member !== undefined && one.endpoint !== member)) return;
     if (stretches !== undefined && !isWithin(stretches, one.intendedMs)) return;
-    take(one.intendedMs, one.ok ? one.latencyMs : Number.POSITIVE_INFINITY);
+    visit(one.intendedMs, one.ok ? one.latencyMs : Number.POSITIVE_INFINITY);
     count += 1;
   };
-  eachOperation(workers, look, names);
+  forEachOperation(workers, visitIfSelected, names);
   return count;
 }

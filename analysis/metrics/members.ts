@@ -1,6 +1,6 @@
-import type { WholeRun } from "../measured-run.ts";
-import { eachOperation } from "../results/events.ts";
-import { joined, Numbers, nearestRank } from "./numbers.ts";
+import type { CompleteRun } from "../measured-run.ts";
+import { forEachOperation } from "../results/events.ts";
+import { concatFloats, FloatList, nearestRank } from "./numbers.ts";
 
 /** The responses of one member in one time bucket. */
 export interface MemberCell {
@@ -40,31 +40,31 @@ export interface MemberGrid {
 }
 
 const secondMs = 1000;
-const nobody = { pod: "no member", group: "", ordinal: -1 };
+const noMember = { pod: "no member", group: "", ordinal: -1 };
 
 /**
  * Computes the rates and latencies of each member from the event log. Percentiles are exact, by nearest rank.
  *
  * @param maxColumns The maximum number of columns. In longer runs, each column covers several seconds.
  */
-export function memberGrid(run: WholeRun, maxColumns = 90): MemberGrid {
+export function memberGrid(run: CompleteRun, maxColumns = 90): MemberGrid {
   const { spec, startAtMs, workers } = run;
   const lastUs = workers.reduce((last, { events }) => events.completedUs.reduce((a, b) => Math.max(a, b), last), 0);
   const seconds = Math.max(1, Math.ceil((lastUs / 1000 - startAtMs + 0.001) / secondMs));
   const widthMs = secondMs * Math.ceil(seconds / maxColumns);
   const columns = Math.ceil((seconds * secondMs) / widthMs);
-  const members = [...new Map([nobody, ...spec.endpoints].map((one) => [one.ordinal, one])).values()];
-  const answers = new Map(members.map(({ ordinal }) => [ordinal, Array.from({ length: columns }, noAnswers)]));
-  const strangers = answers.get(nobody.ordinal) ?? [];
-  eachOperation(workers, ({ endpoint, completedMs, latencyMs, ok }) => {
+  const members = [...new Map([noMember, ...spec.endpoints].map((one) => [one.ordinal, one])).values()];
+  const answers = new Map(members.map(({ ordinal }) => [ordinal, Array.from({ length: columns }, emptyCell)]));
+  const unattributed = answers.get(noMember.ordinal) ?? [];
+  forEachOperation(workers, ({ endpoint, completedMs, latencyMs, ok }) => {
     const column = Math.floor((completedMs - startAtMs) / widthMs);
-    const cell = (answers.get(endpoint) ?? strangers)[Math.min(Math.max(column, 0), columns - 1)];
+    const cell = (answers.get(endpoint) ?? unattributed)[Math.min(Math.max(column, 0), columns - 1)];
     cell?.latencies.push(latencyMs);
     if (cell !== undefined && !ok) cell.failed += 1;
   });
   const rows = members.map(({ pod, group, ordinal }) => {
     const own = answers.get(ordinal) ?? [];
-    const all = joined(own.map(({ latencies }) => latencies.all));
+    const all = concatFloats(own.map(({ latencies }) => latencies.all));
     return {
       pod,
       group,
@@ -87,6 +87,6 @@ export function memberGrid(run: WholeRun, maxColumns = 90): MemberGrid {
 }
 
 /** Returns the time range of a grid, in milliseconds since the start of the measure phase. */
-export const spanOf = ({ fromMs, columns, widthMs }: MemberGrid) => ({ fromMs, toMs: fromMs + columns * widthMs });
+export const gridTimeRange = ({ fromMs, columns, widthMs }: MemberGrid) => ({ fromMs, toMs: fromMs + columns * widthMs });
 
-const noAnswers = () => ({ latencies: new Numbers(), failed: 0 });
+const emptyCell = () => ({ latencies: new FloatList(), failed: 0 });

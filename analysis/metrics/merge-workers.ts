@@ -37,7 +37,7 @@ const sum = (values: Iterable<number>): number => {
 };
 
 /** Returns the number of failed requests of an operation, over all error codes. */
-export const failedOf = (operation: OperationResult): number => sum(Object.values(operation.errors));
+export const failureCountOf = (operation: OperationResult): number => sum(Object.values(operation.errors));
 
 /** Returns the totals of every operation that any worker reports, in order of first appearance. */
 export function operationTotals(workers: readonly WorkerData[]): Map<string, OperationTotals> {
@@ -54,7 +54,7 @@ export function operationTotals(workers: readonly WorkerData[]): Map<string, Ope
       offered: sum(parts.map((part) => part.offered)),
       sent: sum(parts.map((part) => part.sent)),
       succeeded: sum(parts.map((part) => part.succeeded)),
-      failed: sum(parts.map(failedOf)),
+      failed: sum(parts.map(failureCountOf)),
       dropped: sum(parts.map((part) => part.dropped)),
       errorsByCode,
       failures: mergeFailures(parts.flatMap((part) => part.failures ?? [])),
@@ -79,7 +79,7 @@ const intervalMs = 1000;
  * Merges the intervals of all workers into one time series. In runs longer than `maxPoints` seconds, each point covers
  * several seconds. Their histograms are merged, so percentiles are never averaged.
  */
-export function timeline(
+export function mergeTimeline(
   workers: readonly Pick<WorkerData, "result">[],
   warmupMs: number,
   maxPoints = 600,
@@ -93,7 +93,7 @@ export function timeline(
 }
 
 /** Returns one aggregated point for each stage of a varying load, computed from the full seconds within the stage. */
-export function byLevel(spec: RunSpec, workers: readonly WorkerData[]): (readonly [Segment, TimePoint])[] {
+export function aggregateByStage(spec: RunSpec, workers: readonly WorkerData[]): (readonly [Segment, TimePoint])[] {
   const intervals = intervalsOf(workers);
   const { levels = [] } = spec.arrival;
   const { warmupMs, measureMs } = spec.phases;

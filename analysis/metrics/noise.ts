@@ -1,9 +1,9 @@
 import type { PercentileName } from "../../schema/objectives/metric-names.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
-import type { Stretch } from "../../schema/workload/schedule.ts";
+import type { TimeWindow } from "../../schema/workload/schedule.ts";
 import type { MeasuredRun } from "../measured-run.ts";
-import { latencyMetric, measuredOperations } from "./measured-operations.ts";
-import { Numbers, nearestRank } from "./numbers.ts";
+import { parseLatencyMetric, visitMeasuredOperations } from "./measured-operations.ts";
+import { FloatList, nearestRank } from "./numbers.ts";
 
 /**
  * The parameters for estimating the noise floor of a metric: the 95 % bound on how far its value in one run may
@@ -32,7 +32,7 @@ export function noiseFloors(run: MeasuredRun): Record<string, number> {
   const { spec, measureFromMs: fromMs, totals } = run;
   const disturbed = disturbances(run, fromMs + spec.phases.measureMs);
   const floors: Record<string, number> = {};
-  const judged = run.objectives.flatMap(({ metric }) => latencyMetric(metric, run) ?? []);
+  const judged = run.objectives.flatMap(({ metric }) => parseLatencyMetric(metric, run) ?? []);
   const subjects = new Map(
     [...[...totals.keys()].map((subject) => ({ subject, member: undefined })), ...judged].map(({ subject, member }) => [
       member === undefined ? subject : `${subject}.${member}`,
@@ -40,7 +40,7 @@ export function noiseFloors(run: MeasuredRun): Record<string, number> {
     ]),
   );
   for (const [name, subject] of subjects) {
-    const operations = measuredOperations(run, subject);
+    const operations = visitMeasuredOperations(run, subject);
     const percentiles = (["p50", "p90", "p95", "p99", "p999"] as const).map((percentile) => {
       const perWindow = noiseRules.minBeyond / (1 - quantiles[percentile]);
       return { percentile, count: Math.min(noiseRules.mostWindows, Math.floor(operations / perWindow)) };
@@ -49,7 +49,7 @@ export function noiseFloors(run: MeasuredRun): Record<string, number> {
       if (count < noiseRules.leastWindows) continue;
       const windows = windowsOf(run, subject, count, disturbed);
       for (const { percentile } of alike) {
-        const floor = floorOf(windows.map((window) => percentileOf(window, percentile)));
+        const floor = noiseFloorOf(windows.map((window) => percentileOf(window, percentile)));
         if (floor !== null) floors[`${name}.latency.${percentile}`] = floor;
       }
     }
@@ -58,7 +58,7 @@ export function noiseFloors(run: MeasuredRun): Record<string, number> {
 }
 
 /** Returns the periods from each fault until writes had recovered and settled. */
-function disturbances({ conductor, failovers }: MeasuredRun, endMs: number): Stretch[] {
+function disturbances({ conductor, failovers }: MeasuredRun, endMs: number): TimeWindow[] {
   return conductor.faults.flatMap(({ actedAtMs }, position) => {
     if (actedAtMs === null) {
       return [];
@@ -72,14 +72,14 @@ function disturbances({ conductor, failovers }: MeasuredRun, endMs: number): Str
 /** Splits the latencies into windows of equal length. A window that a fault disturbed is null. */
 function windowsOf(
   run: MeasuredRun,
-  subject: Parameters<typeof measuredOperations>[1],
+  subject: Parameters<typeof visitMeasuredOperations>[1],
   count: number,
-  disturbed: readonly Stretch[],
+  disturbed: readonly TimeWindow[],
 ): (Float64Array | null)[] {
   const { spec, measureFromMs } = run;
   const widthMs = spec.phases.measureMs / count;
-  const windows = Array.from({ length: count }, () => new Numbers());
-  measuredOperations(run, subject, (dueMs, latencyMs) => {
+  const windows = Array.from({ length: count }, () => new FloatList());
+  visitMeasuredOperations(run, subject, (dueMs, latencyMs) => {
     windows[Math.min(count - 1, Math.max(0, Math.floor((dueMs - measureFromMs) / widthMs)))]?.push(latencyMs);
   });
   return windows.map(({ all }, index) => {
@@ -103,7 +103,7 @@ function percentileOf(window: Float64Array | null, percentile: PercentileName): 
  *
  * @param windows One value per window in chronological order, or null if the window has no usable value.
  */
-export function floorOf(windows: readonly (number | null)[]): number | null {
+export function noiseFloorOf(windows: readonly (number | null)[]): number | null {
   const known = windows.filter((value) => value !== null);
   const squares = windows.flatMap((value, index) => {
     const next = windows[index + 1] ?? null;

@@ -1,24 +1,24 @@
 /** A growable Float64Array. For millions of numbers, it needs less memory and garbage collection than a plain array. */
-export class Numbers {
-  #room = new Float64Array(16);
+export class FloatList {
+  #buffer = new Float64Array(16);
   #length = 0;
 
   push(value: number): void {
-    if (this.#length === this.#room.length) {
-      this.#room = new Float64Array(this.#room.buffer.transfer(2 * this.#room.byteLength));
+    if (this.#length === this.#buffer.length) {
+      this.#buffer = new Float64Array(this.#buffer.buffer.transfer(2 * this.#buffer.byteLength));
     }
-    this.#room[this.#length] = value;
+    this.#buffer[this.#length] = value;
     this.#length += 1;
   }
 
   /** A view of the values added so far, not a copy. */
   get all(): Float64Array {
-    return this.#room.subarray(0, this.#length);
+    return this.#buffer.subarray(0, this.#length);
   }
 }
 
 /** Concatenates several arrays. */
-export function joined(lists: readonly Float64Array[]): Float64Array {
+export function concatFloats(lists: readonly Float64Array[]): Float64Array {
   const all = new Float64Array(lists.reduce((sum, { length }) => sum + length, 0));
   let from = 0;
   for (const list of lists) {
@@ -29,7 +29,7 @@ export function joined(lists: readonly Float64Array[]): Float64Array {
 }
 
 /** Returns a copy of the values in ascending order. */
-export const sorted = (values: ArrayLike<number>): Float64Array => new Float64Array(values).sort();
+export const sortedFloats = (values: ArrayLike<number>): Float64Array => new Float64Array(values).sort();
 
 /**
  * Returns the nearest-rank quantile `share` of the values, or undefined if there are none. Uses quickselect, which is
@@ -68,7 +68,7 @@ export function longestGap(values: Float64Array): number {
 
 /** Returns the median, or NaN for an empty list. */
 export function median(values: readonly number[]): number {
-  const inOrder = sorted(values);
+  const inOrder = sortedFloats(values);
   const lower = inOrder[(inOrder.length - 1) >> 1] ?? Number.NaN;
   const upper = inOrder[inOrder.length >> 1] ?? Number.NaN;
   return lower === upper ? upper : (lower + upper) / 2;

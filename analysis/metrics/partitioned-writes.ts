@@ -1,7 +1,7 @@
 import { linksOf } from "../../schema/links/link-set.ts";
 import type { FaultEvidence, RunSpec } from "../../schema/run/spec.ts";
-import { Numbers } from "./numbers.ts";
-import { picked, type Rows } from "./rows.ts";
+import { FloatList } from "./numbers.ts";
+import { pickRows, type Rows } from "./rows.ts";
 
 /** A write with the members that it was sent to. */
 export interface SentWrite {
@@ -15,7 +15,7 @@ export interface SentWrite {
 }
 
 /** A period in which some members were partitioned from the majority. */
-export interface Cut {
+export interface MinorityPartition {
   readonly fromMs: number;
   readonly toMs: number;
   /** The ordinals of the partitioned members. */
@@ -23,10 +23,10 @@ export interface Cut {
 }
 
 /** Returns the partitions that left a majority of the members connected and separated the others from it. */
-export function cutsOf(
+export function minorityPartitionsOf(
   faults: readonly FaultEvidence[],
   { endpoints, members = endpoints.length }: Pick<RunSpec, "endpoints" | "members">,
-): Cut[] {
+): MinorityPartition[] {
   const all = endpoints.filter(({ ordinal }) => ordinal < members);
   return faults.flatMap(({ actedAtMs, healedAtMs, shape, ...fault }) => {
     const links = linksOf(fault);
@@ -49,7 +49,7 @@ export function cutsOf(
 }
 
 /** With open arrivals, the next write usually follows within this multiple of the mean interval. */
-const mostUsualGaps = 10;
+const maxIntervalFactor = 10;
 
 /**
  * Returns the writes that show how the majority served during partitions. A write to a partitioned member waits or
@@ -61,10 +61,10 @@ const mostUsualGaps = 10;
  *
  * @param writes Every write of the run, ordered by scheduled time.
  */
-export function writesOfMajority(writes: Rows<SentWrite>, cuts: readonly Cut[], thresholdMs: number): Rows<SentWrite> {
+export function writesOfMajority(writes: Rows<SentWrite>, cuts: readonly MinorityPartition[], thresholdMs: number): Rows<SentWrite> {
   const firstCutMs = Math.min(...cuts.map(({ fromMs }) => fromMs));
-  const soonMs = Math.max(thresholdMs, mostUsualGaps * usualGapMs(writes, firstCutMs));
-  const kept = new Numbers();
+  const soonMs = Math.max(thresholdMs, maxIntervalFactor * meanIntervalMs(writes, firstCutMs));
+  const kept = new FloatList();
   let nextMs = Number.POSITIVE_INFINITY;
   for (let place = writes.length - 1; place >= 0; place -= 1) {
     const { intendedMs, completedMs, endpoint, attempts, ok } = writes.at(place) as SentWrite;
@@ -76,12 +76,12 @@ export function writesOfMajority(writes: Rows<SentWrite>, cuts: readonly Cut[], 
     if (!isUnclear) nextMs = intendedMs;
     if (!isUnclear || (isDisturbed && nextMs - intendedMs > soonMs)) kept.push(place);
   }
-  return picked(writes, kept.all.reverse());
+  return pickRows(writes, kept.all.reverse());
 }
 
 /** Returns the mean interval between the writes that completed before `beforeMs`. */
-function usualGapMs(writes: Iterable<SentWrite>, beforeMs: number): number {
-  const due = new Numbers();
+function meanIntervalMs(writes: Iterable<SentWrite>, beforeMs: number): number {
+  const due = new FloatList();
   for (const { intendedMs, completedMs } of writes) {
     if (intendedMs >= beforeMs) break;
     if (completedMs < beforeMs) due.push(intendedMs);

@@ -1,12 +1,12 @@
 import type { PodRecord } from "../../schema/network/member-pods.ts";
 import { declaredZones } from "../../schema/placement/declared-zones.ts";
-import type { MemberPlace } from "../../schema/placement/zones.ts";
+import type { MemberLocation } from "../../schema/placement/zones.ts";
 import type { RunData } from "../results/read.ts";
 
 /**
  * A pod of the network with its node and zone. `ordinal` is null for a pod that is not a member, such as a bootnode.
  */
-export type PlacedRecord = PodRecord & MemberPlace & { readonly ordinal: number | null };
+export type PlacedRecord = PodRecord & MemberLocation & { readonly ordinal: number | null };
 
 /** Returns where each pod of a run was, including replaced pods. A declared zone takes precedence over the node's label. */
 export function placementOf({

@@ -2,15 +2,15 @@ import { podChanges } from "../../schema/results/pod-changes.ts";
 import type { ConductorResult, Environment } from "../../schema/results/run-files.ts";
 import type { ObjectiveResult, PodChange } from "../../schema/results/summary.ts";
 import { twinPods } from "../../schema/run/spec.ts";
-import type { MeasuredRun, Protocol } from "../measured-run.ts";
+import type { MeasuredRun, RunExecution } from "../measured-run.ts";
 import { plural } from "../report/format.ts";
 
 /** Returns the unexpected exits of all pods except twins, which are not evaluated. */
-export const unexpectedExits = (run: Protocol): PodChange[] =>
+export const unexpectedExits = (run: RunExecution): PodChange[] =>
   podChanges(run).filter(({ by, pod }) => by === "itself" && !twinPods(run.spec).includes(pod));
 
 /** Returns an implicit missed objective if a member crashed and the experiment has no objective on `restarts`. */
-export function unwantedRestarts(run: Pick<MeasuredRun, "spec" | "conductor" | "objectives">): ObjectiveResult[] {
+export function impliedRestartObjectives(run: Pick<MeasuredRun, "spec" | "conductor" | "objectives">): ObjectiveResult[] {
   const [first, ...others] = unexpectedExits(run);
   if (first === undefined || run.objectives.some(({ metric }) => metric === "restarts")) return [];
   const more = others.length === 0 ? "" : `, and ${plural(others.length, "other exit")}`;
@@ -22,7 +22,7 @@ export function unwantedRestarts(run: Pick<MeasuredRun, "spec" | "conductor" | "
  * Returns the images of the environment, using the ones that the network's pods had during the run. The cluster is
  * queried afterward, when its images may have changed.
  */
-export function imagesDuring({ images }: Environment, { members }: ConductorResult): Environment["images"] {
+export function imagesDuringRun({ images }: Environment, { members }: ConductorResult): Environment["images"] {
   const own = (members?.pods ?? []).flatMap(({ containers }) => containers);
   const seen = new Map(own.map(({ name, image, digest }) => [`${name} ${digest ?? image}`, { name, image, digest }]));
   const others = images.filter(({ name }) => own.every((container) => container.name !== name));

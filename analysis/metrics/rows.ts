@@ -4,38 +4,38 @@
  */
 export interface Rows<Row> extends Iterable<Row> {
   readonly length: number;
-  at(place: number): Row | undefined;
+  at(index: number): Row | undefined;
 }
 
-export function rowsOf<Row>(length: number, make: (place: number) => Row | undefined): Rows<Row> {
+export function lazyRows<Row>(length: number, make: (index: number) => Row | undefined): Rows<Row> {
   return {
     length,
-    at: (place) => (place < -length || place >= length ? undefined : make(place < 0 ? place + length : place)),
+    at: (index) => (index < -length || index >= length ? undefined : make(index < 0 ? index + length : index)),
     *[Symbol.iterator]() {
-      for (let place = 0; place < length; place += 1) yield make(place) as Row;
+      for (let index = 0; index < length; index += 1) yield make(index) as Row;
     },
   };
 }
 
 /** Returns the rows at the given indexes, in that order. */
-export const picked = <Row>(rows: Rows<Row>, places: ArrayLike<number>): Rows<Row> =>
-  rowsOf(places.length, (place) => rows.at(places[place] ?? 0));
+export const pickRows = <Row>(rows: Rows<Row>, indexes: ArrayLike<number>): Rows<Row> =>
+  lazyRows(indexes.length, (index) => rows.at(indexes[index] ?? 0));
 
 /** Returns the rows in ascending order of a numeric key. The sort is stable. */
-export function sortedBy<Row>(rows: Rows<Row>, numberOf: (row: Row) => number): Rows<Row> {
+export function sortRowsBy<Row>(rows: Rows<Row>, numberOf: (row: Row) => number): Rows<Row> {
   const numbers = new Float64Array(rows.length);
   // Unlike a typed array, a plain array sorts faster if it is almost in order, as logs are.
-  const places = new Array<number>(rows.length);
-  for (let place = 0; place < rows.length; place += 1) {
-    numbers[place] = numberOf(rows.at(place) as Row);
-    places[place] = place;
+  const indexes = new Array<number>(rows.length);
+  for (let index = 0; index < rows.length; index += 1) {
+    numbers[index] = numberOf(rows.at(index) as Row);
+    indexes[index] = index;
   }
-  places.sort((one, other) => (numbers[one] ?? 0) - (numbers[other] ?? 0));
-  return picked(rows, new Uint32Array(places));
+  indexes.sort((one, other) => (numbers[one] ?? 0) - (numbers[other] ?? 0));
+  return pickRows(rows, new Uint32Array(indexes));
 }
 
 /** Returns the rows that were scheduled at or after `fromMs`. The rows must be ordered by scheduled time. */
-export function dueFrom<Row extends { readonly intendedMs: number }>(rows: Rows<Row>, fromMs: number): Rows<Row> {
+export function rowsScheduledFrom<Row extends { readonly intendedMs: number }>(rows: Rows<Row>, fromMs: number): Rows<Row> {
   let first = 0;
   let end = rows.length;
   while (first < end) {
@@ -43,5 +43,5 @@ export function dueFrom<Row extends { readonly intendedMs: number }>(rows: Rows<
     if ((rows.at(middle)?.intendedMs ?? fromMs) < fromMs) first = middle + 1;
     else end = middle;
   }
-  return rowsOf(rows.length - first, (place) => rows.at(first + place));
+  return lazyRows(rows.length - first, (index) => rows.at(first + index));
 }

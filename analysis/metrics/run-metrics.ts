@@ -1,20 +1,20 @@
 import { logMetric } from "../../schema/logs/member-logs.ts";
 import { parseMetric } from "../../schema/objectives/metrics.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { MeasuredRun, WholeRun } from "../measured-run.ts";
-import { eachOperation, type LoggedOperation } from "../results/events.ts";
+import type { MeasuredRun, CompleteRun } from "../measured-run.ts";
+import { forEachOperation, type LoggedOperation } from "../results/events.ts";
 import { percentilesMs } from "./histogram.ts";
 import type { OperationTotals } from "./merge-workers.ts";
 import { unexpectedExits } from "./pod-changes.ts";
 import { expressionMetrics } from "./promql.ts";
 import { stageMetrics } from "./stages.ts";
-import { ownMetrics } from "./system-metrics.ts";
+import { systemMetricValues } from "./system-metrics.ts";
 
 /** Metric values by name, in the unit of their kind (ms, 1/s, ratio or count). Metrics without a value are absent. */
 export type Metrics = Readonly<Record<string, number>>;
 
 /** Splits metrics into those with a finite value and the names of those that are infinite. */
-export function boundedMetrics(found: Metrics): Pick<WholeRun, "metrics" | "unbounded"> {
+export function splitUnboundedMetrics(found: Metrics): Pick<CompleteRun, "metrics" | "unbounded"> {
   const entries = Object.entries(found);
   return {
     metrics: Object.fromEntries(entries.filter(([, value]) => value !== Number.POSITIVE_INFINITY)),
@@ -31,7 +31,7 @@ interface RunMetric {
 
 /**
  * The run-level metrics, named as in schema/objectives/metrics.ts. The operation ratios are computed in
- * {@link metricsOf} instead.
+ * {@link computeMetrics} instead.
  */
 const runMetrics: Readonly<Record<string, RunMetric>> = {
   restarts: {
@@ -66,18 +66,18 @@ const runMetricOf = (name: string): RunMetric | undefined =>
   Object.hasOwn(runMetrics, name) ? runMetrics[name] : undefined;
 
 /** Returns the reason why a run-level metric has no value, or undefined for other metrics. */
-export function whyNoRunValue(name: string, run: WholeRun): string | undefined {
-  const value = runMetricOf(name)?.value(run) ?? explained(name, run);
+export function missingRunMetricReason(name: string, run: CompleteRun): string | undefined {
+  const value = runMetricOf(name)?.value(run) ?? checkerExplanation(name, run);
   if (value === Number.POSITIVE_INFINITY) return "writes were still failing or slow when the measure phase ended";
   return typeof value === "string" ? value : undefined;
 }
 
 /** Returns the reason why the value of a metric is not based on any data, if that is the case. */
-export const whyEmpty = (name: string, run: WholeRun): string | undefined =>
-  runMetricOf(name)?.whyEmpty?.(run) ?? explained(name, run);
+export const emptyMetricReason = (name: string, run: CompleteRun): string | undefined =>
+  runMetricOf(name)?.whyEmpty?.(run) ?? checkerExplanation(name, run);
 
 /** Returns the explanation from a metric's checker of why the value is missing or not based on any data. */
-function explained(name: string, { checked, experiment }: WholeRun): string | undefined {
+function checkerExplanation(name: string, { checked, experiment }: CompleteRun): string | undefined {
   const owner = parseMetric(name, systemOf(experiment.network))?.checker?.name;
   return checked.find(({ checker }) => checker.name === owner)?.judgement.explain?.(name);
 }
@@ -87,7 +87,7 @@ function explained(name: string, { checked, experiment }: WholeRun): string | un
  * bad to be measured. For example, failed operations rank last, so a latency percentile that falls among them is
  * infinite.
  */
-export function metricsOf(run: MeasuredRun, checked: WholeRun["checked"]): Metrics {
+export function computeMetrics(run: MeasuredRun, checked: CompleteRun["checked"]): Metrics {
   const { spec, totals, measureFromMs: fromMs } = run;
   const metrics: Record<string, number> = {};
   const toMs = fromMs + spec.phases.measureMs;
@@ -98,7 +98,7 @@ export function metricsOf(run: MeasuredRun, checked: WholeRun["checked"]): Metri
     const count = ({ ok, completedMs }: LoggedOperation): void => {
       if (ok && completedMs >= fromMs && completedMs < toMs) achieved += 1;
     };
-    eachOperation(run.workers, count, [name]);
+    forEachOperation(run.workers, count, [name]);
     all.offered += offered;
     all.succeeded += succeeded;
     all.achieved += achieved;
@@ -116,7 +116,7 @@ export function metricsOf(run: MeasuredRun, checked: WholeRun["checked"]): Metri
   }
   return {
     ...metrics,
-    ...ownMetrics(run),
+    ...systemMetricValues(run),
     ...Object.assign({}, ...checked.map(({ judgement }) => judgement.metrics)),
     ...expressionMetrics(run),
     ...stageMetrics(run),

@@ -1,7 +1,7 @@
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { podChanges } from "../../schema/results/pod-changes.ts";
-import { type Evaluation, evaluationMs, scrapeTimeoutMs } from "../../schema/results/telemetry-files.ts";
-import type { Stretch } from "../../schema/workload/schedule.ts";
+import { type Evaluation, scrapeIntervalMs, scrapeTimeoutMs } from "../../schema/results/telemetry-files.ts";
+import type { TimeWindow } from "../../schema/workload/schedule.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import { endOfRun, isBetween } from "./promql.ts";
 
@@ -9,7 +9,7 @@ type Input = Evaluation["inputs"][number];
 type Member = Input["members"][number];
 
 /** A period in which a member was down because of the experiment, or because its program crashed. */
-export interface Downtime extends Stretch {
+export interface Downtime extends TimeWindow {
   readonly pod: string;
   /** Target discovery lags, so Prometheus may drop the member until this time, even after it has scraped it again. */
   readonly rediscoveredMs: number;
@@ -54,7 +54,7 @@ export function downtimes(run: MeasuredRun, { inputs }: Evaluation): Downtime[] 
 /** Returns the periods before a member joined and after it left. Added members are removed again when the run ends. */
 function timesOutsideNetwork(run: MeasuredRun, initial: number) {
   return run.spec.endpoints.flatMap(({ pod, ordinal }) => {
-    const times: (Stretch & { pod: string })[] = [];
+    const times: (TimeWindow & { pod: string })[] = [];
     let leftMs = ordinal < initial ? undefined : 0;
     for (const { kind, actedAtMs, replicas = 0, members } of run.conductor.faults) {
       const member = faultTraits[kind].changes === "membership" ? members.find((one) => one.pod === pod) : undefined;
@@ -71,7 +71,7 @@ function timesOutsideNetwork(run: MeasuredRun, initial: number) {
 }
 
 /** Returns the times in a window at which a periodic sample was due and is missing from `times`, which is in ascending order. */
-function missed(times: readonly number[], { fromMs, toMs }: Stretch, intervalMs: number): number[] {
+function missingSampleTimes(times: readonly number[], { fromMs, toMs }: TimeWindow, intervalMs: number): number[] {
   const due: number[] = [];
   const [firstMs = fromMs + intervalMs] = times;
   if (times.length === 0) due.push(fromMs);
@@ -84,20 +84,20 @@ function missed(times: readonly number[], { fromMs, toMs }: Stretch, intervalMs:
 }
 
 /** Returns true if a pod, or any member when `pod` is undefined, was down at some point in a time range. */
-export const wasDown = (down: readonly Downtime[], pod: string | undefined, { fromMs, toMs }: Stretch): boolean =>
+export const wasDown = (down: readonly Downtime[], pod: string | undefined, { fromMs, toMs }: TimeWindow): boolean =>
   down.some((one) => (pod === undefined || one.pod === pod) && one.fromMs <= toMs && one.toMs >= fromMs);
 
 /**
  * Returns the scrapes of a member that failed or did not happen although it was up, including the first one after the
  * window.
  */
-export function missedScrapes(member: Member, window: Stretch, down: readonly Downtime[]): number[] {
+export function missedScrapes(member: Member, window: TimeWindow, down: readonly Downtime[]): number[] {
   const { pod, scrapes, failures, samples } = member;
   // A failed scrape still produces a sample of `up`, so an expression on `up` has no gap.
-  const isOfUp = failures.length > 0 && samples.includes(failures[0] ?? 0);
-  const due = { fromMs: window.fromMs, toMs: window.toMs + evaluationMs };
-  return missed(isOfUp ? samples : scrapes, due, evaluationMs).filter((atMs) => {
-    const wasTried = failures.some((failedMs) => Math.abs(failedMs - atMs) < evaluationMs / 2);
+  const isUpMetric = failures.length > 0 && samples.includes(failures[0] ?? 0);
+  const due = { fromMs: window.fromMs, toMs: window.toMs + scrapeIntervalMs };
+  return missingSampleTimes(isUpMetric ? samples : scrapes, due, scrapeIntervalMs).filter((atMs) => {
+    const wasTried = failures.some((failedMs) => Math.abs(failedMs - atMs) < scrapeIntervalMs / 2);
     const isRediscovered = down.some((one) => one.pod === pod && one.fromMs <= atMs && atMs <= one.rediscoveredMs);
     return !wasDown(down, pod, { fromMs: atMs, toMs: atMs + scrapeTimeoutMs }) && (wasTried || !isRediscovered);
   });
@@ -107,11 +107,11 @@ export function missedScrapes(member: Member, window: Stretch, down: readonly Do
  * Returns the gaps in the samples of other scrape targets: separately for each member's pod, and combined for all other
  * pods and nodes.
  */
-export function missedSamples({ others }: Input, window: Stretch, down: readonly Downtime[], run: MeasuredRun) {
+export function missedSamples({ others }: Input, window: TimeWindow, down: readonly Downtime[], run: MeasuredRun) {
   const pods = new Set(run.spec.endpoints.map(({ pod }) => pod));
   return [...Map.groupBy(others, ({ pod }) => (pods.has(pod) ? pod : undefined))].map(([pod, sources]) => {
     const times = sources.flatMap(({ samples }) => samples).sort((left, right) => left - right);
-    const missing = missed(times, window, otherTargetsIntervalMs).filter(
+    const missing = missingSampleTimes(times, window, otherTargetsIntervalMs).filter(
       (atMs) => pod === undefined || !wasDown(down, pod, { fromMs: atMs - otherTargetsIntervalMs, toMs: atMs }),
     );
     return { pod, missing };
@@ -119,7 +119,7 @@ export function missedSamples({ others }: Input, window: Stretch, down: readonly
 }
 
 /** When a metric appeared and disappeared in the successful scrapes of one member. */
-export interface Presence {
+export interface MetricPresence {
   /** The times of the scrapes in the window that had no numeric value for the metric. */
   readonly absent: number[];
   /** The times at which the metric disappeared without a restart of the member. */
@@ -128,14 +128,14 @@ export interface Presence {
   readonly starts: number[];
 }
 
-export function presenceOf({ pod, scrapes, samples }: Member, window: Stretch, down: readonly Downtime[]): Presence {
-  const presence: Presence = { absent: [], stops: [], starts: [] };
+export function presenceOf({ pod, scrapes, samples }: Member, window: TimeWindow, down: readonly Downtime[]): MetricPresence {
+  const presence: MetricPresence = { absent: [], stops: [], starts: [] };
   let next = 0;
   let before: { atMs: number; isPresent: boolean } | undefined;
   for (const atMs of scrapes) {
     // A program may set the timestamps of its samples itself. A sample that is older than its scrape is stale.
-    while ((samples[next] ?? atMs) < atMs - evaluationMs / 2) next += 1;
-    const isPresent = (samples[next] ?? Number.POSITIVE_INFINITY) <= atMs + evaluationMs / 2;
+    while ((samples[next] ?? atMs) < atMs - scrapeIntervalMs / 2) next += 1;
+    const isPresent = (samples[next] ?? Number.POSITIVE_INFINITY) <= atMs + scrapeIntervalMs / 2;
     if (isBetween(window, atMs)) {
       if (!isPresent) presence.absent.push(atMs);
       if (isPresent && before?.isPresent === false) presence.starts.push(atMs);

@@ -1,10 +1,10 @@
 import { type Metric, parseMetric } from "../../schema/objectives/metrics.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { lengthOf } from "../../schema/workload/schedule.ts";
+import { totalDurationMs } from "../../schema/workload/schedule.ts";
 import type { MeasuredRun } from "../measured-run.ts";
-import { isWithin, measuredOperations, stagesCalled } from "./measured-operations.ts";
-import { Numbers, nearestRank } from "./numbers.ts";
+import { isWithin, visitMeasuredOperations, stageTimeRanges } from "./measured-operations.ts";
+import { FloatList, nearestRank } from "./numbers.ts";
 
 /**
  * Computes the metrics of objectives that apply to specific load stages. A value is infinite if too many operations
@@ -15,25 +15,25 @@ export function stageMetrics(run: MeasuredRun): Record<string, number> {
   return Object.fromEntries(
     run.objectives.flatMap(({ metric: name, stage, promql }) => {
       const metric = stage === undefined || promql !== undefined ? undefined : parseMetric(name, system);
-      const value = metric && judgedValue(metric, run);
+      const value = metric && stageMetricValue(metric, run);
       return value === undefined ? [] : [[name, value]];
     }),
   );
 }
 
-function judgedValue(metric: Metric, run: MeasuredRun): number | undefined {
+function stageMetricValue(metric: Metric, run: MeasuredRun): number | undefined {
   const { measure, percentile, stage = "" } = metric;
   if (measure === "rate") {
-    const stretches = stagesCalled(stage, run);
+    const stretches = stageTimeRanges(stage, run);
     const { stage: _, ...whole } = metric;
     let answered = 0;
-    measuredOperations(run, whole, (dueMs, latencyMs) => {
+    visitMeasuredOperations(run, whole, (dueMs, latencyMs) => {
       answered += isWithin(stretches, dueMs + latencyMs) ? 1 : 0;
     });
-    return (1000 * answered) / lengthOf(stretches);
+    return (1000 * answered) / totalDurationMs(stretches);
   }
-  const found = new Numbers();
-  measuredOperations(run, metric, (_, latencyMs) => found.push(latencyMs));
+  const found = new FloatList();
+  visitMeasuredOperations(run, metric, (_, latencyMs) => found.push(latencyMs));
   const latencies = found.all;
   if (latencies.length === 0) return undefined;
   if (percentile !== undefined) return nearestRank(latencies, quantiles[percentile]);

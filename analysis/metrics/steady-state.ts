@@ -1,9 +1,9 @@
-import type { WholeRun } from "../measured-run.ts";
-import { eachOperation } from "../results/events.ts";
-import { Numbers, nearestRank } from "./numbers.ts";
+import type { CompleteRun } from "../measured-run.ts";
+import { forEachOperation } from "../results/events.ts";
+import { FloatList, nearestRank } from "./numbers.ts";
 
 /** The parameters for detecting the steady state of a run. */
-export const steadyRules = {
+export const steadyStateRules = {
   /** The number of bins per batch, which is five in MSER-5. */
   binsPerBatch: 5,
   /** The minimum number of operations per bin for a meaningful median. */
@@ -17,7 +17,7 @@ export const steadyRules = {
 } as const;
 
 /** The result of the steady-state detection. */
-export interface Steadiness {
+export interface SteadyState {
   /** The time into the measure phase from which latency is steady. 0 if it is steady from the start. */
   readonly settledMs: number;
   /** The duration of the examined period, from the start of the measure phase to the first fault or the end. */
@@ -37,14 +37,14 @@ export interface Steadiness {
  *
  * @returns Null if that time has too few operations.
  */
-export function steadiness(run: WholeRun): Steadiness | null {
+export function detectSteadyState(run: CompleteRun): SteadyState | null {
   const { spec, measureFromMs: fromMs, conductor } = run;
   const acts = conductor.faults.flatMap(({ actedAtMs }) => actedAtMs ?? []);
   const lookedMs = Math.min(spec.phases.measureMs, ...acts.map((atMs) => atMs - fromMs));
   const operations = operationsWithin(run, lookedMs);
-  const perBatch = steadyRules.binsPerBatch * steadyRules.minPerBin;
-  const count = Math.min(steadyRules.mostBatches, Math.floor(operations / perBatch));
-  if (count < steadyRules.leastBatches) {
+  const perBatch = steadyStateRules.binsPerBatch * steadyStateRules.minPerBin;
+  const count = Math.min(steadyStateRules.mostBatches, Math.floor(operations / perBatch));
+  if (count < steadyStateRules.leastBatches) {
     return null;
   }
   const batches = batchMeans(run, lookedMs, count);
@@ -55,7 +55,7 @@ export function steadiness(run: WholeRun): Steadiness | null {
   const afterMs = mean(after);
   const error = Math.sqrt(variance(after) * (1 / Math.max(1, before.length) + 1 / after.length));
   const shift = Math.abs(beforeMs - afterMs);
-  const differs = cut > 0 && shift > steadyRules.sigmas * error && shift > steadyRules.minShift * afterMs;
+  const differs = cut > 0 && shift > steadyStateRules.sigmas * error && shift > steadyStateRules.minShift * afterMs;
   return {
     settledMs: differs ? (cut / count) * lookedMs : 0,
     lookedMs,
@@ -88,15 +88,15 @@ export function mserCut(values: readonly number[]): number {
  * phase. Returns their number.
  */
 function operationsWithin(
-  { workers, measureFromMs }: WholeRun,
+  { workers, measureFromMs }: CompleteRun,
   forMs: number,
-  take: (dueMs: number, latencyMs: number) => void = () => {},
+  visit: (dueMs: number, latencyMs: number) => void = () => {},
 ): number {
   let count = 0;
-  eachOperation(workers, ({ intendedMs, latencyMs }) => {
+  forEachOperation(workers, ({ intendedMs, latencyMs }) => {
     const dueMs = intendedMs - measureFromMs;
     if (dueMs >= 0 && dueMs < forMs) {
-      take(dueMs, latencyMs);
+      visit(dueMs, latencyMs);
       count += 1;
     }
   });
@@ -107,14 +107,14 @@ function operationsWithin(
  * Returns the mean of the bin medians of each batch. Empty bins are skipped, and an empty batch repeats the previous
  * value.
  */
-function batchMeans(run: WholeRun, lookedMs: number, count: number): number[] {
-  const bins = Array.from({ length: count * steadyRules.binsPerBatch }, () => new Numbers());
+function batchMeans(run: CompleteRun, lookedMs: number, count: number): number[] {
+  const bins = Array.from({ length: count * steadyStateRules.binsPerBatch }, () => new FloatList());
   operationsWithin(run, lookedMs, (dueMs, latencyMs) => {
     bins[Math.min(bins.length - 1, Math.floor((dueMs / lookedMs) * bins.length))]?.push(latencyMs);
   });
   const batches: number[] = [];
   for (let batch = 0; batch < count; batch += 1) {
-    const own = bins.slice(batch * steadyRules.binsPerBatch, (batch + 1) * steadyRules.binsPerBatch);
+    const own = bins.slice(batch * steadyStateRules.binsPerBatch, (batch + 1) * steadyStateRules.binsPerBatch);
     const medians = own.flatMap((bin) => nearestRank(bin.all, 0.5) ?? []);
     batches.push(medians.length > 0 ? mean(medians) : (batches.at(-1) ?? 0));
   }

@@ -3,11 +3,11 @@ import type { ObjectiveResult } from "../../schema/results/summary.ts";
 import { formatRatio } from "../report/format.ts";
 
 /** The success ratio that each operation needs for a run to pass, unless an objective allows a lower one. */
-export const leastSuccessRatio = 0.5;
+export const minSuccessRatio = 0.5;
 
 /**
  * Returns the operations that mostly failed without an objective that allows it. Such an objective is on the success
- * ratio of the operation or of the entire run, and has a minimum below {@link leastSuccessRatio}.
+ * ratio of the operation or of the entire run, and has a minimum below {@link minSuccessRatio}.
  *
  * @param metrics The metrics of the run, of which `<operation>.success_ratio` is used.
  */
@@ -16,17 +16,17 @@ export function failingOperations(
   objectives: readonly Pick<Objective, "metric" | "min">[],
   metrics: Readonly<Record<string, number>>,
 ): string[] {
-  const asked = objectives.filter(({ min = 0 }) => min < leastSuccessRatio).map(({ metric }) => metric);
+  const relaxedMetrics = objectives.filter(({ min = 0 }) => min < minSuccessRatio).map(({ metric }) => metric);
   return [...operations].filter(
     (operation) =>
-      (metrics[`${operation}.success_ratio`] ?? 1) < leastSuccessRatio &&
-      !asked.includes("success_ratio") &&
-      !asked.includes(`${operation}.success_ratio`),
+      (metrics[`${operation}.success_ratio`] ?? 1) < minSuccessRatio &&
+      !relaxedMetrics.includes("success_ratio") &&
+      !relaxedMetrics.includes(`${operation}.success_ratio`),
   );
 }
 
 /** Returns an implicit missed objective for each failing operation. */
-export function failingResults(
+export function impliedSuccessObjectives(
   operations: readonly string[],
   metrics: Readonly<Record<string, number>>,
 ): ObjectiveResult[] {
@@ -36,7 +36,7 @@ export function failingResults(
     return {
       metric,
       kind: "ratio",
-      min: leastSuccessRatio,
+      min: minSuccessRatio,
       value,
       met: false,
       implied: true,

@@ -7,11 +7,11 @@ import type { MeasuredRun } from "../measured-run.ts";
 type Run = Pick<MeasuredRun, "spec" | "experiment" | "workers">;
 
 /** Returns the values of the system-specific metrics. Metrics without a value are absent. */
-export function ownMetrics(run: Run): Record<string, number> {
+export function systemMetricValues(run: Run): Record<string, number> {
   const metrics = runMetricsOf(systemOf(run.experiment.network));
   const measured = run.workers.flatMap(({ result }) => Object.keys(result.own ?? {}));
   const names = new Set([...Object.keys(metrics), ...measured]);
-  const values = [...names].map((name) => [name, ownValue(name, run)] as const);
+  const values = [...names].map((name) => [name, systemMetricValue(name, run)] as const);
   return Object.fromEntries(values.filter((entry): entry is [string, number] => typeof entry[1] === "number"));
 }
 
@@ -19,7 +19,7 @@ export function ownMetrics(run: Run): Record<string, number> {
  * Returns a system-specific metric merged over all workers, or the reason why it has no value. Returns undefined if the
  * system does not define the metric.
  */
-export function ownValue(name: string, run: Run): number | string | undefined {
+export function systemMetricValue(name: string, run: Run): number | string | undefined {
   const merge = parseMetric(name, systemOf(run.experiment.network))?.own?.merge;
   if (merge === undefined) return undefined;
   const found = measurementsOf(name, run);
@@ -37,7 +37,7 @@ export function ownValue(name: string, run: Run): number | string | undefined {
       return of === 0 ? "there was no data to measure" : sum(found.map((one) => ("of" in one ? one.part : 0))) / of;
     }
     case "least-member":
-      return leastMember(found, run);
+      return lowestMemberTotal(found, run);
   }
 }
 
@@ -49,7 +49,7 @@ const valuesOf = (found: readonly Measurement[]): number[] =>
   found.flatMap((one) => ("value" in one ? [one.value] : []));
 
 /** Returns the connector's human-readable notes on a metric. */
-export const notesOf = (name: string, run: Run): string[] =>
+export const metricNotesOf = (name: string, run: Run): string[] =>
   measurementsOf(name, run).flatMap((one) => ("note" in one && one.note !== undefined ? [one.note] : []));
 
 /** Returns the connector's reference measurement with a raw sender, or undefined if there is none. */
@@ -61,7 +61,7 @@ export const referenceOf = ({ workers }: Pick<Run, "workers">): Summary["referen
 const measurementsOf = (name: string, { workers }: Run): Measurement[] =>
   workers.flatMap(({ result }) => result.own?.[name] ?? []);
 
-function leastMember(found: readonly Measurement[], { spec }: Run): number | string {
+function lowestMemberTotal(found: readonly Measurement[], { spec }: Run): number | string {
   const totals: number[] = [];
   for (const { ordinal, pod } of spec.endpoints) {
     const own = found.flatMap((one) => ("members" in one ? (one.members[ordinal] ?? []) : []));

@@ -7,27 +7,27 @@ import { firstViolation, measuredValue } from "./requirements.ts";
 export function conclusion(summary: Summary): string {
   switch (summary.verdict) {
     case "pass":
-      return `${whyPassed(summary)}.`;
+      return `${passReason(summary)}.`;
     case "fail":
       return `the run failed because ${violationCause(summary) ?? unmetObjective(summary)}.`;
     case "invalid":
-      return `this run says nothing about the network${whyInvalid(summary)}.`;
+      return `this run says nothing about the network${invalidReason(summary)}.`;
   }
 }
 
-const were = (count: number, one: string, many?: string): string =>
+const countWithVerb = (count: number, one: string, many?: string): string =>
   `${plural(count, one, many)} ${count === 1 ? "was" : "were"}`;
 
-function whyPassed(summary: Summary): string {
+function passReason(summary: Summary): string {
   const { properties = [], objectives } = summary;
   const namesOf = (wanted: string): string[] => properties.flatMap(({ name, state }) => (state === wanted ? name : []));
   const held = namesOf("held").length;
   const shown = [
     ...(held > 0 ? [`${plural(held, "property", "properties")} held`] : []),
-    ...(objectives.length > 0 ? [`${were(objectives.length, "objective")} met`] : []),
+    ...(objectives.length > 0 ? [`${countWithVerb(objectives.length, "objective")} met`] : []),
   ];
   const exception = (names: readonly string[], what: string): string[] =>
-    names.length === 0 ? [] : [`${were(names.length, "property", "properties")} ${what} (${names.join(", ")})`];
+    names.length === 0 ? [] : [`${countWithVerb(names.length, "property", "properties")} ${what} (${names.join(", ")})`];
   return [
     shown.join(" and ") || successShare(summary),
     ...exception(namesOf("violated"), "violated within the objectives"),
@@ -58,17 +58,17 @@ function unmetObjective({ objectives }: Summary): string {
   const value = measuredValue(first);
   const found =
     value === undefined ? `could not be measured: ${first.reason}` : `was ${value} (wanted: ${formatBounds(first)})`;
-  const others = unmet.length > 1 ? `; ${were(unmet.length - 1, "other objective")} not met` : "";
+  const others = unmet.length > 1 ? `; ${countWithVerb(unmet.length - 1, "other objective")} not met` : "";
   return `${first.metric} ${found}${others}`;
 }
 
 /** A longer reason would make the conclusion exceed two lines. */
-const longestQuotedReason = 100;
+const maxQuotedReasonLength = 100;
 
-function whyInvalid(summary: Summary): string {
+function invalidReason(summary: Summary): string {
   const reason = mainReason(summary);
   if (reason?.machine) return ", because the machine was too busy to measure it";
-  if (reason !== undefined && reason.text.length <= longestQuotedReason) return `: ${reason.text.replace(/\.$/, "")}`;
+  if (reason !== undefined && reason.text.length <= maxQuotedReasonLength) return `: ${reason.text.replace(/\.$/, "")}`;
   const unknown = summary.properties?.find(
     ({ state, text }) => state === "unknown" && (reason?.text.toLowerCase().startsWith(text.toLowerCase()) ?? true),
   );

@@ -18,9 +18,9 @@ const explanations = new Map([
 ]);
 
 /** Returns the most common failures of each operation, and one row for the rest. Older results have no messages and no rows. */
-export function failureRows({ operations }: Summary, mostGroups = Number.POSITIVE_INFINITY): FailureRow[] {
+export function failureRows({ operations }: Summary, maxGroups = Number.POSITIVE_INFINITY): FailureRow[] {
   return Object.entries(operations).flatMap(([operation, { errors, failures = [] }]) => {
-    const shown = failures.slice(0, mostGroups);
+    const shown = failures.slice(0, maxGroups);
     const rest = shown.reduce((left, { count }) => left - count, errors);
     const rows = shown.map(({ code, message, count, example }): FailureRow => {
       const text = message || explanations.get(code);

@@ -7,41 +7,41 @@ import { formatCount, formatMs, placesText, plural } from "./format.ts";
 type Fault = Summary["faults"][number];
 
 /** The maximum number of faults to describe in sentences. With more, the fault table is easier to read. */
-const mostStories = 10;
+const maxDescribedFaults = 10;
 
 /** Returns one sentence for each fault: what was done to the network, and how its writes were affected. */
-export function faultStories(summary: Summary): string[] {
-  if (summary.faults.length > mostStories) return [];
-  return summary.faults.map((fault, position) => `Fault ${position + 1}: ${storyOf(fault, summary)}.`);
+export function describeFaults(summary: Summary): string[] {
+  if (summary.faults.length > maxDescribedFaults) return [];
+  return summary.faults.map((fault, position) => `Fault ${position + 1}: ${describeFault(fault, summary)}.`);
 }
 
-function storyOf(fault: Fault, summary: Summary): string {
+function describeFault(fault: Fault, summary: Summary): string {
   if (!fault.applied) return `there is no evidence that it took effect (${faultText(fault).replace(/:$/, "")})`;
   return [
-    `${action(fault)}${heightText(fault)}${startText(fault, summary)}${sampleText(fault)}`,
+    `${describeAction(fault)}${heightText(fault)}${startText(fault, summary)}${sampleText(fault)}`,
     ...(hasNewLeader(fault) ? [`${fault.leaderAfter} became the leader`] : []),
-    ...effect(fault),
+    ...describeEffect(fault),
   ].join("; ");
 }
 
 /** Describes what a fault did, such as `the leader was killed` or `8 links were cut`. */
-function action(fault: Fault): string {
+function describeAction(fault: Fault): string {
   const { members, target, kind, replicas, image, answers, forMs, leaderBefore } = fault;
   const role = target !== undefined && "role" in target ? target.role : "member";
-  if (image !== undefined) return `${were(members.length, "member")} switched to ${image}`;
+  if (image !== undefined) return `${countWithVerb(members.length, "member")} switched to ${image}`;
   if (replicas !== undefined) return `the network was scaled to ${plural(replicas, "member")}`;
   if (answers !== undefined) return `a request was sent to ${plural(answers.length, role)}`;
   const place = placesText(fault) && ` of ${placesText(fault)}`;
   const done = `${faultTraits[kind].done}${faultTraits[kind].isReplaced && forMs !== undefined ? ` for ${formatMs(forMs)}` : ""}`;
   const links = linksOf(fault)?.size;
-  if (links !== undefined) return `${were(links, "link", place)} ${done}`;
+  if (links !== undefined) return `${countWithVerb(links, "link", place)} ${done}`;
   const [first, second] = members;
-  if (first === undefined || second !== undefined) return `${were(members.length, role, place)} ${done}`;
+  if (first === undefined || second !== undefined) return `${countWithVerb(members.length, role, place)} ${done}`;
   const isLeader = first.role === "leader" || first.pod === leaderBefore;
   return `${isLeader ? "the leader" : memberText(first)}${place} was ${done}`;
 }
 
-const were = (count: number, noun: string, place = ""): string =>
+const countWithVerb = (count: number, noun: string, place = ""): string =>
   `${plural(count, noun)}${place} ${count === 1 ? "was" : "were"}`;
 
 /** Names a member with its role, unless the role is generic or unknown. */
@@ -63,9 +63,9 @@ function sampleText(fault: Fault): string {
  * Describes the effect on writes. It mentions only acknowledgements, because a network can acknowledge writes without
  * making progress.
  */
-function effect(fault: Fault): string[] {
+function describeEffect(fault: Fault): string[] {
   const { failover, failover_ms: failoverMs, meanwhile } = fault;
-  if (failover.state === "none") return [undisturbed(fault)];
+  if (failover.state === "none") return [describeNoFailover(fault)];
   if (failover.state === "not-recovered") return ["writes were still failing or late when the run ended"];
   if (failoverMs === null) return [];
   const figures = [
@@ -74,14 +74,14 @@ function effect(fault: Fault): string[] {
     ...(meanwhile?.gap_ms === undefined ? [] : [`longest gap ${formatMs(meanwhile.gap_ms)}`]),
   ].join(", ");
   const what = failover.failed > 0 ? "back to normal after" : "slow for";
-  return [`writes were ${what} ${formatMs(failoverMs)}${figures && ` (${figures})`}${atIsolatedMembers(fault)}`];
+  return [`writes were ${what} ${formatMs(failoverMs)}${figures && ` (${figures})`}${describeIsolatedMembers(fault)}`];
 }
 
 /**
  * Describes a fault that caused no failover. Failover covers only the start of a fault, so operations may still have
  * failed later.
  */
-function undisturbed({ clients, meanwhile }: Fault): string {
+function describeNoFailover({ clients, meanwhile }: Fault): string {
   const text = "writes were still acknowledged";
   if (clients !== undefined && clients.state !== "none") return `${text}, except at members that were cut off`;
   if (meanwhile?.operations === 0) return "no operation was due during the fault";
@@ -89,7 +89,7 @@ function undisturbed({ clients, meanwhile }: Fault): string {
   return `${text} at first, but ${formatCount(meanwhile.failed)} of ${plural(meanwhile.operations, "operation")} failed during the fault`;
 }
 
-function atIsolatedMembers({ clients, failover_ms: failoverMs }: Fault): string {
+function describeIsolatedMembers({ clients, failover_ms: failoverMs }: Fault): string {
   if (clients?.state === "not-recovered") return "; members that were cut off did not recover";
   if (clients?.ms == null || clients.ms === failoverMs) return "";
   return `; members that were cut off recovered after ${formatMs(clients.ms)}`;

@@ -2,23 +2,23 @@ import { faultTraits, type storedParameters } from "../../schema/faults/faults.t
 import { type LinkAspect, type LinkShape, linkAspects } from "../../schema/links/links.ts";
 import type { LinkOutcome, Summary } from "../../schema/results/summary.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
-import { aspects, linkTolerances } from "../metrics/link-aspects.ts";
+import { linkAspectRules, linkTolerances } from "../metrics/link-aspects.ts";
 import { formatBits, formatMs, formatRange, formatRatio, plural } from "./format.ts";
 
-const share = (value: number): string => formatRatio(value, 1);
+const formatPacketRatio = (value: number): string => formatRatio(value, 1);
 
 /** For each aspect of a link: a noun that precedes "of 50 ms", and the format of its value. */
-export const aspectWords: Readonly<Record<LinkAspect, { noun: string; format: (value: number) => string }>> = {
-  cut: { noun: "a loss", format: share },
+export const aspectFormats: Readonly<Record<LinkAspect, { noun: string; format: (value: number) => string }>> = {
+  cut: { noun: "a loss", format: formatPacketRatio },
   delay: { noun: "a delay", format: formatMs },
   jitter: { noun: "a jitter", format: (ms) => `±${formatMs(ms)}` },
-  loss: { noun: "a loss", format: share },
-  duplicates: { noun: "a share of duplicates", format: share },
-  reordering: { noun: "a share of packets held back", format: share },
+  loss: { noun: "a loss", format: formatPacketRatio },
+  duplicates: { noun: "a share of duplicates", format: formatPacketRatio },
+  reordering: { noun: "a share of packets held back", format: formatPacketRatio },
   bandwidth: { noun: "a bandwidth", format: formatBits },
 };
 
-export const aspectText = (aspect: LinkAspect, value: number): string => aspectWords[aspect].format(value);
+export const formatAspect = (aspect: LinkAspect, value: number): string => aspectFormats[aspect].format(value);
 
 /**
  * Returns a short label for a fault, such as `delay 50 ms ±10 ms`, `loss 5 %`, `partition`, `reconfigure to 5 members`,
@@ -48,19 +48,19 @@ export const hasNewLeader = ({
 /** Describes the shape of a link that is not cut. */
 function shapeText(shape: LinkShape): string {
   const values = linkAspects.flatMap((aspect) => {
-    const asked = aspects[aspect].asked(shape);
-    return asked === 0 ? [] : aspectText(aspect, asked);
+    const asked = linkAspectRules[aspect].asked(shape);
+    return asked === 0 ? [] : formatAspect(aspect, asked);
   });
   return [...values, ...(shape.reorder > 0 ? [`by ${formatMs(shape.reorderMs)}`] : [])].join(" ");
 }
 
 const rangeText = (aspect: LinkAspect, least: number, most: number): string =>
-  formatRange(aspectText(aspect, least), aspectText(aspect, most));
+  formatRange(formatAspect(aspect, least), formatAspect(aspect, most));
 
-export const askedText = ({ aspect, asked }: LinkOutcome): string =>
+export const formatConfiguredAspect = ({ aspect, asked }: LinkOutcome): string =>
   aspect === "cut" ? "cut" : `${aspect} ${rangeText(aspect, asked.least, asked.most)}`;
 
-export function measuredText({ aspect, measured, probes, links }: LinkOutcome): string {
+export function formatMeasuredAspect({ aspect, measured, probes, links }: LinkOutcome): string {
   if (probes === 0) return "not measured";
   if (measured === null) return `nothing could be measured with ${plural(probes, "probe")}`;
   if (aspect === "cut") {
@@ -70,21 +70,21 @@ export function measuredText({ aspect, measured, probes, links }: LinkOutcome): 
   }
   const range = rangeText(aspect, measured.least, measured.most);
   const isShare = ["loss", "duplicates", "reordering"].includes(aspect);
-  return isShare && links > 1 ? `${aspectText(aspect, measured.mean)}, by link ${range}` : range;
+  return isShare && links > 1 ? `${formatAspect(aspect, measured.mean)}, by link ${range}` : range;
 }
 
 /** Describes the tolerance that was applied to a link measurement. */
 export function toleranceText({ aspect, tolerance, probes }: LinkOutcome): string {
   if (aspect === "cut") return "no probe";
-  if (tolerance !== null) return `±${aspectText(aspect, tolerance).replace("±", "")}`;
+  if (tolerance !== null) return `±${formatAspect(aspect, tolerance).replace("±", "")}`;
   return probes === 0 ? "" : `±${formatRatio(linkTolerances.shareOfShare)} plus sampling error`;
 }
 
 /** Returns whether a fault is verified, which means that it was applied and that its links measured as configured. */
-export function proofOf({ applied, measured = [] }: Summary["faults"][number]): { isProved: boolean; text: string } {
+export function faultVerificationOf({ applied, measured = [] }: Summary["faults"][number]): { isProved: boolean; text: string } {
   const isOff = measured.some(({ state }) => state === "off");
-  const isBlind = measured.length > 0 && measured.every(({ probes }) => probes === 0);
-  const isVague = measured.some(({ state }) => state === "unproven");
-  const doubt = isOff ? "not as requested" : isBlind ? "not measured" : isVague ? "too few probes" : undefined;
+  const isUnmeasured = measured.length > 0 && measured.every(({ probes }) => probes === 0);
+  const hasTooFewProbes = measured.some(({ state }) => state === "unproven");
+  const doubt = isOff ? "not as requested" : isUnmeasured ? "not measured" : hasTooFewProbes ? "too few probes" : undefined;
   return { isProved: applied && doubt === undefined, text: applied ? (doubt ?? "proved") : "not applied" };
 }

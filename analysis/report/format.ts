@@ -1,14 +1,14 @@
 import { linksOf } from "../../schema/links/link-set.ts";
 import type { LinkChoice, LinkEnd } from "../../schema/links/links.ts";
 import type { MetricKind, PercentileName } from "../../schema/objectives/metric-names.ts";
-import { isPlace, type Ordinals, placeText } from "../../schema/placement/zones.ts";
+import { isTopologySelector, type Ordinals, formatTopologySelector } from "../../schema/placement/zones.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
 
 /** Caches number formats by decimal count, because creating one is much slower than using it. */
 const numberFormats = new Map<number, Intl.NumberFormat>();
 
-function rounded(value: number, digits: number): string {
+function formatDecimal(value: number, digits: number): string {
   const format =
     numberFormats.get(digits) ?? new Intl.NumberFormat("en-GB", { maximumFractionDigits: digits, useGrouping: true });
   numberFormats.set(digits, format);
@@ -18,12 +18,12 @@ function rounded(value: number, digits: number): string {
 /** Formats a duration with three significant digits and a suitable unit: `4 µs`, `0.42 ms`, `1.04 s`, `2.5 min`. */
 export function formatMs(ms: number): string {
   if (ms !== 0 && Math.abs(ms) < 0.01) {
-    return `${rounded(ms * 1000, 2)} µs`;
+    return `${formatDecimal(ms * 1000, 2)} µs`;
   }
   const [value, unit] =
     Math.abs(ms) < 1_000 ? [ms, "ms"] : Math.abs(ms) < 120_000 ? [ms / 1_000, "s"] : [ms / 60_000, "min"];
   const magnitude = Math.abs(value);
-  return `${rounded(value, magnitude >= 100 ? 0 : magnitude >= 10 ? 1 : 2)} ${unit}`;
+  return `${formatDecimal(value, magnitude >= 100 ? 0 : magnitude >= 10 ? 1 : 2)} ${unit}`;
 }
 
 /** Formats a time, rounded to a tenth of a second. */
@@ -41,38 +41,38 @@ export function formatRange(low: string, high: string): string {
 }
 
 /** Capitalizes the first letter of a text. */
-export const sentence = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+export const upperFirst = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
 export const lowerFirst = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
 
 /** Formats an integer with thousands separators. */
-export const formatCount = (value: number): string => rounded(value, 0);
+export const formatCount = (value: number): string => formatDecimal(value, 0);
 
 /** Formats a rate per second with three significant digits. */
-export const formatRate = (value: number): string => `${rounded(value, value >= 100 ? 0 : value >= 10 ? 1 : 2)}/s`;
+export const formatRate = (value: number): string => `${formatDecimal(value, value >= 100 ? 0 : value >= 10 ? 1 : 2)}/s`;
 
 /** Formats a ratio as a percentage with at most `digits` decimals. It is never rounded up to 100 % or down to 0 %. */
 export function formatRatio(value: number, digits = 3): string {
   const least = 10 ** -digits;
   const percent = Number((value * 100).toFixed(digits));
   if (value < 1 && percent >= 100) {
-    return `above ${rounded(100 - least, digits)} %`;
+    return `above ${formatDecimal(100 - least, digits)} %`;
   }
   if (value > 0 && percent <= 0) {
-    return `under ${rounded(least, digits)} %`;
+    return `under ${formatDecimal(least, digits)} %`;
   }
-  return `${rounded(percent, digits)} %`;
+  return `${formatDecimal(percent, digits)} %`;
 }
 
 /** Formats a bandwidth with three significant digits: `64 kbit/s`, `9.56 Mbit/s`. */
 export function formatBits(perSecond: number): string {
   const [value, unit] = perSecond < 1e6 ? [perSecond / 1e3, "kbit/s"] : [perSecond / 1e6, "Mbit/s"];
-  return `${rounded(value, value >= 100 ? 0 : value >= 10 ? 1 : 2)} ${unit}`;
+  return `${formatDecimal(value, value >= 100 ? 0 : value >= 10 ? 1 : 2)} ${unit}`;
 }
 
 export function formatBytes(bytes: number): string {
   const [value, unit] = bytes < 1e3 ? [bytes, "B"] : bytes < 1e6 ? [bytes / 1e3, "kB"] : [bytes / 1e6, "MB"];
-  return `${rounded(value, value >= 100 || unit === "B" ? 0 : 1)} ${unit}`;
+  return `${formatDecimal(value, value >= 100 || unit === "B" ? 0 : 1)} ${unit}`;
 }
 
 /** Formats a metric value according to its kind. */
@@ -85,7 +85,7 @@ export function formatMetric(kind: MetricKind, value: number): string {
     case "rate":
       return formatRate(value);
     case "count":
-      return Number.isInteger(value) ? formatCount(value) : rounded(value, 1); // A fractional count is an average.
+      return Number.isInteger(value) ? formatCount(value) : formatDecimal(value, 1); // A fractional count is an average.
     case "value":
       return String(Number(value.toPrecision(4)));
   }
@@ -128,7 +128,7 @@ export const failoverText = ({ failover, failover_ms }: Summary["faults"][number
  * Describes the writes that clients saw fail or wait, such as `12 failed, 3 late, until +17.5 s`. The end time is
  * included only for runs with a partition.
  */
-export function disturbedText({ failover, clients }: Summary["faults"][number]): string {
+export function disturbedWritesText({ failover, clients }: Summary["faults"][number]): string {
   const { state, failed, delayed } = clients ?? failover;
   if (state === "unknown") return "unknown";
   const counts = `${formatCount(failed)} failed, ${formatCount(delayed)} late`;
@@ -155,20 +155,20 @@ export function recoveryText(state: Summary["faults"][number]["failover"]["state
 }
 
 /** Describes the target of a fault. */
-export function meantText({ target, choice }: Pick<FaultEvidence, "target" | "choice">): string {
+export function faultTargetText({ target, choice }: Pick<FaultEvidence, "target" | "choice">): string {
   if (target !== undefined) {
-    return endText(target);
+    return selectorText(target);
   }
-  return choice === undefined ? "" : `on ${choiceText(choice)}`;
+  return choice === undefined ? "" : `on ${linkChoiceText(choice)}`;
 }
 
 /** Names the members that a fault affected, or the members at the ends of the affected links. */
-export function hitText(fault: Summary["faults"][number]): string {
+export function affectedMembersText(fault: Summary["faults"][number]): string {
   const links = linksOf(fault);
   const pods = links?.pods ?? (fault.answers ?? fault.members).map(({ pod }) => pod);
   const hit = [...new Set(pods)].sort();
   const names =
-    hit.length > (links === undefined ? mostNamed : 3) ? plural(hit.length, "member") : hit.join(", ") || "nobody";
+    hit.length > (links === undefined ? maxNamedMembers : 3) ? plural(hit.length, "member") : hit.join(", ") || "nobody";
   return links === undefined ? names : `${plural(links.size, "link")} of ${names}`;
 }
 
@@ -180,26 +180,26 @@ const patternTexts: Readonly<Record<Extract<LinkChoice, string>, string>> = {
 };
 
 /** Describes a selection of links. */
-export function choiceText(choice: LinkChoice): string {
+export function linkChoiceText(choice: LinkChoice): string {
   if (typeof choice === "string") return patternTexts[choice];
-  if ("isolate" in choice) return `links of ${endText(choice.isolate)}`;
+  if ("isolate" in choice) return `links of ${selectorText(choice.isolate)}`;
   return "between" in choice
-    ? `links between ${choice.between.map(endText).join(" and ")}`
-    : `links from ${endText(choice.from)} to ${endText(choice.to)}`;
+    ? `links between ${choice.between.map(selectorText).join(" and ")}`
+    : `links from ${selectorText(choice.from)} to ${selectorText(choice.to)}`;
 }
 
-function endText(end: LinkEnd): string {
+function selectorText(end: LinkEnd): string {
   if (end === "others") return "all others";
-  if (isPlace(end)) return placeText(end);
+  if (isTopologySelector(end)) return formatTopologySelector(end);
   if ("role" in end) return end.count === undefined ? `each ${end.role}` : `${end.count} × ${end.role}`;
   return "share" in end ? `${formatRatio(end.share)} of the members` : ordinalsText(end);
 }
 
 /** Longer lists of members are replaced by their length. */
-const mostNamed = 10;
+const maxNamedMembers = 10;
 
 const ordinalsText = ({ ordinals, place }: Ordinals): string =>
-  place ?? (ordinals.length > mostNamed ? plural(ordinals.length, "member") : `ordinal ${ordinals.join(", ")}`);
+  place ?? (ordinals.length > maxNamedMembers ? plural(ordinals.length, "member") : `ordinal ${ordinals.join(", ")}`);
 
 /** Names the nodes and zones by which a fault selected its members. Empty if it used another selector. */
 export function placesText({ target, choice }: Pick<FaultEvidence, "target" | "choice">): string {
@@ -211,4 +211,4 @@ export function placesText({ target, choice }: Pick<FaultEvidence, "target" | "c
  * The largest network for which reports list every member. For a larger one, they show aggregates and name the
  * outliers.
  */
-export const mostListed = 100;
+export const maxListedMembers = 100;

@@ -3,14 +3,14 @@ import type { Summary, Verdict } from "../../schema/results/summary.ts";
 import { formatMetric, formatMs, formatRate, formatRatio } from "./format.ts";
 
 /** The label of each verdict, with a symbol for readers who cannot distinguish its color. */
-export const headline: Readonly<Record<Verdict, { readonly sign: string; readonly word: string }>> = {
+export const verdictLabels: Readonly<Record<Verdict, { readonly sign: string; readonly word: string }>> = {
   pass: { sign: "✓", word: "Pass" },
   fail: { sign: "✕", word: "Fail" },
   invalid: { sign: "?", word: "Invalid" },
 };
 
 /** Returns one line with the experiment, system, target, start time and run ID. */
-export function originOf({ experiment, system, target, started, run }: Summary): string {
+export function runOriginText({ experiment, system, target, started, run }: Summary): string {
   const when = started === null ? "never started" : `${started.slice(0, 16).replace("T", " ")} UTC`;
   return `${experiment} · ${system} on ${target} · ${when} · run ${run}`;
 }
@@ -23,12 +23,12 @@ export interface KeyFigure {
   readonly format: (value: number) => string;
 }
 
-export const figureText = ({ value, format }: KeyFigure): string => (value === undefined ? "failed" : format(value));
+export const formatKeyFigure = ({ value, format }: KeyFigure): string => (value === undefined ? "failed" : format(value));
 
 /** Returns the five or six most important numbers of a run. Empty if the results are damaged. */
 export function keyFigures(
   { metrics, operations, properties = [] }: Pick<Summary, "metrics" | "operations" | "properties">,
-  mostOperations = 2,
+  maxOperations = 2,
 ): KeyFigure[] {
   const all = Object.entries(operations);
   const { success_ratio, failover } = metrics;
@@ -41,7 +41,7 @@ export function keyFigures(
     { name: "achieved rate", value: all.reduce((sum, [, one]) => sum + one.achieved_rate, 0), format: formatRate },
     success_ratio !== undefined && { name: "success ratio", value: success_ratio, format: formatRatio },
     ...all
-      .slice(0, mostOperations)
+      .slice(0, maxOperations)
       .filter(([, { count }]) => count > 0)
       .map(([name]) => ({ name: `${name} p99`, value: metrics[`${name}.latency.p99`], format: formatMs })),
     // The metric is 0 if no write was disturbed, which is not a measured time.

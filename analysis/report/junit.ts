@@ -1,12 +1,12 @@
 import type { PropertyResult, Summary } from "../../schema/results/summary.ts";
 import { conclusion } from "./conclusion.ts";
-import { formatBounds, sentence } from "./format.ts";
-import { type Html, html, nothing } from "./html/markup.ts";
-import { distinctObjectives, isBroken, measuredValue } from "./requirements.ts";
-import { table } from "./terminal.ts";
+import { formatBounds, upperFirst } from "./format.ts";
+import { type Html, html, emptyHtml } from "./html/markup.ts";
+import { distinctObjectives, isFailingProperty, measuredValue } from "./requirements.ts";
+import { terminalTable } from "./terminal.ts";
 
 /** A JUnit test case. `message` is the one-line summary of a failure. */
-interface Case {
+interface JunitCase {
   readonly name: string;
   readonly outcome: "passed" | "failed" | "skipped";
   readonly message?: string;
@@ -15,7 +15,7 @@ interface Case {
 
 export interface JunitSuite {
   readonly name: string;
-  readonly cases: readonly Case[];
+  readonly cases: readonly JunitCase[];
   readonly seconds: number;
   readonly started: string | null;
   readonly properties: Readonly<Record<string, string>>;
@@ -44,7 +44,7 @@ export function junitSuites(summary: Summary): JunitSuite[] {
     cases,
     seconds: loadSeconds(summary),
     started,
-    properties: { conclusion: sentence(conclusion(summary)), run, verdict, system, target },
+    properties: { conclusion: upperFirst(conclusion(summary)), run, verdict, system, target },
   }));
 }
 
@@ -57,7 +57,7 @@ ${suites.map(renderSuite)}</testsuites>
 }
 
 function renderSuite({ name, cases, seconds, started, properties }: JunitSuite): Html {
-  const when = started === null ? nothing : html` timestamp="${started.slice(0, 19)}"`;
+  const when = started === null ? emptyHtml : html` timestamp="${started.slice(0, 19)}"`;
   return html`<testsuite name="${name}"${countsOf(cases)} time="${seconds}"${when}>
 <properties>
 ${Object.entries(properties).map(([key, value]) => html`<property name="${key}" value="${value}"/>\n`)}</properties>
@@ -65,28 +65,28 @@ ${cases.map((one) => html`<testcase name="${one.name}" classname="${name}" time=
 `;
 }
 
-function countsOf(cases: readonly Case[]): Html {
-  const count = (wanted: Case["outcome"]): number => cases.filter(({ outcome }) => outcome === wanted).length;
+function countsOf(cases: readonly JunitCase[]): Html {
+  const count = (wanted: JunitCase["outcome"]): number => cases.filter(({ outcome }) => outcome === wanted).length;
   return html` tests="${cases.length}" failures="${count("failed")}" errors="0" skipped="${count("skipped")}"`;
 }
 
-const resultOf = ({ outcome, message = "", text }: Case): Html =>
+const resultOf = ({ outcome, message = "", text }: JunitCase): Html =>
   ({
     passed: html`<system-out>${text}</system-out>`,
     failed: html`<failure message="${message}" type="orrery">${text}</failure>`,
     skipped: html`<skipped message="${text}"/>`,
   })[outcome];
 
-function validityCases({ checks, reasons }: Summary): Case[] {
+function validityCases({ checks, reasons }: Summary): JunitCase[] {
   const known = checks.map(({ check }) => check);
   const others = [...new Set(reasons.map(({ check }) => check))].filter((check) => !known.includes(check));
-  const failure = (name: string, check: string, otherwise = ""): Case => {
+  const failure = (name: string, check: string, otherwise = ""): JunitCase => {
     const own = reasons.filter((reason) => reason.check === check);
     const text = own.map((reason) => `${reason.text}\n${reason.fix}`).join("\n\n") || otherwise;
     return { name, outcome: "failed", message: own[0]?.text ?? otherwise, text };
   };
   return [
-    ...checks.map(({ check, title, outcome, text }): Case => {
+    ...checks.map(({ check, title, outcome, text }): JunitCase => {
       const name = `${check}: ${title}`;
       return outcome === "failed"
         ? failure(name, check, text)
@@ -96,13 +96,13 @@ function validityCases({ checks, reasons }: Summary): Case[] {
   ];
 }
 
-const doesNotCount = "The run is invalid, so this result does not count.";
+const invalidRunText = "The run is invalid, so this result does not count.";
 
-const objectiveCases = (summary: Summary): Case[] =>
+const objectiveCases = (summary: Summary): JunitCase[] =>
   distinctObjectives(summary).map((objective) => {
     const { metric, met, reason = "not met" } = objective;
     const name = `${metric} ${formatBounds(objective)}`;
-    if (!summary.valid) return { name, outcome: "skipped", text: doesNotCount };
+    if (!summary.valid) return { name, outcome: "skipped", text: invalidRunText };
     const value = measuredValue(objective);
     const measured = value === undefined ? `not measured: ${reason}` : `measured ${value}`;
     return met
@@ -111,14 +111,14 @@ const objectiveCases = (summary: Summary): Case[] =>
   });
 
 /** Converts a property into a test case. A violation that an objective allows passes, like the run. */
-function propertyCase(property: PropertyResult, summary: Summary): Case {
+function propertyCase(property: PropertyResult, summary: Summary): JunitCase {
   const { state, text } = property;
   const name = `${property.name}: ${property.title}`;
   if (state === "not-checked") return { name, outcome: "skipped", text: `not checked: ${text}` };
-  if (state === "unknown" || isBroken(property)) {
+  if (state === "unknown" || isFailingProperty(property)) {
     return { name, outcome: "failed", message: `${state}: ${text}`, text: `${text}${proofText(property, summary)}` };
   }
-  if (!summary.valid) return { name, outcome: "skipped", text: doesNotCount };
+  if (!summary.valid) return { name, outcome: "skipped", text: invalidRunText };
   return { name, outcome: "passed", text: `${state === "held" ? "held" : "violated within the objectives"}: ${text}` };
 }
 
@@ -126,5 +126,5 @@ function proofText({ name }: PropertyResult, { checkers = [] }: Summary): string
   const { proof } =
     checkers.flatMap(({ violations }) => violations).find(({ property, allowed }) => property === name && !allowed) ??
     {};
-  return proof === undefined ? "" : `\n\n${proof.caption}\n${table(proof.heads, proof.rows, (_, text) => text)}`;
+  return proof === undefined ? "" : `\n\n${proof.caption}\n${terminalTable(proof.heads, proof.rows, (_, text) => text)}`;
 }

@@ -1,9 +1,9 @@
 import type { Summary, TextTable } from "../../schema/results/summary.ts";
 import { failureAdvice, orderedReasons } from "./advice.ts";
 import { conclusion } from "./conclusion.ts";
-import { faultStories } from "./fault-narrative.ts";
-import { plural, sentence } from "./format.ts";
-import { figureText, headline, keyFigures, originOf } from "./headline.ts";
+import { describeFaults } from "./fault-narrative.ts";
+import { plural, upperFirst } from "./format.ts";
+import { formatKeyFigure, verdictLabels, keyFigures, runOriginText } from "./headline.ts";
 import { firstViolation } from "./requirements.ts";
 import {
   checkerText,
@@ -14,7 +14,7 @@ import {
   type SummaryTable,
 } from "./tables.ts";
 
-const signs: Readonly<Record<Summary["verdict"], string>> = { pass: "✅", fail: "❌", invalid: "⚠️" };
+const verdictEmojis: Readonly<Record<Summary["verdict"], string>> = { pass: "✅", fail: "❌", invalid: "⚠️" };
 
 /**
  * Renders a summary as GitHub-flavored Markdown for a pull request: the conclusion, the requirements, the first
@@ -23,33 +23,33 @@ const signs: Readonly<Record<Summary["verdict"], string>> = { pass: "✅", fail:
  */
 export function renderMarkdown(summary: Summary): string {
   const sections = [
-    `## ${signs[summary.verdict]} ${headline[summary.verdict].word}: ${inline(summary.experiment)}`,
-    inline(sentence(conclusion(summary))),
+    `## ${verdictEmojis[summary.verdict]} ${verdictLabels[summary.verdict].word}: ${escapeMarkdown(summary.experiment)}`,
+    escapeMarkdown(upperFirst(conclusion(summary))),
     summaryTable(requirementsTable(summary)),
     proofTable(firstViolation(summary)?.violation.proof),
-    list(orderedReasons(summary)),
+    reasonList(orderedReasons(summary)),
     withCode(failureAdvice(summary)),
     keyFigures(summary)
-      .map((one) => `**${inline(figureText(one))}** ${inline(one.name)}`)
+      .map((one) => `**${escapeMarkdown(formatKeyFigure(one))}** ${escapeMarkdown(one.name)}`)
       .join(" · "),
     summaryTable(operationsTable(summary)),
-    faultStories(summary)
-      .map((story) => `- ${inline(story)}`)
+    describeFaults(summary)
+      .map((story) => `- ${escapeMarkdown(story)}`)
       .join("\n"),
     summaryTable(faultsTable(summary)),
     ...(summary.checkers ?? []).flatMap((checker) => [
-      inline(checkerText(checker, summary)),
+      escapeMarkdown(checkerText(checker, summary)),
       ...otherProofs(checker, summary).map(proofTable),
       ...checker.tables.map(summaryTable),
     ]),
-    checks(summary),
-    `<sub>${inline(originOf(summary))}</sub>`,
+    checksSection(summary),
+    `<sub>${escapeMarkdown(runOriginText(summary))}</sub>`,
   ];
   return `${sections.filter((section) => section !== "").join("\n\n")}\n`;
 }
 
 /** Escapes Markdown and HTML syntax in a text, and replaces control characters. */
-export function inline(text: string): string {
+export function escapeMarkdown(text: string): string {
   return (
     text
       // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what is removed
@@ -61,7 +61,7 @@ export function inline(text: string): string {
   );
 }
 
-export function code(text: string): string {
+export function markdownCode(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what is removed
   return `\`${text.replace(/[\u0000-\u001f\u007f-\u009f`|]+/g, " ")}\``;
 }
@@ -70,14 +70,14 @@ export function code(text: string): string {
 const withCode = (text: string): string =>
   text
     .split("`")
-    .map((part, position) => (position % 2 === 0 ? inline(part) : code(part)))
+    .map((part, position) => (position % 2 === 0 ? escapeMarkdown(part) : markdownCode(part)))
     .join("");
 
-const list = (reasons: Summary["reasons"]): string =>
-  reasons.map(({ check, text, fix }) => `- ${code(check)} ${inline(text)} *${inline(fix)}*`).join("\n");
+const reasonList = (reasons: Summary["reasons"]): string =>
+  reasons.map(({ check, text, fix }) => `- ${markdownCode(check)} ${escapeMarkdown(text)} *${escapeMarkdown(fix)}*`).join("\n");
 
 /** Renders a Markdown table. A header that ends with `:` marks a numeric column. Cells must already be escaped. */
-export function table(heads: readonly string[], rows: readonly (readonly string[])[]): string {
+export function markdownTable(heads: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
   return [
     line(heads.map((head) => head.replace(/:$/, ""))),
@@ -86,32 +86,32 @@ export function table(heads: readonly string[], rows: readonly (readonly string[
   ].join("\n");
 }
 
-const results = { good: "✅", bad: "❌", doubt: "⚠️", open: "–" } as const;
+const statusEmojis = { good: "✅", bad: "❌", doubt: "⚠️", open: "–" } as const;
 
 const summaryTable = ({ heads, rows }: SummaryTable): string =>
   rows.length === 0
     ? ""
-    : table(
-        heads.map(inline),
+    : markdownTable(
+        heads.map(escapeMarkdown),
         rows.map((row) =>
-          row.map((cell) => (typeof cell === "string" ? inline(cell) : `${results[cell.state]} ${cell.text}`)),
+          row.map((cell) => (typeof cell === "string" ? escapeMarkdown(cell) : `${statusEmojis[cell.state]} ${cell.text}`)),
         ),
       );
 
 const proofTable = (proof: TextTable | undefined): string =>
-  proof === undefined || proof.rows.length === 0 ? "" : `**${inline(proof.caption)}**\n\n${summaryTable(proof)}`;
+  proof === undefined || proof.rows.length === 0 ? "" : `**${escapeMarkdown(proof.caption)}**\n\n${summaryTable(proof)}`;
 
-function checks({ checks: made, warnings }: Summary): string {
-  const asked = made.filter(({ outcome }) => outcome !== "skipped");
-  const passed = asked.filter(({ outcome }) => outcome === "passed").length;
-  const head = `${passed} of ${plural(asked.length, "applicable validity check")} passed`;
+function checksSection({ checks: made, warnings }: Summary): string {
+  const applicable = made.filter(({ outcome }) => outcome !== "skipped");
+  const passed = applicable.filter(({ outcome }) => outcome === "passed").length;
+  const head = `${passed} of ${plural(applicable.length, "applicable validity check")} passed`;
   return [
     `<details><summary>${head}${warnings.length === 0 ? "" : `, ${plural(warnings.length, "warning")}`}</summary>`,
-    table(
+    markdownTable(
       ["check", "outcome", "measured"],
-      made.map(({ check, outcome, text }) => [code(check), outcome, inline(text)]),
+      made.map(({ check, outcome, text }) => [markdownCode(check), outcome, escapeMarkdown(text)]),
     ),
-    list(warnings),
+    reasonList(warnings),
     "</details>",
   ]
     .filter((part) => part !== "")

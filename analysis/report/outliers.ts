@@ -1,22 +1,22 @@
 import type { MemberRow } from "../metrics/members.ts";
 import { median } from "../metrics/numbers.ts";
 import { formatCount, formatMs, plural } from "./format.ts";
-import { type Html, html, nothing } from "./html/markup.ts";
+import { type Html, html, emptyHtml } from "./html/markup.ts";
 
-const mostNamed = 5;
+const maxNamedOutliers = 5;
 /** A member counts as slow if its median latency exceeds this multiple of the typical member's. */
 const slowFactor = 3;
 
 /** Summarizes the members of a network that is too large to list, and names those that differ from the rest. */
-export function outliers(all: readonly MemberRow[]): Html {
+export function renderOutliers(all: readonly MemberRow[]): Html {
   const members = all.filter(({ ordinal }) => ordinal >= 0);
   const latencies = members.flatMap(({ p50Ms }) => p50Ms ?? []);
-  if (latencies.length === 0) return nothing;
+  if (latencies.length === 0) return emptyHtml;
   const usualMs = median(latencies);
   const usualCount = median(members.map(({ count }) => count));
   const line = (title: string, some: readonly MemberRow[], figure: (member: MemberRow) => string): Html => {
-    const named = some.slice(0, mostNamed).map((member) => `${member.pod} (${figure(member)})`);
-    const more = some.length > mostNamed ? ` and ${formatCount(some.length - mostNamed)} more` : "";
+    const named = some.slice(0, maxNamedOutliers).map((member) => `${member.pod} (${figure(member)})`);
+    const more = some.length > maxNamedOutliers ? ` and ${formatCount(some.length - maxNamedOutliers)} more` : "";
     return html`<dt>${title}</dt><dd>${named.join(", ") || "none"}${more}</dd>\n`;
   };
   const failing = members.filter(({ failed }) => failed > 0).sort((a, b) => b.failed - a.failed);

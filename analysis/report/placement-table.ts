@@ -1,7 +1,7 @@
-import { nameSome } from "../../schema/errors.ts";
+import { formatNameList } from "../../schema/errors.ts";
 import { firstPods, type PlacedRecord } from "../metrics/placement.ts";
 import { formatCount } from "./format.ts";
-import { type Html, nothing, table } from "./html/markup.ts";
+import { type Html, emptyHtml, htmlTable } from "./html/markup.ts";
 
 /**
  * Renders a table of the members on each node and in each zone at the start of the run. Empty if all were on the same
@@ -9,8 +9,8 @@ import { type Html, nothing, table } from "./html/markup.ts";
  */
 export function placementTable(placed: readonly PlacedRecord[]): Html {
   const places = [...Map.groupBy(firstPods(placed), ({ node, zone }) => `${zone} ${node}`)];
-  if (places.length < 2) return nothing;
-  return table(
+  if (places.length < 2) return emptyHtml;
+  return htmlTable(
     "Where the members ran when the load began",
     ["zone", "node", "members:", "pods"],
     places
@@ -19,7 +19,7 @@ export function placementTable(placed: readonly PlacedRecord[]): Html {
         pods[0]?.zone ?? "none",
         pods[0]?.node ?? "none",
         formatCount(pods.length),
-        nameSome(pods.toSorted((one, other) => (one.ordinal ?? 0) - (other.ordinal ?? 0)).map(({ pod }) => pod)),
+        formatNameList(pods.toSorted((one, other) => (one.ordinal ?? 0) - (other.ordinal ?? 0)).map(({ pod }) => pod)),
       ]),
   );
 }

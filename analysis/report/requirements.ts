@@ -1,11 +1,11 @@
 import type { CheckerResult, ObjectiveResult, PropertyResult, Summary } from "../../schema/results/summary.ts";
 import { formatBounds, formatMetric } from "./format.ts";
-import type { Result } from "./html/markup.ts";
+import type { StatusBadge } from "./html/markup.ts";
 
 /** A property or an objective, as one row under the conclusion. */
 export interface Requirement {
   readonly name: string;
-  readonly result: Result;
+  readonly result: StatusBadge;
   /** The evidence, the measured value, or the reason why there is none. */
   readonly evidence: string;
 }
@@ -21,17 +21,17 @@ export function requirementsOf(summary: Summary): Requirement[] {
 
 /** Returns the objectives that do not repeat a violated property. */
 export const distinctObjectives = ({ properties = [], objectives }: Summary): ObjectiveResult[] =>
-  objectives.filter((objective) => !properties.some((property) => repeats(objective, property)));
+  objectives.filter((objective) => !properties.some((property) => duplicatesProperty(objective, property)));
 
 /** Returns true if an implied objective duplicates the violation that a property already reports. */
-export const repeats = ({ implied, reason }: ObjectiveResult, property: PropertyResult): boolean =>
-  implied === true && isBroken(property) && reason?.startsWith(property.text) === true;
+export const duplicatesProperty = ({ implied, reason }: ObjectiveResult, property: PropertyResult): boolean =>
+  implied === true && isFailingProperty(property) && reason?.startsWith(property.text) === true;
 
 /** Returns true if the property was violated and no objective allows the violation. */
-export const isBroken = ({ state, allowed }: PropertyResult): boolean => state === "violated" && !allowed;
+export const isFailingProperty = ({ state, allowed }: PropertyResult): boolean => state === "violated" && !allowed;
 
 function propertyRow({ title, state, text, allowed }: PropertyResult, isValid: boolean): Requirement {
-  const results: Record<PropertyResult["state"], Result> = {
+  const results: Record<PropertyResult["state"], StatusBadge> = {
     held: { state: isValid ? "good" : "open", text: "held" },
     violated: allowed ? { state: "doubt", text: "violated" } : { state: "bad", text: "violated" },
     unknown: { state: "doubt", text: "unknown" },
@@ -87,10 +87,10 @@ export function firstViolation({
  * Returns the names of the failed validity checks, or of the unmet objectives and violated properties. They are shown
  * in run lists.
  */
-export function namesAgainst(summary: Pick<Summary, "valid" | "reasons" | "objectives" | "properties">): string[] {
+export function failureNamesOf(summary: Pick<Summary, "valid" | "reasons" | "objectives" | "properties">): string[] {
   const { valid, reasons, objectives, properties = [] } = summary;
   if (!valid) return [...new Set(reasons.map(({ check }) => check))];
   const unmet = objectives.filter(({ met }) => !met);
-  const violated = properties.filter((one) => isBroken(one) && !unmet.some((objective) => repeats(objective, one)));
+  const violated = properties.filter((one) => isFailingProperty(one) && !unmet.some((objective) => duplicatesProperty(objective, one)));
   return [...new Set([...violated.map(({ name }) => name), ...unmet.map(({ metric }) => metric)])];
 }

@@ -1,21 +1,21 @@
-import { isOnLinks } from "../../schema/links/link-set.ts";
+import { hasAffectedLinks } from "../../schema/links/link-set.ts";
 import type { CheckerResult, Summary, TextTable } from "../../schema/results/summary.ts";
 import { endOfFault } from "../../schema/run/spec.ts";
-import { faultText, hasNewLeader, heightText, proofOf } from "./fault-text.ts";
+import { faultText, hasNewLeader, heightText, faultVerificationOf } from "./fault-text.ts";
 import {
-  disturbedText,
+  disturbedWritesText,
   failoverText,
   formatCount,
   formatMs,
   formatRate,
   formatRatio,
   gapText,
-  hitText,
+  affectedMembersText,
   latencyText,
   recoveryText,
-  sentence,
+  upperFirst,
 } from "./format.ts";
-import type { Result } from "./html/markup.ts";
+import type { StatusBadge } from "./html/markup.ts";
 import { firstViolation, requirementsOf } from "./requirements.ts";
 
 /** A table that is shared by the HTML, terminal and Markdown reports. */
@@ -23,7 +23,7 @@ export interface SummaryTable {
   readonly caption: string;
   /** The column headers. A trailing colon marks a numeric column and is not displayed. */
   readonly heads: readonly string[];
-  readonly rows: readonly (readonly (string | Result)[])[];
+  readonly rows: readonly (readonly (string | StatusBadge)[])[];
 }
 
 export const requirementsTable = (summary: Summary): SummaryTable => ({
@@ -64,19 +64,19 @@ export function faultsTable({ faults }: Summary): SummaryTable {
       "writes",
     ],
     rows: faults.map((fault, position) => {
-      const { isProved, text } = proofOf(fault);
+      const { isProved, text } = faultVerificationOf(fault);
       const since = (atMs: number | null): string =>
         atMs === null || fault.actedAtMs === null ? "–" : `+${formatMs(atMs - fault.actedAtMs)}`;
       const { state, ms } = fault.meanwhile?.recovery ?? { state: "unknown", ms: null };
       return [
-        `${position + 1}: ${faultText(fault)} ${isOnLinks(fault) ? "on " : ""}${hitText(fault)}${heightText(fault)}`,
+        `${position + 1}: ${faultText(fault)} ${hasAffectedLinks(fault) ? "on " : ""}${affectedMembersText(fault)}${heightText(fault)}`,
         { state: isProved ? "good" : "bad", text },
         failoverText(fault),
         gapText(fault),
         ...ifLeaderChanged(hasNewLeader(fault) ? since(fault.leaderAfterAtMs) : "–"),
         since(endOfFault(fault)),
         recoveryText(state, ms),
-        disturbedText(fault),
+        disturbedWritesText(fault),
       ];
     }),
   };
@@ -90,4 +90,4 @@ export function otherProofs({ violations }: CheckerResult, summary: Summary): Te
 
 /** Returns the text of a checker as a sentence, or an empty string if the row of a property has the same text. */
 export const checkerText = ({ text }: CheckerResult, { properties = [] }: Summary): string =>
-  text === undefined || properties.some((property) => property.text === text) ? "" : `${sentence(text)}.`;
+  text === undefined || properties.some((property) => property.text === text) ? "" : `${upperFirst(text)}.`;

@@ -3,14 +3,14 @@ import type { Reason, Summary, TextTable, Verdict } from "../../schema/results/s
 import { failureAdvice, orderedReasons } from "./advice.ts";
 import { conclusion } from "./conclusion.ts";
 import { failureRows } from "./failures.ts";
-import { faultStories } from "./fault-narrative.ts";
+import { describeFaults } from "./fault-narrative.ts";
 import { plural } from "./format.ts";
-import { signs } from "./html/markup.ts";
+import { statusSymbols } from "./html/markup.ts";
 import { firstViolation, type Requirement, requirementsOf } from "./requirements.ts";
 import { checkerText, faultsTable, operationsTable, otherProofs, type SummaryTable } from "./tables.ts";
 
 /** The options for terminal output. */
-export interface RenderOptions {
+export interface TerminalRenderOptions {
   /** Enables ANSI colors. Disable it for CI logs and files. */
   readonly color: boolean;
   /** The column at which sentences wrap. Tables keep their natural width. */
@@ -24,9 +24,9 @@ type Paint = (style: Style, text: string) => string;
 type Wrap = (text: string, indent: number) => string;
 
 /** The maximum number of proof rows, and of failure messages per operation. The HTML report shows more. */
-const mostExamples = 3;
+const maxExamples = 3;
 /** The maximum number of rows in the proof that follows the verdict. */
-const mostEvidenceRows = 8;
+const maxEvidenceRows = 8;
 
 const faultLegend =
   "Failover and times with + count from the start of the fault, recovery from its end. Late writes were much slower than before the fault.";
@@ -37,19 +37,19 @@ const verdictStyle: Readonly<Record<Verdict, Style>> = { pass: "green", fail: "r
  * Renders a summary for a terminal, with a final newline. The details come first, so that the conclusion, the requirements and the
  * first evidence are on the screen when the command ends.
  */
-export function renderSummary(summary: Summary, options: RenderOptions): string {
+export function renderSummary(summary: Summary, options: TerminalRenderOptions): string {
   // The caller decides whether to use color, so that the environment cannot change the output of golden tests.
   const paint: Paint = (style, text) => (options.color ? styleText(style, text, { validateStream: false }) : text);
-  const wrap = (text: string, indent: number): string => wrapText(clean(text), options.width, indent);
+  const wrap = (text: string, indent: number): string => wrapText(sanitizeForTerminal(text), options.width, indent);
   const [mainReason, ...otherReasons] = orderedReasons(summary);
   const details = [
     heading(summary, paint),
-    operations(summary, paint, options.width),
-    failures(summary, paint, wrap),
-    faults(summary, paint, wrap),
+    operationsSection(summary, paint, options.width),
+    failuresSection(summary, paint, wrap),
+    faultsSection(summary, paint, wrap),
     ...(summary.checkers ?? []).flatMap((checker) => [
       wrap(checkerText(checker, summary), 0),
-      ...otherProofs(checker, summary).map((proof) => proofTable(proof, mostExamples, paint)),
+      ...otherProofs(checker, summary).map((proof) => proofTable(proof, maxExamples, paint)),
       ...checker.tables.map((one) => summaryTable(one, paint)),
     ]),
     reasonList("Warnings", summary.warnings, paint, wrap),
@@ -59,7 +59,7 @@ export function renderSummary(summary: Summary, options: RenderOptions): string 
   const verdict = [
     verdictSentence(summary, options.width, paint),
     requirementRows(requirementsOf(summary), options.width, paint),
-    proof === undefined ? "" : proofTable(proof, mostEvidenceRows, paint),
+    proof === undefined ? "" : proofTable(proof, maxEvidenceRows, paint),
     reasonList("Why the run is invalid", mainReason === undefined ? [] : [mainReason], paint, wrap),
     lines(wrap(failureAdvice(summary), 0), options.report === undefined ? "" : `Report: ${options.report}`),
   ];
@@ -72,40 +72,40 @@ const resultStyles = { good: "green", bad: "red", doubt: "yellow", open: "dim" }
 
 function summaryTable({ heads, rows }: SummaryTable, paint: Paint): string {
   const cells = rows.map((row) =>
-    row.map((cell) => (typeof cell === "string" ? clean(cell) : paint(resultStyles[cell.state], cell.text))),
+    row.map((cell) => (typeof cell === "string" ? sanitizeForTerminal(cell) : paint(resultStyles[cell.state], cell.text))),
   );
-  return rows.length === 0 ? "" : table(heads, cells, paint);
+  return rows.length === 0 ? "" : terminalTable(heads, cells, paint);
 }
 
-function proofTable(proof: TextTable, mostRows: number, paint: Paint): string {
+function proofTable(proof: TextTable, maxRows: number, paint: Paint): string {
   if (proof.rows.length === 0) return "";
-  const omitted = proof.rows.length - mostRows;
+  const omitted = proof.rows.length - maxRows;
   return lines(
-    paint("bold", clean(proof.caption)),
-    summaryTable({ ...proof, rows: proof.rows.slice(0, mostRows) }, paint),
+    paint("bold", sanitizeForTerminal(proof.caption)),
+    summaryTable({ ...proof, rows: proof.rows.slice(0, maxRows) }, paint),
     omitted > 0 ? paint("dim", `The report has ${plural(omitted, "more row")}.`) : "",
   );
 }
 
 function verdictSentence(summary: Summary, width: number, paint: Paint): string {
   const word = summary.verdict.toUpperCase();
-  const text = wrapText(`${word}: ${clean(conclusion(summary))}`, width, 0);
+  const text = wrapText(`${word}: ${sanitizeForTerminal(conclusion(summary))}`, width, 0);
   return paint("bold", paint(verdictStyle[summary.verdict], word) + text.slice(word.length));
 }
 
 /** Lays out the result, the name and the evidence in columns. The last two wrap, and the name gets at most half of their space. */
 function requirementRows(requirements: readonly Requirement[], width: number, paint: Paint): string {
-  const labelOf = ({ result }: Requirement): string => `${signs[result.state]} ${result.text}`;
+  const labelOf = ({ result }: Requirement): string => `${statusSymbols[result.state]} ${result.text}`;
   const labelWidth = Math.max(...requirements.map((one) => labelOf(one).length));
-  const textWidth = width - labelWidth - 2 * gap.length;
+  const textWidth = width - labelWidth - 2 * columnGap.length;
   const nameWidth = Math.min(Math.max(...requirements.map(({ name }) => name.length)), Math.floor(textWidth / 2));
   const rows = requirements.flatMap((one) => {
     const label = paint(resultStyles[one.result.state], labelOf(one).padEnd(labelWidth));
-    const name = wrapText(clean(one.name), nameWidth, 0).split("\n");
-    const evidence = wrapText(clean(one.evidence), textWidth - nameWidth, 0).split("\n");
+    const name = wrapText(sanitizeForTerminal(one.name), nameWidth, 0).split("\n");
+    const evidence = wrapText(sanitizeForTerminal(one.evidence), textWidth - nameWidth, 0).split("\n");
     return Array.from({ length: Math.max(name.length, evidence.length) }, (_, line) =>
       [line === 0 ? label : " ".repeat(labelWidth), (name[line] ?? "").padEnd(nameWidth), evidence[line] ?? ""]
-        .join(gap)
+        .join(columnGap)
         .trimEnd(),
     );
   });
@@ -113,13 +113,13 @@ function requirementRows(requirements: readonly Requirement[], width: number, pa
 }
 
 /** Removes escape sequences and control characters from untrusted text. */
-export function clean(text: string): string {
+export function sanitizeForTerminal(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what is removed
   return stripVTControlCharacters(text).replace(/[\u0000-\u001f\u007f-\u009f]/g, " ");
 }
 
 function heading({ verdict, experiment, run, target }: Summary, paint: Paint): string {
-  const name = paint("dim", `${clean(experiment)} ${clean(run)} on ${clean(target)}`);
+  const name = paint("dim", `${sanitizeForTerminal(experiment)} ${sanitizeForTerminal(run)} on ${sanitizeForTerminal(target)}`);
   return `${paint("bold", paint(verdictStyle[verdict], verdict.toUpperCase()))}  ${name}`;
 }
 
@@ -134,34 +134,34 @@ function reasonList(title: string, reasons: readonly Reason[], paint: Paint, wra
   return [paint("bold", title), ...lines].join("\n");
 }
 
-function faults(summary: Summary, paint: Paint, wrap: Wrap): string {
+function faultsSection(summary: Summary, paint: Paint, wrap: Wrap): string {
   if (summary.faults.length === 0) return "";
   return lines(
-    ...faultStories(summary).map((story) => wrap(story, 2)),
+    ...describeFaults(summary).map((story) => wrap(story, 2)),
     summaryTable(faultsTable(summary), paint),
     paint("dim", wrap(faultLegend, 0)),
   );
 }
 
 /** Renders the operations table. The p99.9 column is omitted if the table would be wider than the terminal. */
-function operations(summary: Summary, paint: Paint, width: number): string {
-  const whole = operationsTable(summary);
-  const text = summaryTable(whole, paint);
+function operationsSection(summary: Summary, paint: Paint, width: number): string {
+  const fullTable = operationsTable(summary);
+  const text = summaryTable(fullTable, paint);
   if (text.split("\n").every((line) => visibleLength(line) <= width)) return text;
-  const spare = whole.heads.indexOf("p99.9:");
-  const rows = whole.rows.map((row) => row.toSpliced(spare, 1));
-  return summaryTable({ ...whole, heads: whole.heads.toSpliced(spare, 1), rows }, paint);
+  const spare = fullTable.heads.indexOf("p99.9:");
+  const rows = fullTable.rows.map((row) => row.toSpliced(spare, 1));
+  return summaryTable({ ...fullTable, heads: fullTable.heads.toSpliced(spare, 1), rows }, paint);
 }
 
-function failures(summary: Summary, paint: Paint, wrap: Wrap): string {
-  const rows = failureRows(summary, mostExamples).flatMap(({ operation, count, reason, example }) => [
+function failuresSection(summary: Summary, paint: Paint, wrap: Wrap): string {
+  const rows = failureRows(summary, maxExamples).flatMap(({ operation, count, reason, example }) => [
     wrap(`- ${operation}, ${count} × ${reason}`, 4),
     example === undefined ? "" : paint("dim", wrap(`    example answer: ${example}`, 4)),
   ]);
   return rows.length === 0 ? "" : lines(paint("bold", "Most common failures"), ...rows);
 }
 
-const gap = "  ";
+const columnGap = "  ";
 
 const visibleLength = (text: string): number => stripVTControlCharacters(text).length;
 
@@ -169,8 +169,8 @@ const visibleLength = (text: string): number => stripVTControlCharacters(text).l
  * Renders a table with two spaces between columns. A trailing colon in a header marks a right-aligned numeric column
  * and is not displayed.
  */
-export function table(heads: readonly string[], rows: readonly (readonly string[])[], paint: Paint): string {
-  const titles = heads.map((head) => clean(head).replace(/:$/, ""));
+export function terminalTable(heads: readonly string[], rows: readonly (readonly string[])[], paint: Paint): string {
+  const titles = heads.map((head) => sanitizeForTerminal(head).replace(/:$/, ""));
   const widths = titles.map((_, column) =>
     Math.max(...[titles, ...rows].map((row) => visibleLength(row[column] ?? ""))),
   );
@@ -180,19 +180,19 @@ export function table(heads: readonly string[], rows: readonly (readonly string[
         const space = " ".repeat((widths[column] ?? 0) - visibleLength(cell));
         return heads[column]?.endsWith(":") ? space + cell : cell + space;
       })
-      .join(gap)
+      .join(columnGap)
       .trimEnd();
   return [paint("dim", line(titles)), ...rows.map(line)].join("\n");
 }
 
 /** Matches a space, except between a number and its unit. */
-const breakable = / (?!(?:µs|ms|s|min|%)(?:\W|$))/;
+const breakableSpace = / (?!(?:µs|ms|s|min|%)(?:\W|$))/;
 
 /** Wraps a text at spaces, and indents all lines after the first. */
 export function wrapText(text: string, width: number, indent: number): string {
   const lines: string[] = [];
   let line = text.slice(0, text.length - text.trimStart().length);
-  for (const word of text.trimStart().split(breakable)) {
+  for (const word of text.trimStart().split(breakableSpace)) {
     const candidate = line.trim() === "" ? line + word : `${line} ${word}`;
     if (candidate.length > width && line.trim() !== "") {
       lines.push(line);

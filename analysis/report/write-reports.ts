@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
-import { refusal } from "../../schema/errors.ts";
-import { makeBaseline, overlayOfBaseline } from "../compare/baseline.ts";
+import { fileInputError } from "../../schema/errors.ts";
+import { createBaseline, overlayOfBaseline } from "../compare/baseline.ts";
 import { readRunRecord } from "../compare/runs.ts";
 import { readTraces } from "../results/optional-files.ts";
 import { readSummary } from "../stored-summary.ts";
@@ -37,7 +37,7 @@ export async function writeReports(
   analysis: Analysis,
   overlay: NamedOverlay | null = null,
 ): Promise<Record<ReportFormat, string>> {
-  const isLost = analysis.whole === null && analysis.summary !== analysis.anew;
+  const isLost = analysis.completeRun === null && analysis.summary !== analysis.recomputed;
   const texts: Record<ReportFormat, string> = {
     html: renderReport(analysis, {
       overlay,
@@ -46,7 +46,7 @@ export async function writeReports(
     }),
     markdown: renderMarkdown(analysis.summary),
     junit: renderJunit(analysis.summary),
-    analysis: renderAnalysis(`${analysis.summary.experiment}/${analysis.summary.run}`, analysis.whole),
+    analysis: renderAnalysis(`${analysis.summary.experiment}/${analysis.summary.run}`, analysis.completeRun),
   };
   const files = Object.entries(texts).map(async ([format, text]) => {
     const file = join(runFolder, reportFiles[format as ReportFormat]);
@@ -64,8 +64,8 @@ export async function writeReports(
 export async function overlayOfRuns(name: string, runFolders: readonly string[]): Promise<NamedOverlay> {
   const runs = await Promise.all(runFolders.map(readRunRecord));
   const damaged = runFolders.find((_, index) => runs[index]?.workers.length === 0);
-  if (damaged !== undefined) throw refusal(damaged, "its results are damaged.", "Choose a run with intact results.");
-  return { name, ...overlayOfBaseline(makeBaseline("overlay", runs, new Date(0))) };
+  if (damaged !== undefined) throw fileInputError(damaged, "its results are damaged.", "Choose a run with intact results.");
+  return { name, ...overlayOfBaseline(createBaseline("overlay", runs, new Date(0))) };
 }
 
 /**

@@ -3,23 +3,23 @@ import { parquetMetadata } from "hyparquet";
 import { readColumn } from "./parquet-pages.ts";
 
 /** The expected name, type and nullability of a Parquet column. */
-interface Column {
+interface ColumnSpec {
   readonly name: string;
   readonly type: string;
   readonly nullable: boolean;
 }
 
 /** An integer column in the narrowest type that fits, because a run may have tens of millions of rows. */
-export type Integers = Int8Array | Int16Array | Int32Array;
+export type IntegerColumn = Int8Array | Int16Array | Int32Array;
 
 /** The columns of a Parquet file, by name. */
-interface Table<Of extends Column> {
+interface Table<Of extends ColumnSpec> {
   readonly rows: number;
   /**
    * The values of each column, with NaN for null. String columns hold indexes into `texts`, with -1 for null. A column
    * that the file lacks is absent.
    */
-  readonly data: { readonly [One in Of as One["name"]]: One["type"] extends "INT64" ? Float64Array : Integers };
+  readonly data: { readonly [One in Of as One["name"]]: One["type"] extends "INT64" ? Float64Array : IntegerColumn };
   /** The distinct values of each string column. */
   readonly texts: { readonly [One in Of as One["type"] extends "STRING" ? One["name"] : never]: readonly string[] };
 }
@@ -31,7 +31,7 @@ interface Table<Of extends Column> {
  * @param added The columns that older files may lack.
  * @throws Error describing the problem, which the caller reports as a reason why the run is invalid.
  */
-export async function readTable<const Of extends Column>(
+export async function readTable<const Of extends ColumnSpec>(
   file: string,
   all: readonly Of[],
   worker: number,
@@ -52,7 +52,7 @@ export async function readTable<const Of extends Column>(
     if (type !== column.type) throw new Error(`column ${column.name} is ${type ?? "a group"}, not ${column.type}`);
     return true;
   });
-  const data: Record<string, Float64Array | Integers> = {};
+  const data: Record<string, Float64Array | IntegerColumn> = {};
   const texts: Record<string, readonly string[]> = {};
   for (const { name, type, nullable } of present) {
     const values = type === "INT64" ? new Float64Array(rows) : new Int32Array(rows);
@@ -61,18 +61,18 @@ export async function readTable<const Of extends Column>(
     if (filled !== rows) throw new Error(`column ${name} holds ${filled} values, the file declares ${rows} rows`);
     if (firstNull !== undefined && !nullable) throw new Error(`row ${firstNull} has no ${name}`);
     texts[name] = column.texts;
-    data[name] = values instanceof Int32Array ? narrowed(values) : values;
+    data[name] = values instanceof Int32Array ? toNarrowestArray(values) : values;
   }
-  const stranger = data.worker?.find((value) => value !== worker);
-  if (stranger !== undefined) throw new Error(`it holds rows of worker ${stranger}`);
+  const otherWorker = data.worker?.find((value) => value !== worker);
+  if (otherWorker !== undefined) throw new Error(`it holds rows of worker ${otherWorker}`);
   return { rows, data, texts } as unknown as Table<Of>;
 }
 
-function narrowed(values: Int32Array): Integers {
-  let farthest = 0;
+function toNarrowestArray(values: Int32Array): IntegerColumn {
+  let maxMagnitude = 0;
   for (let row = 0; row < values.length; row += 1) {
     const value = values[row] ?? 0;
-    farthest = Math.max(farthest, value, ~value);
+    maxMagnitude = Math.max(maxMagnitude, value, ~value);
   }
-  return farthest < 2 ** 7 ? new Int8Array(values) : farthest < 2 ** 15 ? new Int16Array(values) : values;
+  return maxMagnitude < 2 ** 7 ? new Int8Array(values) : maxMagnitude < 2 ** 15 ? new Int16Array(values) : values;
 }

@@ -1,5 +1,5 @@
 import { eventColumns } from "../../schema/results/run-files.ts";
-import { type Integers, readTable } from "./columns.ts";
+import { type IntegerColumn, readTable } from "./columns.ts";
 
 /**
  * The event log of one worker in columnar form, with one row per operation. Times are in epoch microseconds on the
@@ -8,20 +8,20 @@ import { type Integers, readTable } from "./columns.ts";
 export interface EventTable {
   readonly rows: number;
   /** An index into `operations`. */
-  readonly operation: Integers;
+  readonly operation: IntegerColumn;
   readonly operations: readonly string[];
   /** 1 if the operation was scheduled in the measure phase, and 0 for the warm-up. */
   readonly measured: Int8Array;
-  readonly endpoint: Integers;
+  readonly endpoint: IntegerColumn;
   readonly intendedUs: Float64Array;
   readonly sentUs: Float64Array;
   readonly completedUs: Float64Array;
   /** An index into `outcomes`. */
-  readonly outcome: Integers;
+  readonly outcome: IntegerColumn;
   readonly outcomes: readonly string[];
   /** The index of "ok" in `outcomes`. */
   readonly ok: number;
-  readonly attempts: Integers;
+  readonly attempts: IntegerColumn;
   /** The keys and values that the operations read or wrote. Null in older results. */
   readonly accesses: AccessColumns | null;
 }
@@ -29,19 +29,19 @@ export interface EventTable {
 /** The key access of each row of the event log. */
 export interface AccessColumns {
   /** An index into `keys`, or -1 if the operation reported no key. */
-  readonly key: Integers;
+  readonly key: IntegerColumn;
   readonly keys: readonly string[];
   /** A number that identifies the value that was read or written, or NaN if there is none. */
   readonly value: Float64Array;
   /** An index into `effects`, or -1 for reads. */
-  readonly effect: Integers;
+  readonly effect: IntegerColumn;
   readonly effects: readonly string[];
 }
 
 /** Returns the effect of a write, or undefined for a read. */
 export function effectOf({ effects, effect }: AccessColumns, row: number): string | undefined {
-  const place = effect[row] ?? -1;
-  return place < 0 ? undefined : effects[place]; // Avoid indexing the array with -1, which is ten times slower.
+  const index = effect[row] ?? -1;
+  return index < 0 ? undefined : effects[index]; // Avoid indexing the array with -1, which is ten times slower.
 }
 
 /**
@@ -150,9 +150,9 @@ export class LoggedOperation {
  * @param visit Receives the same object each time, moved to the next row.
  * @param names The operations to include. Defaults to all.
  */
-export function eachOperation(
+export function forEachOperation(
   workers: Iterable<{ readonly events: EventTable }>,
-  take: (operation: LoggedOperation) => void,
+  visit: (operation: LoggedOperation) => void,
   names?: readonly string[],
 ): void {
   for (const { events } of workers) {
@@ -161,7 +161,7 @@ export function eachOperation(
     for (let row = 0; row < events.rows; row += 1) {
       if (isWanted[events.operation[row] ?? -1] === false) continue;
       operation.moveTo(row);
-      take(operation);
+      visit(operation);
     }
   }
 }

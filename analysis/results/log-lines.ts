@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { messageOf } from "../../schema/errors.ts";
 import { withTimeLimit } from "../../schema/expressions/regex.ts";
-import { otherReadings, type Reading } from "../../schema/expressions/regex-dialects.ts";
+import { otherInterpretations, type PatternInterpretation } from "../../schema/expressions/regex-dialects.ts";
 import { lineMatcher, visibleText } from "../../schema/logs/line-matcher.ts";
 import { type LogLine, logFile, logLineSchema } from "../../schema/logs/member-logs.ts";
 
@@ -19,11 +19,11 @@ export interface MatchingLines {
    * The counts that the pattern would have in other regular expression dialects. They are complete only if `count` is
    * 0.
    */
-  readonly otherReadings: readonly (Reading & { readonly count: number })[];
+  readonly otherReadings: readonly (PatternInterpretation & { readonly count: number })[];
 }
 
 /** The maximum number of example lines per objective. */
-const shown = 10;
+const maxExampleLines = 10;
 const batchLines = 1_000;
 /** The time limits for matching a pattern against one batch of lines, and against all lines of a run. */
 const defaultLimits = { batchMs: 10_000, totalMs: 60_000 };
@@ -51,7 +51,7 @@ export function sourceNames(lines: readonly LogLine[]): (line: LogLine) => strin
 }
 
 /** Counts the lines that one pattern matches, within its time limits. */
-class Counter {
+class PatternCounter {
   count = 0;
   readonly first: LogLine[] = [];
   problem: string | undefined;
@@ -72,7 +72,7 @@ class Counter {
       const limitMs = Math.min(this.#batchMs, this.#remainingMs);
       const found = withTimeLimit(limitMs, () => lines.filter(({ text }) => this.#matches(text)));
       this.count += found.length;
-      this.first.push(...found.slice(0, shown - this.first.length));
+      this.first.push(...found.slice(0, maxExampleLines - this.first.length));
     } catch (error) {
       this.problem = messageOf(error);
     }
@@ -81,7 +81,7 @@ class Counter {
 }
 
 /** Counts the lines that each pattern matches. */
-export async function matchingLines(
+export async function countMatchingLines(
   folder: string,
   patterns: readonly string[],
   limits = defaultLimits,
@@ -89,8 +89,8 @@ export async function matchingLines(
 ): Promise<MatchingLines[]> {
   const counters = patterns.map((log) => ({
     log,
-    own: new Counter(log, limits),
-    others: otherReadings(log).map((reading) => ({ reading, counter: new Counter(reading.spelling, limits) })),
+    own: new PatternCounter(log, limits),
+    others: otherInterpretations(log).map((reading) => ({ reading, counter: new PatternCounter(reading.spelling, limits) })),
   }));
   const batch: LogLine[] = [];
   const count = (lines: readonly LogLine[]) => {

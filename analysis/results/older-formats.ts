@@ -4,14 +4,14 @@ import { median } from "../metrics/numbers.ts";
 const olderSpecSchema = z.looseObject({ pods: z.looseObject({}) });
 
 /** Upgrades a `spec.json` to the current format by removing the obsolete commands for killing and pausing members. */
-export function withoutOlderCommands(document: unknown): unknown {
+export function upgradeRunSpec(document: unknown): unknown {
   const { data } = olderSpecSchema.safeParse(document);
   if (data === undefined) return document;
   const { crash: _crash, pause: _pause, ...pods } = data.pods;
   return { ...data, pods };
 }
 
-const olderSchema = z.looseObject({
+const olderWorkerResultSchema = z.looseObject({
   operations: z.record(z.string(), z.looseObject({ inclusion: z.string().optional() })),
   held: z
     .array(
@@ -32,14 +32,14 @@ const olderSchema = z.looseObject({
     })
     .optional(),
 });
-type Older = z.output<typeof olderSchema>;
+type OlderWorkerResult = z.output<typeof olderWorkerResultSchema>;
 
 /**
  * Upgrades a `worker.json` to the current format. Older files had a separate field for each system-specific metric. A
  * document that cannot be parsed is returned unchanged, so that the schema reports the problem.
  */
-export function withoutOlderFields(document: unknown): unknown {
-  const { data } = olderSchema.safeParse(document);
+export function upgradeWorkerResult(document: unknown): unknown {
+  const { data } = olderWorkerResultSchema.safeParse(document);
   if (data === undefined) return document;
   const { held, anchors, reference, operations, ...rest } = data;
   const own = {
@@ -62,7 +62,7 @@ export function withoutOlderFields(document: unknown): unknown {
   };
 }
 
-function memberRate(held: NonNullable<Older["held"]>): unknown {
+function memberRate(held: NonNullable<OlderWorkerResult["held"]>): unknown {
   const silent = held.find(({ before, after, seconds }) => before === null || after === null || seconds === 0);
   if (silent !== undefined) return { problem: `member ${silent.ordinal} did not say how many events it held` };
   const rates = held.map(({ ordinal, before, after, seconds }) => [
@@ -72,7 +72,7 @@ function memberRate(held: NonNullable<Older["held"]>): unknown {
   return { members: Object.fromEntries(rates) };
 }
 
-function referenceOf({ transfers, windows, problem }: NonNullable<Older["reference"]>): Record<string, unknown> {
+function referenceOf({ transfers, windows, problem }: NonNullable<OlderWorkerResult["reference"]>): Record<string, unknown> {
   if (problem !== undefined) return { reference_rate: { problem }, reference_ratio: { problem } };
   const side = (name: string) => {
     const own = windows.filter(({ sender }) => sender === name);

@@ -6,10 +6,10 @@ import { type TracesFile, tracesFileSchema } from "../../schema/results/telemetr
  * A part of the results that does not affect the verdict. It is null if the file is missing, or a reason if it cannot
  * be read.
  */
-export type Optional<T> = T | { readonly reason: string } | null;
+export type OptionalResult<T> = T | { readonly reason: string } | null;
 
 /** Reads an optional part of the results. A damaged file yields `reason` instead of an error. */
-export async function readOptional<T>(read: () => Promise<T>, reason: string): Promise<Optional<T>> {
+export async function readOptional<T>(read: () => Promise<T>, reason: string): Promise<OptionalResult<T>> {
   try {
     return await read();
   } catch (error) {
@@ -18,7 +18,7 @@ export async function readOptional<T>(read: () => Promise<T>, reason: string): P
 }
 
 /** Reads the sampled traces of a run. */
-export async function readTraces(runFolder: string): Promise<Optional<TracesFile>> {
+export async function readTraces(runFolder: string): Promise<OptionalResult<TracesFile>> {
   const found = await readOptional(
     async () => tracesFileSchema.parse(JSON.parse(await readFile(join(runFolder, "traces.json"), "utf8"))),
     "traces.json is damaged, so no sampled operation is shown.",

@@ -11,7 +11,7 @@ type Decoder = Parameters<typeof readDataPageV2>[2];
  * hyparquet's page decoders directly, because `parquetRead` also assembles nested lists, which takes twice as long.
  */
 export function readColumn(file: ArrayBuffer, metadata: FileMetaData, name: string, values: Float64Array | Int32Array) {
-  const places = new Map<string, number>();
+  const stringIndexes = new Map<string, number>();
   const missing = values instanceof Float64Array ? Number.NaN : -1;
   const schemaPath = getSchemaPath(metadata.schema, [name]);
   const { element } = schemaPath[1] as Decoder["schemaPath"][number];
@@ -22,7 +22,7 @@ export function readColumn(file: ArrayBuffer, metadata: FileMetaData, name: stri
     if (chunk === undefined) continue;
     if (chunk.type !== element.type) throw new Error(`a part of column ${name} is ${chunk.type}, not ${element.type}`);
     const decoder = { ...chunk, pathInSchema: [name], element, schemaPath, parsers: DEFAULT_PARSERS };
-    for (const { numbers, indices, present } of pagesOf(file, chunk, decoder, places)) {
+    for (const { numbers, indices, present } of pagesOf(file, chunk, decoder, stringIndexes)) {
       const count = present?.length ?? (indices ?? numbers).length;
       for (let row = 0, next = 0; row < count; row += 1) {
         const isNull = present !== undefined && present[row] === 0;
@@ -35,7 +35,7 @@ export function readColumn(file: ArrayBuffer, metadata: FileMetaData, name: stri
       filled += count;
     }
   }
-  return { filled, firstNull, texts: [...places.keys()] };
+  return { filled, firstNull, texts: [...stringIndexes.keys()] };
 }
 
 interface Page {
@@ -50,7 +50,7 @@ function* pagesOf(
   file: ArrayBuffer,
   chunk: ColumnMetaData,
   decoder: Decoder,
-  places: Map<string, number>,
+  stringIndexes: Map<string, number>,
 ): Generator<Page> {
   const first = Number(chunk.dictionary_page_offset || chunk.data_page_offset);
   const reader = { view: new DataView(file, first, Number(chunk.total_compressed_size)), offset: 0 };
@@ -58,20 +58,20 @@ function* pagesOf(
   while (reader.offset < reader.view.byteLength - 1) {
     const header = parquetHeader(reader);
     if (header.type === "DICTIONARY_PAGE") {
-      dictionary = numbersOf(readPage(reader, header, decoder, undefined, undefined, 0).data ?? [], places);
+      dictionary = numbersOf(readPage(reader, header, decoder, undefined, undefined, 0).data ?? [], stringIndexes);
       continue;
     }
     const bytes = new Uint8Array(file, first + reader.offset, header.compressed_page_size);
     reader.offset += bytes.length;
-    const { dataPage, definitionLevels } = decoded(bytes, header, decoder);
+    const { dataPage, definitionLevels } = decodePage(bytes, header, decoder);
     const present = definitionLevels?.length === 0 ? undefined : definitionLevels;
     yield (header.data_page_header ?? header.data_page_header_v2)?.encoding.endsWith("_DICTIONARY")
       ? { numbers: dictionary, indices: dataPage, present }
-      : { numbers: numbersOf(dataPage, places), indices: undefined, present };
+      : { numbers: numbersOf(dataPage, stringIndexes), indices: undefined, present };
   }
 }
 
-function decoded(bytes: Uint8Array, header: PageHeader, decoder: Decoder) {
+function decodePage(bytes: Uint8Array, header: PageHeader, decoder: Decoder) {
   const { type, data_page_header: first, data_page_header_v2: second } = header;
   if (type === "DATA_PAGE" && first !== undefined) {
     return readDataPage(decompressPage(bytes, header.uncompressed_page_size, decoder.codec, undefined), first, decoder);
@@ -87,7 +87,7 @@ const textDecoder = new TextDecoder();
 /**
  * Converts decoded values to numbers. Strings become their index in `stringIndexes`, to which new strings are added.
  */
-function numbersOf(data: DecodedArray, places: Map<string, number>): Float64Array {
+function numbersOf(data: DecodedArray, stringIndexes: Map<string, number>): Float64Array {
   if (data instanceof Int32Array) return new Float64Array(data);
   const numbers = new Float64Array(data.length);
   if (data instanceof BigInt64Array) {
@@ -100,8 +100,8 @@ function numbersOf(data: DecodedArray, places: Map<string, number>): Float64Arra
   }
   for (let index = 0; index < data.length; index += 1) {
     const text = textDecoder.decode(data[index] as Uint8Array);
-    numbers[index] = places.get(text) ?? places.size;
-    places.set(text, numbers[index] ?? 0);
+    numbers[index] = stringIndexes.get(text) ?? stringIndexes.size;
+    stringIndexes.set(text, numbers[index] ?? 0);
   }
   return numbers;
 }

@@ -1,7 +1,7 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
-import { InputError, messageOf, refusal } from "../../schema/errors.ts";
+import { InputError, messageOf, fileInputError } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { parseExperiment } from "../../schema/load.ts";
 import { type LogLine, logFile } from "../../schema/logs/member-logs.ts";
@@ -22,11 +22,11 @@ import { type MetricsFile, metricsFileSchema, metricsVersion } from "../../schem
 import { type RunSpec, runSpecSchema, runSpecVersion, twinPods } from "../../schema/run/spec.ts";
 import { observationStorages } from "../checkers/stored-observations.ts";
 import { reasons } from "../checks/reasons.ts";
-import { addEncoded, emptyHistogram } from "../metrics/histogram.ts";
+import { addEncodedHistogram, emptyHistogram } from "../metrics/histogram.ts";
 import { requireUnchanged } from "./checksums.ts";
 import { type EventTable, readEvents } from "./events.ts";
-import { type MatchingLines, matchingLines } from "./log-lines.ts";
-import { withoutOlderCommands, withoutOlderFields } from "./older-formats.ts";
+import { type MatchingLines, countMatchingLines } from "./log-lines.ts";
+import { upgradeRunSpec, upgradeWorkerResult } from "./older-formats.ts";
 
 /** The validated results of one worker. */
 export interface WorkerData {
@@ -63,7 +63,7 @@ export interface RunData {
 const { collect, separate } = reasons.results;
 
 /** The error for a part of a run folder that is missing or cannot be trusted. */
-class Damage extends Error {
+class DamagedResultsError extends Error {
   readonly reason: Reason;
   constructor(check: string, text: string, fix: string = collect) {
     super(text);
@@ -71,8 +71,8 @@ class Damage extends Error {
   }
 }
 
-const mismatch = (text: string): Damage => new Damage("results-mismatch", text, separate);
-const damaged = (file: string, why: string): Damage => new Damage("results-damaged", `${file} cannot be read: ${why}.`);
+const mismatchError = (text: string): DamagedResultsError => new DamagedResultsError("results-mismatch", text, separate);
+const damagedFileError = (file: string, why: string): DamagedResultsError => new DamagedResultsError("results-damaged", `${file} cannot be read: ${why}.`);
 
 function codeOf(error: unknown): unknown {
   return error instanceof Error && "code" in error ? error.code : undefined;
@@ -88,8 +88,8 @@ async function readPart<T>(folder: string, file: string, read: (path: string) =>
     return await read(join(folder, file));
   } catch (error) {
     throw codeOf(error) === "ENOENT"
-      ? new Damage("results-missing", `${file} is missing.`)
-      : damaged(file, firstLine(error));
+      ? new DamagedResultsError("results-missing", `${file} is missing.`)
+      : damagedFileError(file, firstLine(error));
   }
 }
 
@@ -102,26 +102,26 @@ async function readDocument<T>(folder: string, file: string, schema: z.ZodType<T
   try {
     document = JSON.parse(text);
   } catch (error) {
-    throw damaged(file, `it is not valid JSON (${firstLine(error)})`);
+    throw damagedFileError(file, `it is not valid JSON (${firstLine(error)})`);
   }
   const found: unknown =
     typeof document === "object" && document !== null && "schema" in document ? document.schema : undefined;
   if (version !== undefined && found !== version) {
     const rule = `${file} has version ${JSON.stringify(found) ?? "none"}; this program reads "${version}".`;
-    throw new Damage("results-version", rule, "Analyse the run with the version of orrery that created it.");
+    throw new DamagedResultsError("results-version", rule, "Analyse the run with the version of orrery that created it.");
   }
   const parsed = schema.safeParse(document);
   if (!parsed.success) {
     const [issue, ...others] = parsed.error.issues;
     const more = others.length > 0 ? `, and ${others.length} more` : "";
     const why = (issue?.message ?? "not as specified").replace(/\.$/, "");
-    throw damaged(file, `${issue?.path.join(".") ?? ""}: ${why}${more}`);
+    throw damagedFileError(file, `${issue?.path.join(".") ?? ""}: ${why}${more}`);
   }
   return parsed.data;
 }
 
 const readSpec = (folder: string): Promise<RunSpec> =>
-  readDocument(folder, "spec.json", z.preprocess(withoutOlderCommands, runSpecSchema), runSpecVersion);
+  readDocument(folder, "spec.json", z.preprocess(upgradeRunSpec, runSpecSchema), runSpecVersion);
 
 const readConductor = (folder: string): Promise<ConductorResult> =>
   readDocument(folder, "conductor.json", conductorResultSchema, conductorResultVersion);
@@ -145,28 +145,28 @@ export async function readRun(folder: string): Promise<RunData> {
     () => false,
   );
   if (!isFolder) {
-    throw refusal(folder, "there is no such run folder.", "Give results/<experiment>/<run-id>.");
+    throw fileInputError(folder, "there is no such run folder.", "Give results/<experiment>/<run-id>.");
   }
   const damage: Reason[] = [];
   const warnings: Reason[] = [];
   /** @param listFor Returns the list to add the reason to, depending on whether the part is missing or damaged */
-  const take = async <T>(part: Promise<T>, listFor = (_isMissing: boolean) => damage): Promise<T | null> => {
+  const tryRead = async <T>(part: Promise<T>, listFor = (_isMissing: boolean) => damage): Promise<T | null> => {
     try {
       return await part;
     } catch (error) {
-      if (!(error instanceof Damage)) throw error;
+      if (!(error instanceof DamagedResultsError)) throw error;
       listFor(error.reason.check === "results-missing").push(error.reason);
       return null;
     }
   };
-  const spec = await take(readSpec(folder));
-  const source = await take(readText(folder, "experiment.yaml"));
-  const experiment = source === null ? null : await take(readExperiment(source));
-  const conductor = await take(readConductor(folder));
-  const environment = await take(readDocument(folder, "environment.json", environmentSchema), (isMissing) =>
+  const spec = await tryRead(readSpec(folder));
+  const source = await tryRead(readText(folder, "experiment.yaml"));
+  const experiment = source === null ? null : await tryRead(readExperiment(source));
+  const conductor = await tryRead(readConductor(folder));
+  const environment = await tryRead(readDocument(folder, "environment.json", environmentSchema), (isMissing) =>
     isMissing ? warnings : damage,
   );
-  const observed = await take(
+  const observed = await tryRead(
     readDocument(folder, "metrics.json", metricsFileSchema, metricsVersion),
     (isMissing) => (isMissing ? [] : warnings), // The file is optional, because the run may not use Prometheus.
   );
@@ -174,22 +174,22 @@ export async function readRun(folder: string): Promise<RunData> {
   const patterns = experiment?.objectives.flatMap(({ log }) => log ?? []) ?? [];
   const twins = spec === null ? [] : twinPods(spec);
   const readLogs = () =>
-    readPart(folder, logFile, () => matchingLines(folder, [crashReport, ...patterns], undefined, twins));
+    readPart(folder, logFile, () => countMatchingLines(folder, [crashReport, ...patterns], undefined, twins));
   const [crashes, ...logged] =
     conductor?.logs === undefined
       ? []
-      : ((await take(readLogs(), () => (patterns.length > 0 ? damage : warnings))) ?? []);
+      : ((await tryRead(readLogs(), () => (patterns.length > 0 ? damage : warnings))) ?? []);
 
   const run = spec?.run ?? conductor?.run;
   if (spec !== null && conductor !== null && conductor.run !== spec.run) {
-    damage.push(mismatch(`conductor.json is from run ${conductor.run}, spec.json from run ${spec.run}.`).reason);
+    damage.push(mismatchError(`conductor.json is from run ${conductor.run}, spec.json from run ${spec.run}.`).reason);
   }
   if (spec !== null && experiment !== null && experiment.name !== spec.experiment) {
-    damage.push(mismatch(`experiment.yaml is "${experiment.name}", spec.json is for "${spec.experiment}".`).reason);
+    damage.push(mismatchError(`experiment.yaml is "${experiment.name}", spec.json is for "${spec.experiment}".`).reason);
   }
   const workers: WorkerData[] = [];
   for (const index of await workerIndices(folder, spec?.workers ?? conductor?.workers.length, damage)) {
-    const worker = await take(readWorker(folder, index, run, spec));
+    const worker = await tryRead(readWorker(folder, index, run, spec));
     if (worker !== null) {
       workers.push(worker);
     }
@@ -202,7 +202,7 @@ async function readExperiment(source: string): Promise<Experiment> {
   try {
     return parseExperiment(source, "experiment.yaml", { recorded: true }).experiment;
   } catch (error) {
-    throw error instanceof InputError ? damaged("experiment.yaml", firstLine(error)) : error;
+    throw error instanceof InputError ? damagedFileError("experiment.yaml", firstLine(error)) : error;
   }
 }
 
@@ -224,9 +224,9 @@ async function workerIndices(folder: string, expected: number | undefined, damag
       .map(Number)
       .sort((a, b) => a - b);
   }
-  const strangers = names.filter((name) => !isIndex(name) || Number(name) >= expected);
-  if (strangers.length > 0) {
-    damage.push(mismatch(`workers/ holds ${strangers.join(", ")}, which no worker of this run created.`).reason);
+  const unexpected = names.filter((name) => !isIndex(name) || Number(name) >= expected);
+  if (unexpected.length > 0) {
+    damage.push(mismatchError(`workers/ holds ${unexpected.join(", ")}, which no worker of this run created.`).reason);
   }
   return Array.from({ length: expected }, (_, index) => index);
 }
@@ -238,13 +238,13 @@ async function readWorker(
   spec: RunSpec | null,
 ): Promise<WorkerData> {
   const file = `workers/${index}/worker.json`;
-  const schema = z.preprocess(withoutOlderFields, workerResultSchema);
+  const schema = z.preprocess(upgradeWorkerResult, workerResultSchema);
   const result = await readDocument(folder, file, schema, workerResultVersion);
-  if (result.worker !== index) throw mismatch(`${file} is from worker ${result.worker}.`);
-  if (run !== undefined && result.run !== run) throw mismatch(`${file} is from run ${result.run}, not ${run}.`);
+  if (result.worker !== index) throw mismatchError(`${file} is from worker ${result.worker}.`);
+  if (run !== undefined && result.run !== run) throw mismatchError(`${file} is from run ${result.run}, not ${run}.`);
   for (const [operation, results] of Object.entries(result.operations)) {
-    const broken = brokenHistogram(results);
-    if (broken !== undefined) throw damaged(file, `operations.${operation}.${broken}`);
+    const broken = findBrokenHistogram(results);
+    if (broken !== undefined) throw damagedFileError(file, `operations.${operation}.${broken}`);
   }
   const events = await readPart(folder, `workers/${index}/events.parquet`, (path) => readEvents(path, index));
   const observations: Record<string, unknown> = { ...result.observations };
@@ -261,7 +261,7 @@ async function readWorker(
  * Returns the name and error of the first histogram of an operation that cannot be decoded, or undefined if all are
  * valid.
  */
-function brokenHistogram(operation: OperationResult): string | undefined {
+function findBrokenHistogram(operation: OperationResult): string | undefined {
   const { latency, successLatency, serviceTime, times, intervals } = operation;
   const seconds = intervals.map((interval, index) => [`intervals.${index}.latency`, interval.latency]);
   const named: Readonly<Record<string, string>> = {
@@ -274,7 +274,7 @@ function brokenHistogram(operation: OperationResult): string | undefined {
   const all = emptyHistogram();
   for (const [name, encoded] of Object.entries(named)) {
     try {
-      addEncoded(all, encoded);
+      addEncodedHistogram(all, encoded);
     } catch (error) {
       return `${name}: ${firstLine(error)}`;
     }

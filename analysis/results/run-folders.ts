@@ -1,6 +1,6 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { refusal } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
 
 /** The name of the folder for an experiment's studies, which is a sibling of its run folders. */
 export const studiesFolder = "studies";
@@ -55,7 +55,7 @@ export async function findRun(results: string, argument: string): Promise<string
   const folders = await runFolders(results, experiment);
   const found = run === undefined ? folders.at(-1) : folders.find((folder) => folder.endsWith(`/${run}`));
   if (found === undefined) {
-    throw refusal(argument, `there is no such run in ${results}.`, "`orrery results` lists them.");
+    throw fileInputError(argument, `there is no such run in ${results}.`, "`orrery results` lists them.");
   }
   return found;
 }

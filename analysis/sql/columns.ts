@@ -41,7 +41,7 @@ export const systemTables = (): Readonly<Record<string, ResultTable>> =>
     ...[...observationStorages(), ...builtInSystems.map((name) => systems[name])].map(({ tables }) => tables),
   );
 
-const ofSystem = ([name, { description, columns }]: [string, ResultTable]): [string, SqlTable] => [
+const toSqlTableEntry = ([name, { description, columns }]: [string, ResultTable]): [string, SqlTable] => [
   name,
   { description: `${description} (\`workers/<i>/${name}.parquet\`)`, columns: [run, ...fromParquet(columns)] },
 ];
@@ -180,5 +180,5 @@ export const sqlTables = (): Readonly<Record<string, SqlTable>> => ({
       column("measured_bits_per_second", "DOUBLE", "bandwidth; null where it was not measured"),
     ],
   },
-  ...Object.fromEntries(Object.entries(systemTables()).map(ofSystem)),
+  ...Object.fromEntries(Object.entries(systemTables()).map(toSqlTableEntry)),
 });

@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type DuckDBConnection, DuckDBInstance, type DuckDBValue, StatementType } from "@duckdb/node-api";
-import { InputError, messageOf, refusal } from "../../schema/errors.ts";
+import { InputError, messageOf, fileInputError } from "../../schema/errors.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
-import { plainLink } from "../../schema/links/links.ts";
+import { unshapedLink } from "../../schema/links/links.ts";
 import { eventColumns, type WorkerResult } from "../../schema/results/run-files.ts";
 import { clockDriftMs } from "../checks/clock.ts";
-import { failedOf } from "../metrics/merge-workers.ts";
+import { failureCountOf } from "../metrics/merge-workers.ts";
 import { placementOf } from "../metrics/placement.ts";
 import { type RunData, readRun } from "../results/read.ts";
 import { sqlTables, systemTables } from "./columns.ts";
@@ -37,14 +37,14 @@ export class ResultsDatabase {
    * @throws InputError if a folder is missing or damaged, so that queries never use partial data.
    */
   static async open(folders: readonly string[], studies: readonly string[] = []): Promise<ResultsDatabase> {
-    const runs = await Promise.all(folders.map(async (folder) => wholeRun(await readRun(folder))));
+    const runs = await Promise.all(folders.map(async (folder) => requireCompleteRun(await readRun(folder))));
     const instance = await DuckDBInstance.create(":memory:", {
       autoinstall_known_extensions: "false",
       autoload_known_extensions: "false",
     });
     const database = new ResultsDatabase(instance, await instance.connect());
     try {
-      await database.#fill(runs, studies);
+      await database.#createTables(runs, studies);
       return database;
     } catch (error) {
       database.close();
@@ -71,7 +71,7 @@ export class ResultsDatabase {
         throw badQuery("only queries are allowed (SELECT, FROM, WITH, DESCRIBE, SUMMARIZE): results are read-only.");
       }
       const reader = await prepared.runAndReadAll();
-      return { columns: reader.columnNames(), rows: reader.getRowsJS().map((row) => row.map(plain)) };
+      return { columns: reader.columnNames(), rows: reader.getRowsJS().map((row) => row.map(toJsonValue)) };
     } catch (error) {
       throw error instanceof InputError ? error : badQuery(`${messageOf(error).trim().replace(/\.$/, "")}.`);
     }
@@ -82,7 +82,7 @@ export class ResultsDatabase {
     this.#instance.closeSync();
   }
 
-  async #fill(runs: readonly WholeData[], studies: readonly string[]): Promise<void> {
+  async #createTables(runs: readonly CompleteRunData[], studies: readonly string[]): Promise<void> {
     await this.#insert("runs", runs.map(runRow));
     await this.#insert(
       "workers",
@@ -96,14 +96,14 @@ export class ResultsDatabase {
     const stored = { events: { columns: eventColumns }, ...systemTables() };
     const files: string[] = [];
     for (const [name, { columns }] of Object.entries(stored)) {
-      files.push(...(await this.#parquet(name, runs, columns)));
+      files.push(...(await this.#createParquetView(name, runs, columns)));
     }
     if (studies.length > 0) {
-      const parts = studies.map((file) => `SELECT * FROM read_parquet(${literal(file)})`);
+      const parts = studies.map((file) => `SELECT * FROM read_parquet(${sqlLiteral(file)})`);
       await this.#connection.run(`CREATE VIEW study AS ${parts.join(" UNION ALL BY NAME ")}`);
       files.push(...studies);
     }
-    await this.#connection.run(`SET allowed_paths = [${files.map(literal).join(", ")}]`);
+    await this.#connection.run(`SET allowed_paths = [${files.map(sqlLiteral).join(", ")}]`);
     await this.#connection.run("SET enable_external_access = false");
     await this.#connection.run("SET lock_configuration = true");
   }
@@ -115,15 +115,15 @@ export class ResultsDatabase {
       .join(", ");
     await this.#connection.run(`CREATE TABLE ${table} (${columns})`);
     if (rows.length > 0) {
-      const values = rows.map((row) => `(${row.map(literal).join(", ")})`).join(",\n");
+      const values = rows.map((row) => `(${row.map(sqlLiteral).join(", ")})`).join(",\n");
       await this.#connection.run(`INSERT INTO ${table} VALUES ${values}`);
     }
   }
 
   /** Creates a view over the `<table>.parquet` files of all workers, and returns their paths. */
-  async #parquet(
+  async #createParquetView(
     table: string,
-    runs: readonly WholeData[],
+    runs: readonly CompleteRunData[],
     columns: readonly { readonly name: string }[],
   ): Promise<string[]> {
     const files = runs.flatMap(({ spec, folder, workers }) =>
@@ -135,7 +135,7 @@ export class ResultsDatabase {
       [table]?.columns.filter(({ name }) => names.includes(name))
       .map(({ name, type }) => `NULL::${type} AS ${name}`);
     const parts = present.map(
-      ({ run, file }) => `SELECT ${literal(run)} AS run, * FROM read_parquet(${literal(file)})`,
+      ({ run, file }) => `SELECT ${sqlLiteral(run)} AS run, * FROM read_parquet(${sqlLiteral(file)})`,
     );
     // Columns are matched by name, because the files of older runs lack newer columns.
     const rows = [`SELECT ${empty?.join(", ")} WHERE false`, ...parts].join(" UNION ALL BY NAME ");
@@ -148,12 +148,12 @@ export class ResultsDatabase {
 const eventsDerived = ", completed_us - intended_us AS latency_us, completed_us - sent_us AS service_us";
 
 /** A run whose files are all intact. */
-type WholeData = RunData & {
+type CompleteRunData = RunData & {
   readonly spec: NonNullable<RunData["spec"]>;
   readonly conductor: NonNullable<RunData["conductor"]>;
 };
 
-function wholeRun(data: RunData): WholeData {
+function requireCompleteRun(data: RunData): CompleteRunData {
   const { spec, conductor, damage, folder } = data;
   if (damage.length > 0 || spec === null || conductor === null) {
     throw new InputError(damage.map(({ text, fix }) => ({ path: folder, rule: text, fix })));
@@ -161,11 +161,11 @@ function wholeRun(data: RunData): WholeData {
   return { ...data, spec, conductor };
 }
 
-const usOf = (ms: number | null): number | null => (ms === null ? null : Math.round(ms * 1000));
+const msToUs = (ms: number | null): number | null => (ms === null ? null : Math.round(ms * 1000));
 
-function runRow({ spec, conductor }: WholeData): Cell[] {
+function runRow({ spec, conductor }: CompleteRunData): Cell[] {
   const { startAtMs } = conductor;
-  const after = (ms: number): number | null => (startAtMs === null ? null : usOf(startAtMs + ms));
+  const after = (ms: number): number | null => (startAtMs === null ? null : msToUs(startAtMs + ms));
   const { warmupMs, measureMs } = spec.phases;
   return [
     spec.run,
@@ -201,7 +201,7 @@ function workerRow(run: string, result: WorkerResult): Cell[] {
   ];
 }
 
-function operationRows({ spec, workers }: WholeData): Cell[][] {
+function operationRows({ spec, workers }: CompleteRunData): Cell[][] {
   return workers.flatMap(({ index, result }) =>
     Object.entries(result.operations).map(([name, operation]) => [
       spec.run,
@@ -210,16 +210,16 @@ function operationRows({ spec, workers }: WholeData): Cell[][] {
       operation.offered,
       operation.sent,
       operation.succeeded,
-      failedOf(operation),
+      failureCountOf(operation),
       operation.dropped,
     ]),
   );
 }
 
-function faultRows({ spec, conductor }: WholeData): Cell[][] {
+function faultRows({ spec, conductor }: CompleteRunData): Cell[][] {
   return conductor.faults.flatMap((fault) => {
-    const common = [spec.run, fault.index, fault.kind, usOf(fault.plannedAtMs), usOf(fault.actedAtMs), fault.applied];
-    const onLinks = [linksOf(fault)?.size ?? null, usOf(fault.healedAtMs ?? null)];
+    const common = [spec.run, fault.index, fault.kind, msToUs(fault.plannedAtMs), msToUs(fault.actedAtMs), fault.applied];
+    const onLinks = [linksOf(fault)?.size ?? null, msToUs(fault.healedAtMs ?? null)];
     return fault.members.length === 0
       ? [[...common, null, null, null, null, null, ...onLinks]]
       : fault.members.map(({ pod, ordinal, role, goneAtMs, readyAtMs }) => [
@@ -227,44 +227,44 @@ function faultRows({ spec, conductor }: WholeData): Cell[][] {
           pod,
           ordinal,
           role,
-          usOf(goneAtMs),
-          usOf(readyAtMs),
+          msToUs(goneAtMs),
+          msToUs(readyAtMs),
           ...onLinks,
         ]);
   });
 }
 
-const placementRows = (run: WholeData): Cell[][] =>
+const placementRows = (run: CompleteRunData): Cell[][] =>
   placementOf(run).map(({ pod, ordinal, node, zone, seenAtMs, goneAtMs }) => [
     run.spec.run,
     pod,
     ordinal,
     node,
     zone,
-    usOf(seenAtMs),
-    usOf(goneAtMs),
+    msToUs(seenAtMs),
+    msToUs(goneAtMs),
   ]);
 
-const seriesRows = ({ spec, observed }: WholeData): Cell[][] =>
+const seriesRows = ({ spec, observed }: CompleteRunData): Cell[][] =>
   (observed?.series ?? []).flatMap(({ name, labels, points }) =>
     points.map(([atMs, value]) => [
       spec.run,
       name,
       JSON.stringify(labels),
       labels.pod ?? null,
-      usOf(atMs),
+      msToUs(atMs),
       typeof value === "number" ? value : value.replace("Inf", "Infinity"), // DuckDB spells infinity in full.
     ]),
   );
 
-function linkRows({ spec, conductor }: WholeData): Cell[][] {
+function linkRows({ spec, conductor }: CompleteRunData): Cell[][] {
   return (conductor.network?.periods ?? []).flatMap(({ fromAtMs, toAtMs, faults, links }) =>
     links.map(({ from, to, shape, sent, received, duplicates, delayMs, bitsPerSecond }) => {
-      const asked = shape ?? plainLink;
+      const asked = shape ?? unshapedLink;
       return [
         spec.run,
-        usOf(fromAtMs),
-        usOf(toAtMs),
+        msToUs(fromAtMs),
+        msToUs(toAtMs),
         faults.join(),
         from,
         to,
@@ -288,20 +288,20 @@ function linkRows({ spec, conductor }: WholeData): Cell[][] {
   );
 }
 
-function literal(value: Cell): string {
+function sqlLiteral(value: Cell): string {
   return typeof value === "string" ? `'${value.replaceAll("'", "''")}'` : value === null ? "NULL" : String(value);
 }
 
 /** Converts a DuckDB value into a value that JSON can represent. */
-function plain(value: DuckDBValue | unknown): unknown {
+function toJsonValue(value: DuckDBValue | unknown): unknown {
   if (typeof value === "bigint") {
     return Number.isSafeInteger(Number(value)) ? Number(value) : value.toString();
   }
-  return Array.isArray(value) ? value.map(plain) : value;
+  return Array.isArray(value) ? value.map(toJsonValue) : value;
 }
 
 const badQuery = (why: string): InputError =>
-  refusal(
+  fileInputError(
     "query",
     why,
     `Tables are ${Object.keys(sqlTables()).join(", ")}; \`DESCRIBE events\` names columns, docs/results.md explains them.`,

@@ -1,7 +1,7 @@
 import { metricTexts } from "../../schema/objectives/metrics.ts";
 import { eventColumns } from "../../schema/results/run-files.ts";
 import { observationStorages } from "../checkers/stored-observations.ts";
-import { table } from "../report/markdown.ts";
+import { markdownTable } from "../report/markdown.ts";
 import { type DescribedColumn, sqlTables } from "./columns.ts";
 import { namedQueries } from "./queries.ts";
 
@@ -15,13 +15,13 @@ const columnTable = (columns: readonly DescribedColumn[], typeHead = "type"): st
 
 /** Renders a Markdown table whose first column is formatted as code. */
 const namedTable = (heads: readonly string[], rows: readonly (readonly string[])[]): string =>
-  table(
+  markdownTable(
     heads,
     rows.map(([name = "", ...rest]) => [`\`${name}\``, ...rest].map((cell) => cell.replaceAll("|", "\\|"))),
   );
 
 /** The generators for the generated parts of docs/results.md, by marker name. */
-const parts: Readonly<Record<string, () => string>> = {
+const generatedParts: Readonly<Record<string, () => string>> = {
   metrics: () => namedTable(["metric", "description"], Object.entries(metricTexts())),
   tables: () =>
     [
@@ -48,8 +48,8 @@ const parts: Readonly<Record<string, () => string>> = {
 };
 
 /** Regenerates the tables in the text of docs/results.md. All other text is kept. */
-export const withTables = (page: string): string =>
-  Object.entries(parts).reduce(
+export const regenerateResultsDoc = (page: string): string =>
+  Object.entries(generatedParts).reduce(
     (text, [name, make]) =>
       text.replace(new RegExp(`(<!-- ${name}: .* -->\\n)[^]*(<!-- end of ${name} -->)`), (_, begin, end) =>
         [begin, make(), "\n", end].join(""),

@@ -1,16 +1,16 @@
 import { InputError } from "../../schema/errors.ts";
 import type { MetricKind } from "../../schema/objectives/metric-names.ts";
 import type { Comparison, MetricComparison, RunRecord } from "../../schema/results/comparison.ts";
-import { isAt, type StudyRecord, settingsText } from "../../schema/study/record.ts";
+import { matchesSettings, type StudyRecord, settingsText } from "../../schema/study/record.ts";
 import { parseDuration, parseRate } from "../../schema/units.ts";
 import {
   type CompareOptions,
   compareRuns,
   invalidComparison,
   requireComparable,
-  type Side,
+  type ComparisonSide,
 } from "../compare/compare.ts";
-import { type Group, groupsOf, type Limit } from "./outcome.ts";
+import { type StudyGroup, groupsOf, type StudyLimit } from "./outcome.ts";
 
 /**
  * Compares two studies. Runs are compared only with runs that have the same settings, and each metric is tested once
@@ -40,15 +40,15 @@ export function compareStudies(
   const settings = new Map([...baseline.runs, ...candidate.runs].map((run) => [run.run, run.settings]));
   const groupOf = ({ run }: RunRecord): string =>
     settingsText(
-      common.find(({ group }) => isAt(group.settings)({ settings: settings.get(run) ?? {} }))?.group.settings ?? {},
+      common.find(({ group }) => matchesSettings(group.settings)({ settings: settings.get(run) ?? {} }))?.group.settings ?? {},
     );
   return compareRuns(withSharedConditions(sides[0]), withSharedConditions(sides[1]), { ...options, groupOf });
 }
 
-const recordsOf = ({ runs }: Group): RunRecord[] =>
+const recordsOf = ({ runs }: StudyGroup): RunRecord[] =>
   runs.filter(({ verdict }) => verdict !== "invalid").map(({ record }) => record);
 
-const sideOf = ({ study, id }: StudyRecord, groups: readonly Group[]): Side => ({
+const sideOf = ({ study, id }: StudyRecord, groups: readonly StudyGroup[]): ComparisonSide => ({
   name: `${study}/${id}`,
   runs: groups.flatMap(recordsOf),
 });
@@ -56,7 +56,7 @@ const sideOf = ({ study, id }: StudyRecord, groups: readonly Group[]): Side => (
 /**
  * Removes the conditions that the study varies, because these were already checked for each combination of settings.
  */
-function withSharedConditions({ name, runs }: Side): Side {
+function withSharedConditions({ name, runs }: ComparisonSide): ComparisonSide {
   const [first] = runs;
   const shared = Object.entries(first?.conditions ?? {}).filter(([path, value]) =>
     runs.every(({ conditions }) => conditions[path] === value),
@@ -65,13 +65,13 @@ function withSharedConditions({ name, runs }: Side): Side {
 }
 
 function compareLimits(
-  [baseline, candidate]: readonly [Side, Side],
-  common: readonly { readonly group: Group; readonly other: Group }[],
-  most: string,
+  [baseline, candidate]: readonly [ComparisonSide, ComparisonSide],
+  common: readonly { readonly group: StudyGroup; readonly other: StudyGroup }[],
+  searchedField: string,
   kind: MetricKind,
 ): Comparison {
   const metrics = common.flatMap(({ group, other }) => {
-    const metric = [most, settingsText(group.settings)].filter((part) => part !== "").join(" at ");
+    const metric = [searchedField, settingsText(group.settings)].filter((part) => part !== "").join(" at ");
     return group.limit === undefined || other.limit === undefined
       ? []
       : { metric, kind, ...compareRanges([group.limit, group.runs.length], [other.limit, other.runs.length]) };
@@ -89,13 +89,13 @@ function compareLimits(
  * not overlap.
  */
 function compareRanges(
-  [before, runsBefore]: readonly [Limit, number],
-  [now, runsNow]: readonly [Limit, number],
+  [before, runsBefore]: readonly [StudyLimit, number],
+  [now, runsNow]: readonly [StudyLimit, number],
 ): Omit<MetricComparison, "metric" | "kind"> {
   const isOpen = [before, now].some(({ state }) => state === "open" || state === "searching");
   const finding = isOpen ? "unclear" : now.high < before.low ? "worse" : now.low > before.high ? "better" : "no-worse";
-  const middle = ({ low, high }: Limit): number => Math.sqrt(low * high);
-  const spread = (limit: Limit, runs: number) => ({ runs, median: middle(limit), min: limit.low, max: limit.high });
+  const middle = ({ low, high }: StudyLimit): number => Math.sqrt(low * high);
+  const spread = (limit: StudyLimit, runs: number) => ({ runs, median: middle(limit), min: limit.low, max: limit.high });
   return {
     better: "higher",
     scale: "relative",

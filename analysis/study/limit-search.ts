@@ -13,10 +13,10 @@ export interface Trial {
  * even the lowest value fails. `searching`: more runs are needed. `open`: more runs are needed, but the run budget is
  * used up.
  */
-export interface SearchResult {
+export interface LimitSearchResult {
   readonly state: "found" | "all" | "none" | "searching" | "open";
   /**
-   * The lower end of the range that contains the limit with the probability {@link confidence}, in the unit of the
+   * The lower end of the range that contains the limit with the probability {@link limitConfidence}, in the unit of the
    * searched field.
    */
   readonly low: number;
@@ -26,26 +26,26 @@ export interface SearchResult {
 }
 
 /** The probability that the reported range contains the true limit. */
-export const confidence = 0.9;
+export const limitConfidence = 0.9;
 
 /**
  * The number of invalid runs at one value that count as a failure, because usually the drivers cannot offer more load.
  */
-const invalidForLimit = 2;
+const invalidRunsPerFailure = 2;
 
 /**
  * The candidate run-to-run standard deviations of the limit, as fractions of it. The limit is the value at which half
  * of all runs meet their objectives, but the steepness of that transition is unknown, so the model averages over these.
  * Larger ones have more weight, because a range that is too narrow is worse than a few extra runs.
  */
-const spreads = [0.01, 0.03, 0.09, 0.25];
+const candidateSpreads = [0.01, 0.03, 0.09, 0.25];
 /** The probabilities that a run fails far below the limit, and passes far above it. */
-const accident = { fail: 0.03, pass: 0.01 };
+const outlierProbability = { fail: 0.03, pass: 0.01 };
 /**
  * The grid of candidate limits on a logarithmic scale: its step, and its margin beyond the ends of the search range.
  */
-const step = 0.02;
-const beyond = Math.log(2);
+const logGridStep = 0.02;
+const logGridMargin = Math.log(2);
 
 /** Converts the runs of a search into trials, in order. A single invalid run is ignored. */
 export function trialsOf(runs: readonly StudyRun[], { most }: Pick<SearchRange, "most">): Trial[] {
@@ -56,7 +56,7 @@ export function trialsOf(runs: readonly StudyRun[], { most }: Pick<SearchRange, 
     if (verdict !== "invalid") return [{ value, passed: verdict === "pass" }];
     const count = (invalid.get(text) ?? 0) + 1;
     invalid.set(text, count);
-    return count % invalidForLimit === 0 ? [{ value, passed: false }] : [];
+    return count % invalidRunsPerFailure === 0 ? [{ value, passed: false }] : [];
   });
 }
 
@@ -65,47 +65,47 @@ export function trialsOf(runs: readonly StudyRun[], { most }: Pick<SearchRange, 
  * bisects the posterior distribution of the limit, and finally tests both ends of the range. The prior is uniform on a
  * logarithmic scale. Because the range is a Bayesian credible interval, choosing each run adaptively does not bias it.
  */
-export function search(trials: readonly Trial[], range: SearchRange): SearchResult {
+export function search(trials: readonly Trial[], range: SearchRange): LimitSearchResult {
   const round = (value: number): number => Number.parseFloat(range.text(value));
   const inRange = (value: number): number => round(Math.min(range.to, Math.max(range.from, value)));
   const limits = posterior(trials, range);
   const at = (share: number): number => quantile(limits, share);
-  const low = at((1 - confidence) / 2);
-  const high = at((1 + confidence) / 2);
+  const low = at((1 - limitConfidence) / 2);
+  const high = at((1 + limitConfidence) / 2);
   const answer = { low: round(low), high: round(high) };
-  const over = (state: SearchResult["state"]): SearchResult => ({ state, ...answer });
-  const go = (value: number): SearchResult =>
-    trials.length >= range.runs ? over("open") : { state: "searching", ...answer, next: inRange(value) };
+  const finish = (state: LimitSearchResult["state"]): LimitSearchResult => ({ state, ...answer });
+  const continueWith = (value: number): LimitSearchResult =>
+    trials.length >= range.runs ? finish("open") : { state: "searching", ...answer, next: inRange(value) };
 
   const highest = Math.max(0, ...trials.filter(({ passed }) => passed).map(({ value }) => value));
   if (trials.every(({ passed }) => passed)) {
     const atEnd = trials.filter(({ value }) => value >= range.to).length;
-    return atEnd >= 2 ? over("all") : go(highest === 0 ? range.from : highest * 2);
+    return atEnd >= 2 ? finish("all") : continueWith(highest === 0 ? range.from : highest * 2);
   }
-  if (low >= range.to) return over("all");
-  if (high <= range.from) return over("none");
-  if (high > low * (1 + range.precision)) return go(at(0.5));
+  if (low >= range.to) return finish("all");
+  if (high <= range.from) return finish("none");
+  if (high > low * (1 + range.precision)) return continueWith(at(0.5));
   const near = (value: number, end: number): boolean =>
     Math.abs(Math.log(value / end)) <= Math.log1p(range.precision) / 2;
   const below = trials.some(({ value, passed }) => passed && value <= answer.low * 1.001 && near(value, answer.low));
   const above = trials.some(({ value, passed }) => !passed && value >= answer.high * 0.999 && near(value, answer.high));
-  if (!below && answer.low >= range.from) return go(answer.low);
-  if (!above && answer.high <= range.to) return go(answer.high);
-  return over("found");
+  if (!below && answer.low >= range.from) return continueWith(answer.low);
+  if (!above && answer.high <= range.to) return continueWith(answer.high);
+  return finish("found");
 }
 
 /** A candidate limit and its probability. */
-interface Limit {
+interface LimitCandidate {
   readonly value: number;
   readonly share: number;
 }
 
-function posterior(trials: readonly Trial[], { from, to }: SearchRange): Limit[] {
-  const first = Math.log(from) - beyond;
-  const count = Math.ceil((Math.log(to) + beyond - first) / step);
+function posterior(trials: readonly Trial[], { from, to }: SearchRange): LimitCandidate[] {
+  const first = Math.log(from) - logGridMargin;
+  const count = Math.ceil((Math.log(to) + logGridMargin - first) / logGridStep);
   const weights = Array.from({ length: count }, (_, index) => {
-    const limit = first + (index + 0.5) * step;
-    const weight = spreads.reduce((sum, spread) => sum + spread * likelihood(trials, limit, spread), 0);
+    const limit = first + (index + 0.5) * logGridStep;
+    const weight = candidateSpreads.reduce((sum, spread) => sum + spread * likelihood(trials, limit, spread), 0);
     return { value: Math.exp(limit), share: weight };
   });
   const all = weights.reduce((sum, { share }) => sum + share, 0);
@@ -116,11 +116,11 @@ const likelihood = (trials: readonly Trial[], limit: number, spread: number): nu
   trials.reduce((product, { value, passed }) => {
     // With the factor 1.7, the logistic function approximates the normal CDF.
     const below = 1 / (1 + Math.exp((1.7 * (Math.log(value) - limit)) / spread));
-    const pass = accident.pass + (1 - accident.pass - accident.fail) * below;
+    const pass = outlierProbability.pass + (1 - outlierProbability.pass - outlierProbability.fail) * below;
     return product * (passed ? pass : 1 - pass);
   }, 1);
 
-function quantile(limits: readonly Limit[], share: number): number {
+function quantile(limits: readonly LimitCandidate[], share: number): number {
   let sum = 0;
   for (const limit of limits) {
     sum += limit.share;

@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
 import type { SearchRange } from "../../schema/study/quantities.ts";
-import { isAt, type Settings, type StudyRun } from "../../schema/study/record.ts";
+import { matchesSettings, type Settings, type StudyRun } from "../../schema/study/record.ts";
 import { search, trialsOf } from "./limit-search.ts";
 
 /** The planned runs of a study. See `LoadedStudy`. */
-export interface Plan<Point extends Planned> {
+export interface StudyPlan<Point extends PlannedCombination> {
   readonly points: readonly Point[];
   readonly repeat: number;
   readonly seed: number;
@@ -16,8 +16,8 @@ export interface Plan<Point extends Planned> {
  * Returns the settings to run next, or undefined if the study is complete. They depend only on the runs so far, so an
  * interrupted study can be resumed.
  */
-export function nextSettings<Point extends Planned>(
-  { points, repeat, seed, find }: Plan<Point>,
+export function nextSettings<Point extends PlannedCombination>(
+  { points, repeat, seed, find }: StudyPlan<Point>,
   runs: readonly StudyRun[],
 ): { readonly point: Point; readonly settings: Settings } | undefined {
   if (find === undefined) {
@@ -27,37 +27,37 @@ export function nextSettings<Point extends Planned>(
   // Searches run one after another, so that each reuses the deployed network. A limit is assumed not to change over the
   // hours of a study.
   for (const point of points) {
-    const { next } = search(trialsOf(runs.filter(isAt(point.settings)), find), find);
+    const { next } = search(trialsOf(runs.filter(matchesSettings(point.settings)), find), find);
     if (next !== undefined) return { point, settings: { ...point.settings, [find.most]: find.text(next) } };
   }
   return undefined;
 }
 
 /** The typical number of valid runs in a limit search. Simulated searches needed 12 to 20. */
-const usualSearch = 15;
+const typicalSearchRuns = 15;
 /** The assumed overhead of a run and of a deployment, until this study has measured them. */
-const usualMs = { beside: 15_000, deployment: 40_000 };
+const defaultOverheadMs = { beside: 15_000, deployment: 40_000 };
 
 /** An estimate of the remaining runs, the deployments that they need, and their total duration. */
-export interface Outlook {
+export interface RemainingWork {
   readonly runs: number;
   readonly deployments: number;
   readonly ms: number;
 }
 
 /** @param loadMs Returns the duration of a run's load */
-export function outlook<Point extends Planned>(
-  plan: Plan<Point>,
+export function estimateRemainingWork<Point extends PlannedCombination>(
+  plan: StudyPlan<Point>,
   runs: readonly StudyRun[],
   loadMs: (point: Point) => number,
-): Outlook {
-  const own = ({ settings }: Point) => runs.filter(isAt(settings)).length;
+): RemainingWork {
+  const own = ({ settings }: Point) => runs.filter(matchesSettings(settings)).length;
   const left = plan.points.map((point) =>
     plan.find === undefined
       ? runsLeft(point.settings, runs, plan.repeat)
       : nextSettings({ ...plan, points: [point] }, runs) === undefined
         ? 0
-        : Math.max(2, usualSearch - own(point)),
+        : Math.max(2, typicalSearchRuns - own(point)),
   );
   const networks = new Set(plan.points.filter((_, index) => left[index] !== 0).map(({ deployment }) => deployment));
   const rounds = plan.find === undefined ? Math.max(0, ...left) : 1;
@@ -65,47 +65,47 @@ export function outlook<Point extends Planned>(
   const loads = plan.points.reduce((sum, point, index) => sum + (left[index] ?? 0) * loadMs(point), 0);
   const count = left.reduce((sum, one) => sum + one, 0);
   const deployments = plan.deploysEveryRun ? count : changes;
-  const { beside, deployment } = besideLoad(plan, runs, loadMs);
+  const { beside, deployment } = measureOverhead(plan, runs, loadMs);
   return { runs: count, deployments, ms: loads + count * beside + deployments * deployment };
 }
 
 /** Returns the mean overhead of the runs so far in addition to their load, and the extra time for a deployment. */
-function besideLoad<Point extends Planned>(
-  { points }: Plan<Point>,
+function measureOverhead<Point extends PlannedCombination>(
+  { points }: StudyPlan<Point>,
   runs: readonly StudyRun[],
   loadMs: (point: Point) => number,
-): typeof usualMs {
+): typeof defaultOverheadMs {
   const times = (deployed: boolean): number[] =>
     runs
       .filter((run) => run.deployed === deployed)
       .flatMap((run) => {
-        const point = points.find(({ settings }) => isAt(settings)(run));
+        const point = points.find(({ settings }) => matchesSettings(settings)(run));
         return point === undefined || run.tookMs === null ? [] : run.tookMs - loadMs(point);
       });
   const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
   const stayed = times(false);
   const changed = times(true);
-  const beside = stayed.length === 0 ? usualMs.beside : mean(stayed);
-  return { beside, deployment: changed.length === 0 ? usualMs.deployment : Math.max(0, mean(changed) - beside) };
+  const beside = stayed.length === 0 ? defaultOverheadMs.beside : mean(stayed);
+  return { beside, deployment: changed.length === 0 ? defaultOverheadMs.deployment : Math.max(0, mean(changed) - beside) };
 }
 
 /** A combination of settings to run, and the deployment that it needs. */
-export interface Planned {
+export interface PlannedCombination {
   readonly settings: Settings;
   /** A key that is the same for all combinations that can share one deployed network. */
   readonly deployment: string;
 }
 
 /** The number of invalid runs after which a combination is abandoned. */
-export const mostInvalid = 3;
+export const maxInvalidRuns = 3;
 
 const isValid = ({ verdict }: Pick<StudyRun, "verdict">): boolean => verdict !== "invalid";
 
 /** Returns the number of valid runs that a combination still needs, or 0 if it was abandoned. */
 export function runsLeft(settings: Settings, runs: readonly StudyRun[], repeat: number): number {
-  const own = runs.filter(isAt(settings));
+  const own = runs.filter(matchesSettings(settings));
   const valid = own.filter(isValid).length;
-  return own.length - valid >= mostInvalid ? 0 : Math.max(0, repeat - valid);
+  return own.length - valid >= maxInvalidRuns ? 0 : Math.max(0, repeat - valid);
 }
 
 /**
@@ -116,7 +116,7 @@ export function runsLeft(settings: Settings, runs: readonly StudyRun[], repeat: 
  *
  * @param runs The runs so far. There is no other state, so an interrupted study resumes in the same order.
  */
-export function nextPoint<Point extends Planned>(
+export function nextPoint<Point extends PlannedCombination>(
   points: readonly Point[],
   runs: readonly StudyRun[],
   { repeat, seed }: { readonly repeat: number; readonly seed: number },
@@ -126,14 +126,14 @@ export function nextPoint<Point extends Planned>(
   if (most === 0) return undefined;
   const round = repeat - most;
   const last = runs.at(-1);
-  const deployed = points.find(({ settings }) => last !== undefined && isAt(settings)(last))?.deployment;
+  const deployed = points.find(({ settings }) => last !== undefined && matchesSettings(settings)(last))?.deployment;
   const order = (point: Point): string =>
     [
       point.deployment === deployed ? 0 : 1,
-      drawn(`${seed} ${round} ${point.deployment}`),
+      shuffleKey(`${seed} ${round} ${point.deployment}`),
       // Combinations with invalid runs are retried after the others.
-      String(runs.filter(isAt(point.settings)).length).padStart(6, "0"),
-      drawn(`${seed} ${round} ${JSON.stringify(point.settings)}`),
+      String(runs.filter(matchesSettings(point.settings)).length).padStart(6, "0"),
+      shuffleKey(`${seed} ${round} ${JSON.stringify(point.settings)}`),
     ].join();
   return points
     .filter((point) => left.get(point) === most)
@@ -142,10 +142,10 @@ export function nextPoint<Point extends Planned>(
 }
 
 /** Returns a deterministic pseudorandom sort key. */
-const drawn = (text: string): string => createHash("sha256").update(text).digest("hex");
+const shuffleKey = (text: string): string => createHash("sha256").update(text).digest("hex");
 
 /** The minimum number of runs per combination that shows the run-to-run variation. */
-const leastRepeat = 2;
+const minRepeat = 2;
 
 /**
  * Reduces a study to fit a time budget. Repetitions are reduced first. Then values in the middle of each range are
@@ -154,32 +154,32 @@ const leastRepeat = 2;
  * @param vary The values of each field, in order
  * @param loadMs Returns the duration of a run's load
  */
-export function withinBudget<Point extends Planned>(
-  plan: Plan<Point>,
+export function fitToBudget<Point extends PlannedCombination>(
+  plan: StudyPlan<Point>,
   runs: readonly StudyRun[],
-  { vary, loadMs, budgetMs }: Budget<Point>,
-): Plan<Point> {
-  const fits = (part: Plan<Point>): boolean => outlook(part, runs, loadMs).ms <= budgetMs;
+  { vary, loadMs, budgetMs }: TimeBudget<Point>,
+): StudyPlan<Point> {
+  const fits = (part: StudyPlan<Point>): boolean => estimateRemainingWork(part, runs, loadMs).ms <= budgetMs;
   const ranked = plan.points
     .map((point) => ({ point, rank: distanceFromEnds(point, vary) }))
     .sort((a, b) => a.rank - b.rank)
     .map(({ point }) => point);
   let part = plan;
-  while (!fits(part) && part.repeat > leastRepeat) part = { ...part, repeat: part.repeat - 1 };
+  while (!fits(part) && part.repeat > minRepeat) part = { ...part, repeat: part.repeat - 1 };
   for (let count = ranked.length - 1; !fits(part) && count > 0; count -= 1) {
     part = { ...part, points: ranked.slice(0, count) };
   }
   return part;
 }
 
-interface Budget<Point> {
+interface TimeBudget<Point> {
   readonly vary: Readonly<Record<string, readonly string[]>>;
   readonly loadMs: (point: Point) => number;
   readonly budgetMs: number;
 }
 
 /** Returns the sum of the distances from each value to the nearer end of its list. */
-const distanceFromEnds = ({ settings }: Planned, vary: Budget<Planned>["vary"]): number =>
+const distanceFromEnds = ({ settings }: PlannedCombination, vary: TimeBudget<PlannedCombination>["vary"]): number =>
   Object.entries(vary).reduce((sum, [path, values]) => {
     const place = values.indexOf(settings[path] ?? "");
     return sum + Math.min(place, values.length - 1 - place);

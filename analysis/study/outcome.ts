@@ -5,15 +5,15 @@ import { type SearchRange, searchRange } from "../../schema/study/quantities.ts"
 import {
   combinationsOf,
   failuresOf,
-  isAt,
+  matchesSettings,
   type Settings,
   type StudyRecord,
   type StudyRun,
   settingsText,
 } from "../../schema/study/record.ts";
-import { searchLead, searchText } from "../fault-search/text.ts";
+import { faultSearchHeadline, renderFaultSearch } from "../fault-search/text.ts";
 import { formatRatio, plural } from "../report/format.ts";
-import { confidence, type SearchResult, search, trialsOf } from "./limit-search.ts";
+import { limitConfidence, type LimitSearchResult, search, trialsOf } from "./limit-search.ts";
 
 /**
  * The verdict of a study. `inconclusive` means that a limit search ended without a result, or that runs are missing.
@@ -21,29 +21,29 @@ import { confidence, type SearchResult, search, trialsOf } from "./limit-search.
 export type StudyOutcome = "pass" | "fail" | "invalid" | "inconclusive";
 
 /** The runs of one combination of `vary`. */
-export interface Group {
+export interface StudyGroup {
   readonly settings: Settings;
   readonly runs: readonly StudyRun[];
   /** The result of the limit search. Absent if the study has none. */
-  readonly limit?: Limit;
+  readonly limit?: StudyLimit;
 }
 
 /** The result of a limit search, and the reasons why the limit is not higher. */
-export interface Limit extends SearchResult {
+export interface StudyLimit extends LimitSearchResult {
   readonly text: string;
   /** The objectives that the lowest failed run above the limit missed, or the checks that invalidated that run. */
   readonly broke: readonly string[];
   readonly invalid: boolean;
 }
 
-export const groupsOf = (record: StudyRecord): Group[] =>
+export const groupsOf = (record: StudyRecord): StudyGroup[] =>
   combinationsOf(record.vary).map((settings) => {
-    const runs = record.runs.filter(isAt(settings));
+    const runs = record.runs.filter(matchesSettings(settings));
     const limit = limitOf(record, runs);
     return { settings, runs, ...(limit === undefined ? {} : { limit }) };
   });
 
-function limitOf({ find }: StudyRecord, runs: readonly StudyRun[]): Limit | undefined {
+function limitOf({ find }: StudyRecord, runs: readonly StudyRun[]): StudyLimit | undefined {
   const range = find === undefined ? null : searchRange(find);
   if (range === null) return undefined;
   const result = search(trialsOf(runs, range), range);
@@ -56,7 +56,7 @@ function limitOf({ find }: StudyRecord, runs: readonly StudyRun[]): Limit | unde
   return { ...result, text: limitText(result, range), broke: invalid ? first.against : failed, invalid };
 }
 
-function limitText({ state, low, high }: SearchResult, { from, to, text }: SearchRange): string {
+function limitText({ state, low, high }: LimitSearchResult, { from, to, text }: SearchRange): string {
   switch (state) {
     case "found":
       return `${text(low)} to ${text(high)}`;
@@ -71,7 +71,7 @@ function limitText({ state, low, high }: SearchResult, { from, to, text }: Searc
 }
 
 /** Describes why a limit is not higher. */
-export function brokeText({ state, broke, invalid }: Limit): string {
+export function limitCauseText({ state, broke, invalid }: StudyLimit): string {
   if (broke.length === 0) return state === "all" ? "nothing" : "unknown";
   return invalid ? `runs were invalid (${broke.join(", ")})` : `${broke.join(", ")} missed`;
 }
@@ -97,8 +97,8 @@ function searchOutcome({ found = [], runs }: StudyRecord): StudyOutcome {
 }
 
 /** Summarizes the result of a study in one sentence. */
-export function leadOf(record: StudyRecord): string {
-  if (record.found !== undefined) return searchLead(record);
+export function studyHeadline(record: StudyRecord): string {
+  if (record.found !== undefined) return faultSearchHeadline(record);
   const groups = groupsOf(record);
   const count = (wanted: StudyRun["verdict"]): number => record.runs.filter(({ verdict }) => verdict === wanted).length;
   const invalid = count("invalid") === 0 ? "" : `, ${count("invalid")} invalid`;
@@ -108,7 +108,7 @@ export function leadOf(record: StudyRecord): string {
     return [`${plural(groups.length, "combination")}, ${runs}.`, ...twinSentences(record)].join(" ");
   if (second !== undefined)
     return `${plural(groups.length, "search", "searches")} for the highest ${record.find?.most}, ${runs}.`;
-  return `The highest ${record.find?.most} that meets all objectives: ${only.limit.text}. Above it, ${brokeText(only.limit)}. ${runs}.`;
+  return `The highest ${record.find?.most} that meets all objectives: ${only.limit.text}. Above it, ${limitCauseText(only.limit)}. ${runs}.`;
 }
 
 /** Returns one sentence for each count and weight of twins, which lists the violations in the valid runs. */
@@ -132,21 +132,21 @@ function twinSentences({ runs }: StudyRecord): string[] {
 }
 
 /** The note that is displayed below every limit range. */
-export const confidenceText = `A range contains the true limit in ${formatRatio(confidence)} of searches; at the limit, half of all runs meet their objectives.`;
+export const limitConfidenceText = `A range contains the true limit in ${formatRatio(limitConfidence)} of searches; at the limit, half of all runs meet their objectives.`;
 
 /** Renders a study for a terminal, with one line per combination. */
 export function studyText(record: StudyRecord): string {
-  if (record.found !== undefined) return searchText(record);
+  if (record.found !== undefined) return renderFaultSearch(record);
   const lines = groupsOf(record).map(({ settings, runs, limit }) => {
     const signs = runs.map(({ verdict }) => verdict);
-    const found = limit === undefined ? countText(signs) : `${limit.text}; above it, ${brokeText(limit)}`;
-    return `  ${[shownSettings(settings), found].filter((part) => part !== "").join(": ")}`;
+    const found = limit === undefined ? formatVerdictCounts(signs) : `${limit.text}; above it, ${limitCauseText(limit)}`;
+    return `  ${[formatSettings(settings), found].filter((part) => part !== "").join(": ")}`;
   });
-  return [leadOf(record), "", ...lines, ...(record.find === undefined ? [] : ["", confidenceText])].join("\n");
+  return [studyHeadline(record), "", ...lines, ...(record.find === undefined ? [] : ["", limitConfidenceText])].join("\n");
 }
 
 /** Counts verdicts, such as `2 pass, 1 fail`. */
-export const countText = (verdicts: readonly Verdict[]): string =>
+export const formatVerdictCounts = (verdicts: readonly Verdict[]): string =>
   [...new Set(verdicts)].map((one) => `${verdicts.filter((other) => other === one).length} ${one}`).join(", ") ||
   "no run yet";
 
@@ -154,7 +154,7 @@ export const countText = (verdicts: readonly Verdict[]): string =>
  * Formats a value of `vary` for display, without JSON punctuation. Arrays of numbers keep their brackets, so that `[0]`
  * differs from 0.
  */
-export const valueText = (text: string): string =>
+export const formatSettingValue = (text: string): string =>
   /^\[\d[\d,]*\]$/.test(text)
     ? text.replaceAll(",", ", ")
     : /^[[{]/.test(text)
@@ -162,5 +162,5 @@ export const valueText = (text: string): string =>
       : text;
 
 /** Formats the settings of a run for display. */
-export const shownSettings = (settings: Settings): string =>
-  settingsText(Object.fromEntries(Object.entries(settings).map(([path, value]) => [path, valueText(value)])));
+export const formatSettings = (settings: Settings): string =>
+  settingsText(Object.fromEntries(Object.entries(settings).map(([path, value]) => [path, formatSettingValue(value)])));

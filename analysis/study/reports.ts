@@ -1,19 +1,19 @@
 import { join } from "node:path";
 import { parquetWriteFile } from "hyparquet-writer";
 import type { Summary } from "../../schema/results/summary.ts";
-import { numbersOf } from "../../schema/study/quantities.ts";
+import { parseAxisValues } from "../../schema/study/quantities.ts";
 import type { StudyRecord } from "../../schema/study/record.ts";
-import { ruledOutText, triedFaults } from "../fault-search/coverage.ts";
-import { shareText, wordsOf } from "../fault-search/text.ts";
+import { ruledOutText, faultCoverageOf } from "../fault-search/coverage.ts";
+import { formatReproductionRate, findingTitle } from "../fault-search/text.ts";
 import { csvRow } from "../report/csv.ts";
-import { inline, table } from "../report/markdown.ts";
+import { escapeMarkdown, markdownTable } from "../report/markdown.ts";
 import { readSummary } from "../stored-summary.ts";
 import { writeAtomically } from "../write-atomically.ts";
 import { pathToRuns, studyTableFile } from "./folders.ts";
 import { groupTable } from "./groups.ts";
-import { countText, leadOf, studyOutcome } from "./outcome.ts";
+import { formatVerdictCounts, studyHeadline, studyOutcome } from "./outcome.ts";
 import { renderStudy } from "./page.ts";
-import { changingMeasures } from "./shown-metrics.ts";
+import { varyingMetrics } from "./shown-metrics.ts";
 
 /** Writes `study.html`, `study.md`, `runs.csv` and `runs.parquet` into a study's folder, replacing existing files. */
 export async function writeStudyReports(folder: string, record: StudyRecord): Promise<void> {
@@ -46,17 +46,17 @@ const signs = { pass: "✅", fail: "❌", invalid: "⚠️", inconclusive: "⚠�
 
 /** Renders a study as GitHub-flavored Markdown for a pull request, with one row per combination. */
 export function renderStudyMarkdown(record: StudyRecord): string {
-  const title = `## ${signs[studyOutcome(record)]} ${inline(record.study)}`;
-  if (record.found !== undefined) return `${[title, inline(leadOf(record)), searchTable(record)].join("\n\n")}\n`;
-  const { caption, heads, rows } = groupTable(record, changingMeasures(record).key, (runs) =>
-    countText(runs.map(({ verdict }) => verdict)),
+  const title = `## ${signs[studyOutcome(record)]} ${escapeMarkdown(record.study)}`;
+  if (record.found !== undefined) return `${[title, escapeMarkdown(studyHeadline(record)), searchTable(record)].join("\n\n")}\n`;
+  const { caption, heads, rows } = groupTable(record, varyingMetrics(record).key, (runs) =>
+    formatVerdictCounts(runs.map(({ verdict }) => verdict)),
   );
   const sections = [
     title,
-    inline(leadOf(record)),
-    table(
-      heads.map(inline),
-      rows.map((row) => row.map(inline)),
+    escapeMarkdown(studyHeadline(record)),
+    markdownTable(
+      heads.map(escapeMarkdown),
+      rows.map((row) => row.map(escapeMarkdown)),
     ),
     `${caption}.`,
   ];
@@ -66,13 +66,13 @@ export function renderStudyMarkdown(record: StudyRecord): string {
 /** Renders a table of the findings of a fault search. If there are none, lists the faults that were tried. */
 const searchTable = (record: StudyRecord): string =>
   record.found?.length
-    ? table(
+    ? markdownTable(
         ["broke", "how often", "faults", "experiment"],
-        record.found.map((one) => [wordsOf(one.what), shareText(one), one.faults, one.file].map(inline)),
+        record.found.map((one) => [findingTitle(one.what), formatReproductionRate(one), one.faults, one.file].map(escapeMarkdown)),
       )
-    : table(
+    : markdownTable(
         ["fault", "injected", "ruled out"],
-        triedFaults(record).map((fault) => [fault.name, String(fault.acted), ruledOutText(fault)].map(inline)),
+        faultCoverageOf(record).map((fault) => [fault.name, String(fault.acted), ruledOutText(fault)].map(escapeMarkdown)),
       );
 
 /** A column of the table of runs. */
@@ -94,7 +94,7 @@ function columnsOf({ study, id, vary, find, runs }: StudyRecord): Column[] {
     { name: "verdict", values: runs.map(({ verdict }) => verdict) },
     ...fields.map((name) => {
       const texts = runs.map(({ settings }) => settings[name] ?? "");
-      return { name, values: numbersOf(texts) ?? texts };
+      return { name, values: parseAxisValues(texts) ?? texts };
     }),
     ...metrics.map((name) => ({ name, values: runs.map(({ record }) => record.values[name] ?? null) })),
   ];

@@ -1,20 +1,20 @@
 import type { Violation } from "../../analysis/checkers/judgement.ts";
-import { type Branch, type FinalAnswer, type FinalBlocks, shortHash } from "./final-blocks.ts";
-import { type ChainRun, type Findings, listOf, timeOf } from "./run.ts";
+import { type Branch, type FinalBlockResult, type FinalBlocks, shortHash } from "./final-blocks.ts";
+import { type ChainRun, type ChainFindings, formatNames, formatRunTime } from "./run.ts";
 
-const shownHeights = 5;
+const maxShownHeights = 5;
 
 /**
  * Adds a violation if members finalized different blocks at the same height.
  *
  * @param context Clauses to append to the violation message
  */
-export function judgeAgreement(run: ChainRun, blocks: FinalBlocks, context: readonly string[], found: Findings): void {
+export function judgeAgreement(run: ChainRun, blocks: FinalBlocks, context: readonly string[], findings: ChainFindings): void {
   const forked = blocks.heights.filter((height) => blocks.differ(height, "first") || blocks.differ(height, "last"));
-  found.metrics.forked_heights = forked.length;
+  findings.metrics.forked_heights = forked.length;
   if (forked.length === 0) return;
   const fork = describeFork(run, blocks, forked);
-  found.violations.push({ ...fork, text: [fork.text, ...context].join("; ") });
+  findings.violations.push({ ...fork, text: [fork.text, ...context].join("; ") });
 }
 
 function describeFork(run: ChainRun, blocks: FinalBlocks, forked: readonly number[]): Violation {
@@ -22,11 +22,11 @@ function describeFork(run: ChainRun, blocks: FinalBlocks, forked: readonly numbe
   const lowest = forked[0] ?? 0;
   const highest = forked.at(-1) ?? 0;
   const which = blocks.differ(lowest, "first") ? "first" : "last";
-  const answersAt = (height: number, { places }: Branch): FinalAnswer[] =>
-    places.flatMap((place) => blocks.answerOf(place, height, which) ?? []);
+  const answersAt = (height: number, { places }: Branch): FinalBlockResult[] =>
+    places.flatMap((memberIndex) => blocks.resultOf(memberIndex, height, which) ?? []);
   const branches = blocks.branchesAt(lowest, which);
   const isReadByAll = (height: number) => branches.every((branch) => answersAt(height, branch).length > 0);
-  const names = branches.map(({ places }) => listOf(places.map((place) => run.spec.endpoints[place]?.pod ?? "")));
+  const names = branches.map(({ places }) => formatNames(places.map((memberIndex) => run.spec.endpoints[memberIndex]?.pod ?? "")));
   const isExact = lowest === 1 || isReadByAll(lowest - 1);
   const cause = `the ${terms.chain} ${terms.forked} at ${isExact ? "" : "or before "}${terms.height} ${lowest}`;
   const sides = branches.slice(0, 3).map(({ hash }, index) => {
@@ -39,14 +39,14 @@ function describeFork(run: ChainRun, blocks: FinalBlocks, forked: readonly numbe
   const tips = branches.map((branch) => blocks.heights.findLast((height) => answersAt(height, branch).length > 0) ?? 0);
   const shown = new Set([
     lowest - 1,
-    ...forked.slice(0, shownHeights),
+    ...forked.slice(0, maxShownHeights),
     ...(which === "last" ? [] : [highest]),
     ...tips,
   ]);
   const isShared = (height: number) => (height < lowest ? isExact : height > highest && isReadByAll(height));
   const rows = [...shown]
     .sort((one, other) => one - other)
-    .filter((height) => blocks.readers(height) > 0)
+    .filter((height) => blocks.memberCountAt(height) > 0)
     .map((height) => [
       `${height}${isShared(height) ? " (shared)" : ""}`,
       ...branches.map(
@@ -58,7 +58,7 @@ function describeFork(run: ChainRun, blocks: FinalBlocks, forked: readonly numbe
   return {
     kind: "forked-chain",
     cause,
-    text: `${cause}, seen at ${timeOf(run, seenAtMs)}: ${sides.join(", but ")}${range}`,
+    text: `${cause}, seen at ${formatRunTime(run, seenAtMs)}: ${sides.join(", but ")}${range}`,
     atMs: Math.round(seenAtMs - run.measureFromMs),
     proof: { caption: `The ${terms.finalBlocks} of each branch`, heads: [terms.height, ...names], rows },
   };

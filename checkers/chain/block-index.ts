@@ -1,9 +1,9 @@
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Block } from "../../workloads/core/connector.ts";
-import { normalized } from "./transaction-watch.ts";
+import { normalizeHex } from "./transaction-watch.ts";
 
 /** A range of heights between two final blocks at which a member has no block. */
-export interface Gap {
+export interface BlockGap {
   readonly member: number;
   readonly timeUs: number;
   readonly from: number;
@@ -30,7 +30,7 @@ export class BlockIndex {
   readonly #blocks = new Map<string, { readonly hash: string; readonly parent: string; predecessor: number }>();
   /** The first final block hash that was seen at each height. */
   readonly #finals = new Map<number, string>();
-  readonly #gaps: Gap[] = [];
+  readonly #gaps: BlockGap[] = [];
   readonly #listener: BlockListener | undefined;
 
   constructor(listener?: BlockListener) {
@@ -42,17 +42,17 @@ export class BlockIndex {
    * is used.
    */
   add(member: Endpoint, height: number, block: Block): string {
-    const known = this.#blocks.get(normalized(block.hash));
+    const known = this.#blocks.get(normalizeHex(block.hash));
     const hash = known?.hash ?? block.hash;
-    const parent = normalized(block.parent ?? "");
-    if (known === undefined) this.#blocks.set(normalized(hash), { hash, parent, predecessor: -1 });
+    const parent = normalizeHex(block.parent ?? "");
+    if (known === undefined) this.#blocks.set(normalizeHex(hash), { hash, parent, predecessor: -1 });
     else if (known.parent !== parent) this.ambiguousHeight ??= height;
     this.#listener?.(member, height, { ...block, hash }, known === undefined);
     return hash;
   }
 
-  spellingOf(hash: string): string | undefined {
-    return this.#blocks.get(normalized(hash))?.hash;
+  canonicalHashOf(hash: string): string | undefined {
+    return this.#blocks.get(normalizeHex(hash))?.hash;
   }
 
   addFinal(height: number, answer: string): void {
@@ -67,11 +67,11 @@ export class BlockIndex {
 
   /** Records that, on some member, the closest block below the block `hash` was at `height`. */
   addPredecessor(hash: string, height: number): void {
-    const block = this.#blocks.get(normalized(hash));
+    const block = this.#blocks.get(normalizeHex(hash));
     if (block !== undefined) block.predecessor = Math.max(block.predecessor, height);
   }
 
-  addGap(gap: Gap): void {
+  addGap(gap: BlockGap): void {
     this.#gaps.push(gap);
   }
 
@@ -84,8 +84,8 @@ export class BlockIndex {
    * - `pruned`: the member may have pruned the blocks.
    * - `breaks`: there is no evidence that the block above the gap builds on the earlier blocks.
    */
-  classifyGaps(): Partial<Record<"empty" | "holes" | "breaks" | "pruned", Gap[]>> {
-    const isHole = ({ above, from }: Gap) => (this.#blocks.get(normalized(above))?.predecessor ?? -1) >= from;
+  classifyGaps(): Partial<Record<"empty" | "holes" | "breaks" | "pruned", BlockGap[]>> {
+    const isHole = ({ above, from }: BlockGap) => (this.#blocks.get(normalizeHex(above))?.predecessor ?? -1) >= from;
     return Object.groupBy(this.#gaps, (gap) => {
       if (gap.isProved) return isHole(gap) ? "holes" : "empty";
       return isHole(gap) ? "pruned" : "breaks";

@@ -1,24 +1,24 @@
 import { formatMs, formatTenths, plural } from "../../analysis/report/format.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { heightTable } from "./height-table.ts";
-import type { Sighting, Timeline } from "./heights.ts";
-import { pollEveryMs } from "./poll-timing.ts";
-import { type ChainRun, type Findings, fixes, listOf } from "./run.ts";
-import { hasWaitedInFull, middleOfWait, never, releasesOf, whyNotWaited } from "./wait.ts";
+import type { HeightSample, HeightTimeline } from "./heights.ts";
+import { pollIntervalMs } from "./poll-timing.ts";
+import { type ChainRun, type ChainFindings, fixes, formatNames } from "./run.ts";
+import { hasWaitedInFull, settleMidpointMs, never, faultReleaseTimes, whyWaitIsInconclusive } from "./wait.ts";
 
 /** How far one member was behind the others. */
 export interface MemberProgress {
   readonly endpoint: Endpoint;
-  readonly timeline: Timeline;
+  readonly timeline: HeightTimeline;
   readonly lag: number;
   /** The longest time that the member needed to catch up, in milliseconds, or infinity if it never did. */
   readonly catchUpMs: number;
   /** The kind of height (head or final) in which the member was still behind at the end of the run. */
-  readonly behindIn: Measure | undefined;
+  readonly behindIn: HeightKind | undefined;
 }
 
-type Measure = "head" | "final";
-type Heights = Pick<Sighting, Measure>;
+type HeightKind = "head" | "final";
+type Heights = Pick<HeightSample, HeightKind>;
 
 /**
  * Returns the greatest head and final height that members reported at the given time. The heights can decrease over
@@ -37,23 +37,23 @@ function highestAt({ timelines }: ChainRun, atMs = never): Heights {
  * must not stall while the network advances afterward. The head is checked in addition to the final height, which may
  * advance only once per epoch.
  */
-export function progressOf(run: ChainRun): MemberProgress[] {
+export function measureMemberProgress(run: ChainRun): MemberProgress[] {
   const { all, settings } = run;
   const atEnd = highestAt(run);
   const afterLoad = highestAt(run, all.waitFromMs);
-  const inMiddle = highestAt(run, middleOfWait(all));
+  const inMiddle = highestAt(run, settleMidpointMs(all));
   const isComplete = hasWaitedInFull(run, all);
   // With depth-based finality, the final height is derived from the head.
-  const measures: Measure[] = settings.depth > 0 ? ["head"] : ["final", "head"];
-  return run.spec.endpoints.map((endpoint, place) => {
-    const timeline = run.timelines[place] as Timeline;
+  const measures: HeightKind[] = settings.depth > 0 ? ["head"] : ["final", "head"];
+  return run.spec.endpoints.map((endpoint, memberIndex) => {
+    const timeline = run.timelines[memberIndex] as HeightTimeline;
     const last = timeline.at();
-    const isBehind = (measure: Measure): boolean => {
+    const isBehind = (measure: HeightKind): boolean => {
       const reached = last[measure];
       if (reached >= atEnd[measure]) return false;
-      const hasLeft = last.state !== "ok" && last.atMs <= (isComplete ? middleOfWait(all) : all.waitFromMs);
+      const hasLeft = last.state !== "ok" && last.atMs <= (isComplete ? settleMidpointMs(all) : all.waitFromMs);
       const standsStill =
-        isComplete && reached < inMiddle[measure] && reached <= timeline.at(middleOfWait(all))[measure];
+        isComplete && reached < inMiddle[measure] && reached <= timeline.at(settleMidpointMs(all))[measure];
       return reached < afterLoad[measure] || hasLeft || standsStill;
     };
     const behindIn = measures.find(isBehind);
@@ -66,10 +66,10 @@ export function progressOf(run: ChainRun): MemberProgress[] {
  * Returns a member's largest lag, in blocks, and its longest catch-up time. A member counts as behind while it lacks a
  * block that another member had a second earlier. This tolerance covers the polling interval.
  */
-function lagOf(run: ChainRun, { ordinal }: Endpoint, timeline: Timeline): Pick<MemberProgress, "lag" | "catchUpMs"> {
+function lagOf(run: ChainRun, { ordinal }: Endpoint, timeline: HeightTimeline): Pick<MemberProgress, "lag" | "catchUpMs"> {
   const { heads } = run;
-  const slackMs = Math.max(1_000, 2 * pollEveryMs(run.spec.endpoints.length));
-  const releases = releasesOf(run.faults, ordinal);
+  const slackMs = Math.max(1_000, 2 * pollIntervalMs(run.spec.endpoints.length));
+  const releases = faultReleaseTimes(run.faults, ordinal);
   // If the chain starts at a large initial height, the heights below it do not count as lag.
   const floor = run.all.startHeight === 0 ? run.startHeight : 0;
   let lag = 0;
@@ -81,8 +81,8 @@ function lagOf(run: ChainRun, { ordinal }: Endpoint, timeline: Timeline): Pick<M
     behindSinceMs = never;
   };
   for (let index = 0; index < timeline.length; index += 1) {
-    const { atMs, head } = timeline.sighting(index);
-    const untilMs = index + 1 < timeline.length ? timeline.sighting(index + 1).atMs : run.all.endMs;
+    const { atMs, head } = timeline.sampleAt(index);
+    const untilMs = index + 1 < timeline.length ? timeline.sampleAt(index + 1).atMs : run.all.endMs;
     const dueMs = Math.max(run.measureFromMs, heads.reachedAtMs(head + 1) + slackMs);
     if (dueMs > atMs) caughtUp(atMs);
     if (dueMs >= untilMs) continue;
@@ -94,45 +94,45 @@ function lagOf(run: ChainRun, { ordinal }: Endpoint, timeline: Timeline): Pick<M
 }
 
 /** Reports the members that did not catch up: as a violation if that is certain, and otherwise as an unknown result. */
-export function judgeCatchUp(run: ChainRun, members: readonly MemberProgress[], found: Findings): void {
+export function judgeCatchUp(run: ChainRun, members: readonly MemberProgress[], findings: ChainFindings): void {
   const stuck: MemberProgress[] = [];
   for (const member of members) {
     const { endpoint, timeline, lag, catchUpMs, behindIn } = member;
-    found.metrics[`block_lag.${endpoint.ordinal}`] = lag;
-    found.metrics[`catch_up_time.${endpoint.ordinal}`] = catchUpMs;
+    findings.metrics[`block_lag.${endpoint.ordinal}`] = lag;
+    findings.metrics[`catch_up_time.${endpoint.ordinal}`] = catchUpMs;
     const { state, problem } = timeline.at();
-    const why = behindIn === undefined ? undefined : whyNotStuck(run, member, behindIn, members);
+    const why = behindIn === undefined ? undefined : whyLagIsInconclusive(run, member, behindIn, members);
     if (why !== undefined) {
       const text = `${endpoint.pod} was behind when the run ended, but ${why}.`;
-      found.unknown.push({ text, fix: fixes.settle, property: "catch-up" });
+      findings.unknown.push({ text, fix: fixes.settle, property: "catch-up" });
     } else if (behindIn !== undefined) stuck.push(member);
     else if (state !== "ok") {
       const text = `${endpoint.pod} did not report its height when the run ended: ${problem}.`;
-      found.warnings.push({ text, fix: "Read the member's log." });
+      findings.warnings.push({ text, fix: "Read the member's log." });
     }
   }
   const longestMs = Math.max(...members.map(({ catchUpMs }) => catchUpMs));
-  found.metrics.stuck_members = stuck.length;
-  found.metrics.block_lag = Math.max(...members.map(({ lag }) => lag));
-  found.metrics.catch_up_time = longestMs;
-  if (stuck.length > 0) found.violations.push(describeStuck(run, stuck));
-  else if (members.length === 1) found.notApplicable.push("catch-up");
+  findings.metrics.stuck_members = stuck.length;
+  findings.metrics.block_lag = Math.max(...members.map(({ lag }) => lag));
+  findings.metrics.catch_up_time = longestMs;
+  if (stuck.length > 0) findings.violations.push(describeStuck(run, stuck));
+  else if (members.length === 1) findings.notApplicable.push("catch-up");
   else {
     const reached = Math.min(...members.map(({ timeline }) => timeline.at().head));
     const slowest = longestMs > 0 ? `; the slowest was behind for ${formatTenths(longestMs)}` : "";
-    found.held["catch-up"] = `${plural(members.length, "member")} reached ${run.terms.height} ${reached}${slowest}`;
+    findings.held["catch-up"] = `${plural(members.length, "member")} reached ${run.terms.height} ${reached}${slowest}`;
   }
 }
 
-function whyNotStuck(
+function whyLagIsInconclusive(
   run: ChainRun,
   { endpoint, timeline }: MemberProgress,
-  measure: Measure,
+  measure: HeightKind,
   members: readonly MemberProgress[],
 ): string | undefined {
   const { all } = run;
   const last = timeline.at();
-  const whyNot = whyNotWaited(run, endpoint.ordinal);
+  const whyNot = whyWaitIsInconclusive(run, endpoint.ordinal);
   if (whyNot !== undefined) return whyNot;
   const hasHead = last.head >= highestAt(run, all.waitFromMs).head;
   if (last.state === "unreadable" || (last.state === "no-final" && hasHead))
@@ -140,21 +140,21 @@ function whyNotStuck(
   if (!members.some((other) => other.behindIn === undefined && other.timeline.at().state === "ok"))
     return "no member that was up to date answered at the end";
   if (!hasWaitedInFull(run, all)) return "the wait after the load ended early";
-  const middleMs = middleOfWait(all);
-  const isGaining = (one: Measure): boolean =>
+  const middleMs = settleMidpointMs(all);
+  const isGaining = (one: HeightKind): boolean =>
     last[one] - timeline.at(middleMs)[one] > Math.max(0, highestAt(run)[one] - highestAt(run, middleMs)[one]);
   return last.state === "ok" && (isGaining(measure) || (!hasHead && isGaining("head")))
     ? "it was still catching up"
     : undefined;
 }
 
-function describeStuck(run: ChainRun, stuck: readonly MemberProgress[]): Findings["violations"][number] {
+function describeStuck(run: ChainRun, stuck: readonly MemberProgress[]): ChainFindings["violations"][number] {
   const { terms } = run;
   const { endpoint, timeline, behindIn = "head" } = stuck[0] as MemberProgress;
   const last = timeline.at();
   const height = `${behindIn === "final" ? terms.finalHeight : terms.height} ${Math.max(0, last[behindIn])}`;
   const where = last.state === "silent" ? "did not answer" : `was at ${height}`;
-  const cause = `${listOf(stuck.map(({ endpoint }) => endpoint.pod))} never caught up`;
+  const cause = `${formatNames(stuck.map(({ endpoint }) => endpoint.pod))} never caught up`;
   const stalled = stuck.map((one) => ({
     pod: one.endpoint.pod,
     timeline: one.timeline,

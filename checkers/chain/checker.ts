@@ -2,31 +2,31 @@ import type { MeasuredSystem } from "../../schema/checkers/measured-system.ts";
 import { anyPercentile, splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { BuiltInChecker } from "../checker.ts";
 import { defaultSettleMs, finishLimitMs } from "./poll-timing.ts";
-import type { Observed } from "./read.ts";
+import type { ChainObservations } from "./read.ts";
 import { chainTables } from "./tables.ts";
 import { chainTerms, propertyTitles } from "./terms.ts";
 
-const transactionsOf = ({ judged, writes = [] }: MeasuredSystem) => judged?.lost_transactions ?? writes;
+const transactionOperationsOf = ({ judged, writes = [] }: MeasuredSystem) => judged?.lost_transactions ?? writes;
 
-const count = (text: string) => ({ kind: "count", text, includesWarmup: true }) as const;
+const countMetric = (text: string) => ({ kind: "count", text, includesWarmup: true }) as const;
 
 /** Compares the blocks of all members during the whole run, and looks up every transaction in the final chain. */
-export const chain: BuiltInChecker<Observed | null> = {
+export const chain: BuiltInChecker<ChainObservations | null> = {
   name: "chain",
   title: "Chain",
   check: { name: "chain", title: "Were enough blocks and transactions read to judge the chain?" },
   appliesTo: ({ hasBlocks }) => hasBlocks === true,
   properties: Object.fromEntries(Object.entries(propertyTitles(chainTerms)).map(([name, title]) => [name, { title }])),
   metrics: {
-    forked_heights: count("heights at which two members had different final blocks, or only one had a block"),
-    changed_final_blocks: count("heights at which a member replaced a final block, or all members lost it"),
-    stuck_members: count("members that did not catch up after the load"),
-    duplicate_transactions: count("transactions that are in the final chain more often than they were sent"),
+    forked_heights: countMetric("heights at which two members had different final blocks, or only one had a block"),
+    changed_final_blocks: countMetric("heights at which a member replaced a final block, or all members lost it"),
+    stuck_members: countMetric("members that did not catch up after the load"),
+    duplicate_transactions: countMetric("transactions that are in the final chain more often than they were sent"),
     lost_transactions: {
-      ...count("acknowledged transactions that are not in the final chain"),
+      ...countMetric("acknowledged transactions that are not in the final chain"),
       keyFigure: { name: "transactions lost" },
     },
-    lost_entries: count("acknowledged entries that are not in a replicated log after the load"),
+    lost_entries: countMetric("acknowledged entries that are not in a replicated log after the load"),
     reorgs: { kind: "count", text: "largest number of times that one member replaced its latest blocks" },
     reorg_depth: { kind: "count", text: "largest number of blocks that a member replaced at once" },
     finality_gap: { kind: "duration", text: "longest time without a new final block at any member", floor: 500 },
@@ -91,7 +91,7 @@ export const chain: BuiltInChecker<Observed | null> = {
         return /^(block_lag|catch_up_time)\.\d+$/.test(name) ? { ...metric, kind } : undefined;
       }
       const isTime = ["inclusion", "finality"].includes(measure) && !system.times[measure]?.includes(subject);
-      return isTime && percentile !== undefined && transactionsOf(system).includes(subject) ? metric : undefined;
+      return isTime && percentile !== undefined && transactionOperationsOf(system).includes(subject) ? metric : undefined;
     },
     forms: [`<transaction>.<inclusion|finality>.${anyPercentile}`],
     texts: { "<operation>.finality": "time from when the operation was due until its block was final at some member" },
@@ -109,7 +109,7 @@ export const chain: BuiltInChecker<Observed | null> = {
     return percentile !== undefined
       ? [subject]
       : subject.endsWith("_transactions")
-        ? transactionsOf(system)
+        ? transactionOperationsOf(system)
         : undefined;
   },
   objectiveProblem: (metric, place, _, system) =>
@@ -132,7 +132,7 @@ export const chain: BuiltInChecker<Observed | null> = {
     const log = system.judged?.lost_entries && ({ isLog: true } as const);
     const waived =
       ["agreement", "retention"].some((name) => waive.includes(name)) && ({ allowsConflicts: true } as const);
-    const spec = { chain: { depth, settleMs, operations: [...transactionsOf(system)], ...log, ...waived } };
+    const spec = { chain: { depth, settleMs, operations: [...transactionOperationsOf(system)], ...log, ...waived } };
     return { spec, afterLoadMs: settleMs + finishLimitMs };
   },
   record: async (worker) => {
@@ -144,6 +144,6 @@ export const chain: BuiltInChecker<Observed | null> = {
       throw new Error(`the system ${system} sets hasBlocks, but its connector exports no blocks().`);
     return (await import("./record.ts")).record(worker, settings, reader);
   },
-  read: async (files) => (await import("./read.ts")).readObserved(files),
+  read: async (files) => (await import("./read.ts")).readChainObservations(files),
   judge: async (run) => run.spec.chain && (await import("./judge.ts")).judge(run, run.spec.chain),
 };

@@ -2,22 +2,22 @@ import { formatCount, formatTenths, plural } from "../../analysis/report/format.
 import { endOfFault, startOfFault } from "../../schema/run/spec.ts";
 import type { MemberProgress } from "./catch-up.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
-import type { Timeline } from "./heights.ts";
-import { type ChainRun, type Findings, fixes, lastErrorAt, listOf, podOf, timeOf } from "./run.ts";
+import type { HeightTimeline } from "./heights.ts";
+import { type ChainRun, type ChainFindings, fixes, lastErrorClause, formatNames, podNameOf, formatRunTime } from "./run.ts";
 import { never } from "./wait.ts";
 
 /** The minimum fraction of the run's final heights that must have been compared. */
-const leastCompared = 0.9;
+const minComparedShare = 0.9;
 /**
  * If none of a member's blocks is read while its final height rises more often and for longer than this, a fork could
  * heal undetected.
  */
-const mostUnread = { rises: 4, ms: 5_000 };
+const maxUnread = { rises: 4, ms: 5_000 };
 /**
  * The longest time that a member may be unresponsive before a fork could heal undetected. An outage that starts within
  * this time after a fault is expected.
  */
-const longestSilenceMs = 10_000;
+const maxUnresponsiveMs = 10_000;
 
 /**
  * Records the evidence that members agree, or the reason why too few blocks were compared.
@@ -28,45 +28,45 @@ export function judgeCoverage(
   run: ChainRun,
   blocks: FinalBlocks,
   members: readonly MemberProgress[],
-  found: Findings,
+  findings: ChainFindings,
 ): string {
   const { terms, all } = run;
-  const isAlone = members.length === 1;
-  const property = isAlone ? "retention" : "agreement";
-  const doubt = whyTooFew(run, blocks, members) ?? whyUnobserved(run, members);
-  if (doubt !== undefined) found.unknown.push({ ...doubt, property });
+  const isSingleMember = members.length === 1;
+  const property = isSingleMember ? "retention" : "agreement";
+  const doubt = whyTooFewCompared(run, blocks, members) ?? whyUnobserved(run, members);
+  if (doubt !== undefined) findings.unknown.push({ ...doubt, property });
   if (all.ambiguousHeight !== undefined) {
     const text = `the block at height ${all.ambiguousHeight} was returned with different parents, so equal hashes do not prove equal chains.`;
-    found.unknown.push({ text, fix: fixes.section, property });
+    findings.unknown.push({ text, fix: fixes.section, property });
   } else if (all.hole !== undefined) {
     const { member, from, to } = all.hole;
-    found.warnings.push({
-      text: `${podOf(run, member)} returned no block at heights ${from} to ${to}, although its later blocks build on blocks there.`,
+    findings.warnings.push({
+      text: `${podNameOf(run, member)} returned no block at heights ${from} to ${to}, although its later blocks build on blocks there.`,
       fix: "That is normal after a state sync. Otherwise, read the member's log.",
     });
   }
-  const shared = blocks.heights.filter((height) => blocks.readers(height) >= (isAlone ? 1 : 2));
-  const counts = members.map(({ endpoint }, place) => ({
+  const shared = blocks.heights.filter((height) => blocks.memberCountAt(height) >= (isSingleMember ? 1 : 2));
+  const counts = members.map(({ endpoint }, memberIndex) => ({
     pod: endpoint.pod,
-    read: shared.filter((height) => blocks.has(place, height)).length,
+    read: shared.filter((height) => blocks.has(memberIndex, height)).length,
   }));
   const readers = counts.filter(({ read }) => read > 0).length;
   const [least] = counts.sort((one, other) => one.read - other.read);
   const fewest =
-    least && least.read < leastCompared * shared.length - 1
+    least && least.read < minComparedShare * shared.length - 1
       ? ` (${formatCount(least.read)} of them at ${least.pod})`
       : "";
   const text = `${plural(shared.length, terms.finalHeight)} ${shared.length === 1 ? "was" : "were"} compared at ${plural(readers, "member")}${fewest}`;
-  if (isAlone) found.notApplicable.push("agreement");
-  else if (shared.length > 0) found.held.agreement = text;
+  if (isSingleMember) findings.notApplicable.push("agreement");
+  else if (shared.length > 0) findings.held.agreement = text;
   else if (doubt === undefined)
-    found.unknown.push({ text: `no ${terms.finalBlock} was read from two members.`, fix: fixes.logs, property });
+    findings.unknown.push({ text: `no ${terms.finalBlock} was read from two members.`, fix: fixes.logs, property });
   return text;
 }
 
-type Advice = { readonly text: string; readonly fix: string };
+type CoverageProblem = { readonly text: string; readonly fix: string };
 
-function whyTooFew(run: ChainRun, blocks: FinalBlocks, members: readonly MemberProgress[]): Advice | undefined {
+function whyTooFewCompared(run: ChainRun, blocks: FinalBlocks, members: readonly MemberProgress[]): CoverageProblem | undefined {
   const { terms, all, heads, finals, startHeight: start } = run;
   const fix = `${fixes.section} ${fixes.pruned}`;
   const finalAtEnd = finals.at(all.endMs);
@@ -76,41 +76,41 @@ function whyTooFew(run: ChainRun, blocks: FinalBlocks, members: readonly MemberP
     return { text, fix: `${fixes.section} ${fixes.slow}` };
   }
   const caughtUp = members.filter(({ catchUpMs }) => catchUpMs < never);
-  const compared = blocks.heights.filter((height) => blocks.readers(height) >= (caughtUp.length > 1 ? 2 : 1));
+  const compared = blocks.heights.filter((height) => blocks.memberCountAt(height) >= (caughtUp.length > 1 ? 2 : 1));
   const total = Math.max(all.target, compared.at(-1) ?? 0, start) - start;
   const unread = total - compared.filter((height) => height > start).length;
-  if (compared.length === 0 || unread > (1 - leastCompared) * total) {
-    const text = `${formatCount(unread)} of the run's ${plural(total, terms.finalHeight)} could not be compared${lastErrorAt(run, run.spec.endpoints)}.`;
+  if (compared.length === 0 || unread > (1 - minComparedShare) * total) {
+    const text = `${formatCount(unread)} of the run's ${plural(total, terms.finalHeight)} could not be compared${lastErrorClause(run, run.spec.endpoints)}.`;
     const knowsEmptyHeights = run.settings.isLog || all.chain_gaps.rows > 0;
     return { text, fix: knowsEmptyHeights ? fix : `${fix} ${fixes.empty}` };
   }
   // A block hash commits to all earlier blocks, so comparing one recent block per member is enough.
-  const recentFrom = Math.max(all.target - (1 - leastCompared) * total, total > 0 ? start + 1 : 0);
+  const recentFrom = Math.max(all.target - (1 - minComparedShare) * total, total > 0 ? start + 1 : 0);
   const recent = compared.filter((height) => height >= recentFrom);
   const unchecked = caughtUp
     .filter((member) => !recent.some((height) => blocks.has(members.indexOf(member), height)))
     .map(({ endpoint }) => endpoint);
   if (unchecked.length === 0) return undefined;
-  const names = listOf(unchecked.map(({ pod }) => pod));
-  return { text: `no recent ${terms.block} of ${names} could be compared${lastErrorAt(run, unchecked)}.`, fix };
+  const names = formatNames(unchecked.map(({ pod }) => pod));
+  return { text: `no recent ${terms.block} of ${names} could be compared${lastErrorClause(run, unchecked)}.`, fix };
 }
 
 /**
  * Finds a period in which a member could have forked and rejoined undetected. Replicated logs are exempt because all of
  * their entries are reread.
  */
-function whyUnobserved(run: ChainRun, members: readonly MemberProgress[]): Advice | undefined {
+function whyUnobserved(run: ChainRun, members: readonly MemberProgress[]): CoverageProblem | undefined {
   if (run.settings.isLog) return undefined;
   const readsOf = finalReadTimes(run);
   for (const { endpoint, timeline } of members) {
-    const unread = unreadPeriod(timeline, readsOf.get(endpoint.ordinal) ?? []);
-    const period = unread ?? silentPeriod(run, timeline);
+    const unread = findUnreadPeriod(timeline, readsOf.get(endpoint.ordinal) ?? []);
+    const period = unread ?? findUnresponsivePeriod(run, timeline);
     if (period === undefined) continue;
     const what = unread
       ? `${endpoint.pod} reported new final heights, but none of their blocks could be read`
       : `${endpoint.pod} did not report its height, although no fault explains that,`;
-    const when = `for ${formatTenths(period.toMs - period.fromMs)} from ${timeOf(run, period.fromMs)}`;
-    const error = unread ? lastErrorAt(run, [endpoint]) : "";
+    const when = `for ${formatTenths(period.toMs - period.fromMs)} from ${formatRunTime(run, period.fromMs)}`;
+    const error = unread ? lastErrorClause(run, [endpoint]) : "";
     return { text: `${what} ${when}, so a fork in that time would have been missed${error}.`, fix: fixes.logs };
   }
   return undefined;
@@ -137,7 +137,7 @@ function finalReadTimes({ all }: ChainRun): Map<number, number[]> {
   return times;
 }
 
-function unreadPeriod(timeline: Timeline, readsMs: readonly number[]): Period | undefined {
+function findUnreadPeriod(timeline: HeightTimeline, readsMs: readonly number[]): Period | undefined {
   let peak = 0;
   let read = 0;
   let risesMs: number[] = [];
@@ -147,16 +147,16 @@ function unreadPeriod(timeline: Timeline, readsMs: readonly number[]): Period | 
     for (; (readsMs[read] ?? never) < atMs; read += 1) risesMs = [];
     risesMs.push(atMs);
     const [fromMs = atMs] = risesMs;
-    if (risesMs.length > mostUnread.rises && atMs - fromMs > mostUnread.ms)
+    if (risesMs.length > maxUnread.rises && atMs - fromMs > maxUnread.ms)
       return { fromMs, toMs: readsMs[read] ?? timeline.at().atMs };
   }
   return undefined;
 }
 
-function silentPeriod({ faults }: ChainRun, timeline: Timeline): Period | undefined {
+function findUnresponsivePeriod({ faults }: ChainRun, timeline: HeightTimeline): Period | undefined {
   const isExplained = ({ fromMs, toMs }: Period): boolean =>
     faults.some(
-      (fault) => (startOfFault(fault) ?? never) <= toMs && fromMs <= (endOfFault(fault) ?? never) + longestSilenceMs,
+      (fault) => (startOfFault(fault) ?? never) <= toMs && fromMs <= (endOfFault(fault) ?? never) + maxUnresponsiveMs,
     );
   let fromMs: number | undefined;
   for (const { atMs, state } of timeline) {
@@ -165,7 +165,7 @@ function silentPeriod({ faults }: ChainRun, timeline: Timeline): Period | undefi
       continue;
     }
     const period = { fromMs: fromMs ?? atMs, toMs: atMs };
-    if (atMs - period.fromMs > longestSilenceMs && !isExplained(period)) return period;
+    if (atMs - period.fromMs > maxUnresponsiveMs && !isExplained(period)) return period;
     fromMs = undefined;
   }
   return undefined;

@@ -6,13 +6,13 @@ import { noEntryPrefix } from "./tables.ts";
  * The row numbers of each member's first and latest final result at one height, or -1. Gap rows are numbered after the
  * block rows.
  */
-interface Finals {
+interface FinalRows {
   readonly first: Int32Array;
   readonly last: Int32Array;
 }
 
 /** The final block that a member returned for a height, or its confirmation that the height has no block. */
-export interface FinalAnswer {
+export interface FinalBlockResult {
   readonly member: number;
   readonly height: number;
   readonly atMs: number;
@@ -27,7 +27,7 @@ export interface Branch {
 }
 
 /** The dictionary code that represents "no block" in the hash column. */
-const emptyCode = -1;
+const noBlockCode = -1;
 
 /**
  * Returns the height of each block, indexed by the dictionary code of its hash. Some chains return the previous block
@@ -50,9 +50,9 @@ export class FinalBlocks {
   /** The heights that have a final result, in ascending order. */
   readonly heights: readonly number[];
   /** Every case in which a member changed its final result for a height. */
-  readonly changes: { readonly before: FinalAnswer; readonly after: FinalAnswer }[] = [];
+  readonly changes: { readonly before: FinalBlockResult; readonly after: FinalBlockResult }[] = [];
   readonly #run: ChainRun;
-  readonly #finals = new Map<number, Finals>();
+  readonly #finals = new Map<number, FinalRows>();
   readonly #heightOf: Float64Array;
   /** By height, the members whose latest block there is not final and matches no member's final block. */
   readonly #dissenters = new Map<number, Set<number>>();
@@ -61,25 +61,25 @@ export class FinalBlocks {
     this.#run = run;
     const { chain_blocks: blocks, chain_gaps: gaps } = run.all;
     this.#heightOf = heightsOfBlocks(blocks);
-    const places = new Map(run.spec.endpoints.map(({ ordinal }, place) => [ordinal, place]));
-    const placeOf = (member = -1): number => {
-      const place = places.get(member);
-      if (place === undefined) throw new Error(`the observations name member ${member}, which the run does not have`);
-      return place;
+    const places = new Map(run.spec.endpoints.map(({ ordinal }, memberIndex) => [ordinal, memberIndex]));
+    const memberIndexOf = (member = -1): number => {
+      const memberIndex = places.get(member);
+      if (memberIndex === undefined) throw new Error(`the observations name member ${member}, which the run does not have`);
+      return memberIndex;
     };
     let gap = 0;
     const addGapsBefore = (timeUs: number): void => {
       for (; gap < gaps.rows && (gaps.data.time_us[gap] ?? 0) < timeUs; gap += 1) {
         for (let height = gaps.data.from_height[gap] ?? 0; height <= (gaps.data.to_height[gap] ?? -1); height += 1)
-          this.#addFinal(placeOf(gaps.data.member[gap]), height, blocks.rows + gap);
+          this.#addFinal(memberIndexOf(gaps.data.member[gap]), height, blocks.rows + gap);
       }
     };
     for (let row = 0; row < blocks.rows; row += 1) {
       addGapsBefore(blocks.data.time_us[row] ?? 0);
-      const place = placeOf(blocks.data.member[row]);
+      const memberIndex = memberIndexOf(blocks.data.member[row]);
       const height = blocks.data.height[row] ?? 0;
-      if (blocks.data.final[row] === 1) this.#addFinal(place, height, row);
-      else this.#addUnfinalized(place, height, row);
+      if (blocks.data.final[row] === 1) this.#addFinal(memberIndex, height, row);
+      else this.#addUnfinalized(memberIndex, height, row);
     }
     addGapsBefore(Number.POSITIVE_INFINITY);
     this.heights = [...this.#finals.keys()].sort((one, other) => one - other);
@@ -94,30 +94,30 @@ export class FinalBlocks {
   }
 
   /** Returns whether a member returned a final result for a height. */
-  has(place: number, height: number): boolean {
-    return (this.#finals.get(height)?.last[place] ?? -1) >= 0;
+  has(memberIndex: number, height: number): boolean {
+    return (this.#finals.get(height)?.last[memberIndex] ?? -1) >= 0;
   }
 
   /** Returns the number of members that returned a final result for a height. */
-  readers(height: number): number {
+  memberCountAt(height: number): number {
     return this.#finals.get(height)?.last.reduce((sum, row) => sum + Number(row >= 0), 0) ?? 0;
   }
 
-  answerOf(place: number, height: number, which: keyof Finals): FinalAnswer | undefined {
-    const row = this.#finals.get(height)?.[which][place] ?? -1;
-    return row === -1 ? undefined : this.#answer(row, height);
+  resultOf(memberIndex: number, height: number, which: keyof FinalRows): FinalBlockResult | undefined {
+    const row = this.#finals.get(height)?.[which][memberIndex] ?? -1;
+    return row === -1 ? undefined : this.#resultAt(row, height);
   }
 
   /** Returns true if a member's last block at a height was not final and differed from the final block. */
-  dissents(place: number, height: number): boolean {
-    return this.#dissenters.get(height)?.has(place) === true;
+  dissents(memberIndex: number, height: number): boolean {
+    return this.#dissenters.get(height)?.has(memberIndex) === true;
   }
 
   /** Groups members by their first or last result at a height, largest group first. */
-  branchesAt(height: number, which: keyof Finals): Branch[] {
+  branchesAt(height: number, which: keyof FinalRows): Branch[] {
     const groups = new Map<number, number[]>();
-    this.#finals.get(height)?.[which].forEach((row, place) => {
-      if (row >= 0 && groups.get(this.#codeOf(row))?.push(place) === undefined) groups.set(this.#codeOf(row), [place]);
+    this.#finals.get(height)?.[which].forEach((row, memberIndex) => {
+      if (row >= 0 && groups.get(this.#codeOf(row))?.push(memberIndex) === undefined) groups.set(this.#codeOf(row), [memberIndex]);
     });
     return [...groups]
       .map(([code, places]) => ({ hash: this.#run.all.chain_blocks.texts.hash[code] ?? "", places }))
@@ -128,43 +128,43 @@ export class FinalBlocks {
    * Returns true if the members' first or last results at a height differ. A fork that has healed is visible only in
    * the first results.
    */
-  differ(height: number, which: keyof Finals): boolean {
+  differ(height: number, which: keyof FinalRows): boolean {
     const rows = this.#finals.get(height)?.[which] ?? new Int32Array();
     const code = this.#codeOf(rows.find((row) => row >= 0) ?? -1);
     return rows.some((row) => row >= 0 && this.#codeOf(row) !== code);
   }
 
-  #addFinal(place: number, height: number, row: number): void {
+  #addFinal(memberIndex: number, height: number, row: number): void {
     const empty = () => new Int32Array(this.#run.spec.endpoints.length).fill(-1);
     const finals = this.#finals.get(height) ?? { first: empty(), last: empty() };
-    const before = finals.last[place] ?? -1;
-    if (before === -1) finals.first[place] = row;
+    const before = finals.last[memberIndex] ?? -1;
+    if (before === -1) finals.first[memberIndex] = row;
     else if (this.#codeOf(before) !== this.#codeOf(row))
-      this.changes.push({ before: this.#answer(before, height), after: this.#answer(row, height) });
-    finals.last[place] = row;
+      this.changes.push({ before: this.#resultAt(before, height), after: this.#resultAt(row, height) });
+    finals.last[memberIndex] = row;
     this.#finals.set(height, finals);
-    this.#dissenters.get(height)?.delete(place);
+    this.#dissenters.get(height)?.delete(memberIndex);
   }
 
-  #addUnfinalized(place: number, height: number, row: number): void {
+  #addUnfinalized(memberIndex: number, height: number, row: number): void {
     const rows = this.#finals.get(height)?.last;
     if (rows === undefined) return;
     if (rows.some((final) => final >= 0 && this.#codeOf(final) === this.#codeOf(row)))
-      this.#dissenters.get(height)?.delete(place);
-    else this.#dissenters.set(height, (this.#dissenters.get(height) ?? new Set<number>()).add(place));
+      this.#dissenters.get(height)?.delete(memberIndex);
+    else this.#dissenters.set(height, (this.#dissenters.get(height) ?? new Set<number>()).add(memberIndex));
   }
 
   #codeOf(row: number): number {
     const { hash, height } = this.#run.all.chain_blocks.data;
-    const code = hash[row] ?? emptyCode;
-    return code !== emptyCode && this.#heightOf[code] === height[row] ? code : emptyCode;
+    const code = hash[row] ?? noBlockCode;
+    return code !== noBlockCode && this.#heightOf[code] === height[row] ? code : noBlockCode;
   }
 
-  #answer(row: number, height: number): FinalAnswer {
+  #resultAt(row: number, height: number): FinalBlockResult {
     const { chain_blocks: blocks, chain_gaps: gaps } = this.#run.all;
     const { member, time_us } = row < blocks.rows ? blocks.data : gaps.data;
-    const own = row < blocks.rows ? row : row - blocks.rows;
+    const tableRow = row < blocks.rows ? row : row - blocks.rows;
     const hash = blocks.texts.hash[this.#codeOf(row)] ?? "";
-    return { member: member[own] ?? -1, height, atMs: (time_us[own] ?? 0) / 1000, hash };
+    return { member: member[tableRow] ?? -1, height, atMs: (time_us[tableRow] ?? 0) / 1000, hash };
   }
 }

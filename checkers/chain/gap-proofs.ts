@@ -1,13 +1,13 @@
 import {
   type BlocksContext,
-  longestGap,
+  maxGapLength,
   type MemberBlocks,
   noBlock,
-  readsAtOnce,
+  maxConcurrentReads,
   type WatchedMember,
 } from "./member-blocks.ts";
 
-const mostAttempts = 3;
+const maxAttempts = 3;
 
 /**
  * Verifies that heights in a member's final chain are empty.
@@ -57,7 +57,7 @@ export class GapProofs {
       if (blocks.parentBelow(top, parent) === below) this.#accept(below + 1, top - 1);
       return true;
     }
-    const heights = Array.from({ length: top - below - 1 }, (_, place) => top - 1 - place);
+    const heights = Array.from({ length: top - below - 1 }, (_, offset) => top - 1 - offset);
     if (heights.some((height) => blocks.hashAt(height) !== noBlock)) return true;
     if (top > this.#member.readsAsFinal) return false;
     const lowerHash = blocks.hashAt(below);
@@ -67,7 +67,7 @@ export class GapProofs {
     }
     const attempts = (this.#attempts.get(top) ?? 0) + 1;
     this.#attempts.set(top, attempts);
-    return attempts >= mostAttempts;
+    return attempts >= maxAttempts;
   }
 
   /**
@@ -77,21 +77,21 @@ export class GapProofs {
    */
   #acceptBreak(top: number): void {
     const blocks = this.#blocks;
-    const from = Math.max(blocks.base, top - longestGap);
-    const heights = Array.from({ length: top - from }, (_, place) => from + place);
+    const from = Math.max(blocks.base, top - maxGapLength);
+    const heights = Array.from({ length: top - from }, (_, offset) => from + offset);
     const isProved = blocks.wasReset && heights.every((height) => blocks.hashAt(height) === noBlock);
-    if (heights.some((height) => blocks.hasShown(height))) this.#accept(from, top - 1, isProved);
+    if (heights.some((height) => blocks.hasEverHadBlock(height))) this.#accept(from, top - 1, isProved);
   }
 
   /** Returns true if any height between a block and the next lower block is still queued for reading. */
-  #isStillReading(top: number, below = top - longestGap): boolean {
+  #isStillReading(top: number, below = top - maxGapLength): boolean {
     for (let height = top - 1; height >= below; height -= 1) if (this.#blocks.queue.get(height)) return true;
     return false;
   }
 
   async #areAbsent(heights: readonly number[]): Promise<boolean> {
-    for (let place = 0; place < heights.length; place += readsAtOnce) {
-      const batch = heights.slice(place, place + readsAtOnce);
+    for (let offset = 0; offset < heights.length; offset += maxConcurrentReads) {
+      const batch = heights.slice(offset, offset + maxConcurrentReads);
       const answers = await Promise.all(batch.map((height) => this.#blocks.request(height)));
       const found = batch.filter((_, index) => typeof answers[index] === "object");
       for (const height of found) this.#blocks.queue.add(height);

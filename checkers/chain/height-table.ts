@@ -1,13 +1,13 @@
 import type { TextTable } from "../../schema/results/summary.ts";
-import type { Timeline } from "./heights.ts";
-import { type ChainRun, timeOf } from "./run.ts";
+import type { HeightTimeline } from "./heights.ts";
+import { type ChainRun, formatRunTime } from "./run.ts";
 
-const mostRows = 10;
+const maxRows = 10;
 
 /** A stalled member. `measure` indicates whether its head or its final height stopped advancing. */
 export interface StalledMember {
   readonly pod: string;
-  readonly timeline: Timeline;
+  readonly timeline: HeightTimeline;
   readonly measure: "head" | "final";
 }
 
@@ -20,12 +20,12 @@ export function heightTable(
   members: readonly StalledMember[],
   atMs: number,
 ): TextTable {
-  const rows = members.slice(0, mostRows).map(({ pod, timeline, measure }) => {
+  const rows = members.slice(0, maxRows).map(({ pod, timeline, measure }) => {
     const last = timeline.at(atMs);
-    const changes = [...timeline].filter((one, index) => one[measure] !== timeline.sighting(index - 1)[measure]);
+    const changes = [...timeline].filter((one, index) => one[measure] !== timeline.sampleAt(index - 1)[measure]);
     const since = last.state === "ok" ? changes.findLast((one) => one.atMs <= atMs) : last;
     const heights = [last.head, last.final].map((height) => (height < 0 ? "–" : String(height)));
-    return [pod, ...heights, since?.atMs ? timeOf(run, since.atMs) : "–", last.problem || "–"];
+    return [pod, ...heights, since?.atMs ? formatRunTime(run, since.atMs) : "–", last.problem || "–"];
   });
   return { caption, heads: ["member", "head:", "final:", "since:", "error"], rows };
 }

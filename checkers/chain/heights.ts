@@ -1,8 +1,8 @@
-import { returningMs } from "./poll-timing.ts";
+import { rejoinGraceMs } from "./poll-timing.ts";
 import type { ChainTable } from "./read.ts";
 
 /** The state and heights of one member, valid from `atMs` until the next sample. */
-export interface Sighting {
+export interface HeightSample {
   readonly atMs: number;
   readonly state: string;
   readonly head: number;
@@ -11,19 +11,19 @@ export interface Sighting {
 }
 
 /** Returns the first index for which the predicate holds, using binary search, or `length` if there is none. */
-function firstIndex(length: number, holds: (index: number) => boolean): number {
+function firstIndex(length: number, predicate: (index: number) => boolean): number {
   let low = 0;
   let high = length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (holds(middle)) high = middle;
+    if (predicate(middle)) high = middle;
     else low = middle + 1;
   }
   return low;
 }
 
 /** The greatest height that any member has reported, as a function of time. */
-export class Peak {
+export class PeakHeight {
   /**
    * The increases of the height. `isLive` is false if the member had only just started responding, so the block may be
    * much older.
@@ -32,17 +32,17 @@ export class Peak {
 
   constructor(tables: readonly ChainTable<"chain_heads">[], column: "head" | "final") {
     const rises = tables.flatMap(({ rows, data }) => {
-      const own: Peak["steps"] = [];
+      const workerSteps: PeakHeight["steps"] = [];
       const states: { readonly code: number | undefined; readonly sinceMs: number }[] = [];
       for (let row = 0; row < rows; row += 1) {
         const member = data.member[row] ?? 0;
         const height = data[column][row] ?? -1;
         const atMs = (data.time_us[row] ?? 0) / 1000;
         if (states[member]?.code !== data.state[row]) states[member] = { code: data.state[row], sinceMs: atMs };
-        const isLive = atMs >= (states[member]?.sinceMs ?? atMs) + returningMs;
-        if (height > (own.at(-1)?.height ?? -1)) own.push({ atMs, height, isLive });
+        const isLive = atMs >= (states[member]?.sinceMs ?? atMs) + rejoinGraceMs;
+        if (height > (workerSteps.at(-1)?.height ?? -1)) workerSteps.push({ atMs, height, isLive });
       }
-      return own;
+      return workerSteps;
     });
     for (const step of rises.sort((one, other) => one.atMs - other.atMs))
       if (step.height > (this.steps.at(-1)?.height ?? -1)) this.steps.push(step);
@@ -70,14 +70,14 @@ export class Peak {
 }
 
 /** The heights of one member over time. */
-export class Timeline {
+export class HeightTimeline {
   readonly #table: ChainTable<"chain_heads">;
   readonly #rows: number[] = [];
 
   /** Splits one worker's rows by member, and returns a function that looks up a timeline by ordinal. */
-  static of(table: ChainTable<"chain_heads">): (ordinal: number) => Timeline {
-    const timelines: Timeline[] = [];
-    const timelineOf = (ordinal: number): Timeline => (timelines[ordinal] ??= new Timeline(table));
+  static of(table: ChainTable<"chain_heads">): (ordinal: number) => HeightTimeline {
+    const timelines: HeightTimeline[] = [];
+    const timelineOf = (ordinal: number): HeightTimeline => (timelines[ordinal] ??= new HeightTimeline(table));
     for (let row = 0; row < table.rows; row += 1) timelineOf(table.data.member[row] ?? 0).#rows.push(row);
     return timelineOf;
   }
@@ -90,12 +90,12 @@ export class Timeline {
     return this.#rows.length;
   }
 
-  *[Symbol.iterator](): Iterator<Sighting> {
-    for (let index = 0; index < this.length; index += 1) yield this.sighting(index);
+  *[Symbol.iterator](): Iterator<HeightSample> {
+    for (let index = 0; index < this.length; index += 1) yield this.sampleAt(index);
   }
 
   /** Returns the sample at an index. A member counts as `silent` (unresponsive) before its first sample. */
-  sighting(index: number): Sighting {
+  sampleAt(index: number): HeightSample {
     const { data, texts } = this.#table;
     const row = this.#rows[index] ?? -1;
     return {
@@ -107,8 +107,8 @@ export class Timeline {
     };
   }
 
-  at(atMs = Number.POSITIVE_INFINITY): Sighting {
+  at(atMs = Number.POSITIVE_INFINITY): HeightSample {
     const { time_us } = this.#table.data;
-    return this.sighting(firstIndex(this.length, (index) => (time_us[this.#rows[index] ?? 0] ?? 0) > atMs * 1000) - 1);
+    return this.sampleAt(firstIndex(this.length, (index) => (time_us[this.#rows[index] ?? 0] ?? 0) > atMs * 1000) - 1);
   }
 }

@@ -7,76 +7,76 @@ import { splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { judgeAgreement } from "./agreement.ts";
-import { judgeCatchUp, type MemberProgress, progressOf } from "./catch-up.ts";
+import { judgeCatchUp, type MemberProgress, measureMemberProgress } from "./catch-up.ts";
 import { judgeCoverage } from "./coverage.ts";
 import { FinalBlocks } from "./final-blocks.ts";
-import { Peak, Timeline } from "./heights.ts";
-import { whyIncomplete, whyMisread } from "./misread.ts";
-import { measurePace, measureReorgs } from "./pace.ts";
-import type { Observed } from "./read.ts";
+import { PeakHeight, HeightTimeline } from "./heights.ts";
+import { whyTablesIncomplete, whyMisconfigured } from "./misread.ts";
+import { measureBlockTimes, measureReorgs } from "./pace.ts";
+import type { ChainObservations } from "./read.ts";
 import { judgeRecovery } from "./recovery.ts";
 import { judgeRetention } from "./retention.ts";
-import { type ChainRun, type Findings, fixes, noFindings } from "./run.ts";
+import { type ChainRun, type ChainFindings, fixes, emptyFindings } from "./run.ts";
 import { chainSection } from "./section.ts";
-import { type Property, propertyTitles, termsOf } from "./terms.ts";
+import { type ChainProperty, propertyTitles, termsOf } from "./terms.ts";
 import { TransactionLookup } from "./transaction-lookup.ts";
 import { judgeTransactions, reportReversals } from "./transactions.ts";
-import { byzantineShare, judgeTwins } from "./twins.ts";
+import { describeByzantineShare, judgeTwins } from "./twins.ts";
 
-const mostMemberRows = 12;
+const maxMemberRows = 12;
 
-type Run = Pick<
-  AnalyzedRun<Observed | null>,
+type JudgeInput = Pick<
+  AnalyzedRun<ChainObservations | null>,
   "spec" | "experiment" | "faults" | "measureFromMs" | "startAtMs" | "workers" | "objectives" | "observations"
 >;
 
 /** Evaluates each property of a chain or a replicated log. */
-export function judge(analyzed: Run, settings: ChainRun["settings"]): BuiltInJudgement {
+export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): BuiltInJudgement {
   const { experiment, spec } = analyzed;
-  const run = chainRunOf(analyzed, settings);
+  const run = createChainRun(analyzed, settings);
   const twins = spec.endpoints.filter(isTwin);
   const titles = propertyTitles(run.terms, run.faults.length > 0);
-  const found = noFindings();
+  const findings = emptyFindings();
   const hasTransactions = run.workers.some(({ chain_transactions }) => chain_transactions.rows > 0);
-  if (twins.length === 0) found.notApplicable.push("twins");
-  if (!hasTransactions) found.notApplicable.push("inclusion", "uniqueness");
-  const misread = whyIncomplete(run.workers) ?? whyMisread(run.all);
-  if (misread !== undefined) return { ...found, titles, unknown: [misread], coverage: "", section: () => null };
+  if (twins.length === 0) findings.notApplicable.push("twins");
+  if (!hasTransactions) findings.notApplicable.push("inclusion", "uniqueness");
+  const misread = whyTablesIncomplete(run.workers) ?? whyMisconfigured(run.all);
+  if (misread !== undefined) return { ...findings, titles, unknown: [misread], coverage: "", section: () => null };
 
   const blocks = new FinalBlocks(run);
-  const members = progressOf(run);
-  const share = twins.length === 0 ? [] : [byzantineShare(spec.endpoints, settings.depth)];
-  judgeAgreement(run, blocks, share, found);
-  const isForked = found.violations.length > 0;
-  const coverage = judgeCoverage(run, blocks, members, found);
-  const lostHeights = judgeRetention(run, blocks, members, isForked ? [] : share, found);
-  if (twins.length > 0) judgeTwins(run, twins, blocks, share, found);
-  found.tables.push(membersTable(run, members, blocks));
-  const reorgs = measureReorgs(run, found);
+  const members = measureMemberProgress(run);
+  const share = twins.length === 0 ? [] : [describeByzantineShare(spec.endpoints, settings.depth)];
+  judgeAgreement(run, blocks, share, findings);
+  const isForked = findings.violations.length > 0;
+  const coverage = judgeCoverage(run, blocks, members, findings);
+  const lostHeights = judgeRetention(run, blocks, members, isForked ? [] : share, findings);
+  if (twins.length > 0) judgeTwins(run, twins, blocks, share, findings);
+  findings.tables.push(membersTable(run, members, blocks));
+  const reorgs = measureReorgs(run, findings);
 
   // While members are on different branches, there is no single chain against which to check catch-up or transactions.
   // Log entries are still looked up, because a replaced entry usually means that acknowledged entries were lost.
   const isSplit = blocks.heights.some((height) => blocks.differ(height, "last"));
   const isReread = settings.isLog && run.all.unreadEntries === undefined && !run.all.isInterrupted;
   const lookup = new TransactionLookup(run, blocks, lostHeights);
-  const reversals = isSplit ? [] : reportReversals(run, lookup, found);
+  const reversals = isSplit ? [] : reportReversals(run, lookup, findings);
   const limits = {
     recoverMs: experiment.recover,
     wasShortOfCpu: (fromMs: number, toMs: number) => wasShortOfCpu(analyzed, fromMs, toMs, haltingStolenShare),
   };
-  const haltedUntilMs = isSplit ? undefined : judgeRecovery(run, lookup, limits, found);
-  if (isSplit) skip(["recovery", "catch-up"], experiment.waive, found);
-  else judgeCatchUp(run, members, found);
-  if (hasTransactions && isSplit && !isReread) skip(["inclusion", "uniqueness"], experiment.waive, found);
-  else if (hasTransactions) judgeTransactions(run, lookup, Object.keys(systemOf(experiment.network).times), found);
-  const stall = measurePace(run, blocks, haltedUntilMs, found);
+  const haltedUntilMs = isSplit ? undefined : judgeRecovery(run, lookup, limits, findings);
+  if (isSplit) skipAfterFork(["recovery", "catch-up"], experiment.waive, findings);
+  else judgeCatchUp(run, members, findings);
+  if (hasTransactions && isSplit && !isReread) skipAfterFork(["inclusion", "uniqueness"], experiment.waive, findings);
+  else if (hasTransactions) judgeTransactions(run, lookup, Object.keys(systemOf(experiment.network).times), findings);
+  const stall = measureBlockTimes(run, blocks, haltedUntilMs, findings);
 
-  const violations = found.violations.map((one) =>
+  const violations = findings.violations.map((one) =>
     one.kind === "changed-final-block" ? { ...one, text: [one.text, ...reversals].join("; ") } : one,
   );
   const text = [coverage, ...(isForked ? [] : share), ...stall, ...reorgs, ...reversals].join("; ");
   return {
-    ...found,
+    ...findings,
     violations,
     titles,
     text,
@@ -85,21 +85,21 @@ export function judge(analyzed: Run, settings: ChainRun["settings"]): BuiltInJud
     explain: (metric) => {
       if (/_(transactions|entries)$/.test(metric) && lookup.acknowledged === 0)
         return `no ${run.terms.transaction} was acknowledged`;
-      return Number.isFinite(found.metrics[metric]) ? undefined : whyNoValue(run, metric, isSplit, found);
+      return Number.isFinite(findings.metrics[metric]) ? undefined : whyNoValue(run, metric, isSplit, findings);
     },
-    section: (summary) => chainSection(run, spec.endpoints, { violations, text, tables: found.tables }, summary),
+    section: (summary) => chainSection(run, spec.endpoints, { violations, text, tables: findings.tables }, summary),
   };
 }
 
-function chainRunOf(
-  { spec, faults, measureFromMs, objectives, observations }: Run,
+function createChainRun(
+  { spec, faults, measureFromMs, objectives, observations }: JudgeInput,
   settings: ChainRun["settings"],
 ): ChainRun {
   const workers = observations.filter((one) => one !== null);
-  const all = workers[0] as Observed;
+  const all = workers[0] as ChainObservations;
   const endpoints = honestMembers(spec.endpoints);
   const heights = workers.map(({ chain_heads }) => chain_heads);
-  const timelineOf = Timeline.of(all.chain_heads);
+  const timelineOf = HeightTimeline.of(all.chain_heads);
   // A chain can start at any height, so its first height is taken to be the lowest reported head or the lowest block
   // that was read.
   const lowestOf = (heights: Float64Array) =>
@@ -114,8 +114,8 @@ function chainRunOf(
     terms: termsOf(settings),
     workers,
     all,
-    heads: new Peak(heights, "head"),
-    finals: new Peak(heights, "final"),
+    heads: new PeakHeight(heights, "head"),
+    finals: new PeakHeight(heights, "final"),
     timelines: endpoints.map(({ ordinal }) => timelineOf(ordinal)),
     startHeight: Math.max(all.startHeight ?? 0, first === 2 ** 53 ? 0 : first - 1),
   };
@@ -125,15 +125,15 @@ function chainRunOf(
  * Marks the properties that cannot be evaluated because of a fork. The fork fails the run unless the experiment waives
  * agreement.
  */
-function skip(properties: readonly Property[], waive: readonly string[] | undefined, found: Findings): void {
+function skipAfterFork(properties: readonly ChainProperty[], waive: readonly string[] | undefined, findings: ChainFindings): void {
   const text = "the members ended on different branches";
   for (const property of properties) {
-    if (waive?.includes("agreement")) found.unknown.push({ text: `${text}.`, fix: fixes.logs, property });
-    else found.notChecked[property] = text;
+    if (waive?.includes("agreement")) findings.unknown.push({ text: `${text}.`, fix: fixes.logs, property });
+    else findings.notChecked[property] = text;
   }
 }
 
-function whyNoValue({ terms }: ChainRun, metric: string, isSplit: boolean, { metrics }: Findings): string {
+function whyNoValue({ terms }: ChainRun, metric: string, isSplit: boolean, { metrics }: ChainFindings): string {
   const { subject, percentile } = splitMetric(metric);
   if (subject === "block_time") return `the measure phase had fewer than two new ${terms.blocks}`;
   if (!(metric in metrics)) return isSplit ? `the ${terms.chain} ${terms.forked}` : "it could not be measured";
@@ -145,13 +145,13 @@ function whyNoValue({ terms }: ChainRun, metric: string, isSplit: boolean, { met
 /** Returns a table of all members, or of those with the largest lag if the network is large. */
 function membersTable({ terms }: ChainRun, members: readonly MemberProgress[], blocks: FinalBlocks): TextTable {
   const rows = members.map((member, place) => ({ ...member, place }));
-  const isCut = rows.length > mostMemberRows;
+  const isCut = rows.length > maxMemberRows;
   if (isCut) rows.sort((one, other) => other.lag - one.lag);
   return {
-    caption: isCut ? `The ${mostMemberRows} members with the largest lag` : `The ${terms.chain} at each member`,
+    caption: isCut ? `The ${maxMemberRows} members with the largest lag` : `The ${terms.chain} at each member`,
     heads: ["member", "head:", "final:", `${terms.height}s read:`, "largest lag:", "catch-up:"],
     rows: rows
-      .slice(0, mostMemberRows)
+      .slice(0, maxMemberRows)
       .map(({ endpoint, timeline, lag, catchUpMs, place }) => [
         endpoint.pod,
         ...[timeline.at().head, timeline.at().final].map((height) => (height < 0 ? "–" : String(height))),

@@ -1,4 +1,4 @@
-import { readsAtOnce } from "./member-blocks.ts";
+import { maxConcurrentReads } from "./member-blocks.ts";
 import type { MemberWatch } from "./member-watch.ts";
 import { noEntryPrefix } from "./tables.ts";
 
@@ -18,11 +18,11 @@ export async function rereadEntries(member: MemberWatch, positions: readonly num
     else if (answer !== "failed") blocks.accept(position, answer, true);
     return answer !== "failed";
   };
-  const left = positions.values();
+  const remaining = positions.values();
   let unread = 0;
   const work = async (): Promise<void> => {
-    for (const position of left) if (!(await isRead(position)) && !(await isRead(position))) unread += 1;
+    for (const position of remaining) if (!(await isRead(position)) && !(await isRead(position))) unread += 1;
   };
-  await Promise.all(Array.from({ length: readsAtOnce }, work));
+  await Promise.all(Array.from({ length: maxConcurrentReads }, work));
   return unread;
 }

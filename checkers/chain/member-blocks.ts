@@ -1,26 +1,26 @@
 import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Clock } from "../../workloads/core/clock.ts";
-import { type Block, type BlockReader, NoBlock } from "../../workloads/core/connector.ts";
+import { type Block, type BlockReader, NoBlockError } from "../../workloads/core/connector.ts";
 import type { BlockIndex } from "./block-index.ts";
-import { type QueuedRead, type ReadBlock, ReadQueue, type Walk } from "./read-queue.ts";
+import { type QueuedRead, type ReadBlock, ReadQueue, type ChainWalk } from "./read-queue.ts";
 import type { ChainLog } from "./rows.ts";
 
 /** The maximum number of concurrent block requests to one member. */
-export const readsAtOnce = 4;
+export const maxConcurrentReads = 4;
 /** The longest range of empty heights that can be recognized. */
-export const longestGap = 1_024;
+export const maxGapLength = 1_024;
 /** The number of unread heights to fetch in one round, after which newer blocks take precedence. */
 const readsPerRound = 64;
 /** The maximum number of attempts for a height below a readable block. The attempts take about 7 s in total. */
-const mostAttempts = 7;
+const maxAttempts = 7;
 /**
  * Retry limits for heights above the last readable block, which may simply not be indexed yet. They get more attempts,
  * and unlimited attempts within `heights` of the head.
  */
-const lateIndex = { mostAttempts: 20, heights: 16 };
-/** The maximum number of unreadable heights that a {@link Walk} may skip. */
-const mostWalkFailures = 8;
+const lateIndexRetries = { mostAttempts: 20, heights: 16 };
+/** The maximum number of unreadable heights that a {@link ChainWalk} may skip. */
+const maxWalkFailures = 8;
 /** The placeholder that is stored instead of a hash when a member has no block at a height. */
 export const noBlock = "";
 
@@ -43,7 +43,7 @@ export interface BlocksContext {
   readonly log: Pick<ChainLog, "chain_blocks"> & Partial<ChainLog>;
 }
 
-export type Answer = Block | "absent" | "failed";
+export type BlockResponse = Block | "absent" | "failed";
 
 /**
  * Reads the blocks of one member.
@@ -78,7 +78,7 @@ export class MemberBlocks {
   readonly #hashes: string[] = [];
   readonly #isFinal: boolean[] = [];
   /** Whether a block was ever read at each height, indexed by the offset from `base`. */
-  readonly #shown: boolean[] = [];
+  readonly #everHadBlock: boolean[] = [];
   /** The greatest height that has been queued for a first read, and for a reread as a final block. */
   #queuedUpTo: number;
   #queuedFinalUpTo: number;
@@ -102,25 +102,25 @@ export class MemberBlocks {
     return this.#isFinal[height - this.base] ? this.hashAt(height) : undefined;
   }
 
-  hasShown(height: number): boolean {
-    return this.#shown[height - this.base] === true;
+  hasEverHadBlock(height: number): boolean {
+    return this.#everHadBlock[height - this.base] === true;
   }
 
   /** Returns the closest lower height that has a block. If `hash` is given, only a block with that hash matches. */
   blockBelow(height: number, hash?: string): number | undefined {
-    for (let lower = height - 1; lower >= Math.max(this.base, height - longestGap - 1); lower -= 1)
+    for (let lower = height - 1; lower >= Math.max(this.base, height - maxGapLength - 1); lower -= 1)
       if (hash === undefined ? this.hashAt(lower) : this.hashAt(lower) === hash) return lower;
     return undefined;
   }
 
   /** Returns the height of a block's parent, if the parent has been read from this member. */
   parentBelow(height: number, parent: string | undefined): number | undefined {
-    const hash = parent === undefined ? undefined : this.#context.index.spellingOf(parent);
+    const hash = parent === undefined ? undefined : this.#context.index.canonicalHashOf(parent);
     return hash === undefined ? undefined : this.blockBelow(height, hash);
   }
 
   hasBlockAbove(height: number): boolean {
-    for (let higher = height + 1; higher <= Math.min(this.#member.head, height + longestGap); higher += 1)
+    for (let higher = height + 1; higher <= Math.min(this.#member.head, height + maxGapLength); higher += 1)
       if (this.hashAt(higher)) return true;
     return false;
   }
@@ -155,10 +155,10 @@ export class MemberBlocks {
   }
 
   async readQueued(head: number): Promise<void> {
-    for (let left = readsPerRound; left > 0 && this.#member.canRead; ) {
-      const heights = this.queue.due(head, this.#context.clock.nowUs(), readsAtOnce);
+    for (let remaining = readsPerRound; remaining > 0 && this.#member.canRead; ) {
+      const heights = this.queue.due(head, this.#context.clock.nowUs(), maxConcurrentReads);
       if (heights.length === 0) break;
-      left -= heights.filter((height) => !(this.hashAt(height) && this.queue.get(height)?.walk)).length;
+      remaining -= heights.filter((height) => !(this.hashAt(height) && this.queue.get(height)?.walk)).length;
       const final = this.#member.readsAsFinal;
       const answers = await Promise.all(heights.map((height) => this.request(height)));
       for (const [place, height] of heights.entries()) this.accept(height, answers[place] ?? "failed", height <= final);
@@ -166,17 +166,17 @@ export class MemberBlocks {
     this.#logReorg(head);
   }
 
-  async request(height: number): Promise<Answer> {
+  async request(height: number): Promise<BlockResponse> {
     try {
       return await this.#context.reader.block(this.#member.endpoint, height);
     } catch (error) {
       this.problem = `${this.#context.heightTerm} ${height}: ${messageOf(error)}`;
-      return error instanceof NoBlock ? "absent" : "failed";
+      return error instanceof NoBlockError ? "absent" : "failed";
     }
   }
 
   /** Stores the result of a block request and queues any follow-up reads. */
-  accept(height: number, received: Answer, isFinal: boolean): void {
+  accept(height: number, received: BlockResponse, isFinal: boolean): void {
     const queued = this.queue.take(height) ?? { failures: 0, dueUs: 0 };
     const { walk } = queued;
     if (typeof received === "object") {
@@ -193,7 +193,7 @@ export class MemberBlocks {
     const failures = walk.failures + Number(answer === "failed");
     const removed = isRemoved ? [...walk.removed, { height, hash: known }] : walk.removed;
     if (isRemoved && this.finalAt(walk.from) && !this.gapTops.has(walk.from)) this.gapTops.set(walk.from, undefined);
-    if (failures <= mostWalkFailures && walk.from - height <= longestGap && height > this.base)
+    if (failures <= maxWalkFailures && walk.from - height <= maxGapLength && height > this.base)
       this.queue.add(height - 1, { ...walk, failures, removed });
   }
 
@@ -211,13 +211,13 @@ export class MemberBlocks {
     this.#log(height, hash, true);
   }
 
-  #acceptBlock(height: number, block: Block, isFinal: boolean, walk: Walk | undefined): void {
+  #acceptBlock(height: number, block: Block, isFinal: boolean, walk: ChainWalk | undefined): void {
     const { index } = this.#context;
     const known = this.hashAt(height);
     const hash = index.add(this.#member.endpoint, height, block);
     const wasFinal = this.finalAt(height) === hash;
     this.#store(height, hash, isFinal || wasFinal);
-    this.#shown[height - this.base] = true;
+    this.#everHadBlock[height - this.base] = true;
     if (hash !== known || (isFinal && !wasFinal) || this.logsRepeats) this.#log(height, hash, isFinal);
     if (isFinal) this.highestFinal = Math.max(this.highestFinal, height);
     else if (!wasFinal) this.#queuedFinalUpTo = Math.min(this.#queuedFinalUpTo, height - 1);
@@ -236,8 +236,8 @@ export class MemberBlocks {
   }
 
   #isWorthRetrying(height: number, answer: "absent" | "failed", { failures }: QueuedRead): boolean {
-    if (this.hasBlockAbove(height)) return answer === "failed" && failures + 1 < mostAttempts;
-    return failures + 1 < lateIndex.mostAttempts || height > this.#member.head - lateIndex.heights;
+    if (this.hasBlockAbove(height)) return answer === "failed" && failures + 1 < maxAttempts;
+    return failures + 1 < lateIndexRetries.mostAttempts || height > this.#member.head - lateIndexRetries.heights;
   }
 
   #store(height: number, hash: string, isFinal: boolean): void {

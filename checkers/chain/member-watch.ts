@@ -1,18 +1,18 @@
 import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
-import { UnreadableAnswer } from "../../workloads/core/connector.ts";
+import { UnreadableResponseError } from "../../workloads/core/connector.ts";
 import { GapProofs } from "./gap-proofs.ts";
-import { type BlocksContext, longestGap, MemberBlocks, noBlock, type WatchedMember } from "./member-blocks.ts";
+import { type BlocksContext, maxGapLength, MemberBlocks, noBlock, type WatchedMember } from "./member-blocks.ts";
 import type { ChainLog } from "./rows.ts";
 
 /** The interval at which the latest block is reread while the head does not change. */
-const verifyEveryUs = 2_000_000;
+const verifyIntervalUs = 2_000_000;
 /**
  * The retry interval and time limit for rereading the latest final block after the last poll. A rate limit can delay
  * that read.
  */
-const lastRead = { everyUs: 250_000, limitUs: 7_000_000 };
+const finalReadRetry = { everyUs: 250_000, limitUs: 7_000_000 };
 
 export interface WatchContext extends BlocksContext {
   /** The number of confirmations that make a block final, if the reader cannot query the final height. */
@@ -23,16 +23,16 @@ export interface WatchContext extends BlocksContext {
   readonly signal: AbortSignal;
 }
 
-type State = "ok" | "silent" | "unreadable" | "no-final";
+type MemberState = "ok" | "silent" | "unreadable" | "no-final";
 
 /** Polls the heights of one member and reads its blocks in the background. */
 export class MemberWatch implements WatchedMember {
   readonly endpoint: Endpoint;
   head = -1;
   final = -1;
-  state: State | undefined;
+  state: MemberState | undefined;
   /** The time of the member's last state change, such as when it started responding again. */
-  answersSinceUs = 0;
+  stateSinceUs = 0;
   /** Undefined until {@link readFrom} is called. */
   blocks: MemberBlocks | undefined;
   readonly #context: WatchContext;
@@ -73,10 +73,10 @@ export class MemberWatch implements WatchedMember {
   async poll(): Promise<void> {
     const { reader, depth, clock } = this.#context;
     const before = { state: this.state, head: this.head };
-    let failure: { readonly error: unknown; readonly state: State } | undefined;
+    let failure: { readonly error: unknown; readonly state: MemberState } | undefined;
     try {
       const reported = await reader.final?.(this.endpoint).catch((error: unknown) => {
-        if (!(error instanceof UnreadableAnswer)) throw error;
+        if (!(error instanceof UnreadableResponseError)) throw error;
         failure = { error, state: "no-final" }; // Some chains return an error until their first block is final.
         return this.final;
       });
@@ -84,14 +84,14 @@ export class MemberWatch implements WatchedMember {
       const counted = depth > 0 && this.blocks !== undefined ? this.final : this.head;
       this.final = Math.max(-1, Math.min(reported ?? counted, this.head - depth));
     } catch (error) {
-      failure = { error, state: error instanceof UnreadableAnswer ? "unreadable" : "silent" };
+      failure = { error, state: error instanceof UnreadableResponseError ? "unreadable" : "silent" };
     }
     this.state = failure?.state ?? "ok";
     this.#problem = failure === undefined ? null : messageOf(failure.error).slice(0, 300);
     if (this.blocks && this.head < this.blocks.base && this.blocks.highestFinal >= 0) this.blocks.wasReset = true;
-    if (this.state !== before.state) this.answersSinceUs = clock.nowUs();
+    if (this.state !== before.state) this.stateSinceUs = clock.nowUs();
     if (this.state !== before.state || this.head < before.head) this.#verifyAtUs = 0;
-    else if (this.head > before.head) this.#verifyAtUs = clock.nowUs() + verifyEveryUs;
+    else if (this.head > before.head) this.#verifyAtUs = clock.nowUs() + verifyIntervalUs;
     if (depth > 0) this.#heads.add(this.head);
     if (this.#heads.size > depth + 1) this.#heads.delete(this.#heads.values().next().value ?? 0);
     this.#logHeights();
@@ -113,12 +113,12 @@ export class MemberWatch implements WatchedMember {
     this.#verifyAtUs = 0;
     blocks.logsRepeats = true;
     const latest = blocks.highestFinal;
-    const limitUs = clock.nowUs() + lastRead.limitUs;
+    const limitUs = clock.nowUs() + finalReadRetry.limitUs;
     while (this.canRead && latest >= 0 && latest <= this.head && clock.nowUs() < limitUs) {
       const answer = await blocks.request(latest);
       blocks.accept(latest, answer, latest <= this.readsAsFinal);
       if (answer !== "failed") break;
-      await sleepUntil(clock, clock.nowUs() + lastRead.everyUs, signal);
+      await sleepUntil(clock, clock.nowUs() + finalReadRetry.everyUs, signal);
     }
     await this.#readBlocks();
     const step = Math.max(1, Math.ceil((this.final - blocks.base) / samples));
@@ -135,11 +135,11 @@ export class MemberWatch implements WatchedMember {
     while (blocks !== undefined && this.canRead) {
       const { head } = this;
       if (clock.nowUs() >= this.#verifyAtUs) {
-        this.#verifyAtUs = clock.nowUs() + verifyEveryUs;
+        this.#verifyAtUs = clock.nowUs() + verifyIntervalUs;
         blocks.verifyHead(head);
       }
       await blocks.readNew(head);
-      if (depth > 0 && this.canRead) this.#countDepth(blocks, Math.min(head, this.head));
+      if (depth > 0 && this.canRead) this.#updateFinalByDepth(blocks, Math.min(head, this.head));
       await blocks.readFinal(head);
       if (this.#gaps === undefined) blocks.gapTops.clear();
       await this.#gaps?.proveAll();
@@ -148,7 +148,7 @@ export class MemberWatch implements WatchedMember {
   }
 
   /** Sets the final height to the highest height with `depth` blocks on top. Empty heights do not count. */
-  #countDepth(blocks: MemberBlocks, head: number): void {
+  #updateFinalByDepth(blocks: MemberBlocks, head: number): void {
     const { depth } = this.#context;
     /** Returns whether a height has a block, or undefined if it could be either empty or not indexed yet. */
     const isBlock = (height: number): boolean | undefined => {
@@ -161,7 +161,7 @@ export class MemberWatch implements WatchedMember {
     };
     const finalHeight = (countsUnread: boolean): number => {
       let height = head + 1;
-      for (let counted = 0; counted <= depth && height > Math.max(-1, head - depth - longestGap); ) {
+      for (let counted = 0; counted <= depth && height > Math.max(-1, head - depth - maxGapLength); ) {
         height -= 1;
         if (isBlock(height) ?? countsUnread) counted += 1;
       }

@@ -4,7 +4,7 @@ import type { DriverWorker } from "../../workloads/core/recorder.ts";
 import { BlockIndex } from "./block-index.ts";
 import { noBlock } from "./member-blocks.ts";
 import { MemberWatch, type WatchContext } from "./member-watch.ts";
-import { pollEveryMs, returningMs } from "./poll-timing.ts";
+import { pollIntervalMs, rejoinGraceMs } from "./poll-timing.ts";
 import type { ChainLog } from "./rows.ts";
 
 /** The number of blocks from before the run that are also compared. */
@@ -13,7 +13,7 @@ const earlierBlocks = 20;
  * A chain that jumps from height 0 to beyond `largeFrom` is assumed to have a large initial height. Reading then starts
  * `margin` blocks below its head.
  */
-const firstHeight = { largeFrom: 1_000, margin: 100 };
+const initialHeight = { largeFrom: 1_000, margin: 100 };
 /**
  * The number of members that each worker other than the first watches. These workers only look for their own
  * transactions.
@@ -46,7 +46,7 @@ export class NetworkWatch {
     const { chain_gaps, chain_twin_heads, chain_twin_blocks, ...tables } = context.log;
     const honest = honestMembers(spec.endpoints);
     this.members = honest
-      .filter((_, place) => index === 0 || (place + index * membersPerWorker) % honest.length < membersPerWorker)
+      .filter((_, memberIndex) => index === 0 || (memberIndex + index * membersPerWorker) % honest.length < membersPerWorker)
       .map((endpoint) => new MemberWatch(endpoint, isLog ? { ...context, log: tables } : context));
     const twinLog = { chain_heads: chain_twin_heads, chain_blocks: chain_twin_blocks };
     const twinContext = { ...context, log: twinLog, index: new BlockIndex() };
@@ -54,9 +54,9 @@ export class NetworkWatch {
       .filter((endpoint) => index === 0 && isTwin(endpoint))
       .map((endpoint) => new MemberWatch(endpoint, twinContext));
     this.watched = [...this.members, ...twins].sort((one, other) => one.endpoint.ordinal - other.endpoint.ordinal);
-    this.intervalUs = pollEveryMs(spec.endpoints.length) * 1000;
+    this.intervalUs = pollIntervalMs(spec.endpoints.length) * 1000;
     this.#context = context;
-    this.#polling = Promise.all(this.watched.map((member, place) => this.#follow(member, place, over)));
+    this.#polling = Promise.all(this.watched.map((member, memberIndex) => this.#pollLoop(member, memberIndex, over)));
   }
 
   /** Returns the greatest current head or final height of the honest members. */
@@ -90,9 +90,9 @@ export class NetworkWatch {
     await this.#polling;
   }
 
-  async #follow(member: MemberWatch, place: number, over: AbortSignal): Promise<void> {
+  async #pollLoop(member: MemberWatch, memberIndex: number, over: AbortSignal): Promise<void> {
     const { clock } = this.#context;
-    let atUs = clock.nowUs() + (place * this.intervalUs) / this.watched.length;
+    let atUs = clock.nowUs() + (memberIndex * this.intervalUs) / this.watched.length;
     while (!this.#isEnded && !over.aborted) {
       await sleepUntil(clock, atUs);
       atUs = clock.nowUs() + this.intervalUs;
@@ -100,7 +100,7 @@ export class NetworkWatch {
       if (member.blocks === undefined) this.#startReading();
       else if (!isTwin(member.endpoint) && member.final > this.peak) {
         this.peak = member.final;
-        if (clock.nowUs() >= member.answersSinceUs + returningMs * 1000) this.progressAtUs = clock.nowUs();
+        if (clock.nowUs() >= member.stateSinceUs + rejoinGraceMs * 1000) this.progressAtUs = clock.nowUs();
       }
     }
   }
@@ -111,8 +111,8 @@ export class NetworkWatch {
     if (head < 0 || this.members.some(({ state }) => state === undefined)) return;
     this.startHeight ??= Math.max(0, this.highest("final"));
     if (head === 0) return;
-    const lowest = head - this.#context.depth - firstHeight.margin;
-    const hasLargeFirstHeight = this.startHeight === 0 && lowest > firstHeight.largeFrom;
+    const lowest = head - this.#context.depth - initialHeight.margin;
+    const hasLargeFirstHeight = this.startHeight === 0 && lowest > initialHeight.largeFrom;
     const base = hasLargeFirstHeight ? lowest : Math.max(1, this.startHeight - earlierBlocks);
     for (const member of this.watched) member.readFrom(base);
   }

@@ -1,8 +1,8 @@
 import { median } from "../../analysis/metrics/numbers.ts";
 import { formatTenths, plural } from "../../analysis/report/format.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
-import { type ChainRun, type Findings, podOf, timeOf } from "./run.ts";
-import { never, releasesOf } from "./wait.ts";
+import { type ChainRun, type ChainFindings, podNameOf, formatRunTime } from "./run.ts";
+import { never, faultReleaseTimes } from "./wait.ts";
 
 /**
  * Measures the block time and the longest gap between final blocks. A gap that extends past the measure phase is
@@ -12,11 +12,11 @@ import { never, releasesOf } from "./wait.ts";
  * @returns a clause that describes an unusually long gap. Operation metrics do not reveal such a gap if a mempool
  * acknowledges the operations.
  */
-export function measurePace(
+export function measureBlockTimes(
   run: ChainRun,
   blocks: FinalBlocks,
   haltedUntilMs: number | undefined,
-  { metrics }: Findings,
+  { metrics }: ChainFindings,
 ): string[] {
   const { heads, finals, terms, measureFromMs: fromMs } = run;
   const toMs = fromMs + run.spec.phases.measureMs;
@@ -45,10 +45,10 @@ export function measurePace(
  *
  * @returns a clause that describes the deepest reorg
  */
-export function measureReorgs(run: ChainRun, { metrics, tables }: Findings): string[] {
+export function measureReorgs(run: ChainRun, { metrics, tables }: ChainFindings): string[] {
   const { terms } = run;
   const { data } = run.all.chain_reorgs;
-  const releases = releasesOf(run.faults);
+  const releases = faultReleaseTimes(run.faults);
   const reorgs = Array.from(data.member, (member, row) => {
     const atMs = (data.time_us[row] ?? 0) / 1000;
     const afterFaultMs = Math.min(...releases.map((releaseMs) => Math.abs(atMs - releaseMs)), 1e12);
@@ -65,7 +65,7 @@ export function measureReorgs(run: ChainRun, { metrics, tables }: Findings): str
     heads: [`${terms.reorg} at member`, "time:", `from ${terms.height}:`, "depth:"],
     rows: reorgs
       .slice(0, 5)
-      .map(({ member, atMs, height, depth }) => [podOf(run, member), timeOf(run, atMs), String(height), String(depth)]),
+      .map(({ member, atMs, height, depth }) => [podNameOf(run, member), formatRunTime(run, atMs), String(height), String(depth)]),
   });
   return [`the deepest ${terms.reorg} replaced ${plural(metrics.reorg_depth, terms.block, terms.blocks)}`];
 }

@@ -1,5 +1,5 @@
 /** Returns the interval at which each member's height is polled. The total rate is at most 100 polls per second. */
-export const pollEveryMs = (members: number): number => Math.max(200, 10 * members);
+export const pollIntervalMs = (members: number): number => Math.max(200, 10 * members);
 
 /** The default limit for the settle period, which is the wait that follows the load. */
 export const defaultSettleMs = 60_000;
@@ -8,4 +8,4 @@ export const defaultSettleMs = 60_000;
 export const finishLimitMs = 15_000;
 
 /** The grace period after a member starts responding. A height reported within it may be stale and does not count as progress. */
-export const returningMs = 1_000;
+export const rejoinGraceMs = 1_000;

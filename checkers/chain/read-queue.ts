@@ -8,7 +8,7 @@ export interface ReadBlock {
  * The state of a walk down the chain from a new or replaced block. The walk rereads lower heights until it finds an
  * unchanged block.
  */
-export interface Walk {
+export interface ChainWalk {
   /** The height of the last block that the walk read. */
   readonly from: number;
   readonly hash: string;
@@ -23,13 +23,13 @@ export interface Walk {
 export interface QueuedRead {
   readonly failures: number;
   readonly dueUs: number;
-  readonly walk?: Walk | undefined;
+  readonly walk?: ChainWalk | undefined;
 }
 
 const firstRetryUs = 100_000;
-const longestRetryUs = 2_000_000;
+const maxRetryUs = 2_000_000;
 /** The maximum queue length. It limits memory use if a member reports an implausibly large height. */
-const mostQueued = 10_000;
+const maxQueueLength = 10_000;
 
 /**
  * The heights to read from one member. Higher heights are read first, because a block hash commits to all earlier
@@ -39,7 +39,7 @@ export class ReadQueue {
   readonly #reads = new Map<number, QueuedRead>();
 
   get isFull(): boolean {
-    return this.#reads.size >= mostQueued;
+    return this.#reads.size >= maxQueueLength;
   }
 
   get(height: number): QueuedRead | undefined {
@@ -47,7 +47,7 @@ export class ReadQueue {
   }
 
   /** Queues a height to be read immediately. */
-  add(height: number, walk?: Walk): void {
+  add(height: number, walk?: ChainWalk): void {
     const queued = this.#reads.get(height);
     this.#reads.set(height, { failures: queued?.failures ?? 0, dueUs: 0, walk: walk ?? queued?.walk });
   }
@@ -60,7 +60,7 @@ export class ReadQueue {
 
   /** Queues a failed read again, with exponential backoff. */
   retry(height: number, { failures, walk }: QueuedRead, nowUs: number): void {
-    const dueUs = nowUs + Math.min(longestRetryUs, firstRetryUs * 2 ** failures);
+    const dueUs = nowUs + Math.min(maxRetryUs, firstRetryUs * 2 ** failures);
     this.#reads.set(height, { failures: failures + 1, dueUs, walk });
   }
 

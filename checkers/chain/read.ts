@@ -1,9 +1,9 @@
 import { z } from "zod";
 import type { WorkerFiles } from "../../analysis/checkers/stored-observations.ts";
 import { readTable } from "../../analysis/results/columns.ts";
-import { type ColumnOf, chainTables, type TableName } from "./tables.ts";
+import { type ColumnOf, chainTables, type ChainTableName } from "./tables.ts";
 
-const watchEndSchema = z.strictObject({
+const watchSummarySchema = z.strictObject({
   /** The highest final height when monitoring started, or null if no member ever reported a height. */
   startHeight: z.int().nullable(),
   /** The highest final height when the load ended, which every member must reach. */
@@ -34,25 +34,25 @@ const watchEndSchema = z.strictObject({
   /** The height of a final block whose ancestors no member could return anymore. */
   unlinkedHeight: z.int().optional(),
 });
-export type WatchEnd = z.output<typeof watchEndSchema>;
+export type WatchSummary = z.output<typeof watchSummarySchema>;
 
-export type ChainTable<Name extends TableName> = Awaited<ReturnType<typeof readTable<ColumnOf<Name>>>>;
+export type ChainTable<Name extends ChainTableName> = Awaited<ReturnType<typeof readTable<ColumnOf<Name>>>>;
 
 /** All chain observations of one worker. */
-export type Observed = WatchEnd & { readonly [Name in TableName]: ChainTable<Name> };
+export type ChainObservations = WatchSummary & { readonly [Name in ChainTableName]: ChainTable<Name> };
 
 /** Reads the files of one worker. Returns null if the run did not monitor a chain. */
-export async function readObserved({ spec, result, read }: WorkerFiles): Promise<Observed | null> {
+export async function readChainObservations({ spec, result, read }: WorkerFiles): Promise<ChainObservations | null> {
   if (spec.chain === undefined) return null;
-  const end = await read("worker.json", async () => watchEndSchema.parse(result.observations?.chain));
+  const end = await read("worker.json", async () => watchSummarySchema.parse(result.observations?.chain));
   const observed: Record<string, unknown> = { ...end, chain_gaps: noGaps };
   for (const [name, { columns }] of Object.entries(chainTables)) {
     if (name === "chain_gaps" && end.rows === undefined) continue;
     observed[name] = await read(`${name}.parquet`, (path) =>
-      readTable<ColumnOf<TableName>>(path, columns, result.worker),
+      readTable<ColumnOf<ChainTableName>>(path, columns, result.worker),
     );
   }
-  return observed as Observed;
+  return observed as ChainObservations;
 }
 
 const noGaps = {

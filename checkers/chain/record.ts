@@ -7,15 +7,15 @@ import { rereadEntries } from "./log-reread.ts";
 import type { MemberWatch } from "./member-watch.ts";
 import { NetworkWatch } from "./network-watch.ts";
 import { finishLimitMs } from "./poll-timing.ts";
-import type { WatchEnd } from "./read.ts";
+import type { WatchSummary } from "./read.ts";
 import { type ChainLog, newChainLog } from "./rows.ts";
 import { termsOf } from "./terms.ts";
 import { TransactionWatch } from "./transaction-watch.ts";
 
 /** The total number of final blocks to reread at the end, across all members. */
-const rereadBlocks = 400;
+const rereadBlockCount = 400;
 /** The maximum number of positions to read. It limits memory use if a log reports an implausibly large position. */
-const mostPositions = 1_000_000;
+const maxPositions = 1_000_000;
 
 type Worker = Pick<DriverWorker, "spec" | "index" | "clock" | "stop" | "over">;
 type Settings = NonNullable<RunSpec["chain"]>;
@@ -89,7 +89,7 @@ class ChainRecorder implements BuiltInRecorder {
     const endUs = clock.nowUs();
     const cancel = clock.schedule(endUs + (stop.aborted ? 0 : finishLimitMs * 1000), () => this.#readsEnded.abort());
     await this.#network.end();
-    await Promise.all(members.map((member) => member.finish(isLog ? 1 : Math.max(5, rereadBlocks / members.length))));
+    await Promise.all(members.map((member) => member.finish(isLog ? 1 : Math.max(5, rereadBlockCount / members.length))));
     const unreadEntries = isLog && index === 0 ? await this.#rereadLog() : 0;
     cancel();
     const { empty = [], holes: [hole] = [], breaks: [unlinked] = [] } = this.#index.classifyGaps();
@@ -97,7 +97,7 @@ class ChainRecorder implements BuiltInRecorder {
       this.#log.chain_gaps.add({ member, time_us: timeUs, from_height: from, to_height: to });
     const tables = Object.entries(this.#log);
     const unreadHeight = this.#network.highestUnread();
-    const observations: WatchEnd = {
+    const observations: WatchSummary = {
       startHeight: this.#network.startHeight,
       target: this.#target,
       waitFromMs: this.#waitFromUs / 1000,
@@ -129,13 +129,13 @@ class ChainRecorder implements BuiltInRecorder {
    * Returns true if the members have diverged. In a log, a replaced entry is permanent, whereas a chain can include a
    * transaction again after a fork has healed.
    */
-  #isBroken(): boolean {
+  #hasDiverged(): boolean {
     return this.#worker.index === 0 && (this.#settings.isLog ? this.#index.conflicts.size > 0 : this.#network.isForked);
   }
 
   /** Returns true if waiting longer would add no evidence. */
   #isSettled(): boolean {
-    if (this.#isBroken()) return true;
+    if (this.#hasDiverged()) return true;
     const network = this.#network;
     const { members } = network;
     const isFinal = ({ height, hash }: { readonly height: number; readonly hash: string }) =>
@@ -169,25 +169,25 @@ class ChainRecorder implements BuiltInRecorder {
    */
   async #rereadLog(): Promise<number> {
     const { members, peak, startHeight } = this.#network;
-    const answering = members.filter(({ state }) => state === "ok");
-    const isOver = answering.length === members.length && (this.#isBroken() || this.#isWaitOver());
+    const responsive = members.filter(({ state }) => state === "ok");
+    const isOver = responsive.length === members.length && (this.#hasDiverged() || this.#isWaitOver());
     const end = this.#network.highest("final");
     const base = members[0]?.blocks?.base ?? 1;
-    const length = Math.min(Math.max(end, isOver ? peak : 0) - base + 1, mostPositions);
-    const positions = Array.from({ length }, (_, place) => base + place).filter(
+    const length = Math.min(Math.max(end, isOver ? peak : 0) - base + 1, maxPositions);
+    const positions = Array.from({ length }, (_, offset) => base + offset).filter(
       (position) => position > (startHeight ?? 0) || this.#index.hasFinal(position),
     );
     // A member that never had an entry cannot have lost it, and must not appear to differ from the members that had it.
-    const isAsked = (position: number, { final, blocks }: MemberWatch): boolean =>
-      position <= final || (position > end && (blocks?.hasShown(position) || !this.#index.hasFinal(position)));
-    const asked = answering.map((member) => ({ member, own: positions.filter((one) => isAsked(one, member)) }));
-    const unread = await Promise.all(asked.map(({ member, own }) => rereadEntries(member, own)));
+    const shouldReread = (position: number, { final, blocks }: MemberWatch): boolean =>
+      position <= final || (position > end && (blocks?.hasEverHadBlock(position) || !this.#index.hasFinal(position)));
+    const rereads = responsive.map((member) => ({ member, own: positions.filter((one) => shouldReread(one, member)) }));
+    const unread = await Promise.all(rereads.map(({ member, own }) => rereadEntries(member, own)));
     return unread.reduce((sum, count) => sum + count, 0);
   }
 }
 
 /** Returns the hashes of a member's blocks above its final height. */
 function unfinalizedBlocks({ head, final, blocks }: MemberWatch): string[] {
-  const length = Math.min(head - final, mostPositions);
-  return Array.from({ length }, (_, place) => blocks?.hashAt(head - place) || []).flat();
+  const length = Math.min(head - final, maxPositions);
+  return Array.from({ length }, (_, offset) => blocks?.hashAt(head - offset) || []).flat();
 }

@@ -2,12 +2,12 @@ import { median } from "../../analysis/metrics/numbers.ts";
 import { formatTenths, plural } from "../../analysis/report/format.ts";
 import { endOfFault } from "../../schema/run/spec.ts";
 import { heightTable } from "./height-table.ts";
-import { type ChainRun, type Findings, fixes, timeOf } from "./run.ts";
+import { type ChainRun, type ChainFindings, fixes, formatRunTime } from "./run.ts";
 import type { TransactionLookup } from "./transaction-lookup.ts";
-import { middleOfWait, never, releasesOf } from "./wait.ts";
+import { settleMidpointMs, never, faultReleaseTimes } from "./wait.ts";
 
 /** The minimum length of a halt that counts as a violation if the experiment does not set `recover`. */
-const shortestHaltMs = 10_000;
+const minHaltMs = 10_000;
 /**
  * The minimum length of a halt, as a multiple of the median interval between final blocks. The factor is larger for
  * depth-based finality because long intervals occur by chance with proof of work.
@@ -17,7 +17,7 @@ const haltIntervals = { usual: 5, byDepth: 15 };
  * The minimum number of pending transactions that proves a halt. Fewer transactions may all have been rejected or
  * dropped.
  */
-const fewestWaiting = 3;
+const minPendingTransactions = 3;
 
 export interface RecoveryLimits {
   /** The experiment's time limit for the first final block after the last fault, in milliseconds. */
@@ -26,7 +26,7 @@ export interface RecoveryLimits {
 }
 
 /** Evidence that the chain should have finalized another block after its last one. */
-interface Demand {
+interface PendingWork {
   /** A description of the evidence, worded to follow "although" in a message. */
   readonly text: string;
   readonly untilMs: number;
@@ -34,7 +34,7 @@ interface Demand {
 }
 
 /** The times at which the faults ended. Without faults, both are the start of the measure phase. */
-interface FaultsEnd {
+interface FaultEndTimes {
   readonly hasFaults: boolean;
   /** The time at which the last fault stopped affecting a member. */
   readonly releasedMs: number;
@@ -62,20 +62,20 @@ export function judgeRecovery(
   run: ChainRun,
   transactions: TransactionLookup,
   limits: RecoveryLimits,
-  found: Findings,
+  findings: ChainFindings,
 ): number | undefined {
   const { terms, finals, measureFromMs } = run;
   const { recoverMs } = limits;
-  const end = faultsEndOf(run);
+  const end = faultEndTimesOf(run);
   const timesMs = finals.steps.slice(1).map(({ atMs }) => atMs);
   const lastMs = finals.steps.findLast(({ isLive }) => isLive)?.atMs ?? finals.steps[0]?.atMs ?? measureFromMs;
-  const demand = demandAfter(run, lastMs, transactions);
-  const isTooLong = (fromMs: number, untilMs: number) => untilMs >= deadlineOf(run, end, fromMs, recoverMs);
+  const pendingWork = findPendingWork(run, lastMs, transactions);
+  const isTooLong = (fromMs: number, untilMs: number) => untilMs >= haltDeadlineMs(run, end, fromMs, recoverMs);
 
-  if (demand?.isCertain && isTooLong(lastMs, demand.untilMs) && isAnswering(run)) {
+  if (pendingWork?.isCertain && isTooLong(lastMs, pendingWork.untilMs) && isProgressObservable(run)) {
     const cause = `the ${terms.chain} halted at ${terms.height} ${finals.at(lastMs)}`;
-    const halt = { fromMs: lastMs, untilMs: demand.untilMs, cause, detail: `although ${demand.text}` };
-    return reportHalt(run, end, halt, limits, found) ? never : demand.untilMs;
+    const halt = { fromMs: lastMs, untilMs: pendingWork.untilMs, cause, detail: `although ${pendingWork.text}` };
+    return reportHalt(run, end, halt, limits, findings) ? never : pendingWork.untilMs;
   }
   const haltedMs = timesMs.findLast((atMs) => atMs <= end.releasedMs) ?? measureFromMs;
   const resumedMs = timesMs.find((atMs) => atMs > end.releasedMs);
@@ -83,25 +83,25 @@ export function judgeRecovery(
   if (recoverMs !== undefined && end.hasFaults && resumedMs !== undefined && isTooLong(haltedMs, resumedMs)) {
     const cause = `the ${terms.chain} recovered too late`;
     const detail = `and \`recover\` allows ${formatTenths(recoverMs)}`;
-    reportHalt(run, end, { fromMs: haltedMs, untilMs: resumedMs, cause, detail }, limits, found);
-  } else if (outlastsLoad && (demand !== undefined || resumedMs === undefined)) {
-    found.notChecked.recovery = "a fault lasted until the end of the load";
-  } else if (demand !== undefined) {
-    const silence = `${terms.noProgress} in the last ${formatTenths(demand.untilMs - lastMs)}, although ${demand.text}`;
-    const why = isAnswering(run) ? "that is too little to prove a halt" : "the members that were ahead did not answer";
-    found.unknown.push({ text: `${silence}; ${why}.`, fix: fixes.halt, property: "recovery" });
+    reportHalt(run, end, { fromMs: haltedMs, untilMs: resumedMs, cause, detail }, limits, findings);
+  } else if (outlastsLoad && (pendingWork !== undefined || resumedMs === undefined)) {
+    findings.notChecked.recovery = "a fault lasted until the end of the load";
+  } else if (pendingWork !== undefined) {
+    const silence = `${terms.noProgress} in the last ${formatTenths(pendingWork.untilMs - lastMs)}, although ${pendingWork.text}`;
+    const why = isProgressObservable(run) ? "that is too little to prove a halt" : "the members that were ahead did not answer";
+    findings.unknown.push({ text: `${silence}; ${why}.`, fix: fixes.halt, property: "recovery" });
   } else if (resumedMs === undefined) {
-    found.notChecked.recovery = `the load sent no ${terms.transactions}${end.hasFaults ? " after the last fault" : ""}`;
+    findings.notChecked.recovery = `the load sent no ${terms.transactions}${end.hasFaults ? " after the last fault" : ""}`;
   } else {
     const first = `${terms.progress} ${formatTenths(resumedMs - end.releasedMs)} after the last fault; `;
-    const growth = `${terms.finalHeight} ${finals.at(never)} at ${timeOf(run, timesMs.at(-1) ?? lastMs)}`;
-    found.held.recovery = `${end.hasFaults ? first : ""}the ${terms.chain} reached ${growth}`;
+    const growth = `${terms.finalHeight} ${finals.at(never)} at ${formatRunTime(run, timesMs.at(-1) ?? lastMs)}`;
+    findings.held.recovery = `${end.hasFaults ? first : ""}the ${terms.chain} reached ${growth}`;
   }
-  return demand?.untilMs;
+  return pendingWork?.untilMs;
 }
 
-function faultsEndOf({ faults, measureFromMs }: ChainRun): FaultsEnd {
-  const releases = releasesOf(faults);
+function faultEndTimesOf({ faults, measureFromMs }: ChainRun): FaultEndTimes {
+  const releases = faultReleaseTimes(faults);
   const releasedMs = Math.max(measureFromMs, ...releases);
   const readyMs = Math.max(releasedMs, ...faults.flatMap((fault) => endOfFault(fault) ?? []));
   return { hasFaults: releases.length > 0, releasedMs, readyMs };
@@ -111,11 +111,11 @@ function faultsEndOf({ faults, measureFromMs }: ChainRun): FaultsEnd {
  * Returns the time at which a halt becomes a violation. Consensus protocols double their timeouts while they lack a
  * quorum, so recovery may take twice as long as the outage itself.
  */
-function deadlineOf(run: ChainRun, { readyMs }: FaultsEnd, haltedMs: number, recoverMs: number | undefined): number {
+function haltDeadlineMs(run: ChainRun, { readyMs }: FaultEndTimes, haltedMs: number, recoverMs: number | undefined): number {
   const { intervalsMs } = run.finals;
   const factor = run.settings.depth > 0 ? haltIntervals.byDepth : haltIntervals.usual;
   const usualMs = intervalsMs.length > 0 ? factor * median(intervalsMs) : recoverMs === undefined ? never : 0;
-  return Math.max(haltedMs, readyMs) + Math.max(recoverMs ?? shortestHaltMs, usualMs, 2 * (readyMs - haltedMs));
+  return Math.max(haltedMs, readyMs) + Math.max(recoverMs ?? minHaltMs, usualMs, 2 * (readyMs - haltedMs));
 }
 
 /**
@@ -123,21 +123,21 @@ function deadlineOf(run: ChainRun, { readyMs }: FaultsEnd, haltedMs: number, rec
  *
  * @returns true if the halt is a violation
  */
-function reportHalt(run: ChainRun, end: FaultsEnd, halt: Halt, limits: RecoveryLimits, found: Findings): boolean {
+function reportHalt(run: ChainRun, end: FaultEndTimes, halt: Halt, limits: RecoveryLimits, findings: ChainFindings): boolean {
   const { untilMs, cause } = halt;
   const fromMs = Math.max(halt.fromMs, end.readyMs);
   const after = end.hasFaults && halt.fromMs <= end.readyMs ? " after the last fault" : "";
   const text = `${run.terms.noProgress} for ${formatTenths(untilMs - fromMs)}${after}, ${halt.detail}`;
   if (limits.wasShortOfCpu(fromMs, untilMs)) {
-    found.unknown.push({ text: `${text}, but CPU was short.`, fix: fixes.again, property: "recovery", machine: true });
+    findings.unknown.push({ text: `${text}, but CPU was short.`, fix: fixes.again, property: "recovery", machine: true });
     return false;
   }
-  const members = run.timelines.map((timeline, place) => ({
-    pod: run.spec.endpoints[place]?.pod ?? "",
+  const members = run.timelines.map((timeline, memberIndex) => ({
+    pod: run.spec.endpoints[memberIndex]?.pod ?? "",
     timeline,
     measure: "final" as const,
   }));
-  found.violations.push({
+  findings.violations.push({
     kind: "stalled-chain",
     cause,
     text: `${cause}: ${text}`,
@@ -151,7 +151,7 @@ function reportHalt(run: ChainRun, end: FaultsEnd, halt: Halt, limits: RecoveryL
  * Returns evidence that work was pending after `lastMs`. A chain without empty blocks stops growing when it is idle, so
  * only pending work distinguishes a halt from idleness.
  */
-function demandAfter(run: ChainRun, lastMs: number, transactions: TransactionLookup): Demand | undefined {
+function findPendingWork(run: ChainRun, lastMs: number, transactions: TransactionLookup): PendingWork | undefined {
   const { terms, heads, all } = run;
   const { intervalsMs } = run.finals;
   const endMs = Math.max(...run.workers.map((worker) => worker.endMs));
@@ -163,9 +163,9 @@ function demandAfter(run: ChainRun, lastMs: number, transactions: TransactionLoo
   const waiting = transactions.outstanding.filter(({ dueMs }) => dueMs > lastMs);
   if (waiting.length === 0) return undefined;
   const text = `${plural(waiting.length, terms.transaction, terms.transactions)} ${waiting.length === 1 ? "was" : "were"} sent since`;
-  const isCertain = waiting.length >= fewestWaiting;
+  const isCertain = waiting.length >= minPendingTransactions;
   const headRoseMs = heads.steps.at(-1)?.atMs ?? lastMs;
-  if (headRoseMs > middleOfWait(all) || waiting.some(({ isIncluded }) => !isIncluded))
+  if (headRoseMs > settleMidpointMs(all) || waiting.some(({ isIncluded }) => !isIncluded))
     return { text, untilMs: endMs, isCertain };
   // All transactions are in blocks and the chain is idle. That is normal unless its last blocks have waited much longer
   // for finality than earlier blocks did.
@@ -174,7 +174,7 @@ function demandAfter(run: ChainRun, lastMs: number, transactions: TransactionLoo
 }
 
 /** Returns true if the members that responded at the end would have revealed a new final block, had there been one. */
-function isAnswering({ timelines, finals }: ChainRun): boolean {
-  const answering = timelines.map((timeline) => timeline.at()).filter(({ state }) => state === "ok");
-  return answering.length === timelines.length || answering.some(({ final }) => final >= finals.at(never));
+function isProgressObservable({ timelines, finals }: ChainRun): boolean {
+  const responsive = timelines.map((timeline) => timeline.at()).filter(({ state }) => state === "ok");
+  return responsive.length === timelines.length || responsive.some(({ final }) => final >= finals.at(never));
 }

@@ -1,11 +1,11 @@
 import type { Violation } from "../../analysis/checkers/judgement.ts";
-import { formatCount, plural, sentence } from "../../analysis/report/format.ts";
+import { formatCount, plural, upperFirst } from "../../analysis/report/format.ts";
 import type { MemberProgress } from "./catch-up.ts";
 import { type FinalBlocks, shortHash } from "./final-blocks.ts";
-import { type ChainRun, type Findings, fixes, lastErrorAt, listOf, podOf, timeOf } from "./run.ts";
-import { hasWaitedInFull, never, whyNotWaited } from "./wait.ts";
+import { type ChainRun, type ChainFindings, fixes, lastErrorClause, formatNames, podNameOf, formatRunTime } from "./run.ts";
+import { hasWaitedInFull, never, whyWaitIsInconclusive } from "./wait.ts";
 
-const mostRows = 10;
+const maxRows = 10;
 
 /**
  * Checks that final blocks were retained: no member replaced one, and the network did not lose one.
@@ -18,22 +18,22 @@ export function judgeRetention(
   blocks: FinalBlocks,
   members: readonly MemberProgress[],
   context: readonly string[],
-  found: Findings,
+  findings: ChainFindings,
 ): ReadonlySet<number> {
   const { terms } = run;
   const missing = missingHeights(run, blocks);
-  const whyUncertain = missing.length === 0 ? undefined : whyNotLost(run, members);
+  const whyUncertain = missing.length === 0 ? undefined : whyLossIsUncertain(run, members);
   const lost = whyUncertain === undefined ? missing : [];
   const changed = new Set([...blocks.changes.map(({ after }) => after.height), ...lost]);
-  found.metrics.changed_final_blocks = changed.size;
+  findings.metrics.changed_final_blocks = changed.size;
   if (changed.size > 0) {
     const violation =
       blocks.changes.length > 0 ? describeChange(run, blocks, changed.size) : describeLoss(run, blocks, lost);
-    found.violations.push({ ...violation, text: [violation.text, ...context].join("; ") });
+    findings.violations.push({ ...violation, text: [violation.text, ...context].join("; ") });
   } else if (whyUncertain !== undefined) {
     const text = `no member had the ${terms.finalBlock} at ${terms.height} ${missing.at(-1)} when the run ended, but ${whyUncertain}.`;
-    found.unknown.push({ text, fix: fixes.settle, property: "retention" });
-  } else addEvidence(run, blocks, members, found);
+    findings.unknown.push({ text, fix: fixes.settle, property: "retention" });
+  } else addEvidence(run, blocks, members, findings);
   return new Set(lost);
 }
 
@@ -47,30 +47,30 @@ function missingHeights({ timelines }: ChainRun, blocks: FinalBlocks): number[] 
   return blocks.heights.filter((height) => isMissing(height) && blocks.hashAt(height) !== "");
 }
 
-function whyNotLost(run: ChainRun, members: readonly MemberProgress[]): string | undefined {
+function whyLossIsUncertain(run: ChainRun, members: readonly MemberProgress[]): string | undefined {
   const silent = members.find(({ timeline }) => !["ok", "no-final"].includes(timeline.at().state));
   if (silent !== undefined) return `${silent.endpoint.pod} did not answer`;
-  return whyNotWaited(run) ?? (hasWaitedInFull(run, run.all) ? undefined : "the wait after the load ended early");
+  return whyWaitIsInconclusive(run) ?? (hasWaitedInFull(run, run.all) ? undefined : "the wait after the load ended early");
 }
 
 /**
  * Records whether there is enough evidence for retention. Every up-to-date member must have returned its latest final
  * block again after the load.
  */
-function addEvidence(run: ChainRun, blocks: FinalBlocks, members: readonly MemberProgress[], found: Findings): void {
+function addEvidence(run: ChainRun, blocks: FinalBlocks, members: readonly MemberProgress[], findings: ChainFindings): void {
   const { terms, all } = run;
-  const doubt = (text: string, fix: string): void => void found.unknown.push({ text, fix, property: "retention" });
+  const reportUnknown = (text: string, fix: string): void => void findings.unknown.push({ text, fix, property: "retention" });
   const count = plural(blocks.heights.length, terms.finalHeight);
   if (all.unreadEntries !== undefined) {
     const requests = plural(all.unreadEntries, "request");
-    doubt(
-      `members did not answer ${requests} for their entries after the load${lastErrorAt(run, run.spec.endpoints)}.`,
+    reportUnknown(
+      `members did not answer ${requests} for their entries after the load${lastErrorClause(run, run.spec.endpoints)}.`,
       fixes.reread,
     );
     return;
   }
   if (all.unlinkedHeight !== undefined) {
-    doubt(
+    reportUnknown(
       `no member returned a block below height ${all.unlinkedHeight} any more, so the chain may have started again there.`,
       fixes.pruned,
     );
@@ -78,27 +78,27 @@ function addEvidence(run: ChainRun, blocks: FinalBlocks, members: readonly Membe
   }
   const deepReorg = describeDeepReorg(run);
   if (deepReorg !== undefined) {
-    doubt(deepReorg, fixes.again);
+    reportUnknown(deepReorg, fixes.again);
     return;
   }
   if (all.rows === undefined && blocks.heights.length > 0) {
     // Older recorders did not log repeated reads.
-    found.held.retention = `${count} did not change while the members were watched`;
+    findings.held.retention = `${count} did not change while the members were watched`;
     return;
   }
   const reads = readsAfterLoad(run);
-  const asked = members.filter(({ timeline, catchUpMs }) => catchUpMs < never && timeline.at().state === "ok");
-  const unconfirmed = asked.map(({ endpoint }) => endpoint).filter(({ ordinal }) => !reads.confirmed.has(ordinal));
-  if (asked.length === 0) doubt("no member that was up to date answered after the load.", fixes.logs);
+  const upToDate = members.filter(({ timeline, catchUpMs }) => catchUpMs < never && timeline.at().state === "ok");
+  const unconfirmed = upToDate.map(({ endpoint }) => endpoint).filter(({ ordinal }) => !reads.confirmed.has(ordinal));
+  if (upToDate.length === 0) reportUnknown("no member that was up to date answered after the load.", fixes.logs);
   else if (unconfirmed.length > 0) {
-    const names = listOf(unconfirmed.map(({ pod }) => pod));
-    doubt(
-      `the latest ${terms.finalBlock} of ${names} could not be read again after the load${lastErrorAt(run, unconfirmed)}.`,
+    const names = formatNames(unconfirmed.map(({ pod }) => pod));
+    reportUnknown(
+      `the latest ${terms.finalBlock} of ${names} could not be read again after the load${lastErrorClause(run, unconfirmed)}.`,
       fixes.pruned,
     );
   } else {
     const again = run.settings.isLog ? "all" : formatCount(reads.heights.size);
-    found.held.retention = `${count} did not change; ${again} were read again after the load, at ${plural(asked.length, "member")}`;
+    findings.held.retention = `${count} did not change; ${again} were read again after the load, at ${plural(upToDate.length, "member")}`;
   }
 }
 
@@ -111,7 +111,7 @@ function describeDeepReorg(run: ChainRun): string | undefined {
   const { data } = run.all.chain_reorgs;
   const row = depth > 0 ? data.depth.findIndex((replaced) => replaced > depth) : -1;
   if (row < 0) return undefined;
-  const reorg = `${podOf(run, data.member[row] ?? -1)} replaced ${data.depth[row]} blocks from height ${data.height[row]} on`;
+  const reorg = `${podNameOf(run, data.member[row] ?? -1)} replaced ${data.depth[row]} blocks from height ${data.height[row]} on`;
   return `${reorg}, more than the depth of ${depth} allows, but none of them had been read as final.`;
 }
 
@@ -152,17 +152,17 @@ function describeChange(run: ChainRun, blocks: FinalBlocks, heights: number): Vi
       before.atMs < healedAtMs &&
       healedAtMs <= after.atMs,
   );
-  const deed =
+  const action =
     before.hash === ""
       ? `added a ${terms.finalBlock}`
       : `${after.hash === "" ? "lost" : "replaced"} its ${terms.finalBlock}`;
-  const cause = `${podOf(run, after.member)} ${deed} at ${terms.height} ${after.height}${isHealed ? " after the partition healed" : ""}`;
+  const cause = `${podNameOf(run, after.member)} ${action} at ${terms.height} ${after.height}${isHealed ? " after the partition healed" : ""}`;
   const rows = changes
-    .slice(0, mostRows)
+    .slice(0, maxRows)
     .map(({ before, after }) => [
-      podOf(run, after.member),
+      podNameOf(run, after.member),
       String(after.height),
-      ...[before, after].flatMap(({ hash, atMs }) => [shortHash(hash), timeOf(run, atMs)]),
+      ...[before, after].flatMap(({ hash, atMs }) => [shortHash(hash), formatRunTime(run, atMs)]),
     ]);
   return {
     kind: "changed-final-block",
@@ -170,7 +170,7 @@ function describeChange(run: ChainRun, blocks: FinalBlocks, heights: number): Vi
     text: `${cause}: ${shortHash(before.hash)} became ${shortHash(after.hash)}; ${terms.finalBlocks} changed at ${plural(heights, terms.height)}`,
     atMs: Math.round(after.atMs - run.measureFromMs),
     proof: {
-      caption: `${sentence(terms.finalBlocks)} that were replaced`,
+      caption: `${upperFirst(terms.finalBlocks)} that were replaced`,
       heads: ["member", `${terms.height}:`, "was", "at:", "became", "at:"],
       rows,
     },
@@ -187,9 +187,9 @@ function describeLoss(run: ChainRun, blocks: FinalBlocks, lost: readonly number[
     (timeline) =>
       [...timeline].find(({ atMs, head }) => atMs > finalAtMs && head < highest)?.atMs ?? run.all.waitFromMs,
   );
-  const rows = lost.slice(0, mostRows).map((height) => {
+  const rows = lost.slice(0, maxRows).map((height) => {
     const [{ hash = "", places = [] } = {}] = blocks.branchesAt(height, "last");
-    return [String(height), shortHash(hash), String(places.length), timeOf(run, run.finals.reachedAtMs(height))];
+    return [String(height), shortHash(hash), String(places.length), formatRunTime(run, run.finals.reachedAtMs(height))];
   });
   const range = lost.length > 1 ? `${terms.height}s ${lowest} to ${highest}` : `${terms.height} ${lowest}`;
   return {
@@ -198,7 +198,7 @@ function describeLoss(run: ChainRun, blocks: FinalBlocks, lost: readonly number[
     text: `${cause}, at ${range}; the highest head at the end was ${Math.max(...timelines.map((one) => one.at().head))}`,
     atMs: Math.round(Math.max(...fellAtMs) - run.measureFromMs),
     proof: {
-      caption: `${sentence(terms.finalBlocks)} that no member has any more`,
+      caption: `${upperFirst(terms.finalBlocks)} that no member has any more`,
       heads: [`${terms.height}:`, terms.block, "members that had it:", "since:"],
       rows,
     },

@@ -1,17 +1,17 @@
 import { writeParquet } from "../../workloads/core/tables.ts";
-import { type ColumnOf, chainTables, type TableName } from "./tables.ts";
+import { type ColumnOf, chainTables, type ChainTableName } from "./tables.ts";
 
-const chunkRows = 8_192;
+const rowsPerChunk = 8_192;
 
-type Row<Name extends TableName> = {
+type Row<Name extends ChainTableName> = {
   readonly [One in ColumnOf<Name> as Exclude<One["name"], "worker">]: One["type"] extends "STRING"
     ? string | null
     : number;
 };
 
 /** Buffers the rows of one table in a driver. Numbers are stored outside the JavaScript heap. */
-export class Rows<Name extends TableName> {
-  readonly #columns: readonly ColumnOf<TableName>[];
+export class RowBuffer<Name extends ChainTableName> {
+  readonly #columns: readonly ColumnOf<ChainTableName>[];
   readonly #worker: number;
   readonly #chunks: (Float64Array | (string | null)[])[][] = [];
   #length = 0;
@@ -26,9 +26,9 @@ export class Rows<Name extends TableName> {
   }
 
   add(row: Row<Name>): void {
-    const at = this.#length++ % chunkRows;
+    const at = this.#length++ % rowsPerChunk;
     if (at === 0)
-      this.#chunks.push(this.#columns.map(({ type }) => (type === "STRING" ? [] : new Float64Array(chunkRows))));
+      this.#chunks.push(this.#columns.map(({ type }) => (type === "STRING" ? [] : new Float64Array(rowsPerChunk))));
     this.#chunks.at(-1)?.forEach((values, index) => {
       const name = this.#columns[index]?.name;
       values[at] = name === "worker" ? this.#worker : (row[name as keyof Row<Name>] as never);
@@ -38,7 +38,7 @@ export class Rows<Name extends TableName> {
   write(path: string): Promise<void> {
     const groups = this.#chunks.map((chunk, number) => (name: string) => {
       const index = this.#columns.findIndex((column) => column.name === name);
-      const values = (chunk[index] ?? []).slice(0, this.#length - number * chunkRows);
+      const values = (chunk[index] ?? []).slice(0, this.#length - number * rowsPerChunk);
       if (Array.isArray(values)) return values;
       return this.#columns[index]?.type === "INT32"
         ? Int32Array.from(values)
@@ -48,7 +48,7 @@ export class Rows<Name extends TableName> {
   }
 }
 
-export type ChainLog = { readonly [Name in TableName]: Rows<Name> };
+export type ChainLog = { readonly [Name in ChainTableName]: RowBuffer<Name> };
 
 export const newChainLog = (worker: number): ChainLog =>
-  Object.fromEntries(Object.keys(chainTables).map((name) => [name, new Rows(name as TableName, worker)])) as ChainLog;
+  Object.fromEntries(Object.keys(chainTables).map((name) => [name, new RowBuffer(name as ChainTableName, worker)])) as ChainLog;

@@ -1,42 +1,42 @@
-import type { Doubt, Violation } from "../../analysis/checkers/judgement.ts";
+import type { EvidenceGap, Violation } from "../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { formatCount, formatTenths } from "../../analysis/report/format.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import type { Peak, Timeline } from "./heights.ts";
-import type { Observed } from "./read.ts";
-import type { Property, Terms } from "./terms.ts";
+import type { PeakHeight, HeightTimeline } from "./heights.ts";
+import type { ChainObservations } from "./read.ts";
+import type { ChainProperty, ChainTerms } from "./terms.ts";
 
 /** The run data that all chain checks share. `spec.endpoints` contains only the honest members. */
 export interface ChainRun extends Pick<AnalyzedRun, "spec" | "faults" | "measureFromMs" | "objectives"> {
   readonly settings: NonNullable<RunSpec["chain"]>;
-  readonly terms: Terms;
+  readonly terms: ChainTerms;
   /** The observations of each worker. */
-  readonly workers: readonly Observed[];
+  readonly workers: readonly ChainObservations[];
   /** The observations of the first worker, which watches all members. */
-  readonly all: Observed;
+  readonly all: ChainObservations;
   /** The greatest head and final height over time. */
-  readonly heads: Peak;
-  readonly finals: Peak;
+  readonly heads: PeakHeight;
+  readonly finals: PeakHeight;
   /** The heights of each member over time, in the order of `spec.endpoints`. */
-  readonly timelines: readonly Timeline[];
+  readonly timelines: readonly HeightTimeline[];
   /** The height of the last block before the run started. */
   readonly startHeight: number;
 }
 
 /** The results that the chain checks accumulate. */
-export interface Findings {
+export interface ChainFindings {
   readonly metrics: Record<string, number>;
-  readonly held: Partial<Record<Property, string>>;
-  readonly notChecked: Partial<Record<Property, string>>;
-  readonly notApplicable: Property[];
+  readonly held: Partial<Record<ChainProperty, string>>;
+  readonly notChecked: Partial<Record<ChainProperty, string>>;
+  readonly notApplicable: ChainProperty[];
   readonly violations: Violation[];
-  readonly unknown: (Doubt & { readonly property?: Property })[];
-  readonly warnings: Doubt[];
+  readonly unknown: (EvidenceGap & { readonly property?: ChainProperty })[];
+  readonly warnings: EvidenceGap[];
   readonly tables: TextTable[];
 }
 
-export const noFindings = (): Findings => ({
+export const emptyFindings = (): ChainFindings => ({
   metrics: {},
   held: {},
   notChecked: {},
@@ -65,26 +65,26 @@ export const fixes = {
     "Check with `orrery conformance` that `transaction` and `chain.block.transactions` produce the same strings. If they do, the chain accepts transactions without including them.",
 } as const;
 
-export const podOf = ({ spec }: ChainRun, ordinal: number): string =>
+export const podNameOf = ({ spec }: ChainRun, ordinal: number): string =>
   spec.endpoints.find((one) => one.ordinal === ordinal)?.pod ?? `member ${ordinal}`;
 
 /**
  * Formats names as a list, such as `a, b and c`. A long list is truncated and ends with the number of omitted names.
  */
-export function listOf(names: readonly string[]): string {
+export function formatNames(names: readonly string[]): string {
   const shown = names.length > 5 ? [...names.slice(0, 4), `${formatCount(names.length - 4)} others`] : names;
   return new Intl.ListFormat("en-GB").format(shown);
 }
 
 /** Formats a time relative to the start of the measure phase. */
-export const timeOf = ({ measureFromMs }: ChainRun, atMs: number): string =>
+export const formatRunTime = ({ measureFromMs }: ChainRun, atMs: number): string =>
   atMs < measureFromMs ? `−${formatTenths(measureFromMs - atMs)}` : formatTenths(atMs - measureFromMs);
 
 /**
  * Returns a clause with the last block request error of the first of these members that had an error, or an empty
  * string.
  */
-export function lastErrorAt({ all }: ChainRun, endpoints: RunSpec["endpoints"]): string {
+export function lastErrorClause({ all }: ChainRun, endpoints: RunSpec["endpoints"]): string {
   const member = endpoints.find(({ ordinal }) => all.blockProblems[ordinal] !== undefined);
   return member === undefined ? "" : `; the last error at ${member.pod} was for ${all.blockProblems[member.ordinal]}`;
 }

@@ -7,7 +7,7 @@ const height = column("height", "INT64", "height of the block");
 const hash = column("hash", "STRING", "hash of the block");
 const id = column("id", "STRING", "the transaction as it appears in blocks, shortened if long; null if unknown", true);
 
-const ofMembers = {
+const memberTables = {
   chain_heads: {
     description: "One row for each change of a member's height, or of whether the member answers.",
     columns: [
@@ -71,13 +71,13 @@ const ofMembers = {
  * have separate tables.
  */
 export const chainTables = {
-  ...ofMembers,
-  chain_twin_heads: { ...ofMembers.chain_heads, description: "Like `chain_heads`, for both copies of each twin." },
-  chain_twin_blocks: { ...ofMembers.chain_blocks, description: "Like `chain_blocks`, for both copies of each twin." },
+  ...memberTables,
+  chain_twin_heads: { ...memberTables.chain_heads, description: "Like `chain_heads`, for both copies of each twin." },
+  chain_twin_blocks: { ...memberTables.chain_blocks, description: "Like `chain_blocks`, for both copies of each twin." },
 } as const;
 
-export type TableName = keyof typeof chainTables;
-export type ColumnOf<Name extends TableName> = (typeof chainTables)[Name]["columns"][number];
+export type ChainTableName = keyof typeof chainTables;
+export type ColumnOf<Name extends ChainTableName> = (typeof chainTables)[Name]["columns"][number];
 
 /** The prefix of the placeholder hash for a position at which a replicated log has no entry. */
 export const noEntryPrefix = "none@";

@@ -17,10 +17,10 @@ export const chainTerms = {
   progress: "a block became final",
 };
 
-export type Terms = typeof chainTerms;
+export type ChainTerms = typeof chainTerms;
 
 /** The corresponding terms for a replicated log. */
-const logTerms: Terms = {
+const logTerms: ChainTerms = {
   chain: "log",
   finalChain: "the log",
   block: "entry",
@@ -38,10 +38,10 @@ const logTerms: Terms = {
   progress: "an entry was appended",
 };
 
-export const termsOf = ({ isLog }: { readonly isLog?: true | undefined }): Terms => (isLog ? logTerms : chainTerms);
+export const termsOf = ({ isLog }: { readonly isLog?: true | undefined }): ChainTerms => (isLog ? logTerms : chainTerms);
 
 /** Returns the title of each property of the checker. */
-export const propertyTitles = (terms: Terms, hasFaults = true) => ({
+export const propertyTitles = (terms: ChainTerms, hasFaults = true) => ({
   agreement: `Members agree on ${terms.finalBlocks}`,
   retention: `${terms.finalBlocks.replace(/^./, (letter) => letter.toUpperCase())} stay`,
   recovery: `The ${terms.chain} ${hasFaults ? "recovers after the last fault" : "keeps growing"}`,
@@ -51,4 +51,4 @@ export const propertyTitles = (terms: Terms, hasFaults = true) => ({
   twins: "Twins were separated while both followed the chain",
 });
 
-export type Property = keyof ReturnType<typeof propertyTitles>;
+export type ChainProperty = keyof ReturnType<typeof propertyTitles>;

@@ -1,14 +1,14 @@
-import { Numbers } from "../../analysis/metrics/numbers.ts";
+import { FloatList } from "../../analysis/metrics/numbers.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
-import type { Observed } from "./read.ts";
+import type { ChainObservations } from "./read.ts";
 import type { ChainRun } from "./run.ts";
-import { hasWaitedInFull, middleOfWait, never, whyNotWaited } from "./wait.ts";
+import { hasWaitedInFull, settleMidpointMs, never, whyWaitIsInconclusive } from "./wait.ts";
 
 /** The maximum time by which another worker may have seen a block earlier than this one. */
 const workerSkewMs = 5_000;
 
 /** An operation whose transaction is not in the final chain. */
-export interface Outstanding {
+export interface OutstandingTransaction {
   readonly id: string;
   readonly operation: string;
   readonly member: number;
@@ -26,7 +26,7 @@ export interface Outstanding {
 }
 
 /** A transaction in a final block that was later replaced or lost. */
-export interface Reversal {
+export interface ReversedTransaction {
   readonly id: string;
   readonly height: number;
   /** The transaction's height in the final chain, if it was included again. */
@@ -35,7 +35,7 @@ export interface Reversal {
 }
 
 /** The blocks that contain one transaction. */
-interface Places {
+interface TransactionBlocks {
   readonly final: number[];
   isIncluded: boolean;
   replacedAt?: number;
@@ -52,11 +52,11 @@ export class TransactionLookup {
   isAnyIncluded = false;
   /** The ID of one acknowledged transaction, for use in messages. */
   example: string | undefined;
-  readonly outstanding: Outstanding[] = [];
+  readonly outstanding: OutstandingTransaction[] = [];
   readonly duplicates: { readonly id: string; readonly heights: readonly number[]; readonly atMs: number }[] = [];
-  readonly reversals: Reversal[] = [];
+  readonly reversals: ReversedTransaction[] = [];
   /** Latencies in milliseconds, keyed by `<operation>.inclusion` or `<operation>.finality`. */
-  readonly times = new Map<string, Numbers>();
+  readonly times = new Map<string, FloatList>();
   /** The number of measured transactions of each operation. */
   readonly samples: Record<string, number> = {};
   readonly #run: ChainRun;
@@ -69,7 +69,7 @@ export class TransactionLookup {
   /** @param lostHeights The heights of final blocks that no member has any more */
   constructor(run: ChainRun, blocks: FinalBlocks, lostHeights: ReadonlySet<number>) {
     this.#run = run;
-    for (const worker of run.workers.slice(1)) this.#addAnswersOf(worker);
+    for (const worker of run.workers.slice(1)) this.#addFinalBlocksOf(worker);
     for (const height of blocks.heights) this.#chain.set(height, lostHeights.has(height) ? "" : blocks.hashAt(height));
     for (const [height, hash] of this.#chain)
       this.#finalHeights.set(hash, Math.min(height, this.#finalHeights.get(hash) ?? height));
@@ -82,7 +82,7 @@ export class TransactionLookup {
    * Adds the final blocks that another worker observed. That worker may have watched longer than the first one and seen
    * later blocks.
    */
-  #addAnswersOf({ chain_gaps: gaps, chain_blocks: blocks }: Observed): void {
+  #addFinalBlocksOf({ chain_gaps: gaps, chain_blocks: blocks }: ChainObservations): void {
     for (let row = 0; row < gaps.rows; row += 1) {
       for (let height = gaps.data.from_height[row] ?? 0; height <= (gaps.data.to_height[row] ?? -1); height += 1)
         if (!this.#chain.has(height)) this.#chain.set(height, "");
@@ -95,12 +95,12 @@ export class TransactionLookup {
   /**
    * Matches one worker's operations to the occurrences of their IDs in the final chain, acknowledged operations first.
    */
-  #lookUp(worker: Observed): void {
+  #lookUp(worker: ChainObservations): void {
     const { finals, heads, measureFromMs } = this.#run;
     const { rows, data, texts } = worker.chain_transactions;
-    const seenAtMs = firstSightings(worker);
-    const places = this.#placesOf(worker);
-    const isIdle = heads.at(worker.endMs) === heads.at(middleOfWait(worker));
+    const seenAtMs = firstReadTimes(worker);
+    const blocksById = this.#blocksByTransaction(worker);
+    const isIdle = heads.at(worker.endMs) === heads.at(settleMidpointMs(worker));
     const decidedAfterMs = this.#lastUnreadMs(worker, seenAtMs);
     const used = new Int32Array(texts.id.length);
     const acknowledgements = new Int32Array(texts.id.length);
@@ -112,12 +112,12 @@ export class TransactionLookup {
         const id = texts.id[code] ?? "";
         const operation = texts.operation[data.operation[row] ?? -1] ?? "";
         const dueMs = (data.intended_us[row] ?? 0) / 1000;
-        const { final = [], isIncluded = false, replacedAt } = places.get(id) ?? {};
+        const { final = [], isIncluded = false, replacedAt } = blocksById.get(id) ?? {};
         const height = final[used[code] ?? 0];
         this.acknowledged += acknowledged;
         acknowledgements[code] = (acknowledgements[code] ?? 0) + acknowledged;
         if (acknowledged === 1) this.example ??= id;
-        const stateOf = (): Outstanding["state"] => {
+        const stateOf = (): OutstandingTransaction["state"] => {
           if (acknowledged === 0) return "failed";
           if (acknowledgements[code] !== 1) return "repeated";
           if (isIncluded && isIdle && decidedAfterMs < never) return "idle";
@@ -141,12 +141,12 @@ export class TransactionLookup {
         const finalMs = height === undefined ? never : finals.reachedAtMs(height);
         const includedMs = Math.min(finalMs, seenAtMs.get(this.#chain.get(height ?? -1) ?? "") ?? never);
         this.samples[operation] = (this.samples[operation] ?? 0) + 1;
-        this.#time(`${operation}.inclusion`, includedMs - dueMs);
-        this.#time(`${operation}.finality`, finalMs - dueMs);
+        this.#recordLatency(`${operation}.inclusion`, includedMs - dueMs);
+        this.#recordLatency(`${operation}.finality`, finalMs - dueMs);
       }
     }
     texts.id.forEach((id, code) => {
-      const { final = [], reversedAt, isIncluded = false } = places.get(id) ?? {};
+      const { final = [], reversedAt, isIncluded = false } = blocksById.get(id) ?? {};
       if (reversedAt !== undefined) this.reversals.push({ id, height: reversedAt, newHeight: final[0], isIncluded });
       // Blocks from before the run can contain the same transaction from an earlier run.
       const heights = final.filter((height) => height > (worker.startHeight ?? 0));
@@ -155,14 +155,14 @@ export class TransactionLookup {
     });
   }
 
-  #time(name: string, ms: number): void {
-    const times = this.times.get(name) ?? new Numbers();
+  #recordLatency(name: string, ms: number): void {
+    const times = this.times.get(name) ?? new FloatList();
     times.push(Math.max(0, ms));
     this.times.set(name, times);
   }
 
-  #placesOf({ chain_inclusions: { rows, data, texts }, unfinalized, endMs }: Observed): Map<string, Places> {
-    const places = new Map<string, Places>();
+  #blocksByTransaction({ chain_inclusions: { rows, data, texts }, unfinalized, endMs }: ChainObservations): Map<string, TransactionBlocks> {
+    const blocksById = new Map<string, TransactionBlocks>();
     const current = unfinalized && new Set(unfinalized);
     const highestFinal = this.#run.finals.at(endMs);
     this.isAnyIncluded ||= rows > 0;
@@ -170,40 +170,40 @@ export class TransactionLookup {
       const id = texts.id[data.id[row] ?? -1] ?? "";
       const hash = texts.hash[data.hash[row] ?? -1] ?? "";
       const height = data.height[row] ?? 0;
-      const own = places.get(id) ?? { final: [], isIncluded: false };
-      places.set(id, own);
+      const entry = blocksById.get(id) ?? { final: [], isIncluded: false };
+      blocksById.set(id, entry);
       const finalHeight = this.#finalHeights.get(hash);
       if (finalHeight !== undefined) {
-        own.final.push(finalHeight);
-        own.final.sort((one, other) => one - other);
+        entry.final.push(finalHeight);
+        entry.final.sort((one, other) => one - other);
         continue;
       }
       const mayBecomeFinal = height <= highestFinal || (current?.has(hash) ?? true);
-      if (mayBecomeFinal && !this.#chain.has(height)) own.isIncluded = true;
-      else own.replacedAt = height;
-      if (this.#reversed.has(hash)) own.reversedAt = height;
+      if (mayBecomeFinal && !this.#chain.has(height)) entry.isIncluded = true;
+      else entry.replacedAt = height;
+      if (this.#reversed.has(hash)) entry.reversedAt = height;
     }
-    return places;
+    return blocksById;
   }
 
   /**
    * Returns the time at which the last block that a worker did not read became final. Transactions scheduled later
    * cannot be in that block.
    */
-  #lastUnreadMs(worker: Observed, seenAtMs: ReadonlyMap<string, number>): number {
+  #lastUnreadMs(worker: ChainObservations, seenAtMs: ReadonlyMap<string, number>): number {
     const run = this.#run;
     const { finals, startHeight } = run;
     const { data, texts } = worker.chain_heads;
     const states = new Map(Array.from(data.member, (member, row) => [member, texts.state[data.state[row] ?? -1]]));
     const isWaitNeeded = !run.settings.isLog && !hasWaitedInFull(run, worker);
-    if (![...states.values()].includes("ok") || whyNotWaited(run) || isWaitNeeded) return never;
+    if (![...states.values()].includes("ok") || whyWaitIsInconclusive(run) || isWaitNeeded) return never;
     const unreadAtMs = run.heads.reachedAtMs(worker.unreadHeight ?? never);
-    if (unreadAtMs <= middleOfWait(worker)) return unreadAtMs;
+    if (unreadAtMs <= settleMidpointMs(worker)) return unreadAtMs;
     const isRead = (height: number) => this.#chain.get(height) === "" || seenAtMs.has(this.#chain.get(height) ?? "");
     let height = data.final.reduce((most, one) => Math.max(most, one), finals.at(worker.endMs - workerSkewMs));
     // The newest blocks may not be indexed yet. Blocks from late in the settle period are ignored, because the
     // transaction had enough time to be included earlier.
-    const lateFrom = run.settings.isLog ? never : finals.at(middleOfWait(worker)) + 1;
+    const lateFrom = run.settings.isLog ? never : finals.at(settleMidpointMs(worker)) + 1;
     while (height >= lateFrom && !isRead(height)) height -= 1;
     const start = Math.max(startHeight, worker.startHeight ?? 0);
     for (; height > start; height -= 1) if (!isRead(height)) return finals.reachedAtMs(height);
@@ -213,7 +213,7 @@ export class TransactionLookup {
 }
 
 /** Returns the time at which a worker first read each block, by hash. */
-function firstSightings({ chain_blocks: { rows, data, texts } }: Observed): Map<string, number> {
+function firstReadTimes({ chain_blocks: { rows, data, texts } }: ChainObservations): Map<string, number> {
   const times = new Float64Array(texts.hash.length);
   for (let row = rows - 1; row >= 0; row -= 1) times[data.hash[row] ?? 0] = (data.time_us[row] ?? 0) / 1000;
   return new Map(texts.hash.map((hash, code) => [hash, times[code] ?? never]));

@@ -3,22 +3,22 @@ import { isDeepStrictEqual } from "node:util";
 import type { Completed } from "../../workloads/core/load.ts";
 import type { ChainLog } from "./rows.ts";
 
-const longestId = 100;
+const maxIdLength = 100;
 /** The number of recent blocks whose transaction lists are kept for comparison between members. */
-const keptBodies = 64;
+const maxCachedBodies = 64;
 
 /** Normalizes a hex string to lowercase without the 0x prefix. Other strings are returned unchanged. */
-export const normalized = (text: string): string =>
+export const normalizeHex = (text: string): string =>
   /^(0x)?[\da-f]{16,}$/i.test(text) ? text.toLowerCase().replace(/^0x/, "") : text;
 
-function idOf(transaction: string): string {
-  const id = normalized(transaction);
-  if (id.length <= longestId) return id;
+function transactionIdOf(transaction: string): string {
+  const id = normalizeHex(transaction);
+  if (id.length <= maxIdLength) return id;
   // A slice would keep the entire transaction in memory, so the prefix is copied.
   return `${Buffer.from(id.slice(0, 60))}…${digest("sha1", id, "base64url")}`;
 }
 
-const shortened = (transaction: string): string => (transaction.length <= longestId ? transaction : idOf(transaction));
+const shortenTransaction = (transaction: string): string => (transaction.length <= maxIdLength ? transaction : transactionIdOf(transaction));
 
 type Block = { readonly height: number; readonly hash: string };
 
@@ -36,7 +36,7 @@ export class TransactionWatch {
   readonly #log: ChainLog;
   readonly #keepUs: number;
   /** The blocks that contain each of the worker's transactions. */
-  readonly #own = new Map<string, Block[]>();
+  readonly #blocksByTransaction = new Map<string, Block[]>();
   readonly #pending = new Set<string>();
   /** The transactions of recent blocks that no operation has been matched to yet, oldest first. */
   readonly #unclaimed = new Map<string, { readonly atUs: number; readonly blocks: Block[] }>();
@@ -48,7 +48,7 @@ export class TransactionWatch {
   }
 
   completed({ operation, intendedUs, outcome: { transaction, ok, endpoint } }: Completed): void {
-    const id = transaction === undefined ? null : idOf(transaction);
+    const id = transaction === undefined ? null : transactionIdOf(transaction);
     this.#log.chain_transactions.add({
       id,
       operation,
@@ -58,7 +58,7 @@ export class TransactionWatch {
     });
     if (id === null) return;
     if (ok) this.#pending.add(id);
-    if (!this.#own.has(id)) this.#own.set(id, []);
+    if (!this.#blocksByTransaction.has(id)) this.#blocksByTransaction.set(id, []);
     for (const block of this.#unclaimed.get(id)?.blocks ?? []) this.#include(id, block);
     this.#unclaimed.delete(id);
   }
@@ -67,17 +67,17 @@ export class TransactionWatch {
   block(block: Block, { pod, transactions }: Body, isNew: boolean, atUs: number): void {
     const known = this.#bodies.get(block.hash);
     if (!isNew && known === undefined) return;
-    const body = { pod, transactions: transactions.map(shortened) };
+    const body = { pod, transactions: transactions.map(shortenTransaction) };
     if (isNew) {
       this.#bodies.set(block.hash, body);
-      if (this.#bodies.size > keptBodies) this.#bodies.delete(this.#bodies.keys().next().value ?? "");
+      if (this.#bodies.size > maxCachedBodies) this.#bodies.delete(this.#bodies.keys().next().value ?? "");
       this.#search(block, body.transactions, atUs);
     } else if (known !== undefined && !isDeepStrictEqual(known.transactions, body.transactions)) {
-      const listed = new Set(known.transactions.map(idOf));
-      const ids = new Set(body.transactions.map(idOf));
+      const listed = new Set(known.transactions.map(transactionIdOf));
+      const ids = new Set(body.transactions.map(transactionIdOf));
       if (isDeepStrictEqual(listed, ids)) return;
       this.differentBodies ??= `for block ${block.height}, ${known.pod} returned ${listed.size} transactions and ${body.pod} returned ${ids.size}`;
-      const added = body.transactions.filter((one) => !listed.has(idOf(one)));
+      const added = body.transactions.filter((one) => !listed.has(transactionIdOf(one)));
       this.#bodies.set(block.hash, { ...known, transactions: [...known.transactions, ...added] });
       this.#search(block, added, atUs);
     }
@@ -89,8 +89,8 @@ export class TransactionWatch {
       if (unclaimed.atUs > atUs - this.#keepUs) break;
       this.#unclaimed.delete(id);
     }
-    for (const id of transactions.map(idOf)) {
-      if (this.#own.has(id)) this.#include(id, block);
+    for (const id of transactions.map(transactionIdOf)) {
+      if (this.#blocksByTransaction.has(id)) this.#include(id, block);
       else if (this.#unclaimed.has(id)) this.#unclaimed.get(id)?.blocks.push(block);
       else this.#unclaimed.set(id, { atUs, blocks: [block] });
     }
@@ -99,14 +99,14 @@ export class TransactionWatch {
   /** Returns true if every acknowledged transaction is in a final block. */
   areAllFinal(isFinal: (block: Block) => boolean): boolean {
     for (const id of this.#pending) {
-      if (!this.#own.get(id)?.some(isFinal)) return false;
+      if (!this.#blocksByTransaction.get(id)?.some(isFinal)) return false;
       this.#pending.delete(id);
     }
     return true;
   }
 
   #include(id: string, block: Block): void {
-    this.#own.get(id)?.push(block);
+    this.#blocksByTransaction.get(id)?.push(block);
     this.#log.chain_inclusions.add({ id, ...block });
   }
 }

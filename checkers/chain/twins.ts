@@ -1,22 +1,22 @@
-import type { Doubt } from "../../analysis/checkers/judgement.ts";
+import type { EvidenceGap } from "../../analysis/checkers/judgement.ts";
 import { median } from "../../analysis/metrics/numbers.ts";
 import { formatRatio, formatTenths, plural } from "../../analysis/report/format.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import { type Endpoint, type FaultEvidence, twinShare } from "../../schema/run/spec.ts";
 import { type FinalBlocks, heightsOfBlocks } from "./final-blocks.ts";
-import { Timeline } from "./heights.ts";
-import { type ChainRun, type Findings, fixes, timeOf } from "./run.ts";
-import { normalized } from "./transaction-watch.ts";
+import { HeightTimeline } from "./heights.ts";
+import { type ChainRun, type ChainFindings, fixes, formatRunTime } from "./run.ts";
+import { normalizeHex } from "./transaction-watch.ts";
 import { never } from "./wait.ts";
 
 /** A twin's copy counts as following the chain if it is no more than this far behind the honest members. */
-const slackMs = 3_000;
+const lagToleranceMs = 3_000;
 
 /**
  * Returns a clause that compares the Byzantine share of the voting weight with one third. That threshold applies only
  * to BFT protocols.
  */
-export function byzantineShare(members: readonly Endpoint[], depth: number): string {
+export function describeByzantineShare(members: readonly Endpoint[], depth: number): string {
   const share = twinShare(members);
   const relation = share < 1 / 3 ? "less than" : share > 1 / 3 ? "more than" : "exactly";
   const caveat =
@@ -36,28 +36,28 @@ export function judgeTwins(
   twins: readonly Endpoint[],
   blocks: FinalBlocks,
   context: readonly string[],
-  found: Findings,
+  findings: ChainFindings,
 ): void {
-  const copies = new Copies(run, blocks);
+  const copies = new TwinCopies(run, blocks);
   const results = twins.flatMap((member) => {
     const copy = twins.find(({ ordinal }) => ordinal === member.twin && ordinal > member.ordinal);
     return copy === undefined ? [] : judgePair(run, member, copy, copies);
   });
-  for (const result of results) if ("fix" in result) found.unknown.push({ ...result, property: "twins" });
+  for (const result of results) if ("fix" in result) findings.unknown.push({ ...result, property: "twins" });
   const separations = results.flatMap((result) => ("separatedMs" in result ? result.separatedMs : []));
   if (separations.length === results.length) {
     const shortest = formatTenths(Math.min(...separations));
     const evidence = `the copies of ${plural(results.length, "validator")} were separated for ${shortest}, with honest members on both sides`;
-    found.held.twins = [evidence, ...context].join("; ");
+    findings.held.twins = [evidence, ...context].join("; ");
   } else {
-    found.notChecked.twins =
+    findings.notChecked.twins =
       "the copies were isolated in turn, so all honest members were always on one side and could not fork";
   }
 }
 
-type PairResult = { readonly separatedMs: number } | { readonly alternates: true } | Pick<Doubt, "text" | "fix">;
+type PairResult = { readonly separatedMs: number } | { readonly alternates: true } | Pick<EvidenceGap, "text" | "fix">;
 
-function judgePair(run: ChainRun, member: Endpoint, copy: Endpoint, copies: Copies): PairResult {
+function judgePair(run: ChainRun, member: Endpoint, copy: Endpoint, copies: TwinCopies): PairResult {
   const doubt = (why: string, fix: string) => ({ text: `the twin of ${member.pod} tested nothing: ${why}.`, fix });
   const cuts = run.faults.filter((fault) => fault.actedAtMs !== null && fault.shape?.cut && isCut(fault, member, copy));
   if (cuts.length === 0) return doubt("no partition separated the copies", fixes.separate);
@@ -80,10 +80,10 @@ function judgePair(run: ChainRun, member: Endpoint, copy: Endpoint, copies: Copi
   const followed = candidates.filter((cut) => whyBehind(cut) === undefined);
   const [first] = candidates as [FaultEvidence];
   if (followed.length === 0)
-    return doubt(`when the partition began, at ${timeOf(run, first.actedAtMs ?? 0)}, ${whyBehind(first)}`, fixes.twin);
+    return doubt(`when the partition began, at ${formatRunTime(run, first.actedAtMs ?? 0)}, ${whyBehind(first)}`, fixes.twin);
   if (alternates) return { alternates };
   const separatedMs = Math.max(...followed.map((cut) => (cut.healedAtMs ?? run.all.endMs) - (cut.actedAtMs ?? 0)));
-  const neededMs = finalityMs(run);
+  const neededMs = estimateFinalityMs(run);
   if (separatedMs >= neededMs) return { separatedMs };
   const needs =
     neededMs < never
@@ -99,21 +99,21 @@ const isCut = (fault: FaultEvidence, one: Endpoint, other: Endpoint): boolean =>
  * Estimates the time for a block to be proposed and finalized. One extra interval is added because the first may have
  * started before the partition.
  */
-function finalityMs({ finals, settings }: ChainRun): number {
+function estimateFinalityMs({ finals, settings }: ChainRun): number {
   const { intervalsMs } = finals;
   return intervalsMs.length === 0 ? never : (settings.depth + 2) * median(intervalsMs);
 }
 
 /** The observations of the pods that share a signing key. */
-class Copies {
+class TwinCopies {
   readonly #run: ChainRun;
   readonly #blocks: FinalBlocks;
-  readonly #timelineOf: (ordinal: number) => Timeline;
+  readonly #timelineOf: (ordinal: number) => HeightTimeline;
 
   constructor(run: ChainRun, blocks: FinalBlocks) {
     this.#run = run;
     this.#blocks = blocks;
-    this.#timelineOf = Timeline.of(run.all.chain_twin_heads);
+    this.#timelineOf = HeightTimeline.of(run.all.chain_twin_heads);
   }
 
   whyNotFollowing(copy: Endpoint, cut: FaultEvidence): string | undefined {
@@ -125,7 +125,7 @@ class Copies {
     const { state, head, problem } = this.#timelineOf(ordinal).at(atMs);
     if (state === "silent") return `${pod} did not report its height`;
     if (state === "unreadable") return `${pod} could not be verified: ${problem}`;
-    if (head < heads.at(atMs - slackMs)) return `${pod} was at height ${head} while the chain was at ${heads.at(atMs)}`;
+    if (head < heads.at(atMs - lagToleranceMs)) return `${pod} was at height ${head} while the chain was at ${heads.at(atMs)}`;
     const { data, texts } = all.chain_twin_blocks;
     const heightOf = heightsOfBlocks(all.chain_twin_blocks);
     const row = data.member.findLastIndex(
@@ -133,16 +133,16 @@ class Copies {
         member === ordinal &&
         data.final[one] === 1 &&
         (data.time_us[one] ?? 0) <= atMs * 1000 &&
-        this.#blocks.readers(data.height[one] ?? -1) > 0 &&
+        this.#blocks.memberCountAt(data.height[one] ?? -1) > 0 &&
         heightOf[data.hash[one] ?? -1] === data.height[one],
     );
     const first = all.startHeight === 0 ? startHeight : 0;
     if (row === -1)
-      return heads.at(atMs - slackMs) > first + settings.depth
+      return heads.at(atMs - lagToleranceMs) > first + settings.depth
         ? `no final block of ${pod} could be compared`
         : undefined;
     const height = data.height[row] ?? 0;
-    const isSame = normalized(texts.hash[data.hash[row] ?? -1] ?? "") === normalized(this.#blocks.hashAt(height) ?? "");
+    const isSame = normalizeHex(texts.hash[data.hash[row] ?? -1] ?? "") === normalizeHex(this.#blocks.hashAt(height) ?? "");
     return isSame ? undefined : `${pod} had another block at height ${height}`;
   }
 
@@ -157,7 +157,7 @@ class Copies {
       isCut(cut, one, copy) ? -1 : (timelines[place]?.at(atMs).head ?? -1),
     );
     const known = Math.max(-1, ...heads);
-    const { head } = this.#timelineOf(copy.ordinal).at(Math.max(cut.healedAtMs ?? all.endMs, atMs + slackMs));
+    const { head } = this.#timelineOf(copy.ordinal).at(Math.max(cut.healedAtMs ?? all.endMs, atMs + lagToleranceMs));
     return head < known ? `${copy.pod} had stopped at height ${head} while its side was at ${known}` : undefined;
   }
 }

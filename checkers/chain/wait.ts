@@ -1,6 +1,6 @@
-import { isOnLinks } from "../../schema/links/link-set.ts";
+import { hasAffectedLinks } from "../../schema/links/link-set.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
-import type { Observed } from "./read.ts";
+import type { ChainObservations } from "./read.ts";
 import type { ChainRun } from "./run.ts";
 
 export const never = Number.POSITIVE_INFINITY;
@@ -9,11 +9,11 @@ export const never = Number.POSITIVE_INFINITY;
  * Returns the times at which the faults stopped affecting a member, or any member if `ordinal` is omitted. The time is
  * infinity for a fault that targeted the member but was never injected.
  */
-export function releasesOf(faults: readonly FaultEvidence[], ordinal?: number): number[] {
+export function faultReleaseTimes(faults: readonly FaultEvidence[], ordinal?: number): number[] {
   return faults.flatMap(({ actedAtMs, forMs = 0, healedAtMs, members, target, ...fault }) => {
     if (actedAtMs === null)
       return target && "ordinals" in target && target.ordinals.includes(ordinal ?? -1) ? never : [];
-    if (isOnLinks(fault)) return healedAtMs ?? never;
+    if (hasAffectedLinks(fault)) return healedAtMs ?? never;
     const hit = members.filter((member) => member.ordinal === (ordinal ?? member.ordinal));
     return hit.map(({ goneAtMs }) => Math.max(actedAtMs, goneAtMs ?? 0) + forMs);
   });
@@ -23,9 +23,9 @@ export function releasesOf(faults: readonly FaultEvidence[], ordinal?: number): 
  * Returns why the settle period (the wait that follows the load) is inconclusive: the run was stopped, or a fault
  * lasted far into it.
  */
-export function whyNotWaited({ all, settings, faults }: ChainRun, ordinal?: number): string | undefined {
+export function whyWaitIsInconclusive({ all, settings, faults }: ChainRun, ordinal?: number): string | undefined {
   if (all.isInterrupted) return "the run was stopped early";
-  const isHeldBack = releasesOf(faults, ordinal).some((atMs) => atMs > all.waitFromMs + settings.settleMs / 2);
+  const isHeldBack = faultReleaseTimes(faults, ordinal).some((atMs) => atMs > all.waitFromMs + settings.settleMs / 2);
   return isHeldBack ? "a fault had not ended" : undefined;
 }
 
@@ -33,7 +33,7 @@ export function whyNotWaited({ all, settings, faults }: ChainRun, ordinal?: numb
  * Returns true if a worker waited for the entire `settle` time. A worker stops early if nothing is outstanding or the
  * chain has forked.
  */
-export const hasWaitedInFull = ({ settings }: ChainRun, { waitFromMs, endMs }: Observed): boolean =>
+export const hasWaitedInFull = ({ settings }: ChainRun, { waitFromMs, endMs }: ChainObservations): boolean =>
   endMs - waitFromMs >= settings.settleMs - 1;
 
-export const middleOfWait = ({ waitFromMs, endMs }: Observed): number => (waitFromMs + endMs) / 2;
+export const settleMidpointMs = ({ waitFromMs, endMs }: ChainObservations): number => (waitFromMs + endMs) / 2;

@@ -1,8 +1,8 @@
 import type { Experiment } from "../../schema/experiment.ts";
 import type { BuiltInChecker } from "../checker.ts";
-import { mostPairedPeers, peerTables } from "./tables.ts";
+import { maxPairwisePeers, peerTables } from "./tables.ts";
 
-const ordinals = Array.from({ length: mostPairedPeers }, (_, ordinal) => String(ordinal));
+const ordinals = Array.from({ length: maxPairwisePeers }, (_, ordinal) => String(ordinal));
 
 /**
  * Measures how writes propagate between peers, which time them with their own clocks. The connector collects the peers'
@@ -52,7 +52,7 @@ export const delivery: BuiltInChecker = {
   tables: peerTables,
   objectiveProblem: ({ subject, scopes }, place, experiment, system) => {
     const drop = { [place]: null };
-    const intervalMs = intervalOf(experiment);
+    const intervalMs = writeIntervalMs(experiment);
     const measureMs = experiment.workload.phases.measure;
     if (subject === "write_gap" && intervalMs >= measureMs) {
       const rule = `each peer writes every ${intervalMs} ms, so no peer writes twice in a measure phase of ${measureMs} ms.`;
@@ -64,12 +64,12 @@ export const delivery: BuiltInChecker = {
   judge: async (run) => (await import("./judge.ts")).judge(run),
 };
 
-const intervalOf = ({ workload: { parameters } }: Experiment): number =>
+const writeIntervalMs = ({ workload: { parameters } }: Experiment): number =>
   "interval" in parameters ? parameters.interval : 0;
 
 function pairProblem(peers: number, [writer, reader]: readonly string[]): string | undefined {
-  if (peers > mostPairedPeers)
-    return `pairwise metrics are not available for ${peers} peers; the limit is ${mostPairedPeers}.`;
+  if (peers > maxPairwisePeers)
+    return `pairwise metrics are not available for ${peers} peers; the limit is ${maxPairwisePeers}.`;
   if (reader === undefined || reader === writer) return "it is measured from one peer to another, as in 0.1.";
   const missing = [writer, reader].find((ordinal) => Number(ordinal) >= peers);
   return missing === undefined ? undefined : `there is no peer ${missing} among ${peers}.`;

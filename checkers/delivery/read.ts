@@ -2,11 +2,11 @@ import { join } from "node:path";
 import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
 import { z } from "zod";
 import { requireUnchanged } from "../../analysis/results/checksums.ts";
-import { type Optional, readOptional } from "../../analysis/results/optional-files.ts";
+import { type OptionalResult, readOptional } from "../../analysis/results/optional-files.ts";
 
 const ordinal = z.int();
-const pairs = z.array(z.object({ writer: ordinal, reader: ordinal, received: z.int(), p50_ms: z.number().nullable() }));
-const linkUse = z.array(
+const pairsSchema = z.array(z.object({ writer: ordinal, reader: ordinal, received: z.int(), p50_ms: z.number().nullable() }));
+const linkUseSchema = z.array(
   z.object({
     peer: ordinal,
     neighbour: ordinal.nullable(),
@@ -16,7 +16,7 @@ const linkUse = z.array(
     received: z.number(),
   }),
 );
-const resyncs = z.array(
+const resyncsSchema = z.array(
   z.object({
     fault: z.int(),
     peers: z.int(),
@@ -29,13 +29,13 @@ const resyncs = z.array(
 
 /** The rows of the tables in tables.ts, limited to the columns that the report uses. */
 export interface PeerTables {
-  readonly pairs: z.output<typeof pairs>;
-  readonly linkUse: z.output<typeof linkUse>;
-  readonly resyncs: z.output<typeof resyncs>;
+  readonly pairs: z.output<typeof pairsSchema>;
+  readonly linkUse: z.output<typeof linkUseSchema>;
+  readonly resyncs: z.output<typeof resyncsSchema>;
 }
 
 /** Reads the tables of peer-to-peer measurements, which the first worker collects. */
-export const readPeerTables = (runFolder: string): Promise<Optional<PeerTables>> => {
+export const readPeerTables = (runFolder: string): Promise<OptionalResult<PeerTables>> => {
   const rowsOf = async (table: string): Promise<unknown> => {
     const file = `workers/0/${table}.parquet`;
     await requireUnchanged(runFolder, file);
@@ -43,9 +43,9 @@ export const readPeerTables = (runFolder: string): Promise<Optional<PeerTables>>
   };
   return readOptional(
     async () => ({
-      pairs: pairs.parse(await rowsOf("pairs")),
-      linkUse: linkUse.parse(await rowsOf("link_use")),
-      resyncs: resyncs.parse(await rowsOf("resyncs")),
+      pairs: pairsSchema.parse(await rowsOf("pairs")),
+      linkUse: linkUseSchema.parse(await rowsOf("link_use")),
+      resyncs: resyncsSchema.parse(await rowsOf("resyncs")),
     }),
     "A table of peer-to-peer measurements is damaged, so these measurements are not shown.",
   );

@@ -3,7 +3,7 @@ import type { Measurements } from "../../schema/results/run-files.ts";
 import { endOfFault, type FaultEvidence, type RunSpec } from "../../schema/run/spec.ts";
 import type { Tables } from "../../workloads/core/tables.ts";
 import { delivery } from "./checker.ts";
-import { mostPairedPeers, peerTables } from "./tables.ts";
+import { maxPairwisePeers, peerTables } from "./tables.ts";
 
 const bytes = z.array(z.int().min(0));
 
@@ -11,7 +11,7 @@ const bytes = z.array(z.int().min(0));
  * A peer's response to `GET /report` (see nodes/mesh/README.md). Times are in Unix milliseconds. Fields with a default
  * are optional.
  */
-export const reportSchema = z.object({
+export const peerReportSchema = z.object({
   name: z.string(),
   plan: z.string().nullable(),
   restarted: z.boolean().default(false),
@@ -44,17 +44,17 @@ export const reportSchema = z.object({
     )
     .default([]),
 });
-export type Report = z.output<typeof reportSchema>;
+export type PeerReport = z.output<typeof peerReportSchema>;
 
 /** The maximum number of writer-reader pairs to track, which is enough for all pairs of 200 peers. */
-const mostPairs = 40_000;
+const maxPairs = 40_000;
 
 /**
  * Returns the peers whose writes are tracked to all other peers. If there are too many pairs, an evenly spaced sample
  * is returned.
  */
-export function followedWriters<Peer>(peers: readonly Peer[]): Peer[] {
-  const every = Math.ceil(peers.length ** 2 / mostPairs);
+export function trackedWriters<Peer>(peers: readonly Peer[]): Peer[] {
+  const every = Math.ceil(peers.length ** 2 / maxPairs);
   return peers.filter((_, index) => index % every === 0);
 }
 
@@ -70,8 +70,8 @@ interface Pair {
 }
 
 /** Combines the reports of all peers into metrics and tables. */
-export class Reports {
-  readonly #reports: ReadonlyMap<number, Report>;
+export class PeerReports {
+  readonly #reports: ReadonlyMap<number, PeerReport>;
   readonly #ordinals: ReadonlyMap<string, number>;
   readonly #faults: readonly FaultEvidence[];
   readonly #pairs: readonly Pair[];
@@ -79,13 +79,13 @@ export class Reports {
   /** @param reports The reports by peer ordinal. Peers that did not respond are absent. */
   constructor(
     { endpoints }: Pick<RunSpec, "endpoints">,
-    reports: ReadonlyMap<number, Report>,
+    reports: ReadonlyMap<number, PeerReport>,
     faults: readonly FaultEvidence[],
   ) {
     this.#reports = reports;
     this.#faults = faults;
     this.#ordinals = new Map(endpoints.map(({ pod, ordinal }) => [pod, ordinal]));
-    this.#pairs = this.#makePairs();
+    this.#pairs = this.#buildPairs();
   }
 
   measurements(): Measurements {
@@ -97,17 +97,17 @@ export class Reports {
     const reports = [...this.#reports.values()];
     const gaps = reports.flatMap(({ written, longestGapMs }) => (written > 1 ? (longestGapMs ?? []) : []));
     const hasWritten = this.#pairs.some(({ written }) => written > 0);
-    const writers = followedWriters([...this.#ordinals]).length;
+    const writers = trackedWriters([...this.#ordinals]).length;
     const peers = this.#ordinals.size;
     const sample = writers < peers && {
       note: `a sample: the writes of ${writers} of ${peers} peers, followed to every peer`,
     };
     return {
-      ...durationAt("message_latency", all, 0.5, hasWritten),
-      ...durationAt("message_latency_p99", all, 0.99, hasWritten),
-      ...durationAt("neighbour_latency", near, 0.5, hasWritten),
-      ...Object.assign({}, ...(this.#ordinals.size > mostPairedPeers ? [] : this.#pairs).map(pairLatency)),
-      delivered_ratio: this.#unknown() ?? {
+      ...latencyMeasurement("message_latency", all, 0.5, hasWritten),
+      ...latencyMeasurement("message_latency_p99", all, 0.99, hasWritten),
+      ...latencyMeasurement("neighbour_latency", near, 0.5, hasWritten),
+      ...Object.assign({}, ...(this.#ordinals.size > maxPairwisePeers ? [] : this.#pairs).map(pairLatency)),
+      delivered_ratio: this.#findMissingData() ?? {
         part: this.#pairs.reduce((sum, { latencies }) => sum + countOf(latencies), 0),
         of: this.#pairs.reduce((sum, { written }) => sum + written, 0),
         ...sample,
@@ -124,13 +124,13 @@ export class Reports {
       ...(catchUps.length === 0
         ? {}
         : { resync_bytes_ratio: { ...bytesOf(catchUps), note: `${catchUps.length} times` } }),
-      ...this.#withoutAllReports(),
+      ...this.#invalidateIfReportMissing(),
     };
   }
 
   tables(): Tables {
     const { pairs, outages, link_use, catch_ups, resyncs } = peerTables;
-    const each = <Row>(rowsOf: (peer: number, report: Report) => readonly Row[]): Row[] =>
+    const each = <Row>(rowsOf: (peer: number, report: PeerReport) => readonly Row[]): Row[] =>
       [...this.#reports].flatMap(([peer, report]) => rowsOf(peer, report));
     return {
       pairs: {
@@ -186,22 +186,22 @@ export class Reports {
    * Invalidates all network-wide metrics if a peer that was not killed has no report, because that peer may have had
    * the worst values.
    */
-  #withoutAllReports(): Measurements {
+  #invalidateIfReportMissing(): Measurements {
     const [pod] =
       [...this.#ordinals].find(
-        ([, ordinal]) => !this.#reports.has(ordinal) && !this.#faults.some((fault) => hits(fault, ordinal)),
+        ([, ordinal]) => !this.#reports.has(ordinal) && !this.#faults.some((fault) => restartsPeer(fault, ordinal)),
       ) ?? [];
     return pod === undefined
       ? {}
-      : Object.fromEntries(Object.keys(delivery.metrics).map((name) => [name, noReport(pod)]));
+      : Object.fromEntries(Object.keys(delivery.metrics).map((name) => [name, missingReportProblem(pod)]));
   }
 
   /** Returns a problem if a peer has no report or restarted unexpectedly. Such a peer may have received nothing. */
-  #unknown(): { readonly problem: string } | undefined {
+  #findMissingData(): { readonly problem: string } | undefined {
     for (const [pod, ordinal] of this.#ordinals) {
       const report = this.#reports.get(ordinal);
-      if (report === undefined) return noReport(pod);
-      if (report.restarted && !this.#faults.some((fault) => hits(fault, ordinal))) {
+      if (report === undefined) return missingReportProblem(pod);
+      if (report.restarted && !this.#faults.some((fault) => restartsPeer(fault, ordinal))) {
         return {
           problem: `${pod} restarted unexpectedly during the run; \`kubectl describe pod ${pod}\` has the reason`,
         };
@@ -231,7 +231,7 @@ export class Reports {
   }
 
   /** Returns the writer-reader pairs, except those whose reader lost its records in a restart. */
-  #makePairs(): Pair[] {
+  #buildPairs(): Pair[] {
     const latencies = new Map<number, ReadonlyMap<number, Latencies>>();
     for (const [reader, { received, restarted }] of this.#reports) {
       const known = received.flatMap(({ writer, latency }) => {
@@ -240,7 +240,7 @@ export class Reports {
       });
       if (!restarted) latencies.set(reader, new Map(known));
     }
-    return followedWriters([...this.#ordinals.values()]).flatMap((writer) => {
+    return trackedWriters([...this.#ordinals.values()]).flatMap((writer) => {
       const hops = this.#hopsFrom(writer);
       const counts = [...latencies.values()].map((from) => countOf(from.get(writer) ?? []));
       // A writer that restarted has lost part of its count.
@@ -274,7 +274,7 @@ export class Reports {
       if (endMs === null) return [];
       const liftedMs = Math.min(endMs, (fault.actedAtMs ?? endMs) + (fault.forMs ?? Number.POSITIVE_INFINITY));
       const times = [...this.#reports]
-        .flatMap(([peer, report]) => timeBehind(report, liftedMs, endMs, hits(fault, peer)))
+        .flatMap(([peer, report]) => timeBehind(report, liftedMs, endMs, restartsPeer(fault, peer)))
         .toSorted((a, b) => a - b);
       const lastMs = times.at(-1) ?? 0;
       const caughtUp = this.#catchUps().filter(
@@ -297,9 +297,9 @@ export class Reports {
 /** The time within which separated neighbors are expected to reconnect. */
 const reconnectMs = 2_000;
 
-const noReport = (pod: string) => ({ problem: `${pod} did not report the writes it received; check its log` });
+const missingReportProblem = (pod: string) => ({ problem: `${pod} did not report the writes it received; check its log` });
 
-const hits = ({ kind, members }: FaultEvidence, peer: number): boolean =>
+const restartsPeer = ({ kind, members }: FaultEvidence, peer: number): boolean =>
   (kind === "kill" || kind === "start") && members.some(({ ordinal }) => ordinal === peer);
 
 /**
@@ -307,7 +307,7 @@ const hits = ({ kind, members }: FaultEvidence, peer: number): boolean =>
  * The end of a fault is confirmed some time after the fault is removed. A peer that caught up between those two times
  * counts as 0 ms.
  */
-function timeBehind({ outages, restarted }: Report, liftedMs: number, endMs: number, isKilled: boolean): number[] {
+function timeBehind({ outages, restarted }: PeerReport, liftedMs: number, endMs: number, isKilled: boolean): number[] {
   const [first] = outages;
   if (isKilled) return restarted && first !== undefined ? [first.untilMs - first.fromMs] : [];
   return outages
@@ -315,7 +315,7 @@ function timeBehind({ outages, restarted }: Report, liftedMs: number, endMs: num
     .map(({ untilMs }) => Math.max(0, untilMs - endMs));
 }
 
-const bytesOf = (catchUps: Report["catchUps"]): { readonly part: number; readonly of: number } => ({
+const bytesOf = (catchUps: PeerReport["catchUps"]): { readonly part: number; readonly of: number } => ({
   part: catchUps.reduce((sum, { sentBytes }) => sum + sentBytes, 0),
   of: catchUps.reduce((sum, { wholeBytes }) => sum + wholeBytes, 0),
 });
@@ -326,14 +326,14 @@ const countOf = (latencies: Latencies): number => latencies.reduce((sum, [, coun
  * Returns a latency percentile as a measurement. The measurement is omitted if no peer wrote, and is a problem if
  * writes were made but none arrived.
  */
-const durationAt = (name: string, latencies: Latencies, share: number, hasWritten: boolean): Measurements => {
+const latencyMeasurement = (name: string, latencies: Latencies, share: number, hasWritten: boolean): Measurements => {
   const value = percentile(latencies, share);
   if (value !== null) return { [name]: { value } };
   return hasWritten ? { [name]: { problem: "no write reached another peer" } } : {};
 };
 
 const pairLatency = ({ writer, reader, written, latencies }: Pair): Measurements =>
-  durationAt(`message_latency.${writer}.${reader}`, latencies, 0.5, written > 0);
+  latencyMeasurement(`message_latency.${writer}.${reader}`, latencies, 0.5, written > 0);
 
 /** Returns a latency percentile in milliseconds, or null if there are no samples. */
 function percentile(latencies: Latencies, share: number): number | null {

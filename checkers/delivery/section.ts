@@ -2,18 +2,18 @@ import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { heatMap } from "../../analysis/report/charts/lanes.ts";
 import { timeTicks } from "../../analysis/report/charts/line-chart.ts";
 import { faultText } from "../../analysis/report/fault-text.ts";
-import { formatBytes, formatMs, formatRatio, meantText, plural } from "../../analysis/report/format.ts";
-import { type Html, html, nothing, table } from "../../analysis/report/html/markup.ts";
-import type { Optional } from "../../analysis/results/optional-files.ts";
+import { formatBytes, formatMs, formatRatio, faultTargetText, plural } from "../../analysis/report/format.ts";
+import { type Html, html, emptyHtml, htmlTable } from "../../analysis/report/html/markup.ts";
+import type { OptionalResult } from "../../analysis/results/optional-files.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { PeerTables } from "./read.ts";
 
 /** Renders the report section for peer-to-peer latency, catch-up times and link traffic. */
-export function peersSection(tables: NonNullable<Optional<PeerTables>>, summary: Summary, run: MeasuredRun): Html {
+export function peersSection(tables: NonNullable<OptionalResult<PeerTables>>, summary: Summary, run: MeasuredRun): Html {
   if ("reason" in tables) return html`<p class="note">${tables.reason}</p>`;
   return html`${resyncTable(tables.resyncs, summary)}
 ${latencyMatrix(tables.pairs)}
-${linkMap(tables.linkUse, run)}`;
+${linkHeatMap(tables.linkUse, run)}`;
 }
 
 function resyncTable(resyncs: PeerTables["resyncs"], { faults }: Summary): Html {
@@ -21,7 +21,7 @@ function resyncTable(resyncs: PeerTables["resyncs"], { faults }: Summary): Html 
   const rows = resyncs.map(({ fault, peers, p50_ms, last_ms, sent, whole }) => {
     const found = faults[fault - 1];
     return [
-      found === undefined ? String(fault) : `${fault}: ${faultText(found)} ${meantText(found)}`,
+      found === undefined ? String(fault) : `${fault}: ${faultText(found)} ${faultTargetText(found)}`,
       peers === 0 ? "none" : String(peers),
       after(p50_ms),
       after(last_ms),
@@ -30,8 +30,8 @@ function resyncTable(resyncs: PeerTables["resyncs"], { faults }: Summary): Html 
     ];
   });
   return rows.length === 0
-    ? nothing
-    : table(
+    ? emptyHtml
+    : htmlTable(
         "Catch-up times, from the end of each fault or the restart of a killed peer",
         ["fault", "peers behind:", "half caught up after:", "all after:", "sent over new links:", "full documents:"],
         rows,
@@ -44,7 +44,7 @@ function latencyMatrix(pairs: PeerTables["pairs"]): Html {
   const writers = new Set(pairs.map(({ writer }) => writer));
   const found = new Map(pairs.map(({ writer, reader, p50_ms }) => [`${writer} ${reader}`, p50_ms]));
   const all = pairs.flatMap(({ p50_ms }) => p50_ms ?? []);
-  if (all.length === 0) return nothing;
+  if (all.length === 0) return emptyHtml;
   const range = (values: readonly number[]): string =>
     values.length === 0
       ? "nothing received"
@@ -70,20 +70,20 @@ function latencyMatrix(pairs: PeerTables["pairs"]): Html {
 }
 
 const secondMs = 1000;
-const mostColumns = 90; // Longer runs get wider columns.
+const maxColumns = 90; // Longer runs get wider columns.
 
 /** Renders a heat map of the traffic on each link over time, summed over both directions. */
-function linkMap(use: PeerTables["linkUse"], { startAtMs, spec: { phases } }: MeasuredRun): Html {
+function linkHeatMap(use: PeerTables["linkUse"], { startAtMs, spec: { phases } }: MeasuredRun): Html {
   const links = [
     ...Map.groupBy(
       use.flatMap(({ neighbour, ...one }) => (neighbour === null ? [] : { ...one, neighbour })),
       ({ peer, neighbour }) => `${Math.min(peer, neighbour)} – ${Math.max(peer, neighbour)}`,
     ),
   ].sort(([a], [b]) => a.localeCompare(b, "en", { numeric: true }));
-  if (links.length === 0) return nothing;
+  if (links.length === 0) return emptyHtml;
   const lengthMs = phases.warmupMs + phases.measureMs;
   const slotMs = use.reduce((most, { seconds }) => Math.max(most, seconds * secondMs), secondMs);
-  const widthMs = slotMs * Math.ceil(lengthMs / slotMs / mostColumns);
+  const widthMs = slotMs * Math.ceil(lengthMs / slotMs / maxColumns);
   const format = (rate: number): string => `${formatBytes(rate)}/s`;
   return heatMap({
     id: "linkuse",
@@ -91,9 +91,9 @@ function linkMap(use: PeerTables["linkUse"], { startAtMs, spec: { phases } }: Me
     description: `${plural(links.length, "row")}, one per link; empty where nothing was received.`,
     family: "rate",
     format,
-    rows: links.map(([name, own]) => {
+    rows: links.map(([name, linkRows]) => {
       const rates = new Array<number>(Math.ceil(lengthMs / widthMs)).fill(0);
-      for (const { from_time, seconds, received } of own) {
+      for (const { from_time, seconds, received } of linkRows) {
         const column = Math.floor((from_time.getTime() + (seconds * secondMs) / 2 - startAtMs) / widthMs);
         if (column in rates) rates[column] = (rates[column] ?? 0) + (received * secondMs) / widthMs;
       }

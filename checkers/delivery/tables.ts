@@ -61,4 +61,4 @@ export const peerTables = {
 } as const;
 
 /** The maximum number of peers for which each pair has a latency metric. Larger networks have only the `pairs` table. */
-export const mostPairedPeers = 24;
+export const maxPairwisePeers = 24;

@@ -1,15 +1,15 @@
 import { faultTraits } from "../../schema/faults/faults.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import { sampledKeysOf } from "../../schema/workload/key-sample.ts";
+import { sampledKeysPerWorker } from "../../schema/workload/key-sample.ts";
 import type { OperationContext } from "../../workloads/core/connector.ts";
 import type { ChosenKey } from "./sampled-keys.ts";
 
 /** Writes sent up to this long before a fault's scheduled time are protected from being overwritten. */
-const beforeMs = 1_000;
+const guardBeforeMs = 1_000;
 /** A fault can be injected up to this much later than scheduled, so writes are protected until then. */
-const afterMs = 2_000;
+const guardAfterMs = 2_000;
 
-interface Version {
+interface KeyVersion {
   readonly number: number;
   /**
    * The scheduled time of the fault that was close to the key's last write. Later writes must not overwrite that write.
@@ -25,7 +25,7 @@ interface Version {
 export class GuardedKeys {
   /** The scheduled times of the faults that can lose data, in milliseconds since the start of the load. */
   readonly #faultsMs: readonly number[];
-  readonly #versions = new Map<string, Version>();
+  readonly #versions = new Map<string, KeyVersion>();
   /**
    * The number of keys that each fault may still retire. It limits the additional data to the size of the key sample.
    */
@@ -34,7 +34,7 @@ export class GuardedKeys {
   constructor({ faults, phases, workers, parameters }: Pick<RunSpec, "faults" | "phases" | "workers" | "parameters">) {
     const timed = faults.filter(({ kind, when }) => faultTraits[kind].canLoseData && when === undefined);
     this.#faultsMs = timed.map(({ atMs }) => phases.warmupMs + atMs).sort((one, other) => one - other);
-    const budget = Math.ceil(sampledKeysOf(workers, parameters) / timed.length);
+    const budget = Math.ceil(sampledKeysPerWorker(workers, parameters) / timed.length);
     this.#budgets = new Map(this.#faultsMs.map((atMs) => [atMs, budget]));
   }
 
@@ -46,10 +46,10 @@ export class GuardedKeys {
 
   /** Returns the key for a write or a delete. */
   forWrite(chosen: ChosenKey, { elapsedMs = Number.NaN }: Pick<OperationContext, "elapsedMs">): ChosenKey {
-    const faultMs = this.#faultsMs.find((atMs) => elapsedMs >= atMs - beforeMs && elapsedMs <= atMs + afterMs);
+    const faultMs = this.#faultsMs.find((atMs) => elapsedMs >= atMs - guardBeforeMs && elapsedMs <= atMs + guardAfterMs);
     const known = this.#versions.get(chosen.key);
     if (known === undefined && faultMs === undefined) return chosen;
-    const number = (known?.number ?? 0) + Number(this.#retires(known?.faultMs, elapsedMs));
+    const number = (known?.number ?? 0) + Number(this.#tryRetire(known?.faultMs, elapsedMs));
     this.#versions.set(chosen.key, { number, faultMs });
     return {
       // New versions are more frequent near faults, so they are not a fair sample of all writes.
@@ -64,10 +64,10 @@ export class GuardedKeys {
    * Returns true if the key should be retired now, and charges the fault's budget. A fault is never injected early, so
    * an overwrite before its scheduled time cannot hide a loss.
    */
-  #retires(faultMs: number | undefined, elapsedMs: number): boolean {
+  #tryRetire(faultMs: number | undefined, elapsedMs: number): boolean {
     if (faultMs === undefined || elapsedMs < faultMs) return false;
-    const left = this.#budgets.get(faultMs) ?? 0;
-    this.#budgets.set(faultMs, left - 1);
-    return left > 0;
+    const remaining = this.#budgets.get(faultMs) ?? 0;
+    this.#budgets.set(faultMs, remaining - 1);
+    return remaining > 0;
   }
 }

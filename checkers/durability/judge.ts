@@ -3,7 +3,7 @@ import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { honestMembers } from "../../schema/network/validators.ts";
 import type { LostWrite } from "../../schema/results/run-files.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { causeTexts, lossText, lostWriteCells, lostWriteHeads, shownLossText, writesText } from "./text.ts";
+import { causeTexts, lossText, lostWriteCells, lostWriteHeads, detectableLossText, readBackSummaryText } from "./text.ts";
 import { durabilityOf } from "./totals.ts";
 import { assessReadBack } from "./validity.ts";
 
@@ -23,9 +23,9 @@ export function judge(run: MeasuredRun): BuiltInJudgement | undefined {
   const { acknowledged, lost, missing, examples = [] } = totals;
   const causes = causeTexts(totals);
   const violation = (kind: string, caption: string, isLost: boolean): Violation => {
-    const own = examples.filter((example) => (example.lost ?? true) === isLost);
-    const atMs = lastWriteMs(own, run);
-    const proof = { caption, heads: lostWriteHeads, rows: own.map(lostWriteCells) };
+    const matching = examples.filter((example) => (example.lost ?? true) === isLost);
+    const atMs = lastWriteMs(matching, run);
+    const proof = { caption, heads: lostWriteHeads, rows: matching.map(lostWriteCells) };
     const cause = isLost ? causes.lost : causes.missing;
     return { kind, text: lossText(totals), cause, ...(atMs !== undefined && { atMs }), proof };
   };
@@ -36,8 +36,8 @@ export function judge(run: MeasuredRun): BuiltInJudgement | undefined {
       ...((missing ?? 0) > 0 ? [violation("different-data", "Missing writes", false)] : []),
     ],
     ...assessment,
-    coverage: `${shownLossText(totals)}.`,
-    ...(acknowledged > 0 && { text: writesText(totals) }),
+    coverage: `${detectableLossText(totals)}.`,
+    ...(acknowledged > 0 && { text: readBackSummaryText(totals) }),
     explain: (metric) => {
       if (metric === "missing_writes" && missing === undefined) return "writes were not read back from each member";
       return acknowledged === 0 ? "no write was acknowledged that could be read back" : undefined;
@@ -70,9 +70,9 @@ function lastWriteMs(examples: readonly LostWrite[], { workers, measureFromMs }:
   for (const { events } of workers) {
     const { accesses, completedUs, outcomes, outcome } = events;
     if (accesses === null) continue;
-    const places = new Set(examples.map(({ key }) => accesses.keys.indexOf(key)));
+    const keyIndexes = new Set(examples.map(({ key }) => accesses.keys.indexOf(key)));
     accesses.key.forEach((key, row) => {
-      const isWritten = places.has(key) && accesses.effect[row] !== -1 && outcomes[outcome[row] ?? -1] === "ok";
+      const isWritten = keyIndexes.has(key) && accesses.effect[row] !== -1 && outcomes[outcome[row] ?? -1] === "ok";
       if (key !== -1 && isWritten) lastUs = Math.max(lastUs, completedUs[row] ?? lastUs);
     });
   }

@@ -2,7 +2,7 @@ import type { WorkerResult } from "../../schema/results/run-files.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { type Connector, overruled } from "../../workloads/core/connector.ts";
 import { type Random, shuffled } from "../../workloads/core/random.ts";
-import { isOfEarlierRun } from "../../workloads/core/values.ts";
+import { isFromEarlierRun } from "../../workloads/core/values.ts";
 import { type ExpectedKey, fingerprint, type WriteLog } from "./write-log.ts";
 
 type Durability = NonNullable<WorkerResult["durability"]>;
@@ -10,7 +10,7 @@ type Example = Durability["examples"][number];
 type Value = string | null | typeof overruled;
 
 /** Reads the current value of a key. */
-export interface Reader {
+export interface KeyReader {
   /** The ordinals of the members that can be queried. Null lets the connector choose the member. */
   readonly members: readonly (number | null)[];
   /** @throws Error if the value cannot be read now */
@@ -18,7 +18,7 @@ export interface Reader {
 }
 
 /** Returns a reader that uses the connector's read-back method, or undefined if the connector has none. */
-export function readerOf(connector: Connector, endpoints: readonly Endpoint[]): Reader | undefined {
+export function createKeyReader(connector: Connector, endpoints: readonly Endpoint[]): KeyReader | undefined {
   const { readBack, readBackAt } = connector;
   if (readBackAt !== undefined) {
     const members = endpoints.map(({ ordinal }) => ordinal);
@@ -37,27 +37,27 @@ export interface ReadBackOptions {
   readonly pause: () => Promise<void>;
 }
 
-const mostExamples = 10;
+const maxExamples = 10;
 /** The maximum number of concurrent requests. */
-const mostRequests = 96;
+const maxConcurrentRequests = 96;
 /** After this many consecutive failures, a member is not queried again until the next round. */
-const mostFailures = 8;
+const maxConsecutiveFailures = 8;
 /** The fraction of the time limit that the first round may use. The rest lets members that lack a write catch up. */
-const firstRound = 0.5;
+const firstRoundShare = 0.5;
 
 /**
  * The largest network in which each key is read from every member. In larger networks, it is read from a sample of
  * members.
  */
-const mostAskedAll = 100;
+const maxMembersWithoutSampling = 100;
 /** The minimum number of members to query per key, and of keys to read per member. */
-const sample = { members: 20, keys: 3 };
+const minSample = { members: 20, keys: 3 };
 
 /** A key and the latest value that each member returned for it. */
-interface Look {
+interface KeyCheck {
   readonly expected: ExpectedKey;
   /** The members to query first. */
-  readonly members: Reader["members"];
+  readonly members: KeyReader["members"];
   found: ReadonlyMap<number | null, Value>;
   /** The reason why no member has returned a value. Undefined until a member is queried. */
   problem: string | undefined;
@@ -76,57 +76,57 @@ const isExpected = ({ possible }: ExpectedKey, value: Value): boolean =>
  */
 export async function checkDurability(
   log: WriteLog,
-  reader: Reader,
+  reader: KeyReader,
   options: ReadBackOptions,
 ): Promise<{ result: Durability; reasons: string[] }> {
-  const keys = log.chosen(options.random);
-  const all = reader.members.length;
-  const needed = Math.max(sample.members, Math.ceil((sample.keys * all) / keys.length));
-  const perKey = all <= mostAskedAll ? all : Math.min(all, needed);
-  const order = perKey < all ? shuffled(reader.members, options.random) : reader.members;
-  const looks = keys.map((expected, index): Look => {
-    const members = Array.from({ length: perKey }, (_, place) => order[(index * perKey + place) % all] ?? null);
+  const keys = log.selectKeys(options.random);
+  const memberCount = reader.members.length;
+  const needed = Math.max(minSample.members, Math.ceil((minSample.keys * memberCount) / keys.length));
+  const perKey = memberCount <= maxMembersWithoutSampling ? memberCount : Math.min(memberCount, needed);
+  const order = perKey < memberCount ? shuffled(reader.members, options.random) : reader.members;
+  const checks = keys.map((expected, index): KeyCheck => {
+    const members = Array.from({ length: perKey }, (_, place) => order[(index * perKey + place) % memberCount] ?? null);
     return { expected, members, found: new Map(), problem: undefined };
   });
-  let open: readonly Look[] = looks;
+  let open: readonly KeyCheck[] = checks;
   for (let round = 0; open.length > 0 && options.timePassed() < 1; round += 1) {
     if (round > 0) await options.pause();
-    const until = round === 0 ? firstRound : 1;
-    await lookAtAll(open, reader, () => options.timePassed() < until);
-    open = open.filter(({ expected, found }) => found.size === 0 || lacking({ expected, found }).length > 0);
+    const until = round === 0 ? firstRoundShare : 1;
+    await readKeys(open, reader, () => options.timePassed() < until);
+    open = open.filter(({ expected, found }) => found.size === 0 || mismatches({ expected, found }).length > 0);
   }
-  const problems = looks.flatMap(({ found, problem }) => (found.size === 0 && problem !== undefined ? [problem] : []));
-  const read = looks.filter(({ found }) => found.size > 0);
+  const problems = checks.flatMap(({ found, problem }) => (found.size === 0 && problem !== undefined ? [problem] : []));
+  const read = checks.filter(({ found }) => found.size > 0);
   return {
     result: {
       ...log.acknowledged,
       keysUnread: problems.length,
       ...resultOf(read, reader, options.run),
-      ...(perKey < all && { membersPerKey: perKey }),
+      ...(perKey < memberCount && { membersPerKey: perKey }),
     },
-    reasons: [...new Set(problems)].slice(0, mostExamples),
+    reasons: [...new Set(problems)].slice(0, maxExamples),
   };
 }
 
 /** Returns the members that returned an unexpected value for the key, each with that value. */
-const lacking = ({ expected, found }: Pick<Look, "expected" | "found">): [member: number | null, value: Value][] =>
+const mismatches = ({ expected, found }: Pick<KeyCheck, "expected" | "found">): [member: number | null, value: Value][] =>
   [...found].filter(([, value]) => !isExpected(expected, value));
 
 function resultOf(
-  read: readonly Look[],
-  reader: Reader,
+  read: readonly KeyCheck[],
+  reader: KeyReader,
   run: string,
 ): Omit<Durability, "acknowledged" | "acknowledgedDeletes" | "keysUnread"> {
-  const sum = (pick: (look: Look) => number): number => read.reduce((total, look) => total + pick(look), 0);
-  const wrong = read.filter((look) => lacking(look).length > 0);
-  const isLost = (look: Look): boolean => lacking(look).length === look.found.size;
+  const sum = (pick: (check: KeyCheck) => number): number => read.reduce((total, check) => total + pick(check), 0);
+  const wrong = read.filter((check) => mismatches(check).length > 0);
+  const isLost = (check: KeyCheck): boolean => mismatches(check).length === check.found.size;
   const overruledKeys = read.filter(({ found }) => [...found.values()].includes(overruled)).length;
   const members = reader.members.flatMap((member) => member ?? []);
   const answered = Map.groupBy(
     read.flatMap(({ found }) => [...found.keys()]),
     (member) => member,
   );
-  const lacks = Map.groupBy(wrong.flatMap(lacking), ([member]) => member);
+  const lacks = Map.groupBy(wrong.flatMap(mismatches), ([member]) => member);
   return {
     keysChecked: read.length,
     lost: wrong.filter(isLost).length,
@@ -136,38 +136,38 @@ function resultOf(
       deletes: sum(({ expected }) => expected.shows.deletes),
     },
     ...(members.length > 0 && {
-      missing: wrong.filter((look) => !isLost(look)).length,
+      missing: wrong.filter((check) => !isLost(check)).length,
       members: members.map((ordinal) => ({
         ordinal,
         keys: answered.get(ordinal)?.length ?? 0,
         lacks: lacks.get(ordinal)?.length ?? 0,
       })),
     }),
-    examples: [...wrong.filter(isLost), ...wrong.filter((look) => !isLost(look))]
-      .slice(0, mostExamples)
-      .map((look) => exampleOf(look, run)),
+    examples: [...wrong.filter(isLost), ...wrong.filter((check) => !isLost(check))]
+      .slice(0, maxExamples)
+      .map((check) => exampleOf(check, run)),
   };
 }
 
-function exampleOf(look: Look, run: string): Example {
-  const wrong = lacking(look).map(([member, value]) => ({ member, value: value as string | null }));
+function exampleOf(check: KeyCheck, run: string): Example {
+  const wrong = mismatches(check).map(([member, value]) => ({ member, value: value as string | null }));
   const found = wrong[0]?.value ?? null;
   return {
-    key: look.expected.key,
-    expected: [...look.expected.possible].map((value) => value ?? "(absent)"),
+    key: check.expected.key,
+    expected: [...check.expected.possible].map((value) => value ?? "(absent)"),
     found: fingerprint(found),
-    ...(isOfEarlierRun(found, run) && { earlierRun: true }),
+    ...(isFromEarlierRun(found, run) && { earlierRun: true }),
     members: wrong.flatMap(({ member }) => member ?? []),
-    lost: wrong.length === look.found.size,
+    lost: wrong.length === check.found.size,
   };
 }
 
-async function lookAtAll(looks: readonly Look[], reader: Reader, timeLeft: () => boolean): Promise<void> {
+async function readKeys(checks: readonly KeyCheck[], reader: KeyReader, timeLeft: () => boolean): Promise<void> {
   const failures = new Map<number | null, number>();
   /** Reads a key from one member into `found`. Returns the error message if the read failed. */
-  const ask = async (key: string, member: number | null, found: Map<number | null, Value>) => {
+  const query = async (key: string, member: number | null, found: Map<number | null, Value>) => {
     const failed = failures.get(member) ?? 0;
-    if (failed >= mostFailures) return "members do not answer";
+    if (failed >= maxConsecutiveFailures) return "members do not answer";
     try {
       found.set(member, await reader.read(key, member));
       failures.set(member, 0);
@@ -177,26 +177,26 @@ async function lookAtAll(looks: readonly Look[], reader: Reader, timeLeft: () =>
       return error instanceof Error ? error.message : String(error);
     }
   };
-  const left = looks.values();
+  const remaining = checks.values();
   const work = async (): Promise<void> => {
     while (timeLeft()) {
-      const { value: look, done } = left.next();
+      const { value: check, done } = remaining.next();
       if (done) return;
       // Earlier results are kept: a member that lacked the write and no longer responds has not been shown to have
       // caught up.
-      const found = new Map(look.found);
-      const askAll = (members: Reader["members"]) =>
-        Promise.all(members.map((member) => ask(look.expected.key, member, found)));
-      const asked = new Set([...look.members, ...lacking(look).map(([member]) => member)]);
-      const problems = await askAll([...asked]);
+      const found = new Map(check.found);
+      const queryAll = (members: KeyReader["members"]) =>
+        Promise.all(members.map((member) => query(check.expected.key, member, found)));
+      const queried = new Set([...check.members, ...mismatches(check).map(([member]) => member)]);
+      const problems = await queryAll([...queried]);
       // A sample of members cannot prove that a write is lost, so the other members are queried until one has it.
-      const isFound = () => lacking({ ...look, found }).length < found.size;
-      const others = isFound() ? [] : reader.members.filter((member) => !asked.has(member));
-      while (others.length > 0 && !isFound()) await askAll(others.splice(0, look.members.length));
-      look.problem = problems.find((problem) => problem !== undefined);
-      look.found = found;
+      const isFound = () => mismatches({ ...check, found }).length < found.size;
+      const others = isFound() ? [] : reader.members.filter((member) => !queried.has(member));
+      while (others.length > 0 && !isFound()) await queryAll(others.splice(0, check.members.length));
+      check.problem = problems.find((problem) => problem !== undefined);
+      check.found = found;
     }
   };
-  const atOnce = Math.max(1, Math.floor(mostRequests / (looks[0]?.members.length ?? 1)));
-  await Promise.all(Array.from({ length: atOnce }, work));
+  const concurrency = Math.max(1, Math.floor(maxConcurrentRequests / (checks[0]?.members.length ?? 1)));
+  await Promise.all(Array.from({ length: concurrency }, work));
 }

@@ -5,7 +5,7 @@ import type { WorkerResult } from "../../schema/results/run-files.ts";
 import { readBackLimitMs } from "../../schema/run/time-limits.ts";
 import { seededRandom } from "../../workloads/core/random.ts";
 import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
-import { checkDurability, readerOf } from "./read-back.ts";
+import { checkDurability, createKeyReader } from "./read-back.ts";
 import { WriteLog } from "./write-log.ts";
 
 /** The read-back time limit if the run is stopped early. A worker whose pod is being deleted has only 30 s in total. */
@@ -13,7 +13,7 @@ const stoppedLimitMs = 5_000;
 
 /** Logs the writes of one worker and reads them back. Returns undefined if the connector cannot read keys back. */
 export function record({ spec, index, connector, stop, hung }: DriverWorker): BuiltInRecorder | undefined {
-  const reader = readerOf(connector, honestMembers(spec.endpoints));
+  const reader = createKeyReader(connector, honestMembers(spec.endpoints));
   if (reader === undefined) return undefined;
   const writes = new WriteLog();
   let durability: WorkerResult["durability"] = null;

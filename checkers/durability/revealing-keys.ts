@@ -13,18 +13,18 @@ export function countRevealingKeys(
   { conductor, workers }: Pick<MeasuredRun, "conductor" | "workers">,
   enough: number,
 ): number | undefined {
-  let most: number | undefined;
+  let maxCount: number | undefined;
   for (const { kind, actedAtMs } of conductor.faults) {
     if (actedAtMs === null || !faultTraits[kind].canLoseData) continue;
     const counts = workers.map(({ events }) => countKeys(events, actedAtMs * 1000));
     if (counts.every(({ written }) => written === 0)) continue;
-    most = Math.max(
-      most ?? 0,
+    maxCount = Math.max(
+      maxCount ?? 0,
       counts.reduce((sum, { revealing }) => sum + revealing, 0),
     );
-    if (most >= enough) break;
+    if (maxCount >= enough) break;
   }
-  return most;
+  return maxCount;
 }
 
 /**

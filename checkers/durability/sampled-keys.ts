@@ -1,5 +1,5 @@
 import type { RunSpec } from "../../schema/run/spec.ts";
-import { sampledKeysOf, sampledShare } from "../../schema/workload/key-sample.ts";
+import { sampledKeysPerWorker, sampledShare } from "../../schema/workload/key-sample.ts";
 import { scheduleOf } from "../../schema/workload/schedule.ts";
 import type { OperationContext, WriteEffect } from "../../workloads/core/connector.ts";
 import type { Random } from "../../workloads/core/random.ts";
@@ -20,15 +20,15 @@ export class Reservoir {
   }
 
   /** Returns the slot for the next item, which may replace an earlier item, or undefined if the item is not sampled. */
-  place(random: Random): number | undefined {
-    const place = this.#seen < this.#size ? this.#seen : random.below(this.#seen + 1);
+  nextSlot(random: Random): number | undefined {
+    const slot = this.#seen < this.#size ? this.#seen : random.below(this.#seen + 1);
     this.#seen += 1;
-    return place < this.#size ? place : undefined;
+    return slot < this.#size ? slot : undefined;
   }
 }
 
 /** How long a delete is delayed after the write to the same key, so that the write has completed. */
-const settledAfterMs = 1_000;
+const deleteDelayMs = 1_000;
 
 /**
  * Chooses the keys that one worker writes. Overwriting a key hides whether the previous write was lost. Half of the
@@ -39,7 +39,7 @@ const settledAfterMs = 1_000;
  * If the workload has deletes, half of the sampled keys are deleted later to detect lost deletes.
  */
 export class SampledKeys {
-  readonly #nameOf: (place: number) => string;
+  readonly #nameOf: (slot: number) => string;
   readonly #kept: Reservoir;
   /** The sampled keys that are deleted later. They are numbered after the keys that are kept. */
   readonly #deleted: Reservoir | undefined;
@@ -47,7 +47,7 @@ export class SampledKeys {
   /** The keys that are waiting to be deleted, oldest first, with the sequence number of their write. */
   readonly #waiting = new Map<string, number>();
   /** The delay before a delete, as a number of this worker's operations. */
-  #settledAfter = 0;
+  #deleteDelayOperations = 0;
 
   /**
    * @param nameOf Returns the name of this worker's nth sampled key. The names must differ from the experiment's keys.
@@ -55,10 +55,10 @@ export class SampledKeys {
    */
   constructor(
     { workers, arrival, parameters }: Pick<RunSpec, "workers" | "arrival" | "parameters">,
-    nameOf: (place: number) => string,
+    nameOf: (slot: number) => string,
     deletes = false,
   ) {
-    const size = sampledKeysOf(workers, parameters);
+    const size = sampledKeysPerWorker(workers, parameters);
     const kept = deletes ? Math.ceil(size / 2) : size;
     this.#nameOf = nameOf;
     this.#kept = new Reservoir(kept);
@@ -66,7 +66,7 @@ export class SampledKeys {
     this.#firstDeleted = kept;
     if (deletes) {
       const rate = arrival.kind === "open" ? (arrival.levels ?? arrival.ratePerSecond) : 2 * arrival.users;
-      this.#settledAfter = scheduleOf(rate).mostWithin(settledAfterMs) / workers;
+      this.#deleteDelayOperations = scheduleOf(rate).mostWithin(deleteDelayMs) / workers;
     }
   }
 
@@ -80,10 +80,10 @@ export class SampledKeys {
     const share = random.next();
     if (share < 1 - sampledShare) return usual;
     const isKept = this.#deleted === undefined || share < 1 - sampledShare / 2;
-    const place = (isKept ? this.#kept : this.#deleted)?.place(random);
-    if (place === undefined) return usual;
-    if (isKept) return { key: this.#nameOf(place), sampled: true };
-    const deletedLater = this.#nameOf(this.#firstDeleted + place);
+    const slot = (isKept ? this.#kept : this.#deleted)?.nextSlot(random);
+    if (slot === undefined) return usual;
+    if (isKept) return { key: this.#nameOf(slot), sampled: true };
+    const deletedLater = this.#nameOf(this.#firstDeleted + slot);
     if (this.#waiting.has(deletedLater)) return usual;
     this.#waiting.set(deletedLater, sequence);
     return { key: deletedLater, sampled: false };
@@ -97,7 +97,7 @@ export class SampledKeys {
   forDelete(key: string, { random, sequence }: Pick<OperationContext, "random" | "sequence">): ChosenKey {
     const [oldest] = this.#waiting;
     const isUsual = random.next() < 1 - sampledShare;
-    if (isUsual || oldest === undefined || sequence - oldest[1] < this.#settledAfter) return { key };
+    if (isUsual || oldest === undefined || sequence - oldest[1] < this.#deleteDelayOperations) return { key };
     this.#waiting.delete(oldest[0]);
     return { key: oldest[0], sampled: true };
   }

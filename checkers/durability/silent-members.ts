@@ -1,5 +1,5 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
-import { eachOperation } from "../../analysis/results/events.ts";
+import { forEachOperation } from "../../analysis/results/events.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { honestMembers } from "../../schema/network/validators.ts";
 import type { Summary } from "../../schema/results/summary.ts";
@@ -17,17 +17,17 @@ interface SilentMembers {
 export function findSilentMembers(run: MeasuredRun, totals: NonNullable<Summary["durability"]>): SilentMembers {
   const all = honestMembers(run.spec.endpoints).map(({ ordinal }) => ordinal);
   const ordinals = all.filter((ordinal) => ordinal < finalSize(run));
-  const answers = new Map(totals.members?.map(({ ordinal, keys }) => [ordinal, keys]));
-  const asked = (totals.keys_checked * (totals.members_per_key ?? all.length)) / all.length;
-  const silent = ordinals.filter((ordinal) => (answers.get(ordinal) ?? 0) < asked / 2);
+  const keysReturned = new Map(totals.members?.map(({ ordinal, keys }) => [ordinal, keys]));
+  const requested = (totals.keys_checked * (totals.members_per_key ?? all.length)) / all.length;
+  const silent = ordinals.filter((ordinal) => (keysReturned.get(ordinal) ?? 0) < requested / 2);
   const onlyLeaderAnswers = hasLeader(run) && ordinals.length - silent.length <= 1;
   if (silent.length === 0 || onlyLeaderAnswers) return { silent, unexplained: [] };
   const served = new Set<number>();
-  eachOperation(run.workers, ({ ok, endpoint }) => {
+  forEachOperation(run.workers, ({ ok, endpoint }) => {
     if (ok) served.add(endpoint);
   });
   const unexplained = silent.filter(
-    (ordinal) => !answers.get(ordinal) && served.has(ordinal) && !mayBeDown(run, ordinal),
+    (ordinal) => !keysReturned.get(ordinal) && served.has(ordinal) && !mayBeDown(run, ordinal),
   );
   return { silent, unexplained };
 }

@@ -2,35 +2,35 @@ import { formatCount, formatRatio, plural } from "../../analysis/report/format.t
 import type { LostWrite } from "../../schema/results/run-files.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 
-type Found = NonNullable<Summary["durability"]>;
+type DurabilitySummary = NonNullable<Summary["durability"]>;
 
 /**
  * Formats a fraction as a percentage, such as `2 %` or `0.3 %`. It rounds up so that sensitivity is never overstated.
  */
-function formatAtMost(share: number): string {
+function formatPercentRoundedUp(share: number): string {
   const percent = share * 100;
   return formatRatio((percent >= 1 ? Math.ceil(percent) : Math.ceil(percent * 10) / 10) / 100);
 }
 
 /** Describes the sample size, as in `of 637 acknowledged writes, 327 were read back`. */
-const readBackText = ({ acknowledged, keys_checked: read }: Found): string =>
+const readBackText = ({ acknowledged, keys_checked: read }: DurabilitySummary): string =>
   `of ${plural(acknowledged, "acknowledged write")}, ${read === 0 ? "none" : formatCount(read)} ${read > 1 ? "were" : "was"} read back`;
 
 /**
  * Describes the smallest detectable loss, as in `of 141 acknowledged writes, 60 were read back; enough to detect a loss
  * of 12 % or more`.
  */
-export function shownLossText(found: Found): string {
-  const { acknowledged, shown_loss: shown } = found;
+export function detectableLossText(totals: DurabilitySummary): string {
+  const { acknowledged, shown_loss: shown } = totals;
   const what =
     shown === 1
       ? "too few to be sure of detecting any loss"
-      : `enough to detect a loss of ${formatAtMost(shown ?? 1)} or more`;
-  return `${readBackText(found)}${shown === undefined || acknowledged === 0 ? "" : `; ${what}`}${sampleText(found)}`;
+      : `enough to detect a loss of ${formatPercentRoundedUp(shown ?? 1)} or more`;
+  return `${readBackText(totals)}${shown === undefined || acknowledged === 0 ? "" : `; ${what}`}${sampleText(totals)}`;
 }
 
 /** Returns a caveat if keys were read from only a sample of the members, and otherwise an empty string. */
-const sampleText = ({ members_per_key: perKey, members = [] }: Found): string =>
+const sampleText = ({ members_per_key: perKey, members = [] }: DurabilitySummary): string =>
   perKey === undefined
     ? ""
     : `; each key was read from ${perKey} of ${formatCount(members.length)} members in rotation, so a write that is missing at only a few members can go undetected`;
@@ -39,40 +39,40 @@ const sampleText = ({ members_per_key: perKey, members = [] }: Found): string =>
  * Summarizes the read-back, as in `of 637 acknowledged writes, 327 were read back and none was lost; enough to detect a
  * loss of 2 % or more` or `of 637 acknowledged writes, 327 were read back: 3 were lost, 12 are missing at member 1`.
  */
-export function writesText(found: Found): string {
-  const isWhole = found.lost + (found.missing ?? 0) === 0;
-  if (!isWhole) return `${readBackText(found)}: ${lossText(found)}`;
-  return found.keys_checked === 0
-    ? readBackText(found)
-    : shownLossText(found).replace("read back", "read back and none was lost");
+export function readBackSummaryText(totals: DurabilitySummary): string {
+  const isIntact = totals.lost + (totals.missing ?? 0) === 0;
+  if (!isIntact) return `${readBackText(totals)}: ${lossText(totals)}`;
+  return totals.keys_checked === 0
+    ? readBackText(totals)
+    : detectableLossText(totals).replace("read back", "read back and none was lost");
 }
 
 /**
  * Describes the evidence for durability, as in `327 of 637 acknowledged writes were read back, enough to detect a loss
  * of 2 % or more`.
  */
-export function keptText({ acknowledged, keys_checked: read, shown_loss: shown }: Found): string {
+export function durabilityEvidenceText({ acknowledged, keys_checked: read, shown_loss: shown }: DurabilitySummary): string {
   // Older results can count more keys than acknowledged writes.
   if (read > acknowledged) return `${plural(read, "key")} were read back`;
   const sample = `${formatCount(read)} of ${plural(acknowledged, "acknowledged write")} ${read === 1 ? "was" : "were"} read back`;
   if (shown === undefined || read >= acknowledged) return sample;
   return shown === 1
     ? `${sample}, too few to be sure of detecting a loss`
-    : `${sample}, enough to detect a loss of ${formatAtMost(shown)} or more`;
+    : `${sample}, enough to detect a loss of ${formatPercentRoundedUp(shown)} or more`;
 }
 
 /**
  * Describes the evidence for convergence, as in `327 keys were compared at 3 members` or `327 keys were each compared
  * at 20 of 200 members`.
  */
-export function comparedText({ keys_checked: read, members_per_key: perKey, members = [] }: Found): string {
+export function convergenceEvidenceText({ keys_checked: read, members_per_key: perKey, members = [] }: DurabilitySummary): string {
   const keys = `${plural(read, "key")} ${read === 1 ? "was" : "were"}`;
   const all = plural(members.filter((member) => member.keys > 0).length, "member");
   return perKey === undefined ? `${keys} compared at ${all}` : `${keys} each compared at ${perKey} of ${all}`;
 }
 
 /** Returns the clauses that complete "the run failed because". */
-export function causeTexts({ acknowledged, lost, missing = 0, members = [] }: Found) {
+export function causeTexts({ acknowledged, lost, missing = 0, members = [] }: DurabilitySummary) {
   const lacking = members.filter(({ lacks }) => lacks > 0).map(({ ordinal }) => ordinal);
   const all = plural(acknowledged, "acknowledged write");
   return {
@@ -82,7 +82,7 @@ export function causeTexts({ acknowledged, lost, missing = 0, members = [] }: Fo
 }
 
 /** Describes the lost and missing writes, as in `none was lost` or `3 were lost, 12 are missing at member 1`. */
-export function lossText({ lost, missing = 0, members = [] }: Found): string {
+export function lossText({ lost, missing = 0, members = [] }: DurabilitySummary): string {
   const lacking = members.filter(({ lacks }) => lacks > 0).map(({ ordinal }) => ordinal);
   const parts = [
     ...(lost > 0 || missing === 0
@@ -97,27 +97,27 @@ export function lossText({ lost, missing = 0, members = [] }: Found): string {
 
 /** Formats member ordinals, as in `member 1` or `members 0, 2`. */
 export function membersText(ordinals: readonly number[]): string {
-  const most = 5;
-  const named = ordinals.slice(0, most).join(", ");
-  const more = ordinals.length > most ? ` and ${ordinals.length - most} more` : "";
+  const maxListed = 5;
+  const named = ordinals.slice(0, maxListed).join(", ");
+  const more = ordinals.length > maxListed ? ` and ${ordinals.length - maxListed} more` : "";
   return `${ordinals.length === 1 ? "member" : "members"} ${named}${more}`;
 }
 
 /** Truncates a value for display. Its prefix is enough to identify the write. */
-const shortened = (value: string): string => (value.length > 32 ? `${value.slice(0, 31)}…` : value);
+const truncateValue = (value: string): string => (value.length > 32 ? `${value.slice(0, 31)}…` : value);
 
 /** Returns the table cells for a lost or missing write, in the order of {@link lostWriteHeads}. */
 export const lostWriteCells = ({
   key,
   expected,
-  found,
+  found: totals,
   earlierRun,
   members = [],
   lost = true,
 }: LostWrite): string[] => [
   key,
-  expected.map(shortened).join(" or "),
-  `${found === null ? "nothing" : shortened(found)}${earlierRun ? ", left by an earlier run" : ""}`,
+  expected.map(truncateValue).join(" or "),
+  `${totals === null ? "nothing" : truncateValue(totals)}${earlierRun ? ", left by an earlier run" : ""}`,
   lost ? (members.length === 0 ? "the network" : "every member that answered") : membersText(members),
 ];
 export const lostWriteHeads = ["key", "expected", "found", "missing at"];

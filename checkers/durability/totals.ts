@@ -1,8 +1,8 @@
 import type { WorkerData } from "../../analysis/results/read.ts";
 import type { Summary } from "../../schema/results/summary.ts";
-import { lossToShow } from "../../schema/workload/key-sample.ts";
+import { detectableLoss } from "../../schema/workload/key-sample.ts";
 
-type Found = NonNullable<Summary["durability"]>;
+type DurabilitySummary = NonNullable<Summary["durability"]>;
 
 /** Sums the read-back results of all workers. Returns null if no worker read its writes back. */
 export function durabilityOf(workers: readonly Pick<WorkerData, "result">[]): Summary["durability"] {
@@ -23,10 +23,10 @@ export function durabilityOf(workers: readonly Pick<WorkerData, "result">[]): Su
     lost: total((result) => result.lost),
     ...(results.every(({ missing }) => missing !== undefined) && {
       missing: total((result) => result.missing ?? 0),
-      members: membersOf(results.flatMap(({ members = [] }) => members)),
+      members: sumByMember(results.flatMap(({ members = [] }) => members)),
     }),
     ...(results.every(({ sample }) => sample !== undefined) && {
-      shown_loss: shownLoss([
+      shown_loss: minDetectableLoss([
         { acknowledged: acknowledged - deletes, readBack: total(({ sample }) => sample?.writes ?? 0) },
         { acknowledged: deletes, readBack: total(({ sample }) => sample?.deletes ?? 0) },
       ]),
@@ -36,11 +36,11 @@ export function durabilityOf(workers: readonly Pick<WorkerData, "result">[]): Su
   };
 }
 
-function membersOf(all: readonly NonNullable<Found["members"]>[number][]): NonNullable<Found["members"]> {
+function sumByMember(all: readonly NonNullable<DurabilitySummary["members"]>[number][]): NonNullable<DurabilitySummary["members"]> {
   return [...Map.groupBy(all, ({ ordinal }) => ordinal)]
     .sort(([a], [b]) => a - b)
-    .map(([ordinal, own]) => {
-      const sum = (of: "keys" | "lacks"): number => own.reduce((total, member) => total + member[of], 0);
+    .map(([ordinal, entries]) => {
+      const sum = (of: "keys" | "lacks"): number => entries.reduce((total, member) => total + member[of], 0);
       return { ordinal, keys: sum("keys"), lacks: sum("lacks") };
     });
 }
@@ -52,14 +52,14 @@ function membersOf(all: readonly NonNullable<Found["members"]>[number][]): NonNu
  * For each kind of write, such as deletes, a random fraction `s` was read back. The probability that n lost writes of
  * that kind all fall outside the sample is at most (1 - s)^n. In the worst case, the least sampled kind is lost first.
  */
-export function shownLoss(kinds: readonly { readonly acknowledged: number; readonly readBack: number }[]): number {
+export function minDetectableLoss(kinds: readonly { readonly acknowledged: number; readonly readBack: number }[]): number {
   const all = kinds.reduce((sum, { acknowledged }) => sum + acknowledged, 0);
   const written = kinds
     .filter(({ acknowledged }) => acknowledged > 0)
     .map(({ acknowledged, readBack }) => ({ acknowledged, unseen: 1 - Math.min(1, readBack / acknowledged) }))
     .sort((a, b) => b.unseen - a.unseen);
   let lost = 0;
-  let needed = Math.log(lossToShow.unseenProbability);
+  let needed = Math.log(detectableLoss.unseenProbability);
   for (const { acknowledged, unseen } of written) {
     const each = Math.log(unseen); // This is 0 if nothing was read back, and minus infinity if everything was.
     const count = each === 0 ? Number.POSITIVE_INFINITY : Math.max(1, Math.ceil(needed / each));

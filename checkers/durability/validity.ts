@@ -1,12 +1,12 @@
-import type { BuiltInJudgement, Doubt } from "../../analysis/checkers/judgement.ts";
+import type { BuiltInJudgement, EvidenceGap } from "../../analysis/checkers/judgement.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatCount, plural } from "../../analysis/report/format.ts";
 import { effectOf } from "../../analysis/results/events.ts";
 import type { WorkerData } from "../../analysis/results/read.ts";
-import { lossToShow } from "../../schema/workload/key-sample.ts";
+import { detectableLoss } from "../../schema/workload/key-sample.ts";
 import { countRevealingKeys } from "./revealing-keys.ts";
 import { findSilentMembers } from "./silent-members.ts";
-import { comparedText, keptText, membersText, shownLossText } from "./text.ts";
+import { convergenceEvidenceText, durabilityEvidenceText, membersText, detectableLossText } from "./text.ts";
 import type { durabilityOf } from "./totals.ts";
 
 export const fixes = {
@@ -21,7 +21,7 @@ export const fixes = {
 } as const;
 
 /** The minimum number of keys that must keep their pre-fault value. With fewer, a loss may go undetected. */
-const fewestRevealingKeys = 10;
+const minRevealingKeys = 10;
 
 type Totals = NonNullable<ReturnType<typeof durabilityOf>>;
 
@@ -29,8 +29,8 @@ type Totals = NonNullable<ReturnType<typeof durabilityOf>>;
 interface Evidence {
   readonly held?: string;
   readonly notChecked?: string;
-  readonly unknown?: readonly Doubt[];
-  readonly warnings?: readonly Doubt[];
+  readonly unknown?: readonly EvidenceGap[];
+  readonly warnings?: readonly EvidenceGap[];
 }
 
 type Assessment = Pick<BuiltInJudgement, "held" | "notChecked" | "notApplicable" | "unknown" | "warnings">;
@@ -55,7 +55,7 @@ export function assessReadBack(run: MeasuredRun, totals: Totals | null, properti
 }
 
 /** Checks that a worker read its writes back, and that it tracked every acknowledged write in its event log. */
-function workerGaps({ index, result: { durability }, events }: WorkerData): Doubt[] {
+function workerGaps({ index, result: { durability }, events }: WorkerData): EvidenceGap[] {
   if (durability === null) return [{ text: `worker ${index} did not read its writes back.`, fix: fixes.hung }];
   const { accesses, outcomes, outcome } = events;
   let logged = 0;
@@ -70,7 +70,7 @@ function workerGaps({ index, result: { durability }, events }: WorkerData): Doub
   return isEmpty ? [{ text: `worker ${index} read none of its acknowledged writes back.`, fix: fixes.serve }] : [];
 }
 
-function unreadGaps({ keys_unread: unread, keys_checked: checked }: Totals): Doubt[] {
+function unreadGaps({ keys_unread: unread, keys_checked: checked }: Totals): EvidenceGap[] {
   const text = `${plural(unread, "key")} could not be read back; the affected writes may be lost.`;
   return unread === 0 ? [] : [{ text, fix: checked > 0 ? fixes.faster : fixes.serve }];
 }
@@ -82,16 +82,16 @@ const hasObjective = ({ objectives }: MeasuredRun, name: string): boolean =>
  * Checks that the sample is large enough, which is required only if there is an objective. Without one, the evidence
  * just states the sample size.
  */
-function sampleDoubts(totals: Totals): Doubt[] {
+function sampleSizeGaps(totals: Totals): EvidenceGap[] {
   const { acknowledged, shown_loss: shown = 0 } = totals;
-  const hidesLosses = Math.round(shown * acknowledged) > Math.ceil(acknowledged * lossToShow.share);
-  return hidesLosses ? [{ text: `${shownLossText(totals)}.`, fix: fixes.more }] : [];
+  const hidesLosses = Math.round(shown * acknowledged) > Math.ceil(acknowledged * detectableLoss.share);
+  return hidesLosses ? [{ text: `${detectableLossText(totals)}.`, fix: fixes.more }] : [];
 }
 
 function lossEvidence(run: MeasuredRun, totals: Totals): Evidence {
   const isRequired = hasObjective(run, "lost_writes");
-  const unknown = isRequired ? sampleDoubts(totals) : [];
-  const revealing = countRevealingKeys(run, fewestRevealingKeys) ?? fewestRevealingKeys;
+  const unknown = isRequired ? sampleSizeGaps(totals) : [];
+  const revealing = countRevealingKeys(run, minRevealingKeys) ?? minRevealingKeys;
   const which = revealing === 0 ? "every key" : `all but ${plural(revealing, "key")}`;
   const overwritten = {
     check: "nothing-judged",
@@ -99,16 +99,16 @@ function lossEvidence(run: MeasuredRun, totals: Totals): Evidence {
     fix: fixes.moreKeys,
   };
   if (revealing === 0) return isRequired ? { unknown: [...unknown, overwritten] } : { notChecked: overwritten.text };
-  const warnings = isRequired && revealing < fewestRevealingKeys ? [overwritten] : [];
-  return { held: keptText(totals), unknown, warnings };
+  const warnings = isRequired && revealing < minRevealingKeys ? [overwritten] : [];
+  return { held: durabilityEvidenceText(totals), unknown, warnings };
 }
 
 function convergenceEvidence(run: MeasuredRun, totals: Totals): Evidence {
   if (totals.missing === undefined) return { notChecked: "writes were not read back from each member" };
   const isRequired = hasObjective(run, "missing_writes");
-  const unknown = isRequired ? sampleDoubts(totals) : [];
+  const unknown = isRequired ? sampleSizeGaps(totals) : [];
   const { silent, unexplained } = findSilentMembers(run, totals);
-  if (silent.length === 0) return { held: comparedText(totals), unknown };
+  if (silent.length === 0) return { held: convergenceEvidenceText(totals), unknown };
   const text = `${membersText(silent)} answered for few or no keys, so missing writes cannot be detected there.`;
   if (isRequired) return { unknown: [...unknown, { text, fix: fixes.serve }] };
   if (unexplained.length === 0) return { notChecked: text };
@@ -116,7 +116,7 @@ function convergenceEvidence(run: MeasuredRun, totals: Totals): Evidence {
   return { unknown: [{ text: stopped, fix: fixes.serve }] };
 }
 
-function overruledWarnings({ workers }: MeasuredRun): Doubt[] {
+function overruledWarnings({ workers }: MeasuredRun): EvidenceGap[] {
   const overruled = workers.reduce((sum, { result }) => sum + (result.durability?.overruled ?? 0), 0);
   const text = `${overruled} acknowledged writes were discarded by the system's conflict resolution; they do not count as lost.`;
   const fix = "See workloads/<system>/README.md for when that happens.";

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { mostKeys } from "../../schema/workload/key-sample.ts";
+import { maxSampledKeys } from "../../schema/workload/key-sample.ts";
 import type { WriteEffect } from "../../workloads/core/connector.ts";
 import type { Completed } from "../../workloads/core/load.ts";
 import { type Random, shuffled } from "../../workloads/core/random.ts";
@@ -63,9 +63,9 @@ export interface ExpectedKey {
   readonly shows: { readonly writes: number; readonly deletes: number };
 }
 
-type Traits = Pick<WriteEffect, "sampled" | "cumulative" | "isNearFault">;
+type WriteTraits = Pick<WriteEffect, "sampled" | "cumulative" | "isNearFault">;
 
-interface WrittenKey extends Traits {
+interface WrittenKey extends WriteTraits {
   /** The writes that may still determine the final value. */
   readonly writes: readonly Write[];
   readonly tried: number;
@@ -90,13 +90,13 @@ export class WriteLog {
   /** Records a completed operation if it was a write. */
   completed({ outcome, sentUs, completedUs }: Completed): void {
     if (outcome.write === undefined) return;
-    const { key, value, lingering, ...how } = outcome.write;
+    const { key, value, lingering, ...traits } = outcome.write;
     const acknowledgedUs = outcome.ok ? completedUs : Number.POSITIVE_INFINITY;
     const settledUs = outcome.ok && !lingering ? completedUs : Number.POSITIVE_INFINITY;
-    this.add(key, { value, startUs: sentUs, acknowledgedUs, settledUs }, how);
+    this.add(key, { value, startUs: sentUs, acknowledgedUs, settledUs }, traits);
   }
 
-  add(key: string, write: Write, { sampled, cumulative, isNearFault }: Traits = {}): void {
+  add(key: string, write: Write, { sampled, cumulative, isNearFault }: WriteTraits = {}): void {
     const known = this.#keys.get(key) ?? unwritten;
     const counts = isAcknowledged(write);
     if (counts) this.#acknowledged[write.value === null ? "deletes" : "writes"] += 1;
@@ -116,7 +116,7 @@ export class WriteLog {
     for (const [key, written] of this.#keys) {
       const possible = possibleValues(written.writes);
       if (possible !== undefined) {
-        yield { key, possible, shows: shownBy(written, possible) };
+        yield { key, possible, shows: detectableWritesOf(written, possible) };
       }
     }
   }
@@ -125,25 +125,25 @@ export class WriteLog {
    * Selects the keys to read back: first those last written near a fault, then the unbiased sample, then the rest. Each
    * group is shuffled.
    */
-  chosen(random: Random): ExpectedKey[] {
-    const fair = new Reservoir(mostKeys);
-    const others = new Reservoir(mostKeys);
+  selectKeys(random: Random): ExpectedKey[] {
+    const fair = new Reservoir(maxSampledKeys);
+    const others = new Reservoir(maxSampledKeys);
     const chosen: { fair: ExpectedKey[]; others: ExpectedKey[] } = { fair: [], others: [] };
     const nearFaults: ExpectedKey[] = [];
     for (const expected of this.expected()) {
-      if (this.#keys.get(expected.key)?.isNearFault && nearFaults.length < 2 * mostKeys) {
+      if (this.#keys.get(expected.key)?.isNearFault && nearFaults.length < 2 * maxSampledKeys) {
         nearFaults.push(expected);
         continue;
       }
       const isFair = expected.shows.writes + expected.shows.deletes > 0;
-      const place = (isFair ? fair : others).place(random);
-      if (place !== undefined) chosen[isFair ? "fair" : "others"][place] = expected;
+      const slot = (isFair ? fair : others).nextSlot(random);
+      if (slot !== undefined) chosen[isFair ? "fair" : "others"][slot] = expected;
     }
     return [nearFaults, chosen.fair, chosen.others].flatMap((keys) => shuffled(keys, random));
   }
 }
 
-function shownBy(written: WrittenKey, possible: ReadonlySet<string | null>): ExpectedKey["shows"] {
+function detectableWritesOf(written: WrittenKey, possible: ReadonlySet<string | null>): ExpectedKey["shows"] {
   const { sampled, cumulative, tried, acknowledged, hadValue } = written;
   // With several possible values, a lost write could go undetected.
   if (possible.size > 1) return { writes: 0, deletes: 0 };

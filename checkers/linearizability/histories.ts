@@ -1,6 +1,6 @@
 import { type AccessColumns, effectOf } from "../../analysis/results/events.ts";
 import type { WorkerData } from "../../analysis/results/read.ts";
-import { type Access, type Budget, initialValue, isLinearizable } from "./search.ts";
+import { type KeyAccess, type SearchBudget, initialValue, isLinearizable } from "./search.ts";
 import { shortestProof } from "./shortest.ts";
 
 type Worker = Pick<WorkerData, "index" | "events">;
@@ -11,12 +11,12 @@ interface KeyedOperations {
 }
 
 /** An operation on a key, with its row number in the event log. */
-export interface LoggedAccess extends Access {
+export interface LoggedAccess extends KeyAccess {
   readonly row: number;
 }
 
 /** All recorded operations on one key. */
-interface History {
+interface KeyHistory {
   readonly key: string;
   readonly accesses: readonly LoggedAccess[];
   /** The value left by an earlier run, or null if there was none. */
@@ -32,7 +32,7 @@ export interface Violation {
 }
 
 /** The result of checking the histories of all keys in a run. */
-export interface Histories {
+export interface HistoryCheckResult {
   /** The number of keys that were read. Other keys cannot reveal a violation. */
   readonly keys: number;
   readonly accesses: number;
@@ -54,13 +54,13 @@ export interface Histories {
  * The search budgets, in steps. They correspond to a few seconds per key and half a minute per run. Typical histories
  * need two or three steps per operation.
  */
-const stepsForKey = 50_000_000;
-const stepsForRun = 500_000_000;
+const maxStepsPerKey = 50_000_000;
+const maxStepsPerRun = 500_000_000;
 /**
  * The maximum number of violating keys for which a minimal proof is computed. Keys with the fewest operations are
  * chosen.
  */
-const mostProofs = 5;
+const maxProofs = 5;
 
 /**
  * Checks that the history of every key is linearizable. Each worker is checked separately, so that all timestamps for a
@@ -71,14 +71,14 @@ const mostProofs = 5;
 export function checkHistories(
   workers: readonly Worker[],
   operations: KeyedOperations,
-  limits = { forKey: stepsForKey, forRun: stepsForRun },
-): Histories {
+  limits = { forKey: maxStepsPerKey, forRun: maxStepsPerRun },
+): HistoryCheckResult {
   const total = { keys: 0, accesses: 0, compared: 0, violated: 0, unchecked: 0 };
   const reasons = new Set<string>();
-  const violated: { worker: Worker; history: History }[] = [];
-  let left = limits.forRun;
+  const violated: { worker: Worker; history: KeyHistory }[] = [];
+  let remainingSteps = limits.forRun;
   for (const worker of workers) {
-    const problem = whyUnknown(worker, operations.writes);
+    const problem = whyWritesUnknown(worker, operations.writes);
     const gap = problem ?? whyReadsUnknown(worker, operations.reads);
     if (gap !== undefined) reasons.add(`worker ${worker.index}: ${gap}`);
     for (const history of historiesOf(worker)) {
@@ -89,14 +89,14 @@ export function checkHistories(
       total.compared += accesses.some(({ value }) => value !== null)
         ? accesses.filter(({ kind }) => kind === "read").length
         : 0;
-      const budget: Budget = { steps: Math.min(limits.forKey, left) };
+      const budget: SearchBudget = { steps: Math.min(limits.forKey, remainingSteps) };
       const given = budget.steps;
-      const answer = problem === undefined ? isLinearizable(accesses, initial, budget) : undefined;
-      left -= given - budget.steps;
-      if (answer === false) {
+      const linearizable = problem === undefined ? isLinearizable(accesses, initial, budget) : undefined;
+      remainingSteps -= given - budget.steps;
+      if (linearizable === false) {
         total.violated += 1;
         violated.push({ worker, history });
-      } else if (answer === undefined) {
+      } else if (linearizable === undefined) {
         total.unchecked += 1;
         if (problem === undefined) reasons.add("too many concurrent operations for the search to finish");
       }
@@ -104,20 +104,20 @@ export function checkHistories(
   }
   const proofs = violated
     .sort((a, b) => a.history.accesses.length - b.history.accesses.length)
-    .slice(0, mostProofs)
+    .slice(0, maxProofs)
     .map(({ worker, history }) => ({ worker, key: history.key, proof: proofOf(history, limits.forKey) }))
     .sort((a, b) => a.proof.length - b.proof.length);
   return { ...total, reasons: [...reasons], violation: proofs[0] };
 }
 
-const proofOf = ({ accesses, initial }: History, steps: number): readonly LoggedAccess[] =>
+const proofOf = ({ accesses, initial }: KeyHistory, steps: number): readonly LoggedAccess[] =>
   shortestProof(accesses, initial, { steps }) as readonly LoggedAccess[];
 
 /**
  * Returns why none of a worker's keys can be checked, if so. A write with an unknown key or value could explain any
  * read.
  */
-function whyUnknown({ events }: Worker, writes: readonly string[]): string | undefined {
+function whyWritesUnknown({ events }: Worker, writes: readonly string[]): string | undefined {
   const { accesses } = events;
   if (accesses === null) {
     return "its event log is from an older version and has no keys";
@@ -144,7 +144,7 @@ function whyReadsUnknown({ events }: Worker, reads: readonly string[]): string |
 }
 
 /** Yields the history of each key, one at a time, so that memory use does not grow with the number of keys. */
-function* historiesOf({ events }: Worker): Generator<History> {
+function* historiesOf({ events }: Worker): Generator<KeyHistory> {
   const { accesses } = events;
   if (accesses === null) {
     return;
@@ -163,19 +163,19 @@ function* historiesOf({ events }: Worker): Generator<History> {
 
 /** Returns the rows that have a key, sorted by key and then in event log order. */
 function rowsByKey({ key, keys }: AccessColumns): Int32Array {
-  const places = new Int32Array(keys.length + 1);
+  const offsets = new Int32Array(keys.length + 1);
   for (let row = 0; row < key.length; row += 1) {
     const next = (key[row] ?? -1) + 1;
-    if (next > 0) places[next] = (places[next] ?? 0) + 1;
+    if (next > 0) offsets[next] = (offsets[next] ?? 0) + 1;
   }
-  for (let index = 1; index < places.length; index += 1)
-    places[index] = (places[index] ?? 0) + (places[index - 1] ?? 0);
-  const rows = new Int32Array(places.at(-1) ?? 0);
+  for (let index = 1; index < offsets.length; index += 1)
+    offsets[index] = (offsets[index] ?? 0) + (offsets[index - 1] ?? 0);
+  const rows = new Int32Array(offsets.at(-1) ?? 0);
   for (let row = 0; row < key.length; row += 1) {
-    const own = key[row] ?? -1;
-    if (own < 0) continue;
-    rows[places[own] ?? 0] = row;
-    places[own] = (places[own] ?? 0) + 1;
+    const keyIndex = key[row] ?? -1;
+    if (keyIndex < 0) continue;
+    rows[offsets[keyIndex] ?? 0] = row;
+    offsets[keyIndex] = (offsets[keyIndex] ?? 0) + 1;
   }
   return rows;
 }

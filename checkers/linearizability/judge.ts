@@ -2,7 +2,7 @@ import type { BuiltInJudgement } from "../../analysis/checkers/judgement.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatCount, plural } from "../../analysis/report/format.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { checkHistories, type Histories } from "./histories.ts";
+import { checkHistories, type HistoryCheckResult } from "./histories.ts";
 import { historySummary, linearizableShare, operationText, proofText, whyUnchecked } from "./proof.ts";
 import { historySection } from "./section.ts";
 
@@ -48,7 +48,7 @@ export function judge(run: MeasuredRun): BuiltInJudgement {
   };
 }
 
-const checkedText = ({ accesses, keys }: Histories): string =>
+const checkedText = ({ accesses, keys }: HistoryCheckResult): string =>
   `${plural(accesses, "operation")} on ${plural(keys, "key")} ${accesses === 1 ? "was" : "were"} checked`;
 
 /**
@@ -57,7 +57,7 @@ const checkedText = ({ accesses, keys }: Histories): string =>
  */
 function assessHistories(
   run: MeasuredRun,
-  histories: Histories,
+  histories: HistoryCheckResult,
 ): Pick<BuiltInJudgement, "held" | "notChecked" | "notApplicable" | "unknown"> {
   const { writes, judged } = systemOf(run.experiment.network);
   const isRequired = run.objectives.some(({ metric }) => metric === "linearizable");

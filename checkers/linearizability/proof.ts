@@ -1,7 +1,7 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatCount, formatMs, plural } from "../../analysis/report/format.ts";
 import type { Summary } from "../../schema/results/summary.ts";
-import type { Histories, Violation } from "./histories.ts";
+import type { HistoryCheckResult, Violation } from "./histories.ts";
 
 type History = NonNullable<Summary["history"]>;
 export type Proof = NonNullable<History["proof"]>;
@@ -11,12 +11,12 @@ type ProvenOperation = Proof["operations"][number];
  * Returns the fraction of keys whose history is linearizable, or undefined if the result depends on keys that were not
  * checked.
  */
-export function linearizableShare({ keys, violated, unchecked, reasons }: Histories): number | undefined {
+export function linearizableShare({ keys, violated, unchecked, reasons }: HistoryCheckResult): number | undefined {
   return keys === 0 || (violated === 0 && reasons.length > 0) ? undefined : (keys - violated - unchecked) / keys;
 }
 
 /** Returns the reason why {@link linearizableShare} has no value. */
-export function whyUnchecked({ keys, unchecked, reasons }: Histories): string {
+export function whyUnchecked({ keys, unchecked, reasons }: HistoryCheckResult): string {
   if (reasons.length === 0) {
     return "no read was answered";
   }
@@ -24,7 +24,7 @@ export function whyUnchecked({ keys, unchecked, reasons }: Histories): string {
   return `${which}not checked: ${reasons.join("; ")}`;
 }
 
-export function historySummary(histories: Histories, run: MeasuredRun): History {
+export function historySummary(histories: HistoryCheckResult, run: MeasuredRun): History {
   const { keys, accesses, violated, unchecked, reasons, violation } = histories;
   return {
     keys,
@@ -44,7 +44,7 @@ function proofOf({ worker, key, proof }: Violation, { measureFromMs }: MeasuredR
     worker: worker.index,
     operations: proof.map(({ row, kind, value, startUs, endUs }) => ({
       operation: events.operations[events.operation[row] ?? -1] ?? "",
-      value: value === null ? null : letter(values.indexOf(value)),
+      value: value === null ? null : valueLabel(values.indexOf(value)),
       reads: kind === "read",
       ...((value ?? 0) < 0 && { earlier_run: true }),
       endpoint: events.endpoint[row] ?? -1,
@@ -55,10 +55,10 @@ function proofOf({ worker, key, proof }: Violation, { measureFromMs }: MeasuredR
 }
 
 /** Returns a short label for a value: A to Z, then A2 to Z2, and so on. */
-const letter = (index: number): string =>
+const valueLabel = (index: number): string =>
   `${String.fromCharCode(65 + (index % 26))}${index < 26 ? "" : Math.floor(index / 26) + 1}`;
 
-const mostListed = 6;
+const maxListedOperations = 6;
 
 /**
  * Formats a proof, as in `key w0-7 is not linearizable: put A (0 ms to 3 ms), put B (5 ms to 9 ms), get found A (12 ms
@@ -66,15 +66,15 @@ const mostListed = 6;
  */
 export function proofText({ key, operations }: Proof): string {
   const fromMs = operations[0]?.from_ms ?? 0;
-  const listed = operations.slice(0, mostListed).map((one) => {
+  const listed = operations.slice(0, maxListedOperations).map((one) => {
     const end = one.to_ms === null ? "on, never answered" : `to ${formatMs(one.to_ms - fromMs)}`;
     return `${operationText(one)} (${formatMs(one.from_ms - fromMs)} ${end})`;
   });
-  const more = operations.length > mostListed ? [`and ${operations.length - mostListed} more`] : [];
+  const more = operations.length > maxListedOperations ? [`and ${operations.length - maxListedOperations} more`] : [];
   const [first] = operations;
   if (operations.length === 1 && first?.value != null && !first.earlier_run)
     more.push("a value that no write had stored");
-  return `key ${key} is not linearizable: ${[...listed, ...more].join(", ")}; times are relative to ${momentText(fromMs)}`;
+  return `key ${key} is not linearizable: ${[...listed, ...more].join(", ")}; times are relative to ${formatMeasureTime(fromMs)}`;
 }
 
 /**
@@ -92,5 +92,5 @@ export const operationText = ({
     : [operation, value ?? []].flat().join(" ");
 
 /** Formats a time relative to the start of the measure phase, to the millisecond. */
-export const momentText = (ms: number): string =>
+export const formatMeasureTime = (ms: number): string =>
   `${(Math.abs(ms) / 1000).toFixed(3)} s ${ms < 0 ? "before" : "into"} the measure phase`;

@@ -1,5 +1,5 @@
 /** One operation on a key, as observed by the client. */
-export interface Access {
+export interface KeyAccess {
   readonly kind: "read" | "write";
   /** A numeric ID of the value that was read or written, or null if the key was absent or deleted. */
   readonly value: number | null;
@@ -20,7 +20,7 @@ export interface Access {
  * The remaining search steps. Searches stop at 0. The limit is in steps rather than time so that the verdict is
  * deterministic.
  */
-export interface Budget {
+export interface SearchBudget {
   steps: number;
 }
 
@@ -28,12 +28,12 @@ export interface Budget {
  * Returns the value that a key had before its first access: a value that was read before any write of it started, or
  * null if there is none.
  */
-export function initialValue(accesses: readonly Access[]): number | null {
+export function initialValue(accesses: readonly KeyAccess[]): number | null {
   // Most reads return the value of the preceding write in the list. Only the values of the other reads are looked up
   // among all writes.
   const writtenUs = new Map<number | null, number>();
-  const reads: Access[] = [];
-  let last: Access | undefined;
+  const reads: KeyAccess[] = [];
+  let last: KeyAccess | undefined;
   for (const access of accesses) {
     if (access.kind === "write") last = access;
     else if (access.value !== null && !(last?.value === access.value && last.startUs <= access.endUs)) {
@@ -46,7 +46,7 @@ export function initialValue(accesses: readonly Access[]): number | null {
     const earliestUs = kind === "write" ? writtenUs.get(value) : undefined;
     if (earliestUs !== undefined && startUs < earliestUs) writtenUs.set(value, startUs);
   }
-  let first: Access | undefined;
+  let first: KeyAccess | undefined;
   for (const read of reads) {
     const isOlder = read.endUs < (writtenUs.get(read.value) ?? Number.POSITIVE_INFINITY);
     if (isOlder && read.endUs < (first?.endUs ?? Number.POSITIVE_INFINITY)) first = read;
@@ -57,9 +57,9 @@ export function initialValue(accesses: readonly Access[]): number | null {
 /** The value of a key. Undefined represents any value that no remaining read returns. */
 type Value = number | null | undefined;
 
-interface Settled {
-  readonly needed: readonly Access[];
-  readonly optional: readonly Access[];
+interface ClassifiedAccesses {
+  readonly needed: readonly KeyAccess[];
+  readonly optional: readonly KeyAccess[];
   /** The number of writes of each value. The initial value counts as one write. */
   readonly writers: ReadonlyMap<Value, number>;
 }
@@ -68,7 +68,7 @@ interface Settled {
  * Splits accesses into those that definitely took effect (`needed`, sorted by start time) and writes that may have
  * (`optional`). A write with an unknown outcome whose value was never read is irrelevant and is dropped.
  */
-function settled(accesses: readonly Access[], initial: number | null): Settled {
+function classifyAccesses(accesses: readonly KeyAccess[], initial: number | null): ClassifiedAccesses {
   const writers = new Map<number | null, number>([[initial, 1]]);
   const readByUs = new Map<number | null, number>();
   for (const { kind, value, endUs, repeats } of accesses) {
@@ -78,8 +78,8 @@ function settled(accesses: readonly Access[], initial: number | null): Settled {
       readByUs.set(value, Math.min(endUs, readByUs.get(value) ?? endUs));
     }
   }
-  const needed: Access[] = [];
-  const optional: Access[] = [];
+  const needed: KeyAccess[] = [];
+  const optional: KeyAccess[] = [];
   for (const access of accesses) {
     const { kind, value, startUs, endUs, repeats } = access;
     const firstReadUs = readByUs.get(value);
@@ -98,13 +98,13 @@ function settled(accesses: readonly Access[], initial: number | null): Settled {
 }
 
 /** A state of the search, in which some accesses have been linearized and the others remain. */
-interface Place {
+interface SearchState {
   readonly value: Value;
   /** The needed accesses before index `next` that are not linearized yet, sorted by start time. */
-  readonly begun: readonly Access[];
+  readonly begun: readonly KeyAccess[];
   readonly next: number;
   /** The writes that may or may not still take effect. */
-  readonly optional: readonly Access[];
+  readonly optional: readonly KeyAccess[];
 }
 
 /**
@@ -119,31 +119,31 @@ interface Place {
  * @returns undefined if the budget ran out before the search finished
  */
 export function isLinearizable(
-  accesses: readonly Access[],
+  accesses: readonly KeyAccess[],
   initial: number | null,
-  budget: Budget,
+  budget: SearchBudget,
 ): boolean | undefined {
-  const { needed, optional, writers } = settled(accesses, initial);
+  const { needed, optional, writers } = classifyAccesses(accesses, initial);
   // These are created lazily, because most histories are long and have little concurrency.
-  let numbers: ReadonlyMap<Access, number> | undefined;
-  const numbersOf = (some: readonly Access[]): string => {
+  let numbers: ReadonlyMap<KeyAccess, number> | undefined;
+  const numbersOf = (some: readonly KeyAccess[]): string => {
     const known = numbers ?? new Map([...needed, ...optional].map((access, number) => [access, number]));
     numbers = known;
     return some.map((access) => known.get(access)).join();
   };
-  let waysOn: ReturnType<typeof choices> | undefined;
+  let successorsOf: ReturnType<typeof createSuccessorFunction> | undefined;
   const seen = new Set<string>();
-  const places: Place[] = [{ value: initial, begun: [], next: 0, optional }];
+  const stack: SearchState[] = [{ value: initial, begun: [], next: 0, optional }];
   budget.steps -= needed.length + optional.length;
-  for (let place = places.pop(); place !== undefined; place = places.pop()) {
-    const begun = [...place.begun];
-    let { value, next } = place;
+  for (let state = stack.pop(); state !== undefined; state = stack.pop()) {
+    const begun = [...state.begun];
+    let { value, next } = state;
     if (begun.length === 0 && optional.length === 0) {
-      const alone = pastLone(needed, place);
-      if (alone === undefined) continue;
-      budget.steps -= alone.next - next;
-      if (alone.next > next && budget.steps <= 0) return undefined;
-      ({ value, next } = alone);
+      const skipped = skipSequential(needed, state);
+      if (skipped === undefined) continue;
+      budget.steps -= skipped.next - next;
+      if (skipped.next > next && budget.steps <= 0) return undefined;
+      ({ value, next } = skipped);
     }
     // An access cannot be next if it starts after the earliest end of the remaining accesses.
     let untilUs = begun.reduce((first, { endUs }) => Math.min(first, endUs), Number.POSITIVE_INFINITY);
@@ -155,16 +155,16 @@ export function isLinearizable(
     if (begun.length === 0) return true;
     budget.steps -= begun.length;
     if (budget.steps <= 0) return undefined;
-    waysOn ??= choices(needed, writers);
-    const ways = waysOn({ ...place, value, begun, next }, untilUs);
+    successorsOf ??= createSuccessorFunction(needed, writers);
+    const successors = successorsOf({ ...state, value, begun, next }, untilUs);
     // A repeatable write does not change the remaining accesses, so even a single successor can lead to a cycle.
-    if (ways.length > 1 || optional.length > 0) {
-      const name = `${value} ${next} ${numbersOf(begun)} ${numbersOf(place.optional)}`;
+    if (successors.length > 1 || optional.length > 0) {
+      const name = `${value} ${next} ${numbersOf(begun)} ${numbersOf(state.optional)}`;
       budget.steps -= begun.length;
       if (seen.has(name)) continue;
       seen.add(name);
     }
-    places.push(...ways.reverse());
+    stack.push(...successors.reverse());
   }
   return false;
 }
@@ -173,7 +173,7 @@ export function isLinearizable(
  * Advances past accesses that overlap no other access, because their order is fixed. Returns undefined if one of them
  * is a read that returned the wrong value.
  */
-function pastLone(needed: readonly Access[], { value, next }: Place): Pick<Place, "value" | "next"> | undefined {
+function skipSequential(needed: readonly KeyAccess[], { value, next }: SearchState): Pick<SearchState, "value" | "next"> | undefined {
   for (let one = needed[next]; one !== undefined; one = needed[next]) {
     const following = needed[next + 1];
     if (following !== undefined && following.startUs <= one.endUs) break;
@@ -188,13 +188,13 @@ function pastLone(needed: readonly Access[], { value, next }: Place): Pick<Place
  * Returns a function that lists the successors of a search state. If some accesses can be linearized immediately, that
  * is the only successor.
  */
-function choices(needed: readonly Access[], writers: Settled["writers"]) {
-  const lastStarts = (wanted: Access["kind"]): ReadonlyMap<Value, number> =>
+function createSuccessorFunction(needed: readonly KeyAccess[], writers: ClassifiedAccesses["writers"]) {
+  const lastStarts = (wanted: KeyAccess["kind"]): ReadonlyMap<Value, number> =>
     new Map(needed.filter(({ kind }) => kind === wanted).map(({ value, startUs }) => [value, startUs]));
   const lastReads = lastStarts("read");
   const lastWrites = lastStarts("write");
 
-  return ({ value, begun, next, optional }: Place, untilUs: number): Place[] => {
+  return ({ value, begun, next, optional }: SearchState, untilUs: number): SearchState[] => {
     const unread = begun.filter((one) => one.kind === "write" || one.value !== value);
     if (unread.length < begun.length) return [{ value, begun: unread, next, optional }];
 
@@ -209,27 +209,27 @@ function choices(needed: readonly Access[], writers: Settled["writers"]) {
     const present = isRead(value) ? value : undefined;
     if (present === undefined && free.size > 0) return [{ value: present, begun: rest, next, optional }];
 
-    const canComeBack =
+    const canBeRewritten =
       (lastWrites.get(value) ?? untilUs) > untilUs || [...writes, ...optional].some((one) => one.value === value);
-    const mayLeave = present === undefined || canComeBack;
+    const mayOverwrite = present === undefined || canBeRewritten;
     // Among writes of the same value, only the one that ends first is tried.
-    const firstToEnd = new Map<Value, Access>();
+    const firstToEnd = new Map<Value, KeyAccess>();
     for (const write of writes.toSorted((a, b) => b.endUs - a.endUs)) firstToEnd.set(write.value, write);
-    const ways: Place[] = [];
+    const successors: SearchState[] = [];
     for (const [written, write] of firstToEnd) {
       const before = written === present ? begun : rest;
-      if (!free.has(written) && (written === present || mayLeave)) {
-        ways.push({ value: written, begun: before.filter((one) => one !== write), next, optional });
+      if (!free.has(written) && (written === present || mayOverwrite)) {
+        successors.push({ value: written, begun: before.filter((one) => one !== write), next, optional });
       }
     }
     const offered = new Set([present]);
-    for (const write of mayLeave ? optional : []) {
+    for (const write of mayOverwrite ? optional : []) {
       if (write.startUs > untilUs || offered.has(write.value) || !isRead(write.value)) continue;
       offered.add(write.value); // Optional writes of the same value are interchangeable.
       const others = write.repeats ? optional : optional.filter((one) => one !== write);
-      ways.push({ value: write.value, begun: rest, next, optional: others });
+      successors.push({ value: write.value, begun: rest, next, optional: others });
     }
-    if (mayLeave && free.size > 0) ways.push({ value: undefined, begun: rest, next, optional });
-    return ways;
+    if (mayOverwrite && free.size > 0) successors.push({ value: undefined, begun: rest, next, optional });
+    return successors;
   };
 }

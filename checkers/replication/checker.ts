@@ -1,15 +1,15 @@
-import { changesOfNumber } from "../../schema/actions/actions.ts";
-import { found } from "../../schema/advice/fixes.ts";
+import { resizeActions } from "../../schema/actions/actions.ts";
+import { collectFindings } from "../../schema/advice/fixes.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { anyPercentile, splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { BuiltInChecker } from "../checker.ts";
 import { replicationColumns } from "./columns.ts";
-import type { FollowedWrites } from "./read.ts";
+import type { TrackedWrites } from "./read.ts";
 
-const path = "observe.replication";
+const settingPath = "observe.replication";
 
 /** Tracks every acknowledged write through the members' event feeds, if the experiment sets `observe.replication`. */
-export const replication: BuiltInChecker<FollowedWrites | null> = {
+export const replication: BuiltInChecker<TrackedWrites | null> = {
   name: "replication",
   title: "Replication",
   check: { name: "replication", title: "Was every acknowledged write tracked to every member?" },
@@ -29,11 +29,11 @@ export const replication: BuiltInChecker<FollowedWrites | null> = {
     parse: (name) => {
       const metric = splitMetric(name);
       const { subject, member, measure, percentile } = metric;
-      const ofNetwork = member === undefined ? [subject === "writes" ? "balance" : "majority"] : [];
-      const ofWrites =
-        percentile === undefined ? ["rate", "success_ratio", "persisted_ratio", ...ofNetwork] : ["latency"];
-      if (subject === "writes") return ofWrites.includes(measure) ? metric : undefined;
-      return subject === "replication" && percentile !== undefined && ["", ...ofNetwork].includes(measure)
+      const networkMeasures = member === undefined ? [subject === "writes" ? "balance" : "majority"] : [];
+      const writeMeasures =
+        percentile === undefined ? ["rate", "success_ratio", "persisted_ratio", ...networkMeasures] : ["latency"];
+      if (subject === "writes") return writeMeasures.includes(measure) ? metric : undefined;
+      return subject === "replication" && percentile !== undefined && ["", ...networkMeasures].includes(measure)
         ? metric
         : undefined;
     },
@@ -61,7 +61,7 @@ export const replication: BuiltInChecker<FollowedWrites | null> = {
   objectiveProblem: (metric, place, { observe, actions }, system) => {
     if (observe.replication !== undefined || replication.judgedOperations?.(metric, system)?.length === 0)
       return undefined;
-    const enable = changesOfNumber(actions).length > 0 ? [] : [{ [path]: { deadline: "10s" } }];
+    const enable = resizeActions(actions).length > 0 ? [] : [{ [settingPath]: { deadline: "10s" } }];
     return {
       rule: "replication is not observed, so the metric would have no value.",
       fix: [...enable, { [place]: null }],
@@ -69,8 +69,8 @@ export const replication: BuiltInChecker<FollowedWrites | null> = {
   },
   problems: ({ observe, faults, actions }, system) => {
     if (observe.replication === undefined) return [];
-    const fix = { [path]: null };
-    return found(
+    const fix = { [settingPath]: null };
+    return collectFindings(
       ...faults.map(
         ({ kind }, index) =>
           faultTraits[kind].shiftsClocks === true && {
@@ -79,23 +79,23 @@ export const replication: BuiltInChecker<FollowedWrites | null> = {
             fix: [{ [`faults[${index}]`]: null }, "observe replication in a separate run"],
           },
       ),
-      changesOfNumber(actions).length > 0 && {
-        path,
+      resizeActions(actions).length > 0 && {
+        path: settingPath,
         fix,
         rule: "it is measured at all members for the whole run, and actions change the set of members.",
       },
       system.judged?.replication?.length === 0 && {
-        path,
+        path: settingPath,
         fix,
         rule: `members of a ${system.title} do not report the writes they receive, so replication cannot be observed.`,
       },
     );
   },
-  plan: ({ observe: { replication: asked } }) =>
-    asked && { spec: { replication: { deadlineMs: asked.deadline } }, afterLoadMs: asked.deadline },
+  plan: ({ observe: { replication: settings } }) =>
+    settings && { spec: { replication: { deadlineMs: settings.deadline } }, afterLoadMs: settings.deadline },
   record: async (worker) =>
     worker.spec.replication && (await import("./record.ts")).record(worker, worker.spec.replication),
-  read: async (files) => (await import("./read.ts")).readFollowedWrites(files),
+  read: async (files) => (await import("./read.ts")).readTrackedWrites(files),
   judge: async (run) =>
     run.spec.replication && (await import("./judge.ts")).judge(run, run.spec.replication.deadlineMs),
 };

@@ -7,42 +7,42 @@ import { splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { endOfFault } from "../../schema/run/spec.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { FollowedWrites } from "./read.ts";
+import type { TrackedWrites } from "./read.ts";
 import { replicationSection, replicationTable } from "./section.ts";
 import {
-  nodesOf,
-  type Replication,
+  nodeSummaries,
+  type ReplicationStats,
   replicationMetrics,
   replicationOf,
   replicationSummary,
-  spreadToAll,
+  timesToAllMembers,
 } from "./spread.ts";
-import { doubtsOf } from "./validity.ts";
-import { type Writes, writeMetrics, writesOf } from "./writes.ts";
+import { checkReplicationValidity } from "./validity.ts";
+import { type NetworkWriteStats, writeMetrics, computeWriteStats } from "./writes.ts";
 
 /**
  * Measures how quickly acknowledged writes reached the members. Slow replication is not a violation by itself: only
  * objectives limit it.
  */
-export function judge({ spec, ...rest }: AnalyzedRun<FollowedWrites | null>, deadlineMs: number): BuiltInJudgement {
+export function judge({ spec, ...rest }: AnalyzedRun<TrackedWrites | null>, deadlineMs: number): BuiltInJudgement {
   const run = { ...rest, spec: { ...spec, endpoints: honestMembers(spec.endpoints) } };
-  const found = replicationOf(run, deadlineMs);
-  const writes = writesOf(run.spec, run.workers, systemOf(run.experiment.network).writes, run.measureFromMs);
-  const metrics = { ...replicationMetrics(found, writes), ...writeMetrics(writes) };
-  const replication = replicationSummary(found);
-  const nodes = nodesOf(found, writes);
+  const result = replicationOf(run, deadlineMs);
+  const writes = computeWriteStats(run.spec, run.workers, systemOf(run.experiment.network).writes, run.measureFromMs);
+  const metrics = { ...replicationMetrics(result, writes), ...writeMetrics(writes) };
+  const replication = replicationSummary(result);
+  const nodes = nodeSummaries(result, writes);
   return {
     metrics,
-    ...doubtsOf(run, found, writes),
-    coverage: `${plural(found.all.events, "write")} tracked to ${plural(found.members.length, "member")}; times are accurate to ${formatMs(found.errorMs)}.`,
+    ...checkReplicationValidity(run, result, writes),
+    coverage: `${plural(result.all.events, "write")} tracked to ${plural(result.members.length, "member")}; times are accurate to ${formatMs(result.errorMs)}.`,
     tables: [replicationTable(replication, nodes)],
-    samples: { ...(writes && { writes: writes.count }), replication: found.all.events },
-    explain: (name) => (Number.isFinite(metrics[name]) ? undefined : whyNoValue(name, name in metrics, found, writes)),
+    samples: { ...(writes && { writes: writes.count }), replication: result.all.events },
+    explain: (name) => (Number.isFinite(metrics[name]) ? undefined : whyNoValue(name, name in metrics, result, writes)),
     amend: (summary) => ({
       ...summary,
       replication,
       nodes,
-      faults: summary.faults.map((fault) => withSpread(fault, found)),
+      faults: summary.faults.map((fault) => withReplicationTimes(fault, result)),
     }),
     section: replicationSection,
   };
@@ -51,14 +51,14 @@ export function judge({ spec, ...rest }: AnalyzedRun<FollowedWrites | null>, dea
 function whyNoValue(
   name: string,
   isInfinite: boolean,
-  { members, all, deadlineMs }: Replication,
-  writes: Writes | null,
+  { members, all, deadlineMs }: ReplicationStats,
+  writes: NetworkWriteStats | null,
 ): string {
   const { subject, member, percentile } = splitMetric(name);
   if (subject === "writes") {
-    const own = member === undefined ? writes : writes?.members[member];
-    if (!isInfinite || percentile === undefined || own == null) return "no write was answered";
-    return failedShareText(own.failed / own.count, member === undefined ? subject : `${subject}.${member}`, percentile);
+    const stats = member === undefined ? writes : writes?.members[member];
+    if (!isInfinite || percentile === undefined || stats == null) return "no write was answered";
+    return failedShareText(stats.failed / stats.count, member === undefined ? subject : `${subject}.${member}`, percentile);
   }
   if (member !== undefined && !members.some(({ endpoint }) => endpoint.ordinal === member))
     return `there is no member ${member}`;
@@ -68,10 +68,10 @@ function whyNoValue(
 type Fault = Summary["faults"][number];
 
 /** Adds the replication times of the writes that were acknowledged during a fault. */
-function withSpread(fault: Fault, { writes }: Replication): Fault {
+function withReplicationTimes(fault: Fault, { writes }: ReplicationStats): Fault {
   const fromMs = fault.actedAtMs;
   const toMs = endOfFault(fault);
   if (fault.meanwhile == null || fromMs === null || toMs === null) return fault;
-  const { percentiles } = spreadToAll(writes.filter(({ atMs }) => atMs >= fromMs && atMs < toMs));
+  const { percentiles } = timesToAllMembers(writes.filter(({ atMs }) => atMs >= fromMs && atMs < toMs));
   return { ...fault, meanwhile: { ...fault.meanwhile, replication_ms: { ...percentiles } } };
 }

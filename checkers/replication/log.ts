@@ -2,13 +2,13 @@ import { writeParquet } from "../../workloads/core/tables.ts";
 import { replicationColumns } from "./columns.ts";
 import type { Sighting } from "./member-watch.ts";
 
-const chunkEvents = 8_192;
+const eventsPerChunk = 8_192;
 
 type ColumnName = (typeof replicationColumns)[number]["name"];
 type SightingState = "seen" | "missing" | "unknown";
 
 /** An acknowledged write whose replication is tracked. Times are in microseconds. */
-export interface FollowedWrite {
+export interface AcknowledgedWrite {
   readonly event: string;
   readonly measured: boolean;
   /** The ordinal of the member that acknowledged the write. */
@@ -21,19 +21,19 @@ export interface FollowedWrite {
 class Chunk {
   rows = 0;
   readonly events: string[] = [];
-  readonly measured = new Uint8Array(chunkEvents);
-  readonly acceptedBy = new Int16Array(chunkEvents);
+  readonly measured = new Uint8Array(eventsPerChunk);
+  readonly acceptedBy = new Int16Array(eventsPerChunk);
   /** For each event, the number of members at which it has not been seen yet. */
-  readonly left = new Uint16Array(chunkEvents);
-  readonly sentUs = new Float64Array(chunkEvents);
-  readonly acceptedUs = new Float64Array(chunkEvents);
+  readonly pendingMembers = new Uint16Array(eventsPerChunk);
+  readonly sentUs = new Float64Array(eventsPerChunk);
+  readonly acceptedUs = new Float64Array(eventsPerChunk);
   /** The times at which events were seen, indexed by event and member. NaN means not seen. */
   readonly seenUs: Float64Array;
   readonly notBeforeUs: Float64Array;
 
   constructor(members: number) {
-    this.seenUs = new Float64Array(chunkEvents * members).fill(Number.NaN);
-    this.notBeforeUs = new Float64Array(chunkEvents * members).fill(Number.NaN);
+    this.seenUs = new Float64Array(eventsPerChunk * members).fill(Number.NaN);
+    this.notBeforeUs = new Float64Array(eventsPerChunk * members).fill(Number.NaN);
   }
 }
 
@@ -58,9 +58,9 @@ export class ReplicationLog {
   }
 
   /** Adds a write and returns its row number, which identifies it in later calls. */
-  add(write: FollowedWrite): number {
+  add(write: AcknowledgedWrite): number {
     let chunk = this.#chunks.at(-1);
-    if (chunk === undefined || chunk.rows === chunkEvents) {
+    if (chunk === undefined || chunk.rows === eventsPerChunk) {
       chunk = new Chunk(this.#ordinals.length);
       this.#chunks.push(chunk);
     }
@@ -68,7 +68,7 @@ export class ReplicationLog {
     chunk.events.push(write.event);
     chunk.measured[at] = write.measured ? 1 : 0;
     chunk.acceptedBy[at] = write.acceptedBy;
-    chunk.left[at] = this.#ordinals.length;
+    chunk.pendingMembers[at] = this.#ordinals.length;
     chunk.sentUs[at] = write.sentUs;
     chunk.acceptedUs[at] = write.acceptedUs;
     chunk.rows += 1;
@@ -82,20 +82,20 @@ export class ReplicationLog {
    * @returns the number of members that have yet to report the event, or undefined if this member had already reported
    * it
    */
-  see(row: number, member: number, { seenUs, notBeforeUs }: Sighting): number | undefined {
-    const [chunk, at] = this.#at(row);
+  markSeen(row: number, member: number, { seenUs, notBeforeUs }: Sighting): number | undefined {
+    const [chunk, at] = this.#locate(row);
     const cell = at * this.#ordinals.length + member;
     if (!Number.isNaN(chunk.seenUs[cell])) {
       return undefined;
     }
     chunk.seenUs[cell] = seenUs;
     chunk.notBeforeUs[cell] = notBeforeUs;
-    chunk.left[at] = (chunk.left[at] ?? 0) - 1;
-    return chunk.left[at];
+    chunk.pendingMembers[at] = (chunk.pendingMembers[at] ?? 0) - 1;
+    return chunk.pendingMembers[at];
   }
 
   wasSeen(row: number, member: number): boolean {
-    const [chunk, at] = this.#at(row);
+    const [chunk, at] = this.#locate(row);
     return !Number.isNaN(chunk.seenUs[at * this.#ordinals.length + member]);
   }
 
@@ -111,31 +111,31 @@ export class ReplicationLog {
     endUs: number,
     missed: (member: number, fromUs: number, toUs: number) => boolean,
   ): Promise<void> {
-    await writeParquet(file, replicationColumns, this.#takeOut(deadlineUs, endUs, missed));
+    await writeParquet(file, replicationColumns, this.#drainChunks(deadlineUs, endUs, missed));
   }
 
-  *#takeOut(
+  *#drainChunks(
     deadlineUs: number,
     endUs: number,
     missed: (member: number, fromUs: number, toUs: number) => boolean,
   ): Generator<(name: ColumnName) => unknown[]> {
     for (let chunk = this.#chunks.shift(); chunk !== undefined; chunk = this.#chunks.shift()) {
-      const own = chunk;
+      const current = chunk;
       const stateOf = (at: number, member: number): SightingState => {
-        if (!Number.isNaN(own.seenUs[at * this.#ordinals.length + member])) return "seen";
-        const untilUs = (own.acceptedUs[at] ?? 0) + deadlineUs;
-        return endUs < untilUs || missed(member, own.sentUs[at] ?? 0, untilUs) ? "unknown" : "missing";
+        if (!Number.isNaN(current.seenUs[at * this.#ordinals.length + member])) return "seen";
+        const untilUs = (current.acceptedUs[at] ?? 0) + deadlineUs;
+        return endUs < untilUs || missed(member, current.sentUs[at] ?? 0, untilUs) ? "unknown" : "missing";
       };
-      yield (name) => this.#column(own, name, stateOf);
+      yield (name) => this.#column(current, name, stateOf);
     }
   }
 
-  #at(row: number): [Chunk, number] {
-    const chunk = this.#chunks[Math.floor(row / chunkEvents)];
+  #locate(row: number): [Chunk, number] {
+    const chunk = this.#chunks[Math.floor(row / eventsPerChunk)];
     if (chunk === undefined) {
       throw new RangeError(`there is no event ${row} among ${this.#rows}`);
     }
-    return [chunk, row % chunkEvents];
+    return [chunk, row % eventsPerChunk];
   }
 
   #column(chunk: Chunk, name: ColumnName, stateOf: (at: number, member: number) => SightingState): unknown[] {

@@ -28,7 +28,7 @@ interface Gap {
 }
 
 /** The maximum number of gaps to record. Further gaps are merged into the last one. */
-const mostGaps = 100;
+const maxGaps = 100;
 
 /**
  * Follows one member's event feed across reconnects. It timestamps the events and records the gaps in which events
@@ -49,17 +49,17 @@ export class MemberWatch implements MemberFeed {
    */
   readonly #lag = emptyHistogram();
   #open = false;
-  #heardUs: number;
+  #lastMessageUs: number;
   /** The time up to which the previous streams are known to be complete. */
-  #lostUs: number;
-  #askedUs = 0;
+  #completeUntilUs: number;
+  #requestedUs = 0;
   /**
    * The smallest observed difference between arrival time and the member's timestamp: clock offset plus minimum network
    * delay.
    */
   #transitUs = Number.POSITIVE_INFINITY;
   #roundTripUs = Number.POSITIVE_INFINITY;
-  #why = "its feed was never opened";
+  #endReason = "its feed was never opened";
   #reports = 0;
   #streams = 0;
   #busyMs = 0;
@@ -68,47 +68,47 @@ export class MemberWatch implements MemberFeed {
     this.endpoint = endpoint;
     this.#clock = clock;
     this.#sink = sink;
-    this.#heardUs = this.#now();
-    this.#lostUs = this.#heardUs;
+    this.#lastMessageUs = this.#now();
+    this.#completeUntilUs = this.#lastMessageUs;
   }
 
   /** Records that a new stream is being requested. */
-  asked(): void {
-    this.#askedUs = this.#now();
+  connecting(): void {
+    this.#requestedUs = this.#now();
   }
 
-  delivered(take: (delivery: FeedDelivery) => void): void {
-    const begunMs = performance.now();
+  delivered(handler: (delivery: FeedDelivery) => void): void {
+    const startMs = performance.now();
     const nowUs = this.#now();
-    take({
-      opened: (whole) => this.#opened(nowUs, whole),
+    handler({
+      opened: (isComplete) => this.#opened(nowUs, isComplete),
       seen: (event, memberUs, replayed = false) => {
         this.#reports += 1;
-        this.#sink.seen(event, replayed ? this.#replayed(nowUs, memberUs) : this.#fresh(nowUs, memberUs));
+        this.#sink.seen(event, replayed ? this.#replayedSighting(nowUs, memberUs) : this.#liveSighting(nowUs, memberUs));
       },
       caughtUp: (covers, replayed = false) =>
-        this.#sink.caughtUp(covers, replayed ? this.#replayed(nowUs, undefined) : this.#fresh(nowUs, undefined)),
+        this.#sink.caughtUp(covers, replayed ? this.#replayedSighting(nowUs, undefined) : this.#liveSighting(nowUs, undefined)),
       reached: (cursor) => {
         this.cursor = cursor;
       },
     });
-    this.#heardUs = nowUs;
-    this.#busyMs += performance.now() - begunMs;
+    this.#lastMessageUs = nowUs;
+    this.#busyMs += performance.now() - startMs;
   }
 
   /** Records that the stream has ended or could not be opened. */
   ended(why: string): void {
     if (this.#open) {
-      this.#lostUs = this.#heardUs; // The stream may have been broken since its last message.
+      this.#completeUntilUs = this.#lastMessageUs; // The stream may have been broken since its last message.
     }
     this.#open = false;
-    this.#why = why;
+    this.#endReason = why;
   }
 
   /** Returns true if events between two times may have been missed. */
   missed(fromUs: number, toUs: number): boolean {
     const closed = this.#gaps.some((gap) => gap.fromUs < toUs && gap.toUs > fromUs);
-    return closed || (!this.#open && this.#lostUs < toUs);
+    return closed || (!this.#open && this.#completeUntilUs < toUs);
   }
 
   /** The time spent processing messages, in milliseconds. */
@@ -117,7 +117,7 @@ export class MemberWatch implements MemberFeed {
   }
 
   result(): ReplicationResult["members"][number] {
-    const open: Gap[] = this.#open ? [] : [{ fromUs: this.#lostUs, toUs: Number.POSITIVE_INFINITY, why: this.#why }];
+    const open: Gap[] = this.#open ? [] : [{ fromUs: this.#completeUntilUs, toUs: Number.POSITIVE_INFINITY, why: this.#endReason }];
     return {
       ordinal: this.endpoint.ordinal,
       reports: this.#reports,
@@ -132,17 +132,17 @@ export class MemberWatch implements MemberFeed {
     };
   }
 
-  #opened(nowUs: number, whole: boolean): void {
+  #opened(nowUs: number, isComplete: boolean): void {
     this.#open = true;
     this.#streams += 1;
-    this.#roundTripUs = Math.min(this.#roundTripUs, nowUs - this.#askedUs);
-    if (!whole) {
-      const joined = this.#gaps.length < mostGaps ? undefined : this.#gaps.pop();
-      this.#gaps.push({ fromUs: joined?.fromUs ?? this.#lostUs, toUs: nowUs, why: this.#why });
+    this.#roundTripUs = Math.min(this.#roundTripUs, nowUs - this.#requestedUs);
+    if (!isComplete) {
+      const joined = this.#gaps.length < maxGaps ? undefined : this.#gaps.pop();
+      this.#gaps.push({ fromUs: joined?.fromUs ?? this.#completeUntilUs, toUs: nowUs, why: this.#endReason });
     }
   }
 
-  #fresh(nowUs: number, memberUs: number | undefined): Sighting {
+  #liveSighting(nowUs: number, memberUs: number | undefined): Sighting {
     if (memberUs !== undefined) {
       const transitUs = nowUs - memberUs;
       this.#transitUs = Math.min(this.#transitUs, transitUs);
@@ -151,12 +151,12 @@ export class MemberWatch implements MemberFeed {
     return { seenUs: nowUs, notBeforeUs: Number.NaN };
   }
 
-  #replayed(nowUs: number, memberUs: number | undefined): Sighting {
+  #replayedSighting(nowUs: number, memberUs: number | undefined): Sighting {
     if (memberUs === undefined || !Number.isFinite(this.#transitUs)) {
-      return { seenUs: nowUs, notBeforeUs: this.#lostUs };
+      return { seenUs: nowUs, notBeforeUs: this.#completeUntilUs };
     }
-    const ownUs = memberUs + this.#transitUs;
-    return { seenUs: Math.round(Math.min(nowUs, Math.max(this.#lostUs, ownUs))), notBeforeUs: Number.NaN };
+    const localUs = memberUs + this.#transitUs;
+    return { seenUs: Math.round(Math.min(nowUs, Math.max(this.#completeUntilUs, localUs))), notBeforeUs: Number.NaN };
   }
 
   #now(): number {

@@ -1,18 +1,18 @@
 import type { WorkerFiles } from "../../analysis/checkers/stored-observations.ts";
-import { type Integers, readTable } from "../../analysis/results/columns.ts";
+import { type IntegerColumn, readTable } from "../../analysis/results/columns.ts";
 import { honestMembers } from "../../schema/network/validators.ts";
 import { replicationColumns } from "./columns.ts";
 
 /** One worker's acknowledged writes, each tracked to every member. */
-export interface FollowedWrites {
+export interface TrackedWrites {
   /** The number of writes tracked during the entire run, including the warm-up. */
   readonly followed: number;
   /** The writes of the measure phase. */
-  readonly writes: readonly FollowedWrite[];
+  readonly writes: readonly TrackedWrite[];
 }
 
 /** An acknowledged write and how long it took to become visible on each member. */
-export interface FollowedWrite {
+export interface TrackedWrite {
   /**
    * The time of the acknowledgment, in Unix milliseconds on the conductor's clock. The worker synchronizes with that
    * clock once before the load.
@@ -30,7 +30,7 @@ export interface FollowedWrite {
 }
 
 /** Reads the tracked writes of one worker. Returns null if replication was not observed. */
-export async function readFollowedWrites({ spec, result, read }: WorkerFiles): Promise<FollowedWrites | null> {
+export async function readTrackedWrites({ spec, result, read }: WorkerFiles): Promise<TrackedWrites | null> {
   if (spec.replication === undefined) return null;
   const { deadlineMs } = spec.replication;
   const members = honestMembers(spec.endpoints).map(({ ordinal }) => ordinal);
@@ -56,11 +56,11 @@ export async function readReplication(
   worker: number,
   members: readonly number[],
   deadlineMs: number,
-): Promise<FollowedWrites> {
+): Promise<TrackedWrites> {
   const { rows, data, texts } = await readTable(file, replicationColumns, worker);
-  const strange = texts.state.find((name) => !stateNames.includes(name));
-  if (strange !== undefined) {
-    throw new Error(`there is no state "${strange}"`);
+  const invalidState = texts.state.find((name) => !stateNames.includes(name));
+  if (invalidState !== undefined) {
+    throw new Error(`there is no state "${invalidState}"`);
   }
   const seen = texts.state.indexOf("seen");
   const unknown = texts.state.indexOf("unknown");
@@ -81,7 +81,7 @@ export async function readReplication(
     const earliest = after(data.not_before_us[row]);
     return latest <= deadlineMs ? latest : earliest <= deadlineMs ? Number.NaN : Number.POSITIVE_INFINITY;
   };
-  const writes: FollowedWrite[] = [];
+  const writes: TrackedWrite[] = [];
   for (let first = 0; first < rows; first += members.length) {
     if (data.phase[first] !== measure) continue;
     const acceptedBy = data.accepted_by[first] ?? -1;
@@ -90,7 +90,7 @@ export async function readReplication(
       atMs: (data.accepted_us[first] ?? 0) / 1000,
       acceptedBy,
       isPersisted: state === unknown ? undefined : state === seen,
-      times: members.map((_, place) => timeOf(first + place)),
+      times: members.map((_, memberIndex) => timeOf(first + memberIndex)),
     });
   }
   return { followed: rows / members.length, writes };
@@ -98,17 +98,17 @@ export async function readReplication(
 
 /** Checks that every event has one row per member, and that these rows are consecutive. */
 function checkEvents(
-  { event, phase, member }: Readonly<Record<"event" | "phase" | "member", Integers>>,
+  { event, phase, member }: Readonly<Record<"event" | "phase" | "member", IntegerColumn>>,
   members: readonly number[],
 ): void {
   if (event.length % members.length !== 0) {
     throw new Error(`${event.length} rows are not those of whole events at ${members.length} members`);
   }
   for (let row = 0; row < event.length; row += 1) {
-    const place = row % members.length;
-    const alike = event[row] === event[row - place] && phase[row] === phase[row - place];
-    if (member[row] !== members[place] || !alike) {
-      throw new Error(`row ${row} is not of member ${members[place]} and the event of the rows around it`);
+    const memberIndex = row % members.length;
+    const alike = event[row] === event[row - memberIndex] && phase[row] === phase[row - memberIndex];
+    if (member[row] !== members[memberIndex] || !alike) {
+      throw new Error(`row ${row} is not of member ${members[memberIndex]} and the event of the rows around it`);
     }
   }
 }

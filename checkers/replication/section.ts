@@ -1,9 +1,9 @@
-import { type Bar, lanes } from "../../analysis/report/charts/lanes.ts";
+import { type Bar, renderLanes } from "../../analysis/report/charts/lanes.ts";
 import { formatCount, formatMs, formatRate, formatRatio, latencyText } from "../../analysis/report/format.ts";
-import { type Html, html, nothing, table } from "../../analysis/report/html/markup.ts";
+import { type Html, html, emptyHtml, htmlTable } from "../../analysis/report/html/markup.ts";
 import type { Summary, TextTable } from "../../schema/results/summary.ts";
 
-type Found = NonNullable<Summary["replication"]>;
+type ReplicationSummary = NonNullable<Summary["replication"]>;
 type Nodes = NonNullable<Summary["nodes"]>;
 
 /** Renders the report section on replication times. Returns null if nothing was written. */
@@ -13,15 +13,15 @@ export function replicationSection(summary: Summary): Html | null {
     return null;
   }
   const { caption, heads, rows } = replicationTable(found, nodes);
-  return html`${spreadFigure(found, nodes)}
-${table(caption, heads, rows)}
+  return html`${replicationFigure(found, nodes)}
+${htmlTable(caption, heads, rows)}
 ${writesTable(summary)}
 ${faultTable(summary, found)}
 <p class="note">Accepted: acknowledged writes, at a member those that it acknowledged. Persisted: the share that appeared at the member that acknowledged them. Replicated: the share that appeared there within ${formatMs(found.deadline_ms)}. 0 ms: the write appeared before the client received the acknowledgement. Each time may be off by ${formatMs(found.error_ms)} to either side.</p>`;
 }
 
 /** Renders the replication times to a majority, to all members and to each member, as ranges on a logarithmic scale. */
-function spreadFigure({ all_ms, majority_ms, deadline_ms: deadlineMs }: Found, nodes: Nodes): Html {
+function replicationFigure({ all_ms, majority_ms, deadline_ms: deadlineMs }: ReplicationSummary, nodes: Nodes): Html {
   const spreads = [
     { name: "majority", times: majority_ms },
     { name: "all members", times: all_ms },
@@ -30,19 +30,19 @@ function spreadFigure({ all_ms, majority_ms, deadline_ms: deadlineMs }: Found, n
   const all = spreads.flatMap(({ times }) => Object.values(times).flatMap((ms) => (ms !== null && ms > 0 ? ms : [])));
   const low = Math.floor(Math.log10(Math.min(deadlineMs / 10, ...all)));
   const decades = Math.ceil(Math.log10(deadlineMs)) - low;
-  const place = (ms: number | null): number => (Math.log10(Math.max(ms ?? deadlineMs, 10 ** low)) - low) / decades;
-  const words = (ms: number | null): string => (ms === null ? "over the deadline" : formatMs(ms));
+  const position = (ms: number | null): number => (Math.log10(Math.max(ms ?? deadlineMs, 10 ** low)) - low) / decades;
+  const format = (ms: number | null): string => (ms === null ? "over the deadline" : formatMs(ms));
   const colors = { usual: "var(--line-1)", slow: "var(--line-2)", deadline: "var(--bad)" };
   const rows = spreads.map(({ name, times: { p50, p99, p999 } }) => {
     const bars: Bar[] = [
-      { from: 0, to: place(p50), color: "var(--rule)" },
-      { from: place(p50), to: place(p99), color: colors.usual },
-      { from: place(p99), to: place(p999), color: colors.slow },
-      { from: place(deadlineMs), to: place(deadlineMs), color: colors.deadline },
+      { from: 0, to: position(p50), color: "var(--rule)" },
+      { from: position(p50), to: position(p99), color: colors.usual },
+      { from: position(p99), to: position(p999), color: colors.slow },
+      { from: position(deadlineMs), to: position(deadlineMs), color: colors.deadline },
     ];
-    return { name, hint: `${name}: p50 ${words(p50)}, p99 ${words(p99)}, p99.9 ${words(p999)}`, bars };
+    return { name, hint: `${name}: p50 ${format(p50)}, p99 ${format(p99)}, p99.9 ${format(p999)}`, bars };
   });
-  return lanes({
+  return renderLanes({
     id: "replication",
     title: "Time from acknowledgement to being seen elsewhere",
     description: `${rows
@@ -72,20 +72,20 @@ function writesTable(summary: Summary): Html {
     return [[pod, formatCount(count), formatRate(rate), share === null ? "none" : formatRatio(share), ...latencies]];
   });
   const heads = ["member", "answered:", "rate:", "success:", "p50:", "p99:", "p99.9:"];
-  return rows.length === 0 ? nothing : table("Writes by the member that answered", heads, rows);
+  return rows.length === 0 ? emptyHtml : htmlTable("Writes by the member that answered", heads, rows);
 }
 
 /** Formats a replication time. Null means that the deadline was exceeded. */
-const spreadText = (ms: number | null, deadlineMs: number): string =>
+const formatReplicationTime = (ms: number | null, deadlineMs: number): string =>
   ms === null ? `> ${formatMs(deadlineMs)}` : formatMs(ms);
 
 /** Returns the table of replication times. It has no rows if nothing was written. */
-export function replicationTable(found: Found, nodes: Nodes): TextTable {
+export function replicationTable(found: ReplicationSummary, nodes: Nodes): TextTable {
   const share = (ratio: number | null): string => (ratio === null ? "–" : formatRatio(ratio));
   const row = (name: string, spread: (typeof nodes)[number]["replication_ms"], ...shares: readonly string[]) => [
     name,
     ...shares,
-    ...[spread.p50, spread.p99, spread.p999, spread.max].map((ms) => spreadText(ms, found.deadline_ms)),
+    ...[spread.p50, spread.p99, spread.p999, spread.max].map((ms) => formatReplicationTime(ms, found.deadline_ms)),
   ];
   const counts = (count: number, persisted: number | null, replicated: number | null): string[] => {
     return [formatCount(count), share(persisted), share(replicated)];
@@ -106,13 +106,13 @@ export function replicationTable(found: Found, nodes: Nodes): TextTable {
   };
 }
 
-function faultTable({ faults }: Summary, { deadline_ms }: Found): Html {
+function faultTable({ faults }: Summary, { deadline_ms }: ReplicationSummary): Html {
   const rows = faults.flatMap(({ kind, meanwhile }, position) => {
     const spread = meanwhile?.replication_ms;
     return spread === undefined
       ? []
-      : [[`${position + 1}: ${kind}`, ...[spread.p50, spread.p99].map((ms) => spreadText(ms, deadline_ms))]];
+      : [[`${position + 1}: ${kind}`, ...[spread.p50, spread.p99].map((ms) => formatReplicationTime(ms, deadline_ms))]];
   });
   const caption = "Time until every member had the writes that were acknowledged during each fault";
-  return rows.length === 0 ? nothing : table(caption, ["fault", "p50:", "p99:"], rows);
+  return rows.length === 0 ? emptyHtml : htmlTable(caption, ["fault", "p50:", "p99:"], rows);
 }

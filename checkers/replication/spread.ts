@@ -1,13 +1,13 @@
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { byPercentile } from "../../analysis/metrics/histogram.ts";
-import { eachOperation } from "../../analysis/results/events.ts";
+import { forEachOperation } from "../../analysis/results/events.ts";
 import type { WorkerData } from "../../analysis/results/read.ts";
 import { type PercentileName, percentileNames } from "../../schema/objectives/metric-names.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
-import type { FollowedWrite, FollowedWrites } from "./read.ts";
-import type { Writes } from "./writes.ts";
+import type { TrackedWrite, TrackedWrites } from "./read.ts";
+import type { NetworkWriteStats } from "./writes.ts";
 
 /**
  * The distribution of the time from a write's acknowledgment until it is visible on a member. The time is 0 if it was
@@ -18,7 +18,7 @@ import type { Writes } from "./writes.ts";
  * deadline"). A write that the observer may have missed is conservatively treated as not seen, and is counted in
  * `unknown`.
  */
-export interface Spread {
+export interface ReplicationTimes {
   /** The number of acknowledged writes in the measure phase. */
   readonly events: number;
   /** The number of writes that were definitely seen within the deadline. */
@@ -34,7 +34,7 @@ export interface Spread {
   readonly atBest: Readonly<Record<PercentileName, number | null>>;
 }
 
-interface MemberReplication extends Spread {
+interface MemberReplication extends ReplicationTimes {
   readonly endpoint: Endpoint;
   /**
    * The number of writes that this member acknowledged. `persisted` counts those that eventually appeared on it, and
@@ -45,56 +45,56 @@ interface MemberReplication extends Spread {
   readonly persistedUnknown: number;
 }
 
-export interface Replication {
+export interface ReplicationStats {
   readonly deadlineMs: number;
   /** The number of members that form a majority. */
   readonly majoritySize: number;
   /** The time until a write was visible on all members, and on a majority. */
-  readonly all: Spread;
-  readonly majority: Spread;
+  readonly all: ReplicationTimes;
+  readonly majority: ReplicationTimes;
   readonly persisted: number;
   readonly persistedUnknown: number;
   readonly members: readonly MemberReplication[];
-  readonly writes: readonly FollowedWrite[];
-  /** The maximum measurement error of these times, in milliseconds. See {@link errorOf}. */
+  readonly writes: readonly TrackedWrite[];
+  /** The maximum measurement error of these times, in milliseconds. See {@link maxErrorMs}. */
   readonly errorMs: number;
 }
 
 /** Combines the tracked writes of all workers. */
 export function replicationOf(
-  { spec, workers, observations }: Pick<AnalyzedRun<FollowedWrites | null>, "spec" | "workers" | "observations">,
+  { spec, workers, observations }: Pick<AnalyzedRun<TrackedWrites | null>, "spec" | "workers" | "observations">,
   deadlineMs: number,
-): Replication {
+): ReplicationStats {
   const { endpoints } = spec;
   const majoritySize = Math.floor(endpoints.length / 2) + 1;
   const writes = observations.flatMap((followed) => followed?.writes ?? []);
-  const persistence = (accepted: readonly FollowedWrite[]) => ({
+  const persistence = (accepted: readonly TrackedWrite[]) => ({
     persisted: accepted.filter(({ isPersisted }) => isPersisted).length,
     persistedUnknown: accepted.filter(({ isPersisted }) => isPersisted === undefined).length,
   });
-  const members = endpoints.map((endpoint, place) => {
+  const members = endpoints.map((endpoint, memberIndex) => {
     const accepted = writes.filter(({ acceptedBy }) => acceptedBy === endpoint.ordinal);
-    const spread = spreadOf(writes.map(({ times }) => times[place] ?? Number.NaN));
+    const spread = summarizeTimes(writes.map(({ times }) => times[memberIndex] ?? Number.NaN));
     return { endpoint, ...spread, accepted: accepted.length, ...persistence(accepted) };
   });
   return {
     deadlineMs,
     majoritySize,
-    all: spreadToAll(writes),
-    majority: spreadOf(writes.map(({ times }) => lastOf(times, majoritySize))),
+    all: timesToAllMembers(writes),
+    majority: summarizeTimes(writes.map(({ times }) => timeToReach(times, majoritySize))),
     ...persistence(writes),
     members,
     writes,
-    errorMs: errorOf(workers),
+    errorMs: maxErrorMs(workers),
   };
 }
 
 /** Returns the distribution of the time until these writes were visible on every member. */
-export const spreadToAll = (writes: readonly FollowedWrite[]): Spread =>
-  spreadOf(writes.map(({ times }) => lastOf(times, times.length)));
+export const timesToAllMembers = (writes: readonly TrackedWrite[]): ReplicationTimes =>
+  summarizeTimes(writes.map(({ times }) => timeToReach(times, times.length)));
 
 /** Returns the time until `count` members had the write, or NaN if that depends on a member whose state is unknown. */
-function lastOf(row: readonly number[], count: number): number {
+function timeToReach(row: readonly number[], count: number): number {
   const known = row.filter((time) => !Number.isNaN(time)).sort((a, b) => a - b);
   const atWorst = known[count - 1] ?? Number.POSITIVE_INFINITY;
   const unknown = row.length - known.length;
@@ -102,10 +102,10 @@ function lastOf(row: readonly number[], count: number): number {
   return Number.isFinite(atWorst) || atBest === Number.POSITIVE_INFINITY ? atWorst : Number.NaN;
 }
 
-function spreadOf(times: readonly number[]): Spread {
+function summarizeTimes(times: readonly number[]): ReplicationTimes {
   const seen = Float64Array.from(times.filter(Number.isFinite)).sort();
   const unknown = times.filter(Number.isNaN).length;
-  const ranked = (before: number): Spread["percentiles"] =>
+  const ranked = (before: number): ReplicationTimes["percentiles"] =>
     byPercentile((name) => {
       const rank = Math.max(1, Math.ceil(times.length * quantiles[name])) - before;
       return times.length === 0 ? null : rank < 1 ? 0 : (seen[rank - 1] ?? null);
@@ -119,11 +119,11 @@ function spreadOf(times: readonly number[]): Spread {
  * than the shortest round trip to the member, plus queuing delay (the p99 of the feed's lag). A late feed event
  * lengthens the result and a late acknowledgment shortens it, so the bound applies in both directions.
  */
-function errorOf(workers: readonly WorkerData[]): number {
+function maxErrorMs(workers: readonly WorkerData[]): number {
   const bounds = workers.flatMap((worker) =>
     (worker.result.replication?.members ?? []).map(
       ({ ordinal, roundTripMs, lagMs }) =>
-        Math.min(roundTripMs ?? Number.POSITIVE_INFINITY, shortestExchangeMs(worker, ordinal)) +
+        Math.min(roundTripMs ?? Number.POSITIVE_INFINITY, minRoundTripMs(worker, ordinal)) +
         (lagMs?.p99 ?? worker.result.health.eventLoopDelayMs.p99),
     ),
   );
@@ -134,9 +134,9 @@ function errorOf(workers: readonly WorkerData[]): number {
  * Returns the shortest round trip to a member among the operations that needed only one attempt, or infinity if there
  * was none.
  */
-function shortestExchangeMs(worker: WorkerData, ordinal: number): number {
+function minRoundTripMs(worker: WorkerData, ordinal: number): number {
   let shortestUs = Number.POSITIVE_INFINITY;
-  eachOperation([worker], ({ endpoint, attempts, sentUs, completedUs }) => {
+  forEachOperation([worker], ({ endpoint, attempts, sentUs, completedUs }) => {
     if (endpoint === ordinal && attempts === 1) {
       shortestUs = Math.min(shortestUs, completedUs - sentUs);
     }
@@ -144,28 +144,28 @@ function shortestExchangeMs(worker: WorkerData, ordinal: number): number {
   return shortestUs / 1000;
 }
 
-const share = (part: number, whole: number): number | null => (whole === 0 ? null : part / whole);
+const share = (part: number, total: number): number | null => (total === 0 ? null : part / total);
 
 /** Returns the `replication` field of the run summary. */
-export function replicationSummary(found: Replication): NonNullable<Summary["replication"]> {
-  const { all, majority, persisted } = found;
+export function replicationSummary(replication: ReplicationStats): NonNullable<Summary["replication"]> {
+  const { all, majority, persisted } = replication;
   return {
-    deadline_ms: found.deadlineMs,
+    deadline_ms: replication.deadlineMs,
     events: all.events,
     unknown: all.unknown,
     persisted_ratio: share(persisted, all.events),
     replicated_ratio: share(all.inTime, all.events),
     all_ms: { ...all.percentiles },
     majority_ms: { ...majority.percentiles },
-    majority: found.majoritySize,
-    error_ms: found.errorMs,
+    majority: replication.majoritySize,
+    error_ms: replication.errorMs,
   };
 }
 
 /** Returns the `nodes` field of the run summary. */
-export function nodesOf({ members }: Replication, writes: Writes | null): NonNullable<Summary["nodes"]> {
-  return members.map(({ endpoint, accepted, persisted, events, inTime, unknown, percentiles }, place) => {
-    const own = writes?.members[place];
+export function nodeSummaries({ members }: ReplicationStats, writes: NetworkWriteStats | null): NonNullable<Summary["nodes"]> {
+  return members.map(({ endpoint, accepted, persisted, events, inTime, unknown, percentiles }, memberIndex) => {
+    const memberWrites = writes?.members[memberIndex];
     return {
       group: endpoint.group,
       ordinal: endpoint.ordinal,
@@ -175,7 +175,7 @@ export function nodesOf({ members }: Replication, writes: Writes | null): NonNul
       replicated_ratio: share(inTime, events),
       unknown,
       replication_ms: { ...percentiles },
-      ...(own && { writes: own.answers }),
+      ...(memberWrites && { writes: memberWrites.answers }),
     };
   });
 }
@@ -186,29 +186,29 @@ export function nodesOf({ members }: Replication, writes: Writes | null): NonNul
  * @param writes If given, `writes.persisted_ratio` is added, in which an unacknowledged write counts as not persisted.
  * @param atBest Counts writes with an unknown state as seen.
  */
-export function replicationMetrics(found: Replication, writes: Writes | null, atBest = false): Record<string, number> {
-  const { all, majority, members } = found;
-  const kept = ({ persisted, persistedUnknown }: Pick<Replication, "persisted" | "persistedUnknown">): number =>
+export function replicationMetrics(replication: ReplicationStats, writes: NetworkWriteStats | null, atBest = false): Record<string, number> {
+  const { all, majority, members } = replication;
+  const kept = ({ persisted, persistedUnknown }: Pick<ReplicationStats, "persisted" | "persistedUnknown">): number =>
     persisted + (atBest ? persistedUnknown : 0);
   const shares: [name: string, part: number, whole: number | undefined][] = [
-    ["persisted_ratio", kept(found), all.events],
+    ["persisted_ratio", kept(replication), all.events],
     ["replicated_ratio", all.inTime + (atBest ? all.unknown : 0), all.events],
-    ["writes.persisted_ratio", kept(found), writes?.count],
+    ["writes.persisted_ratio", kept(replication), writes?.count],
   ];
-  const spreads: [name: string, spread: Spread][] = [
+  const spreads: [name: string, spread: ReplicationTimes][] = [
     ["replication", all],
     ["replication.majority", majority],
   ];
-  for (const [place, member] of members.entries()) {
+  for (const [memberIndex, member] of members.entries()) {
     const { ordinal } = member.endpoint;
-    shares.push([`writes.${ordinal}.persisted_ratio`, kept(member), writes?.members[place]?.count]);
+    shares.push([`writes.${ordinal}.persisted_ratio`, kept(member), writes?.members[memberIndex]?.count]);
     spreads.push([`replication.${ordinal}`, member]);
   }
   const percentiles = spreads.flatMap(([name, { atBest: best, percentiles: worst }]) =>
     percentileNames.map((one) => [`${name}.${one}`, (atBest ? best : worst)[one] ?? Number.POSITIVE_INFINITY]),
   );
   return Object.fromEntries([
-    ...shares.flatMap(([name, part, whole = 0]) => (whole === 0 ? [] : [[name, part / whole]])),
+    ...shares.flatMap(([name, part, total = 0]) => (total === 0 ? [] : [[name, part / total]])),
     ...(all.events === 0 ? [] : percentiles),
   ]);
 }

@@ -9,14 +9,14 @@ import { ReplicationLog } from "./log.ts";
 import { MemberWatch, type Sighting } from "./member-watch.ts";
 
 /** The delay before an interrupted feed is reopened. */
-const pauseUs = 100_000;
+const reconnectDelayUs = 100_000;
 /**
  * How long, beyond the operation timeout, an event is kept while no write matches it. After that, it is assumed to
  * belong to another worker.
  */
-const unclaimedUs = 10_000_000;
+const unclaimedRetentionUs = 10_000_000;
 /** The interval for checking whether all writes have been replicated. */
-const sweepUs = 20_000;
+const settlePollIntervalUs = 20_000;
 
 export interface ReplicationPlan extends Pick<RunSpec, "endpoints" | "timeoutMs"> {
   readonly worker: number;
@@ -27,12 +27,12 @@ export interface ReplicationPlan extends Pick<RunSpec, "endpoints" | "timeoutMs"
 type Observe = NonNullable<Connector["observe"]>;
 
 /** The observations of an event that arrived before its write was acknowledged, indexed by member. */
-interface Early {
+interface EarlyEvent {
   readonly firstUs: number;
   readonly sightings: (Sighting | undefined)[];
 }
 
-interface Covering {
+interface CatchUpNotice {
   readonly covers: Parameters<FeedDelivery["caughtUp"]>[0];
   readonly at: Sighting;
 }
@@ -53,9 +53,9 @@ export class ReplicationWatch {
   /** The log rows of the events that some member has not reported yet, by event name. */
   readonly #outstanding = new Map<string, number>();
   /** The events that were seen before their acknowledgment, oldest first. */
-  readonly #early = new Map<string, Early>();
+  readonly #early = new Map<string, EarlyEvent>();
   /** The catch-up notifications of each member. Each one marks a set of events as seen. */
-  readonly #coverings: Covering[][];
+  readonly #catchUpNotices: CatchUpNotice[][];
   readonly #ended = new AbortController();
   readonly #following: Promise<unknown>;
   #lastAcceptedUs = Number.NEGATIVE_INFINITY;
@@ -72,7 +72,7 @@ export class ReplicationWatch {
     this.#plan = plan;
     this.#observe = observe;
     this.#clock = clock;
-    this.#coverings = plan.endpoints.map(() => []);
+    this.#catchUpNotices = plan.endpoints.map(() => []);
     this.#log = new ReplicationLog(
       plan.worker,
       plan.endpoints.map(({ ordinal }) => ordinal),
@@ -99,12 +99,12 @@ export class ReplicationWatch {
     const early = this.#early.get(event);
     this.#early.delete(event);
     this.#lastAcceptedUs = Math.max(this.#lastAcceptedUs, completedUs);
-    let left = this.#watches.length;
+    let pendingMembers = this.#watches.length;
     this.#watches.forEach((_, member) => {
-      const at = early?.sightings[member] ?? this.#coverings[member]?.find((covering) => covering.covers(event))?.at;
-      left = at === undefined ? left : (this.#log.see(row, member, at) ?? left);
+      const at = early?.sightings[member] ?? this.#catchUpNotices[member]?.find((covering) => covering.covers(event))?.at;
+      pendingMembers = at === undefined ? pendingMembers : (this.#log.markSeen(row, member, at) ?? pendingMembers);
     });
-    if (left > 0) {
+    if (pendingMembers > 0) {
       this.#outstanding.set(event, row);
     }
   }
@@ -113,7 +113,7 @@ export class ReplicationWatch {
   async settled(stop: AbortSignal): Promise<void> {
     const untilUs = this.#lastAcceptedUs + this.#plan.deadlineMs * 1000;
     while (this.#outstanding.size > 0 && this.#clock.nowUs() < untilUs && !stop.aborted) {
-      await sleepUntil(this.#clock, this.#clock.nowUs() + sweepUs, stop);
+      await sleepUntil(this.#clock, this.#clock.nowUs() + settlePollIntervalUs, stop);
     }
   }
 
@@ -141,38 +141,38 @@ export class ReplicationWatch {
 
   async #follow(watch: MemberWatch): Promise<void> {
     const { signal } = this.#ended;
-    let told = "";
+    let lastLogged = "";
     while (!signal.aborted) {
-      watch.asked();
+      watch.connecting();
       const why = await this.#observe(watch, signal).then(() => "its feed was closed", messageOf);
       if (signal.aborted) {
         return; // The feed was closed on purpose, so this is not a gap.
       }
       watch.ended(why);
-      if (why !== told) {
+      if (why !== lastLogged) {
         log("warn", "a feed was interrupted", { member: watch.endpoint.ordinal, why });
-        told = why;
+        lastLogged = why;
       }
-      await sleepUntil(this.#clock, this.#clock.nowUs() + pauseUs, signal);
+      await sleepUntil(this.#clock, this.#clock.nowUs() + reconnectDelayUs, signal);
     }
   }
 
   #seen(member: number, event: string, at: Sighting): void {
     const row = this.#outstanding.get(event);
     if (row !== undefined) {
-      this.#note(event, row, member, at);
+      this.#recordSighting(event, row, member, at);
       return;
     }
-    const early = this.#early.get(event) ?? this.#meet(event, at.seenUs);
+    const early = this.#early.get(event) ?? this.#addEarlyEvent(event, at.seenUs);
     this.#duplicates += early.sightings[member] === undefined ? 0 : 1;
     early.sightings[member] ??= at;
   }
 
-  #caughtUp(member: number, covers: Covering["covers"], at: Sighting): void {
-    this.#coverings[member]?.push({ covers, at });
+  #caughtUp(member: number, covers: CatchUpNotice["covers"], at: Sighting): void {
+    this.#catchUpNotices[member]?.push({ covers, at });
     for (const [event, row] of this.#outstanding) {
       if (covers(event) && !this.#log.wasSeen(row, member)) {
-        this.#note(event, row, member, at);
+        this.#recordSighting(event, row, member, at);
       }
     }
     for (const [event, { sightings }] of this.#early) {
@@ -182,19 +182,19 @@ export class ReplicationWatch {
     }
   }
 
-  #note(event: string, row: number, member: number, at: Sighting): void {
-    const left = this.#log.see(row, member, at);
-    this.#duplicates += left === undefined ? 1 : 0;
-    if (left === 0) {
+  #recordSighting(event: string, row: number, member: number, at: Sighting): void {
+    const pendingMembers = this.#log.markSeen(row, member, at);
+    this.#duplicates += pendingMembers === undefined ? 1 : 0;
+    if (pendingMembers === 0) {
       this.#outstanding.delete(event);
     }
   }
 
   /** Stores an event whose write may still be acknowledged, and evicts the events that no write matched in time. */
-  #meet(event: string, nowUs: number): Early {
-    const early: Early = { firstUs: nowUs, sightings: [] };
+  #addEarlyEvent(event: string, nowUs: number): EarlyEvent {
+    const early: EarlyEvent = { firstUs: nowUs, sightings: [] };
     this.#early.set(event, early);
-    const beforeUs = nowUs - this.#plan.timeoutMs * 1000 - unclaimedUs;
+    const beforeUs = nowUs - this.#plan.timeoutMs * 1000 - unclaimedRetentionUs;
     for (const [old, { firstUs }] of this.#early) {
       if (firstUs >= beforeUs) {
         break;

@@ -1,6 +1,6 @@
 import { byPercentile } from "../../analysis/metrics/histogram.ts";
-import { joined, Numbers, nearestRank } from "../../analysis/metrics/numbers.ts";
-import { eachOperation } from "../../analysis/results/events.ts";
+import { concatFloats, FloatList, nearestRank } from "../../analysis/metrics/numbers.ts";
+import { forEachOperation } from "../../analysis/results/events.ts";
 import type { WorkerData } from "../../analysis/results/read.ts";
 import type { PercentileName } from "../../schema/objectives/metric-names.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
@@ -10,7 +10,7 @@ import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 type Percentiles = Record<PercentileName, number>;
 
 /** Statistics of the completed writes of the measure phase. */
-export interface WriteFigures {
+export interface WriteStats {
   /** The number of completed writes, whether successful or not. `failed` counts the unsuccessful ones. */
   readonly count: number;
   readonly failed: number;
@@ -24,8 +24,8 @@ export interface WriteFigures {
 }
 
 /** Write statistics for the network and for each member. */
-export interface Writes extends WriteFigures {
-  readonly members: readonly (WriteFigures & { readonly endpoint: Endpoint })[];
+export interface NetworkWriteStats extends WriteStats {
+  readonly members: readonly (WriteStats & { readonly endpoint: Endpoint })[];
   /** The lowest write rate of any member divided by the highest, or null if no member accepted a write. */
   readonly balance: number | null;
 }
@@ -37,51 +37,51 @@ export interface Writes extends WriteFigures {
  * @param operations The names of the write operations.
  * @param fromMs The start of the measure phase, in Unix milliseconds.
  */
-export function writesOf(
+export function computeWriteStats(
   spec: RunSpec,
   workers: readonly WorkerData[],
   operations: readonly string[],
   fromMs: number,
-): Writes | null {
+): NetworkWriteStats | null {
   const writing = Object.keys(spec.operations).filter((name) => operations.includes(name));
   if (writing.length === 0) {
     return null;
   }
-  const byMember = new Map<number, Answered>();
-  eachOperation(
+  const byMember = new Map<number, MemberWrites>();
+  forEachOperation(
     workers,
     ({ measured, endpoint, ok, latencyMs, completedMs }) => {
-      const own = byMember.get(endpoint) ?? { good: new Numbers(), bad: new Numbers(), served: 0 };
-      byMember.set(endpoint, own);
-      if (measured) (ok ? own.good : own.bad).push(latencyMs);
-      if (ok && completedMs >= fromMs && completedMs - fromMs < spec.phases.measureMs) own.served += 1;
+      const memberWrites = byMember.get(endpoint) ?? { good: new FloatList(), bad: new FloatList(), served: 0 };
+      byMember.set(endpoint, memberWrites);
+      if (measured) (ok ? memberWrites.good : memberWrites.bad).push(latencyMs);
+      if (ok && completedMs >= fromMs && completedMs - fromMs < spec.phases.measureMs) memberWrites.served += 1;
     },
     writing,
   );
   const seconds = spec.phases.measureMs / 1000;
   const members = spec.endpoints.map((endpoint) => ({
     endpoint,
-    ...figuresOf([byMember.get(endpoint.ordinal) ?? []].flat(), seconds),
+    ...summarizeWrites([byMember.get(endpoint.ordinal) ?? []].flat(), seconds),
   }));
   const rates = members.map(({ answers }) => answers.rate);
-  const most = Math.max(...rates);
-  const balance = most === 0 ? null : Math.min(...rates) / most;
-  return { ...figuresOf([...byMember.values()], seconds), members, balance };
+  const maxRate = Math.max(...rates);
+  const balance = maxRate === 0 ? null : Math.min(...rates) / maxRate;
+  return { ...summarizeWrites([...byMember.values()], seconds), members, balance };
 }
 
 /** The writes that one member responded to. */
-interface Answered {
+interface MemberWrites {
   /** The latencies of the successful and the failed writes that were scheduled in the measure phase. */
-  readonly good: Numbers;
-  readonly bad: Numbers;
+  readonly good: FloatList;
+  readonly bad: FloatList;
   /** The number of writes that succeeded during the measure phase, regardless of when they were scheduled. */
   served: number;
 }
 
-function figuresOf(members: readonly Answered[], seconds: number): WriteFigures {
+function summarizeWrites(members: readonly MemberWrites[], seconds: number): WriteStats {
   const good = members.map((member) => member.good.all);
-  const bad = joined(members.map((member) => member.bad.all));
-  const all = joined([...good, bad]);
+  const bad = concatFloats(members.map((member) => member.bad.all));
+  const all = concatFloats([...good, bad]);
   const count = all.length;
   const failed = bad.length;
   return {
@@ -93,7 +93,7 @@ function figuresOf(members: readonly Answered[], seconds: number): WriteFigures 
       success_ratio: count === 0 ? null : (count - failed) / count,
       latency_ms: percentilesOf(all),
     },
-    latencyMs: percentilesOf(joined([...good, bad.map(() => Number.POSITIVE_INFINITY)])),
+    latencyMs: percentilesOf(concatFloats([...good, bad.map(() => Number.POSITIVE_INFINITY)])),
   };
 }
 
@@ -103,23 +103,23 @@ const percentilesOf = (values: Float64Array): Percentiles | null =>
 
 /**
  * Returns the `writes.*` metrics of the network and the `writes.<ordinal>.*` metrics of each member. Latencies can be
- * infinite, as described in {@link WriteFigures}.
+ * infinite, as described in {@link WriteStats}.
  */
-export function writeMetrics(found: Writes | null): Record<string, number> {
-  if (found === null) {
+export function writeMetrics(stats: NetworkWriteStats | null): Record<string, number> {
+  if (stats === null) {
     return {};
   }
   const metrics: Record<string, number> = {};
-  const add = (prefix: string, { answers, latencyMs }: WriteFigures): void => {
+  const add = (prefix: string, { answers, latencyMs }: WriteStats): void => {
     metrics[`${prefix}.rate`] = answers.rate;
     if (answers.success_ratio !== null) metrics[`${prefix}.success_ratio`] = answers.success_ratio;
     for (const [name, ms] of Object.entries(latencyMs ?? {})) metrics[`${prefix}.latency.${name}`] = ms;
   };
-  add("writes", found);
-  if (found.balance !== null) {
-    metrics["writes.balance"] = found.balance;
+  add("writes", stats);
+  if (stats.balance !== null) {
+    metrics["writes.balance"] = stats.balance;
   }
-  for (const member of found.members) {
+  for (const member of stats.members) {
     add(`writes.${member.endpoint.ordinal}`, member);
   }
   return metrics;

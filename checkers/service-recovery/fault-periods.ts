@@ -1,6 +1,6 @@
-import type { Protocol } from "../../analysis/measured-run.ts";
+import type { RunExecution } from "../../analysis/measured-run.ts";
 import { faultTraits, memberFaultKinds } from "../../schema/faults/faults.ts";
-import { isOnLinks } from "../../schema/links/link-set.ts";
+import { hasAffectedLinks } from "../../schema/links/link-set.ts";
 import { endOfFault, type FaultEvidence, startOfFault } from "../../schema/run/spec.ts";
 
 /** The period during which a fault or an action affected the network, in Unix milliseconds. */
@@ -14,12 +14,12 @@ export interface FaultPeriod {
 const never = Number.POSITIVE_INFINITY;
 
 /** Returns the periods of the faults and actions that started. */
-export function faultPeriods({ faults, members }: Protocol["conductor"]): FaultPeriod[] {
+export function faultPeriods({ faults, members }: RunExecution["conductor"]): FaultPeriod[] {
   const createdAtMs = new Map(members?.pods.map(({ uid, seenAtMs }) => [uid, seenAtMs]));
   return faults.flatMap((fault) => {
     const fromMs = startOfFault(fault);
     if (fromMs === null) return [];
-    const isAction = !isOnLinks(fault) && memberFaultKinds.every((kind) => kind !== fault.kind);
+    const isAction = !hasAffectedLinks(fault) && memberFaultKinds.every((kind) => kind !== fault.kind);
     return { isAction, fromMs, toMs: endOfFault(fault) ?? (isAction ? never : releasedAtMs(fault, createdAtMs)) };
   });
 }

@@ -1,5 +1,5 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
-import { eachOperation } from "../../analysis/results/events.ts";
+import { forEachOperation } from "../../analysis/results/events.ts";
 
 /** The results of one operation before the first fault and after the last fault. Times are in Unix milliseconds. */
 export interface Outage {
@@ -22,20 +22,20 @@ export interface Outage {
  * The times at which the first fault was injected, the last fault ended, and the load ended. A late-start fault counts
  * as injected when its members start.
  */
-export interface Times {
+export interface FaultTimes {
   readonly firstFaultMs: number;
   readonly faultsEndMs: number;
   readonly loadEndMs: number;
 }
 
 /** Measures the outage of an operation after the last fault. */
-export function outageOf(operation: string, { workers, startAtMs }: MeasuredRun, times: Times): Outage {
+export function outageOf(operation: string, { workers, startAtMs }: MeasuredRun, times: FaultTimes): Outage {
   const { firstFaultMs, faultsEndMs, loadEndMs } = times;
   const before = { all: 0, succeeded: 0 };
   let lastServedMs = startAtMs;
   let servedAgainMs = Number.POSITIVE_INFINITY;
   let succeeded = 0;
-  eachOperation(
+  forEachOperation(
     workers,
     ({ ok, completedMs }) => {
       if (completedMs < firstFaultMs) {
@@ -55,7 +55,7 @@ export function outageOf(operation: string, { workers, startAtMs }: MeasuredRun,
 
   let unanswered = 0;
   let unansweredUntilMs = faultsEndMs;
-  eachOperation(
+  forEachOperation(
     workers,
     ({ intendedMs, completedMs }) => {
       if (intendedMs < faultsEndMs || intendedMs >= servedAgainMs) return;

@@ -20,13 +20,13 @@ export interface ProxiedRequest {
   readonly body?: string | undefined;
 }
 
-export interface ProxiedAnswer {
+export interface ProxiedResponse {
   readonly status: number;
   readonly body: Buffer;
 }
 
 /** Returns the conductor's Service port in an experiment's namespace. */
-export const conductorIn = (namespace: string): ProxiedPort => ({
+export const conductorServicePort = (namespace: string): ProxiedPort => ({
   namespace,
   kind: "services",
   name: conductorName,
@@ -36,8 +36,8 @@ export const conductorIn = (namespace: string): ProxiedPort => ({
 /** Thrown if a Service is currently unreachable. */
 export class ServiceUnreachable extends RunFailure {}
 
-/** Options for {@link askAgain}. */
-export interface AskAgainOptions {
+/** Options for {@link retryClusterRequest}. */
+export interface ClusterRetryOptions {
   readonly signal: AbortSignal;
   /** Called once, when the first attempt fails. */
   readonly warn: (text: string) => void;
@@ -52,17 +52,17 @@ export interface AskAgainOptions {
  *
  * @throws the last transient error if the cluster stays unreachable, or any other error immediately
  */
-export async function askAgain<Answer>(
-  ask: () => Promise<Answer>,
-  { signal, warn, forMs = 300_000, pauseMs = 1_000 }: AskAgainOptions,
-): Promise<Answer> {
+export async function retryClusterRequest<Result>(
+  send: () => Promise<Result>,
+  { signal, warn, forMs = 300_000, pauseMs = 1_000 }: ClusterRetryOptions,
+): Promise<Result> {
   const endMs = performance.now() + forMs;
   for (let attempt = 1; ; attempt += 1) {
     signal.throwIfAborted();
     try {
-      return await ask();
+      return await send();
     } catch (error) {
-      if (!isPassing(error) || performance.now() >= endMs) throw error;
+      if (!isTransientClusterError(error) || performance.now() >= endMs) throw error;
       const [reason] = (error as Error).message.split("\n", 1);
       if (attempt === 1) warn(`${reason}; retrying for up to ${Math.ceil(forMs / 60_000)} min`);
     }
@@ -73,11 +73,11 @@ export async function askAgain<Answer>(
 const connectionErrors = /^(ECONN\w+|ETIMEDOUT|EPIPE|EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN|UND_ERR_\w+)$/;
 
 /** Returns true for errors that are worth retrying: connection failures, server errors and rate limiting. */
-export function isPassing(error: unknown): boolean {
+export function isTransientClusterError(error: unknown): boolean {
   if (error instanceof ServiceUnreachable) return true;
   if (error instanceof ApiException) return error.code >= 500 || error.code === 429;
   if (!(error instanceof Error)) return false;
-  return ("code" in error && connectionErrors.test(String(error.code))) || isPassing(error.cause);
+  return ("code" in error && connectionErrors.test(String(error.code))) || isTransientClusterError(error.cause);
 }
 
 /**
@@ -86,11 +86,11 @@ export function isPassing(error: unknown): boolean {
  * @returns the status and body, even for an error status
  * @throws ServiceUnreachable if the API server cannot be reached
  */
-export async function askProxied(
+export async function sendProxiedRequest(
   config: KubeConfig,
   { namespace, kind, name, port }: ProxiedPort,
   { method = "GET", path, headers = {}, body }: ProxiedRequest,
-): Promise<ProxiedAnswer> {
+): Promise<ProxiedResponse> {
   const server = config.getCurrentCluster()?.server;
   if (server === undefined) {
     throw new RunFailure(`context "${config.getCurrentContext()}" has no cluster`);

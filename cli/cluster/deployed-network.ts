@@ -1,5 +1,5 @@
 import { relative, resolve } from "node:path";
-import { refusal } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
 import { isNetworkField } from "../../schema/keramik/changes.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { stackName } from "../pulumi/find-stack.ts";
@@ -28,7 +28,7 @@ export async function deployedNetwork(
   if (file === undefined || outputs?.namespace === undefined) {
     const rule = `the network "${network}" is not deployed: there is no stack ${name}.`;
     const fix = "Pass the Network file too: orrery run small.yaml basic.yaml.";
-    throw refusal("metadata.namespace", rule, fix);
+    throw fileInputError("metadata.namespace", rule, fix);
   }
   session.console.info(`the Simulation runs on the deployed network ${network}`);
   return {

@@ -32,14 +32,14 @@ export async function forwardPort(
   port: number,
   onBroken: (reason: string) => void,
 ): Promise<Forwarding> {
-  const through = new PortForward(config);
+  const forwarder = new PortForward(config);
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket);
     socket.once("close", () => sockets.delete(socket));
     socket.on("error", (error) => onBroken(error.message));
     const errors = new PassThrough().on("data", (reason: Buffer) => onBroken(reason.toString().trim()));
-    through.portForward(namespace, pod, [target], socket, errors, socket).then(
+    forwarder.portForward(namespace, pod, [target], socket, errors, socket).then(
       (opened) => {
         const connection = typeof opened === "function" ? opened() : opened;
         // The Kubernetes client does not propagate a close from the pod or a destroyed local socket, so the other side

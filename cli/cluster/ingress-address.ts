@@ -12,12 +12,12 @@ export async function ingressAddress(config: KubeConfig, namespace: string, name
     fieldSelector: `metadata.name=${name}`,
   });
   const [ingress] = items;
-  const [given] = ingress?.status?.loadBalancer?.ingress ?? [];
-  const host = ingress?.spec?.rules?.[0]?.host ?? given?.ip ?? given?.hostname;
-  if (given === undefined || host === undefined) return undefined;
+  const [assigned] = ingress?.status?.loadBalancer?.ingress ?? [];
+  const host = ingress?.spec?.rules?.[0]?.host ?? assigned?.ip ?? assigned?.hostname;
+  if (assigned === undefined || host === undefined) return undefined;
   const url = `${ingress?.spec?.tls === undefined ? "http" : "https"}://${host}/`;
   // The request fails if the name does not resolve, there is no route, or the certificate is not trusted.
-  const leadsNowhere = () => false;
-  const isServed = await fetch(url, { signal: AbortSignal.timeout(5_000) }).then(({ ok }) => ok, leadsNowhere);
+  const onUnreachable = () => false;
+  const isServed = await fetch(url, { signal: AbortSignal.timeout(5_000) }).then(({ ok }) => ok, onUnreachable);
   return isServed ? url : undefined;
 }

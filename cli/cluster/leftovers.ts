@@ -3,13 +3,13 @@ import { ApiException, type KubeConfig, RbacAuthorizationV1Api, type V1Namespace
 import {
   expiryAnnotation,
   instanceLabel,
-  isOurs,
+  hasOrreryLabels,
   nameLabel,
-  selectorOfAll,
+  experimentLabelSelector,
 } from "../../components/kubernetes/labels.ts";
 import { agentName, agentNamespaceOf, namespaceOf } from "../../components/names.ts";
 import { messageOf, RunFailure } from "../../schema/errors.ts";
-import { answered, coreApi } from "../../targets/kube-client.ts";
+import { withClusterErrors, coreApi } from "../../targets/kube-client.ts";
 import type { StackRecord } from "../pulumi/known-namespaces.ts";
 
 const deletionTimeoutMs = 600_000;
@@ -35,7 +35,7 @@ export interface NetworkFacts {
   readonly records: readonly (StackRecord | undefined)[];
   readonly volumes: number;
   /** The creation time of the newest run pod, and whether any run pod is still pending or running. */
-  readonly runs: { readonly newest: Date | undefined; readonly underWay: boolean };
+  readonly runs: { readonly newest: Date | undefined; readonly inProgress: boolean };
 }
 
 /**
@@ -44,12 +44,12 @@ export interface NetworkFacts {
  *
  * @returns undefined for a network that is in use
  */
-export function judgeNetwork(
+export function classifyNetwork(
   { expires, records, volumes, runs }: NetworkFacts,
   deletesVolumes: boolean,
   now: Date,
 ): Pick<Leftover, "why" | "stays"> | undefined {
-  const stays = runs.underWay
+  const stays = runs.inProgress
     ? "a run is in progress"
     : volumes > 0 && !deletesVolumes
       ? "it has volumes; pass --volumes to delete them too"
@@ -83,19 +83,19 @@ export async function findLeftovers(
   recordsOf: (uids: readonly string[]) => Promise<ReadonlyMap<string, StackRecord>>,
 ): Promise<Leftover[]> {
   const core = coreApi(config);
-  const { items } = await answered(config, () => core.listNamespace());
-  const ours = items.filter((item) => item.metadata?.deletionTimestamp === undefined && isOfNetwork(item));
+  const { items } = await withClusterErrors(config, () => core.listNamespace());
+  const ours = items.filter((item) => item.metadata?.deletionTimestamp === undefined && isNetworkNamespace(item));
   const records = await recordsOf(ours.flatMap(({ metadata }) => metadata?.uid ?? []));
   const networks = Map.groupBy(ours, ({ metadata }) => metadata?.labels?.[instanceLabel] ?? "");
   const found: Leftover[] = [];
   for (const [experiment, namespaces] of networks) {
-    const inside = await answered(config, () => contents(config, namespaces));
+    const inside = await withClusterErrors(config, () => inspectNamespaces(config, namespaces));
     const facts = {
       expires: latestExpiry(namespaces),
       records: namespaces.map(({ metadata }) => records.get(metadata?.uid ?? "")),
       ...inside,
     };
-    const judged = judgeNetwork(facts, deletesVolumes, new Date());
+    const judged = classifyNetwork(facts, deletesVolumes, new Date());
     if (judged !== undefined) found.push({ experiment, namespaces, volumes: inside.volumes, ...judged });
   }
   return found;
@@ -105,9 +105,9 @@ export async function findLeftovers(
  * Returns true for the namespace of an experiment or of its fault agents. The name is checked too, because user
  * programs may put the same labels on other namespaces.
  */
-function isOfNetwork({ metadata: { name, labels = {} } = {} }: V1Namespace): boolean {
+function isNetworkNamespace({ metadata: { name, labels = {} } = {} }: V1Namespace): boolean {
   const own = namespaceOf(labels[instanceLabel] ?? "");
-  return isOurs(labels) ? name === own : labels[nameLabel] === agentName && name === agentNamespaceOf(own);
+  return hasOrreryLabels(labels) ? name === own : labels[nameLabel] === agentName && name === agentNamespaceOf(own);
 }
 
 /**
@@ -119,7 +119,7 @@ function latestExpiry(namespaces: readonly V1Namespace[]): string | undefined {
 }
 
 /** Counts the volumes and inspects the run pods in a network's namespaces. */
-async function contents(
+async function inspectNamespaces(
   config: KubeConfig,
   namespaces: readonly V1Namespace[],
 ): Promise<Pick<NetworkFacts, "volumes" | "runs">> {
@@ -134,7 +134,7 @@ async function contents(
     volumes: claims.reduce((sum, { items }) => sum + items.length, 0),
     runs: {
       newest: times.length === 0 ? undefined : new Date(Math.max(...times)),
-      underWay: pods.some(({ status }) => status?.phase === "Pending" || status?.phase === "Running"),
+      inProgress: pods.some(({ status }) => status?.phase === "Pending" || status?.phase === "Running"),
     },
   };
 }
@@ -155,7 +155,7 @@ export async function deleteLeftover(
       const preconditions = { ...(uid && { uid }), ...(resourceVersion && { resourceVersion }) };
       await core.deleteNamespace({ name, body: { preconditions } });
     }
-    await untilGone(config, namespaces, signal);
+    await waitForDeletion(config, namespaces, signal);
     if (namespaces.some(({ metadata }) => metadata?.name === namespaceOf(experiment))) {
       await deleteClusterWide(config, experiment);
     }
@@ -167,7 +167,7 @@ export async function deleteLeftover(
   }
 }
 
-async function untilGone(config: KubeConfig, namespaces: Leftover["namespaces"], signal: AbortSignal): Promise<void> {
+async function waitForDeletion(config: KubeConfig, namespaces: Leftover["namespaces"], signal: AbortSignal): Promise<void> {
   const uids = new Set(namespaces.map(({ metadata }) => metadata?.uid));
   for (const deadline = Date.now() + deletionTimeoutMs; Date.now() < deadline; ) {
     const { items } = await coreApi(config).listNamespace();
@@ -183,9 +183,9 @@ async function untilGone(config: KubeConfig, namespaces: Leftover["namespaces"],
 
 /** Deletes an experiment's cluster-scoped objects: RBAC roles, their bindings and persistent volumes. */
 async function deleteClusterWide(config: KubeConfig, experiment: string): Promise<void> {
-  const labelSelector = selectorOfAll(experiment);
-  const rights = config.makeApiClient(RbacAuthorizationV1Api);
-  await rights.deleteCollectionClusterRoleBinding({ labelSelector });
-  await rights.deleteCollectionClusterRole({ labelSelector });
+  const labelSelector = experimentLabelSelector(experiment);
+  const rbac = config.makeApiClient(RbacAuthorizationV1Api);
+  await rbac.deleteCollectionClusterRoleBinding({ labelSelector });
+  await rbac.deleteCollectionClusterRole({ labelSelector });
   await coreApi(config).deleteCollectionPersistentVolume({ labelSelector });
 }

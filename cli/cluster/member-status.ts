@@ -1,8 +1,8 @@
 import type { V1Node, V1Pod } from "@kubernetes/client-node";
-import { mostListed, plural } from "../../analysis/report/format.ts";
+import { maxListedMembers, plural } from "../../analysis/report/format.ts";
 import { zoneLabel } from "../../schema/placement/zones.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
-import { notReady } from "./node-health.ts";
+import { notReadyProblem } from "./node-health.ts";
 import { isReady } from "./pods.ts";
 
 /**
@@ -25,7 +25,7 @@ export function memberStatuses(
     const peers = connected.get(name);
     const node = nodesByName.get(found?.spec?.nodeName);
     const scheduled = status?.conditions?.find(({ type }) => type === "PodScheduled");
-    const failure = node && notReady(node);
+    const failure = node && notReadyProblem(node);
     return {
       ordinal,
       pod: name,
@@ -51,19 +51,19 @@ export function memberStatuses(
  * Formats the number of ready members, followed by one line per member. A large network gets one line per node instead,
  * plus one for each member that is not ready or has restarted.
  */
-export function statusText(members: ReturnType<typeof memberStatuses>): string {
+export function formatMemberStatuses(members: ReturnType<typeof memberStatuses>): string {
   const ready = members.filter((member) => member.ready).length;
   const width = Math.max(...members.map(({ pod }) => pod.length), 3);
   const placeOf = ({ node, zone }: (typeof members)[number]) =>
     [node && `node ${node}`, zone && `zone ${zone}`].filter(Boolean).join(", ");
   const placeWidth = Math.max(...members.map((member) => placeOf(member).length));
-  const isLarge = members.length > mostListed;
+  const isLarge = members.length > maxListedMembers;
   const places = [...Map.groupBy(isLarge ? members : [], placeOf)].map(
     ([place, own]) =>
       `${(place || "no node").padEnd(placeWidth)}  ${own.filter((one) => one.ready).length} of ${plural(own.length, "member")} ready${own[0]?.problem ? `; ${own[0].problem}` : ""}`,
   );
   const listed = members.filter((member) => !isLarge || !member.ready || member.restarts > 0);
-  const lines = listed.slice(0, mostListed).map((member) => {
+  const lines = listed.slice(0, maxListedMembers).map((member) => {
     const { pod, ready: isReady, phase, restarts, connections, attributes, problem } = member;
     const state = isReady ? "ready" : `not ready (${phase})`;
     const parts = [
@@ -75,6 +75,6 @@ export function statusText(members: ReturnType<typeof memberStatuses>): string {
     ];
     return `${pod.padEnd(width)}  ${parts.join("  ")}`.trimEnd();
   });
-  const more = listed.length > mostListed ? [`and ${listed.length - mostListed} more; --json lists all members`] : [];
+  const more = listed.length > maxListedMembers ? [`and ${listed.length - maxListedMembers} more; --json lists all members`] : [];
   return [`${ready} of ${members.length} members are ready`, ...places.sort(), ...lines, ...more].join("\n");
 }

@@ -7,13 +7,13 @@ export type NodeProblem = Omit<NodeIncident, "pods">;
 const overdueMs = 13_000;
 const silentMs = 25_000;
 /** A kubelet with a longer lease renews it less often, so these limits grow with the lease. */
-const usualLeaseSeconds = 40;
+const defaultLeaseSeconds = 40;
 
-const readyOf = ({ status }: V1Node) => status?.conditions?.find(({ type }) => type === "Ready");
+const readyConditionOf = ({ status }: V1Node) => status?.conditions?.find(({ type }) => type === "Ready");
 
 /** Returns the problem that Kubernetes reports for a node, or undefined if the node is ready. */
-export function notReady(node: V1Node): NodeProblem | undefined {
-  const { status, reason, message = "", lastTransitionTime } = readyOf(node) ?? {};
+export function notReadyProblem(node: V1Node): NodeProblem | undefined {
+  const { status, reason, message = "", lastTransitionTime } = readyConditionOf(node) ?? {};
   if (status === "True") return undefined;
   const why = [reason, message.replace(/\.$/, "")].filter(Boolean).join(": ") || "no reason given";
   return {
@@ -27,11 +27,11 @@ export function notReady(node: V1Node): NodeProblem | undefined {
  * Infers from a node's current status whether it failed between two times. This is used for runs that no command was
  * watching.
  */
-export function failureBetween(node: V1Node, fromMs: number, toMs: number): NodeProblem | undefined {
-  const changedAtMs = Number(readyOf(node)?.lastTransitionTime ?? 0);
+export function nodeFailureBetween(node: V1Node, fromMs: number, toMs: number): NodeProblem | undefined {
+  const changedAtMs = Number(readyConditionOf(node)?.lastTransitionTime ?? 0);
   if (changedAtMs > toMs) return undefined;
   const recovered = { node: node.metadata?.name ?? "", what: "was NotReady and recovered", fromAtMs: changedAtMs };
-  return notReady(node) ?? (changedAtMs > fromMs ? recovered : undefined);
+  return notReadyProblem(node) ?? (changedAtMs > fromMs ? recovered : undefined);
 }
 
 /**
@@ -63,7 +63,7 @@ export class NodeHealth {
     for (const { metadata: { name = "" } = {}, spec } of leases) {
       // The client types `renewTime` as a Date but returns a string.
       const atMs = new Date(spec?.renewTime ?? 0).getTime();
-      const slowness = Math.max(1, (spec?.leaseDurationSeconds ?? 0) / usualLeaseSeconds);
+      const slowness = Math.max(1, (spec?.leaseDurationSeconds ?? 0) / defaultLeaseSeconds);
       if (this.#renewals.get(name)?.atMs !== atMs) this.#renewals.set(name, { atMs, seenAtMs: nowMs, slowness });
     }
     const quietMs = (node: string) => {
@@ -76,7 +76,7 @@ export class NodeHealth {
       const node = names[index] ?? "";
       const what = `stopped responding (its kubelet did not renew the node's lease for ${silentMs / 1000} s or more)`;
       const silent = { node, what, fromAtMs: this.#renewals.get(node)?.atMs ?? 0 };
-      return notReady(object) ?? (quietMs(node) >= silentMs ? silent : []);
+      return notReadyProblem(object) ?? (quietMs(node) >= silentMs ? silent : []);
     });
   }
 }

@@ -17,17 +17,17 @@ export async function runInPod(
   onOutput = () => {},
 ): Promise<string> {
   const written = { output: "", errors: "" };
-  const into = (key: keyof typeof written, tell = () => {}) =>
+  const collectInto = (key: keyof typeof written, onWrite = () => {}) =>
     new Writable({
       write(chunk, _, done) {
         written[key] += chunk;
-        tell();
+        onWrite();
         done();
       },
     });
   const ended = Promise.withResolvers<V1Status>();
   const socket = await new Exec(config)
-    .exec(namespace, pod, container, [...command], into("output", onOutput), into("errors"), null, false, ended.resolve)
+    .exec(namespace, pod, container, [...command], collectInto("output", onOutput), collectInto("errors"), null, false, ended.resolve)
     .catch(({ message }: { readonly message: string }) => {
       throw new RunFailure(`${pod} cannot run commands: ${message}; retry when \`status\` lists it`);
     });

@@ -1,10 +1,10 @@
 import { rm } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { Command } from "commander";
-import { baselineNames, makeBaseline, readBaseline, writeBaseline } from "../../analysis/compare/baseline.ts";
+import { baselineNames, createBaseline, readBaseline, writeBaseline } from "../../analysis/compare/baseline.ts";
 import { failingChecks, requireComparable } from "../../analysis/compare/compare.ts";
 import { readRuns } from "../../analysis/compare/comparison-input.ts";
-import { exitCodes, refusal } from "../../schema/errors.ts";
+import { exitCodes, fileInputError } from "../../schema/errors.ts";
 import type { Baseline } from "../../schema/results/comparison.ts";
 import { openSession, type ResultsOptions, type Session } from "../terminal/session.ts";
 
@@ -12,7 +12,7 @@ interface BaselineOptions extends ResultsOptions {
   readonly baselines: string;
 }
 
-const verb = (name: string): Command =>
+const subcommand = (name: string): Command =>
   new Command(name)
     .option("--baselines <folder>", "baselines folder", "baselines")
     .option("--json", "print the result as JSON");
@@ -20,37 +20,37 @@ const verb = (name: string): Command =>
 /** `orrery baseline set|ls|rm`: manages baselines, the named sets of runs that other runs are compared with. */
 export const command = new Command()
   .addCommand(
-    verb("set")
+    subcommand("set")
       .description("save runs as a baseline, replacing any with the same name (exit code 2 if a run is invalid)")
       .argument("<name>", "name of the baseline")
       .argument("<runs...>", "experiment/run-id, run id or folder")
       .option("-o, --results <folder>", "results folder", "results")
       .action((name: string, runs: string[], options: BaselineOptions) =>
-        set(name, runs, options, openSession(options)),
+        setBaseline(name, runs, options, openSession(options)),
       ),
   )
   .addCommand(
-    verb("ls")
+    subcommand("ls")
       .description("list the baselines")
-      .action((options: BaselineOptions) => list(resolve(options.baselines), openSession(options))),
+      .action((options: BaselineOptions) => listBaselines(resolve(options.baselines), openSession(options))),
   )
   .addCommand(
-    verb("rm")
+    subcommand("rm")
       .description("remove a baseline and keep its runs")
       .argument("<name>", "name of the baseline")
       .action((name: string, options: BaselineOptions) =>
-        remove(name, resolve(options.baselines), openSession(options)),
+        removeBaseline(name, resolve(options.baselines), openSession(options)),
       ),
   );
 
-async function set(
+async function setBaseline(
   name: string,
   runs: readonly string[],
   options: BaselineOptions,
   { console }: Session,
 ): Promise<void> {
-  const places = { results: resolve(options.results), baselines: resolve(options.baselines) };
-  const read = await readRuns(runs, places);
+  const folders = { results: resolve(options.results), baselines: resolve(options.baselines) };
+  const read = await readRuns(runs, folders);
   const unusable = read
     .map(({ record, against }) => ({ record, checks: [...against, ...failingChecks(record)] }))
     .filter(({ checks }) => checks.length > 0);
@@ -65,26 +65,26 @@ async function set(
     return;
   }
   requireComparable(read.map(({ record }) => record));
-  const baseline = makeBaseline(name, read, new Date());
-  const file = await writeBaseline(places.baselines, baseline);
-  console.result(`${describe(baseline)}\nwritten to ${relative(process.cwd(), file)}`, baseline);
+  const baseline = createBaseline(name, read, new Date());
+  const file = await writeBaseline(folders.baselines, baseline);
+  console.result(`${formatBaseline(baseline)}\nwritten to ${relative(process.cwd(), file)}`, baseline);
 }
 
-async function list(folder: string, { console }: Session): Promise<void> {
+async function listBaselines(folder: string, { console }: Session): Promise<void> {
   const names = await baselineNames(folder);
   const baselines = (await Promise.all(names.map((name) => readBaseline(folder, name)))).flatMap((one) => one ?? []);
-  console.result(baselines.map(describe).join("\n") || "no baselines yet", baselines);
+  console.result(baselines.map(formatBaseline).join("\n") || "no baselines yet", baselines);
 }
 
-async function remove(name: string, folder: string, { console }: Session): Promise<void> {
+async function removeBaseline(name: string, folder: string, { console }: Session): Promise<void> {
   if ((await readBaseline(folder, name)) === undefined) {
-    throw refusal(name, `there is no such baseline in ${folder}.`, "`orrery baseline ls` lists them.");
+    throw fileInputError(name, `there is no such baseline in ${folder}.`, "`orrery baseline ls` lists them.");
   }
   await rm(join(folder, `${name}.json`));
   console.result(`baseline ${name} is removed`, { removed: name });
 }
 
-function describe({ name, set: when, runs }: Baseline): string {
+function formatBaseline({ name, set: when, runs }: Baseline): string {
   const experiments = [...new Set(runs.map(({ experiment }) => experiment))].join(", ");
   return `${name}  ${experiments}  ${runs.length} ${runs.length === 1 ? "run" : "runs"}  set ${when.slice(0, 10)}`;
 }

@@ -3,14 +3,14 @@ import { resolve } from "node:path";
 import { type BisectResult, type BisectStep, bisect } from "../../analysis/compare/bisect.ts";
 import { parseThreshold } from "../../analysis/compare/metrics.ts";
 import { readRunRecord } from "../../analysis/compare/runs.ts";
-import { exitCodes, refusal } from "../../schema/errors.ts";
+import { exitCodes, fileInputError } from "../../schema/errors.ts";
 import { type LoadedExperiment, loadExperiment } from "../../schema/load.ts";
 import type { RunRecord } from "../../schema/results/comparison.ts";
 import { readExperiment } from "../read-experiment.ts";
 import { newRunId } from "../stages/request.ts";
 import { executeRun } from "../stages/run.ts";
 import { StackRuns } from "../studies/stack-runs.ts";
-import { listed, wholeNumber } from "../terminal/options.ts";
+import { parseListOption, parsePositiveInteger } from "../terminal/options.ts";
 import { openSession, type ResultsOptions, type Session, setOption, targetCommand } from "../terminal/session.ts";
 
 interface BisectCommandOptions extends ResultsOptions {
@@ -41,13 +41,13 @@ export const command = targetCommand()
   .requiredOption("--good <image>", "known good version")
   .requiredOption("--bad <image>", "later version that may have regressed")
   .option("--candidates <list>", "versions in between, oldest first: comma-separated, or a file with one per line")
-  .option("--runs <count>", "initial number of runs per version", wholeNumber, 6)
-  .option("--most-runs <count>", "maximum number of runs per version", wholeNumber, 20)
-  .option("--metric <name>", "compare only these metrics; fewer metrics need fewer runs", listed)
+  .option("--runs <count>", "initial number of runs per version", parsePositiveInteger, 6)
+  .option("--most-runs <count>", "maximum number of runs per version", parsePositiveInteger, 20)
+  .option("--metric <name>", "compare only these metrics; fewer metrics need fewer runs", parseListOption)
   .option(
     "--threshold <metric=change>",
     "smallest change that counts as a regression, e.g. get.latency.p99=10%",
-    listed,
+    parseListOption,
   )
   .option("-o, --results <folder>", "results folder", "results")
   .option("--destroy", "destroy the stack afterwards, unless it was already deployed")
@@ -60,7 +60,7 @@ export const command = targetCommand()
     try {
       const result = await bisect(versions, (version, count) => runVersion(loaded, version, count, stack, session), {
         runs: options.runs,
-        mostRuns: Math.max(options.runs, options.mostRuns),
+        maxRuns: Math.max(options.runs, options.mostRuns),
         thresholds,
         ...(options.metric === undefined ? {} : { metrics: options.metric }),
         onStep: (step) => session.console.info(stepText(step)),
@@ -98,7 +98,7 @@ async function runVersion(
     signals.command.throwIfAborted();
     const run = newRunId(new Date());
     console.info(`${version}: run ${runs.length + 1} of ${count}, ${run}`);
-    const { folder } = await executeRun(await stack.request(loaded, run));
+    const { folder } = await executeRun(await stack.prepareRun(loaded, run));
     const { record, against } = await readRunRecord(folder);
     if (against.length === 0) {
       runs.push(record);
@@ -128,7 +128,7 @@ async function versionsOf({ good, bad, candidates = "" }: BisectCommandOptions):
   const to = lines.includes(bad) ? lines.indexOf(bad) : lines.length;
   const versions = [good, ...lines.slice(from, to), bad];
   if (new Set(versions).size !== versions.length || from > to) {
-    throw refusal(
+    throw fileInputError(
       "--candidates",
       `a version is listed twice, or the bad version comes first: ${versions.join(", ")}.`,
       "List each version once, from --good to --bad.",
@@ -139,7 +139,7 @@ async function versionsOf({ good, bad, candidates = "" }: BisectCommandOptions):
 
 async function readList(file: string): Promise<string> {
   return await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
-    throw refusal(
+    throw fileInputError(
       "--candidates",
       `${file} cannot be read (${error.code}).`,
       "Pass a readable file or a comma-separated list of versions.",
@@ -147,11 +147,11 @@ async function readList(file: string): Promise<string> {
   });
 }
 
-const words = { pass: "good", regression: "bad", inconclusive: "unclear", invalid: "invalid" } as const;
+const outcomeLabels = { pass: "good", regression: "bad", inconclusive: "unclear", invalid: "invalid" } as const;
 
 function stepText({ version, outcome, runs, comparison }: BisectStep): string {
   const worse = comparison.metrics.filter(({ finding }) => finding === "worse").map(({ metric }) => metric);
-  return `${version}: ${words[outcome]} after ${runs} runs${worse.length === 0 ? "" : ` (${worse.join(", ")})`}`;
+  return `${version}: ${outcomeLabels[outcome]} after ${runs} runs${worse.length === 0 ? "" : ` (${worse.join(", ")})`}`;
 }
 
 function resultText({ outcome, among }: BisectResult, { good, bad }: BisectCommandOptions): string {

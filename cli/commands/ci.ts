@@ -10,7 +10,7 @@ import { stackGraphs } from "../../ci/graphs.ts";
 import { previewMarkdown } from "../../ci/markdown.ts";
 import { previewOf, type StackChange } from "../../ci/preview.ts";
 import { stackChanges } from "../../ci/stack-changes.ts";
-import { EnvironmentError, InputError, RunFailure, refusal } from "../../schema/errors.ts";
+import { EnvironmentError, InputError, RunFailure, fileInputError } from "../../schema/errors.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { previewSchema } from "../../schema/results/preview.ts";
 import { studySchemaVersion } from "../../schema/study/study.ts";
@@ -25,7 +25,7 @@ import { ExperimentStack } from "../pulumi/stack.ts";
 import { fileConfig } from "../pulumi/stack-file.ts";
 import { chooseTarget, preparePulumi, targetName } from "../stages/prepare/target.ts";
 import { allowOption, metricOption, thresholdOption } from "../terminal/comparison-options.ts";
-import { wholeNumber } from "../terminal/options.ts";
+import { parsePositiveInteger } from "../terminal/options.ts";
 import {
   type CommonOptions,
   openSession,
@@ -57,7 +57,7 @@ const run = targetCommand("run")
   .description("run experiments and studies on new networks, compare them with baselines, and write reports for CI")
   .argument("[files...]", "experiment files, study files or glob patterns; each must match a file")
   .option(...setOption)
-  .option("--runs <count>", "runs of each experiment (default: as many as its baseline has, or 1)", wholeNumber)
+  .option("--runs <count>", "runs of each experiment (default: as many as its baseline has, or 1)", parsePositiveInteger)
   .option("-b, --base <ref>", "read the baselines from this branch, tag or commit instead of the working tree")
   .option("--baselines <folder>", "baselines folder", "baselines")
   .option(...thresholdOption)
@@ -81,14 +81,14 @@ const preview = targetCommand("preview")
   .action(async (files: string[], options: PreviewOptions) => {
     const session = openSession(options);
     const changes = await changesSince(folder, options.base);
-    const experiments = files.length > 0 ? files.map(inFolder) : await examples(changes.base);
-    const isOne = options.target !== undefined || options.context !== undefined || options.engine === true;
-    const targets = isOne ? [targetName(options)] : targetNames;
-    const isOwn = folder === sourceRoot;
-    const cluster = isOwn && files.length === 0 && targets.includes("eks");
+    const experiments = files.length > 0 ? files.map(toRelativePath) : await defaultExperiments(changes.base);
+    const isSingleTarget = options.target !== undefined || options.context !== undefined || options.engine === true;
+    const targets = isSingleTarget ? [targetName(options)] : targetNames;
+    const isOrreryCheckout = folder === sourceRoot;
+    const cluster = isOrreryCheckout && files.length === 0 && targets.includes("eks");
     const rendered = await stackChanges(folder, changes, { experiments, targets, cluster });
-    const stacks = options.engine === true ? await askEngine(rendered, options, session) : rendered;
-    const images = isOwn ? changedImages(changes.files) : [];
+    const stacks = options.engine === true ? await previewWithEngine(rendered, options, session) : rendered;
+    const images = isOrreryCheckout ? changedImages(changes.files) : [];
     const { pluginPath } = await kubernetesPlugin(OrreryHome.fromEnvironment(), workOptions(session));
     const preview = await withKubernetesPlugin(pluginPath, (replacingFields) =>
       previewOf(changes, stacks, replacingFields, images),
@@ -113,7 +113,7 @@ const graphs = new Command("graphs")
   .option("--json", "print the result as JSON")
   .action(async (files: string[], options: CommonOptions & { targets: string; cluster: boolean }) => {
     const request = {
-      experiments: files.map(inFolder),
+      experiments: files.map(toRelativePath),
       targets: options.targets.split(","),
       cluster: options.cluster,
     };
@@ -123,20 +123,20 @@ const graphs = new Command("graphs")
   });
 
 /** Runs `pulumi preview` for each stack that is deployed on the chosen target. Other stacks are returned unchanged. */
-async function askEngine(
+async function previewWithEngine(
   rendered: readonly StackChange[],
   options: CommonOptions,
   { console, signals }: Session,
 ): Promise<StackChange[]> {
   const pulumi = await preparePulumi({ console, signals });
-  const asked: StackChange[] = [];
+  const previewed: StackChange[] = [];
   for (const change of rendered) {
     const file = join(folder, change.experiment);
     const loaded = change.after && (await loadExperiment(file));
     const name = loaded?.experiment.name;
     const stack = name && (await ExperimentStack.open(stackName(name, options), pulumi, console));
     if (!stack) {
-      asked.push(change);
+      previewed.push(change);
       continue;
     }
     const { name: target, settings, config } = await chooseTarget(await withStoredOptions(name, options));
@@ -145,20 +145,20 @@ async function askEngine(
     const { error: _, ...place } = { ...change, stack: stack.name };
     try {
       if ((await stack.presence(connection)) === "lost elsewhere") {
-        asked.push(change);
+        previewed.push(change);
         continue;
       }
       await stack.configure({ ...fileConfig(loaded), run: undefined, ...config });
       const { events } = await stack.preview(connection, loaded, signals);
-      asked.push({ ...place, engine: engineChanges(events) });
+      previewed.push({ ...place, engine: engineChanges(events) });
     } catch (error) {
       if (!(error instanceof RunFailure || error instanceof InputError || error instanceof EnvironmentError))
         throw error;
-      asked.push({ ...place, error: error.message });
+      previewed.push({ ...place, error: error.message });
     }
   }
   console.settle();
-  return asked;
+  return previewed;
 }
 
 const comment = new Command("comment")
@@ -194,7 +194,7 @@ export const command = new Command().addCommand(run).addCommand(preview).addComm
  * Lists the experiments in `examples/`, both in the working tree and at the base commit. Without that folder, it lists
  * every experiment tracked by git.
  */
-async function examples(base: string): Promise<string[]> {
+async function defaultExperiments(base: string): Promise<string[]> {
   if (!existsSync(join(folder, "examples"))) {
     const commits = await Promise.all([base, "HEAD"].map((commit) => experimentsAt(folder, commit)));
     return [...new Set(commits.flat())];
@@ -205,13 +205,13 @@ async function examples(base: string): Promise<string[]> {
   return [...files].filter((name) => /\.(ya?ml|ts)$/.test(name) && !studies.flat().includes(name));
 }
 
-const inFolder = (file: string) => relative(folder, resolve(file));
+const toRelativePath = (file: string) => relative(folder, resolve(file));
 
 async function readJson(file: string): Promise<unknown> {
   try {
     return JSON.parse(await readFile(file, "utf8"));
   } catch (error) {
-    throw refusal(file, `cannot be read as JSON: ${(error as Error).message}`);
+    throw fileInputError(file, `cannot be read as JSON: ${(error as Error).message}`);
   }
 }
 

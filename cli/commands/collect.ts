@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
-import { exitCodes, refusal } from "../../schema/errors.ts";
-import { findUncollected, forgetUncollected } from "../journal/uncollected.ts";
+import { exitCodes, fileInputError } from "../../schema/errors.ts";
+import { findUncollected, unmarkUncollected } from "../journal/uncollected.ts";
 import { openSession, type ResultsOptions, targetCommand } from "../terminal/session.ts";
 
 /** `orrery collect <run>`: collects the results of a run whose command was killed. */
@@ -14,14 +14,14 @@ export const command = targetCommand()
     // Pulumi and the Kubernetes client load slowly, so they are imported after the input is validated.
     const { startDeployedStack } = await import("../stages/prepare/stack.ts");
     const { resumeRun } = await import("../stages/run.ts");
-    const { announce } = await import("../stages/judge/judge.ts");
+    const { printVerdict: announce } = await import("../stages/judge/judge.ts");
     const opened = await startDeployedStack(loaded, options, session);
     const outcome = await resumeRun({ ...opened, loaded, run, results, ...session });
     session.console.settle();
     if (outcome === undefined) {
-      await forgetUncollected(results, loaded, run);
+      await unmarkUncollected(results, loaded, run);
       const rule = "the conductor has no record of this run: it never started, or later runs replaced it.";
-      throw refusal(`${loaded.experiment.name}/${run}`, rule, "Run it again.");
+      throw fileInputError(`${loaded.experiment.name}/${run}`, rule, "Run it again.");
     }
     announce(outcome, session.console);
     process.exitCode = exitCodes[outcome.summary.verdict];

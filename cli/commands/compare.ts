@@ -6,7 +6,7 @@ import { renderComparison, renderComparisonMarkdown } from "../../analysis/compa
 import { compareStudies } from "../../analysis/study/compare.ts";
 import { findStudy, readStudy } from "../../analysis/study/folders.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
-import { exitCodes, refusal } from "../../schema/errors.ts";
+import { exitCodes, fileInputError } from "../../schema/errors.ts";
 import type { Comparison, ComparisonOutcome } from "../../schema/results/comparison.ts";
 import {
   allowOption,
@@ -15,7 +15,7 @@ import {
   metricOption,
   thresholdOption,
 } from "../terminal/comparison-options.ts";
-import { listed } from "../terminal/options.ts";
+import { parseListOption } from "../terminal/options.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
 
 interface CompareCommandOptions extends ResultsOptions, ComparisonOptions {
@@ -36,7 +36,7 @@ const comparisonExitCodes: Readonly<Record<ComparisonOutcome, number>> = {
 /** `orrery compare <baseline> <candidate>`: checks whether any metric has regressed by more than its threshold. */
 export const command = new Command()
   .argument("<runs...>", "baseline, then candidate; each is a run, comma-separated runs, a saved baseline or a study")
-  .option("-b, --baseline <runs>", "baseline runs; all arguments are then candidate runs", listed)
+  .option("-b, --baseline <runs>", "baseline runs; all arguments are then candidate runs", parseListOption)
   .option(...thresholdOption)
   .option(...metricOption)
   .option(...allowOption)
@@ -68,7 +68,7 @@ async function compareArguments(
   runs: readonly string[],
   options: CompareCommandOptions,
 ): Promise<{ document: Comparison; file: string | undefined }> {
-  const [first, second] = sidesOf(runs, options.baseline);
+  const [first, second] = splitBaselineAndCandidate(runs, options.baseline);
   const places = { results: resolve(options.results), baselines: resolve(options.baselines) };
   const [before, now] = await Promise.all([first, second].map((names) => findStudy(places.results, names.join())));
   const fileIn = (folder: string | undefined) =>
@@ -84,7 +84,7 @@ async function compareArguments(
   return { document: comparison, file: candidate && fileIn(newest) };
 }
 
-function sidesOf(
+function splitBaselineAndCandidate(
   runs: readonly string[],
   baseline: readonly string[] | undefined,
 ): [readonly string[], readonly string[]] {
@@ -93,7 +93,7 @@ function sidesOf(
     return [baseline, runs];
   }
   if (first === undefined || second === undefined || runs.length > 2) {
-    throw refusal(
+    throw fileInputError(
       runs.join(" "),
       `expected two arguments, baseline and candidate, but got ${runs.length}.`,
       "Separate the runs of each side with commas (a,b,c d,e,f), or use --baseline <runs> <run...>",

@@ -16,7 +16,7 @@ export const command = new Command()
   .option("--json", "print the findings as JSON")
   .action(async (system: string, url: string, options: CommonOptions) => {
     const session = openSession(options);
-    const { name, parameters } = system.includes(".") ? await describedIn(system, session, options) : { name: system };
+    const { name, parameters } = system.includes(".") ? await readSystemParameters(system, session, options) : { name: system };
     const checkServer = await loadConformance(name);
     // A user's module may leave connections open. The timer forces an exit after the command has printed its errors.
     const end = () => setTimeout(() => process.exit(), 0);
@@ -30,7 +30,7 @@ export const command = new Command()
   });
 
 /** Reads an experiment file and returns its system name and the client parameters that its runs would use. */
-async function describedIn(file: string, session: Session, options: CommonOptions) {
+async function readSystemParameters(file: string, session: Session, options: CommonOptions) {
   const { network, workload } = (await readExperiment([file], session, options)).experiment;
   return { name: network.system, parameters: { ...systemOf(network).client?.(network), timeoutMs: workload.timeout } };
 }

@@ -1,17 +1,17 @@
 import { Command, Option } from "commander";
 import { stringify } from "yaml";
-import { customResourceDefinitions, type Spelling, spellings } from "../../schema/keramik/crd.ts";
+import { customResourceDefinitions, type KeramikFormat, keramikFormats } from "../../schema/keramik/crd.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
 
 interface CrdOptions extends CommonOptions {
-  readonly spelling: Spelling;
+  readonly spelling: KeramikFormat;
 }
 
 /** `orrery crd`: prints the CRDs that let an API server validate Keramik's resources. */
 export const command = new Command()
   .addOption(
     new Option("--spelling <name>", "field names to accept: current, those of Keramik's first README, or both")
-      .choices(spellings)
+      .choices(keramikFormats)
       .default("both"),
   )
   .option("--json", "print the result as JSON")

@@ -1,5 +1,5 @@
 import { findStack } from "../pulumi/find-stack.ts";
-import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
+import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession } from "../terminal/session.ts";
 
 interface DestroyOptions extends CommonOptions {
   readonly remove?: boolean;
@@ -7,7 +7,7 @@ interface DestroyOptions extends CommonOptions {
 
 /** `orrery destroy <experiment or stack>`: destroys a deployed network and its data. */
 export const command = deployedCommand()
-  .argument("<experiment>", deployedArgument)
+  .argument("<experiment>", deployedArgumentHelp)
   .option("--remove", "also remove the stack and its configuration")
   .action(async (argument: string, options: DestroyOptions) => {
     const session = openSession(options);

@@ -1,20 +1,20 @@
 import { styleText } from "node:util";
 import { dockerfileCheck } from "../../images/dockerfile.ts";
-import { EnvironmentError, exitCodes, refusal } from "../../schema/errors.ts";
+import { EnvironmentError, exitCodes, fileInputError } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { kubeConfigOf } from "../../targets/kube-client.ts";
 import type { Check } from "../../toolchain/doctor.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { withStoredOptions } from "../pulumi/find-stack.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { earlyFaultChecks, possibleLinkFaultChecks } from "../stages/check/fault-support.ts";
-import { possibleFaultChecks, preflightChecks } from "../stages/check/preflight.ts";
-import { tryRequests } from "../stages/check/trials.ts";
+import { earlyFaultChecks, doctorLinkFaultChecks } from "../stages/check/fault-support.ts";
+import { doctorFaultChecks, preflightChecks } from "../stages/check/preflight.ts";
+import { checkRequests } from "../stages/check/trials.ts";
 import { planFor } from "../stages/plan/plan.ts";
 import { type ChosenTarget, chooseTarget } from "../stages/prepare/target.ts";
 import { type CommonOptions, openSession, type Session, setOption, targetCommand } from "../terminal/session.ts";
 
-const marks = { ok: styleText("green", "ok  "), warn: styleText("yellow", "warn"), fail: styleText("red", "fail") };
+const statusLabels = { ok: styleText("green", "ok  "), warn: styleText("yellow", "warn"), fail: styleText("red", "fail") };
 
 /**
  * `orrery doctor`: checks this machine and the cluster target. It creates nothing except the temporary objects that
@@ -27,7 +27,7 @@ export const command = targetCommand()
     const session = openSession(options);
     if (files.length === 0 && options.set !== undefined) {
       const fix = "Pass one, or omit --set.";
-      throw refusal("--set", "requires an experiment file.", fix);
+      throw fileInputError("--set", "requires an experiment file.", fix);
     }
     const loaded = files.length === 0 ? undefined : await readExperiment(files, session, options);
     const chosen =
@@ -42,7 +42,7 @@ export const command = targetCommand()
     const width = Math.max(...checks.map((check) => check.name.length));
     const lines = checks.map((check) => {
       const fix = check.status === "ok" || check.fix === "" ? "" : `\n${" ".repeat(width + 8)}${check.fix}`;
-      return `${marks[check.status]}  ${check.name.padEnd(width)}  ${check.found}${fix}`;
+      return `${statusLabels[check.status]}  ${check.name.padEnd(width)}  ${check.found}${fix}`;
     });
     session.console.result(lines.join("\n"), checks);
     if (checks.some((check) => check.status === "fail")) {
@@ -70,11 +70,11 @@ async function clusterChecks(
           ? []
           : [
               ...(await preflightChecks(chosen, connection, await planFor(chosen, { experiment }))),
-              ...(await tryRequests(kubeConfigOf(connection), experiment)),
+              ...(await checkRequests(kubeConfigOf(connection), experiment)),
             ];
       const possible = [
-        ...(await possibleFaultChecks(chosen, connection)),
-        ...(await possibleLinkFaultChecks(chosen, connection, experiment)),
+        ...(await doctorFaultChecks(chosen, connection)),
+        ...(await doctorLinkFaultChecks(chosen, connection, experiment)),
       ];
       return [...checks, ...possible.filter((one) => checks.every(({ name }) => name !== one.name))];
     }

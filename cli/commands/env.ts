@@ -13,6 +13,6 @@ export const command = new Command()
     const { env } = await preparePulumi(session);
     const lines = Object.entries(env).map(([name, value]) => `export ${name}='${value.replaceAll("'", `'\\''`)}'`);
     // Pulumi would prefer this variable to the passphrase stored in ORRERY_HOME.
-    const other = "unset PULUMI_CONFIG_PASSPHRASE";
-    session.console.result([other, ...lines].join("\n"), env);
+    const unsetPassphrase = "unset PULUMI_CONFIG_PASSPHRASE";
+    session.console.result([unsetPassphrase, ...lines].join("\n"), env);
   });

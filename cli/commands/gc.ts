@@ -31,9 +31,9 @@ export const command = targetCommand()
     const backend = backendUrl(OrreryHome.fromEnvironment());
     const found = await findLeftovers(config, options.volumes === true, (uids) => stackRecords(backend, uids));
     const deletable = found.filter(({ stays }) => stays === undefined);
-    for (const leftover of found) console.info(describe(leftover));
-    const isWanted = options.dryRun !== true && deletable.length > 0 && (options.yes === true || (await asks(session)));
-    const deleted = isWanted ? deletable : [];
+    for (const leftover of found) console.info(formatLeftover(leftover));
+    const shouldDelete = options.dryRun !== true && deletable.length > 0 && (options.yes === true || (await confirmDeletion(session)));
+    const deleted = shouldDelete ? deletable : [];
     for (const leftover of deleted) {
       console.live(`deleting ${leftover.experiment}`);
       await deleteLeftover(config, leftover, signals.command);
@@ -49,11 +49,11 @@ export const command = targetCommand()
     console.result(text, { found: shown, deleted: names });
   });
 
-const describe = ({ experiment, why, volumes, stays }: Leftover): string =>
+const formatLeftover = ({ experiment, why, volumes, stays }: Leftover): string =>
   `${experiment}: ${why}; volumes: ${volumes}. ${stays === undefined ? "It can be deleted." : `It is kept: ${stays}.`}`;
 
 /** Prompts the user for confirmation. Without a terminal it returns false, so scripts must pass `--yes`. */
-async function asks({ console, signals }: Session): Promise<boolean> {
+async function confirmDeletion({ console, signals }: Session): Promise<boolean> {
   if (!process.stdin.isTTY || !console.terminal) {
     console.info("nothing is deleted without --yes");
     return false;

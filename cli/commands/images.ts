@@ -2,19 +2,19 @@ import { mkdir, stat, writeFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { Command, Option } from "commander";
 import { imageReferences } from "../../images/archives.ts";
-import { buildImages, toolsIn } from "../../images/build.ts";
+import { buildImages, toolsForImages } from "../../images/build.ts";
 import { writeContexts } from "../../images/contexts.ts";
 import { buildWithDocker, pushWithDocker } from "../../images/docker.ts";
 import { recordArchitecture } from "../../images/image-architectures.ts";
 import { type PushedImage, pushImages, type Registry, verifyImages } from "../../images/registry.ts";
-import { softwareBill } from "../../images/sbom.ts";
+import { generateSbom } from "../../images/sbom.ts";
 import { type ImageName, type ImageSpec, images, isImageName } from "../../images/table.ts";
 import { versionsOf } from "../../schema/actions/upgrades.ts";
-import { EnvironmentError, exitCodes, InputError, refusal } from "../../schema/errors.ts";
+import { EnvironmentError, exitCodes, InputError, fileInputError } from "../../schema/errors.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { formatBytes } from "../../schema/units.ts";
-import { buildHere, buildsItself } from "../../targets/images.ts";
+import { buildImagesLocally, prefersHostCompilers } from "../../targets/images.ts";
 import { type Architecture, hostArchitecture } from "../../toolchain/architecture.ts";
 import { dockerEngine } from "../../toolchain/docker-engine.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
@@ -44,7 +44,7 @@ const platformOption = (): Option =>
 const architectureOf = ({ platform }: PlatformFlags): Architecture =>
   platform === undefined ? hostArchitecture() : architectures[platform];
 
-const verb = (name: string, description: string): Command =>
+const subcommand = (name: string, description: string): Command =>
   new Command(name).description(description).option("--json", "print the result as JSON");
 
 const namesArgument = [
@@ -52,13 +52,13 @@ const namesArgument = [
   "image names or experiment files (default: all images that experiments use)",
 ] as const;
 
-const registryVerb = (name: string, description: string): Command =>
-  verb(name, description)
+const registrySubcommand = (name: string, description: string): Command =>
+  subcommand(name, description)
     .argument("<registry>", "host and path, e.g. ghcr.io/example/orrery")
     .argument(...namesArgument)
     .option("--insecure", "allow plain HTTP or an untrusted certificate");
 
-const list = verb("ls", "list the images and their upstream substitutes").action(async (options: CommonOptions) => {
+const list = subcommand("ls", "list the images and their upstream substitutes").action(async (options: CommonOptions) => {
   const references = await imageReferences(OrreryHome.fromEnvironment(), Object.keys(images) as ImageName[]);
   const rows = Object.entries<ImageSpec>(images).map(([name, { description, upstream }]) => {
     return { name, description, reference: references.get(name), upstream: upstream ?? null };
@@ -68,14 +68,14 @@ const list = verb("ls", "list the images and their upstream substitutes").action
   openSession(options).console.result(lines.join("\n"), rows);
 });
 
-const build = verb("build", "build missing images")
+const build = subcommand("build", "build missing images")
   .argument(...namesArgument)
   .action(async (names: string[], options: CommonOptions) => {
     const session = openSession(options);
-    const wanted = await knownNames(names);
-    const built = (await buildsItself(OrreryHome.fromEnvironment(), wanted))
+    const wanted = await resolveImageNames(names);
+    const built = (await prefersHostCompilers(OrreryHome.fromEnvironment(), wanted))
       ? (await buildAll(wanted, session)).built
-      : (await buildHere(wanted, workOptions(session))).images;
+      : (await buildImagesLocally(wanted, workOptions(session))).images;
     const rows = await Promise.all(
       built.map(async ({ name, reference, archive }) => {
         return { name, reference, archive, bytes: (await stat(archive)).size };
@@ -95,29 +95,29 @@ const load = targetCommand("load")
   .action(async (names: string[], options: CommonOptions) => {
     const session = openSession(options);
     const { module, settings } = await chooseTarget(options);
-    const loaded = await module.load(settings, await knownNames(names), workOptions(session));
+    const loaded = await module.load(settings, await resolveImageNames(names), workOptions(session));
     session.console.settle();
     session.console.result(loaded.map(({ reference }) => reference).join("\n"), loaded);
   });
 
-const bill = verb("sbom", "build images and write a CycloneDX SBOM for each")
+const sbom = subcommand("sbom", "build images and write a CycloneDX SBOM for each")
   .argument(...namesArgument)
   .option("-o, --output <folder>", "output folder for <image>.cdx.json", ".")
   .action(async (names: string[], options: OutputFlags) => {
     const session = openSession(options);
-    const { built, home } = await buildAll(await knownNames(names), session);
+    const { built, home } = await buildAll(await resolveImageNames(names), session);
     await mkdir(options.output, { recursive: true });
     const files: string[] = [];
     for (const image of built) {
       const file = join(options.output, `${image.name}.cdx.json`);
-      await writeFile(file, await softwareBill(image, { home, signal: session.signals.command }));
+      await writeFile(file, await generateSbom(image, { home, signal: session.signals.command }));
       files.push(file);
     }
     session.console.settle();
     session.console.result(files.join("\n"), files);
   });
 
-const context = verb("context", "write build contexts for Docker and BuildKit, with a Containerfile in each")
+const context = subcommand("context", "write build contexts for Docker and BuildKit, with a Containerfile in each")
   .argument(...namesArgument)
   .requiredOption("-o, --output <folder>", "output folder; existing contexts with the same names are replaced")
   .addOption(platformOption())
@@ -126,28 +126,28 @@ const context = verb("context", "write build contexts for Docker and BuildKit, w
     const home = OrreryHome.fromEnvironment();
     await home.prepare();
     const work = { home, signal: session.signals.command, architecture: architectureOf(options) };
-    const list = await writeContexts(await knownNames(names), options.output, work);
+    const list = await writeContexts(await resolveImageNames(names), options.output, work);
     session.console.settle();
     session.console.result(list.map(({ name, tag }) => `${join(options.output, name)}  ${tag}`).join("\n"), list);
   });
 
-const push = registryVerb("push", "build images, push them to a registry and print the values for --image")
+const push = registrySubcommand("push", "build images, push them to a registry and print the values for --image")
   .addOption(platformOption())
   .action(async (prefix: string, names: string[], options: RegistryFlags & PlatformFlags) => {
     const session = openSession(options);
     const architecture = architectureOf(options);
-    const pushed = await pushAll(await knownNames(names), registryOf(prefix, options), architecture, session);
+    const pushed = await pushAll(await resolveImageNames(names), registryOf(prefix, options), architecture, session);
     for (const { reference } of pushed) await recordArchitecture(OrreryHome.fromEnvironment(), reference, architecture);
     session.console.info(`the images are for linux/${architecture}; --platform selects another architecture`);
     session.console.settle();
     session.console.result(pushed.map(({ name, reference }) => `${name}=${reference}`).join("\n"), pushed);
   });
 
-const verify = registryVerb("verify", "check that a registry has the images built from these sources").action(
+const verify = registrySubcommand("verify", "check that a registry has the images built from these sources").action(
   async (prefix: string, names: string[], options: RegistryFlags) => {
     const session = openSession(options);
     const registry = registryOf(prefix, options);
-    const { built, tools, home } = await buildAll(await knownNames(names), session);
+    const { built, tools, home } = await buildAll(await resolveImageNames(names), session);
     const verified = await verifyImages(home, tools.path("buildah"), built, registry);
     session.console.settle();
     session.console.result(verified.map(({ outcome, tagged }) => `${outcome}  ${tagged}`).join("\n"), verified);
@@ -157,7 +157,7 @@ const verify = registryVerb("verify", "check that a registry has the images buil
 
 /** `orrery images ls|build|load|sbom|context|push|verify`: manages the container images that experiments use. */
 export const command = new Command();
-for (const one of [list, build, load, bill, context, push, verify]) command.addCommand(one);
+for (const one of [list, build, load, sbom, context, push, verify]) command.addCommand(one);
 
 async function pushAll(
   names: readonly ImageName[],
@@ -169,11 +169,11 @@ async function pushAll(
     const built = await crossBuild(names, architecture, session);
     return await pushWithDocker(built, registry, workOptions(session));
   }
-  if (await buildsItself(OrreryHome.fromEnvironment(), names)) {
+  if (await prefersHostCompilers(OrreryHome.fromEnvironment(), names)) {
     const { built, tools, home } = await buildAll(names, session);
     return await pushImages(home, tools.path("buildah"), built, registry, workOptions(session));
   }
-  const { images } = await buildHere(names, workOptions(session));
+  const { images } = await buildImagesLocally(names, workOptions(session));
   return await pushWithDocker(images, registry, workOptions(session));
 }
 
@@ -196,7 +196,7 @@ async function crossBuild(names: readonly ImageName[], architecture: Architectur
 async function buildAll(names: readonly ImageName[], session: Session) {
   const home = OrreryHome.fromEnvironment();
   await home.prepare();
-  const tools = await resolveTools(home, [...imageTools, ...toolsIn(names)], workOptions(session));
+  const tools = await resolveTools(home, [...imageTools, ...toolsForImages(names)], workOptions(session));
   return { built: await buildImages(home, tools, names, workOptions(session)), tools, home };
 }
 
@@ -211,7 +211,7 @@ async function imagesOfNetwork(file: string): Promise<string[]> {
  * Resolves image names and experiment files to validated image names. With no arguments, it returns all images that
  * experiment pods run.
  */
-async function knownNames(given: readonly string[]): Promise<ImageName[]> {
+async function resolveImageNames(given: readonly string[]): Promise<ImageName[]> {
   const names = (await Promise.all(given.map((one) => (/\.ya?ml$/.test(one) ? imagesOfNetwork(one) : [one])))).flat();
   const fix = `Images are ${Object.keys(images).join(", ")}.`;
   const unknown = names.filter((name) => !isImageName(name));
@@ -226,7 +226,7 @@ async function knownNames(given: readonly string[]): Promise<ImageName[]> {
 
 function registryOf(prefix: string, { insecure }: RegistryFlags): Registry {
   if (!/^[a-z0-9.-]+(:\d+)?(\/[a-z0-9._/-]+)?$/.test(prefix)) {
-    throw refusal(prefix, "is not a valid registry path.", "Write host and path, e.g. ghcr.io/example/orrery.");
+    throw fileInputError(prefix, "is not a valid registry path.", "Write host and path, e.g. ghcr.io/example/orrery.");
   }
   return { prefix: prefix.replace(/\/$/, ""), insecure: insecure === true };
 }

@@ -9,7 +9,7 @@ interface KindCommandOptions extends CommonOptions {
   readonly name: string;
 }
 
-const verb = (name: string, description: string, action: (cluster: string, session: Session) => Promise<void>) =>
+const subcommand = (name: string, description: string, action: (cluster: string, session: Session) => Promise<void>) =>
   new Command(name)
     .description(description)
     .option("--name <cluster>", "name of the cluster", kindOptions.shape.cluster.parse(undefined))
@@ -24,14 +24,14 @@ const verb = (name: string, description: string, action: (cluster: string, sessi
 /** `orrery kind down|status`: manages the cluster that `--target kind` created. */
 export const command = new Command()
   .addCommand(
-    verb("down", "delete the cluster and all its data", async (cluster, session) => {
+    subcommand("down", "delete the cluster and all its data", async (cluster, session) => {
       const { context } = await kindContext(workOptions(session));
       await deleteCluster(context, cluster);
       session.console.result(`the kind cluster ${cluster} is deleted`, { cluster, state: "absent" });
     }),
   )
   .addCommand(
-    verb("status", "show whether the cluster is running", async (cluster, session) => {
+    subcommand("status", "show whether the cluster is running", async (cluster, session) => {
       const found = await kindState(cluster);
       const detail = found.state === "broken" ? ` (${found.detail})` : "";
       session.console.result(`kind cluster ${cluster}: ${found.state}${detail}`, { cluster, ...found });

@@ -2,12 +2,12 @@ import { RunFailure } from "../../schema/errors.ts";
 import { kubeConfigOf } from "../../targets/kube-client.ts";
 import { runningCluster } from "../../targets/registry.ts";
 import { KvClient } from "../kv/client.ts";
-import { carryOut, commandNames, helpText } from "../kv/commands.ts";
+import { executeKvCommand, commandNames, helpText } from "../kv/commands.ts";
 import { readCommands } from "../kv/prompt.ts";
 import { DeployedStore } from "../kv/store.ts";
 import { findExperiment } from "../pulumi/find-stack.ts";
 import { chooseTarget } from "../stages/prepare/target.ts";
-import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
+import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession } from "../terminal/session.ts";
 
 /**
  * How long to retry a request that no member accepts: `waits` applies to foreground commands and `later` to background
@@ -20,7 +20,7 @@ const retryMs = { waits: 5_000, later: 120_000 };
  * interactive prompt.
  */
 export const command = deployedCommand()
-  .argument("<experiment>", deployedArgument)
+  .argument("<experiment>", deployedArgumentHelp)
   .argument("[command...]", "command to run; if omitted, commands are read from standard input")
   .addHelpText("after", `\nCommands:\n${helpText().replaceAll(/^/gm, "  ")}`)
   .action(async (experiment: string, words: string[], options: CommonOptions) => {
@@ -32,7 +32,7 @@ export const command = deployedCommand()
     const store = { client: new KvClient(() => pods.members()), pods };
     try {
       if (words.length > 0) {
-        const { text, data } = await carryOut(store, words, {
+        const { text, data } = await executeKvCommand(store, words, {
           signal: signals.command,
           retryMs: retryMs.waits,
           tell: console.info,
@@ -46,7 +46,7 @@ export const command = deployedCommand()
       const failed = await readCommands(
         { input, output, errors, terminal, words: commandNames, signal: signals.command },
         async (command, { waits, ...call }) => {
-          const { text, data } = await carryOut(store, command, {
+          const { text, data } = await executeKvCommand(store, command, {
             ...call,
             retryMs: waits ? retryMs.waits : retryMs.later,
           });

@@ -3,7 +3,7 @@ import { type ClusterInfo, clusterDown, clusterReset, clusterStatus, clusterUp }
 import { OrreryHome } from "../../toolchain/home.ts";
 import { type CommonOptions, openSession, type Session, workOptions } from "../terminal/session.ts";
 
-const verb = (name: string, description: string, action: (home: OrreryHome, session: Session) => Promise<void>) =>
+const subcommand = (name: string, description: string, action: (home: OrreryHome, session: Session) => Promise<void>) =>
   new Command(name)
     .description(description)
     .option("--json", "print the result as JSON")
@@ -16,34 +16,34 @@ const verb = (name: string, description: string, action: (home: OrreryHome, sess
 /** `orrery local up|down|status|reset`: manages the embedded cluster. */
 export const command = new Command()
   .addCommand(
-    verb("up", "start the cluster, installing missing tools first", async (home, session) => {
+    subcommand("up", "start the cluster, installing missing tools first", async (home, session) => {
       const options = workOptions(session);
       const cluster = await clusterUp(home, options);
       const { serveIngresses } = await import("../../local/connection.ts");
       await serveIngresses(cluster, { images: {}, options: {} }, options);
-      session.console.result(describe(cluster), cluster);
+      session.console.result(formatClusterInfo(cluster), cluster);
     }),
   )
   .addCommand(
-    verb("down", "stop the cluster and keep its data", async (home, session) => {
+    subcommand("down", "stop the cluster and keep its data", async (home, session) => {
       await clusterDown(home, { progress: session.console.progress });
       session.console.result("the local cluster is stopped", { state: "stopped" });
     }),
   )
   .addCommand(
-    verb("status", "show whether the cluster is running", async (home, session) => {
+    subcommand("status", "show whether the cluster is running", async (home, session) => {
       const cluster = await clusterStatus(home);
-      session.console.result(describe(cluster), cluster);
+      session.console.result(formatClusterInfo(cluster), cluster);
     }),
   )
   .addCommand(
-    verb("reset", "stop the cluster and delete its data; tools and images are kept", async (home, session) => {
+    subcommand("reset", "stop the cluster and delete its data; tools and images are kept", async (home, session) => {
       await clusterReset(home, { progress: session.console.progress });
       session.console.result("the local cluster is deleted", { state: "absent" });
     }),
   );
 
-function describe(cluster: ClusterInfo): string {
+function formatClusterInfo(cluster: ClusterInfo): string {
   const use =
     cluster.state === "running"
       ? `\nuse it  KUBECONFIG=${cluster.kubeconfigPath} kubectl --context ${cluster.context} get pods -A`

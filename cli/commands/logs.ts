@@ -3,7 +3,7 @@ import { Command } from "commander";
 import { readLogLines, sourceNames } from "../../analysis/results/log-lines.ts";
 import { measureStartMs } from "../../analysis/results/read.ts";
 import { findRun } from "../../analysis/results/run-folders.ts";
-import { refusal } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
 import { visibleText } from "../../schema/logs/line-matcher.ts";
 import type { LogLine } from "../../schema/logs/member-logs.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
@@ -16,7 +16,7 @@ export const command = new Command()
   .action(async (argument: string, options: ResultsOptions) => {
     const { console } = openSession(options);
     const folder = await findRun(resolve(options.results), argument);
-    const lines = await linesOf(folder);
+    const lines = await readSortedLines(folder);
     const measureAtMs = await measureStartMs(folder);
     const sourceOf = sourceNames(lines);
     const widest = lines.reduce((most, line) => Math.max(most, sourceOf(line).length), 0);
@@ -32,7 +32,7 @@ export const command = new Command()
  *
  * @throws InputError if the run has no member logs
  */
-async function linesOf(folder: string): Promise<LogLine[]> {
+async function readSortedLines(folder: string): Promise<LogLine[]> {
   try {
     const lines: LogLine[] = [];
     for await (const line of readLogLines(folder)) lines.push(line);
@@ -40,6 +40,6 @@ async function linesOf(folder: string): Promise<LogLine[]> {
   } catch (error) {
     if (!(error instanceof Error && "code" in error && error.code === "ENOENT")) throw error;
     const fix = "Set observe: {logs: true} in the experiment and run it again.";
-    throw refusal(folder, "the run has no member logs.", fix);
+    throw fileInputError(folder, "the run has no member logs.", fix);
   }
 }

@@ -4,8 +4,8 @@ import { dirname, join, relative, resolve } from "node:path";
 import { Command } from "commander";
 import { z } from "zod";
 import { runnerProblems, workflowFiles } from "../../ci/workflow-files.ts";
-import { InputError, refusal } from "../../schema/errors.ts";
-import { firstSystem } from "../../schema/systems/index.ts";
+import { InputError, fileInputError } from "../../schema/errors.ts";
+import { starterSystem } from "../../schema/systems/index.ts";
 import { isInstalled, sourceRoot } from "../../toolchain/source-root.ts";
 import { packageFolder } from "../pulumi/project.ts";
 import { type CommonOptions, openSession } from "../terminal/session.ts";
@@ -15,17 +15,17 @@ interface NewOptions extends CommonOptions {
 }
 
 /** The .gitignore entries for generated files that differ between machines. */
-const ignored = [
+const gitignoreEntries = [
   "node_modules/",
   "results/",
   ...["local", "kind", "minikube"].map((target) => `stacks/Pulumi.*-${target}.yaml`),
 ];
 
-const example = (file: string): string => readFileSync(join(sourceRoot, "examples", file), "utf8");
+const readExample = (file: string): string => readFileSync(join(sourceRoot, "examples", file), "utf8");
 
 /** The names of the example experiments, excluding studies. Each built-in system has an example of the same name. */
 const exampleNames = readdirSync(join(sourceRoot, "examples"))
-  .filter((file) => file.endsWith(".yaml") && /^network:/m.test(example(file)))
+  .filter((file) => file.endsWith(".yaml") && /^network:/m.test(readExample(file)))
   .map((file) => file.replace(/\.yaml$/, ""))
   .sort();
 
@@ -34,7 +34,7 @@ export const command = new Command()
   .argument(
     "[system]",
     `system under test, or example: ${exampleNames.join(", ")}; with --workflow, also an existing file`,
-    firstSystem,
+    starterSystem,
   )
   .option("--workflow", "add GitHub workflows that preview pull requests and run the experiment")
   .option("--json", "print the file names as JSON")
@@ -43,7 +43,7 @@ export const command = new Command()
     const existing = options.workflow === true ? [system, `${system}.yaml`].find(isExperimentFile) : undefined;
     if (existing === undefined && !exampleNames.includes(system)) {
       const fix = `Write one of ${exampleNames.join(", ")}.`;
-      throw refusal("system", `there is no system or example ${JSON.stringify(system)}.`, fix);
+      throw fileInputError("system", `there is no system or example ${JSON.stringify(system)}.`, fix);
     }
     const project = packageFolder(process.cwd());
     const experiment = existing ?? `${system}.yaml`;
@@ -53,16 +53,16 @@ export const command = new Command()
     const tested = [...new Set([...(args.length === 0 ? readdirSync(".").filter(isExperimentFile) : []), experiment])];
     if (options.workflow === true)
       for (const [file, text] of await workflowFiles(project, tested)) files.set(file, text);
-    refuseToReplace([...files.keys()]);
+    requireFilesAbsent([...files.keys()]);
     const manifest = join(project, "package.json");
     const isNew = !existsSync(manifest);
-    if (isNew) files.set(manifest, await packageFile(project));
+    if (isNew) files.set(manifest, await createPackageJson(project));
     for (const [file, text] of files) {
       await mkdir(dirname(file), { recursive: true });
       await writeFile(file, text);
     }
     const written = [...files.keys()].map((file) => relative(process.cwd(), file));
-    if (await ignoreMade(join(project, ".gitignore"))) written.push(".gitignore");
+    if (await updateGitignore(join(project, ".gitignore"))) written.push(".gitignore");
     if (options.workflow === true) {
       console.info(`orrery.yml runs ${tested.join(", ")}`);
       for (const problem of await runnerProblems(project)) console.warn(problem);
@@ -78,22 +78,22 @@ const isExperimentFile = (file: string): boolean =>
   /^\W*schema\W+orrery\//m.test(readFileSync(file, "utf8"));
 
 const includedBy = (experiment: string): string[] =>
-  [...example(experiment).matchAll(/!file ([\w./-]+)/g)].map(([, file = ""]) => file);
+  [...readExample(experiment).matchAll(/!file ([\w./-]+)/g)].map(([, file = ""]) => file);
 
 /**
  * Returns the contents of an example's files by path. Variants of an example share included files, so a file that
  * already exists with the same contents is skipped.
  */
 function exampleFiles(experiment: string, included: readonly string[]): Map<string, string> {
-  const missing = included.filter((file) => !existsSync(file) || readFileSync(file, "utf8") !== example(file));
+  const missing = included.filter((file) => !existsSync(file) || readFileSync(file, "utf8") !== readExample(file));
   return new Map([
-    [resolve(experiment), firstExperiment(experiment)],
-    ...missing.map((file) => [resolve(file), example(file)] as const),
+    [resolve(experiment), exampleWithSchemaPath(experiment)],
+    ...missing.map((file) => [resolve(file), readExample(file)] as const),
   ]);
 }
 
 /** @throws InputError if any of the files already exists */
-function refuseToReplace(files: readonly string[]): void {
+function requireFilesAbsent(files: readonly string[]): void {
   const fix = "Remove or rename it, or run the command in another folder.";
   const problems = files
     .filter((file) => existsSync(file))
@@ -102,9 +102,9 @@ function refuseToReplace(files: readonly string[]): void {
 }
 
 /** Returns an example with a relative path to the JSON Schema, which editors use for completion and validation. */
-function firstExperiment(file: string): string {
+function exampleWithSchemaPath(file: string): string {
   const schema = relative(process.cwd(), join(sourceRoot, "schema/experiment.schema.json"));
-  const text = example(file).replace(/^# yaml-language-server:.*\n/, "");
+  const text = readExample(file).replace(/^# yaml-language-server:.*\n/, "");
   return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${text}`;
 }
 
@@ -112,26 +112,26 @@ function firstExperiment(file: string): string {
 function packagesImportedBy(files: readonly string[]): string[] {
   const manifest = JSON.parse(readFileSync(join(sourceRoot, "package.json"), "utf8"));
   return Object.entries<string>(manifest.dependencies)
-    .filter(([name]) => files.some((file) => example(file).includes(` from "${name}"`)))
+    .filter(([name]) => files.some((file) => readExample(file).includes(` from "${name}"`)))
     .map(([name, version]) => `${name}@${version}`);
 }
 
-const holderSchema = z.object({ dependencies: z.object({ orrery: z.string() }) });
+const parentManifestSchema = z.object({ dependencies: z.object({ orrery: z.string() }) });
 
 /**
  * Returns a package.json that depends on the running copy of Orrery: either its checkout or the source that npx
  * installed it from.
  */
-async function packageFile(project: string): Promise<string> {
-  const dependencies = { orrery: await ownSpecifier(project) };
+async function createPackageJson(project: string): Promise<string> {
+  const dependencies = { orrery: await orreryDependencySpecifier(project) };
   return `${JSON.stringify({ private: true, type: "module", dependencies }, null, 2)}\n`;
 }
 
-async function ownSpecifier(project: string): Promise<string> {
+async function orreryDependencySpecifier(project: string): Promise<string> {
   if (!isInstalled) return `file:${relative(project, sourceRoot)}`;
-  const holder = resolve(sourceRoot, "../..");
-  const { orrery } = holderSchema.parse(JSON.parse(await readFile(join(holder, "package.json"), "utf8"))).dependencies;
-  return orrery.startsWith("file:") ? `file:${relative(project, resolve(holder, orrery.slice(5)))}` : orrery;
+  const parentFolder = resolve(sourceRoot, "../..");
+  const { orrery } = parentManifestSchema.parse(JSON.parse(await readFile(join(parentFolder, "package.json"), "utf8"))).dependencies;
+  return orrery.startsWith("file:") ? `file:${relative(project, resolve(parentFolder, orrery.slice(5)))}` : orrery;
 }
 
 /**
@@ -139,9 +139,9 @@ async function ownSpecifier(project: string): Promise<string> {
  *
  * @returns false if all entries were already present
  */
-async function ignoreMade(file: string): Promise<boolean> {
+async function updateGitignore(file: string): Promise<boolean> {
   const text = existsSync(file) ? await readFile(file, "utf8") : "";
-  const missing = ignored.filter((line) => !text.split(/\r?\n/).includes(line));
+  const missing = gitignoreEntries.filter((line) => !text.split(/\r?\n/).includes(line));
   const start = text === "" || text.endsWith("\n") ? "" : "\n";
   if (missing.length > 0) await appendFile(file, `${start}${missing.join("\n")}\n`);
   return missing.length > 0;

@@ -5,7 +5,7 @@ import { Argument } from "commander";
 import { findRun } from "../../analysis/results/run-folders.ts";
 import { instanceLabel, nameLabel } from "../../components/kubernetes/labels.ts";
 import { ports } from "../../components/observability/names.ts";
-import { EnvironmentError, refusal } from "../../schema/errors.ts";
+import { EnvironmentError, fileInputError } from "../../schema/errors.ts";
 import { systems } from "../../schema/systems/index.ts";
 import type { Page } from "../../schema/systems/system.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
@@ -17,7 +17,7 @@ import { findExperiment } from "../pulumi/find-stack.ts";
 import { chooseTarget } from "../stages/prepare/target.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import {
-  deployedArgument,
+  deployedArgumentHelp,
   deployedCommand,
   openSession,
   type ResultsOptions,
@@ -29,19 +29,19 @@ interface OpenOptions extends ResultsOptions {
   readonly browser: boolean;
 }
 
-const observed = (["prometheus", "jaeger", "grafana"] as const).map((name): Page => {
+const observabilityPages = (["prometheus", "jaeger", "grafana"] as const).map((name): Page => {
   return { name, port: ports[name], setting: `observe.${name === "jaeger" ? "traces" : name}` };
 });
-const ofNetworks = Object.values(systems).flatMap(({ pages }) =>
+const networkPages = Object.values(systems).flatMap(({ pages }) =>
   pages.map((page: Page): Page => ({ ...page, setting: `network.${page.setting}` })),
 );
 /** All web pages by name, each with the experiment setting that enables it. */
-const pages = new Map([...observed, ...ofNetworks].map((page) => [page.name, page]));
+const pages = new Map([...observabilityPages, ...networkPages].map((page) => [page.name, page]));
 
 /** `orrery open <page> [experiment]`: opens a network's web page, an observability dashboard or a run's report. */
 export const command = deployedCommand()
   .addArgument(new Argument("<page>", "page to open").choices([...pages.keys(), "report"]))
-  .argument("[experiment]", `${deployedArgument}; required if several are deployed. For report: experiment/run-id`)
+  .argument("[experiment]", `${deployedArgumentHelp}; required if several are deployed. For report: experiment/run-id`)
   .option("-o, --results <folder>", "results folder, for `open report`", "results")
   .option("-p, --port <number>", "local port to listen on; 0 picks a free port", "0")
   .option("--no-browser", "print the URL without opening a browser")
@@ -55,9 +55,9 @@ export const command = deployedCommand()
 
 async function openReport(run: string | undefined, options: OpenOptions, { console }: Session): Promise<void> {
   if (run === undefined) {
-    throw refusal("report", "no run was specified.", "Write `orrery open report <experiment>[/<run-id>]`.");
+    throw fileInputError("report", "no run was specified.", "Write `orrery open report <experiment>[/<run-id>]`.");
   }
-  const { judge } = await import("../stages/judge/judge.ts"); // Imported lazily, because it loads slowly.
+  const { judgeRun: judge } = await import("../stages/judge/judge.ts"); // Imported lazily, because it loads slowly.
   const { reports } = await judge(await findRun(resolve(options.results), run));
   console.result(reports.html, { report: reports.html });
   if (options.browser) openInBrowser(reports.html, console);
@@ -77,7 +77,7 @@ async function openPage(
     argument === undefined ? { name: undefined, options: given } : await findExperiment(argument, given);
   const { name: target, settings } = await chooseTarget(options);
   const config = kubeConfigOf(await runningCluster(target, settings));
-  const namespace = await namespaceWith(config, page, experiment);
+  const namespace = await findPageNamespace(config, page, experiment);
   const served = await ingressAddress(config, namespace, page.name);
   if (served !== undefined) {
     console.result(served, { url: served, namespace });
@@ -114,7 +114,7 @@ async function readyPod(config: KubeConfig, { name, port }: Page, namespace: str
  *
  * @throws InputError if no namespace has the Service, or if several do and no experiment was specified
  */
-async function namespaceWith(config: KubeConfig, { name, setting }: Page, experiment?: string): Promise<string> {
+async function findPageNamespace(config: KubeConfig, { name, setting }: Page, experiment?: string): Promise<string> {
   const ofExperiment = experiment === undefined ? "" : `,${instanceLabel}=${experiment}`;
   const labelSelector = `app.kubernetes.io/part-of=orrery,${nameLabel}=${name}${ofExperiment}`;
   const { items } = await coreApi(config).listServiceForAllNamespaces({ labelSelector });
@@ -122,17 +122,17 @@ async function namespaceWith(config: KubeConfig, { name, setting }: Page, experi
   if (items.length === 1 && only?.metadata?.namespace !== undefined) return only.metadata.namespace;
   if (items.length > 1) {
     const names = items.map(({ metadata }) => metadata?.labels?.[instanceLabel]).join(", ");
-    throw refusal(name, `several experiments have ${name}.`, `Specify one of them: ${names}.`);
+    throw fileInputError(name, `several experiments have ${name}.`, `Specify one of them: ${names}.`);
   }
   const whose =
     experiment === undefined ? "The deployed experiments have" : `Experiment "${experiment}" is not deployed, or has`;
-  throw refusal(name, `${whose} no ${name}.`, `Set ${setting} in its file and deploy it with \`orrery up\`.`);
+  throw fileInputError(name, `${whose} no ${name}.`, `Set ${setting} in its file and deploy it with \`orrery up\`.`);
 }
 
 function portOf({ port }: OpenOptions): number {
   const number = Number(port);
   if (Number.isInteger(number) && number >= 0 && number <= 65_535) return number;
-  throw refusal("--port", `${port} is not a valid port.`, "Use a number from 0 (any free port) to 65535.");
+  throw fileInputError("--port", `${port} is not a valid port.`, "Use a number from 0 (any free port) to 65535.");
 }
 
 /** Returns the URL of the Jaeger UI, or of its query API if Jaeger was built without the UI. */

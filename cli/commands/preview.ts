@@ -26,7 +26,7 @@ export const command = deploymentCommand().action(async (files: string[], given:
     session.console.info(
       `no ${chosen.name} cluster is running: showing the full plan instead of a diff (orrery up starts one)`,
     );
-    const resources = await wholePlan(chosen, loaded);
+    const resources = await fullPlan(chosen, loaded);
     session.console.result(planText(resources), { cluster: false, resources });
     return;
   }
@@ -35,7 +35,7 @@ export const command = deploymentCommand().action(async (files: string[], given:
   const { stack, config } = await openOrCreateStack(loaded, options, session, connection);
   const isLostElsewhere = (await stack.presence(connection)) === "lost elsewhere";
   if (isLostElsewhere || data.outcome === "discarded") {
-    const resources = await wholePlan(chosen, loaded);
+    const resources = await fullPlan(chosen, loaded);
     session.console.result([...lines, planText(resources)].join("\n"), { cluster: true, data, resources });
     return;
   }
@@ -46,7 +46,7 @@ export const command = deploymentCommand().action(async (files: string[], given:
 });
 
 /** Returns every resource that `up` would create on an empty cluster. */
-const wholePlan = async ({ name, settings }: ChosenTarget, { experiment }: LoadedExperiment) =>
+const fullPlan = async ({ name, settings }: ChosenTarget, { experiment }: LoadedExperiment) =>
   await sampleGraph(experiment, { target: await targetTraits(name, settings.options) });
 
 /** Formats the resources as an indented tree, grouped by component. */

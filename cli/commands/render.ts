@@ -4,10 +4,10 @@ import { dirname, join, resolve } from "node:path";
 import { Option } from "commander";
 import { imagesOf } from "../../components/images.ts";
 import { isRootSecret } from "../../components/kubernetes/identity.ts";
-import { refusal } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import { kustomization, manifests, operatorStack, type Secrets } from "../../stacks/manifests.ts";
+import { kustomization, manifests, operatorStack, type SecretHandling } from "../../stacks/manifests.ts";
 import { sampleGraph } from "../../stacks/sample.ts";
 import { findImages, requireImages } from "../../targets/images.ts";
 import { fileConfig } from "../pulumi/stack-file.ts";
@@ -53,7 +53,7 @@ export const command = targetCommand()
   .action(async (files: string[], given: RenderOptions) => {
     const options = { ...given, target: given.target ?? "context" };
     const session = openSession(options);
-    warnOfIdleOptions(options, session);
+    warnOfIgnoredOptions(options, session);
     const loaded = await readExperiment(files, session, given);
     switch (options.as) {
       case "yaml": {
@@ -63,7 +63,7 @@ export const command = targetCommand()
       case "kustomize":
         return await writeKustomization(loaded.experiment, options, session);
       case "pulumi-operator": {
-        const stack = await stackOf(loaded, options);
+        const stack = await renderOperatorStack(loaded, options);
         return session.console.result(stack.trimEnd(), { manifests: stack });
       }
     }
@@ -73,7 +73,7 @@ export const command = targetCommand()
  * Warns about options that the chosen format ignores. `--branch` and `--namespace` are not checked, because their
  * defaults hide whether they were passed.
  */
-function warnOfIdleOptions({ output, rootSecret, repository, as }: RenderOptions, { console }: Session): void {
+function warnOfIgnoredOptions({ output, rootSecret, repository, as }: RenderOptions, { console }: Session): void {
   const uses: readonly (readonly [string, string | undefined, readonly string[]])[] = [
     ["--output", output, ["kustomize"]],
     ["--root-secret", rootSecret, ["yaml", "kustomize"]],
@@ -92,7 +92,7 @@ async function graphOf(experiment: Experiment, options: RenderOptions, { console
   if (missing !== undefined) console.warn(missing.message);
   const own = options.rootSecret === undefined ? {} : { rootSecret: await readRootSecret(options.rootSecret) };
   const resources = await sampleGraph(experiment, { run: "sample", target: { ...traits, images }, ...own });
-  const secrets: Secrets = options.rootSecret === undefined ? "left out" : "written";
+  const secrets: SecretHandling = options.rootSecret === undefined ? "left out" : "written";
   return { resources, secrets };
 }
 
@@ -108,7 +108,7 @@ async function readRootSecret(file: string): Promise<string> {
   );
   if (isRootSecret(text)) return text;
   const fix = "Pass another path; a missing file is created.";
-  throw refusal("--root-secret", `${file} does not hold 32 bytes in hex.`, fix);
+  throw fileInputError("--root-secret", `${file} does not hold 32 bytes in hex.`, fix);
 }
 
 async function writeKustomization(experiment: Experiment, options: RenderOptions, session: Session): Promise<void> {
@@ -129,12 +129,12 @@ async function writeKustomization(experiment: Experiment, options: RenderOptions
  * Renders the Stack for the Pulumi operator. The operator's pods have no kubeconfig, so they deploy to their own
  * cluster, which must be able to pull the images.
  */
-async function stackOf(loaded: LoadedExperiment, options: RenderOptions): Promise<string> {
+async function renderOperatorStack(loaded: LoadedExperiment, options: RenderOptions): Promise<string> {
   const { experiment } = loaded;
   const { name, module, settings } = await chooseTarget(options, false);
   if (name !== "context" || settings.context !== undefined) {
     const rule = "the operator deploys to the cluster it runs in.";
-    throw refusal("--as pulumi-operator", rule, "Omit --target and --context.");
+    throw fileInputError("--as pulumi-operator", rule, "Omit --target and --context.");
   }
   await requireImages(module, settings, imagesOf(experiment, true));
   return operatorStack({
@@ -153,7 +153,7 @@ async function stackOf(loaded: LoadedExperiment, options: RenderOptions): Promis
 
 function required(value: string | undefined, option: string, fix: string): string {
   if (value === undefined) {
-    throw refusal(option, "is required for this format.", fix);
+    throw fileInputError(option, "is required for this format.", fix);
   }
   return value;
 }

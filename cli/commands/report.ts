@@ -5,8 +5,8 @@ import { isBaselineName, overlayOfBaseline, readBaseline } from "../../analysis/
 import type { NamedOverlay } from "../../analysis/report/charts/time-series.ts";
 import { overlayOfRuns, type ReportFormat, reportFiles, writeIndex } from "../../analysis/report/write-reports.ts";
 import { findRun, runFolders } from "../../analysis/results/run-folders.ts";
-import { refusal } from "../../schema/errors.ts";
-import { announce, judge } from "../stages/judge/judge.ts";
+import { fileInputError } from "../../schema/errors.ts";
+import { printVerdict, judgeRun } from "../stages/judge/judge.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import { openSession, type ResultsOptions, type Session } from "../terminal/session.ts";
 
@@ -36,17 +36,17 @@ export const command = new Command()
     const session = openSession(options);
     const results = resolve(options.results);
     if (options.index === true) {
-      await makeIndex(results, argument, session);
+      await writeExperimentIndex(results, argument, session);
       return;
     }
     const folder = await findRun(results, argument);
     const overlay =
       options.baseline === undefined ? null : await overlayOf(options.baseline, results, options.baselines);
-    const outcome = await judge(folder, overlay);
+    const outcome = await judgeRun(folder, overlay);
     if (options.format !== undefined) {
       process.stdout.write(await readFile(outcome.reports[options.format], "utf8"));
     } else {
-      announce(outcome, session.console);
+      printVerdict(outcome, session.console);
     }
     if (options.open === true) {
       openInBrowser(outcome.reports.html, session.console);
@@ -66,11 +66,11 @@ async function overlayOf(argument: string, results: string, baselines: string): 
 }
 
 /** Writes `results/<experiment>/index.html`. */
-async function makeIndex(results: string, argument: string, { console }: Session): Promise<void> {
+async function writeExperimentIndex(results: string, argument: string, { console }: Session): Promise<void> {
   const [experiment = ""] = argument.split("/");
   const folders = await runFolders(results, experiment);
   if (folders.length === 0) {
-    throw refusal(argument, `no runs found in ${results}.`, "`orrery results` lists them.");
+    throw fileInputError(argument, `no runs found in ${results}.`, "`orrery results` lists them.");
   }
   const page = await writeIndex(join(results, experiment), folders);
   console.result(relative(process.cwd(), page), { page, runs: folders.length });

@@ -1,6 +1,6 @@
 import { join, resolve } from "node:path";
 import { differencesSince } from "../../analysis/compare/compare.ts";
-import { readRunRecord, recordOf } from "../../analysis/compare/runs.ts";
+import { readRunRecord, toLoadedRun } from "../../analysis/compare/runs.ts";
 import { findRun } from "../../analysis/results/run-folders.ts";
 import { readSummary } from "../../analysis/stored-summary.ts";
 import { readExperiment } from "../read-experiment.ts";
@@ -17,12 +17,12 @@ export const command = targetCommand()
     const results = resolve(given.results);
     const folder = await findRun(results, argument);
     const earlier = await readRunRecord(folder);
-    const options = { ...(await placeOf(folder, given)), ...given };
+    const options = { ...(await clusterOptionsOf(folder, given)), ...given };
     const loaded = await readExperiment([join(folder, "experiment.yaml")], session);
     // Pulumi and the Kubernetes client load slowly, so they are imported after the input is validated.
     const { runOnce } = await import("../stages/run.ts");
     await runOnce(loaded, { ...options, results }, session, ({ analysis }) => {
-      const differences = differencesSince(earlier.record, recordOf(analysis).record);
+      const differences = differencesSince(earlier.record, toLoadedRun(analysis).record);
       session.console.info(
         differences.length === 0
           ? `same conditions as ${earlier.record.run}`
@@ -32,7 +32,7 @@ export const command = targetCommand()
   });
 
 /** Returns the options that select the earlier run's cluster, unless the command line already selects a cluster. */
-async function placeOf(
+async function clusterOptionsOf(
   folder: string,
   { target, context }: CommonOptions,
 ): Promise<Pick<CommonOptions, "target" | "context">> {

@@ -1,6 +1,6 @@
 import { basename, join, resolve } from "node:path";
 import { Command } from "commander";
-import { namesAgainst } from "../../analysis/report/requirements.ts";
+import { failureNamesOf } from "../../analysis/report/requirements.ts";
 import { experimentNames, runFolders, uncollectedRuns } from "../../analysis/results/run-folders.ts";
 import { readSummary } from "../../analysis/stored-summary.ts";
 import type { Summary } from "../../schema/results/summary.ts";
@@ -17,24 +17,24 @@ export const command = new Command()
     const names = experiment === undefined ? await experimentNames(root) : [experiment];
     const folders = (await Promise.all(names.map((name) => runFolders(root, name)))).flat();
     const runs = await Promise.all(folders.map(async (folder) => ({ folder, summary: await readSummary(folder) })));
-    const left = (await Promise.all(names.map((name) => uncollected(root, name)))).flat();
-    const text = [...runs.map(({ folder, summary }) => describe(folder, summary)), ...left].join("\n");
+    const left = (await Promise.all(names.map((name) => formatUncollectedRuns(root, name)))).flat();
+    const text = [...runs.map(({ folder, summary }) => formatRun(folder, summary)), ...left].join("\n");
     session.console.result(
       text === "" ? "no runs yet" : text,
       runs.flatMap(({ summary }) => summary ?? []),
     );
   });
 
-const uncollected = async (root: string, experiment: string): Promise<string[]> =>
+const formatUncollectedRuns = async (root: string, experiment: string): Promise<string[]> =>
   (await uncollectedRuns(root, experiment)).map(
     (run) => `${experiment}/${run}  in progress; if its command was killed: orrery collect ${experiment}/${run}`,
   );
 
-function describe(folder: string, summary: Summary | undefined): string {
+function formatRun(folder: string, summary: Summary | undefined): string {
   const id = `${basename(join(folder, ".."))}/${basename(folder)}`;
   if (summary === undefined) {
     return `${id}  no readable summary (orrery report ${id} creates one)`;
   }
-  const why = namesAgainst(summary);
+  const why = failureNamesOf(summary);
   return [id, summary.verdict, summary.target, ...(why.length > 0 ? [why.join(", ")] : [])].join("  ");
 }

@@ -2,13 +2,13 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Command, Option } from "commander";
 import { csvRow } from "../../analysis/report/csv.ts";
-import { clean } from "../../analysis/report/terminal.ts";
+import { sanitizeForTerminal } from "../../analysis/report/terminal.ts";
 import { findRun } from "../../analysis/results/run-folders.ts";
 import { sqlTables } from "../../analysis/sql/columns.ts";
 import type { SqlResult } from "../../analysis/sql/database.ts";
 import { namedQueries, type QueryName } from "../../analysis/sql/queries.ts";
 import { findStudy, readStudy, studyTableFile } from "../../analysis/study/folders.ts";
-import { refusal } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
 
 interface SqlOptions extends ResultsOptions {
@@ -41,9 +41,9 @@ export const command = new Command()
   .addOption(new Option("--csv", "print the rows as CSV (RFC 4180)").conflicts("json"))
   .option("--json", "print the rows as JSON")
   .addHelpText("after", help)
-  .action(async (words: string[], options: SqlOptions) => {
+  .action(async (args: string[], options: SqlOptions) => {
     const session = openSession(options);
-    const { runs, sql } = understand(words, options.query);
+    const { runs, sql } = parseArguments(args, options.query);
     const results = resolve(options.results);
     const named = await Promise.all(runs.map((run) => foldersOf(results, run)));
     const folders = named.flatMap(({ runs: found }) => found);
@@ -55,7 +55,7 @@ export const command = new Command()
       const result = await database.query(sql);
       session.console.result(
         options.csv === true ? [result.columns, ...result.rows].map(csvRow).join("\r\n") : plainTable(result),
-        objects(result),
+        rowsToObjects(result),
       );
     } finally {
       database.close();
@@ -75,35 +75,35 @@ async function foldersOf(
   return { runs: present, study: join(folder, studyTableFile) };
 }
 
-function understand(words: readonly string[], name: QueryName | undefined): { runs: readonly string[]; sql: string } {
+function parseArguments(args: readonly string[], name: QueryName | undefined): { runs: readonly string[]; sql: string } {
   if (name !== undefined) {
-    return { runs: words, sql: namedQueries[name].sql };
+    return { runs: args, sql: namedQueries[name].sql };
   }
-  const sql = words.at(-1) ?? "";
-  if (words.length < 2) {
-    throw refusal(
+  const sql = args.at(-1) ?? "";
+  if (args.length < 2) {
+    throw fileInputError(
       sql,
       "the query is missing.",
       "Pass the query in quotes as the last argument, or use --query <name>.",
     );
   }
-  return { runs: words.slice(0, -1), sql };
+  return { runs: args.slice(0, -1), sql };
 }
 
-function objects({ columns, rows }: SqlResult): Record<string, unknown>[] {
+function rowsToObjects({ columns, rows }: SqlResult): Record<string, unknown>[] {
   return rows.map((row) => Object.fromEntries(columns.map((column, index) => [column, row[index] ?? null])));
 }
 
 const textOf = (value: unknown): string =>
-  value === null || value === undefined ? "" : clean(typeof value === "object" ? JSON.stringify(value) : String(value));
+  value === null || value === undefined ? "" : sanitizeForTerminal(typeof value === "object" ? JSON.stringify(value) : String(value));
 
 function plainTable({ columns, rows }: SqlResult): string {
-  const figures = (value: unknown): boolean => typeof value === "number";
-  const cells = rows.map((row) => row.map((value) => (figures(value) ? rounded(value as number) : textOf(value))));
+  const isNumber = (value: unknown): boolean => typeof value === "number";
+  const cells = rows.map((row) => row.map((value) => (isNumber(value) ? rounded(value as number) : textOf(value))));
   const widths = columns.map((name, at) => Math.max(name.length, ...cells.map((row) => (row[at] ?? "").length)));
   const line = (row: readonly string[], values: readonly unknown[]): string =>
     row
-      .map((text, at) => (figures(values[at]) ? text.padStart(widths[at] ?? 0) : text.padEnd(widths[at] ?? 0)))
+      .map((text, at) => (isNumber(values[at]) ? text.padStart(widths[at] ?? 0) : text.padEnd(widths[at] ?? 0)))
       .join("  ")
       .trimEnd();
   return [line(columns, rows[0] ?? []), ...cells.map((row, at) => line(row, rows[at] ?? []))].join("\n");

@@ -1,47 +1,47 @@
 import { ApiException, type CoreV1Api } from "@kubernetes/client-node";
 import { z } from "zod";
-import { refusal } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
 import { sharedNodeText } from "../../schema/placement/zones.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { endpointSchema } from "../../schema/run/spec.ts";
 import { type AnySystem, systems } from "../../schema/systems/index.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
-import { memberStatuses, statusText } from "../cluster/member-status.ts";
-import { findStack, placeOf } from "../pulumi/find-stack.ts";
-import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
+import { memberStatuses, formatMemberStatuses } from "../cluster/member-status.ts";
+import { findStack, locateStack } from "../pulumi/find-stack.ts";
+import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession } from "../terminal/session.ts";
 
 const outputsSchema = z.object({ namespace: z.string(), members: z.array(endpointSchema) });
 
 /** `orrery status <experiment>`: shows the status of each member of a deployed network. */
 export const command = deployedCommand()
-  .argument("<experiment>", deployedArgument)
+  .argument("<experiment>", deployedArgumentHelp)
   .action(async (experiment: string, options: CommonOptions) => {
     const session = openSession(options);
     const stack = await findStack(experiment, options, session);
     const outputs = outputsSchema.safeParse(await stack.outputs());
     if (!outputs.success) {
       const fix = "Wait for the deployment to finish, or run `orrery up` again if it failed.";
-      throw refusal(experiment, `the first deployment of the stack ${stack.name} has not finished.`, fix);
+      throw fileInputError(experiment, `the first deployment of the stack ${stack.name} has not finished.`, fix);
     }
     const { namespace, members } = outputs.data;
-    const api = coreApi(kubeConfigOf((await placeOf(stack)).connection));
+    const api = coreApi(kubeConfigOf((await locateStack(stack)).connection));
     const pods = await api.listNamespacedPod({ namespace });
     const { items: nodes } = await api.listNode().catch((error: unknown) => {
       // Without permission to list nodes, the node names are still available from the pods.
       if (error instanceof ApiException && error.code === 403) return { items: [] };
       throw error;
     });
-    const statuses = memberStatuses(members, pods.items, await connections(api, namespace, members), nodes);
+    const statuses = memberStatuses(members, pods.items, await fetchPeerConnections(api, namespace, members), nodes);
     const shared = sharedNodeText(statuses, nodes.length);
     if (shared !== undefined) session.console.warn(shared);
     const ready = statuses.filter((member) => member.ready).length;
-    session.console.result(statusText(statuses), { stack: stack.name, namespace, ready, members: statuses });
+    session.console.result(formatMemberStatuses(statuses), { stack: stack.name, namespace, ready, members: statuses });
   });
 
 /**
  * Returns the IDs of the peers that each member is connected to, by pod name. Members that do not respond are omitted.
  */
-async function connections(api: CoreV1Api, namespace: string, members: readonly Endpoint[]) {
+async function fetchPeerConnections(api: CoreV1Api, namespace: string, members: readonly Endpoint[]) {
   const answers = await Promise.all(
     members.map(async (member): Promise<[string, readonly string[]] | undefined> => {
       const request = Object.values<AnySystem>(systems).flatMap((system) => system.connections?.(member) ?? [])[0];

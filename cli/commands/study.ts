@@ -5,7 +5,7 @@ import { exitCodes, formatProblem } from "../../schema/errors.ts";
 import { loadStudy } from "../../schema/study/load.ts";
 import { studyJson } from "../../schema/study/record.ts";
 import { parseDuration } from "../../schema/units.ts";
-import { runOrResume, type StudyOptions } from "../studies/run-or-resume.ts";
+import { runOrResumeStudy, type StudyOptions } from "../studies/run-or-resume.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import { openSession, setOption, targetCommand } from "../terminal/session.ts";
 
@@ -21,14 +21,14 @@ export const command = targetCommand()
   .option("--found <folder>", "output folder for experiments that reproduce the findings of a fault search", "found")
   .option("--restart", "start from scratch instead of resuming an interrupted study")
   .addOption(new Option("--anew", "former name of --restart").implies({ restart: true }).hideHelp())
-  .option("--budget <duration>", "time limit; the most informative runs go first, such as 20m", duration)
+  .option("--budget <duration>", "time limit; the most informative runs go first, such as 20m", parseDurationOption)
   .option("--destroy", "destroy the stack afterwards, unless it was already deployed")
   .option("--open", "open the page in the browser")
   .action(async (file: string, options: StudyCommandOptions) => {
     const session = openSession(options);
     const study = await loadStudy(file, options.set);
     for (const warning of study.base.warnings) session.console.warn(formatProblem(warning));
-    const { record, page } = await runOrResume(study, file, options, session);
+    const { record, page } = await runOrResumeStudy(study, file, options, session);
     const outcome = studyOutcome(record);
     session.console.result(`${studyText(record)}\n\n${relative(process.cwd(), page)}`, {
       outcome,
@@ -39,7 +39,7 @@ export const command = targetCommand()
     if (options.open === true) openInBrowser(page, session.console);
   });
 
-function duration(text: string): number {
+function parseDurationOption(text: string): number {
   const ms = parseDuration(text);
   if (ms === undefined || ms === 0) throw new InvalidArgumentError("Expected a duration, such as 20m.");
   return ms;

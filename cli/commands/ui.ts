@@ -1,12 +1,12 @@
 import { once } from "node:events";
 import { resolve } from "node:path";
 import { Command } from "commander";
-import { refusal } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
-import { runUnderWay } from "../ui/live-feed.ts";
+import { findActiveRun } from "../ui/live-feed.ts";
 import { requireRun } from "../ui/run-names.ts";
-import { servePage } from "../ui/server.ts";
+import { serveUi } from "../ui/server.ts";
 
 interface UiOptions extends ResultsOptions {
   readonly port: string;
@@ -24,19 +24,19 @@ export const command = new Command()
     const { console, signals } = openSession(options);
     const port = Number(options.port);
     if (!Number.isInteger(port) || port < 0 || port > 65_535) {
-      throw refusal("--port", `${options.port} is not a valid port.`, "Use a number from 0 (any free port) to 65535.");
+      throw fileInputError("--port", `${options.port} is not a valid port.`, "Use a number from 0 (any free port) to 65535.");
     }
     const results = resolve(options.results);
-    const begin = run === undefined ? await runUnderWay(results) : await requireRun(results, run);
-    const page = await servePage({ results, port, warn: console.warn });
+    const initialRun = run === undefined ? await findActiveRun(results) : await requireRun(results, run);
+    const page = await serveUi({ results, port, warn: console.warn });
     try {
-      const url = `${page.url}${begin === undefined ? page.links.runs : page.links.now(begin.experiment, begin.run)}`;
+      const url = `${page.url}${initialRun === undefined ? page.links.runs : page.links.now(initialRun.experiment, initialRun.run)}`;
       console.result(url, { url });
       if (options.open && console.terminal) openInBrowser(url, console);
       console.info("press Ctrl-C to stop; runs are not affected");
       // When this command runs as a child process (see cli/ui/serve-run.ts), it also stops when the parent disconnects.
-      const isOver = [once(signals.command, "abort"), ...(process.connected ? [once(process, "disconnect")] : [])];
-      if (!signals.command.aborted) await Promise.race(isOver);
+      const stopEvents = [once(signals.command, "abort"), ...(process.connected ? [once(process, "disconnect")] : [])];
+      if (!signals.command.aborted) await Promise.race(stopEvents);
     } finally {
       await page.close();
     }

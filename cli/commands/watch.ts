@@ -1,27 +1,27 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { createLogUpdate } from "log-update";
-import { RunFailure, refusal } from "../../schema/errors.ts";
+import { RunFailure, fileInputError } from "../../schema/errors.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import { findStack, onlyStack, placeOf } from "../pulumi/find-stack.ts";
+import { findStack, onlyStack, locateStack } from "../pulumi/find-stack.ts";
 import type { ExperimentStack } from "../pulumi/stack.ts";
 import { storedSettings } from "../pulumi/stack-file.ts";
-import { type ConductorClient, conductorOf } from "../stages/load/conductor-client.ts";
+import { type ConductorClient, createConductorClient } from "../stages/load/conductor-client.ts";
 import { describeLive, type LiveView, liveView, renderLive, smoothRates } from "../terminal/live.ts";
-import { readerGone } from "../terminal/pipes.ts";
-import { type CommonOptions, deployedArgument, deployedCommand, openSession } from "../terminal/session.ts";
+import { streamClosedSignal } from "../terminal/pipes.ts";
+import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession } from "../terminal/session.ts";
 
 /**
  * `orrery watch [experiment]`: shows a run in progress from another terminal. It exits when the run ends or on Ctrl-C.
  */
 export const command = deployedCommand()
-  .argument("[experiment]", `${deployedArgument}; optional if there is only one stack`)
+  .argument("[experiment]", `${deployedArgumentHelp}; optional if there is only one stack`)
   .action(async (argument: string | undefined, options: CommonOptions) => {
     const session = openSession(options);
     const stack = argument === undefined ? await onlyStack(session) : await findStack(argument, options, session);
     const screen = options.json === true ? jsonScreen() : process.stdout.isTTY ? terminalScreen() : lineScreen();
     try {
-      const stop = AbortSignal.any([session.signals.command, readerGone(process.stdout)]);
-      await follow(await runOf(stack), stop, screen);
+      const stop = AbortSignal.any([session.signals.command, streamClosedSignal(process.stdout)]);
+      await watchRun(await conductorOfStack(stack), stop, screen);
     } finally {
       screen.end();
     }
@@ -31,13 +31,13 @@ export const command = deployedCommand()
   });
 
 /** Returns a conductor client for the stack's current run. */
-async function runOf(stack: ExperimentStack): Promise<ConductorClient> {
+async function conductorOfStack(stack: ExperimentStack): Promise<ConductorClient> {
   const { run } = await storedSettings(stack.name);
   if (run === undefined) {
-    throw refusal("", `stack ${stack.name} has no run.`, "Start one with `orrery run` in another terminal.");
+    throw fileInputError("", `stack ${stack.name} has no run.`, "Start one with `orrery run` in another terminal.");
   }
-  const { connection, experiment } = await placeOf(stack);
-  return conductorOf(connection, experiment, run, await stack.rootSecret());
+  const { connection, experiment } = await locateStack(stack);
+  return createConductorClient(connection, experiment, run, await stack.rootSecret());
 }
 
 /** An output that displays the live view of a run, such as a terminal or a stream. */
@@ -48,17 +48,17 @@ export interface Screen {
   end(): void;
 }
 
-const everyMs = 1_000;
+const pollIntervalMs = 1_000;
 
 /** Polls the conductor and shows the run until it is complete or `stop` is aborted. Failed requests are retried. */
-export async function follow(
+export async function watchRun(
   conductor: Pick<ConductorClient, "status" | "spec">,
   stop: AbortSignal,
   screen: Screen,
 ): Promise<void> {
   let spec: RunSpec | undefined;
   while (!stop.aborted) {
-    const askedAtMs = Date.now();
+    const polledAtMs = Date.now();
     try {
       const status = await conductor.status();
       spec ??= status === undefined ? undefined : await conductor.spec();
@@ -75,7 +75,7 @@ export async function follow(
       if (!(error instanceof RunFailure)) throw error;
       screen.wait(error.message);
     }
-    const leftMs = Math.max(0, askedAtMs + everyMs - Date.now());
+    const leftMs = Math.max(0, polledAtMs + pollIntervalMs - Date.now());
     await delay(leftMs, undefined, { signal: stop }).catch(() => undefined); // An abort ends the loop.
   }
 }
@@ -89,7 +89,7 @@ function jsonScreen(): Screen {
 /** Prints a line every few seconds and at every phase change. Used for logs and pipes. */
 function lineScreen(): Screen {
   let last = { phase: "", atMs: 0 };
-  const steady = smoothRates();
+  const smooth = smoothRates();
   const print = (phase: string, line: string): void => {
     if (phase !== last.phase || Date.now() - last.atMs > 5_000) {
       last = { phase, atMs: Date.now() };
@@ -97,7 +97,7 @@ function lineScreen(): Screen {
     }
   };
   return {
-    show: (view) => print(view.phase, describeLive(steady(view))),
+    show: (view) => print(view.phase, describeLive(smooth(view))),
     wait: (reason) => print(reason, `waiting: ${reason}`),
     end: () => {},
   };
@@ -107,14 +107,14 @@ function lineScreen(): Screen {
 function terminalScreen(): Screen {
   const update = createLogUpdate(process.stdout, { showCursor: false });
   const rates: number[] = [];
-  const steady = smoothRates();
+  const smooth = smoothRates();
   let draw = (): void => {};
   const onResize = (): void => draw();
   process.stdout.on("resize", onResize);
   return {
     show(view) {
       if (view.phase !== "waiting" && view.phase !== "complete") rates.push(view.ratePerSecond);
-      const shown = steady(view);
+      const shown = smooth(view);
       draw = () => {
         const { columns, rows } = process.stdout;
         update(renderLive(shown, { width: columns ?? 80, height: rows ?? 24, color: true, rates }));

@@ -5,20 +5,20 @@ import type { LoadedExperiment } from "../../schema/load.ts";
 import { type JournalLine, journalVersion } from "../../schema/results/journal.ts";
 import type { RunSpec, RunStatus } from "../../schema/run/spec.ts";
 import type { Console } from "../terminal/console.ts";
-import { noteUncollected } from "./uncollected.ts";
+import { markUncollected } from "./uncollected.ts";
 
 /** The maximum interval between journal writes, so that readers can detect that the command is still alive. */
 const heartbeatMs = 5_000;
 
 /** Returns the path of the journal of a run in progress. */
-export const journalOf = (results: string, experiment: string, run: string): string =>
+export const journalPath = (results: string, experiment: string, run: string): string =>
   join(results, experiment, `${run}${uncollectedSuffix}`, "journal.jsonl");
 
-type News = Omit<JournalLine, "schema" | "atMs">;
+type JournalEntry = Omit<JournalLine, "schema" | "atMs">;
 
 /** Records the progress of a run in a file that `orrery ui` reads. The run does not depend on the journal. */
 export interface RunJournal {
-  note(news: News): void;
+  note(entry: JournalEntry): void;
   /** A console that also records every message in the journal. */
   readonly console: Console;
   close(): void;
@@ -29,31 +29,31 @@ export interface RunJournal {
  *
  * @throws EnvironmentError if the marker file cannot be written
  */
-export async function beginJournal(
+export async function openJournal(
   results: string,
   loaded: LoadedExperiment,
   run: string,
   console: Console,
 ): Promise<RunJournal> {
-  await noteUncollected(results, loaded, run);
-  const file = createWriteStream(journalOf(results, loaded.experiment.name, run), { flags: "a" });
+  await markUncollected(results, loaded, run);
+  const file = createWriteStream(journalPath(results, loaded.experiment.name, run), { flags: "a" });
   file.on("error", ({ message }) => console.warn(`\`orrery ui\` cannot show the progress of run ${run}: ${message}`));
-  const write = (news: object) => {
-    if (file.writable) file.write(`${JSON.stringify({ atMs: Date.now(), ...news })}\n`);
+  const write = (entry: object) => {
+    if (file.writable) file.write(`${JSON.stringify({ atMs: Date.now(), ...entry })}\n`);
   };
   write({ schema: journalVersion });
-  const heart = setInterval(write, heartbeatMs, {}).unref();
+  const heartbeat = setInterval(write, heartbeatMs, {}).unref();
   return {
     note: write,
-    console: notedConsole(console, write),
+    console: journaledConsole(console, write),
     close() {
-      clearInterval(heart);
+      clearInterval(heartbeat);
       file.end();
     },
   };
 }
 
-function notedConsole(console: Console, note: (news: News) => void): Console {
+function journaledConsole(console: Console, note: (entry: JournalEntry) => void): Console {
   const { progress } = console;
   return {
     ...console,
@@ -91,7 +91,7 @@ function notedConsole(console: Console, note: (news: News) => void): Console {
  * Wraps a conductor client so that its responses are recorded in the journal. The fault list is recorded only when it
  * changes.
  */
-export function notedConductor(
+export function journaledConductor(
   conductor: { status(): Promise<RunStatus | undefined>; spec(): Promise<RunSpec> },
   { note }: Pick<RunJournal, "note">,
 ): typeof conductor {

@@ -2,12 +2,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { CoreV1Api, V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
 import { networkSelector } from "../../schema/network/member-pods.ts";
 import type { MemberPod } from "../../schema/results/journal.ts";
-import { isMember, lastingStatuses } from "../../workloads/conductor/pod.ts";
+import { isMemberContainer, longRunningStatuses } from "../../workloads/conductor/pod.ts";
 import { isReady } from "../cluster/pods.ts";
 import type { RunJournal } from "./journal.ts";
 
 /** The minimum delay between polls. Slow responses lengthen the delay, so that polling uses at most 2% of the time. */
-const pauseMs = 3_000;
+const minPollIntervalMs = 3_000;
 const tailLines = 12;
 
 type Api = Pick<CoreV1Api, "listNamespacedPod" | "readNamespacedPodLog">;
@@ -16,20 +16,20 @@ type Api = Pick<CoreV1Api, "listNamespacedPod" | "readNamespacedPodLog">;
  * Records a network's pods in a run's journal until `stop` is aborted, including the last log lines of containers that
  * exit.
  */
-export async function notePods(api: Api, namespace: string, journal: Pick<RunJournal, "note">, stop: AbortSignal) {
-  const look = podNotes(api, namespace, journal);
+export async function recordPods(api: Api, namespace: string, journal: Pick<RunJournal, "note">, stop: AbortSignal) {
+  const poll = createPodRecorder(api, namespace, journal);
   while (!stop.aborted) {
-    const beganMs = performance.now();
-    await look().catch(() => undefined); // An unreachable cluster is reported by the stages that depend on it.
-    await delay(Math.max(pauseMs, 50 * (performance.now() - beganMs)), undefined, { signal: stop }).catch(
+    const startedMs = performance.now();
+    await poll().catch(() => undefined); // An unreachable cluster is reported by the stages that depend on it.
+    await delay(Math.max(minPollIntervalMs, 50 * (performance.now() - startedMs)), undefined, { signal: stop }).catch(
       () => undefined, // An abort ends the loop.
     );
   }
 }
 
 /** Returns a function that polls the pods once and records any changes in the journal. */
-export function podNotes(api: Api, namespace: string, { note }: Pick<RunJournal, "note">, sinceMs = Date.now()) {
-  const told = new Set<string>();
+export function createPodRecorder(api: Api, namespace: string, { note }: Pick<RunJournal, "note">, sinceMs = Date.now()) {
+  const reported = new Set<string>();
   let known = "";
   return async (): Promise<void> => {
     // `resourceVersion: "0"` reads from the API server's cache. Slightly stale data is acceptable here.
@@ -39,11 +39,11 @@ export function podNotes(api: Api, namespace: string, { note }: Pick<RunJournal,
     if (now !== known) note({ pods });
     known = now;
     for (const pod of items) {
-      for (const status of lastingStatuses(pod).filter(isMember)) {
+      for (const status of longRunningStatuses(pod).filter(isMemberContainer)) {
         const end = status.state?.terminated ?? status.lastState?.terminated;
         const key = `${pod.metadata?.uid} ${status.name} ${end?.containerID}`;
-        if (end === undefined || !(Number(end.finishedAt) >= sinceMs) || told.has(key)) continue;
-        told.add(key);
+        if (end === undefined || !(Number(end.finishedAt) >= sinceMs) || reported.has(key)) continue;
+        reported.add(key);
         const how = `${end.reason ?? "ended"}, exit code ${end.exitCode}`;
         note({ ended: { pod: pod.metadata?.name ?? "", how, lines: await lastLines(api, pod, status) } });
       }
@@ -52,10 +52,10 @@ export function podNotes(api: Api, namespace: string, { note }: Pick<RunJournal,
 }
 
 function memberPod({ metadata, spec, status }: V1Pod): MemberPod {
-  const containers = lastingStatuses({ spec, status }).filter(isMember);
+  const containers = longRunningStatuses({ spec, status }).filter(isMemberContainer);
   return {
     pod: metadata?.name ?? "",
-    image: spec?.containers.find(isMember)?.image ?? "",
+    image: spec?.containers.find(isMemberContainer)?.image ?? "",
     isReady: isReady({ status } as V1Pod) && metadata?.deletionTimestamp === undefined,
     phase: metadata?.deletionTimestamp === undefined ? (status?.phase ?? "Unknown") : "Terminating",
     restarts: containers.reduce((sum, { restartCount }) => sum + restartCount, 0),

@@ -3,7 +3,7 @@ import { mkdir, rm, rmdir } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { uncollectedRuns, uncollectedSuffix } from "../../analysis/results/run-folders.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
-import { refusal } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
 import { type LoadedExperiment, loadExperiment } from "../../schema/load.ts";
 import { fileError } from "../../toolchain/file-errors.ts";
 
@@ -11,7 +11,7 @@ import { fileError } from "../../toolchain/file-errors.ts";
  * Returns the path of the saved experiment of a run in progress. `orrery collect` needs only this file and the
  * conductor.
  */
-const noteOf = (results: string, experiment: string, run: string): string =>
+const markerPath = (results: string, experiment: string, run: string): string =>
   join(results, experiment, `${run}${uncollectedSuffix}`, "experiment.yaml");
 
 /**
@@ -19,27 +19,27 @@ const noteOf = (results: string, experiment: string, run: string): string =>
  *
  * @throws EnvironmentError if the file cannot be written
  */
-export async function noteUncollected(
+export async function markUncollected(
   results: string,
   { experiment, source }: LoadedExperiment,
   run: string,
 ): Promise<void> {
-  const note = noteOf(results, experiment.name, run);
+  const marker = markerPath(results, experiment.name, run);
   try {
-    await mkdir(dirname(note), { recursive: true });
-    await writeAtomically(note, source);
+    await mkdir(dirname(marker), { recursive: true });
+    await writeAtomically(marker, source);
   } catch (error) {
     throw fileError(error) ?? error;
   }
 }
 
-export async function forgetUncollected(
+export async function unmarkUncollected(
   results: string,
   { experiment }: Pick<LoadedExperiment, "experiment">,
   run: string,
 ): Promise<void> {
   // The journal creates its file asynchronously, so the folder can gain an entry during the removal.
-  await rm(dirname(noteOf(results, experiment.name, run)), { recursive: true, force: true, maxRetries: 3 });
+  await rm(dirname(markerPath(results, experiment.name, run)), { recursive: true, force: true, maxRetries: 3 });
   // The removal fails, as intended, if the folder contains other runs.
   await rmdir(join(results, experiment.name)).catch(() => undefined);
 }
@@ -60,12 +60,12 @@ export async function findUncollected(
   if (run === undefined) {
     const others = runs.length === 0 ? "" : ` There are ${runs.join(", ")}.`;
     const fix = `\`orrery results\` lists the collected runs.${others}`;
-    throw refusal(argument, `there is no such uncollected run in ${results}.`, fix);
+    throw fileInputError(argument, `there is no such uncollected run in ${results}.`, fix);
   }
-  const note = noteOf(results, experiment, run);
-  if (!existsSync(note)) {
-    const fix = `Restore the experiment file as it was when the run started: cp <file> ${relative(process.cwd(), note)}`;
-    throw refusal(note, "the experiment of this run is missing.", fix);
+  const marker = markerPath(results, experiment, run);
+  if (!existsSync(marker)) {
+    const fix = `Restore the experiment file as it was when the run started: cp <file> ${relative(process.cwd(), marker)}`;
+    throw fileInputError(marker, "the experiment of this run is missing.", fix);
   }
-  return { loaded: await loadExperiment(note), run };
+  return { loaded: await loadExperiment(marker), run };
 }

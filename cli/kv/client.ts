@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Agent, request } from "undici";
 import { z } from "zod";
 import { RunFailure } from "../../schema/errors.ts";
-import { jsonOf } from "../../workloads/core/exchange.ts";
+import { parseJsonOrText } from "../../workloads/core/exchange.ts";
 
 /** A member of a deployed store, with a URL that is reachable from this machine. */
 export interface Member {
@@ -11,7 +11,7 @@ export interface Member {
 }
 
 /** The cancellation and retry settings for one command. */
-export interface Patience {
+export interface RetryOptions {
   /** Cancels the command. */
   readonly signal: AbortSignal;
   /** How long to retry a request that no member accepts, in milliseconds. */
@@ -19,27 +19,27 @@ export interface Patience {
 }
 
 /** The client-side timeout. It exceeds the 5 s after which a member responds with its own timeout error. */
-const answerMs = 10_000;
-const probeMs = 1_000;
-const pauseMs = 200;
+const responseTimeoutMs = 10_000;
+const probeTimeoutMs = 1_000;
+const retryDelayMs = 200;
 /** The number of log entries to show. */
 const shownEntries = 20;
 
-const noPods = "none has a running pod; scale StatefulSet kv up, or see `orrery status`";
+const noPodsMessage = "none has a running pod; scale StatefulSet kv up, or see `orrery status`";
 
 /** The HTTP status which guarantees that a request had no effect. See nodes/kv/README.md. */
-const refused = 503;
+const notAppliedStatus = 503;
 
 /** Opens a new connection for each request, so that a replaced pod is reached immediately. */
 const agent = new Agent({ pipelining: 0 });
 
-interface Call {
+interface KvRequest {
   readonly method: "GET" | "PUT" | "DELETE";
   readonly path: string;
   readonly body?: string;
 }
 
-type Answer = Awaited<ReturnType<typeof send>>;
+type KvResponse = Awaited<ReturnType<typeof send>>;
 
 const writtenSchema = z.object({ index: z.int(), existed: z.boolean().optional() });
 const errorSchema = z.object({ error: z.string() });
@@ -82,50 +82,50 @@ export class KvClient {
   }
 
   /** Writes a value through the given member, or through any ready member if `pod` is undefined. */
-  async put(key: string, value: string, pod: string | undefined, patience: Patience) {
-    return await this.#write({ method: "PUT", path: pathOf(key), body: value }, pod, patience);
+  async put(key: string, value: string, pod: string | undefined, retry: RetryOptions) {
+    return await this.#write({ method: "PUT", path: pathOf(key), body: value }, pod, retry);
   }
 
-  async delete(key: string, pod: string | undefined, patience: Patience) {
-    return await this.#write({ method: "DELETE", path: pathOf(key) }, pod, patience);
+  async delete(key: string, pod: string | undefined, retry: RetryOptions) {
+    return await this.#write({ method: "DELETE", path: pathOf(key) }, pod, retry);
   }
 
   /**
    * Reads the latest value through any ready member. If `pod` is set, it reads that member's local value, which may be
    * stale.
    */
-  async get(key: string, pod: string | undefined, patience: Patience) {
+  async get(key: string, pod: string | undefined, retry: RetryOptions) {
     const path = pod === undefined ? pathOf(key) : `${pathOf(key)}?local=true`;
-    const answer = await this.#ask({ method: "GET", path }, pod, patience);
-    if (answer.status !== 200 && answer.status !== 404) throw problemOf(answer);
+    const answer = await this.#request({ method: "GET", path }, pod, retry);
+    if (answer.status !== 200 && answer.status !== 404) throw responseError(answer);
     return { key, value: answer.status === 200 ? answer.text : null, member: answer.member.pod };
   }
 
   /** Returns the newest log entries that a member has applied. */
-  async log(pod: string | undefined, patience: Patience): Promise<MemberLog> {
-    const { member, text } = await this.#ask({ method: "GET", path: "/debug/log?limit=0" }, pod, patience);
+  async log(pod: string | undefined, retry: RetryOptions): Promise<MemberLog> {
+    const { member, text } = await this.#request({ method: "GET", path: "/debug/log?limit=0" }, pod, retry);
     const from = Math.max(0, logSchema.parse(JSON.parse(text)).appliedIndex - shownEntries);
-    const newest = await this.#ask({ method: "GET", path: `/debug/log?from=${from}` }, member.pod, patience);
+    const newest = await this.#request({ method: "GET", path: `/debug/log?from=${from}` }, member.pod, retry);
     return { member: member.pod, ...logSchema.parse(JSON.parse(newest.text)) };
   }
 
-  async status({ signal }: Patience): Promise<MemberStatus[]> {
+  async status({ signal }: RetryOptions): Promise<MemberStatus[]> {
     const views = (await this.#members()).map(async (member) => {
       const { pod } = member;
       try {
-        const { text } = await send(member, { method: "GET", path: "/status" }, signal, probeMs);
+        const { text } = await send(member, { method: "GET", path: "/status" }, signal, probeTimeoutMs);
         return { pod, view: statusSchema.parse(JSON.parse(text)) };
       } catch (error) {
         signal.throwIfAborted();
-        return { pod, problem: wordsOf(error) };
+        return { pod, problem: errorText(error) };
       }
     });
     return await Promise.all(views);
   }
 
-  async #write(call: Call, pod: string | undefined, patience: Patience) {
-    const answer = await this.#ask(call, pod, patience);
-    if (answer.status !== 200) throw problemOf(answer);
+  async #write(call: KvRequest, pod: string | undefined, retry: RetryOptions) {
+    const answer = await this.#request(call, pod, retry);
+    if (answer.status !== 200) throw responseError(answer);
     return { ...writtenSchema.parse(JSON.parse(answer.text)), member: answer.member.pod };
   }
 
@@ -133,19 +133,19 @@ export class KvClient {
    * Sends a request to the given member, or to any ready member. It retries while no member is available, and after a
    * response which guarantees that the request had no effect.
    */
-  async #ask(call: Call, pod: string | undefined, { signal, retryMs }: Patience): Promise<Answer> {
+  async #request(call: KvRequest, pod: string | undefined, { signal, retryMs }: RetryOptions): Promise<KvResponse> {
     const endMs = performance.now() + retryMs;
     for (;;) {
-      const member = await this.#member(pod, signal).catch((error: unknown) => {
+      const member = await this.#findMember(pod, signal).catch((error: unknown) => {
         signal.throwIfAborted();
         if (!(error instanceof RunFailure) || performance.now() > endMs) throw error;
         return undefined;
       });
       if (member !== undefined) {
-        const answer = await send(member, call, signal, Math.max(answerMs, Math.round(endMs - performance.now())));
-        if (answer.status !== refused || performance.now() > endMs) return answer;
+        const answer = await send(member, call, signal, Math.max(responseTimeoutMs, Math.round(endMs - performance.now())));
+        if (answer.status !== notAppliedStatus || performance.now() > endMs) return answer;
       }
-      await sleep(pauseMs, undefined, { signal });
+      await sleep(retryDelayMs, undefined, { signal });
     }
   }
 
@@ -155,39 +155,39 @@ export class KvClient {
    * @throws RunFailure if there is currently no such member. A member that has just joined is listed after a short
    * delay.
    */
-  async #member(pod: string | undefined, signal: AbortSignal): Promise<Member> {
+  async #findMember(pod: string | undefined, signal: AbortSignal): Promise<Member> {
     const members = await this.#members();
     if (pod === undefined) {
-      return await Promise.any(members.map((member) => ready(member, signal))).catch(({ errors }: AggregateError) => {
-        throw new RunFailure(`no member is available: ${errors.map(wordsOf).join("; ") || noPods}`);
+      return await Promise.any(members.map((member) => requireReady(member, signal))).catch(({ errors }: AggregateError) => {
+        throw new RunFailure(`no member is available: ${errors.map(errorText).join("; ") || noPodsMessage}`);
       });
     }
     const member = members.find((one) => one.pod === pod);
     if (member !== undefined) return member;
     const others = members.map((one) => one.pod).join(", ");
-    throw new RunFailure(`${pod} is not running; ${others === "" ? noPods : `there are ${others}`}`);
+    throw new RunFailure(`${pod} is not running; ${others === "" ? noPodsMessage : `there are ${others}`}`);
   }
 }
 
 const pathOf = (key: string): string => `/kv/${encodeURIComponent(key)}`;
 
-async function ready(member: Member, signal: AbortSignal): Promise<Member> {
-  const answer = await send(member, { method: "GET", path: "/readyz" }, signal, probeMs);
-  if (answer.status !== 200) throw problemOf(answer);
+async function requireReady(member: Member, signal: AbortSignal): Promise<Member> {
+  const answer = await send(member, { method: "GET", path: "/readyz" }, signal, probeTimeoutMs);
+  if (answer.status !== 200) throw responseError(answer);
   return member;
 }
 
 /** Extracts the error message from a response body, or returns undefined if it has none. */
-export const refusalIn = (text: string): string | undefined => errorSchema.safeParse(jsonOf(text)).data?.error;
+export const parseErrorMessage = (text: string): string | undefined => errorSchema.safeParse(parseJsonOrText(text)).data?.error;
 
-const wordsOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+const errorText = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** Converts an error response to a failure that contains the member's error message. */
-function problemOf({ member, status, text }: Answer): RunFailure {
-  return new RunFailure(`${member.pod}: ${refusalIn(text) ?? `HTTP ${status} ${text.slice(0, 200)}`}`);
+function responseError({ member, status, text }: KvResponse): RunFailure {
+  return new RunFailure(`${member.pod}: ${parseErrorMessage(text) ?? `HTTP ${status} ${text.slice(0, 200)}`}`);
 }
 
-async function send(member: Member, call: Call, signal: AbortSignal, limitMs: number) {
+async function send(member: Member, call: KvRequest, signal: AbortSignal, limitMs: number) {
   const limit = AbortSignal.timeout(limitMs);
   const { method, path, body = null } = call;
   try {
@@ -204,8 +204,8 @@ async function send(member: Member, call: Call, signal: AbortSignal, limitMs: nu
     signal.throwIfAborted();
     const reason = limit.aborted
       ? `has not responded for ${Math.round(limitMs / 1000)} s`
-      : `did not respond: ${wordsOf(error)}`;
-    const doubt = method === "GET" ? "" : "; the write may still be applied, `get` shows whether it was";
-    throw new RunFailure(`${member.pod} ${reason}${doubt}`, { cause: error });
+      : `did not respond: ${errorText(error)}`;
+    const writeWarning = method === "GET" ? "" : "; the write may still be applied, `get` shows whether it was";
+    throw new RunFailure(`${member.pod} ${reason}${writeWarning}`, { cause: error });
   }
 }

@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { refusal } from "../../schema/errors.ts";
-import type { KvClient, MemberLog, MemberStatus, Patience } from "./client.ts";
+import { fileInputError } from "../../schema/errors.ts";
+import type { KvClient, MemberLog, MemberStatus, RetryOptions } from "./client.ts";
 import type { DeployedStore } from "./store.ts";
 
 /** The result of a command, as text for display and as data for JSON output. */
-export interface Result {
+export interface KvCommandResult {
   readonly text: string;
   readonly data: unknown;
 }
@@ -16,7 +16,7 @@ export interface Store {
 }
 
 /** The cancellation, retry and progress settings for one command. */
-export interface Call extends Patience {
+export interface KvCommandContext extends RetryOptions {
   /** Called with progress messages during a long command. */
   readonly tell: (text: string) => void;
 }
@@ -25,7 +25,7 @@ interface Command {
   readonly usage: string;
   readonly does: string;
   /** @throws InputError if the arguments are invalid */
-  readonly run: (store: Store, words: readonly string[], call: Call) => Promise<Result>;
+  readonly run: (store: Store, words: readonly string[], call: KvCommandContext) => Promise<KvCommandResult>;
 }
 
 const key = z.string().min(1, "a key must not be empty");
@@ -44,7 +44,7 @@ const member = z
 const podOf = (ordinal: number): string => `kv-${ordinal}`;
 
 const commands: Readonly<Record<string, Command>> = {
-  put: command(
+  put: defineCommand(
     "put <key> <value> [member]",
     "write a value",
     z.tuple([key, value, member.optional()]),
@@ -53,7 +53,7 @@ const commands: Readonly<Record<string, Command>> = {
       return { text: `written by ${written.member}, entry ${written.index}`, data: { key, ...written } };
     },
   ),
-  get: command(
+  get: defineCommand(
     "get <key> [member]",
     "read the latest value, or one member's local value",
     z.tuple([key, member.optional()]),
@@ -62,7 +62,7 @@ const commands: Readonly<Record<string, Command>> = {
       return { text: read.value ?? `${key} has no value`, data: read };
     },
   ),
-  delete: command(
+  delete: defineCommand(
     "delete <key> [member]",
     "delete a key",
     z.tuple([key, member.optional()]),
@@ -72,7 +72,7 @@ const commands: Readonly<Record<string, Command>> = {
       return { text, data: { key, existed, ...deleted } };
     },
   ),
-  reconfigure: command(
+  reconfigure: defineCommand(
     "reconfigure <members>",
     "change the number of members",
     z.tuple([z.coerce.number("the member count must be a number").int()]),
@@ -81,11 +81,11 @@ const commands: Readonly<Record<string, Command>> = {
       return { text: `the members are ${state.members.map(podOf).join(", ")}`, data: state };
     },
   ),
-  status: command("status", "show the leader and the members", z.tuple([]), async (store, _, call) => {
+  status: defineCommand("status", "show the leader and the members", z.tuple([]), async (store, _, call) => {
     const members = await store.client.status(call);
     return { text: statusText(members), data: members };
   }),
-  log: command(
+  log: defineCommand(
     "log [member]",
     "show the newest entries of a member's log",
     z.tuple([member.optional()]),
@@ -94,20 +94,20 @@ const commands: Readonly<Record<string, Command>> = {
       return { text: logText(log), data: log };
     },
   ),
-  kill: act("kill", "crash a member; Kubernetes restarts it", "was killed", "killed"),
-  pause: act("pause", "stop a member's processes, as `docker pause` does", "is paused", "paused"),
-  resume: act("resume", "resume a paused member", "is resumed", "resumed"),
-  help: command("help", "show this list", z.tuple([]), async () => ({
+  kill: memberCommand("kill", "crash a member; Kubernetes restarts it", "was killed", "killed"),
+  pause: memberCommand("pause", "stop a member's processes, as `docker pause` does", "is paused", "paused"),
+  resume: memberCommand("resume", "resume a paused member", "is resumed", "resumed"),
+  help: defineCommand("help", "show this list", z.tuple([]), async () => ({
     text: helpText(),
     data: Object.values(commands).map(({ usage, does }) => ({ usage, does })),
   })),
 };
 
 /** Defines a command that acts on one member. The result data holds the member's name under the key `dataKey`. */
-function act(verb: "kill" | "pause" | "resume", does: string, said: string, word: string): Command {
-  return command(`${verb} <member>`, does, z.tuple([member]), async (store, [at]) => {
+function memberCommand(verb: "kill" | "pause" | "resume", does: string, pastTense: string, dataKey: string): Command {
+  return defineCommand(`${verb} <member>`, does, z.tuple([member]), async (store, [at]) => {
     await store.pods[verb](at);
-    return { text: `${at} ${said}`, data: { [word]: at } };
+    return { text: `${at} ${pastTense}`, data: { [dataKey]: at } };
   });
 }
 
@@ -144,10 +144,10 @@ function logText({ member, compactedIndex, appliedIndex, digest, entries }: Memb
 }
 
 /** Executes one command, entered at the prompt or passed as command-line arguments. */
-export async function carryOut(store: Store, [name = "", ...words]: readonly string[], call: Call): Promise<Result> {
+export async function executeKvCommand(store: Store, [name = "", ...words]: readonly string[], call: KvCommandContext): Promise<KvCommandResult> {
   const found = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (found === undefined) {
-    throw refusal("", `there is no command "${name}".`, `Write ${commandNames.join(", ")}.`);
+    throw fileInputError("", `there is no command "${name}".`, `Write ${commandNames.join(", ")}.`);
   }
   return await found.run(store, words, call);
 }
@@ -162,11 +162,11 @@ export function helpText(): string {
     .join("\n");
 }
 
-function command<Words extends z.ZodType>(
+function defineCommand<Args extends z.ZodType>(
   usage: string,
   does: string,
-  words: Words,
-  run: (store: Store, words: z.output<Words>, call: Call) => Promise<Result>,
+  words: Args,
+  run: (store: Store, words: z.output<Args>, call: KvCommandContext) => Promise<KvCommandResult>,
 ): Command {
   return {
     usage,
@@ -175,7 +175,7 @@ function command<Words extends z.ZodType>(
       const parsed = words.safeParse(given);
       if (parsed.success) return await run(store, parsed.data, call);
       const wrong = parsed.error.issues.find(({ path }) => path.length > 0)?.message;
-      throw refusal("", `${wrong ?? "invalid arguments"}: ${usage}`);
+      throw fileInputError("", `${wrong ?? "invalid arguments"}: ${usage}`);
     },
   };
 }

@@ -14,7 +14,7 @@ export interface PromptOptions {
 }
 
 /** Executes a command and returns the text to print. */
-type CarryOut = (
+type CommandExecutor = (
   words: readonly string[],
   call: {
     readonly signal: AbortSignal;
@@ -34,7 +34,7 @@ type CarryOut = (
  */
 export async function readCommands(
   { input, output, errors, terminal, words, signal }: PromptOptions,
-  carryOut: CarryOut,
+  execute: CommandExecutor,
 ): Promise<number> {
   const lines = createInterface({
     input,
@@ -65,7 +65,7 @@ export async function readCommands(
     if (waits) current = interrupt;
     try {
       const call = { signal: AbortSignal.any([signal, interrupt.signal]), tell, waits };
-      print(output, about + (await carryOut(command, call)));
+      print(output, about + (await execute(command, call)));
     } catch (error) {
       failed += 1;
       tell(interrupt.signal.aborted ? "canceled" : error instanceof Error ? error.message : String(error));
@@ -82,23 +82,23 @@ export async function readCommands(
     for (const name of ["e", "u"]) lines.write(null, { ctrl: true, name });
   });
 
-  const notWaitedFor: Promise<void>[] = [];
+  const backgroundCommands: Promise<void>[] = [];
   show();
   for await (const line of lines) {
-    const command = wordsOf(line);
+    const command = splitArguments(line);
     if (command[0] === "exit") break;
-    if (command.at(-1) === "&") notWaitedFor.push(run(command.slice(0, -1), false));
+    if (command.at(-1) === "&") backgroundCommands.push(run(command.slice(0, -1), false));
     else if (command.length > 0) await run(command, true);
     show();
   }
   // Like a shell, print "exit" to end the line, because the cursor may still be after the prompt.
   if (terminal) output.write("exit\n");
-  await Promise.all(notWaitedFor);
+  await Promise.all(backgroundCommands);
   return failed;
 }
 
 /** Splits a line at whitespace. Quoted text stays together. */
-const wordsOf = (line: string): string[] =>
+const splitArguments = (line: string): string[] =>
   [...line.matchAll(/"([^"]*)"|'([^']*)'|(\S+)/g)].map(
     ([, ...found]) => found.find((text) => text !== undefined) ?? "",
   );

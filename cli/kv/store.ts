@@ -3,14 +3,14 @@ import { AppsV1Api, type KubeConfig } from "@kubernetes/client-node";
 import type { z } from "zod";
 import { httpPort } from "../../components/kv/kv-plan.ts";
 import { type MembersState, type membersRequestSchema, membersSchema } from "../../schema/actions/membership-api.ts";
-import { RunFailure, refusal } from "../../schema/errors.ts";
+import { RunFailure, fileInputError } from "../../schema/errors.ts";
 import type { PodCommand } from "../../schema/run/spec.ts";
-import { answered, coreApi } from "../../targets/kube-client.ts";
-import { crash, pause, resume } from "../../workloads/conductor/faults/processes.ts";
-import { askProxied, conductorIn } from "../cluster/cluster-client.ts";
+import { withClusterErrors, coreApi } from "../../targets/kube-client.ts";
+import { crashCommand, pauseCommand, resumeCommand } from "../../workloads/conductor/faults/processes.ts";
+import { sendProxiedRequest, conductorServicePort } from "../cluster/cluster-client.ts";
 import { type Forwarding, forwardPort } from "../cluster/forward.ts";
 import { runInPod } from "../cluster/pod-command.ts";
-import { type Member, refusalIn } from "./client.ts";
+import { type Member, parseErrorMessage } from "./client.ts";
 
 const labels = "app.kubernetes.io/part-of=orrery,app.kubernetes.io/name=kv";
 
@@ -36,14 +36,14 @@ export class DeployedStore {
    */
   static async find(config: KubeConfig, experiment: string): Promise<DeployedStore> {
     const api = config.makeApiClient(AppsV1Api);
-    const { items } = await answered(config, () => api.listStatefulSetForAllNamespaces({ labelSelector: labels }));
-    const places = new Map(
+    const { items } = await withClusterErrors(config, () => api.listStatefulSetForAllNamespaces({ labelSelector: labels }));
+    const namespaces = new Map(
       items.map(({ metadata }) => [metadata?.labels?.["app.kubernetes.io/instance"], metadata?.namespace]),
     );
-    const namespace = places.get(experiment);
+    const namespace = namespaces.get(experiment);
     if (namespace !== undefined) return new DeployedStore(config, namespace);
-    const others = [...places.keys()].join(", ");
-    throw refusal(
+    const others = [...namespaces.keys()].join(", ");
+    throw fileInputError(
       experiment,
       "no key-value store of this name is deployed.",
       others === "" ? "`orrery up examples/kv.yaml` deploys one." : `There are ${others}.`,
@@ -52,7 +52,7 @@ export class DeployedStore {
 
   /** Returns the members whose pods are running, each with a forwarded local port. */
   async members(): Promise<Member[]> {
-    const { items } = await answered(this.#config, () =>
+    const { items } = await withClusterErrors(this.#config, () =>
       coreApi(this.#config).listNamespacedPod({ namespace: this.namespace, labelSelector: labels }),
     );
     const pods = items.flatMap(({ metadata, status }) =>
@@ -64,7 +64,7 @@ export class DeployedStore {
   /** Crashes a member, like the `kill` fault. Kubernetes then restarts the member. */
   async kill(pod: string): Promise<void> {
     let removal: Promise<unknown> | undefined;
-    await this.#run(pod, crash, () => {
+    await this.#run(pod, crashCommand, () => {
       removal ??= coreApi(this.#config).deleteNamespacedPod({
         name: pod,
         namespace: this.namespace,
@@ -77,8 +77,8 @@ export class DeployedStore {
   }
 
   /** Suspends a member's processes. The member hangs, but its connections stay open. */
-  readonly pause = (pod: string): Promise<void> => this.#run(pod, pause);
-  readonly resume = (pod: string): Promise<void> => this.#run(pod, resume);
+  readonly pause = (pod: string): Promise<void> => this.#run(pod, pauseCommand);
+  readonly resume = (pod: string): Promise<void> => this.#run(pod, resumeCommand);
 
   /**
    * Requests a new member count and waits until the membership change is complete.
@@ -86,23 +86,23 @@ export class DeployedStore {
    * @param onProgress Called with a description of what the change is waiting for
    * @throws RunFailure if the change is rejected or stops making progress
    */
-  async reconfigure(replicas: number, tell: (text: string) => void, signal: AbortSignal): Promise<MembersState> {
-    let state = await this.#askMembers({ replicas });
-    let told = "";
-    let toldAtMs = 0;
+  async reconfigure(replicas: number, onProgress: (text: string) => void, signal: AbortSignal): Promise<MembersState> {
+    let state = await this.#requestMembers({ replicas });
+    let lastProgress = "";
+    let lastProgressAtMs = 0;
     while (state.change !== null || state.members.length !== state.wished) {
       const progress = progressOf(state);
-      if (progress !== told) {
-        tell(progress);
-        told = progress;
-        toldAtMs = performance.now();
-      } else if (performance.now() - toldAtMs > stuckMs) {
+      if (progress !== lastProgress) {
+        onProgress(progress);
+        lastProgress = progress;
+        lastProgressAtMs = performance.now();
+      } else if (performance.now() - lastProgressAtMs > stuckMs) {
         throw new RunFailure(
-          `nothing has changed for ${stuckMs / 60_000} minutes: ${told}. The change continues in the background`,
+          `nothing has changed for ${stuckMs / 60_000} minutes: ${lastProgress}. The change continues in the background`,
         );
       }
       await sleep(pollMs, undefined, { signal });
-      state = await this.#askMembers();
+      state = await this.#requestMembers();
     }
     return state;
   }
@@ -116,12 +116,12 @@ export class DeployedStore {
    *
    * @param change The requested change. If omitted, the call only reads the membership state.
    */
-  async #askMembers(change?: z.input<typeof membersRequestSchema>): Promise<MembersState> {
-    const asks = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(change) };
-    const request = { path: "/members", ...(change === undefined ? {} : asks) };
-    const { status, body } = await askProxied(this.#config, conductorIn(this.namespace), request);
+  async #requestMembers(change?: z.input<typeof membersRequestSchema>): Promise<MembersState> {
+    const post = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(change) };
+    const request = { path: "/members", ...(change === undefined ? {} : post) };
+    const { status, body } = await sendProxiedRequest(this.#config, conductorServicePort(this.namespace), request);
     if (status === 200 || status === 202) return membersSchema.parse(JSON.parse(body.toString()));
-    throw new RunFailure(refusalIn(body.toString()) ?? `the conductor answered ${status}: ${body}`);
+    throw new RunFailure(parseErrorMessage(body.toString()) ?? `the conductor answered ${status}: ${body}`);
   }
 
   #forward(pod: string): Promise<Forwarding> {
@@ -129,9 +129,9 @@ export class DeployedStore {
     if (known !== undefined) return known;
     const place = { namespace: this.namespace, pod, port: httpPort };
     // A broken connection is reported by the request that was using it.
-    const made = forwardPort(this.#config, place, 0, () => {});
-    this.#forwardings.set(pod, made);
-    return made;
+    const forwarding = forwardPort(this.#config, place, 0, () => {});
+    this.#forwardings.set(pod, forwarding);
+    return forwarding;
   }
 
   async #run(pod: string, command: PodCommand, onOutput?: () => void): Promise<void> {

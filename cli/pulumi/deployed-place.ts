@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { type Access, type DeployedPlace, isSameAccess } from "../../targets/deployed-place.ts";
-import { namespaceIn, type Resource, resourcesIn } from "./stack-recovery.ts";
+import { type ClusterAccess, type StackLocation, isSameAccess } from "../../targets/deployed-place.ts";
+import { namespaceIn, type StateResource, resourcesIn } from "./stack-recovery.ts";
 
 const accessSchema = z.object({ kubeconfig: z.string(), context: z.string() });
 
@@ -10,7 +10,7 @@ const accessSchema = z.object({ kubeconfig: z.string(), context: z.string() });
  * @param deployment The `deployment` field of `pulumi stack export`
  * @returns undefined if the stack has no namespace
  */
-export function placeIn(stack: string, deployment: unknown): DeployedPlace | undefined {
+export function deployedLocationIn(stack: string, deployment: unknown): StackLocation | undefined {
   const namespace = namespaceIn(deployment);
   const provider = resourcesIn(deployment).find((resource) => referenceTo(resource) === namespace?.provider);
   const access = accessSchema.safeParse(provider?.inputs).data;
@@ -18,7 +18,7 @@ export function placeIn(stack: string, deployment: unknown): DeployedPlace | und
 }
 
 /** Returns the kubeconfig and context of a stack's Kubernetes provider, even if the stack has no namespace. */
-export function accessIn(deployment: unknown): Access | undefined {
+export function clusterAccessIn(deployment: unknown): ClusterAccess | undefined {
   const provider = resourcesIn(deployment).find(({ type }) => type === "pulumi:providers:kubernetes");
   return accessSchema.safeParse(provider?.inputs).data;
 }
@@ -29,11 +29,11 @@ export function accessIn(deployment: unknown): Access | undefined {
  *
  * @returns undefined if the state already has these settings or nothing is deployed
  */
-export function withAccess(deployment: unknown, { kubeconfig, context }: Access): object | undefined {
-  const place = placeIn("", deployment);
+export function withClusterAccess(deployment: unknown, { kubeconfig, context }: ClusterAccess): object | undefined {
+  const place = deployedLocationIn("", deployment);
   if (place === undefined || isSameAccess(place.access, { kubeconfig, context })) return undefined;
   const provider = namespaceIn(deployment)?.provider;
-  const changed = ({ inputs, outputs, ...resource }: Resource) => ({
+  const changed = ({ inputs, outputs, ...resource }: StateResource) => ({
     ...resource,
     inputs: { ...(inputs as object), kubeconfig, context },
     outputs: { ...(outputs as object), kubeconfig, context },
@@ -42,4 +42,4 @@ export function withAccess(deployment: unknown, { kubeconfig, context }: Access)
   return { ...(deployment as object), resources };
 }
 
-const referenceTo = ({ urn, id }: Resource) => `${urn}::${id}`;
+const referenceTo = ({ urn, id }: StateResource) => `${urn}::${id}`;

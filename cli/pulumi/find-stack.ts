@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import type { TargetConnection } from "../../components/cluster-target.ts";
-import { refusal } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
 import { standardInput } from "../../schema/files/text-file.ts";
 import { loadExperiment, nameOfExperiment } from "../../schema/load.ts";
 import { runningCluster } from "../../targets/registry.ts";
@@ -39,12 +39,12 @@ const isFile = (argument: string): boolean =>
  * experiment is validated as for `run`, so that a misspelled `--set name=…` does not select the stack with the name
  * from the file.
  */
-async function nameIn(argument: string, { set }: CommonOptions): Promise<string> {
+async function resolveName(argument: string, { set }: CommonOptions): Promise<string> {
   if (isFile(argument)) {
     return set === undefined ? await nameOfExperiment(argument) : (await loadExperiment(argument, set)).experiment.name;
   }
   if (set === undefined) return argument;
-  throw refusal("--set", `applies to a file, but "${argument}" is a name.`, "Give the experiment file, or omit --set.");
+  throw fileInputError("--set", `applies to a file, but "${argument}" is a name.`, "Give the experiment file, or omit --set.");
 }
 
 /**
@@ -56,7 +56,7 @@ export async function findExperiment<Options extends CommonOptions>(
   argument: string,
   options: Options,
 ): Promise<{ readonly name: string; readonly options: Options }> {
-  const name = await nameIn(argument, options);
+  const name = await resolveName(argument, options);
   const stack = await storedSettings(name);
   const isStack = stack.target !== undefined && (await storedSettings(stackName(name, options))).target === undefined;
   if (!isStack) return { name, options: await withStoredOptions(name, options) };
@@ -76,7 +76,7 @@ function stackSuffix({ target, context }: { readonly target: string; readonly co
  *
  * @throws EnvironmentError if the cluster is not running
  */
-export async function placeOf(
+export async function locateStack(
   stack: ExperimentStack,
 ): Promise<{ readonly experiment: string; readonly connection: TargetConnection }> {
   const { target = "local", context, options } = await storedSettings(stack.name);
@@ -92,19 +92,19 @@ export async function onlyStack(session: Session): Promise<ExperimentStack> {
   const pulumi = await preparePulumi(session);
   const [name, ...others] = await ExperimentStack.names(pulumi);
   const stack = name === undefined ? undefined : await ExperimentStack.open(name, pulumi, session.console);
-  if (stack === undefined) throw refusal("", "there is no stack here.", "`orrery run` creates one.");
+  if (stack === undefined) throw fileInputError("", "there is no stack here.", "`orrery run` creates one.");
   if (others.length === 0) return stack;
   const rule = `there are the stacks ${[name, ...others].join(", ")}.`;
-  throw refusal("", rule, "Specify one by stack name or experiment file.");
+  throw fileInputError("", rule, "Specify one by stack name or experiment file.");
 }
 
 /** Opens the stack for an argument that is an experiment file, an experiment name or a stack name. */
 export async function findStack(argument: string, options: CommonOptions, session: Session): Promise<ExperimentStack> {
-  const idle = { "--image": options.image, "--target-option": options.targetOption };
-  for (const [flag, given] of Object.entries(idle)) {
+  const ignoredOptions = { "--image": options.image, "--target-option": options.targetOption };
+  for (const [flag, given] of Object.entries(ignoredOptions)) {
     if (given !== undefined) session.console.warn(`${flag} is ignored: the stack keeps its deployed settings`);
   }
-  const ofExperiment = stackName(await nameIn(argument, options), options);
+  const ofExperiment = stackName(await resolveName(argument, options), options);
   const pulumi = await preparePulumi(session);
   const open = async (name: string) => await ExperimentStack.open(name, pulumi, session.console);
   const isKnown = async (name: string) => (await storedSettings(name)).target !== undefined;
@@ -115,14 +115,14 @@ export async function findStack(argument: string, options: CommonOptions, sessio
   if (named !== undefined && own !== undefined && !(await own.isEmpty())) {
     const rule = "this is the stack of one experiment and the name of another, and both are deployed.";
     const fix = `Name the stack ${own.name}, or give the file of the experiment that you mean.`;
-    throw refusal(argument, rule, fix);
+    throw fileInputError(argument, rule, fix);
   }
   const stack = named ?? own;
   if (stack === undefined) {
     const names = await ExperimentStack.names(pulumi);
     const name = isFile(argument) ? ofExperiment : argument;
     const others = names.length === 0 ? "" : ` There are ${names.join(", ")}: specify one of them.`;
-    throw refusal(
+    throw fileInputError(
       "",
       `there is no stack "${name}" here.`,
       `\`orrery up\` creates one; ORRERY_HOME is ${OrreryHome.fromEnvironment().root}.${others}`,

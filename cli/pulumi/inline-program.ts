@@ -18,14 +18,14 @@ const { LanguageServer } = automation as unknown as {
  * @param start Runs pulumi with the given arguments, which connect it to the program
  * @throws the program's original InputError or EnvironmentError, which has more detail than pulumi's message
  */
-export async function withProgram<Result>(
+export async function withInlineProgram<Result>(
   loaded: LoadedExperiment,
   start: (options: readonly string[]) => Promise<Result>,
 ): Promise<Result> {
-  let refusal: InputError | EnvironmentError | undefined;
+  let programError: InputError | EnvironmentError | undefined;
   const program = async () =>
     await deployExperiment(loaded).catch((error: unknown) => {
-      if (error instanceof InputError || error instanceof EnvironmentError) refusal = error;
+      if (error instanceof InputError || error instanceof EnvironmentError) programError = error;
       throw error;
     });
   const server = new Server();
@@ -37,7 +37,7 @@ export async function withProgram<Result>(
   try {
     return await start([`--client=127.0.0.1:${port}`, "--exec-kind", "auto.inline"]);
   } catch (error) {
-    throw refusal ?? error;
+    throw programError ?? error;
   } finally {
     server.forceShutdown();
   }

@@ -28,8 +28,8 @@ export async function stackRecords(
     const text = (name.includes(".json.gz") && content.length > 0 ? gunzipSync(content) : content).toString();
     const known = uids.filter((uid) => text.includes(uid));
     if (known.length === 0) continue;
-    const record = (await isState(name, file)) ? "deployed" : { lastKnown: (await stat(file)).mtime };
-    for (const uid of known) records.set(uid, newer(records.get(uid), record));
+    const record = (await isCurrentState(name, file)) ? "deployed" : { lastKnown: (await stat(file)).mtime };
+    for (const uid of known) records.set(uid, newerRecord(records.get(uid), record));
   }
   return records;
 }
@@ -38,11 +38,11 @@ export async function stackRecords(
  * Returns true if a file holds the current state of a stack. If a killed command left the state file empty, its `.bak`
  * file is the current state.
  */
-async function isState(name: string, file: string): Promise<boolean> {
+async function isCurrentState(name: string, file: string): Promise<boolean> {
   if (!name.startsWith("stacks/")) return false;
   if (!name.endsWith(".bak")) return true;
   return (await ifMissing(stat(file.slice(0, -".bak".length)), undefined))?.size === 0;
 }
 
-const newer = (one: StackRecord | undefined, other: StackRecord): StackRecord =>
+const newerRecord = (one: StackRecord | undefined, other: StackRecord): StackRecord =>
   one === "deployed" || (one !== undefined && other !== "deployed" && one.lastKnown > other.lastKnown) ? one : other;

@@ -2,21 +2,21 @@ import { AppsV1Api } from "@kubernetes/client-node";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { RunFailure } from "../../schema/errors.ts";
 import { upgradedLabels } from "../../schema/network/member-pods.ts";
-import { answered, coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
-import { stuckPods, watchDeletion } from "./deletion-watch.ts";
-import { accessIn } from "./deployed-place.ts";
+import { withClusterErrors, coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
+import { createStuckPodFinder, watchDeletion } from "./deletion-watch.ts";
+import { clusterAccessIn } from "./deployed-place.ts";
 import { namespacesToDelete } from "./stack-recovery.ts";
 
 /** Looks up a namespace by name, and returns its UID and whether it is being deleted. */
-export async function namespaceOn(
+export async function findNamespace(
   cluster: TargetConnection,
   name: string,
-): Promise<{ readonly uid: string | undefined; readonly isLeaving: boolean } | undefined> {
+): Promise<{ readonly uid: string | undefined; readonly isTerminating: boolean } | undefined> {
   const config = kubeConfigOf(cluster);
   const fieldSelector = `metadata.name=${name}`;
-  const { items } = await answered(config, () => coreApi(config).listNamespace({ fieldSelector }));
+  const { items } = await withClusterErrors(config, () => coreApi(config).listNamespace({ fieldSelector }));
   const metadata = items[0]?.metadata;
-  return metadata && { uid: metadata.uid, isLeaving: metadata.deletionTimestamp !== undefined };
+  return metadata && { uid: metadata.uid, isTerminating: metadata.deletionTimestamp !== undefined };
 }
 
 /** Returns true if a run has changed any members in the namespace to a version other than the deployed one. */
@@ -26,7 +26,7 @@ export async function hasUpgradedMembers(cluster: TargetConnection, namespace: s
     .map(([name, value]) => `${name}=${value}`)
     .join();
   const api = config.makeApiClient(AppsV1Api);
-  const { items } = await answered(config, () => api.listNamespacedStatefulSet({ namespace, labelSelector }));
+  const { items } = await withClusterErrors(config, () => api.listNamespacedStatefulSet({ namespace, labelSelector }));
   return items.length > 0;
 }
 
@@ -37,8 +37,8 @@ export async function hasUpgradedMembers(cluster: TargetConnection, namespace: s
  *
  * This only saves time, so errors are ignored: pulumi repeats the deletions and reports any failure.
  */
-export async function beginDeletion(deployment: unknown): Promise<void> {
-  const access = accessIn(deployment);
+export async function startNamespaceDeletion(deployment: unknown): Promise<void> {
+  const access = clusterAccessIn(deployment);
   if (access === undefined) return;
   const core = coreApi(kubeConfigOf({ name: "", ...access }));
   const deletions = namespacesToDelete(deployment).map(async ({ name, uid }) => {
@@ -57,18 +57,18 @@ export async function beginDeletion(deployment: unknown): Promise<void> {
  *
  * @throws RunFailure that names these pods, if the deletion fails while they remain
  */
-export async function explainDeletion(
+export async function withDeletionDiagnostics(
   deployment: unknown,
   warn: (text: string) => void,
   destroy: () => Promise<void>,
 ): Promise<void> {
-  const access = accessIn(deployment);
+  const access = clusterAccessIn(deployment);
   if (access === undefined) return await destroy();
   const names = namespacesToDelete(deployment).map(({ name }) => name);
-  const over = new AbortController();
-  const stuck = watchDeletion(stuckPods(coreApi(kubeConfigOf({ name: "", ...access })), names), warn, over.signal);
+  const finished = new AbortController();
+  const stuck = watchDeletion(createStuckPodFinder(coreApi(kubeConfigOf({ name: "", ...access })), names), warn, finished.signal);
   await destroy()
-    .finally(() => over.abort())
+    .finally(() => finished.abort())
     .catch(async (error: unknown) => {
       const reasons = (await stuck).join("\n");
       throw error instanceof RunFailure && reasons !== ""

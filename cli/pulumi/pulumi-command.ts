@@ -48,13 +48,13 @@ export async function runPulumi(
   args: readonly string[],
   { onEvent, ...options }: PulumiOptions = {},
 ): Promise<string> {
-  if (onEvent === undefined) return await start(env, args, options);
+  if (onEvent === undefined) return await spawnPulumi(env, args, options);
   const folder = await mkdtemp(join(tmpdir(), "orrery-pulumi-"));
   const file = join(folder, "events");
   const ended = new AbortController();
   const reading = readEvents(file, onEvent, ended.signal);
   try {
-    return await start(env, [...args, "--event-log", file], options);
+    return await spawnPulumi(env, [...args, "--event-log", file], options);
   } finally {
     ended.abort();
     await reading;
@@ -62,7 +62,7 @@ export async function runPulumi(
   }
 }
 
-async function start(
+async function spawnPulumi(
   env: PulumiSettings["env"],
   args: readonly string[],
   { signal, input = "" }: PulumiOptions,

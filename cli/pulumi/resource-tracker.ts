@@ -8,7 +8,7 @@ export function resourceTracker(console: Console): (event: EngineEvent) => void 
   return ({ resourcePreEvent, resOutputsEvent, resOpFailedEvent }) => {
     const before = resourcePreEvent?.metadata;
     if (before !== undefined && before.op !== "same") {
-      pending.set(before.urn, `${verbs[before.op] ?? before.op} ${before.urn.split("::").at(-1)}`);
+      pending.set(before.urn, `${operationLabels[before.op] ?? before.op} ${before.urn.split("::").at(-1)}`);
     }
     const after = resOutputsEvent?.metadata ?? resOpFailedEvent?.metadata;
     if (after !== undefined && pending.delete(after.urn)) done += 1;
@@ -17,7 +17,7 @@ export function resourceTracker(console: Console): (event: EngineEvent) => void 
   };
 }
 
-const verbs: Readonly<Record<string, string>> = {
+const operationLabels: Readonly<Record<string, string>> = {
   create: "creating",
   update: "updating",
   delete: "deleting",

@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { z } from "zod";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
-import { EnvironmentError, messageOf, refusal } from "../../schema/errors.ts";
+import { EnvironmentError, messageOf, fileInputError } from "../../schema/errors.ts";
 import { yamlValue } from "../../schema/files/parse-yaml.ts";
 import { experimentFiles, type LoadedExperiment } from "../../schema/load.ts";
 import { ifMissing } from "../../toolchain/files.ts";
@@ -34,8 +34,8 @@ const readStackFile = (name: string): Promise<string> =>
   ifMissing(readFile(join(projectFolder, stackFile(name)), "utf8"), "");
 
 const stackFileSchema = z.object({ config: z.record(z.string(), z.unknown()).nullish() }).nullish();
-const parsed = (value: unknown) => (typeof value === "string" ? JSON.parse(value) : value);
-const pairsSchema = z.preprocess(parsed, z.record(z.string(), z.string())).default({});
+const parseIfString = (value: unknown) => (typeof value === "string" ? JSON.parse(value) : value);
+const pairsSchema = z.preprocess(parseIfString, z.record(z.string(), z.string())).default({});
 const settingsSchema = z.object({
   target: z.string().optional(),
   context: z.string().optional(),
@@ -63,7 +63,7 @@ export async function storedSettings(name: string): Promise<z.output<typeof sett
     const config = Object.entries(stackFileSchema.parse(written)?.config ?? {});
     return settingsSchema.parse(Object.fromEntries(config.map(([key, value]) => [key.replace(/^orrery:/, ""), value])));
   } catch (error) {
-    throw refusal(stackFile(name), `not a valid stack configuration: ${messageOf(error)}`, "Correct the file.");
+    throw fileInputError(stackFile(name), `not a valid stack configuration: ${messageOf(error)}`, "Correct the file.");
   }
 }
 
@@ -90,11 +90,11 @@ export async function configureStack(name: string, config: StackConfig): Promise
  */
 export async function requireOwnStackFile(name: string): Promise<void> {
   if (/^encryptionsalt:/m.test(await readStackFile(name))) {
-    throw foreignStackFile(name);
+    throw foreignStackFileError(name);
   }
 }
 
-export function foreignStackFile(name: string, cause?: unknown): EnvironmentError {
+export function foreignStackFileError(name: string, cause?: unknown): EnvironmentError {
   return new EnvironmentError(
     `The stack file ${stackFile(name)} belongs to a stack of another ORRERY_HOME: this one cannot read its secrets.`,
     `Set ORRERY_HOME to the one that created it or, if that stack no longer exists, remove it: rm ${stackFile(name)}`,

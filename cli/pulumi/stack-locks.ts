@@ -8,22 +8,22 @@ import { RunFailure } from "../../schema/errors.ts";
 import { ifMissing } from "../../toolchain/files.ts";
 
 /** A process that has locked a stack. */
-export interface Holder {
+export interface LockHolder {
   readonly host: string;
   readonly pid: number;
 }
 
 const lockSchema = z.object({ pid: z.number(), hostname: z.string() });
-const refusalPattern = /created by \S*@(\S+) \(pid (\d+)\)/g;
+const lockErrorPattern = /created by \S*@(\S+) \(pid (\d+)\)/g;
 
 /**
  * Returns the processes that have locked a stack, based on the lock files of Pulumi's file backend.
  *
  * @returns undefined for other backends, which reveal the holders only in the error of a rejected operation
  */
-export async function lockHolders(backend: string, stack: string): Promise<Holder[] | undefined> {
+export async function lockHolders(backend: string, stack: string): Promise<LockHolder[] | undefined> {
   if (!backend.startsWith("file://")) return undefined;
-  const holders: Holder[] = [];
+  const holders: LockHolder[] = [];
   const locks = join(fileURLToPath(backend), ".pulumi", "locks");
   for await (const file of glob(`**/${stack}/*.json`, { cwd: locks })) {
     const text = await ifMissing(readFile(join(locks, file), "utf8"), undefined);
@@ -35,12 +35,12 @@ export async function lockHolders(backend: string, stack: string): Promise<Holde
 }
 
 /** Parses the lock holders from the error that Pulumi prints when a stack is locked. */
-export function holdersNamedIn(refusal: string): Holder[] {
-  return [...refusal.matchAll(refusalPattern)].map(([, host = "", pid]) => ({ host, pid: Number(pid) }));
+export function parseLockHolders(message: string): LockHolder[] {
+  return [...message.matchAll(lockErrorPattern)].map(([, host = "", pid]) => ({ host, pid: Number(pid) }));
 }
 
 /** Describes the lock holders that are still running. Processes on other machines count as running. */
-export function runningHolders(holders: readonly Holder[]): string[] {
+export function runningHolders(holders: readonly LockHolder[]): string[] {
   const running = holders.filter(({ host, pid }) => host !== hostname() || isRunning(pid));
   return running.map(({ host, pid }) => `process ${pid} on ${host}`);
 }
@@ -50,7 +50,7 @@ export function runningHolders(holders: readonly Holder[]): string[] {
  *
  * @throws RunFailure if a holder is still running or is on another machine
  */
-export function requireStale(stack: string, holders: readonly Holder[]): void {
+export function requireStaleLock(stack: string, holders: readonly LockHolder[]): void {
   const running = runningHolders(holders);
   if (running.length === 0) return;
   throw new RunFailure(

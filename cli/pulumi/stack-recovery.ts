@@ -13,14 +13,14 @@ const resourceSchema = z.looseObject({
   retainOnDelete: z.boolean().optional(),
   pendingReplacement: z.boolean().optional(),
 });
-export type Resource = z.output<typeof resourceSchema>;
+export type StateResource = z.output<typeof resourceSchema>;
 
 const stateSchema = z.looseObject({
   resources: z.array(resourceSchema).default([]),
   pending_operations: z.array(z.looseObject({ resource: resourceSchema, type: z.string() })).default([]),
 });
 /** Returns the resources in the `deployment` field of `pulumi stack export`. */
-export const resourcesIn = (deployment: unknown): Resource[] => stateSchema.parse(deployment ?? {}).resources;
+export const resourcesIn = (deployment: unknown): StateResource[] => stateSchema.parse(deployment ?? {}).resources;
 
 const namedSchema = z.object({ metadata: z.object({ name: z.string(), namespace: z.string().optional() }) });
 
@@ -60,7 +60,7 @@ export function recoverState(deployment: unknown) {
 /**
  * Inserts a new resource at the position of the one it replaces, because later resources in the state may refer to it.
  */
-function withCreated(resources: readonly Resource[], created: Resource): Resource[] {
+function withCreated(resources: readonly StateResource[], created: StateResource): StateResource[] {
   const at = resources.findIndex(({ urn, delete: isOld }) => urn === created.urn && isOld !== true);
   const old = resources[at];
   if (old === undefined) return [...resources, created];
@@ -72,7 +72,7 @@ function withCreated(resources: readonly Resource[], created: Resource): Resourc
  * Returns the ID that the Kubernetes plugin uses for an object: `namespace/name`, or `name` if the object has no
  * namespace.
  */
-function objectId({ type, inputs }: Resource): string | undefined {
+function objectId({ type, inputs }: StateResource): string | undefined {
   const { data } = namedSchema.safeParse(inputs);
   if (data === undefined || !type.startsWith("kubernetes:")) return undefined;
   const { name, namespace } = data.metadata;
@@ -104,16 +104,16 @@ export function withFieldManagers(deployment: unknown): Readonly<Record<string, 
   return resources.some((resource, at) => resource !== state.resources[at]) ? { ...state, resources } : undefined;
 }
 
-const leavingSchema = z.object({ metadata: z.object({ deletionTimestamp: z.string() }) });
+const terminatingSchema = z.object({ metadata: z.object({ deletionTimestamp: z.string() }) });
 
 /** Returns the URNs of objects that are still in the state but that Kubernetes is deleting. */
-export const leavingObjects = (deployment: unknown): string[] =>
-  resourcesIn(deployment).flatMap(({ outputs, urn }) => (leavingSchema.safeParse(outputs).success ? [urn] : []));
+export const terminatingObjects = (deployment: unknown): string[] =>
+  resourcesIn(deployment).flatMap(({ outputs, urn }) => (terminatingSchema.safeParse(outputs).success ? [urn] : []));
 
 const namespaceSchema = z.object({ metadata: z.object({ name: z.string(), uid: z.string() }) });
 
 /** Returns the namespaces among the resources, each with the reference (URN and ID) to the provider that created it. */
-const namespacesIn = (resources: readonly Resource[]) =>
+const namespacesIn = (resources: readonly StateResource[]) =>
   resources.flatMap(({ type, outputs, provider }) => {
     const { data } = namespaceSchema.safeParse(outputs);
     return type === "kubernetes:core/v1:Namespace" && data !== undefined ? [{ ...data.metadata, provider }] : [];

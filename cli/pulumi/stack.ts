@@ -4,22 +4,22 @@ import type { EngineEvent } from "@pulumi/pulumi/automation/index.js";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { EnvironmentError, messageOf, RunFailure } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import { isPlaceLost, requireDeletable } from "../../targets/deployed-place.ts";
+import { isPreviousDeploymentGone, requireDeletable } from "../../targets/deployed-place.ts";
 import { imagesIn } from "../stages/deploy/refused-image.ts";
 import type { Console } from "../terminal/console.ts";
 import type { InterruptSignals } from "../terminal/interrupt.ts";
 import { restoreCheckpoint } from "./checkpoint.ts";
-import { accessIn, placeIn, withAccess } from "./deployed-place.ts";
+import { clusterAccessIn, deployedLocationIn, withClusterAccess } from "./deployed-place.ts";
 import { hasNeverSucceeded, hasUnreadyMembers, historySchema } from "./first-deployment.ts";
-import { beginDeletion, explainDeletion, hasUpgradedMembers, namespaceOn } from "./namespaces.ts";
+import { startNamespaceDeletion, withDeletionDiagnostics, hasUpgradedMembers, findNamespace } from "./namespaces.ts";
 import { type PulumiSettings, runPulumi } from "./pulumi-command.ts";
-import { explain, failureText } from "./pulumi-errors.ts";
+import { translatePulumiError, pulumiFailureText } from "./pulumi-errors.ts";
 import { resourceTracker } from "./resource-tracker.ts";
 import { configureStack, requireOwnStackFile, type StackConfig, storedSettings } from "./stack-file.ts";
-import { type Holder, holdersNamedIn, lockHolders, requireStale } from "./stack-locks.ts";
+import { type LockHolder, parseLockHolders, lockHolders, requireStaleLock } from "./stack-locks.ts";
 import {
   isEmptyState,
-  leavingObjects,
+  terminatingObjects,
   namespaceIn,
   outputsIn,
   recoverState,
@@ -30,14 +30,14 @@ import {
 const deletionTimeoutMs = 600_000;
 
 /** Formats a time as ISO 8601 without seconds, because Pulumi would reformat a timestamp that has seconds. */
-const minuteOf = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16)}Z`;
+const formatIsoMinute = (ms: number): string => `${new Date(ms).toISOString().slice(0, 16)}Z`;
 
 /**
  * Whether a stack's resources exist in a cluster. `nothing`: the stack has deployed nothing. `deployed`: they exist in
  * this cluster. `lost`: the cluster was recreated or the namespace was deleted. `lost elsewhere`: they were deployed to
  * another cluster and no longer exist.
  */
-export type Presence = "nothing" | "deployed" | "lost" | "lost elsewhere";
+export type StackPresence = "nothing" | "deployed" | "lost" | "lost elsewhere";
 
 /** The Pulumi stack of an experiment. The `pulumi` and `orrery` CLIs can both operate on it. */
 export class ExperimentStack {
@@ -124,14 +124,14 @@ export class ExperimentStack {
    *
    * @throws InputError if they still exist in a different cluster
    */
-  async presence(cluster: TargetConnection): Promise<Presence> {
+  async presence(cluster: TargetConnection): Promise<StackPresence> {
     const { deployment } = await this.#read();
     const namespace = namespaceIn(deployment);
     if (namespace === undefined) return "nothing";
-    const place = placeIn(this.name, deployment);
-    if (place !== undefined && (await isPlaceLost(place, cluster))) return "lost elsewhere";
-    const found = await namespaceOn(cluster, namespace.name);
-    return found?.uid === namespace.uid && !found.isLeaving ? "deployed" : "lost";
+    const place = deployedLocationIn(this.name, deployment);
+    if (place !== undefined && (await isPreviousDeploymentGone(place, cluster))) return "lost elsewhere";
+    const found = await findNamespace(cluster, namespace.name);
+    return found?.uid === namespace.uid && !found.isTerminating ? "deployed" : "lost";
   }
 
   /**
@@ -143,7 +143,7 @@ export class ExperimentStack {
   }
 
   /** Removes all resources from the state without contacting a cluster. The configuration and root secret are kept. */
-  async forgetDeployed(signals: InterruptSignals): Promise<void> {
+  async clearState(signals: InterruptSignals): Promise<void> {
     const { deployment } = await this.#read();
     await this.#write({ ...(deployment as object), resources: [], pending_operations: [] }, signals);
   }
@@ -154,14 +154,14 @@ export class ExperimentStack {
    * @returns pulumi's output, the number of resources that would change, and the engine events
    */
   async preview(cluster: TargetConnection, loaded: LoadedExperiment, signals: InterruptSignals) {
-    this.#namePlugin();
+    this.#logPlugin();
     const isLost = (await this.presence(cluster)) === "lost";
     if (!isLost && (await this.#isUpgraded(cluster))) await this.#refresh(signals);
     const refresh = isLost ? ["--refresh"] : [];
     const events: EngineEvent[] = [];
-    const { withProgram } = await import("./inline-program.ts"); // Imported lazily, because it loads slowly.
+    const { withInlineProgram: withProgram } = await import("./inline-program.ts"); // Imported lazily, because it loads slowly.
     const text = await withProgram(loaded, (program) =>
-      this.#operate(["preview", "--diff", ...refresh, ...program], signals, (event) => void events.push(event)),
+      this.#runOperation(["preview", "--diff", ...refresh, ...program], signals, (event) => void events.push(event)),
     );
     const counts = events.find(({ summaryEvent }) => summaryEvent !== undefined)?.summaryEvent?.resourceChanges ?? {};
     const changes = Object.entries(counts).reduce((sum, [kind, count]) => sum + (kind === "same" ? 0 : count), 0);
@@ -181,10 +181,10 @@ export class ExperimentStack {
     signals: InterruptSignals,
     images?: Set<string>,
   ): Promise<void> {
-    this.#namePlugin();
+    this.#logPlugin();
     const { ttl } = loaded.experiment;
-    await this.configure({ expires: ttl === undefined ? undefined : minuteOf(Date.now() + ttl) });
-    const [wasKilled, hasFailed] = await Promise.all([this.#takeOver(signals, cluster), this.#hasFailed()]);
+    await this.configure({ expires: ttl === undefined ? undefined : formatIsoMinute(Date.now() + ttl) });
+    const [wasKilled, hasFailed] = await Promise.all([this.#recoverFromKill(signals, cluster), this.#hasFailed()]);
     const isLost = (await this.presence(cluster)) === "lost";
     if (isLost)
       this.#console.info(`the resources of stack ${this.name} no longer exist in the cluster; deploying from scratch`);
@@ -193,11 +193,11 @@ export class ExperimentStack {
       await this.#refresh(signals);
       await this.#waitForDeletions(signals);
     }
-    const { withProgram } = await import("./inline-program.ts"); // Imported lazily, because it loads slowly.
-    const noteImages = ({ resourcePreEvent }: EngineEvent) => {
+    const { withInlineProgram: withProgram } = await import("./inline-program.ts"); // Imported lazily, because it loads slowly.
+    const recordImages = ({ resourcePreEvent }: EngineEvent) => {
       for (const image of imagesIn(resourcePreEvent?.metadata.new?.inputs)) images?.add(image);
     };
-    await withProgram(loaded, (program) => this.#change("up", signals, noteImages, program));
+    await withProgram(loaded, (program) => this.#change("up", signals, recordImages, program));
   }
 
   /**
@@ -208,19 +208,19 @@ export class ExperimentStack {
    */
   async destroy(signals: InterruptSignals): Promise<void> {
     const { deployment } = await this.#read();
-    const access = accessIn(deployment);
-    const place = placeIn(this.name, deployment) ?? (access && { stack: this.name, access });
+    const access = clusterAccessIn(deployment);
+    const place = deployedLocationIn(this.name, deployment) ?? (access && { stack: this.name, access });
     if (place !== undefined && !(await requireDeletable(place))) {
       this.#console.info(`the resources and data of stack ${this.name} no longer exist`);
-      await this.forgetDeployed(signals);
+      await this.clearState(signals);
       return;
     }
-    if (await this.#takeOver(signals)) await this.#refresh(signals);
+    if (await this.#recoverFromKill(signals)) await this.#refresh(signals);
     let deletion: Promise<void> | undefined;
     const onEvent = () => {
-      deletion ??= beginDeletion(deployment); // By the first event, pulumi has locked the stack.
+      deletion ??= startNamespaceDeletion(deployment); // By the first event, pulumi has locked the stack.
     };
-    await explainDeletion(deployment, this.#console.warn, () => this.#change("destroy", signals, onEvent));
+    await withDeletionDiagnostics(deployment, this.#console.warn, () => this.#change("destroy", signals, onEvent));
     await deletion;
   }
 
@@ -229,7 +229,7 @@ export class ExperimentStack {
     await this.#pulumi(["stack", "rm", "--yes"]);
   }
 
-  #namePlugin(): void {
+  #logPlugin(): void {
     this.#console.info(`Kubernetes plugin: ${this.#settings.pluginText}`);
   }
 
@@ -261,7 +261,7 @@ export class ExperimentStack {
    * @returns true if a command was killed, in which case the state needs a refresh
    * @throws RunFailure if a command is still running on the stack
    */
-  async #takeOver(signals: InterruptSignals, cluster?: TargetConnection): Promise<boolean> {
+  async #recoverFromKill(signals: InterruptSignals, cluster?: TargetConnection): Promise<boolean> {
     const holders = (await lockHolders(this.#settings.env.PULUMI_BACKEND_URL ?? "", this.name)) ?? [];
     if (holders.length > 0) await this.#unlock(holders);
     const { deployment } = await this.#read();
@@ -276,7 +276,7 @@ export class ExperimentStack {
       }
     }
     const known = recovered?.deployment ?? deployment;
-    const current = (cluster && withAccess(known, cluster)) ?? known;
+    const current = (cluster && withClusterAccess(known, cluster)) ?? known;
     if (current !== deployment) await this.#write(current, signals);
     return recovered !== undefined || holders.length > 0;
   }
@@ -295,7 +295,7 @@ export class ExperimentStack {
   async #waitForDeletions(signals: InterruptSignals): Promise<void> {
     const deadline = Date.now() + deletionTimeoutMs;
     for (;;) {
-      const leaving = leavingObjects((await this.#read()).deployment);
+      const leaving = terminatingObjects((await this.#read()).deployment);
       if (leaving.length === 0) return;
       const names = leaving.map((urn) => urn.split("::").at(-1)).join(", ");
       if (Date.now() > deadline) {
@@ -319,14 +319,14 @@ export class ExperimentStack {
     options: readonly string[] = [],
   ): Promise<void> {
     const track = resourceTracker(this.#console);
-    await this.#operate([verb, "--yes", "--skip-preview", ...options], signals, (event) => {
+    await this.#runOperation([verb, "--yes", "--skip-preview", ...options], signals, (event) => {
       track(event);
       onEvent(event);
     });
   }
 
   /** Runs a Pulumi engine operation. If the stack has a stale lock, it removes the lock and retries once. */
-  async #operate(
+  async #runOperation(
     args: readonly string[],
     signals: InterruptSignals,
     onEvent: (event: EngineEvent) => void,
@@ -337,22 +337,22 @@ export class ExperimentStack {
     const run = () => runPulumi(this.#settings, [...args, ...quiet], { signal: signals.children, onEvent });
     try {
       return await run().catch(async (error: unknown) => {
-        const holders = holdersNamedIn(messageOf(error));
+        const holders = parseLockHolders(messageOf(error));
         if (holders.length === 0) throw error;
         await this.#unlock(holders);
         return await run();
       });
     } catch (error) {
       if (error instanceof RunFailure) throw error;
-      const text = `pulumi ${args[0]} of stack ${this.name} failed\n${failureText(error)}`;
+      const text = `pulumi ${args[0]} of stack ${this.name} failed\n${pulumiFailureText(error)}`;
       if (args[0] === "preview") throw new EnvironmentError(text, "Nothing was changed.", { cause: error });
       throw new RunFailure(text, { cause: error });
     }
   }
 
   /** Removes the stale lock of a command that has exited. */
-  async #unlock(holders: readonly Holder[]): Promise<void> {
-    requireStale(this.name, holders);
+  async #unlock(holders: readonly LockHolder[]): Promise<void> {
+    requireStaleLock(this.name, holders);
     this.#console.warn(`stack ${this.name} was left locked by an interrupted command; removed the stale lock`);
     await this.#pulumi(["cancel", "--yes"]);
   }
@@ -374,7 +374,7 @@ export class ExperimentStack {
     try {
       return await runPulumi(this.#settings, [...args, "--stack", this.name], { input });
     } catch (error) {
-      throw explain(this.name, error);
+      throw translatePulumiError(this.name, error);
     }
   }
 }

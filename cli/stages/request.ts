@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import type { AskAgainOptions } from "../cluster/cluster-client.ts";
+import type { ClusterRetryOptions } from "../cluster/cluster-client.ts";
 import type { RunJournal } from "../journal/journal.ts";
 import type { ExperimentStack } from "../pulumi/stack.ts";
 import type { Session } from "../terminal/session.ts";
@@ -31,7 +31,7 @@ export function newRunId(now: Date): string {
 }
 
 /** Returns the retry options for requests after the load, so that one failed request does not lose the results. */
-export const retryOptions = ({ signals, console }: RunRequest): AskAgainOptions => ({
+export const retryOptions = ({ signals, console }: RunRequest): ClusterRetryOptions => ({
   signal: signals.command,
   warn: console.warn,
 });

@@ -11,14 +11,14 @@ import type { NodeObservations } from "../../schema/results/node-incidents.ts";
 import type { RunStatus } from "../../schema/run/spec.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import { fileError, requireWritable } from "../../toolchain/file-errors.ts";
-import { askAgain } from "../cluster/cluster-client.ts";
-import { beginJournal } from "../journal/journal.ts";
-import { notePods } from "../journal/record-pods.ts";
-import { forgetUncollected } from "../journal/uncollected.ts";
+import { retryClusterRequest } from "../cluster/cluster-client.ts";
+import { openJournal } from "../journal/journal.ts";
+import { recordPods } from "../journal/record-pods.ts";
+import { unmarkUncollected } from "../journal/uncollected.ts";
 import { requireWritableProject } from "../pulumi/project.ts";
 import { ExperimentStack } from "../pulumi/stack.ts";
 import type { DeploymentOptions, Session } from "../terminal/session.ts";
-import { pageOfRun } from "../ui/serve-run.ts";
+import { serveRunPage } from "../ui/serve-run.ts";
 import { requirePreflight, requireSupportedFaults } from "./check/preflight.ts";
 import { requireFreeNamespace, requireSupportedChange } from "./check/stack-checks.ts";
 import { destroyAfterRuns } from "./clean-up/clean-up.ts";
@@ -27,10 +27,10 @@ import { deploy } from "./deploy/deploy.ts";
 import type { RunOutcome } from "./judge/judge.ts";
 import type { ConductorClient } from "./load/conductor-client.ts";
 import { hasResults } from "./load/failed-run.ts";
-import { conductorFor, superviseLoad, untilComplete } from "./load/load.ts";
+import { conductorFor, superviseLoad, waitForCompletion } from "./load/load.ts";
 import { describeData, planFor, planOnCluster } from "./plan/plan.ts";
 import { findCluster } from "./prepare/find-cluster.ts";
-import { attachToCluster, programFiles } from "./prepare/stack.ts";
+import { attachToCluster, programConfig } from "./prepare/stack.ts";
 import { startClusterAndBuildImages } from "./prepare/target.ts";
 import { newRunId, type ReadyStack, type RunRequest, retryOptions, warnWhereResultsAre } from "./request.ts";
 
@@ -59,15 +59,15 @@ export async function runOnce(
   await requireWritable(results, "Choose another results folder: --results <folder>.");
   await requireWritableProject();
   const run = newRunId(new Date());
-  const journal = await beginJournal(results, loaded, run, console);
-  const closePage = options.ui === true ? pageOfRun(results, `${loaded.experiment.name}/${run}`, session) : undefined;
+  const journal = await openJournal(results, loaded, run, console);
+  const closePage = options.ui === true ? serveRunPage(results, `${loaded.experiment.name}/${run}`, session) : undefined;
   let hasVerdict = false;
   try {
     // Prepare, plan, check. If one of them fails, the run has not started and leaves no record.
     const ready = await setUp(loaded, options, { ...session, console: journal.console }).catch(async (error) => {
       journal.note({ failed: messageOf(error) });
       journal.close();
-      await forgetUncollected(results, loaded, run);
+      await unmarkUncollected(results, loaded, run);
       throw error;
     });
     const { stack, target } = ready;
@@ -75,7 +75,7 @@ export async function runOnce(
     // Deploy, load, collect, judge.
     try {
       const outcome = await executeRun({ loaded, ...ready, run, results, journal, ...session });
-      (await import("./judge/judge.ts")).announce(outcome, console);
+      (await import("./judge/judge.ts")).printVerdict(outcome, console);
       printMore?.(outcome);
       process.exitCode = exitCodes[outcome.summary.verdict];
     } catch (error) {
@@ -123,7 +123,7 @@ export async function setUp(loaded: LoadedExperiment, given: DeploymentOptions, 
   if (data.outcome === "discarded") await stack.destroy(signals); // This happens only with `--discard-data`.
   await requireSupportedChange(stack, loaded.experiment);
 
-  await stack.configure({ ...(await programFiles(loaded)), ...target.config });
+  await stack.configure({ ...(await programConfig(loaded)), ...target.config });
   const wasDeployed = (await stack.presence(target.connection)) === "deployed" && !(await stack.isLeftOver());
   return { stack, target, wasDeployed };
 }
@@ -133,9 +133,9 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
   const { results, loaded, run, stack, console } = request;
   const { connection } = request.target;
   const conductor = await conductorFor(request);
-  const journal = request.journal ?? (await beginJournal(results, loaded, run, console));
+  const journal = request.journal ?? (await openJournal(results, loaded, run, console));
   const recording = new AbortController();
-  void notePods(coreApi(kubeConfigOf(connection)), namespaceOf(loaded.experiment.name), journal, recording.signal);
+  void recordPods(coreApi(kubeConfigOf(connection)), namespaceOf(loaded.experiment.name), journal, recording.signal);
   try {
     // Deploy. `pulumi up` also starts the drivers, and exits a few seconds after they have uploaded their results.
     await stack.configure({ run });
@@ -178,9 +178,9 @@ export async function executeRun(request: RunRequest): Promise<RunOutcome> {
  */
 export async function resumeRun(request: RunRequest): Promise<RunOutcome | undefined> {
   const conductor = await conductorFor(request);
-  const status = await askAgain(() => conductor.status(), { ...retryOptions(request), forMs: 60_000 });
+  const status = await retryClusterRequest(() => conductor.status(), { ...retryOptions(request), forMs: 60_000 });
   if (!hasResults(status)) return undefined;
-  const outcome = await collectAndJudge(request, conductor, await untilComplete(request, conductor));
+  const outcome = await collectAndJudge(request, conductor, await waitForCompletion(request, conductor));
   await request.stack.configure({ run: undefined });
   return outcome;
 }
@@ -194,7 +194,7 @@ async function collectAndJudge(
   try {
     const folder = await collect(request, conductor, completed, nodes);
     // Imported lazily, because it loads slowly and is not needed earlier.
-    const { judge } = await import("./judge/judge.ts");
+    const { judgeRun: judge } = await import("./judge/judge.ts");
     return await judge(folder);
   } catch (error) {
     warnWhereResultsAre(request);

@@ -1,25 +1,25 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { frameOf, objectivesFor } from "../../analysis/fault-search/base-experiment.ts";
+import { baseExperiment, reproducerObjectives } from "../../analysis/fault-search/base-experiment.ts";
 import type { SearchPlan } from "../../analysis/fault-search/generate-schedule.ts";
-import type { Finding } from "../../analysis/fault-search/minimize.ts";
-import { foundFile } from "../../analysis/fault-search/reproducer-file.ts";
-import { type Frame, faultsText, settingsOf, writtenFault } from "../../analysis/fault-search/schedule.ts";
+import type { SearchFinding } from "../../analysis/fault-search/minimize.ts";
+import { renderReproducerFile } from "../../analysis/fault-search/reproducer-file.ts";
+import { type BaseExperiment, describeSchedule, scheduleSettings, writtenFault } from "../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../analysis/fault-search/search.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { violationName } from "../../schema/results/violation-names.ts";
-import { allows, recoveryWaitMs } from "../../schema/study/fault-choices.ts";
+import { isValidWithFaults, recoveryWaitMs } from "../../schema/study/fault-choices.ts";
 import { defaultRecoverMs } from "../../schema/study/fault-search.ts";
 import type { FaultSearchRange, LoadedStudy } from "../../schema/study/load.ts";
 import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { formatSeconds } from "../terminal/console.ts";
-import { RecordedRuns, type StudySurroundings } from "./recorded-runs.ts";
+import { RecordedRuns, type StudyDependencies } from "./recorded-runs.ts";
 
 /** A study that searches for faults. */
 export type FaultStudy = LoadedStudy & { readonly break: FaultSearchRange };
 
-export const searchesFaults = (study: LoadedStudy): study is FaultStudy => study.break !== undefined;
+export const isFaultStudy = (study: LoadedStudy): study is FaultStudy => study.break !== undefined;
 
 /**
  * Returns how long the load continues after the last fault. It is shorter if a checker waits for recovery after the
@@ -29,8 +29,8 @@ const loadAfterMs = ({ recover }: FaultSearchRange, experiment: Experiment): num
   Math.max(Math.min(recover, defaultRecoverMs), recover - (recoveryWaitMs(experiment) ?? 0));
 
 /** Rebuilds the state of a fault search by replaying the runs in a study record. */
-export function searchOf({ break: range, seed, base }: FaultStudy, { runs }: Pick<StudyRecord, "runs">): FaultSearch {
-  const { smaller } = frameOf(base.experiment);
+export function restoreSearch({ break: range, seed, base }: FaultStudy, { runs }: Pick<StudyRecord, "runs">): FaultSearch {
+  const { smaller } = baseExperiment(base.experiment);
   const plan: SearchPlan = {
     seed,
     forMs: range.for,
@@ -39,23 +39,23 @@ export function searchOf({ break: range, seed, base }: FaultStudy, { runs }: Pic
     choices: range.choices,
     fewerMembers: smaller?.members,
     allows: (faults, members) =>
-      allows(
+      isValidWithFaults(
         members === undefined || smaller === undefined ? base.experiment : smaller.experiment,
         faults.map((fault) => writtenFault(fault)),
       ),
   };
   const search = new FaultSearch(plan);
-  for (const run of runs) search.add(madeOf(run));
+  for (const run of runs) search.add(toSearchRun(run));
   return search;
 }
 
-const madeOf = ({ run, seen, tookMs }: StudyRun) => ({
+const toSearchRun = ({ run, seen, tookMs }: StudyRun) => ({
   run,
   tookMs,
   seen: seen ?? { conclusive: false, broken: [], faults: [] },
 });
 
-interface SearchSurroundings extends StudySurroundings {
+interface SearchDependencies extends StudyDependencies {
   /** The output folder for the experiments that reproduce the findings. */
   readonly folder: string;
   /** The path of the study file, as the user specified it. */
@@ -70,48 +70,48 @@ interface SearchSurroundings extends StudySurroundings {
  */
 export async function runSearch(
   study: FaultStudy,
-  begun: StudyRecord,
-  { folder, file, budgetMs = Number.POSITIVE_INFINITY, ...means }: SearchSurroundings,
+  initialRecord: StudyRecord,
+  { folder, file, budgetMs = Number.POSITIVE_INFINITY, ...dependencies }: SearchDependencies,
 ): Promise<StudyRecord> {
   const endMs = performance.now() + budgetMs;
-  const runs = new RecordedRuns(study, begun, means);
-  await runs.takeUp();
-  const search = searchOf(study, runs.record);
-  const frame = frameOf(study.base.experiment, study.break);
+  const runs = new RecordedRuns(study, initialRecord, dependencies);
+  await runs.recover();
+  const search = restoreSearch(study, runs.record);
+  const frame = baseExperiment(study.base.experiment, study.break);
   for (let next = search.next; next !== undefined; next = search.next) {
-    if (performance.now() + next.measureMs + search.experience.besideLoadMs > endMs) {
-      means.console.info("the time budget is used up; run the same command to continue");
+    if (performance.now() + next.measureMs + search.history.overheadMs > endMs) {
+      dependencies.console.info("the time budget is used up; run the same command to continue");
       break;
     }
-    const leftMs = Math.max(0, study.break.for - search.experience.spentMs);
-    const last = search.experience.runs.at(-1);
+    const leftMs = Math.max(0, study.break.for - search.history.spentMs);
+    const last = search.history.runs.at(-1);
     const isUsable =
       last?.seen.conclusive === true && last.seen.broken.length === 0 && last.schedule.members === next.members;
-    const text = `${formatSeconds(leftMs / 1000)} left: ${faultsText(next)}`;
-    search.add(madeOf(await runs.make(settingsOf(next, frame), text, last !== undefined && !isUsable)));
+    const text = `${formatSeconds(leftMs / 1000)} left: ${describeSchedule(next)}`;
+    search.add(toSearchRun(await runs.execute(scheduleSettings(next, frame), text, last !== undefined && !isUsable)));
     const found: Found[] = [];
     for (const finding of search.findings.values()) {
       // A user's checker may report a kind with the name of a renamed one. That kind keeps its file.
       const name = search.findings.has(violationName(finding.what)) ? finding.what : violationName(finding.what);
-      found.push(await write(finding, study, frame, { folder, name, file }));
+      found.push(await writeFinding(finding, study, frame, { folder, name, file }));
     }
-    await runs.keep({ found });
+    await runs.update({ found });
   }
   return runs.record;
 }
 
-async function write(
-  { what, text, run, schedule, counted }: Finding,
+async function writeFinding(
+  { what, text, run, schedule, counted }: SearchFinding,
   study: FaultStudy,
-  frame: Frame,
+  frame: BaseExperiment,
   { folder, name, file }: { readonly folder: string; readonly name: string; readonly file: string },
 ): Promise<Found> {
-  const objectives = objectivesFor(what, study.base.experiment);
-  const { source } = await study.experimentWith({ ...settingsOf(schedule, frame), objectives });
-  const found = { what, text, run, faults: faultsText(schedule), broke: counted.broke, of: counted.of };
+  const objectives = reproducerObjectives(what, study.base.experiment);
+  const { source } = await study.experimentWith({ ...scheduleSettings(schedule, frame), objectives });
+  const found = { what, text, run, faults: describeSchedule(schedule), broke: counted.broke, of: counted.of };
   const path = join(folder, `${name}.yaml`);
   await mkdir(folder, { recursive: true });
-  const content = foundFile(source, found, file);
+  const content = renderReproducerFile(source, found, file);
   await writeAtomically(path, content);
   // Existing scripts read the file of a renamed kind under its former name.
   if (name !== what) await writeAtomically(join(folder, `${what}.yaml`), content);

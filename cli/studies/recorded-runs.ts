@@ -18,13 +18,13 @@ export interface StudyStep {
 
 /** Executes the runs of a study. */
 export interface StudyRunner {
-  make(step: StudyStep): Promise<StudyRun>;
+  execute(step: StudyStep): Promise<StudyRun>;
   /** Recovers the result of a run whose command was killed, or returns undefined if the result is lost. */
-  takeUp(step: StudyStep): Promise<StudyRun | undefined>;
+  recover(step: StudyStep): Promise<StudyRun | undefined>;
 }
 
 /** The dependencies of a study: its runner, record storage, console and clock. */
-export interface StudySurroundings {
+export interface StudyDependencies {
   readonly runner: StudyRunner;
   /** Saves the record after every change, so that a later command can resume from it. */
   readonly save: (record: StudyRecord) => Promise<void>;
@@ -35,32 +35,32 @@ export interface StudySurroundings {
 /** Executes the runs of a study one at a time and keeps its record up to date. */
 export class RecordedRuns {
   readonly #study: Pick<LoadedStudy, "experimentWith">;
-  readonly #means: StudySurroundings;
+  readonly #dependencies: StudyDependencies;
   #record: StudyRecord;
 
-  constructor(study: Pick<LoadedStudy, "experimentWith">, begun: StudyRecord, means: StudySurroundings) {
+  constructor(study: Pick<LoadedStudy, "experimentWith">, initialRecord: StudyRecord, dependencies: StudyDependencies) {
     this.#study = study;
-    this.#record = begun;
-    this.#means = means;
+    this.#record = initialRecord;
+    this.#dependencies = dependencies;
   }
 
   get record(): StudyRecord {
     return this.#record;
   }
 
-  async keep(changes: Partial<StudyRecord>): Promise<void> {
+  async update(changes: Partial<StudyRecord>): Promise<void> {
     this.#record = { ...this.#record, ...changes };
-    await this.#means.save(this.#record);
+    await this.#dependencies.save(this.#record);
   }
 
   /** Recovers and records the run that was in progress when the previous command stopped, if any. */
-  async takeUp(): Promise<void> {
+  async recover(): Promise<void> {
     if (this.#record.current === null) return;
     const { run, settings } = this.#record.current;
     const text = settingsText(settings).replaceAll(/\s*\n\s*/g, " ");
-    this.#means.console.info(`${run} was in progress when the previous command stopped: ${text}`);
+    this.#dependencies.console.info(`${run} was in progress when the previous command stopped: ${text}`);
     const loaded = await this.#study.experimentWith(settings);
-    await this.#add(await this.#means.runner.takeUp({ run, settings, loaded }));
+    await this.#add(await this.#dependencies.runner.recover({ run, settings, loaded }));
   }
 
   /**
@@ -68,28 +68,28 @@ export class RecordedRuns {
    *
    * @param text A description of the run, printed before it starts
    */
-  async make(settings: Settings, text: string, needsNewNetwork = false): Promise<StudyRun> {
-    const { runner, console, now } = this.#means;
+  async execute(settings: Settings, text: string, needsNewNetwork = false): Promise<StudyRun> {
+    const { runner, console, now } = this.#dependencies;
     const run = newRunId(now());
-    await this.keep({ current: { run, settings, begun: now().toISOString() } });
+    await this.update({ current: { run, settings, begun: now().toISOString() } });
     console.info(`run ${this.#record.runs.length + 1}, ${text}`);
     const loaded = await this.#study.experimentWith(settings);
-    const made = await runner.make({ run, settings, loaded, needsNewNetwork });
-    await this.#add(made);
-    return made;
+    const result = await runner.execute({ run, settings, loaded, needsNewNetwork });
+    await this.#add(result);
+    return result;
   }
 
   async #add(run: StudyRun | undefined): Promise<void> {
-    if (run !== undefined) this.#means.console.info(`  ${resultText(run)}`);
-    await this.keep({ runs: [...this.#record.runs, ...(run === undefined ? [] : [run])], current: null });
+    if (run !== undefined) this.#dependencies.console.info(`  ${resultText(run)}`);
+    await this.update({ runs: [...this.#record.runs, ...(run === undefined ? [] : [run])], current: null });
   }
 }
 
-function resultText(made: StudyRun): string {
-  const { run, verdict, against, seen } = made;
+function resultText(result: StudyRun): string {
+  const { run, verdict, against, seen } = result;
   const broken = seen?.broken.map(({ what }) => violationName(what).replaceAll("-", " "));
   if (broken !== undefined && broken.length > 0) return `${run} broke it: ${broken.join(", ")}`;
-  if (seen !== undefined) return `${run} ${survived(seen) ? "held" : inconclusiveText(made)}`;
-  const why = verdict === "invalid" ? against : failuresOf(made);
+  if (seen !== undefined) return `${run} ${survived(seen) ? "held" : inconclusiveText(result)}`;
+  const why = verdict === "invalid" ? against : failuresOf(result);
   return `${run} ${verdict}${why.length === 0 ? "" : `: ${why.join(", ")}`}`;
 }

@@ -15,20 +15,20 @@ export interface StudyOptions extends ResultsOptions {
 /**
  * Executes a study's remaining runs and writes the reports for all completed runs, even if the study is interrupted.
  */
-export async function runOrResume(
+export async function runOrResumeStudy(
   written: LoadedStudy,
   file: string,
   options: StudyOptions,
   session: Session,
 ): Promise<{ readonly record: StudyRecord; readonly page: string }> {
   // Imported lazily, because it loads Pulumi, which is slow.
-  const { runStudy, isComplete, newRecord } = await import("./study.ts");
-  const { runSearch, searchesFaults } = await import("./fault-search.ts");
+  const { runStudy, isStudyComplete: isComplete, newStudyRecord: newRecord } = await import("./study.ts");
+  const { runSearch, isFaultStudy: searchesFaults } = await import("./fault-search.ts");
   const { StudyRuns } = await import("./study-runs.ts");
-  const { supportedSearch } = await import("./supported-search.ts");
+  const { withSupportedFaults: supportedSearch } = await import("./supported-search.ts");
   const study = await supportedSearch(written, options, session);
   const results = resolve(options.results);
-  const earlier = await unfinished(study, results, options);
+  const earlier = await findResumableRecord(study, results, options);
   let record = earlier !== undefined && !isComplete(study, earlier) ? earlier : newRecord(study, new Date());
   const folder = studyFolder(results, record);
   const runner = new StudyRuns(study, options, results, session, record === earlier ? earlier : undefined);
@@ -39,9 +39,9 @@ export async function runOrResume(
   };
   try {
     const { console } = session;
-    const means = { runner, save, console, now: () => new Date(), budgetMs: options.budget };
-    if (searchesFaults(study)) await runSearch(study, record, { ...means, folder: options.found, file });
-    else await runStudy(study, record, means);
+    const dependencies = { runner, save, console, now: () => new Date(), budgetMs: options.budget };
+    if (searchesFaults(study)) await runSearch(study, record, { ...dependencies, folder: options.found, file });
+    else await runStudy(study, record, dependencies);
     // Fault searches and experiments with twins (duplicated members) leave the network damaged, so it is destroyed.
     await runner.close(
       options.destroy === true || searchesFaults(study) || hasTwins(study),
@@ -56,7 +56,7 @@ export async function runOrResume(
 }
 
 /** Returns the study's latest record, unless the study has changed since then or the user requested a restart. */
-async function unfinished(
+async function findResumableRecord(
   { name, digest, base }: LoadedStudy,
   results: string,
   { restart }: StudyOptions,

@@ -2,25 +2,25 @@ import {
   changesLinks,
   changesNodes,
   faultsNeed,
-  hitsByAgent,
+  hasAgentMemberFaults,
   holdsMembers,
 } from "../../components/workload/run-spec.ts";
 import { versionsOf } from "../../schema/actions/upgrades.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { destroyAfterRuns } from "../stages/clean-up/clean-up.ts";
-import { programFiles } from "../stages/prepare/stack.ts";
+import { programConfig } from "../stages/prepare/stack.ts";
 import type { ReadyStack, RunRequest } from "../stages/request.ts";
 import { setUp } from "../stages/run.ts";
 import type { CommonOptions, Session } from "../terminal/session.ts";
 
 /** Returns a key for the deployed part of an experiment. Experiments with equal keys can share a deployment. */
-export const deploymentOf = ({ experiment }: Pick<LoadedExperiment, "experiment">): string =>
+export const deploymentKeyOf = ({ experiment }: Pick<LoadedExperiment, "experiment">): string =>
   JSON.stringify([
     versionsOf(experiment),
     experiment.observe,
     changesLinks(experiment),
     holdsMembers(experiment),
-    hitsByAgent(experiment),
+    hasAgentMemberFaults(experiment),
     changesNodes(experiment),
     faultsNeed(experiment, "own-file-system"),
   ]);
@@ -52,7 +52,7 @@ export class StackRuns {
 
   /** Returns true if the experiment can reuse the network of the previous run. */
   isDeployed(loaded: LoadedExperiment): boolean {
-    return this.#deployment === deploymentOf(loaded);
+    return this.#deployment === deploymentKeyOf(loaded);
   }
 
   /** Whether the network's data may be destroyed if a run needs a network that is incompatible with it. */
@@ -61,7 +61,7 @@ export class StackRuns {
   }
 
   /** Destroys the network and its data, so that the next run deploys a new network. */
-  protected async renew(loaded: LoadedExperiment): Promise<void> {
+  protected async destroyNetwork(loaded: LoadedExperiment): Promise<void> {
     this.session.signals.command.throwIfAborted();
     const { stack } = this.#opened ?? (await setUp(loaded, this.options, this.session));
     await stack.destroy(this.session.signals);
@@ -69,14 +69,14 @@ export class StackRuns {
   }
 
   /** Prepares the stack for a run of an experiment and returns the run's inputs. */
-  async request(loaded: LoadedExperiment, run: string): Promise<RunRequest> {
+  async prepareRun(loaded: LoadedExperiment, run: string): Promise<RunRequest> {
     this.session.signals.command.throwIfAborted();
     if (this.#opened === undefined || !this.isDeployed(loaded)) {
       const opened = await setUp(loaded, { ...this.options, discardData: this.ownsData }, this.session);
       this.#opened = { ...opened, wasDeployed: this.wasDeployed ?? opened.wasDeployed };
-      this.#deployment = deploymentOf(loaded);
+      this.#deployment = deploymentKeyOf(loaded);
     } else {
-      await this.#opened.stack.configure(await programFiles(loaded));
+      await this.#opened.stack.configure(await programConfig(loaded));
     }
     const { stack, target } = this.#opened;
     return { loaded, stack, target, run, results: this.results, ...this.session };
@@ -88,7 +88,7 @@ export class StackRuns {
    */
   async close(destroy: boolean, wasDeployed = this.wasDeployed === true): Promise<void> {
     if (this.#opened === undefined) return;
-    await this.#opened.stack.configure({ run: undefined, ...(await programFiles(this.#base)) });
+    await this.#opened.stack.configure({ run: undefined, ...(await programConfig(this.#base)) });
     if (destroy) await destroyAfterRuns({ ...this.#opened, wasDeployed }, this.session);
   }
 }

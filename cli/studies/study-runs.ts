@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { recordOf } from "../../analysis/compare/runs.ts";
-import { seenIn, violations } from "../../analysis/fault-search/run-findings.ts";
-import { type InputError, refusal } from "../../schema/errors.ts";
+import { toLoadedRun } from "../../analysis/compare/runs.ts";
+import { runFindingsOf, violationFindings } from "../../analysis/fault-search/run-findings.ts";
+import { type InputError, fileInputError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { isTwin } from "../../schema/network/validators.ts";
 import { twinShare } from "../../schema/run/spec.ts";
@@ -10,17 +10,17 @@ import type { LoadedStudy } from "../../schema/study/load.ts";
 import type { Settings, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { ServiceUnreachable } from "../cluster/cluster-client.ts";
-import { forgetUncollected } from "../journal/uncollected.ts";
+import { unmarkUncollected } from "../journal/uncollected.ts";
 import { withStoredOptions } from "../pulumi/find-stack.ts";
 import { requirePreflight } from "../stages/check/preflight.ts";
-import { judge, type RunOutcome } from "../stages/judge/judge.ts";
+import { judgeRun, type RunOutcome } from "../stages/judge/judge.ts";
 import { planFor } from "../stages/plan/plan.ts";
 import { chooseTarget } from "../stages/prepare/target.ts";
 import type { RunRequest } from "../stages/request.ts";
 import { executeRun, resumeRun } from "../stages/run.ts";
 import type { CommonOptions, Session } from "../terminal/session.ts";
 import type { StudyRunner, StudyStep } from "./recorded-runs.ts";
-import { deploymentOf, StackRuns } from "./stack-runs.ts";
+import { deploymentKeyOf, StackRuns } from "./stack-runs.ts";
 
 /** Executes the runs of a study on one stack. */
 export class StudyRuns extends StackRuns implements StudyRunner {
@@ -40,12 +40,12 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     return this.wasDeployed === false || this.#earlier?.wasDeployed === false || isResumedSearch;
   }
 
-  async make({ settings, loaded, run, needsNewNetwork = false }: StudyStep): Promise<StudyRun> {
-    const beganMs = performance.now();
+  async execute({ settings, loaded, run, needsNewNetwork = false }: StudyStep): Promise<StudyRun> {
+    const startedMs = performance.now();
     const deployed = needsNewNetwork || !this.isDeployed(loaded);
     if (needsNewNetwork) await this.#replaceNetwork(loaded, run);
-    const outcome = await executeRun(await this.request(loaded, run));
-    return this.#studyRun(settings, outcome, { tookMs: performance.now() - beganMs, deployed });
+    const outcome = await executeRun(await this.prepareRun(loaded, run));
+    return this.#studyRun(settings, outcome, { tookMs: performance.now() - startedMs, deployed });
   }
 
   /**
@@ -55,12 +55,12 @@ export class StudyRuns extends StackRuns implements StudyRunner {
    */
   async #replaceNetwork(loaded: LoadedExperiment, run: string): Promise<void> {
     if (this.wasDeployed === undefined) {
-      await this.request(loaded, run);
+      await this.prepareRun(loaded, run);
       if (!this.wasDeployed) return;
     }
-    if (this.ownsData) return await this.renew(loaded);
+    if (this.ownsData) return await this.destroyNetwork(loaded);
     const { name, network } = loaded.experiment;
-    if (systemOf(network).hasBlocks) throw deployedAlready(name, "the next run needs a new one, so the study");
+    if (systemOf(network).hasBlocks) throw alreadyDeployedError(name, "the next run needs a new one, so the study");
     this.session.console.warn(
       `the previous run had a violation, which can affect the next run; the network is kept because it was deployed before the study`,
     );
@@ -70,9 +70,9 @@ export class StudyRuns extends StackRuns implements StudyRunner {
    * Recovers the result of a run whose command was killed. Returns undefined if there is no result or it cannot be
    * fetched now.
    */
-  async takeUp({ settings, loaded, run }: StudyStep): Promise<StudyRun | undefined> {
+  async recover({ settings, loaded, run }: StudyStep): Promise<StudyRun | undefined> {
     const folder = join(this.results, loaded.experiment.name, run);
-    const outcome = existsSync(folder) ? await judge(folder) : await this.#collect(await this.request(loaded, run));
+    const outcome = existsSync(folder) ? await judgeRun(folder) : await this.#collect(await this.prepareRun(loaded, run));
     return outcome && this.#studyRun(settings, outcome, { tookMs: null, deployed: false });
   }
 
@@ -80,7 +80,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     const { loaded, run, console } = request;
     try {
       const outcome = await resumeRun(request);
-      if (outcome === undefined) await forgetUncollected(this.results, loaded, run);
+      if (outcome === undefined) await unmarkUncollected(this.results, loaded, run);
       return outcome;
     } catch (error) {
       // If the command was killed during the deployment, the conductor may not exist.
@@ -95,14 +95,14 @@ export class StudyRuns extends StackRuns implements StudyRunner {
    *
    * @throws EnvironmentError if the cluster cannot run one of them. No network has been deployed at that point.
    */
-  override async request(loaded: LoadedExperiment, run: string): Promise<RunRequest> {
+  override async prepareRun(loaded: LoadedExperiment, run: string): Promise<RunRequest> {
     const isFirst = this.wasDeployed === undefined;
-    const request = await super.request(loaded, run);
+    const request = await super.prepareRun(loaded, run);
     if (!isFirst) return request;
     const { base, points } = this.#study;
-    if (this.#study.break && !this.ownsData) throw deployedAlready(base.experiment.name, "a fault search");
+    if (this.#study.break && !this.ownsData) throw alreadyDeployedError(base.experiment.name, "a fault search");
     const chosen = await chooseTarget(await withStoredOptions(base.experiment.name, this.options));
-    const distinct = new Map(points.map((point) => [deploymentOf(point.loaded), point.loaded]));
+    const distinct = new Map(points.map((point) => [deploymentKeyOf(point.loaded), point.loaded]));
     for (const one of distinct.values())
       await requirePreflight(chosen, request.target.connection, await planFor(chosen, one), request.console);
     return request;
@@ -113,7 +113,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     { summary, analysis }: RunOutcome,
     cost: Pick<StudyRun, "tookMs" | "deployed">,
   ): StudyRun {
-    const kinds = violations(summary).map(({ what }) => what);
+    const kinds = violationFindings(summary).map(({ what }) => what);
     const endpoints = analysis.data.spec?.endpoints ?? [];
     const count = endpoints.filter(isTwin).length / 2;
     return {
@@ -125,15 +125,15 @@ export class StudyRuns extends StackRuns implements StudyRunner {
       ...cost,
       ...(kinds.length > 0 && { violations: kinds }),
       ...(count > 0 && { twins: { count, share: twinShare(endpoints) } }),
-      ...(this.#study.break && { seen: seenIn(analysis) }),
-      record: recordOf(analysis).record,
+      ...(this.#study.break && { seen: runFindingsOf(analysis) }),
+      record: toLoadedRun(analysis).record,
     };
   }
 }
 
-function deployedAlready(name: string, subject: string): InputError {
+function alreadyDeployedError(name: string, subject: string): InputError {
   const rule = `the network ${name} is already deployed, and ${subject} would destroy it and its data.`;
-  return refusal(
+  return fileInputError(
     "name",
     rule,
     `Run \`orrery destroy ${name}\` if it is no longer needed, or \`orrery study <file> --set name=<another>\`.`,

@@ -1,4 +1,4 @@
-import { frameOf } from "../../analysis/fault-search/base-experiment.ts";
+import { baseExperiment } from "../../analysis/fault-search/base-experiment.ts";
 import { type LoadedStudy, withoutFaults } from "../../schema/study/load.ts";
 import { unsupportedFaults } from "../stages/check/fault-support.ts";
 import { planFor } from "../stages/plan/plan.ts";
@@ -10,13 +10,13 @@ import type { CommonOptions, Session } from "../terminal/session.ts";
  * For a fault search that uses the default fault kinds, starts the cluster and removes the kinds that the cluster does
  * not support.
  */
-export async function supportedSearch(
+export async function withSupportedFaults(
   study: LoadedStudy,
   options: CommonOptions,
   session: Session,
 ): Promise<LoadedStudy> {
   if (study.break?.hasDefaultKinds !== true) return study;
-  const loaded = await study.experimentWith({ ...frameOf(study.base.experiment, study.break).settings, faults: "[]" });
+  const loaded = await study.experimentWith({ ...baseExperiment(study.base.experiment, study.break).settings, faults: "[]" });
   // Suppress info messages, because the first run prints the target anyway.
   const { chosen } = await findCluster(loaded, options, { ...session.console, info: () => {} });
   const { connection } = await startClusterAndBuildImages(chosen, await planFor(chosen, loaded), session);

@@ -1,6 +1,6 @@
 import type { CompareOptions } from "../../analysis/compare/compare.ts";
 import { parseThreshold } from "../../analysis/compare/metrics.ts";
-import { listed } from "./options.ts";
+import { parseListOption } from "./options.ts";
 
 /** Options of the commands that compare runs with a baseline. */
 export interface ComparisonOptions {
@@ -12,15 +12,15 @@ export interface ComparisonOptions {
 export const thresholdOption = [
   "--threshold <metric=change>",
   "smallest change that counts as a regression, e.g. get.latency.p99=10%, *.rate=2%, success_ratio=0.5pp",
-  listed,
+  parseListOption,
 ] as const;
 
-export const metricOption = ["--metric <name>", "compare only these metrics; * is a wildcard", listed] as const;
+export const metricOption = ["--metric <name>", "compare only these metrics; * is a wildcard", parseListOption] as const;
 
 export const allowOption = [
   "--allow <condition>",
   "allow the runs to differ in this setting, e.g. network.replicas",
-  listed,
+  parseListOption,
 ] as const;
 
 /** @throws InputError if a threshold is malformed */

@@ -40,18 +40,18 @@ export function createConsole(json: boolean): Console {
 }
 
 function terminalParts(): Omit<Console, "result" | "terminal"> {
-  const line = new MovingLine();
+  const line = new StatusLine();
   const started = new Map<string, number>();
   const seconds = (task: string) => ((Date.now() - (started.get(task) ?? Date.now())) / 1000).toFixed(1);
-  const underWay = new Map<string, ProgressStep | undefined>();
+  const running = new Map<string, ProgressStep | undefined>();
   const show = (task: string, step?: ProgressStep) => {
-    underWay.set(task, step);
-    line.show(describeTasks(underWay));
+    running.set(task, step);
+    line.show(describeTasks(running));
   };
   const end = (task: string, text: string) => {
-    underWay.delete(task);
+    running.delete(task);
     line.print(text);
-    if (underWay.size > 0) line.show(describeTasks(underWay));
+    if (running.size > 0) line.show(describeTasks(running));
   };
   const progress: Progress = {
     start(task) {
@@ -60,8 +60,8 @@ function terminalParts(): Omit<Console, "result" | "terminal"> {
     },
     update: show,
     done(task, detail) {
-      const remark = detail === undefined ? "" : `  ${styleText("dim", detail)}`;
-      end(task, `${styleText("green", "✔")} ${task} ${styleText("dim", `${seconds(task)} s`)}${remark}`);
+      const suffix = detail === undefined ? "" : `  ${styleText("dim", detail)}`;
+      end(task, `${styleText("green", "✔")} ${task} ${styleText("dim", `${seconds(task)} s`)}${suffix}`);
     },
     fail: (task, reason) => end(task, `${styleText("red", "✖")} ${task}: ${reason}`),
     note: (message) => line.print(`${styleText("yellow", "!")} ${message}`),
@@ -76,7 +76,7 @@ function terminalParts(): Omit<Console, "result" | "terminal"> {
 }
 
 /** A terminal line with a spinner that is updated in place. */
-class MovingLine {
+class StatusLine {
   #spinner: Spinner | undefined;
 
   show(text: string): void {
@@ -127,6 +127,6 @@ function describeStep(step: ProgressStep): string {
 
 /** Formats a duration, e.g. `85` as `1 min 25 s`. */
 export function formatSeconds(seconds: number): string {
-  const whole = Math.ceil(seconds);
-  return whole < 60 ? `${whole} s` : `${Math.floor(whole / 60)} min ${whole % 60} s`;
+  const rounded = Math.ceil(seconds);
+  return rounded < 60 ? `${rounded} s` : `${Math.floor(rounded / 60)} min ${rounded % 60} s`;
 }

@@ -10,7 +10,7 @@ export class Interrupted extends Error {
  * Signals within this interval count as one, because npm and cli/orrery.js forward a signal that the terminal has
  * already sent to the entire process group.
  */
-const sameSignalMs = 500;
+const duplicateSignalWindowMs = 500;
 
 /** The abort signals that an interrupt triggers. */
 export interface InterruptSignals {
@@ -30,17 +30,17 @@ let signals: InterruptSignals | undefined;
  * interrupt, which makes pulumi exit without writing its state. In that case the command only waits for pulumi to exit.
  */
 export const interruptSignals = (): InterruptSignals => {
-  signals ??= listen();
+  signals ??= installSignalHandlers();
   return signals;
 };
 
-function listen(): InterruptSignals {
+function installSignalHandlers(): InterruptSignals {
   const command = new AbortController();
   const children = new AbortController();
   let interruptedAt = 0;
   const onSignal = (signal: NodeJS.Signals) => {
     if (command.signal.aborted) {
-      if (performance.now() - interruptedAt > sameSignalMs) process.exit(130);
+      if (performance.now() - interruptedAt > duplicateSignalWindowMs) process.exit(130);
       return;
     }
     interruptedAt = performance.now();

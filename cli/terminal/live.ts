@@ -1,8 +1,8 @@
 import { styleText } from "node:util";
 import { type MemberHit, membersHit } from "../../analysis/metrics/links.ts";
 import { faultText } from "../../analysis/report/fault-text.ts";
-import { formatCount, formatMs, formatRate, mostListed, plural } from "../../analysis/report/format.ts";
-import { nameSome } from "../../schema/errors.ts";
+import { formatCount, formatMs, formatRate, maxListedMembers, plural } from "../../analysis/report/format.ts";
+import { formatNameList } from "../../schema/errors.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import { endOfFault, type FaultEvidence, type RunSpec, type RunStatus, startOfFault } from "../../schema/run/spec.ts";
@@ -38,7 +38,7 @@ export function liveView(status: RunStatus, spec: RunSpec) {
     p99Ms: p99s.length === 0 ? null : Math.max(...p99s),
     workers: status.workers.map((worker) => liveWorker(worker, status, sinceMs)),
     faults: status.faults.map((fault) => liveFault(fault, status.nowMs)),
-    members: membersOf(status, spec),
+    members: memberStatesOf(status, spec),
   };
 }
 
@@ -46,23 +46,23 @@ export function liveView(status: RunStatus, spec: RunSpec) {
  * The smoothing window for displayed rates. A blockchain responds once per block, so a second without responses is not
  * a stall.
  */
-const steadyMs = 10_000;
+const smoothingWindowMs = 10_000;
 
 /**
  * Returns a function that smooths successive views of a run. It averages the rate over the smoothing window and fills
  * in the latest p99 measured in that window.
  */
 export function smoothRates(): (view: LiveView) => LiveView {
-  const seen: LiveView[] = [];
+  const history: LiveView[] = [];
   return (view) => {
-    if (view.elapsedMs > (seen.at(-1)?.elapsedMs ?? -1)) seen.push(view);
-    while (seen.length > 2 && view.elapsedMs - (seen[0]?.elapsedMs ?? 0) > steadyMs) seen.shift();
-    const from = seen.length > 1 && seen[0] !== undefined ? seen[0] : { elapsedMs: 0, completed: 0 };
+    if (view.elapsedMs > (history.at(-1)?.elapsedMs ?? -1)) history.push(view);
+    while (history.length > 2 && view.elapsedMs - (history[0]?.elapsedMs ?? 0) > smoothingWindowMs) history.shift();
+    const from = history.length > 1 && history[0] !== undefined ? history[0] : { elapsedMs: 0, completed: 0 };
     const seconds = (view.elapsedMs - from.elapsedMs) / 1000;
     return {
       ...view,
       ratePerSecond: seconds > 0 ? (view.completed - from.completed) / seconds : view.ratePerSecond,
-      p99Ms: view.p99Ms ?? seen.findLast(({ p99Ms }) => p99Ms !== null)?.p99Ms ?? null,
+      p99Ms: view.p99Ms ?? history.findLast(({ p99Ms }) => p99Ms !== null)?.p99Ms ?? null,
     };
   };
 }
@@ -111,20 +111,20 @@ function liveFault(fault: FaultEvidence, nowMs: number) {
  * Returns each member's state as affected by faults. The leader is known only from the most recent observation made
  * during a fault.
  */
-function membersOf(status: RunStatus, spec: RunSpec) {
-  const away = status.faults.filter((fault) => startOfFault(fault) !== null && faultTraits[fault.kind].isAway);
+function memberStatesOf(status: RunStatus, spec: RunSpec) {
+  const outages = status.faults.filter((fault) => startOfFault(fault) !== null && faultTraits[fault.kind].isAway);
   const pods = spec.endpoints.map(({ pod }) => pod);
   const cut = status.faults.filter(({ shape, actedAtMs }) => actedAtMs !== null && shape?.cut === true);
   const hitBy = (faults: readonly FaultEvidence[]): MemberHit[] => faults.flatMap((fault) => membersHit(fault, pods));
-  const gone = hitBy(away);
+  const gone = hitBy(outages);
   const cutOff = hitBy(cut);
   const leaders = [...status.faults]
     .sort((a, b) => (a.actedAtMs ?? Infinity) - (b.actedAtMs ?? Infinity))
     .flatMap(({ leaderBefore, leaderAfter }) => [leaderBefore ?? [], leaderAfter ?? []].flat());
-  const notBack = (hits: readonly MemberHit[]) =>
+  const notRecovered = (hits: readonly MemberHit[]) =>
     new Set(hits.flatMap(({ pod, backAtMs }) => (backAtMs === null ? pod : [])));
-  const stillGone = notBack(gone);
-  const stillCutOff = notBack(cutOff);
+  const stillGone = notRecovered(gone);
+  const stillCutOff = notRecovered(cutOff);
   const hit = new Set([...gone, ...cutOff].map(({ pod }) => pod));
   return pods.map((pod) => {
     const calm = leaders.at(-1) === pod ? "leader" : hit.has(pod) ? "back" : "untouched";
@@ -170,14 +170,14 @@ export function renderLive(view: LiveView, { width, height, color, rates }: Live
     `answered  ${formatCount(view.completed)} of ${formatCount(view.offered)}, ${formatCount(view.inFlight)} in flight`,
     `failed    ${view.failed > 0 ? paint("red", formatCount(view.failed)) : "0"}`,
   ];
-  const room = Math.max(2, height - head.length - view.faults.length - 7);
+  const freeLines = Math.max(2, height - head.length - view.faults.length - 7);
   const workers = view.workers.map((worker) => workerLine(worker, paint));
   const lines = [
     ...head,
     "",
-    ...limited(workers, Math.ceil(room / 2), "worker"),
+    ...truncateLines(workers, Math.ceil(freeLines / 2), "worker"),
     "",
-    ...limited(memberLines(view, width, paint), Math.floor(room / 2), "line"),
+    ...truncateLines(memberLines(view, width, paint), Math.floor(freeLines / 2), "line"),
     ...(view.faults.length > 0 ? ["", ...view.faults.map((fault) => faultLine(fault, paint))] : []),
   ];
   return lines.join("\n");
@@ -192,14 +192,14 @@ const levels = "▁▂▃▄▅▆▇█";
 
 /** Renders values as bars one character wide, scaled from zero to the largest value. */
 function sparkline(values: readonly number[]): string {
-  const most = Math.max(...values, 1);
-  return values.map((value) => levels[Math.round((value / most) * (levels.length - 1))] ?? "").join("");
+  const max = Math.max(...values, 1);
+  return values.map((value) => levels[Math.round((value / max) * (levels.length - 1))] ?? "").join("");
 }
 
-function limited(lines: readonly string[], most: number, what: string): string[] {
-  return lines.length <= most
+function truncateLines(lines: readonly string[], max: number, what: string): string[] {
+  return lines.length <= max
     ? [...lines]
-    : [...lines.slice(0, most - 1), `and ${plural(lines.length - most + 1, what)} more`];
+    : [...lines.slice(0, max - 1), `and ${plural(lines.length - max + 1, what)} more`];
 }
 
 function workerLine(worker: LiveView["workers"][number], paint: Paint): string {
@@ -221,7 +221,7 @@ const memberStyles = { gone: "red", "cut off": "red", leader: "bold", back: "gre
 function memberLines({ members }: LiveView, width: number, paint: Paint): string[] {
   const cell = Math.max(...members.map(({ pod }) => pod.length), 4) + 12;
   const perLine = Math.max(1, Math.floor(width / cell));
-  const isLarge = members.length > mostListed;
+  const isLarge = members.length > maxListedMembers;
   const shown = isLarge ? members.filter(({ state }) => state !== "untouched" && state !== "back") : members;
   const counts = [...Map.groupBy(members, ({ state }) => state)].map(
     ([state, own]) => `${formatCount(own.length)} ${state}`,
@@ -243,6 +243,6 @@ const faultStyles = { planned: "dim", "under way": "yellow", proved: "green", "n
 
 function faultLine({ index, what, state, inMs, members, links }: LiveView["faults"][number], paint: Paint): string {
   const when = inMs > 0 ? `in ${Math.ceil(inMs / 1000)} s` : `${Math.floor(-inMs / 1000)} s ago`;
-  const whom = links > 0 ? ` on ${plural(links, "link")}` : members.length > 0 ? ` of ${nameSome(members)}` : "";
-  return `fault ${index + 1}   ${paint(faultStyles[state], state.padEnd(11))} ${what}${whom}, ${when}`;
+  const targets = links > 0 ? ` on ${plural(links, "link")}` : members.length > 0 ? ` of ${formatNameList(members)}` : "";
+  return `fault ${index + 1}   ${paint(faultStyles[state], state.padEnd(11))} ${what}${targets}, ${when}`;
 }

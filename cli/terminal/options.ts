@@ -1,10 +1,10 @@
 import { Command, InvalidArgumentError } from "commander";
 
 /** Parses a repeatable option that accepts comma-separated values. */
-export const listed = (text: string, before: readonly string[] = []): string[] => [...before, ...text.split(",")];
+export const parseListOption = (text: string, before: readonly string[] = []): string[] => [...before, ...text.split(",")];
 
 /** Parses an option that must be a positive integer. */
-export function wholeNumber(text: string): number {
+export function parsePositiveInteger(text: string): number {
   const value = Number(text);
   if (!Number.isInteger(value) || value < 1) {
     throw new InvalidArgumentError("Expected a positive integer.");
@@ -17,11 +17,11 @@ export function wholeNumber(text: string): number {
  *
  * @param errorMessage The error for a value that is not a pair, including the expected format
  */
-export const pairs =
-  (misfit: string) =>
+export const createPairParser =
+  (errorMessage: string) =>
   (text: string, before: Readonly<Record<string, string>> = {}): Record<string, string> => {
     const [, key, value] = /^([^=]+)=(.+)$/s.exec(text) ?? [];
-    if (key === undefined || value === undefined) throw new InvalidArgumentError(misfit);
+    if (key === undefined || value === undefined) throw new InvalidArgumentError(errorMessage);
     return { ...before, [key]: value };
   };
 

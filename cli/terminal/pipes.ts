@@ -16,7 +16,7 @@ export function surviveClosedPipes(): void {
  * Returns a signal that is aborted when the reader closes a stream. Used by commands that would otherwise write
  * forever.
  */
-export function readerGone(stream: Writable): AbortSignal {
+export function streamClosedSignal(stream: Writable): AbortSignal {
   const gone = new AbortController();
   stream.once("error", () => gone.abort());
   return gone.signal;

@@ -3,7 +3,7 @@ import type { Changes } from "../../schema/load.ts";
 import { targetNames } from "../../targets/registry.ts";
 import { type Console, createConsole } from "./console.ts";
 import { type InterruptSignals, interruptSignals } from "./interrupt.ts";
-import { PairsCommand, pairs } from "./options.ts";
+import { PairsCommand, createPairParser } from "./options.ts";
 
 /** The console and interrupt signals that every command receives. */
 export interface Session {
@@ -36,18 +36,18 @@ export function targetCommand(name?: string): Command {
     .option(
       "-i, --image <name=reference ...>",
       "override an image, for clusters that cannot run locally built images",
-      pairs("Expected --image kv=<reference>."),
+      createPairParser("Expected --image kv=<reference>."),
     )
     .option(
       "-T, --target-option <key=value ...>",
       "target-specific setting; see the target's README",
-      pairs("Expected <key>=<value>."),
+      createPairParser("Expected <key>=<value>."),
     )
     .option("--json", "print the result as JSON");
 }
 
 /** The help text for an argument that identifies a deployed experiment. */
-export const deployedArgument = "experiment file, or the name of the experiment or its stack";
+export const deployedArgumentHelp = "experiment file, or the name of the experiment or its stack";
 
 /** The argument of commands that read an experiment. */
 export const filesArgument = [
@@ -59,7 +59,7 @@ export const filesArgument = [
 export const setOption = [
   "-s, --set <path=value>",
   "override a field, such as network.peers=20 (repeatable)",
-  setting,
+  parseSetOption,
 ] as const;
 
 /**
@@ -84,7 +84,7 @@ export function deploymentCommand(): Command {
     );
 }
 
-function setting(text: string, before: Changes = {}): Changes {
+function parseSetOption(text: string, before: Changes = {}): Changes {
   const [, path, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
   if (path === undefined || value === undefined)
     throw new InvalidArgumentError("Expected path=value, such as network.peers=20.");

@@ -1,5 +1,5 @@
 import { structuredPatch } from "diff";
-import { type Html, html, nothing } from "../../analysis/report/html/markup.ts";
+import { type Html, html, emptyHtml } from "../../analysis/report/html/markup.ts";
 
 /** The source text of a run's experiment. */
 export interface WrittenExperiment {
@@ -23,12 +23,12 @@ export function experimentPage(
   return html`<header><p class="origin">${name}</p><h1>Experiment</h1></header>
 <form class="bar" action="${address}"><input type="hidden" name="run" value="${name}">
 <label>Compare with <select name="with">${options}</select></label> <button>Show</button></form>
-${other === undefined ? nothing : difference(other, source)}
+${other === undefined ? emptyHtml : renderDiff(other, source)}
 <h2>Experiment file</h2>
 <pre tabindex="0">${source}</pre>`;
 }
 
-function difference(other: WrittenExperiment, source: string): Html {
+function renderDiff(other: WrittenExperiment, source: string): Html {
   const { hunks } = structuredPatch("", "", other.source, source, "", "", { context: 2 });
   if (hunks.length === 0) return html`<p>The file is identical in ${other.name}.</p>`;
   const lines = hunks.flatMap((hunk) => [`@@ line ${hunk.newStart}`, ...hunk.lines]);

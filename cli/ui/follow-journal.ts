@@ -3,24 +3,24 @@ import { messageOf } from "../../schema/errors.ts";
 import { type JournalLine, journalLineSchema, type MemberPod } from "../../schema/results/journal.ts";
 import type { RunSpec, RunStatus } from "../../schema/run/spec.ts";
 import { ifMissing } from "../../toolchain/files.ts";
-import { secondsOf } from "./time-series.ts";
+import { createTimeSeries } from "./time-series.ts";
 
 /** If the journal is not written for this long, its command is presumed dead. */
-const silentMs = 30_000;
+const silentAfterMs = 30_000;
 /** The number of messages to keep. Older messages remain visible in the command's terminal. */
-const mostRemarks = 30;
+const maxMessages = 30;
 
-interface Remark {
+interface ConsoleMessage {
   readonly atMs: number;
   readonly text: string;
   readonly isWarning: boolean;
 }
 
 /** The progress of a run, as read from its journal. */
-export interface Progress {
+export interface JournalProgress {
   beganAtMs: number | null;
   doing: string;
-  remarks: Remark[];
+  messages: ConsoleMessage[];
   pods: readonly MemberPod[];
   /** The containers that have exited, most recent first. */
   ended: NonNullable<JournalLine["ended"]>[];
@@ -33,10 +33,10 @@ export interface Progress {
  * Returns the state of the command that writes a journal. `gone` means that there is no journal: the run was collected
  * or abandoned, or it predates journals.
  */
-export async function pulse(journal: string): Promise<"alive" | "silent" | "gone"> {
+export async function journalLiveness(journal: string): Promise<"alive" | "silent" | "gone"> {
   const found = await ifMissing(stat(journal), undefined);
   if (found === undefined) return "gone";
-  return Date.now() - found.mtimeMs < silentMs ? "alive" : "silent";
+  return Date.now() - found.mtimeMs < silentAfterMs ? "alive" : "silent";
 }
 
 /**
@@ -44,17 +44,17 @@ export async function pulse(journal: string): Promise<"alive" | "silent" | "gone
  * deleted.
  */
 export class JournalReader {
-  readonly progress: Progress = {
+  readonly progress: JournalProgress = {
     beganAtMs: null,
     doing: "",
-    remarks: [],
+    messages: [],
     pods: [],
     ended: [],
     spec: undefined,
     status: undefined,
     failed: undefined,
   };
-  readonly seconds = secondsOf();
+  readonly timeSeries = createTimeSeries();
   readonly #file: string;
   readonly #decoder = new TextDecoder();
   #handle: FileHandle | undefined;
@@ -74,7 +74,7 @@ export class JournalReader {
       this.#rest += this.#decoder.decode(buffer.subarray(0, bytesRead), { stream: true });
       const lines = this.#rest.split("\n");
       this.#rest = lines.pop() ?? "";
-      for (const line of lines) this.#take(line);
+      for (const line of lines) this.#applyLine(line);
     }
   }
 
@@ -82,27 +82,27 @@ export class JournalReader {
     await this.#handle?.close();
   }
 
-  #take(text: string): void {
+  #applyLine(text: string): void {
     const { success, data: line, error } = journalLineSchema.safeParse(JSON.parse(text));
     if (!success) throw new Error(`it was written by another version of Orrery: ${messageOf(error)}`);
     const { atMs, doing, said, warned, pods, ended, spec, status, failed } = line;
     const { progress } = this;
     progress.beganAtMs ??= atMs;
-    const remark = warned ?? said;
-    if (remark !== undefined) {
-      progress.remarks = [{ atMs, text: remark, isWarning: warned !== undefined }, ...progress.remarks].slice(
+    const message = warned ?? said;
+    if (message !== undefined) {
+      progress.messages = [{ atMs, text: message, isWarning: warned !== undefined }, ...progress.messages].slice(
         0,
-        mostRemarks,
+        maxMessages,
       );
     }
     progress.doing = doing ?? progress.doing;
     progress.pods = pods ?? progress.pods;
-    if (ended !== undefined) progress.ended = [ended, ...progress.ended].slice(0, mostRemarks);
+    if (ended !== undefined) progress.ended = [ended, ...progress.ended].slice(0, maxMessages);
     progress.spec = spec ?? progress.spec;
     progress.failed = failed ?? progress.failed;
     if (status !== undefined) {
       progress.status = { ...status, faults: status.faults ?? progress.status?.faults ?? [] };
-      this.seconds.add(progress.status);
+      this.timeSeries.add(progress.status);
     }
   }
 }

@@ -5,10 +5,10 @@ import { studiesFolder } from "../../analysis/results/run-folders.ts";
  * Returns the URLs of the UI's pages under `root`, which contains the access token. Report URLs mirror the results
  * folder, because reports link to each other.
  */
-export function linksBelow(root: string) {
-  const part = encodeURIComponent;
-  const run = (experiment: string, id: string) => `run=${part(`${experiment}/${id}`)}`;
-  const results = (...parts: readonly string[]) => [`${root}/results`, ...parts.map(part)].join("/");
+export function createLinks(root: string) {
+  const encode = encodeURIComponent;
+  const run = (experiment: string, id: string) => `run=${encode(`${experiment}/${id}`)}`;
+  const results = (...parts: readonly string[]) => [`${root}/results`, ...parts.map(encode)].join("/");
   return {
     script: `${root}/page.js`,
     runs: root,
@@ -22,4 +22,4 @@ export function linksBelow(root: string) {
       results(experiment, studiesFolder, study, id, "study.html"),
   };
 }
-export type Links = ReturnType<typeof linksBelow>;
+export type Links = ReturnType<typeof createLinks>;

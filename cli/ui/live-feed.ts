@@ -2,36 +2,36 @@ import { join } from "node:path";
 import { experimentNames, uncollectedRuns } from "../../analysis/results/run-folders.ts";
 import { readSummary } from "../../analysis/stored-summary.ts";
 import type { Summary } from "../../schema/results/summary.ts";
-import { journalOf } from "../journal/journal.ts";
-import { JournalReader, pulse } from "./follow-journal.ts";
+import { journalPath } from "../journal/journal.ts";
+import { JournalReader, journalLiveness } from "./follow-journal.ts";
 import type { Links } from "./links.ts";
-import { newMemory, nobodyRuns, type Parts, partsOf } from "./live-page.ts";
+import { createRenderState, noActiveRunParts, type LivePageParts, renderLiveParts } from "./live-page.ts";
 import type { RunName } from "./run-names.ts";
 
-interface Followed {
+interface FollowedRun {
   readonly journal: JournalReader;
-  readonly memory: ReturnType<typeof newMemory>;
+  readonly memory: ReturnType<typeof createRenderState>;
   summary?: Summary | undefined;
 }
 
 /** Returns the newest run whose command is still alive. */
-export async function runUnderWay(results: string): Promise<RunName | undefined> {
+export async function findActiveRun(results: string): Promise<RunName | undefined> {
   const all = (await experimentNames(results)).map(async (experiment) =>
     (await uncollectedRuns(results, experiment)).map((run) => ({ experiment, run })),
   );
   const newestFirst = (await Promise.all(all)).flat().sort((a, b) => (a.run < b.run ? 1 : -1));
   for (const one of newestFirst) {
-    if ((await pulse(journalOf(results, one.experiment, one.run))) === "alive") return one;
+    if ((await journalLiveness(journalPath(results, one.experiment, one.run))) === "alive") return one;
   }
   return undefined;
 }
 
 /** Renders the live page of runs in progress, sharing each rendering among all viewers. */
-export class NowFeed {
+export class LiveFeed {
   readonly #results: string;
   readonly #links: Links;
-  readonly #followed = new Map<string, Followed>();
-  readonly #drawn = new Map<string, { readonly atMs: number; readonly parts: Promise<Parts> }>();
+  readonly #followed = new Map<string, FollowedRun>();
+  readonly #drawn = new Map<string, { readonly atMs: number; readonly parts: Promise<LivePageParts> }>();
 
   constructor(results: string, links: Links) {
     this.#results = results;
@@ -39,8 +39,8 @@ export class NowFeed {
   }
 
   /** Returns the current parts of the page. They are rendered again if they are older than `everyMs`. */
-  async parts(name: RunName | undefined, everyMs: number): Promise<Parts> {
-    if (name === undefined) return nobodyRuns;
+  async parts(name: RunName | undefined, everyMs: number): Promise<LivePageParts> {
+    if (name === undefined) return noActiveRunParts;
     const key = `${name.experiment}/${name.run}`;
     const known = this.#drawn.get(key);
     if (known !== undefined && performance.now() - known.atMs < everyMs) return await known.parts;
@@ -50,22 +50,22 @@ export class NowFeed {
   }
 
   /** Closes the journals and clears the cache. Called when the last viewer disconnects. */
-  async rest(): Promise<void> {
+  async release(): Promise<void> {
     const all = [...this.#followed.values()];
     this.#followed.clear();
     this.#drawn.clear();
     await Promise.all(all.map(({ journal }) => journal.close()));
   }
 
-  async #draw({ experiment, run }: RunName, key: string): Promise<Parts> {
-    const file = journalOf(this.#results, experiment, run);
-    const one: Followed = this.#followed.get(key) ?? { journal: new JournalReader(file), memory: newMemory() };
+  async #draw({ experiment, run }: RunName, key: string): Promise<LivePageParts> {
+    const file = journalPath(this.#results, experiment, run);
+    const one: FollowedRun = this.#followed.get(key) ?? { journal: new JournalReader(file), memory: createRenderState() };
     this.#followed.set(key, one);
-    const state = await pulse(file);
+    const state = await journalLiveness(file);
     await one.journal.read();
     if (state === "gone") one.summary ??= await readSummary(join(this.#results, experiment, run));
     const { journal, memory, summary } = one;
     const report = this.#links.report(experiment, run);
-    return partsOf({ experiment, run, journal, summary, report, memory, isSilent: state === "silent" });
+    return renderLiveParts({ experiment, run, journal, summary, report, memory, isSilent: state === "silent" });
   }
 }

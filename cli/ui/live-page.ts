@@ -1,25 +1,25 @@
 import { type HeightSample, heightsChart } from "../../analysis/report/charts/block-heights.ts";
-import { figure } from "../../analysis/report/charts/line-chart.ts";
+import { chartFigure } from "../../analysis/report/charts/line-chart.ts";
 import { timeCharts } from "../../analysis/report/charts/time-series.ts";
 import {
   formatCount,
   formatMs,
   formatRate,
   formatTenths,
-  mostListed,
+  maxListedMembers,
   plural,
-  sentence,
+  upperFirst,
 } from "../../analysis/report/format.ts";
-import { headline, originOf } from "../../analysis/report/headline.ts";
+import { verdictLabels, runOriginText } from "../../analysis/report/headline.ts";
 import { linkRings } from "../../analysis/report/html/links-section.ts";
-import { type Html, html, nothing, type Result, table } from "../../analysis/report/html/markup.ts";
-import { partOf, topology, withParts } from "../../analysis/report/html/members-section.ts";
-import { nameSome } from "../../schema/errors.ts";
+import { type Html, html, emptyHtml, type StatusBadge, htmlTable } from "../../analysis/report/html/markup.ts";
+import { describeMemberHistory, topologyFigure, withMemberHistory } from "../../analysis/report/html/members-section.ts";
+import { formatNameList } from "../../schema/errors.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { RunSpec, RunStatus } from "../../schema/run/spec.ts";
 import { type LiveView, liveView, smoothRates } from "../terminal/live.ts";
-import type { JournalReader, Progress } from "./follow-journal.ts";
-import { Drawing } from "./render-throttle.ts";
+import type { JournalReader, JournalProgress } from "./follow-journal.ts";
+import { RenderThrottle } from "./render-throttle.ts";
 
 /** The titles of the page parts that change during a run, by ID, in page order. */
 export const partTitles = {
@@ -29,10 +29,10 @@ export const partTitles = {
   faults: "Faults",
   lines: "Command output and pod logs",
 } as const;
-export type Parts = Readonly<Record<keyof typeof partTitles, Html>>;
+export type LivePageParts = Readonly<Record<keyof typeof partTitles, Html>>;
 
 /** A run that the live page shows, with its journal and, once it is judged, its summary. */
-export interface Watched {
+export interface WatchedRun {
   readonly experiment: string;
   readonly run: string;
   readonly journal: JournalReader;
@@ -42,44 +42,44 @@ export interface Watched {
   /** The URL of the run's report. */
   readonly report: string;
   /** The cached renderings and the rate history, which persist between updates. */
-  readonly memory: ReturnType<typeof newMemory>;
+  readonly memory: ReturnType<typeof createRenderState>;
 }
 
-export const newMemory = () => ({ steady: smoothRates(), time: new Drawing(), members: new Drawing() });
+export const createRenderState = () => ({ steady: smoothRates(), time: new RenderThrottle(), members: new RenderThrottle() });
 
-export const nobodyRuns: Parts = {
+export const noActiveRunParts: LivePageParts = {
   state: html`<h1>No run in progress</h1>
 <p class="lead">Start one with <code>orrery run</code>. It will appear on this page.</p>`,
-  time: nothing,
-  members: nothing,
-  faults: nothing,
-  lines: nothing,
+  time: emptyHtml,
+  members: emptyHtml,
+  faults: emptyHtml,
+  lines: emptyHtml,
 };
 
-export function partsOf(watched: Watched): Parts {
+export function renderLiveParts(watched: WatchedRun): LivePageParts {
   const { memory, journal } = watched;
-  const { progress, seconds } = journal;
+  const { progress, timeSeries: seconds } = journal;
   const { spec, status } = progress;
-  const begun = spec !== undefined && status !== undefined && status.startAtMs !== null ? { spec, status } : undefined;
-  const view = begun && memory.steady(liveView(begun.status, begun.spec));
+  const started = spec !== undefined && status !== undefined && status.startAtMs !== null ? { spec, status } : undefined;
+  const view = started && memory.steady(liveView(started.status, started.spec));
   const points = seconds.points(spec?.phases.warmupMs ?? 0);
   const heights = seconds.heights(spec?.phases.warmupMs ?? 0);
   return {
-    state: html`${stateOf(watched, view)}${view === undefined ? nothing : figures(view)}`,
+    state: html`${renderHeader(watched, view)}${view === undefined ? emptyHtml : renderFigures(view)}`,
     time:
-      begun === undefined
-        ? nothing
-        : memory.time.show([points, heights, begun.status.faults], () => charts(begun, points, heights)),
-    members: memory.members.show([progress.pods, spec, status?.faults], () => members(progress)),
-    faults: begun === undefined || view === undefined ? nothing : faults(begun, view),
-    lines: lines(progress),
+      started === undefined
+        ? emptyHtml
+        : memory.time.show([points, heights, started.status.faults], () => renderCharts(started, points, heights)),
+    members: memory.members.show([progress.pods, spec, status?.faults], () => renderMembers(progress)),
+    faults: started === undefined || view === undefined ? emptyHtml : renderFaults(started, view),
+    lines: renderMessages(progress),
   };
 }
 
-function stateOf({ experiment, run, journal, isSilent, summary, report }: Watched, view: LiveView | undefined): Html {
+function renderHeader({ experiment, run, journal, isSilent, summary, report }: WatchedRun, view: LiveView | undefined): Html {
   if (summary !== undefined) {
-    const { sign, word } = headline[summary.verdict];
-    return html`<header class="verdict ${summary.verdict}"><p class="origin">${originOf(summary)}</p>
+    const { sign, word } = verdictLabels[summary.verdict];
+    return html`<header class="verdict ${summary.verdict}"><p class="origin">${runOriginText(summary)}</p>
 <h1><span class="sign" aria-hidden="true"><span>${sign}</span></span> ${word}</h1>
 <p class="lead"><a href="${report}">Open the report</a></p></header>`;
   }
@@ -94,15 +94,15 @@ function stateOf({ experiment, run, journal, isSilent, summary, report }: Watche
   }
   const isLoading = view !== undefined && view.phase !== "complete";
   const left = view === undefined ? 0 : Math.ceil((view.totalMs - view.elapsedMs) / 1000);
-  return html`<header>${origin}<h1>${isLoading ? sentence(view.phase) : view === undefined ? "Deploying" : "Judging"}</h1>
+  return html`<header>${origin}<h1>${isLoading ? upperFirst(view.phase) : view === undefined ? "Deploying" : "Judging"}</h1>
 ${
   isLoading
     ? html`<p><progress max="${view.totalMs}" value="${view.elapsedMs}" aria-label="Load sent so far"></progress> ${Math.floor(view.elapsedMs / 1000)} of ${view.totalMs / 1000} s, ${left} s left</p>`
-    : html`<p class="lead">${sentence(doing)}</p>`
+    : html`<p class="lead">${upperFirst(doing)}</p>`
 }</header>`;
 }
 
-function figures(view: LiveView): Html {
+function renderFigures(view: LiveView): Html {
   const all = [
     ["answered", formatRate(view.ratePerSecond)],
     ["p99 of the slowest worker", view.p99Ms === null ? "none" : formatMs(view.p99Ms)],
@@ -113,60 +113,60 @@ function figures(view: LiveView): Html {
   return html`<dl class="figure-row">${all.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
 }
 
-interface Begun {
+interface StartedRun {
   readonly spec: RunSpec;
   readonly status: RunStatus;
 }
 
-function charts(
-  { spec, status }: Begun,
-  points: ReturnType<JournalReader["seconds"]["points"]>,
+function renderCharts(
+  { spec, status }: StartedRun,
+  points: ReturnType<JournalReader["timeSeries"]["points"]>,
   heights: readonly HeightSample[],
 ): Html {
   if (points.length < 2) return html`<p class="note">Waiting for the first measurements.</p>`;
   const { warmupMs, measureMs } = spec.phases;
-  const course = { spec, measureFromMs: (status.startAtMs ?? 0) + warmupMs };
+  const timeline = { spec, measureFromMs: (status.startAtMs ?? 0) + warmupMs };
   // The failover time is unknown until all writes have been collected.
-  const happened = { faults: status.faults.map((fault) => ({ ...fault, failover_ms: null })) };
-  const ofBlocks =
+  const events = { faults: status.faults.map((fault) => ({ ...fault, failover_ms: null })) };
+  const heightCharts =
     heights.length === 0
       ? []
-      : [heightsChart(heights, course, happened, Math.max(measureMs, heights.at(-1)?.atMs ?? 0))];
-  return html`${[...ofBlocks, ...timeCharts(points, course, happened, measureMs)].map(figure)}`;
+      : [heightsChart(heights, timeline, events, Math.max(measureMs, heights.at(-1)?.atMs ?? 0))];
+  return html`${[...heightCharts, ...timeCharts(points, timeline, events, measureMs)].map(chartFigure)}`;
 }
 
 /** The maximum number of pods to list for a large network. It is small, because the page is redrawn continuously. */
-const mostOutliers = 20;
+const maxListedPods = 20;
 
 /** Renders the members as the report does. Before the load starts, it lists only the existing pods. */
-function members({ pods, spec, status }: Progress): Html {
+function renderMembers({ pods, spec, status }: JournalProgress): Html {
   if (pods.length === 0) return html`<p class="note">No pods yet.</p>`;
   const faults = status?.faults ?? [];
   const measureFromMs = (status?.startAtMs ?? 0) + (spec?.phases.warmupMs ?? 0);
-  const parts = withParts(spec?.endpoints ?? [], spec?.endpoints ?? [], faults, "leader");
+  const parts = withMemberHistory(spec?.endpoints ?? [], spec?.endpoints ?? [], faults, "leader");
   const partsByPod = new Map(parts.map((part) => [part.pod, part]));
-  const isLarge = pods.length > mostListed;
+  const isLarge = pods.length > maxListedMembers;
   const listed = isLarge
-    ? pods.filter(({ isReady, restarts }) => !isReady || restarts > 0).slice(0, mostOutliers)
+    ? pods.filter(({ isReady, restarts }) => !isReady || restarts > 0).slice(0, maxListedPods)
     : pods;
-  const rows = listed.map(({ pod, image, isReady, phase, restarts }): (string | Result)[] => {
+  const rows = listed.map(({ pod, image, isReady, phase, restarts }): (string | StatusBadge)[] => {
     const part = partsByPod.get(pod);
     return [
       pod,
       part?.group ?? "",
       isReady ? { state: "good", text: "ready" } : { state: "doubt", text: phase === "Running" ? "not ready" : phase },
-      part === undefined ? "" : partOf(part, measureFromMs),
+      part === undefined ? "" : describeMemberHistory(part, measureFromMs),
       image.replace(/^.*\//, "").replace(/@sha256:(.{12}).*$/, "@$1"),
       String(restarts),
     ];
   });
   const ready = pods.filter(({ isReady }) => isReady).length;
-  const which = isLarge && rows.length > 0 ? `; up to ${mostOutliers} pods that are not ready or have restarted` : "";
+  const which = isLarge && rows.length > 0 ? `; up to ${maxListedPods} pods that are not ready or have restarted` : "";
   const caption = `${ready} of ${plural(pods.length, "pod")} ready${which}`;
-  const underWay = faults.filter(({ healedAtMs }) => healedAtMs === null);
-  return html`${parts.length === 0 ? nothing : topology(parts, measureFromMs)}
-${linkRings(underWay, spec?.endpoints ?? [], measureFromMs)}
-${rows.length === 0 ? html`<p>${caption}.</p>` : table(caption, ["pod", "role", "state", "part", "version", "restarts:"], rows)}`;
+  const activeFaults = faults.filter(({ healedAtMs }) => healedAtMs === null);
+  return html`${parts.length === 0 ? emptyHtml : topologyFigure(parts, measureFromMs)}
+${linkRings(activeFaults, spec?.endpoints ?? [], measureFromMs)}
+${rows.length === 0 ? html`<p>${caption}.</p>` : htmlTable(caption, ["pod", "role", "state", "part", "version", "restarts:"], rows)}`;
 }
 
 const faultStates = {
@@ -174,9 +174,9 @@ const faultStates = {
   "under way": "doubt",
   proved: "good",
   "not applied": "bad",
-} as const satisfies Readonly<Record<LiveView["faults"][number]["state"], Result["state"]>>;
+} as const satisfies Readonly<Record<LiveView["faults"][number]["state"], StatusBadge["state"]>>;
 
-function faults({ status, spec }: Begun, view: LiveView): Html {
+function renderFaults({ status, spec }: StartedRun, view: LiveView): Html {
   const measureFromMs = (status.startAtMs ?? 0) + spec.phases.warmupMs;
   const rows = view.faults.map(({ index, what, state, members: pods, links }, position) => {
     const { actedAtMs, plannedAtMs } = status.faults[position] ?? { actedAtMs: null, plannedAtMs: measureFromMs };
@@ -184,16 +184,16 @@ function faults({ status, spec }: Begun, view: LiveView): Html {
       `${index + 1}: ${what}`,
       { state: faultStates[state], text: state },
       formatTenths((actedAtMs ?? plannedAtMs) - measureFromMs),
-      links > 0 ? plural(links, "link") : nameSome(pods),
+      links > 0 ? plural(links, "link") : formatNameList(pods),
     ];
   });
   return rows.length === 0
     ? html`<p class="note">The experiment has no faults.</p>`
-    : table("Times are relative to the start of the measure phase", ["fault", "state", "when:", "on"], rows);
+    : htmlTable("Times are relative to the start of the measure phase", ["fault", "state", "when:", "on"], rows);
 }
 
-function lines({ remarks, ended }: Progress): Html {
-  const said = remarks.map(
+function renderMessages({ messages: remarks, ended }: JournalProgress): Html {
+  const items = remarks.map(
     ({ atMs, text, isWarning }) =>
       html`<li><time>${new Date(atMs).toISOString().slice(11, 19)}</time> <span${isWarning ? html` class="doubt"` : ""}>${text}</span></li>\n`,
   );
@@ -201,5 +201,5 @@ function lines({ remarks, ended }: Progress): Html {
     ({ pod, how, lines: last }) => html`<h3>${pod} exited: ${how}</h3>
 <pre tabindex="0">${last === "" ? "Its log is no longer available." : last}</pre>`,
   )}
-<ol class="log" reversed>${said}</ol>`;
+<ol class="log" reversed>${items}</ol>`;
 }

@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Hono } from "hono";
 import { streamSSE } from "hono/streaming";
-import { document, type Section } from "../../analysis/report/html/document.ts";
+import { renderDocument, type Section } from "../../analysis/report/html/document.ts";
 import { type Html, html } from "../../analysis/report/html/markup.ts";
 import { reportFiles } from "../../analysis/report/write-reports.ts";
 import { studiesFolder } from "../../analysis/results/run-folders.ts";
@@ -10,24 +10,24 @@ import { sourceRoot } from "../../toolchain/source-root.ts";
 import { compareFolders } from "./compare-page.ts";
 import { experimentPage } from "./experiment-page.ts";
 import type { Links } from "./links.ts";
-import { NowFeed, runUnderWay } from "./live-feed.ts";
+import { LiveFeed, findActiveRun } from "./live-feed.ts";
 import { partTitles } from "./live-page.ts";
 import { RunList } from "./run-list.ts";
 import { allRuns, type RunName, requireRun, resultFile, writtenExperiment } from "./run-names.ts";
 import { runSections, runsHeader } from "./runs-page.ts";
 
 /** The polling interval for a run in progress. */
-const lookMs = 1_000;
+const pollIntervalMs = 1_000;
 
 /** Creates the routes of the web UI, all of which are read-only. The caller is responsible for access control. */
-export function pagesOf(results: string, links: Links, warn: (text: string) => void, stop: AbortSignal): Hono {
+export function createRoutes(results: string, links: Links, warn: (text: string) => void, stop: AbortSignal): Hono {
   const app = new Hono();
   const list = new RunList(results, warn);
-  const feed = new NowFeed(results, links);
-  let watching = 0;
+  const feed = new LiveFeed(results, links);
+  let viewers = 0;
 
   const page = (here: string | null, title: string, header: Html, sections: readonly Section[] = []): string =>
-    document({
+    renderDocument({
       title: `${title}: Orrery`,
       header,
       sections,
@@ -51,15 +51,15 @@ export function pagesOf(results: string, links: Links, warn: (text: string) => v
   });
 
   app.get("/now", async (context) => {
-    const asked = context.req.query("run");
-    const name = asked === undefined ? await runUnderWay(results) : await requireRun(results, asked);
-    const { state, ...others } = await feed.parts(name, lookMs);
+    const requested = context.req.query("run");
+    const name = requested === undefined ? await findActiveRun(results) : await requireRun(results, requested);
+    const { state, ...others } = await feed.parts(name, pollIntervalMs);
     const sections = Object.entries(others).map(([id, content]) => ({
       id,
       title: partTitles[id as keyof typeof others],
       content: html`<div id="${id}-part">${content}</div>`,
     }));
-    const events = `${links.now()}/events${asked === undefined ? "" : `?run=${encodeURIComponent(asked)}`}`;
+    const events = `${links.now()}/events${requested === undefined ? "" : `?run=${encodeURIComponent(requested)}`}`;
     return context.html(
       page(
         "now",
@@ -71,25 +71,25 @@ export function pagesOf(results: string, links: Links, warn: (text: string) => v
   });
 
   app.get("/now/events", async (context) => {
-    const asked = context.req.query("run");
-    let name: RunName | undefined = asked === undefined ? undefined : await requireRun(results, asked);
+    const requested = context.req.query("run");
+    let name: RunName | undefined = requested === undefined ? undefined : await requireRun(results, requested);
     return streamSSE(context, async (stream) => {
       const sent = new Map<string, string>();
-      watching += 1;
+      viewers += 1;
       try {
         while (!stream.aborted && !stop.aborted) {
           // The last run stays on the page until another run starts.
-          if (asked === undefined) name = (await runUnderWay(results)) ?? name;
-          for (const [id, { text }] of Object.entries<Html>(await feed.parts(name, lookMs * 0.9))) {
+          if (requested === undefined) name = (await findActiveRun(results)) ?? name;
+          for (const [id, { text }] of Object.entries<Html>(await feed.parts(name, pollIntervalMs * 0.9))) {
             if (sent.get(id) === text) continue;
             sent.set(id, text);
             await stream.writeSSE({ event: "part", data: JSON.stringify({ id: `${id}-part`, text }) });
           }
-          await stream.sleep(lookMs);
+          await stream.sleep(pollIntervalMs);
         }
       } finally {
-        watching -= 1;
-        if (watching === 0) await feed.rest();
+        viewers -= 1;
+        if (viewers === 0) await feed.release();
       }
     });
   });
@@ -115,8 +115,8 @@ export function pagesOf(results: string, links: Links, warn: (text: string) => v
     const others = (await allRuns(results)).filter((name) => name !== own.name);
     const isEarlier = (name: string): boolean => name < own.name && name.split("/")[0] === own.name.split("/")[0];
     const other = context.req.query("with") ?? others.find(isEarlier);
-    const held = other === undefined ? undefined : await writtenExperiment(results, other);
-    return context.html(page(null, own.name, experimentPage(own, held, others, links.experiments)));
+    const compared = other === undefined ? undefined : await writtenExperiment(results, other);
+    return context.html(page(null, own.name, experimentPage(own, compared, others, links.experiments)));
   });
 
   app.get(`/results/:experiment/:run/${reportFiles.html}`, async (context) => {

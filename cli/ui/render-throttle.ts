@@ -1,30 +1,30 @@
-import { type Html, nothing } from "../../analysis/report/html/markup.ts";
+import { type Html, emptyHtml } from "../../analysis/report/html/markup.ts";
 
 /** The maximum fraction of time to spend on rendering, so that the page does not disturb the run that it shows. */
-const share = 0.01;
+const maxRenderShare = 0.01;
 /**
  * The maximum delay between renderings. It is needed because the first rendering is many times slower than later ones.
  */
-const longestRestMs = 10_000;
+const maxDelayMs = 10_000;
 
 /**
  * Caches a page part that is slow to render. The part is rendered again when its content changes, but at a throttled
  * rate.
  */
-export class Drawing {
-  #html = nothing;
+export class RenderThrottle {
+  #html = emptyHtml;
   #shown = "";
-  #restsUntilMs = 0;
+  #nextRenderAtMs = 0;
 
   /** @param content All the data that the rendering depends on */
   show(content: unknown, draw: () => Html): Html {
-    const beganMs = performance.now();
+    const startedMs = performance.now();
     const wanted = JSON.stringify(content);
-    if (wanted === this.#shown || beganMs < this.#restsUntilMs) return this.#html;
+    if (wanted === this.#shown || startedMs < this.#nextRenderAtMs) return this.#html;
     this.#html = draw();
     this.#shown = wanted;
     const endedMs = performance.now();
-    this.#restsUntilMs = endedMs + Math.min(longestRestMs, (endedMs - beganMs) / share);
+    this.#nextRenderAtMs = endedMs + Math.min(maxDelayMs, (endedMs - startedMs) / maxRenderShare);
     return this.#html;
   }
 }

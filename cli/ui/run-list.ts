@@ -1,7 +1,7 @@
 import { readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { type KeyFigure, keyFigures } from "../../analysis/report/headline.ts";
-import { namesAgainst } from "../../analysis/report/requirements.ts";
+import { failureNamesOf } from "../../analysis/report/requirements.ts";
 import {
   experimentNames,
   foldersIn,
@@ -10,14 +10,14 @@ import {
   uncollectedRuns,
 } from "../../analysis/results/run-folders.ts";
 import { readStudy } from "../../analysis/study/folders.ts";
-import { leadOf, type StudyOutcome, studyOutcome } from "../../analysis/study/outcome.ts";
+import { studyHeadline, type StudyOutcome, studyOutcome } from "../../analysis/study/outcome.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { type Summary, summarySchema } from "../../schema/results/summary.ts";
-import { journalOf } from "../journal/journal.ts";
-import { pulse } from "./follow-journal.ts";
+import { journalPath } from "../journal/journal.ts";
+import { journalLiveness } from "./follow-journal.ts";
 
 /** A run in the results folder. */
-export interface KeptRun {
+export interface StoredRun {
   readonly run: string;
   /** Undefined if the run has no readable summary. */
   readonly found: RunFigures | undefined;
@@ -29,7 +29,7 @@ interface RunFigures extends Pick<Summary, "verdict" | "started" | "target"> {
   readonly figures: readonly KeyFigure[];
 }
 
-export interface KeptStudy {
+export interface StoredStudy {
   readonly study: string;
   readonly id: string;
   readonly outcome: StudyOutcome;
@@ -39,14 +39,14 @@ export interface KeptStudy {
 export interface ListedExperiment {
   readonly experiment: string;
   /** Newest first. */
-  readonly runs: readonly KeptRun[];
-  readonly studies: readonly KeptStudy[];
+  readonly runs: readonly StoredRun[];
+  readonly studies: readonly StoredStudy[];
   /** The runs that are in progress or whose command was killed. */
   readonly uncollected: readonly { readonly run: string; readonly isAlive: boolean }[];
 }
 
 /** The summary fields that the run list needs. Parsing all fields takes several times as long. */
-const listed = summarySchema
+const listedSummarySchema = summarySchema
   .pick({
     verdict: true,
     started: true,
@@ -90,26 +90,26 @@ export class RunList {
       runs: (await Promise.all(folders.map((folder) => this.#run(folder)))).reverse(),
       uncollected: await Promise.all(
         uncollected.map(async (run) => {
-          return { run, isAlive: (await pulse(journalOf(this.#results, experiment, run))) === "alive" };
+          return { run, isAlive: (await journalLiveness(journalPath(this.#results, experiment, run))) === "alive" };
         }),
       ),
     };
   }
 
-  async #run(folder: string): Promise<KeptRun> {
-    const found = await this.#unchanged(join(folder, "summary.json"), async (file) =>
+  async #run(folder: string): Promise<StoredRun> {
+    const found = await this.#readCached(join(folder, "summary.json"), async (file) =>
       figuresOf(JSON.parse(await readFile(file, "utf8"))),
     );
     return { run: basename(folder), found };
   }
 
-  async #studies(experiment: string): Promise<KeptStudy[]> {
+  async #studies(experiment: string): Promise<StoredStudy[]> {
     const root = join(this.#results, experiment, studiesFolder);
     const found = (await foldersIn(root)).map(async (study) =>
       (await foldersIn(join(root, study))).map((id) =>
-        this.#unchanged(join(root, study, id, "study.json"), async (): Promise<KeptStudy> => {
+        this.#readCached(join(root, study, id, "study.json"), async (): Promise<StoredStudy> => {
           const record = await readStudy(join(root, study, id));
-          return { study, id, outcome: studyOutcome(record), lead: leadOf(record) };
+          return { study, id, outcome: studyOutcome(record), lead: studyHeadline(record) };
         }),
       ),
     );
@@ -121,7 +121,7 @@ export class RunList {
    * Reads a file, using the cached content if the file is unchanged. Returns undefined if the file is missing or
    * unreadable.
    */
-  async #unchanged<Content>(file: string, read: (file: string) => Promise<Content>): Promise<Content | undefined> {
+  async #readCached<Content>(file: string, read: (file: string) => Promise<Content>): Promise<Content | undefined> {
     const found = await stat(file).catch(() => undefined);
     if (found === undefined) return undefined;
     const stamp = `${found.mtimeMs} ${found.size}`;
@@ -137,7 +137,7 @@ export class RunList {
 }
 
 function figuresOf(summary: unknown): RunFigures {
-  const parsed = listed.parse(summary);
+  const parsed = listedSummarySchema.parse(summary);
   const { verdict, started, target } = parsed;
-  return { verdict, started, target, why: namesAgainst(parsed).join(", "), figures: keyFigures(parsed) };
+  return { verdict, started, target, why: failureNamesOf(parsed).join(", "), figures: keyFigures(parsed) };
 }

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { experimentNames, runFolders, uncollectedRuns, uncollectedSuffix } from "../../analysis/results/run-folders.ts";
-import { refusal } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
 import { exists, ifMissing } from "../../toolchain/files.ts";
 import type { WrittenExperiment } from "./experiment-page.ts";
 
@@ -31,15 +31,15 @@ export async function requireRun(results: string, name: string): Promise<RunName
     ...(await uncollectedRuns(results, experiment)),
   ];
   if (isFolderName(experiment) && rest.length === 0 && known.includes(run)) return { experiment, run };
-  throw refusal(name, "there is no such run.", "See the Runs page for all runs.");
+  throw fileInputError(name, "there is no such run.", "See the Runs page for all runs.");
 }
 
 /** Reads the source text of a run's experiment. */
 export async function writtenExperiment(results: string, name: string): Promise<WrittenExperiment> {
   const { experiment, run } = await requireRun(results, name);
   const folder = join(results, experiment, run);
-  const isKept = await exists(folder);
-  const file = join(isKept ? folder : `${folder}${uncollectedSuffix}`, "experiment.yaml");
+  const isCollected = await exists(folder);
+  const file = join(isCollected ? folder : `${folder}${uncollectedSuffix}`, "experiment.yaml");
   return { name, source: await ifMissing(readFile(file, "utf8"), "It was not saved.") };
 }
 
@@ -56,7 +56,7 @@ export async function resultFile(results: string, path: readonly string[]): Prom
     : undefined;
   if (text !== undefined) return text;
   const [experiment, run] = path;
-  throw refusal(
+  throw fileInputError(
     path.join("/"),
     "there is no such file.",
     `\`orrery report ${experiment}/${run}\` generates the report.`,

@@ -1,14 +1,14 @@
 import { sparkline } from "../../analysis/report/charts/sparkline.ts";
 import { plural } from "../../analysis/report/format.ts";
-import { figureText, headline, type KeyFigure } from "../../analysis/report/headline.ts";
+import { formatKeyFigure, verdictLabels, type KeyFigure } from "../../analysis/report/headline.ts";
 import type { Section } from "../../analysis/report/html/document.ts";
-import { type Html, html, nothing, table } from "../../analysis/report/html/markup.ts";
+import { type Html, html, emptyHtml, htmlTable } from "../../analysis/report/html/markup.ts";
 import { verdicts } from "../../schema/results/summary.ts";
 import type { Links } from "./links.ts";
-import type { KeptRun, KeptStudy, ListedExperiment } from "./run-list.ts";
+import type { StoredRun, StoredStudy, ListedExperiment } from "./run-list.ts";
 
 /** The maximum number of runs in a sparkline. */
-const mostInLine = 60;
+const maxSparklineRuns = 60;
 
 /** Renders the page header with the search field, the verdict filter and the button that compares the selected runs. */
 export function runsHeader(experiments: readonly ListedExperiment[], links: Links): Html {
@@ -34,64 +34,64 @@ export const runSections = (experiments: readonly ListedExperiment[], links: Lin
         : html`<p class="note">Run ${run} was not collected: <code>orrery collect ${experiment}/${run}</code></p>`,
     )}
 ${trends(runs)}
-${runs.length === 0 ? nothing : runTable(experiment, runs, links)}
-${studies.length === 0 ? nothing : studyTable(experiment, studies, links)}`,
+${runs.length === 0 ? emptyHtml : runTable(experiment, runs, links)}
+${studies.length === 0 ? emptyHtml : studyTable(experiment, studies, links)}`,
   }));
 
-const namesIn = (runs: readonly KeptRun[]): string[] => [
+const figureNamesIn = (runs: readonly StoredRun[]): string[] => [
   ...new Set(runs.flatMap(({ found }) => found?.figures.map(({ name }) => name) ?? [])),
 ];
-const figureIn = ({ found }: KeptRun, wanted: string): KeyFigure | undefined =>
+const figureIn = ({ found }: StoredRun, wanted: string): KeyFigure | undefined =>
   found?.figures.find(({ name }) => name === wanted);
 
 /** Renders the key figures of the newest valid run, each with a sparkline of its values in earlier runs. */
-function trends(runs: readonly KeptRun[]): Html {
+function trends(runs: readonly StoredRun[]): Html {
   const valid = runs
     .filter(({ found }) => found !== undefined && found.verdict !== "invalid")
-    .slice(0, mostInLine)
+    .slice(0, maxSparklineRuns)
     .reverse();
   const last = valid.at(-1);
-  if (last === undefined || valid.length < 2) return nothing;
+  if (last === undefined || valid.length < 2) return emptyHtml;
   const figures = last.found?.figures ?? [];
   return html`<dl class="figure-row">${figures.map((one) => {
     const values = valid.map((run) => figureIn(run, one.name)?.value ?? null);
-    const description = `${one.name} of the last ${plural(valid.length, "valid run")}, ending with ${figureText(one)}`;
-    return html`<div><dt>${one.name}${sparkline(values, description)}</dt><dd>${figureText(one)}</dd></div>`;
+    const description = `${one.name} of the last ${plural(valid.length, "valid run")}, ending with ${formatKeyFigure(one)}`;
+    return html`<div><dt>${one.name}${sparkline(values, description)}</dt><dd>${formatKeyFigure(one)}</dd></div>`;
   })}</dl>`;
 }
 
-function runTable(experiment: string, runs: readonly KeptRun[], links: Links): Html {
-  const names = namesIn(runs);
+function runTable(experiment: string, runs: readonly StoredRun[], links: Links): Html {
+  const names = figureNamesIn(runs);
   const rows = runs.map((one) => {
     const { run, found } = one;
     const name = `${experiment}/${run}`;
-    const tick = html`<input type="checkbox" form="choice" name="run" value="${name}" aria-label="Compare ${name}">`;
+    const checkbox = html`<input type="checkbox" form="choice" name="run" value="${name}" aria-label="Compare ${name}">`;
     if (found === undefined) {
       return [
-        html`<span class="run">${tick} ${run}</span>`,
+        html`<span class="run">${checkbox} ${run}</span>`,
         html`<code>orrery report ${name}</code> judges it`,
         ...names.map(() => ""),
         "",
       ];
     }
-    const { sign, word } = headline[found.verdict];
+    const { sign, word } = verdictLabels[found.verdict];
     return [
-      html`<span class="run">${tick} <a href="${links.report(experiment, run)}">${run}</a></span>`,
+      html`<span class="run">${checkbox} <a href="${links.report(experiment, run)}">${run}</a></span>`,
       html`<span class="state ${found.verdict}">${sign} ${word.toLowerCase()}</span> ${found.why}`,
       ...names.map((wanted) => {
         const figure = figureIn(one, wanted);
-        return figure === undefined ? "none" : figureText(figure);
+        return figure === undefined ? "none" : formatKeyFigure(figure);
       }),
       html`<a href="${links.experiment(experiment, run)}" aria-label="file of ${name}">file</a>`,
     ];
   });
-  return table("Newest first", ["run", "verdict", ...names.map((name) => `${name}:`), "experiment"], rows);
+  return htmlTable("Newest first", ["run", "verdict", ...names.map((name) => `${name}:`), "experiment"], rows);
 }
 
-const outcomes = { ...headline, inconclusive: { sign: "?", word: "Inconclusive" } };
+const outcomes = { ...verdictLabels, inconclusive: { sign: "?", word: "Inconclusive" } };
 
-const studyTable = (experiment: string, studies: readonly KeptStudy[], links: Links): Html =>
-  table(
+const studyTable = (experiment: string, studies: readonly StoredStudy[], links: Links): Html =>
+  htmlTable(
     "Studies",
     ["study", "outcome", "found"],
     studies.map(({ study, id, outcome, lead }) => [

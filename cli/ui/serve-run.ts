@@ -7,7 +7,7 @@ import { openInBrowser } from "../terminal/browser.ts";
 import type { Session } from "../terminal/session.ts";
 
 /** How long the server stays up after the run, so that open pages receive the final result. */
-const lastNewsMs = 3_000;
+const lingerMs = 3_000;
 
 /**
  * Serves a run's live page by starting `orrery ui` in a child process, so that a UI failure cannot affect the run.
@@ -15,7 +15,7 @@ const lastNewsMs = 3_000;
  * @returns a function that stops the server. If there is a verdict and a terminal, that function first waits for
  * Ctrl-C.
  */
-export function pageOfRun(
+export function serveRunPage(
   results: string,
   name: string,
   { console, signals }: Session,
@@ -34,7 +34,7 @@ export function pageOfRun(
   });
   let isOver = false;
   child.on("error", ({ message }) => errors.push(message));
-  const gone = new Promise<void>((resolve) => {
+  const exited = new Promise<void>((resolve) => {
     // Node emits no `close` event after this process has disconnected the IPC channel.
     child.once("exit", () => resolve());
     child.once("close", () => {
@@ -45,12 +45,12 @@ export function pageOfRun(
   return async (hasVerdict) => {
     if (hasVerdict && console.terminal && !signals.command.aborted && child.exitCode === null) {
       console.info("the web UI stays available until you press Ctrl-C");
-      await Promise.race([once(signals.command, "abort"), gone]);
+      await Promise.race([once(signals.command, "abort"), exited]);
     } else {
-      await Promise.race([delay(lastNewsMs), gone]);
+      await Promise.race([delay(lingerMs), exited]);
     }
     isOver = true;
     if (child.connected) child.disconnect();
-    await gone;
+    await exited;
   };
 }

@@ -5,10 +5,10 @@ import { type Context, Hono } from "hono";
 import { secureHeaders } from "hono/secure-headers";
 import { InputError, messageOf } from "../../schema/errors.ts";
 import { listenLocally } from "../listen.ts";
-import { type Links, linksBelow } from "./links.ts";
-import { pagesOf } from "./pages.ts";
+import { type Links, createLinks } from "./links.ts";
+import { createRoutes } from "./pages.ts";
 
-export interface PageOptions {
+export interface UiServerOptions {
   /** The results folder. */
   readonly results: string;
   /** @default any free port */
@@ -16,7 +16,7 @@ export interface PageOptions {
   readonly warn: (text: string) => void;
 }
 
-export interface RunningPage {
+export interface UiServer {
   /** The server's origin. The paths in `links` add the access token. */
   readonly url: string;
   readonly links: Links;
@@ -28,14 +28,14 @@ export interface RunningPage {
  *
  * @throws EnvironmentError if the port is in use
  */
-export async function servePage({ results, port = 0, warn }: PageOptions): Promise<RunningPage> {
+export async function serveUi({ results, port = 0, warn }: UiServerOptions): Promise<UiServer> {
   const token = randomBytes(18).toString("base64url");
-  const links = linksBelow(`/${token}`);
+  const links = createLinks(`/${token}`);
   const stop = new AbortController();
   const app = new Hono();
   app.use(secureHeaders({ contentSecurityPolicy: { frameAncestors: ["'none'"] }, strictTransportSecurity: false }));
-  app.use(async (context, next) => refusalOf(context, token) ?? (await next()));
-  app.route(`/${token}`, pagesOf(results, links, warn, stop.signal));
+  app.use(async (context, next) => rejectUnauthorized(context, token) ?? (await next()));
+  app.route(`/${token}`, createRoutes(results, links, warn, stop.signal));
   app.notFound((context) => context.text("There is no such page.\n", 404));
   app.onError((error, context) => {
     if (!(error instanceof InputError))
@@ -58,7 +58,7 @@ export async function servePage({ results, port = 0, warn }: PageOptions): Promi
  * Returns a 403 response for a request that has a foreign Host header (DNS rebinding), is cross-origin or lacks the
  * token.
  */
-function refusalOf(context: Context, token: string): Response | undefined {
+function rejectUnauthorized(context: Context, token: string): Response | undefined {
   const host = context.req.header("host") ?? "";
   const origin = context.req.header("origin");
   const name = host.replace(/:\d+$/, "");

@@ -4,9 +4,9 @@ import type { Progress, RunStatus } from "../../schema/run/spec.ts";
 
 const secondMs = 1_000;
 /** The maximum number of points in a chart. In longer runs, each point covers more time. */
-const mostPoints = 240;
+const maxPoints = 240;
 
-interface Second {
+interface SecondBucket {
   offered: number;
   completed: number;
   failed: number;
@@ -19,9 +19,9 @@ const counts = ["offered", "completed", "failed"] as const;
  * Creates a per-second time series from worker reports, which arrive about once a second but are not synchronized. The
  * counts between two reports are spread evenly over that interval.
  */
-export function secondsOf() {
+export function createTimeSeries() {
   const last = new Map<number, Pick<Progress, (typeof counts)[number]> & { readonly atMs: number }>();
-  const seconds: Second[] = [];
+  const seconds: SecondBucket[] = [];
   const heights: HeightSample[] = [];
   return {
     add({ startAtMs, state, workers }: Pick<RunStatus, "startAtMs" | "state" | "workers">): void {
@@ -48,16 +48,16 @@ export function secondsOf() {
     /** Returns the members' block heights, downsampled for a chart. */
     heights: (warmupMs: number): HeightSample[] =>
       heights
-        .filter((_, index) => index % Math.ceil(heights.length / mostPoints) === 0)
+        .filter((_, index) => index % Math.ceil(heights.length / maxPoints) === 0)
         .map((sample) => ({ ...sample, atMs: sample.atMs - warmupMs })),
     /** Returns the chart points up to the last second that all workers have reported. */
     points(warmupMs: number): TimePoint[] {
       const known = Math.floor(Math.min(Infinity, ...[...last.values()].map(({ atMs }) => atMs)) / secondMs);
-      const whole = seconds.slice(0, known);
-      const width = Math.ceil(whole.length / mostPoints);
-      return Array.from({ length: Math.floor(whole.length / Math.max(1, width)) }, (_, index) => {
-        const own = whole.slice(index * width, (index + 1) * width);
-        const rate = (pick: (one: Second) => number): number => own.reduce((sum, one) => sum + pick(one), 0) / width;
+      const complete = seconds.slice(0, known);
+      const width = Math.ceil(complete.length / maxPoints);
+      return Array.from({ length: Math.floor(complete.length / Math.max(1, width)) }, (_, index) => {
+        const own = complete.slice(index * width, (index + 1) * width);
+        const rate = (pick: (one: SecondBucket) => number): number => own.reduce((sum, one) => sum + pick(one), 0) / width;
         const p99s = own.flatMap(({ p99Ms }) => p99Ms ?? []);
         return {
           startMs: index * width * secondMs - warmupMs,

@@ -1,24 +1,24 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type CeramicSection, hasOwnAnchors, usesAnchorService } from "../../schema/systems/ceramic-network.ts";
+import { type CeramicSection, deploysAnchorService, usesUpstreamAnchorService } from "../../schema/systems/ceramic-network.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { groupKey } from "../kubernetes/identity.ts";
-import { addresses, type PodTraffic, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
+import { ipRange, type PodTraffic, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import {
   containerOf,
   containerPorts,
   dataVolume,
   podOf,
-  readOnly,
+  readOnlyMounts,
   secretVariable,
   servicePorts,
 } from "../kubernetes/pod.ts";
 import { networkProgram } from "../network-program.ts";
 import { type AnchorProgram, anchorServiceProgram } from "./ceramic-anchor-service.ts";
-import { password } from "./identity.ts";
+import { derivePassword } from "./identity.ts";
 import { resourcesOrDefaults } from "./pod.ts";
 import { anchorSelector } from "./policies.ts";
-import type { Scope } from "./scope.ts";
+import type { CeramicScope } from "./scope.ts";
 import { anchorService } from "./settings.ts";
 
 /** The chain ID and network ID of ganache. js-ceramic expects this ID on local networks. */
@@ -28,7 +28,7 @@ const mebi = 2 ** 20;
  * A script that is preloaded into ganache to redact the wallet key. Ganache logs its account keys and has no option to
  * disable that.
  */
-const hideKey = `const print = console.log;
+const redactKeyScript = `const print = console.log;
 const hidden = (text) => String(text).split(process.env.WALLET_KEY).join("(hidden)");
 console.log = (...texts) => print(...texts.map(hidden));
 `;
@@ -48,21 +48,21 @@ interface AnchorPart extends AnchorProgram {
  *
  * @returns the resources that peers must wait for, because a peer exits immediately if it cannot reach them
  */
-export function createAnchors(scope: Scope): pulumi.Resource[] {
+export function createAnchors(scope: CeramicScope): pulumi.Resource[] {
   const { args, peers, parent } = scope;
   const { experiment, target } = args;
   const { network } = experiment;
-  if (!hasOwnAnchors(network)) return [];
-  const upstream = usesAnchorService(network, target.pullsImages);
+  if (!deploysAnchorService(network)) return [];
+  const upstream = usesUpstreamAnchorService(network, target.pullsImages);
   if (!upstream) pulumi.log.warn("Anchors are created by nodes/cas, a stub for ceramic-anchor-service.", parent);
   const { cas, casPort, chain, chainPort } = anchorService;
   const key = pulumi.secret(args.rootSecret.apply((root) => groupKey(root, "ceramic", "wallet")));
   const wallet = peers.secret("wallet", "ganache-wallet", {
     key,
-    ...(upstream ? { password: key.apply((hex) => password(hex, "cas")) } : {}),
+    ...(upstream ? { password: key.apply((hex) => derivePassword(hex, "cas")) } : {}),
   });
-  const preload = peers.configMap("preload", "ganache-preload", { "hide-key.js": hideKey });
-  const chainSet = createPart(scope, {
+  const preload = peers.configMap("preload", "ganache-preload", { "hide-key.js": redactKeyScript });
+  const chainSet = createAnchorPart(scope, {
     name: chain,
     image: "ganache",
     port: chainPort,
@@ -96,8 +96,8 @@ export function createAnchors(scope: Scope): pulumi.Resource[] {
     after: [],
   });
   const chainUrl = `http://${chain}:${chainPort}`;
-  const casSet = createPart(scope, {
-    ...(upstream ? anchorServiceProgram(scope, chainUrl, wallet.metadata.name) : standIn(network, chainUrl)),
+  const casSet = createAnchorPart(scope, {
+    ...(upstream ? anchorServiceProgram(scope, chainUrl, wallet.metadata.name) : anchorStubProgram(network, chainUrl)),
     name: cas,
     port: casPort,
     callers: [peers.selector],
@@ -108,7 +108,7 @@ export function createAnchors(scope: Scope): pulumi.Resource[] {
 }
 
 /** Returns the container settings of nodes/cas, the stub for ceramic-anchor-service. */
-const standIn = ({ cas }: CeramicSection, chainUrl: string): AnchorProgram => ({
+const anchorStubProgram = ({ cas }: CeramicSection, chainUrl: string): AnchorProgram => ({
   image: "cas",
   probe: { httpGet: { path: "/api/v0/healthcheck", port: "http" } },
   args: [],
@@ -122,13 +122,13 @@ const standIn = ({ cas }: CeramicSection, chainUrl: string): AnchorProgram => ({
   memory: 192 * mebi,
 });
 
-function createPart({ name, args, parent }: Scope, part: AnchorPart): k8s.apps.v1.StatefulSet {
+function createAnchorPart({ name, args, parent }: CeramicScope, part: AnchorPart): k8s.apps.v1.StatefulSet {
   const { experiment, target } = args;
   const program = networkProgram(`${name}-${part.name}`, part.name, args, parent);
   program.allow("traffic", {
     ingress: [
       { from: part.callers.map(pods), ports: tcp(part.port) },
-      { from: [addresses(target.apiServerCidr)], ports: tcp(part.port) }, // Health probes.
+      { from: [ipRange(target.apiServerCidr)], ports: tcp(part.port) }, // Health probes.
     ],
     egress: part.egress,
   });
@@ -162,7 +162,7 @@ function anchorContainer(
     volumeMounts: [
       ...(part.dataPath === undefined ? [] : [{ name: dataVolume, mountPath: part.dataPath }]),
       { name: "tmp", mountPath: "/tmp" },
-      ...readOnly(part.reads ?? {}),
+      ...readOnlyMounts(part.reads ?? {}),
     ],
   });
 }

@@ -1,9 +1,9 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
-import { containerOf, podOf, readOnly } from "../kubernetes/pod.ts";
+import { containerOf, podOf, readOnlyMounts } from "../kubernetes/pod.ts";
 import { bootstrapVariables, resourcesOrDefaults } from "./pod.ts";
 import { bootstrapSelector } from "./policies.ts";
-import type { Scope } from "./scope.ts";
+import type { CeramicScope } from "./scope.ts";
 
 /** The maximum time for the peers to respond and connect to each other, in seconds. */
 const deadlineSeconds = 300;
@@ -17,7 +17,7 @@ const peersPath = "/keramik-peers";
  * planned
  */
 export function createBootstrap(
-  { name, args, plan, peers: { labels }, parent }: Scope,
+  { name, args, plan, peers: { labels }, parent }: CeramicScope,
   list: pulumi.Output<string>,
   sets: readonly pulumi.Resource[],
 ): k8s.batch.v1.Job | undefined {
@@ -25,14 +25,14 @@ export function createBootstrap(
   if (bootstrap === undefined) return undefined;
   const { network } = args.experiment;
   const { image, imagePullPolicy } = network.bootstrap;
-  const own = { ...labels, ...bootstrapSelector(args.experiment.name) };
+  const jobLabels = { ...labels, ...bootstrapSelector(args.experiment.name) };
   return new k8s.batch.v1.Job(
     `${name}-bootstrap`,
     {
       metadata: {
         name: bootstrap.name,
         namespace: args.namespace.created,
-        labels: own,
+        labels: jobLabels,
         // A failed Job never recovers, so the next update must replace it.
         annotations: { "pulumi.com/replaceUnready": "true" },
       },
@@ -40,7 +40,7 @@ export function createBootstrap(
         backoffLimit: 4,
         activeDeadlineSeconds: deadlineSeconds,
         template: {
-          metadata: { labels: own },
+          metadata: { labels: jobLabels },
           spec: podOf({
             restartPolicy: "Never",
             containers: [
@@ -57,7 +57,7 @@ export function createBootstrap(
                   { name: "BOOTSTRAP_PEERS_PATH", value: `${peersPath}/peers.json` },
                 ],
                 resources: resourcesOrDefaults({}, { cpu: 0.05, memory: 128 * 2 ** 20 }, network.devMode),
-                volumeMounts: readOnly({ peers: peersPath }),
+                volumeMounts: readOnlyMounts({ peers: peersPath }),
               }),
             ],
             volumes: [{ name: "peers", configMap: { name: list } }],

@@ -1,8 +1,8 @@
 import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { containerOf, secretVariable, variables } from "../kubernetes/pod.ts";
-import { ownDatabase, resourcesOrDefaults } from "./pod.ts";
-import type { Scope } from "./scope.ts";
+import { postgresSidecar, resourcesOrDefaults } from "./pod.ts";
+import type { CeramicScope } from "./scope.ts";
 import { ports } from "./settings.ts";
 
 /** The container settings for the anchor service or the blockchain. */
@@ -26,12 +26,12 @@ export interface AnchorProgram {
 
 const mebi = 2 ** 20;
 /** The loopback ports on which the containers of the pod reach each other. */
-const local = { ipfs: 5101, objects: 9000 } as const;
+const loopbackPorts = { ipfs: 5101, objects: 9000 } as const;
 /**
  * The address of the contract from which Ceramic nodes accept anchors. On a local chain, the contract need not be
  * deployed.
  */
-const contract = "0x231055A0852D67C7107Ad0d0DFeab60278fE6AdC";
+const anchorContractAddress = "0x231055A0852D67C7107Ad0d0DFeab60278fE6AdC";
 /** The image's default command without npm, which does not forward signals. */
 const command = ["node", "--loader", "tsm", "./build/main.js"];
 
@@ -43,12 +43,12 @@ const command = ["node", "--loader", "tsm", "./build/main.js"];
  * @param secret The name of the Secret with `key` (the key of the paying account) and `password` (which the service
  * logs)
  */
-export function anchorServiceProgram({ args }: Scope, chainUrl: string, secret: pulumi.Input<string>): AnchorProgram {
+export function anchorServiceProgram({ args }: CeramicScope, chainUrl: string, secret: pulumi.Input<string>): AnchorProgram {
   const { network } = args.experiment;
   const { images } = args.target;
-  const room = (cpu: number, memory: number) =>
+  const resourcesFor = (cpu: number, memory: number) =>
     resourcesOrDefaults({}, { cpu, memory: memory * mebi }, network.devMode);
-  const from = (name: string, key: string) => secretVariable(name, secret, key);
+  const fromSecret = (name: string, key: string) => secretVariable(name, secret, key);
   const sidecar = (spec: k8s.types.input.core.v1.Container) => containerOf({ restartPolicy: "Always", ...spec });
   const tmp = { name: "tmp", mountPath: "/tmp" };
   const common = [
@@ -58,18 +58,18 @@ export function anchorServiceProgram({ args }: Scope, chainUrl: string, secret: 
       DB_HOST: "127.0.0.1",
       DB_NAME: "ceramic",
       DB_USERNAME: "ceramic",
-      ETH_CONTRACT_ADDRESS: contract,
+      ETH_CONTRACT_ADDRESS: anchorContractAddress,
       ETH_RPC_URL: chainUrl,
       ETH_TXN_TIMEOUT: "60",
       MERKLE_CAR_STORAGE_MODE: "s3",
       NODE_ENV: "prod",
       S3_BUCKET_NAME: "anchors",
-      S3_ENDPOINT: `http://127.0.0.1:${local.objects}`,
+      S3_ENDPOINT: `http://127.0.0.1:${loopbackPorts.objects}`,
       USE_SMART_CONTRACT_ANCHORS: "true",
     }),
-    from("AWS_SECRET_ACCESS_KEY", "password"),
-    from("DB_PASSWORD", "password"),
-    from("ETH_WALLET_PK", "key"),
+    fromSecret("AWS_SECRET_ACCESS_KEY", "password"),
+    fromSecret("DB_PASSWORD", "password"),
+    fromSecret("ETH_WALLET_PK", "key"),
   ];
   return {
     image: "ceramic-anchor-service",
@@ -89,25 +89,25 @@ export function anchorServiceProgram({ args }: Scope, chainUrl: string, secret: 
           "daemon",
           "--init",
           "--init-profile=test",
-          `--api=/ip4/127.0.0.1/tcp/${local.ipfs}`,
+          `--api=/ip4/127.0.0.1/tcp/${loopbackPorts.ipfs}`,
           "--enable-pubsub-experiment",
         ],
         env: variables({ HOME: "/tmp", IPFS_PATH: "/tmp/ipfs", IPFS_TELEMETRY: "off" }),
-        resources: room(0.02, 128),
+        resources: resourcesFor(0.02, 128),
         volumeMounts: [tmp],
       }),
       sidecar({
         name: "objects",
         image: images("rclone"),
-        args: ["serve", "s3", `--addr=127.0.0.1:${local.objects}`, "/data/objects"],
-        env: [from("PASSWORD", "password"), ...variables({ HOME: "/tmp", RCLONE_AUTH_KEY: '"ceramic,$(PASSWORD)"' })],
-        resources: room(0.02, 128),
+        args: ["serve", "s3", `--addr=127.0.0.1:${loopbackPorts.objects}`, "/data/objects"],
+        env: [fromSecret("PASSWORD", "password"), ...variables({ HOME: "/tmp", RCLONE_AUTH_KEY: '"ceramic,$(PASSWORD)"' })],
+        resources: resourcesFor(0.02, 128),
         volumeMounts: [{ name: "data", mountPath: "/data" }, tmp],
       }),
-      ownDatabase({
+      postgresSidecar({
         image: images("postgres"),
-        password: from("POSTGRES_PASSWORD", "password"),
-        resources: room(0.05, 256),
+        password: fromSecret("POSTGRES_PASSWORD", "password"),
+        resources: resourcesFor(0.05, 256),
         volume: "data",
       }),
       sidecar({
@@ -117,7 +117,7 @@ export function anchorServiceProgram({ args }: Scope, chainUrl: string, secret: 
         env: [
           ...variables({
             APP_MODE: "continual-anchoring",
-            IPFS_API_URL: `http://127.0.0.1:${local.ipfs}`,
+            IPFS_API_URL: `http://127.0.0.1:${loopbackPorts.ipfs}`,
             IPFS_PUBSUB_TOPIC: "anchors",
             METRICS_PORT: String(ports.metrics),
             MIN_STREAM_COUNT: "1",
@@ -128,7 +128,7 @@ export function anchorServiceProgram({ args }: Scope, chainUrl: string, secret: 
         ports: [{ name: "metrics", containerPort: ports.metrics }],
         // When this port opens, the worker has created the database tables. The API must not create them concurrently.
         startupProbe: { tcpSocket: { port: "metrics" }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150 },
-        resources: room(0.1, 384),
+        resources: resourcesFor(0.1, 384),
         volumeMounts: [tmp],
       }),
     ],

@@ -1,8 +1,8 @@
 import {
   type CeramicSection,
   ceramicGroups,
-  hasOwnAnchors,
-  usesAnchorService,
+  deploysAnchorService,
+  usesUpstreamAnchorService,
   withChosenIpfs,
 } from "../../schema/systems/ceramic-network.ts";
 import type { Deployed } from "../kubernetes/deployed.ts";
@@ -12,7 +12,7 @@ import { peerIdentity } from "./identity.ts";
 import { anchorService, ports } from "./settings.ts";
 
 /** A group of identical peers, which share one StatefulSet, headless Service, ConfigMap and Secret. */
-export type Group = ReturnType<typeof ceramicGroups>[number];
+export type CeramicPeerGroup = ReturnType<typeof ceramicGroups>[number];
 
 /** A resolved Ceramic network as plain data. The same input always gives the same plan. */
 export type CeramicPlan = ReturnType<typeof planCeramic>;
@@ -43,14 +43,14 @@ function planBootstrap({ bootstrap }: CeramicSection, seed: number, peers: reado
 }
 
 /** Returns the peers with their public identities, which are derived from the group keys. */
-export const knownPeers = ({ peers }: CeramicPlan, groupKeys: Readonly<Record<string, string>>) =>
+export const peersWithIdentities = ({ peers }: CeramicPlan, groupKeys: Readonly<Record<string, string>>) =>
   peers.map((peer) => ({ ...peer, ...peerIdentity(groupKeys[peer.group] ?? "", peer.group, peer.member) }));
 
 /**
  * Returns the peers file, which lists the identity and addresses of each peer. It uses Keramik's format with a few
  * extra fields.
  */
-export function peersDocument(peers: ReturnType<typeof knownPeers>): string {
+export function peersDocument(peers: ReturnType<typeof peersWithIdentities>): string {
   const entries = peers.map(({ host, pod, peerId, did, ipfsKey, didKey }) => ({
     ceramic: {
       peerId,
@@ -77,7 +77,7 @@ export interface PeerVolume extends SizedVolume {
 const databaseVolume = "postgres-data";
 
 /** Returns the volumes of each peer in a group, under the names that the pods use to mount them. */
-export function peerVolumes({ name: set, storage, storageClass, ipfs, index, postgres }: Group): PeerVolume[] {
+export function peerVolumes({ name: set, storage, storageClass, ipfs, index, postgres }: CeramicPeerGroup): PeerVolume[] {
   const group = `network.groups.${set}` as const;
   const volume = (claim: string, part: "" | ".ipfs" | ".postgres", bytes: number) => {
     return { set, claim, field: `${group}${part}.storage` as const, bytes };
@@ -113,21 +113,21 @@ export function ceramicData(written: CeramicSection, pulls: boolean, targetClass
   const classes = volumes.flatMap(({ classField, storageClass = targetClass }) =>
     storageClass === undefined ? [] : [[classField, storageClass]],
   );
-  const service = usesAnchorService(network, pulls) ? "ceramic-anchor-service" : "stand-in";
+  const service = usesUpstreamAnchorService(network, pulls) ? "ceramic-anchor-service" : "stand-in";
   return {
     madeWith: {
       "network.networkType": network.networkType,
       "network.groups": groups.map(({ name }) => name).join(" "),
       ...Object.fromEntries([...programs, ...classes]),
-      ...(hasOwnAnchors(network) ? { "network.cas.service": service } : {}),
+      ...(deploysAnchorService(network) ? { "network.cas.service": service } : {}),
     },
     volumes,
-    foundIn: madeAs,
+    foundIn: inferDeployedSettings,
   };
 }
 
 /** Infers the settings of a deployed network from its StatefulSets, for deployments that have no data record. */
-function madeAs({ sets }: Deployed): Record<string, string> {
+function inferDeployedSettings({ sets }: Deployed): Record<string, string> {
   const groups = sets.filter(({ environment }) => environment.CERAMIC_GROUP !== undefined);
   const [first] = groups;
   if (first === undefined) return {};

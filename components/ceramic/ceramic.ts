@@ -8,14 +8,14 @@ import { headless, type Program } from "../kubernetes/program.ts";
 import { shortHash } from "../kubernetes/short-hash.ts";
 import type { NetworkArgs, NetworkHandle } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
-import { adminOf } from "./admin.ts";
+import { adminIdentityOf } from "./admin.ts";
 import { createAnchors } from "./anchors.ts";
 import { createBootstrap } from "./bootstrap.ts";
-import { type CeramicPlan, type Group, knownPeers, peersDocument, peerVolumes, planCeramic } from "./ceramic-plan.ts";
-import { password } from "./identity.ts";
+import { type CeramicPlan, type CeramicPeerGroup, peersWithIdentities, peersDocument, peerVolumes, planCeramic } from "./ceramic-plan.ts";
+import { derivePassword } from "./identity.ts";
 import { peerPod } from "./pod.ts";
 import { createPolicies } from "./policies.ts";
-import type { Scope } from "./scope.ts";
+import type { CeramicScope } from "./scope.ts";
 import { daemonConfig, kuboConfig, ports } from "./settings.ts";
 
 /**
@@ -46,19 +46,19 @@ export class CeramicNetwork extends pulumi.ComponentResource {
     const { seed } = experiment;
     const plan = planCeramic(network, seed, args.namespace.name);
     const peers = networkProgram(name, "ceramic", chosen, this);
-    const scope: Scope = { name, args: chosen, plan, peers, parent: this };
+    const scope: CeramicScope = { name, args: chosen, plan, peers, parent: this };
 
     const keys = Object.fromEntries(
       plan.groups.map((group) => [group.name, args.rootSecret.apply((root) => groupKey(root, "ceramic", group.name))]),
     );
     // The result contains only public identities.
-    const known = pulumi.unsecret(pulumi.all(keys).apply((hex) => knownPeers(plan, hex)));
-    const admin = adminOf(scope);
+    const identifiedPeers = pulumi.unsecret(pulumi.all(keys).apply((hex) => peersWithIdentities(plan, hex)));
+    const admin = adminIdentityOf(scope);
     // Drivers need the admin seed to request model indexing. `private-key` is Keramik's name for the same value.
     const credentials = peers.secret("admin", "ceramic-admin", { "admin-seed": admin.seed, "private-key": admin.seed });
     // The ConfigMap has a fixed name and is updated in place. Peers read it only at startup, so adding peers restarts
     // no pods.
-    const list = peers.configMap("peers", "keramik-peers", { "peers.json": known.apply(peersDocument) });
+    const list = peers.configMap("peers", "keramik-peers", { "peers.json": identifiedPeers.apply(peersDocument) });
     peers.disruptionBudget("budget", "ceramic", { maxUnavailable: 1 });
     createPolicies(scope);
     const anchors = createAnchors(scope);
@@ -68,12 +68,12 @@ export class CeramicNetwork extends pulumi.ComponentResource {
     this.handle = {
       system: "ceramic",
       namespace: args.namespace.created,
-      endpoints: known.apply((list) => list.map((peer) => endpointOf(peer, network.networkType))),
+      endpoints: identifiedPeers.apply((list) => list.map((peer) => endpointOf(peer, network.networkType))),
       podSelector: peers.selector,
       credentials: credentials.metadata.name,
-      servicePorts: [ports.api, ports.rpc, ...(usesRust(plan) ? [ports.ipfsMetrics] : [])],
+      servicePorts: [ports.api, ports.rpc, ...(usesCeramicOne(plan) ? [ports.ipfsMetrics] : [])],
       scrapeTargets: plan.groups.map((group) => ({
-        selector: groupOf(scope, group).selector,
+        selector: groupProgramOf(scope, group).selector,
         service: group.name,
         portName: "metrics",
         port: ports.metrics,
@@ -81,13 +81,13 @@ export class CeramicNetwork extends pulumi.ComponentResource {
       })),
       ready: [...sets, ...(bootstrap === undefined ? [] : [bootstrap])],
     };
-    this.registerOutputs({ endpoints: this.handle.endpoints, peers: known, adminDid: admin.did });
+    this.registerOutputs({ endpoints: this.handle.endpoints, peers: identifiedPeers, adminDid: admin.did });
   }
 }
 
-const usesRust = (plan: CeramicPlan): boolean => plan.peers.some(({ ipfsKind }) => ipfsKind === "rust");
+const usesCeramicOne = (plan: CeramicPlan): boolean => plan.peers.some(({ ipfsKind }) => ipfsKind === "rust");
 
-function endpointOf(peer: ReturnType<typeof knownPeers>[number], network: string) {
+function endpointOf(peer: ReturnType<typeof peersWithIdentities>[number], network: string) {
   return {
     group: peer.group,
     ordinal: peer.ordinal,
@@ -106,7 +106,7 @@ function endpointOf(peer: ReturnType<typeof knownPeers>[number], network: string
 
 interface GroupParts {
   readonly key: pulumi.Output<string> | undefined;
-  readonly admin: ReturnType<typeof adminOf>;
+  readonly admin: ReturnType<typeof adminIdentityOf>;
   /** The ConfigMap that lists all peers. */
   readonly list: k8s.core.v1.ConfigMap;
   /** The resources that must be ready before a peer starts. */
@@ -117,23 +117,23 @@ interface GroupParts {
  * Returns the peers of one group. Without the group label, a group's Service would also select the peers of other
  * groups.
  */
-const groupOf = ({ peers }: Scope, group: Group): Program => peers.only({ "orrery.dev/group": group.name });
+const groupProgramOf = ({ peers }: CeramicScope, group: CeramicPeerGroup): Program => peers.only({ "orrery.dev/group": group.name });
 
-function createGroup(scope: Scope, group: Group, parts: GroupParts): k8s.apps.v1.StatefulSet {
+function createGroup(scope: CeramicScope, group: CeramicPeerGroup, parts: GroupParts): k8s.apps.v1.StatefulSet {
   const { args } = scope;
   const { network } = args.experiment;
-  const peers = groupOf(scope, group);
+  const peers = groupProgramOf(scope, group);
   const key = pulumi.secret(parts.key ?? "");
   const identity = peers.secret(`${group.name}-identity`, `${group.name}-identity`, {
     "group-key": key,
     ...(group.index === "postgres"
-      ? { "postgres-password": key.apply((hex) => password(hex, `${group.name}/postgres`)) }
+      ? { "postgres-password": key.apply((hex) => derivePassword(hex, `${group.name}/postgres`)) }
       : {}),
   });
   const rust = group.ipfs.kind === "rust";
   const data = parts.admin.did.apply((did) => ({
-    "daemon-config.json": text(daemonConfig(network, group, did)),
-    ...(rust ? {} : { "kubo-config.json": text(kuboConfig(network, group)) }),
+    "daemon-config.json": formatJson(daemonConfig(network, group, did)),
+    ...(rust ? {} : { "kubo-config.json": formatJson(kuboConfig(network, group)) }),
   }));
   const settings = peers.configMap(`${group.name}-settings`, `${group.name}-settings`, data);
   const pod = peerPod(group, {
@@ -171,4 +171,4 @@ function createGroup(scope: Scope, group: Group, parts: GroupParts): k8s.apps.v1
   );
 }
 
-const text = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
+const formatJson = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;

@@ -21,7 +21,7 @@ export function peerIdentity(groupKeyHex: string, group: string, ordinal: number
 export const didOfSeed = (seedHex: string): string => didOf(publicKey(Buffer.from(seedHex, "hex")));
 
 /** Derives a password of 40 hexadecimal digits from a group key. */
-export const password = (groupKeyHex: string, purpose: string): string =>
+export const derivePassword = (groupKeyHex: string, purpose: string): string =>
   createHash("sha256").update(deriveKey(groupKeyHex, purpose)).digest("hex").slice(0, 40);
 
 /** Returns the did:key of an Ed25519 public key: the multicodec prefix 0xed01 and the key, encoded in base58btc. */

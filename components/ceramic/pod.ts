@@ -8,20 +8,20 @@ import {
   containerOf,
   memberPodOf,
   podNameVariable,
-  readOnly,
+  readOnlyMounts,
   secretVariable,
   secretVolume,
   spreadOverNodes,
   variables,
 } from "../kubernetes/pod.ts";
-import { type PostgresParts, postgresContainer } from "../kubernetes/postgres.ts";
-import type { CeramicPlan, Group } from "./ceramic-plan.ts";
+import { type PostgresContainerArgs, postgresContainer } from "../kubernetes/postgres.ts";
+import type { CeramicPlan, CeramicPeerGroup } from "./ceramic-plan.ts";
 import { anchorUrls, ceramicEnvironment, paths, ports } from "./settings.ts";
 
 type Container = k8s.types.input.core.v1.Container;
 
 /** The inputs for building a peer's pod, in addition to its group. */
-export interface PodParts {
+export interface PeerPodInputs {
   readonly network: CeramicSection;
   readonly bootstrap: CeramicPlan["bootstrap"];
   readonly target: ClusterTarget;
@@ -46,13 +46,13 @@ const defaults = {
  * Returns the pod spec of a peer. An init container prepares the configuration, and the IPFS sidecar starts before
  * js-ceramic.
  */
-export function peerPod(group: Group, parts: PodParts): k8s.types.input.core.v1.PodSpec {
+export function peerPod(group: CeramicPeerGroup, parts: PeerPodInputs): k8s.types.input.core.v1.PodSpec {
   const spec = {
     terminationGracePeriodSeconds: 5,
     topologySpreadConstraints: spreadOverNodes(parts.selector),
     initContainers: [
       prepareContainer(group, parts),
-      ...migration(group, parts),
+      ...migrationContainers(group, parts),
       ipfsContainer(group, parts),
       ...(group.index === "postgres" ? [indexContainer(group, parts)] : []),
     ],
@@ -70,7 +70,7 @@ export function peerPod(group: Group, parts: PodParts): k8s.types.input.core.v1.
   return memberPodOf(spec, parts.target);
 }
 
-function prepareContainer(group: Group, parts: PodParts): Container {
+function prepareContainer(group: CeramicPeerGroup, parts: PeerPodInputs): Container {
   const { network, bootstrap } = parts;
   return containerOf({
     name: "prepare",
@@ -86,7 +86,7 @@ function prepareContainer(group: Group, parts: PodParts): Container {
     resources: resourcesOrDefaults({}, defaults.ipfs, network.devMode),
     volumeMounts: [
       { name: "config", mountPath: paths.config },
-      ...readOnly({
+      ...readOnlyMounts({
         settings: "/etc/orrery/group",
         peers: "/etc/orrery/peers",
         identity: "/run/orrery/identity",
@@ -112,18 +112,18 @@ export function bootstrapVariables(bootstrap: CeramicPlan["bootstrap"]): { name:
   ];
 }
 
-const alive = { httpGet: { path: "/api/v0/node/healthcheck?checkIpfs=false", port: "api" } };
+const livenessCheck = { httpGet: { path: "/api/v0/node/healthcheck?checkIpfs=false", port: "api" } };
 
 /**
  * Returns the image with an explicit command. Upstream images have different entrypoints, but js-ceramic is always at
  * this path.
  */
-export const namedProgram = (image: string) => ({ image, command: ["/js-ceramic/packages/cli/bin/ceramic.js"] });
+export const ceramicImageWithCommand = (image: string) => ({ image, command: ["/js-ceramic/packages/cli/bin/ceramic.js"] });
 
-function ceramicContainer(group: Group, { network, target, identity }: PodParts): Container {
+function ceramicContainer(group: CeramicPeerGroup, { network, target, identity }: PeerPodInputs): Container {
   return containerOf({
     name: "ceramic",
-    ...(group.image === undefined ? { image: target.images("ceramic") } : namedProgram(group.image)),
+    ...(group.image === undefined ? { image: target.images("ceramic") } : ceramicImageWithCommand(group.image)),
     imagePullPolicy: group.imagePullPolicy,
     args: ["daemon", "--config", `${paths.config}/daemon.config.json`],
     env: [
@@ -142,8 +142,8 @@ function ceramicContainer(group: Group, { network, target, identity }: PodParts)
       timeoutSeconds: 5,
     },
     // Startup is slow with little CPU.
-    startupProbe: { ...alive, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150 },
-    livenessProbe: { ...alive, periodSeconds: 30, timeoutSeconds: 30 },
+    startupProbe: { ...livenessCheck, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150 },
+    livenessProbe: { ...livenessCheck, periodSeconds: 30, timeoutSeconds: 30 },
     volumeMounts: [
       { name: "config", mountPath: paths.config, readOnly: true },
       { name: "ceramic-data", mountPath: paths.ceramic },
@@ -153,7 +153,7 @@ function ceramicContainer(group: Group, { network, target, identity }: PodParts)
 }
 
 /** Returns the IPFS sidecar, which starts before js-ceramic and stops after it. */
-function ipfsContainer(group: Group, { network, target }: PodParts): Container {
+function ipfsContainer(group: CeramicPeerGroup, { network, target }: PeerPodInputs): Container {
   const { ipfs } = group;
   const kubo = ipfs.kind === "go";
   const predefined = kubo ? kuboVariables : rustVariables(network, ipfs.rustLog);
@@ -218,7 +218,7 @@ function rustVariables(network: CeramicSection, rustLog: string): Record<string,
 }
 
 /** Returns the init container that runs ceramic-one's migrations, if the group configures a migration command. */
-function migration(group: Group, parts: PodParts): Container[] {
+function migrationContainers(group: CeramicPeerGroup, parts: PeerPodInputs): Container[] {
   const { ipfs } = group;
   if (ipfs.kind !== "rust" || ipfs.migrationCommand.length === 0) return [];
   const {
@@ -237,8 +237,8 @@ function migration(group: Group, parts: PodParts): Container[] {
 const postgresPassword = (name: string, identity: pulumi.Input<string>) =>
   secretVariable(name, identity, "postgres-password");
 
-const indexContainer = (group: Group, { network, target, identity }: PodParts): Container =>
-  ownDatabase({
+const indexContainer = (group: CeramicPeerGroup, { network, target, identity }: PeerPodInputs): Container =>
+  postgresSidecar({
     image: target.images("postgres"),
     password: postgresPassword("POSTGRES_PASSWORD", identity),
     resources: resourcesOrDefaults(group.postgres.resources, defaults.postgres, network.devMode),
@@ -246,7 +246,7 @@ const indexContainer = (group: Group, { network, target, identity }: PodParts): 
   });
 
 /** Returns a PostgreSQL sidecar, which starts before the main container and stops after it. */
-export const ownDatabase = (parts: Omit<PostgresParts, "database">): Container => ({
+export const postgresSidecar = (parts: Omit<PostgresContainerArgs, "database">): Container => ({
   ...postgresContainer({ database: "ceramic", ...parts }),
   restartPolicy: "Always",
 });
@@ -256,15 +256,15 @@ export const ownDatabase = (parts: Omit<PostgresParts, "database">): Container =
  * `devMode` or `defaults: false` disables the defaults. The default CPU request never exceeds a configured limit.
  */
 export function resourcesOrDefaults(
-  written: Partial<CeramicResources>,
+  configured: Partial<CeramicResources>,
   standard: { readonly cpu: number; readonly memory: number },
   devMode: boolean,
 ): k8s.types.input.core.v1.ResourceRequirements {
-  const bare = devMode || written.defaults === false;
-  const cpu = written.cpu ?? (bare ? undefined : Math.min(standard.cpu, written.cpuLimit ?? standard.cpu));
-  const memory = written.memory ?? (bare ? undefined : standard.memory);
-  const cpuLimit = written.cpuLimit ?? (cpu === undefined ? undefined : Math.max(1, cpu * 2));
-  const disk = written.ephemeralStorage;
+  const omitsDefaults = devMode || configured.defaults === false;
+  const cpu = configured.cpu ?? (omitsDefaults ? undefined : Math.min(standard.cpu, configured.cpuLimit ?? standard.cpu));
+  const memory = configured.memory ?? (omitsDefaults ? undefined : standard.memory);
+  const cpuLimit = configured.cpuLimit ?? (cpu === undefined ? undefined : Math.max(1, cpu * 2));
+  const disk = configured.ephemeralStorage;
   const same = {
     ...(memory === undefined ? {} : { memory: formatBytes(memory) }),
     ...(disk === undefined ? {} : { "ephemeral-storage": formatBytes(disk) }),

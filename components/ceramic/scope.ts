@@ -4,7 +4,7 @@ import type { NetworkArgs } from "../network-handle.ts";
 import type { CeramicPlan } from "./ceramic-plan.ts";
 
 /** The inputs shared by the functions that build a Ceramic network. */
-export interface Scope {
+export interface CeramicScope {
   readonly name: string;
   readonly args: NetworkArgs<"ceramic">;
   readonly plan: CeramicPlan;

@@ -1,5 +1,5 @@
-import { type CeramicGroup, kuboSetting } from "../../schema/systems/ceramic-group.ts";
-import { type CeramicSection, hasOwnAnchors, isPublic } from "../../schema/systems/ceramic-network.ts";
+import { type CeramicGroup, parseKuboSetting } from "../../schema/systems/ceramic-group.ts";
+import { type CeramicSection, deploysAnchorService, isPublicNetwork } from "../../schema/systems/ceramic-network.ts";
 import { postgresPort } from "../kubernetes/postgres.ts";
 
 /** Ports of a peer's pod. */
@@ -27,7 +27,7 @@ const localTopic = "/ceramic/local-0";
 
 /** Returns the URLs of the network's anchor service and blockchain, if it has them. */
 export function anchorUrls(network: CeramicSection): { readonly cas?: string; readonly chain?: string } {
-  if (hasOwnAnchors(network)) {
+  if (deploysAnchorService(network)) {
     return {
       cas: `http://${anchorService.cas}:${anchorService.casPort}`,
       chain: `http://${anchorService.chain}:${anchorService.chainPort}`,
@@ -48,7 +48,7 @@ export function ceramicEnvironment(network: CeramicSection, group: CeramicGroup)
     CERAMIC_IPFS_HOST: `http://127.0.0.1:${ports.rpc}`,
     CERAMIC_LOG_LEVEL: "2",
     CERAMIC_NETWORK: network.networkType,
-    ...(isPublic(network) ? {} : { CERAMIC_NETWORK_TOPIC: localTopic }),
+    ...(isPublicNetwork(network) ? {} : { CERAMIC_NETWORK_TOPIC: localTopic }),
     CERAMIC_PUBSUB_QPS_LIMIT: "500", // With the default of 10, most queries are throttled under load.
     CERAMIC_SQLITE_PATH: `${paths.ceramic}/ceramic.db`,
     CERAMIC_STATE_STORE_PATH: `${paths.ceramic}/statestore`,
@@ -65,21 +65,21 @@ export function ceramicEnvironment(network: CeramicSection, group: CeramicGroup)
  */
 export function daemonConfig(network: CeramicSection, group: CeramicGroup, adminDid: string): unknown {
   const environment = ceramicEnvironment(network, group);
-  const of = (name: string): string => environment[name] ?? "";
+  const variable = (name: string): string => environment[name] ?? "";
   return {
     anchor: {
-      ...(of("CAS_API_URL") === "" ? {} : { "anchor-service-url": of("CAS_API_URL") }),
-      ...(of("CERAMIC_NETWORK") === "inmemory" ? {} : { "auth-method": "did" }),
-      ...(of("ETH_RPC_URL") === "" ? {} : { "ethereum-rpc-url": of("ETH_RPC_URL") }),
+      ...(variable("CAS_API_URL") === "" ? {} : { "anchor-service-url": variable("CAS_API_URL") }),
+      ...(variable("CERAMIC_NETWORK") === "inmemory" ? {} : { "auth-method": "did" }),
+      ...(variable("ETH_RPC_URL") === "" ? {} : { "ethereum-rpc-url": variable("ETH_RPC_URL") }),
     },
     "http-api": {
       hostname: "0.0.0.0",
       port: ports.api,
-      "cors-allowed-origins": [of("CERAMIC_CORS_ALLOWED_ORIGINS")],
+      "cors-allowed-origins": [variable("CERAMIC_CORS_ALLOWED_ORIGINS")],
       "admin-dids": [adminDid],
     },
-    ipfs: { mode: "remote", host: of("CERAMIC_IPFS_HOST") },
-    logger: { "log-level": Number(of("CERAMIC_LOG_LEVEL")), "log-to-files": false },
+    ipfs: { mode: "remote", host: variable("CERAMIC_IPFS_HOST") },
+    logger: { "log-level": Number(variable("CERAMIC_LOG_LEVEL")), "log-to-files": false },
     metrics: {
       "prometheus-exporter-enabled": true,
       "prometheus-exporter-port": ports.metrics,
@@ -87,16 +87,16 @@ export function daemonConfig(network: CeramicSection, group: CeramicGroup, admin
       "metrics-publisher-enabled": false,
     },
     network: {
-      name: of("CERAMIC_NETWORK"),
-      ...(of("CERAMIC_NETWORK_TOPIC") === "" ? {} : { "pubsub-topic": of("CERAMIC_NETWORK_TOPIC") }),
+      name: variable("CERAMIC_NETWORK"),
+      ...(variable("CERAMIC_NETWORK_TOPIC") === "" ? {} : { "pubsub-topic": variable("CERAMIC_NETWORK_TOPIC") }),
     },
     node: {},
-    "state-store": { mode: "fs", "local-directory": of("CERAMIC_STATE_STORE_PATH") },
+    "state-store": { mode: "fs", "local-directory": variable("CERAMIC_STATE_STORE_PATH") },
     indexing: {
       db:
         group.index === "postgres"
           ? `postgres://ceramic@127.0.0.1:${postgresPort}/ceramic`
-          : `sqlite://${of("CERAMIC_SQLITE_PATH")}`,
+          : `sqlite://${variable("CERAMIC_SQLITE_PATH")}`,
       "allow-queries-before-historical-sync": true,
       "enable-historical-sync": false,
       "disable-composedb": false,
@@ -138,7 +138,7 @@ export function kuboConfig(network: CeramicSection, group: CeramicGroup): unknow
   };
   if (group.ipfs.kind === "go") {
     for (const line of group.ipfs.commands) {
-      const setting = kuboSetting(line);
+      const setting = parseKuboSetting(line);
       if (setting !== undefined) config = withValue(config, setting.path, setting.value);
     }
   }

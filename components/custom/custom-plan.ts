@@ -3,22 +3,22 @@ import { compileTemplate } from "../../schema/expressions/templates.ts";
 import { validatorFields } from "../../schema/network/validators.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { podCount } from "../../schema/systems/custom.ts";
-import { madeImage, type PodSection, portOf, portsFor } from "../../schema/systems/custom-pods.ts";
+import { builtImageName, type PodSection, portOf, portsFor } from "../../schema/systems/custom-pods.ts";
 import { setupLanguage } from "../../schema/systems/custom-setup.ts";
 import { validatorsIn } from "../../schema/systems/custom-twins.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
 import type { SizedVolume, StoredData } from "../kubernetes/stored-data.ts";
-import { fillPodTexts, type PlannedPod, type PodTexts } from "./pod-texts.ts";
+import { expandPodCommand, type PlannedPod, type PodCommand } from "./pod-texts.ts";
 import { commonVariables, setupInputs } from "./setup-plan.ts";
 
-export type Section = ExperimentOf<"custom">["network"];
+export type CustomNetworkSection = ExperimentOf<"custom">["network"];
 
 /** The name of the main group, whose pods serve the workload's operations. */
 export const memberGroup = "member";
 
 /** A group of identical pods, deployed as one StatefulSet and its Service. */
-export interface GroupPlan extends Omit<PodSection, "volume" | "ports" | keyof PodTexts>, PodTexts {
+export interface GroupPlan extends Omit<PodSection, "volume" | "ports" | keyof PodCommand>, PodCommand {
   /** TCP ports by name. */
   readonly ports: Readonly<Record<string, number>>;
   readonly udpPorts: Readonly<Record<string, number>>;
@@ -33,32 +33,32 @@ export interface GroupPlan extends Omit<PodSection, "volume" | "ports" | keyof P
   readonly volume: { readonly path: string; readonly size: string } | undefined;
 }
 
-const setOf = (group: string): string => (group === memberGroup ? memberGroup : `${memberGroup}-${group}`);
+const statefulSetNameOf = (group: string): string => (group === memberGroup ? memberGroup : `${memberGroup}-${group}`);
 
 /** Returns the name and configuration of every group, starting with the member group. */
-const sectionsOf = (network: Section) =>
+const groupSectionsOf = (network: CustomNetworkSection) =>
   [
     [memberGroup, { ...network, replicas: podCount(network) }],
     ...Object.entries(network.groups),
   ] as const satisfies readonly (readonly [string, object])[];
 
-const podListsOf = ([members, ...others]: readonly Pick<GroupPlan, "group" | "pods">[], { replicas }: Section) => ({
+const podListsOf = ([members, ...others]: readonly Pick<GroupPlan, "group" | "pods">[], { replicas }: CustomNetworkSection) => ({
   members: members?.pods.slice(0, replicas),
   twins: members?.pods.slice(replicas),
   groups: Object.fromEntries(others.map(({ group, pods }) => [group, pods])),
 });
 
 /** Returns the reference of an image, given the references of the images that Orrery builds. */
-export const referenceOf = (image: Section["image"], images: (name: string) => string): string =>
-  typeof image === "string" ? image : images(madeImage(image));
+export const imageReferenceOf = (image: CustomNetworkSection["image"], images: (name: string) => string): string =>
+  typeof image === "string" ? image : images(builtImageName(image));
 
 /**
  * Plans the groups of a network, starting with the member group. Placeholders in commands, arguments and variables are
  * expanded.
  */
-export function planGroups(network: Section, namespace: string, images: (name: string) => string): GroupPlan[] {
-  const places = sectionsOf(network).map(([group, section]) => {
-    const set = setOf(group);
+export function planGroups(network: CustomNetworkSection, namespace: string, images: (name: string) => string): GroupPlan[] {
+  const places = groupSectionsOf(network).map(([group, section]) => {
+    const set = statefulSetNameOf(group);
     const domain = `${set}.${namespace}.svc.cluster.local`;
     const pods = Array.from({ length: section.replicas }, (_, ordinal) => {
       return { name: `${set}-${ordinal}`, host: `${set}-${ordinal}.${domain}`, ordinal: String(ordinal) };
@@ -71,10 +71,10 @@ export function planGroups(network: Section, namespace: string, images: (name: s
     return {
       ...section,
       ...place,
-      image: referenceOf(section.image ?? network.image, images),
+      image: imageReferenceOf(section.image ?? network.image, images),
       ports: portsFor("TCP", section.ports),
       udpPorts: portsFor("UDP", section.ports),
-      ...fillPodTexts(section, owner, place.pods, variables),
+      ...expandPodCommand(section, owner, place.pods, variables),
       volume: section.volume && { path: section.volume.path, size: formatBytes(section.volume.storage) },
     };
   });
@@ -83,7 +83,7 @@ export function planGroups(network: Section, namespace: string, images: (name: s
 export type SetupPlan = NonNullable<ReturnType<typeof planSetup>>;
 
 /** Plans the setup command, if the network has one. `inputs` is the JSON text that is recorded with the result. */
-export function planSetup(network: Section, namespace: string) {
+export function planSetup(network: CustomNetworkSection, namespace: string) {
   if (network.setup === undefined) return undefined;
   const groups = planGroups(network, namespace, String); // The setup result does not depend on the images.
   const [members] = groups as [GroupPlan];
@@ -108,7 +108,7 @@ export function planSetup(network: Section, namespace: string) {
 }
 
 /** Returns the endpoints of the member group's pods. */
-export const endpointsOf = ({ group, pods, ports }: GroupPlan, network: Section): Endpoint[] =>
+export const endpointsOf = ({ group, pods, ports }: GroupPlan, network: CustomNetworkSection): Endpoint[] =>
   pods.map(({ name: pod, host }, ordinal) => ({
     group,
     ordinal,
@@ -121,17 +121,17 @@ export const endpointsOf = ({ group, pods, ports }: GroupPlan, network: Section)
  * Returns the volumes of all groups. `madeWith` is empty because Orrery cannot know which settings a custom network's
  * data depends on.
  */
-export const customData = (network: Section, namespace: string): StoredData => ({
+export const customData = (network: CustomNetworkSection, namespace: string): StoredData => ({
   madeWith: {},
   setup: planSetup(network, namespace)?.inputs,
-  volumes: sectionsOf(network).flatMap(([group, { volume }]): SizedVolume[] => {
+  volumes: groupSectionsOf(network).flatMap(([group, { volume }]): SizedVolume[] => {
     const section = group === memberGroup ? "network" : (`network.groups.${group}` as const);
     return volume === undefined
       ? []
-      : [{ field: `${section}.volume.storage`, bytes: volume.storage, set: setOf(group), claim: dataVolume }];
+      : [{ field: `${section}.volume.storage`, bytes: volume.storage, set: statefulSetNameOf(group), claim: dataVolume }];
   }),
 });
 
 /** Returns true if any group runs as root, which the restricted Pod Security Standard forbids. */
-export const runsAsRoot = (network: Section): boolean =>
-  sectionsOf(network).some(([, { runAsUser }]) => runAsUser === 0);
+export const runsAsRoot = (network: CustomNetworkSection): boolean =>
+  groupSectionsOf(network).some(([, { runAsUser }]) => runAsUser === 0);

@@ -3,11 +3,11 @@ import * as pulumi from "@pulumi/pulumi";
 import { versionsOf } from "../../schema/actions/upgrades.ts";
 import type { ExperimentOf } from "../../schema/experiment.ts";
 import type { PlannedUpgrade } from "../../schema/run/spec.ts";
-import { type FileContent, isProgram } from "../../schema/systems/custom-files.ts";
+import { type FileContent, isExecutableContent } from "../../schema/systems/custom-files.ts";
 import { cpuLimitOf, podVariables, portOf, secretsOf } from "../../schema/systems/custom-pods.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { copySecret } from "../kubernetes/copy-secret.ts";
-import { addresses, pods, tcp, toDns, udp } from "../kubernetes/network-policy.ts";
+import { ipRange, pods, tcp, toDns, udp } from "../kubernetes/network-policy.ts";
 import {
   containerOf,
   containerPorts,
@@ -27,9 +27,9 @@ import { shortHash } from "../kubernetes/short-hash.ts";
 import type { ProgramPlace } from "../network-component.ts";
 import type { NetworkArgs, NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
-import { endpointsOf, type GroupPlan, planGroups, planSetup, type Section } from "./custom-plan.ts";
-import { textsName, textVariables, withoutLongTexts } from "./long-texts.ts";
-import { createSetup, type GroupPod, ordinalVariable, startedName, withStart } from "./setup.ts";
+import { endpointsOf, type GroupPlan, planGroups, planSetup, type CustomNetworkSection } from "./custom-plan.ts";
+import { longValuesConfigMapName, longValueVariables, extractLongValues } from "./long-texts.ts";
+import { createSetup, type GroupPod, ordinalVariable, startedConfigMapName, withStartContainer } from "./setup.ts";
 
 /**
  * A network whose members run a user-supplied image, with optional groups of supporting pods.
@@ -63,17 +63,17 @@ export class CustomNetwork extends pulumi.ComponentResource {
       });
     const startsTogether = setup !== undefined || experiment.network.chain !== undefined;
     const versions = versionsOf(experiment).flatMap((section) => planGroups(section, namespace.name, String));
-    const texts = Object.assign({}, ...versions.map((group) => withoutLongTexts(group).texts));
-    const needed = [record, Object.keys(texts).length > 0 && program.configMap("texts", textsName, texts)];
+    const texts = Object.assign({}, ...versions.map((group) => extractLongValues(group).texts));
+    const needed = [record, Object.keys(texts).length > 0 && program.configMap("texts", longValuesConfigMapName, texts)];
     const dependsOn = needed.flatMap((resource) => resource || []);
     const sets = groups.map((group, index) => {
-      const short = withoutLongTexts(group);
+      const short = extractLongValues(group);
       const pod = groupPod(short, environmentOf(short, secrets), files[index]?.metadata.name ?? "");
-      const started = startsTogether ? withStart(pod, group, groups, setup, target) : pod;
+      const started = startsTogether ? withStartContainer(pod, group, groups, setup, target) : pod;
       return createGroup(program, group, started, target, { dependsOn });
     });
     const started = startsTogether
-      ? [program.configMap("started", startedName, { started: "" }, { dependsOn: sets })]
+      ? [program.configMap("started", startedConfigMapName, { started: "" }, { dependsOn: sets })]
       : [];
 
     const numbers = (field: "ports" | "udpPorts") => new Set(groups.flatMap((group) => Object.values(group[field])));
@@ -82,7 +82,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const network = pods(program.selector);
     program.allow("traffic", {
       ingress: [
-        { from: [network, ...callers.map(pods), addresses(target.apiServerCidr)], ports: tcpPorts },
+        { from: [network, ...callers.map(pods), ipRange(target.apiServerCidr)], ports: tcpPorts },
         ...(udpPorts.length === 0 ? [] : [{ from: [network], ports: udpPorts }]),
       ],
       egress: [toDns, { to: [network], ports: [...tcpPorts, ...udpPorts] }],
@@ -114,13 +114,13 @@ function secretCopies(experiment: ExperimentOf<"custom">): ReadonlyMap<string, s
  * Returns the container patch that upgrades a member to another `network` section. It replaces the image, command,
  * arguments and environment completely.
  */
-export function customProgram(
+export function customUpgradePatch(
   experiment: ExperimentOf<"custom">,
-  network: Section,
+  network: CustomNetworkSection,
   { namespace, images }: ProgramPlace,
 ): PlannedUpgrade["program"] {
   const [planned] = planGroups(network, namespace, images) as [GroupPlan];
-  const members = withoutLongTexts(planned);
+  const members = extractLongValues(planned);
   const { image, command = null, args = null } = members;
   return { image, command, args, env: [{ $patch: "replace" }, ...environmentOf(members, secretCopies(experiment))] };
 }
@@ -130,13 +130,13 @@ function scrapeTargetOf(network: Program, { group, set, ports, metrics }: GroupP
   if (metrics === undefined) return [];
   const { port: portName = Object.keys(ports)[0] ?? "", path } = metrics;
   const port = portOf(ports, portName) ?? 0;
-  return [{ selector: network.only(ofGroup(group)).selector, service: set, portName, port, path }];
+  return [{ selector: network.only(groupLabel(group)).selector, service: set, portName, port, path }];
 }
 
-const ofGroup = (group: string) => ({ "orrery.dev/group": group });
+const groupLabel = (group: string) => ({ "orrery.dev/group": group });
 
 /** Maps the path of each user Secret to the name of its copy. */
-type Secrets = ReadonlyMap<string, pulumi.Input<string>>;
+type SecretCopyNames = ReadonlyMap<string, pulumi.Input<string>>;
 
 const mountedFiles = ({ files }: GroupPlan): MountedFile[] =>
   Object.entries(files).map(([path, content], index) => ({ path, key: `file-${index}`, content }));
@@ -144,7 +144,7 @@ const mountedFiles = ({ files }: GroupPlan): MountedFile[] =>
 function createFiles(network: Program, group: GroupPlan): k8s.core.v1.ConfigMap | undefined {
   const name = `${group.set}-files`;
   const mounted = mountedFiles(group);
-  return mounted.length === 0 ? undefined : network.only(ofGroup(group.group)).files(name, name, contentOf(mounted));
+  return mounted.length === 0 ? undefined : network.only(groupLabel(group.group)).files(name, name, configMapDataOf(mounted));
 }
 
 /**
@@ -160,7 +160,7 @@ function groupPod(group: GroupPlan, env: Environment, configMap: pulumi.Input<st
     securityContext: { ...restrictedPod, ...security },
     volumes: [
       { name: "tmp", emptyDir: {} },
-      ...(mounted.length === 0 ? [] : [{ name: "files", configMap: { name: configMap, ...modesOf(mounted) } }]),
+      ...(mounted.length === 0 ? [] : [{ name: "files", configMap: { name: configMap, ...fileModesOf(mounted) } }]),
     ],
     container: containerFor(group, mounted, env),
   };
@@ -176,7 +176,7 @@ function createGroup(
   opts?: pulumi.CustomResourceOptions,
 ): k8s.apps.v1.StatefulSet {
   const { set, files, volume } = group;
-  const program = network.only(ofGroup(group.group));
+  const program = network.only(groupLabel(group.group));
   const pod = { ...spec, topologySpreadConstraints: spreadOverNodes(program.selector), containers: [container] };
   const ports = [...servicePorts(group.ports), ...overUdp(servicePorts(group.udpPorts))];
   const members = program.members(
@@ -203,7 +203,7 @@ interface MountedFile {
   readonly content: FileContent;
 }
 
-function contentOf(files: readonly MountedFile[]) {
+function configMapDataOf(files: readonly MountedFile[]) {
   const texts = new Map<string, string>();
   const others = new Map<string, string>();
   for (const { key, content } of files) {
@@ -217,23 +217,23 @@ function contentOf(files: readonly MountedFile[]) {
  * Returns the ConfigMap volume `items` that give executable files mode 0555, or an empty object if no file is
  * executable.
  */
-function modesOf(files: readonly MountedFile[]) {
-  if (!files.some(({ content }) => isProgram(content))) return {};
-  return { items: files.map(({ key, content }) => ({ key, path: key, ...(isProgram(content) && { mode: 0o555 }) })) };
+function fileModesOf(files: readonly MountedFile[]) {
+  if (!files.some(({ content }) => isExecutableContent(content))) return {};
+  return { items: files.map(({ key, content }) => ({ key, path: key, ...(isExecutableContent(content) && { mode: 0o555 }) })) };
 }
 
 type Environment = k8s.types.input.core.v1.EnvVar[];
 
-const userVariables = (env: GroupPlan["env"], secrets: Secrets) =>
+const userVariables = (env: GroupPlan["env"], secrets: SecretCopyNames) =>
   Object.entries(env).map(([name, value]) =>
     typeof value === "string" ? { name, value } : secretVariable(name, secrets.get(value.secret) ?? "", value.key),
   );
 
-const environmentOf = ({ env, domain, texts }: ReturnType<typeof withoutLongTexts>, secrets: Secrets) => [
+const environmentOf = ({ env, domain, texts }: ReturnType<typeof extractLongValues>, secrets: SecretCopyNames) => [
   podNameVariable(podVariables.name),
   ordinalVariable,
   ...variables({ [podVariables.host]: `$(${podVariables.name}).${domain}` }),
-  ...textVariables(texts),
+  ...longValueVariables(texts),
   ...userVariables(env, secrets),
 ];
 

@@ -2,13 +2,13 @@ import { shortHash } from "../kubernetes/short-hash.ts";
 import type { GroupPlan } from "./custom-plan.ts";
 
 /** The name of the ConfigMap that holds the long argument and variable values of all groups and versions. */
-export const textsName = "member-texts";
+export const longValuesConfigMapName = "member-texts";
 
 /**
  * The minimum length of a string that is moved to the ConfigMap, about 150 host names. Shorter strings stay in the pod
  * spec, where `kubectl describe` shows them.
  */
-const longText = 8_192;
+const minLongValueLength = 8_192;
 
 /**
  * Moves long strings, such as the list of all members, out of a group's command, arguments and variables. Otherwise
@@ -18,12 +18,12 @@ const longText = 8_192;
  *
  * @returns the group with variable references in place of the strings, and the strings by variable name
  */
-export function withoutLongTexts(group: GroupPlan): GroupPlan & { readonly texts: Readonly<Record<string, string>> } {
+export function extractLongValues(group: GroupPlan): GroupPlan & { readonly texts: Readonly<Record<string, string>> } {
   const texts: Record<string, string> = {};
   // The kubelet does not expand a value from a ConfigMap, so references and escapes stay in the pod.
   const shorten = (text: string): string =>
     text.replace(/\$\([^)]*\)?|\$[\s\S]|[^$]+/gu, (part) => {
-      if (part.length < longText || part.startsWith("$")) return part;
+      if (part.length < minLongValueLength || part.startsWith("$")) return part;
       const name = `ORRERY_TEXT_${shortHash(part, 12).toUpperCase()}`;
       texts[name] = part;
       return `$(${name})`;
@@ -42,5 +42,5 @@ export function withoutLongTexts(group: GroupPlan): GroupPlan & { readonly texts
 }
 
 /** Returns the environment variables that hold the long strings. They must precede the variables that refer to them. */
-export const textVariables = (texts: Readonly<Record<string, string>>) =>
-  Object.keys(texts).map((name) => ({ name, valueFrom: { configMapKeyRef: { name: textsName, key: name } } }));
+export const longValueVariables = (texts: Readonly<Record<string, string>>) =>
+  Object.keys(texts).map((name) => ({ name, valueFrom: { configMapKeyRef: { name: longValuesConfigMapName, key: name } } }));

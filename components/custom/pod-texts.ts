@@ -4,7 +4,7 @@ import { type PodSection, podLanguage, podVariables } from "../../schema/systems
 import { ConfigError } from "../kubernetes/config-error.ts";
 
 /** The Linux limit on the size of a single argument or environment variable. */
-const mostArgumentBytes = 128 * 1024;
+const maxArgumentBytes = 128 * 1024;
 
 /** The properties of a pod that placeholders in an experiment can refer to. */
 export interface PlannedPod {
@@ -14,12 +14,12 @@ export interface PlannedPod {
 }
 
 /** The command, arguments and variables of a group's pod template. */
-export interface PodTexts extends Pick<PodSection, "command" | "args"> {
+export interface PodCommand extends Pick<PodSection, "command" | "args"> {
   readonly env: Readonly<Record<string, Exclude<PodSection["env"][string], null>>>;
 }
 
 /** An expanded value: one string for all pods, or an array with one string per pod. */
-type Filled = string | readonly string[];
+type ExpandedValue = string | readonly string[];
 
 /** An escaped `$`, or a reference to a variable, which the kubelet expands. */
 const kubeletSyntax = /(\$\$|\$\([^)]*\))/;
@@ -33,32 +33,32 @@ const kubeletSyntax = /(\$\$|\$\([^)]*\))/;
  * @param lists The pods of all groups
  * @throws ConfigError if an expression cannot be evaluated, or if the result cannot be passed to the program
  */
-export function fillPodTexts(
+export function expandPodCommand(
   section: Pick<PodSection, "command" | "args" | "env">,
   owner: string,
   pods: readonly PlannedPod[],
   lists: Variables,
-): PodTexts {
-  const env: Record<string, PodTexts["env"][string]> = {};
-  const ownEnv = new Map<string, readonly string[]>();
-  const ownTexts: { readonly path: string; readonly text: string; readonly length: number }[] = [];
-  const fill = (text: string, field: string): Filled => {
+): PodCommand {
+  const env: Record<string, PodCommand["env"][string]> = {};
+  const perPodEnv = new Map<string, readonly string[]>();
+  const perPodValues: { readonly path: string; readonly text: string; readonly length: number }[] = [];
+  const fill = (text: string, field: string): ExpandedValue => {
     const path = `${owner}.${field}`;
     const filled = evaluate(text, path, pods, lists);
     if (typeof filled !== "string") {
-      ownTexts.push({ path, text, length: filled.join("").length });
+      perPodValues.push({ path, text, length: filled.join("").length });
       return filled;
     }
-    return referencesOf(filled).some((name) => ownEnv.has(name)) ? pods.map(() => filled) : filled;
+    return referencesOf(filled).some((name) => perPodEnv.has(name)) ? pods.map(() => filled) : filled;
   };
   for (const [name, value] of Object.entries(section.env)) {
     const filled = typeof value === "string" ? fill(value, `env.${name}`) : value;
-    if (Array.isArray(filled)) ownEnv.set(name, filled);
-    else if (filled !== null) env[name] = filled as PodTexts["env"][string];
+    if (Array.isArray(filled)) perPodEnv.set(name, filled);
+    else if (filled !== null) env[name] = filled as PodCommand["env"][string];
   }
   const command = section.command?.map((text, index) => fill(text, `command[${index}]`));
   const args = section.args?.map((text, index) => fill(text, `args[${index}]`));
-  const [longest] = ownTexts.sort((one, other) => other.length - one.length);
+  const [longest] = perPodValues.sort((one, other) => other.length - one.length);
   if (longest === undefined) return { command: command?.map(String), args: args?.map(String), env };
 
   const { path, text } = longest;
@@ -67,9 +67,9 @@ export function fillPodTexts(
       "its value differs between pods, so a shell must start the program, and the image's entrypoint is not known.";
     throw new ConfigError("network", path, text, rule, `Set ${owner}.command to the image's entrypoint.`);
   }
-  const variables = new Set([...Object.values(podVariables), ...Object.keys(env), ...ownEnv.keys()]);
-  const script = startScript(pods, ownEnv, [...command, ...(args ?? [])], variables);
-  if (Buffer.byteLength(script) >= mostArgumentBytes) {
+  const variables = new Set([...Object.values(podVariables), ...Object.keys(env), ...perPodEnv.keys()]);
+  const script = startScript(pods, perPodEnv, [...command, ...(args ?? [])], variables);
+  if (Buffer.byteLength(script) >= maxArgumentBytes) {
     const rule = `its values for all ${pods.length} pods take 128 KiB or more, which is the limit for texts that differ between pods.`;
     throw new ConfigError(
       "network",
@@ -83,33 +83,33 @@ export function fillPodTexts(
 }
 
 /** Evaluates a template once, or once per pod if it uses the pod's name, host or ordinal. */
-function evaluate(text: string, path: string, pods: readonly PlannedPod[], lists: Variables): Filled {
+function evaluate(text: string, path: string, pods: readonly PlannedPod[], lists: Variables): ExpandedValue {
   const template = compileTemplate(text, podLanguage);
-  let isOwn = false;
+  let isPerPod = false;
   const textOf = (pod: Partial<PlannedPod> = {}): string => {
     const variables = { ...lists };
     for (const name of ["name", "host", "ordinal"] as const) {
       const get = () => {
-        isOwn = true;
+        isPerPod = true;
         return pod[name] ?? "0";
       };
       Object.defineProperty(variables, name, { get, enumerable: true });
     }
     try {
-      return requireShort(template(variables), text, path);
+      return checkArgumentSize(template(variables), text, path);
     } catch (error) {
       if (error instanceof ConfigError) throw error;
-      const rule = `it cannot be evaluated${isOwn ? ` for ${pod.name}` : ""}: ${messageOf(error).split("\n")[0]}.`;
+      const rule = `it cannot be evaluated${isPerPod ? ` for ${pod.name}` : ""}: ${messageOf(error).split("\n")[0]}.`;
       throw new ConfigError("network", path, text, rule, "Each pod has the strings name, host and ordinal.");
     }
   };
   const first = textOf(pods[0]);
-  return isOwn ? pods.map((pod) => textOf(pod)) : first;
+  return isPerPod ? pods.map((pod) => textOf(pod)) : first;
 }
 
-function requireShort(filled: string, text: string, path: string): string {
+function checkArgumentSize(filled: string, text: string, path: string): string {
   const bytes = Buffer.byteLength(filled);
-  if (bytes < mostArgumentBytes) return filled;
+  if (bytes < maxArgumentBytes) return filled;
   const rule = `it expands to ${bytes} bytes, and Linux starts no program with an argument or variable of 128 KiB or more.`;
   throw new ConfigError("network", path, text, rule, "List fewer members, or have the program build the list.");
 }
@@ -121,7 +121,7 @@ const referencesOf = (text: string): string[] =>
 function startScript(
   pods: readonly PlannedPod[],
   env: ReadonlyMap<string, readonly string[]>,
-  words: readonly Filled[],
+  words: readonly ExpandedValue[],
   variables: ReadonlySet<string>,
 ): string {
   const quote = (text = "") => shellWord(text, variables);

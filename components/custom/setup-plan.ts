@@ -20,17 +20,17 @@ export const commonVariables = <Value>(env: Readonly<Record<string, Value>>): Re
     ),
   );
 
-const escaped = (word: string): string => word.replaceAll(/\W/g, "\\$&");
+const escapeRegExp = (word: string): string => word.replaceAll(/\W/g, "\\$&");
 
 /**
  * Returns a pattern that matches references to a file: its path, its bare name, one of its parent folders, or an import
  * of it as a module.
  */
-function mentionOf(path: string): RegExp {
+function fileReferencePattern(path: string): RegExp {
   const { dir, base, name } = posix.parse(path);
   const folders = dir.split("/").map((_, index, all) => all.slice(0, index + 1).join("/"));
-  const paths = [path, base, ...folders.filter((folder) => folder.length > 1)].map(escaped).join("|");
-  return new RegExp(`(?<![\\w-]/?)(${paths})(?!/?\\.?[\\w-])|(import|from|require|-m)\\W+${escaped(name)}\\b`);
+  const paths = [path, base, ...folders.filter((folder) => folder.length > 1)].map(escapeRegExp).join("|");
+  return new RegExp(`(?<![\\w-]/?)(${paths})(?!/?\\.?[\\w-])|(import|from|require|-m)\\W+${escapeRegExp(name)}\\b`);
 }
 
 /**
@@ -45,7 +45,7 @@ export function setupInputs({ command, files, env, replicas }: Setup): Record<st
     inputs.set(field, `sha256:${shortHash(value, 16)}`);
     if (typeof value !== "string") return;
     for (const [path, content] of Object.entries(files)) {
-      if (mentionOf(path).test(value)) visit(`network.files.${path}`, content);
+      if (fileReferencePattern(path).test(value)) visit(`network.files.${path}`, content);
     }
     for (const [name, one] of Object.entries(env)) {
       if (new RegExp(`\\b${name}\\b`).test(value)) visit(`network.env.${name}`, one);

@@ -11,11 +11,11 @@ import {
 import { cpuLimitOf, podVariables } from "../../schema/systems/custom-pods.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { toApiServer } from "../kubernetes/network-policy.ts";
-import { containerOf, dataVolume, podOf, readOnly } from "../kubernetes/pod.ts";
+import { containerOf, dataVolume, podOf, readOnlyMounts } from "../kubernetes/pod.ts";
 import { Program } from "../kubernetes/program.ts";
 import type { NetworkArgs } from "../network-handle.ts";
-import { grant } from "../workload/conductor.ts";
-import { type GroupPlan, referenceOf, type SetupPlan } from "./custom-plan.ts";
+import { grantInNamespace } from "../workload/conductor.ts";
+import { type GroupPlan, imageReferenceOf, type SetupPlan } from "./custom-plan.ts";
 
 type Container = k8s.types.input.core.v1.Container;
 
@@ -30,22 +30,22 @@ export interface GroupPod {
 }
 
 /** The name of the ConfigMap that is created once all pods have become ready for the first time. */
-export const startedName = "members-started";
+export const startedConfigMapName = "members-started";
 
-const result = { volume: { name: "setup", emptyDir: {} }, mount: { name: "setup", mountPath: setupPath } };
+const setupResult = { volume: { name: "setup", emptyDir: {} }, mount: { name: "setup", mountPath: setupPath } };
 const paths = { archive: "/run/orrery/archive", started: "/run/orrery/started" };
 
 /** Returns the resources of a short-lived container: minimal requests, and the given limits in cores and bytes. */
-const briefly = (cpu: number, memory: number) => ({
+const shortLivedResources = (cpu: number, memory: number) => ({
   requests: { cpu: "10m", memory: "8Mi" },
   limits: { cpu: String(Math.ceil(cpu)), memory: `${Math.ceil(memory / 2 ** 20)}Mi` },
 });
 
-const step = (name: "store" | "start", settings: StoreStep | StartStep, target: ClusterTarget) => ({
+const setupStepContainer = (name: "store" | "start", settings: StoreStep | StartStep, target: ClusterTarget) => ({
   name: `orrery-${name}`,
   image: target.images("driver"),
   args: ["workloads/setup/main.ts", name, JSON.stringify(settings)],
-  resources: briefly(1, 384 * 2 ** 20),
+  resources: shortLivedResources(1, 384 * 2 ** 20),
   terminationMessagePolicy: "FallbackToLogsOnError",
 });
 
@@ -74,7 +74,7 @@ export function createSetup(
     { apiGroups: [""], resources: ["secrets"], resourceNames: setupSecrets, verbs: ["get", "create", "patch"] },
     { apiGroups: [""], resources: ["configmaps"], resourceNames: [setupRecordName], verbs: ["get"] },
   ];
-  const binding = grant(name, metadata, rules, account.metadata.name, { parent });
+  const binding = grantInNamespace(name, metadata, rules, account.metadata.name, { parent });
   const policy = program.allow("traffic", { ingress: [], egress: toApiServer(target) });
 
   const { args: _, ports: __, readinessProbe: ___, ...container } = pod.container;
@@ -91,7 +91,7 @@ export function createSetup(
     volumes: [
       ...pod.volumes,
       { name: dataVolume, emptyDir: {} },
-      result.volume,
+      setupResult.volume,
       { name: "token", projected: { sources: token } },
     ],
     initContainers: [
@@ -99,24 +99,24 @@ export function createSetup(
         name: "folders",
         image: target.images("shell"),
         command: ["/bin/busybox", "mkdir", "-p", ...folders],
-        resources: briefly(1, 16 * 2 ** 20),
-        volumeMounts: [result.mount],
+        resources: shortLivedResources(1, 16 * 2 ** 20),
+        volumeMounts: [setupResult.mount],
       }),
       {
         ...container,
         name: setupName,
-        ...(image !== undefined && { image: referenceOf(image, target.images) }),
+        ...(image !== undefined && { image: imageReferenceOf(image, target.images) }),
         command,
-        resources: briefly(cpuLimitOf(members), Math.max(members.memory, 256 * 2 ** 20)),
-        volumeMounts: [...container.volumeMounts, result.mount],
+        resources: shortLivedResources(cpuLimitOf(members), Math.max(members.memory, 256 * 2 ** 20)),
+        volumeMounts: [...container.volumeMounts, setupResult.mount],
         terminationMessagePolicy: "FallbackToLogsOnError", // A plain `pulumi up` prints the termination message.
       },
     ],
     containers: [
       containerOf({
-        ...step("store", { namespace: namespace.name, members: members.replicas, inputs, twins }, target),
+        ...setupStepContainer("store", { namespace: namespace.name, members: members.replicas, inputs, twins }, target),
         // Only this container mounts the ServiceAccount token. The user's command cannot read it.
-        volumeMounts: readOnly({ setup: setupPath, token: "/var/run/secrets/kubernetes.io/serviceaccount" }),
+        volumeMounts: readOnlyMounts({ setup: setupPath, token: "/var/run/secrets/kubernetes.io/serviceaccount" }),
       }),
     ],
   });
@@ -143,7 +143,7 @@ export function createSetup(
  *
  * @param groups All groups, starting with the members
  */
-export function withStart(
+export function withStartContainer(
   pod: GroupPod,
   group: GroupPlan,
   groups: readonly GroupPlan[],
@@ -158,22 +158,22 @@ export function withStart(
   };
   const { volumeMounts } = pod.container;
   const start = containerOf({
-    ...step("start", settings, target),
+    ...setupStepContainer("start", settings, target),
     env: [ordinalVariable],
     volumeMounts: [
-      ...readOnly(setup === undefined ? { started: paths.started } : paths),
-      ...(setup === undefined ? [] : [result.mount]),
+      ...readOnlyMounts(setup === undefined ? { started: paths.started } : paths),
+      ...(setup === undefined ? [] : [setupResult.mount]),
       ...volumeMounts.filter(({ name }) => name === dataVolume && own?.copyTo !== undefined),
     ],
   });
-  const volumes = [...pod.volumes, { name: "started", configMap: { name: startedName, optional: true } }];
+  const volumes = [...pod.volumes, { name: "started", configMap: { name: startedConfigMapName, optional: true } }];
   if (setup === undefined) return { ...pod, volumes, initContainers: [start] };
   const archive = { name: "archive", projected: { sources: setupSecrets.map((name) => ({ secret: { name } })) } };
   return {
     ...pod,
-    volumes: [...volumes, archive, result.volume],
+    volumes: [...volumes, archive, setupResult.volume],
     initContainers: [start],
-    container: { ...pod.container, volumeMounts: [...volumeMounts, { ...result.mount, readOnly: true }] },
+    container: { ...pod.container, volumeMounts: [...volumeMounts, { ...setupResult.mount, readOnly: true }] },
   };
 }
 

@@ -7,26 +7,26 @@ export type DhtSection = ExperimentOf<"dht">["network"];
 
 export const ports = { http: 7070, peer: 4001 } as const;
 /** The name of the headless Service for the members of all fleets. */
-export const service = "dht";
+export const dhtServiceName = "dht";
 /** The StatefulSet and Service names of the bootstrap node and the database. */
-export const bootstrap = "dht-bootstrap";
-export const database = "dht-database";
+export const dhtBootstrapName = "dht-bootstrap";
+export const dhtDatabaseName = "dht-database";
 
 /**
  * Returns the name of a fleet's StatefulSet. The prefix prevents collisions with the bootstrap node and the database.
  */
-export const fleetSet = (name: string): string => `dht-fleet-${name}`;
+export const fleetSetName = (name: string): string => `dht-fleet-${name}`;
 
 /** Returns the members of all fleets, numbered consecutively across fleets. */
 export function membersOf({ fleets }: DhtSection, namespace: string): Endpoint[] {
   const pods = fleets.flatMap(({ name, count, client }) =>
-    Array.from({ length: count }, (_, index) => ({ pod: `${fleetSet(name)}-${index}`, fleet: name, client })),
+    Array.from({ length: count }, (_, index) => ({ pod: `${fleetSetName(name)}-${index}`, fleet: name, client })),
   );
   return pods.map(({ pod, fleet, client }, ordinal) => ({
     group: fleet,
     ordinal,
     pod,
-    url: `http://${pod}.${service}.${namespace}.svc.cluster.local:${ports.http}`,
+    url: `http://${pod}.${dhtServiceName}.${namespace}.svc.cluster.local:${ports.http}`,
     attributes: { client },
   }));
 }
@@ -34,5 +34,5 @@ export function membersOf({ fleets }: DhtSection, namespace: string): Endpoint[]
 /** Members keep their records in memory; only the database has a volume. */
 export const dhtData = ({ storage }: DhtSection): StoredData => ({
   madeWith: {},
-  volumes: [{ field: "network.storage", bytes: storage, set: database, claim: dataVolume }],
+  volumes: [{ field: "network.storage", bytes: storage, set: dhtDatabaseName, claim: dataVolume }],
 });

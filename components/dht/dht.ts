@@ -2,7 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { formatBytes } from "../../schema/units.ts";
 import { groupKey } from "../kubernetes/identity.ts";
-import { addresses, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
+import { ipRange, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import {
   containerOf,
   containerPorts,
@@ -13,7 +13,7 @@ import {
   podNameVariable,
   podOf,
   readinessPeriod,
-  readOnly,
+  readOnlyMounts,
   resources,
   secretVariable,
   secretVolume,
@@ -25,14 +25,14 @@ import { postgresContainer, postgresPort } from "../kubernetes/postgres.ts";
 import { headless } from "../kubernetes/program.ts";
 import type { NetworkArgs, NetworkHandle } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
-import { bootstrap, database, fleetSet, membersOf, ports, service } from "./dht-plan.ts";
+import { dhtBootstrapName, dhtDatabaseName, fleetSetName, membersOf, ports, dhtServiceName } from "./dht-plan.ts";
 
 type Fleet = NetworkArgs<"dht">["experiment"]["network"]["fleets"][number];
 
 const keyPath = "/run/orrery/identity";
 const mebi = 2 ** 20;
 /** The minimum memory for js-libp2p members, which use about 140 MB. */
-const leastJsMemory = 192 * mebi;
+const minJsMemoryBytes = 192 * mebi;
 
 /**
  * A Kademlia DHT over libp2p: fleets of members in one network, a bootstrap node, and a database that records the
@@ -56,44 +56,44 @@ export class DhtNetwork extends pulumi.ComponentResource {
     const { experiment, namespace, target, rootSecret, callers } = args;
     const { network } = experiment;
     const members = networkProgram(name, "dht", args, this);
-    const first = networkProgram(`${name}-bootstrap`, bootstrap, args, this);
-    const store = networkProgram(`${name}-database`, database, args, this);
+    const bootstrapProgram = networkProgram(`${name}-bootstrap`, dhtBootstrapName, args, this);
+    const store = networkProgram(`${name}-database`, dhtDatabaseName, args, this);
 
     const key = (group: string) => pulumi.secret(rootSecret.apply((root) => groupKey(root, "dht", group)));
     const identity = members.secret("identity", "dht-identity", { "group-key": key("member") });
     const password = key("database");
-    const host = `${database}.${namespace.name}.svc.cluster.local`;
-    const credentials = store.secret("credentials", `${database}-credentials`, {
+    const host = `${dhtDatabaseName}.${namespace.name}.svc.cluster.local`;
+    const credentials = store.secret("credentials", `${dhtDatabaseName}-credentials`, {
       password,
       url: pulumi.interpolate`postgres://parsec:${password}@${host}:${postgresPort}/parsec`,
     });
     const parts: MemberParts = { args, identity, credentials, host };
 
     const headlessPorts = { ...headless, ports: servicePorts(ports) };
-    const serving = members.service("service", service, headlessPorts);
+    const memberService = members.service("service", dhtServiceName, headlessPorts);
     const sets = network.fleets.map((fleet) => {
-      const own = members.only({ "orrery.dev/fleet": fleet.name });
-      const pod = memberPod(parts, fleet, own.selector);
-      if (fleet.count > 1) own.disruptionBudget(`${fleet.name}-budget`, fleetSet(fleet.name), { maxUnavailable: 1 });
-      return own.members(fleet.name, fleetSet(fleet.name), { service: serving, replicas: fleet.count, pod });
+      const fleetProgram = members.only({ "orrery.dev/fleet": fleet.name });
+      const pod = memberPod(parts, fleet, fleetProgram.selector);
+      if (fleet.count > 1) fleetProgram.disruptionBudget(`${fleet.name}-budget`, fleetSetName(fleet.name), { maxUnavailable: 1 });
+      return fleetProgram.members(fleet.name, fleetSetName(fleet.name), { service: memberService, replicas: fleet.count, pod });
     });
-    const meeting = first.service("service", bootstrap, headlessPorts);
-    const pod = memberPod(parts, undefined, first.selector);
-    const firstNode = first.single("node", bootstrap, { service: meeting, pod });
-    const storage = store.single("store", database, {
-      service: store.service("service", database, { ...headless, ports: servicePorts({ postgres: postgresPort }) }),
+    const bootstrapService = bootstrapProgram.service("service", dhtBootstrapName, headlessPorts);
+    const pod = memberPod(parts, undefined, bootstrapProgram.selector);
+    const bootstrapSet = bootstrapProgram.single("node", dhtBootstrapName, { service: bootstrapService, pod });
+    const storage = store.single("store", dhtDatabaseName, {
+      service: store.service("service", dhtDatabaseName, { ...headless, ports: servicePorts({ postgres: postgresPort }) }),
       pod: databasePod(args, credentials.metadata.name),
       volumes: [{ name: dataVolume, size: formatBytes(network.storage), storageClass: target.storageClass }],
     });
 
-    const peers = [pods(members.selector), pods(first.selector)];
-    for (const nodes of [members, first]) {
+    const peers = [pods(members.selector), pods(bootstrapProgram.selector)];
+    for (const nodes of [members, bootstrapProgram]) {
       nodes.allow("traffic", {
         ingress: [
           { from: peers, ports: tcp(ports.peer) },
           { from: callers.map(pods), ports: tcp(ports.http) },
           // The API server's service proxy, and health probes.
-          { from: [addresses(target.apiServerCidr)], ports: tcp(ports.http) },
+          { from: [ipRange(target.apiServerCidr)], ports: tcp(ports.http) },
         ],
         egress: [
           toDns,
@@ -115,8 +115,8 @@ export class DhtNetwork extends pulumi.ComponentResource {
       credentials: credentials.metadata.name,
       servicePorts: [ports.http],
       database: { selector: store.selector, port: postgresPort },
-      scrapeTargets: [{ selector: members.selector, service, portName: "http", port: ports.http, path: "/metrics" }],
-      ready: [...sets, firstNode, storage],
+      scrapeTargets: [{ selector: members.selector, service: dhtServiceName, portName: "http", port: ports.http, path: "/metrics" }],
+      ready: [...sets, bootstrapSet, storage],
     };
     this.registerOutputs({ endpoints: this.handle.endpoints });
   }
@@ -139,7 +139,7 @@ function memberPod(
   const { experiment, namespace, target } = args;
   const { network } = experiment;
   const isJs = fleet?.client === "js";
-  const memory = isJs ? Math.max(network.memory, leastJsMemory) : network.memory;
+  const memory = isJs ? Math.max(network.memory, minJsMemoryBytes) : network.memory;
   const member = containerOf({
     name: "dht",
     image: isJs ? target.images("dht-js") : (network.image ?? target.images("dht")),
@@ -162,7 +162,7 @@ function memberPod(
           : {
               DHT_FLEET: fleet.name,
               DHT_CLIENT: fleet.client,
-              DHT_BOOTSTRAP: `${bootstrap}-0@${bootstrap}.${namespace.name}.svc.cluster.local:${ports.peer}`,
+              DHT_BOOTSTRAP: `${dhtBootstrapName}-0@${dhtBootstrapName}.${namespace.name}.svc.cluster.local:${ports.peer}`,
               PARSEC_DATABASE_HOST: host,
               PARSEC_DATABASE_PORT: String(postgresPort),
               PARSEC_DATABASE_NAME: "parsec",
@@ -177,7 +177,7 @@ function memberPod(
     resources: resources(network.cpu, memory, Math.max(1, network.cpu)),
     ...httpProbes,
     readinessProbe: { ...httpProbes.readinessProbe, periodSeconds: readinessPeriod(fleet?.count ?? 1) },
-    volumeMounts: readOnly({ identity: keyPath }),
+    volumeMounts: readOnlyMounts({ identity: keyPath }),
   });
   return memberPodOf(
     {

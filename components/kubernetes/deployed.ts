@@ -40,12 +40,12 @@ export interface Deployed {
  * The annotation that lets Pulumi overwrite fields that another manager has set. On a claim, it shows that the stack
  * does not own the claim.
  */
-export const patched = "pulumi.com/patchForce";
+export const patchForceAnnotation = "pulumi.com/patchForce";
 
 export const nothingDeployed: Deployed = { sets: [], claims: [], configMaps: {} };
 
-const wordsSchema = z.record(z.string(), z.string()).default({});
-const metadataSchema = z.object({ name: z.string(), labels: wordsSchema, annotations: wordsSchema });
+const stringMapSchema = z.record(z.string(), z.string()).default({});
+const metadataSchema = z.object({ name: z.string(), labels: stringMapSchema, annotations: stringMapSchema });
 
 const claimSchema = z
   .object({
@@ -59,7 +59,7 @@ const claimSchema = z
     name,
     storage: resources.requests.storage,
     storageClass: storageClassName,
-    isPatched: annotations[patched] !== undefined,
+    isPatched: annotations[patchForceAnnotation] !== undefined,
   }));
 
 const containersSchema = z
@@ -88,10 +88,10 @@ const setSchema = z
     };
   });
 
-const configMapSchema = z.object({ metadata: metadataSchema, data: wordsSchema });
+const configMapSchema = z.object({ metadata: metadataSchema, data: stringMapSchema });
 
 /** Extracts the StatefulSets, claims and ConfigMaps from a list of Kubernetes objects of any kind. */
-export function deployedOf(objects: readonly unknown[]): Deployed {
+export function parseDeployedObjects(objects: readonly unknown[]): Deployed {
   const ofKind = <Schema extends z.ZodType>(kind: string, schema: Schema): z.output<Schema>[] =>
     objects
       .filter((object) => z.object({ kind: z.literal(kind) }).safeParse(object).success)
@@ -109,13 +109,13 @@ export function deployedOf(objects: readonly unknown[]): Deployed {
  * Finds a deployed StatefulSet's claim template by name. Falls back to the only template, because earlier versions used
  * different names. If the StatefulSet no longer exists, the templates are inferred from its members' claims.
  */
-export function templateOf({ sets, claims }: Deployed, set: string, name: string): Claim | undefined {
-  const templates = sets.find((one) => one.name === set)?.templates ?? templatesIn(claims, set);
+export function findClaimTemplate({ sets, claims }: Deployed, set: string, name: string): Claim | undefined {
+  const templates = sets.find((one) => one.name === set)?.templates ?? inferClaimTemplates(claims, set);
   return templates.find((template) => template.name === name) ?? (templates.length === 1 ? templates[0] : undefined);
 }
 
 /** Infers a StatefulSet's templates from its claims, which are named `<template>-<set>-<ordinal>`. */
-function templatesIn(claims: readonly Claim[], set: string): Claim[] {
+function inferClaimTemplates(claims: readonly Claim[], set: string): Claim[] {
   const found = claims.flatMap((claim) => {
     const [, name] = /^(.+)-\d+$/.exec(claim.name) ?? [];
     return name?.endsWith(`-${set}`) ? [{ ...claim, name: name.slice(0, -set.length - 1) }] : [];
@@ -129,13 +129,13 @@ function templatesIn(claims: readonly Claim[], set: string): Claim[] {
  *
  * @returns a transformation for the component's `transformations` option
  */
-export function keptTemplates(deployed: Deployed): pulumi.ResourceTransformation {
+export function keepClaimTemplates(deployed: Deployed): pulumi.ResourceTransformation {
   return ({ type, props, opts }) => {
     const wanted: readonly ClaimTemplate[] = props.spec?.volumeClaimTemplates ?? [];
     if (type !== "kubernetes:apps/v1:StatefulSet" || wanted.length === 0) return undefined;
     const names = new Map<string, string>();
     const volumeClaimTemplates = wanted.map((template) => {
-      const kept = templateOf(deployed, props.metadata.name, template.metadata.name);
+      const kept = findClaimTemplate(deployed, props.metadata.name, template.metadata.name);
       if (kept === undefined) return template;
       names.set(template.metadata.name, kept.name);
       const { storageClassName: _, ...spec } = template.spec;
@@ -151,7 +151,7 @@ export function keptTemplates(deployed: Deployed): pulumi.ResourceTransformation
     const { template } = props.spec;
     const pod = { ...template.spec };
     for (const list of ["initContainers", "containers"]) {
-      if (pod[list] !== undefined) pod[list] = pod[list].map((container: Mounting) => renamed(container, names));
+      if (pod[list] !== undefined) pod[list] = pod[list].map((container: ContainerMounts) => renameMounts(container, names));
     }
     return {
       props: { ...props, spec: { ...props.spec, volumeClaimTemplates, template: { ...template, spec: pod } } },
@@ -165,12 +165,12 @@ interface ClaimTemplate {
   readonly spec: { readonly storageClassName?: string };
 }
 
-interface Mounting {
+interface ContainerMounts {
   readonly volumeMounts?: readonly { readonly name: string }[];
 }
 
 /** Returns the container with its volume mounts renamed according to `names`. */
-function renamed(container: Mounting, names: ReadonlyMap<string, string>): Mounting {
+function renameMounts(container: ContainerMounts, names: ReadonlyMap<string, string>): ContainerMounts {
   const { volumeMounts } = container;
   if (volumeMounts === undefined) return container;
   return {

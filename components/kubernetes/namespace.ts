@@ -39,7 +39,7 @@ export function securedNamespace(
  *
  * @returns transformations for the component's `transformations` option
  */
-export function expiring(time: string | undefined): pulumi.ResourceTransformation[] {
+export function annotateExpiry(time: string | undefined): pulumi.ResourceTransformation[] {
   const note: pulumi.ResourceTransformation = ({ type, props, opts }) => {
     if (type !== "kubernetes:core/v1:Namespace") return undefined;
     const metadata = { ...props.metadata, annotations: { [expiryAnnotation]: time } };

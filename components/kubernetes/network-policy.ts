@@ -29,13 +29,13 @@ export const toDns: EgressRule = {
 export const pods = (selector: Readonly<Record<string, string>>) => ({ podSelector: { matchLabels: selector } });
 
 /** Returns a NetworkPolicy peer that selects pods by label in another namespace. */
-export const podsOf = (namespace: string, selector: Readonly<Record<string, string>>) => ({
+export const podsInNamespace = (namespace: string, selector: Readonly<Record<string, string>>) => ({
   namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } },
   podSelector: { matchLabels: selector },
 });
 
 /** Returns a NetworkPolicy peer that matches an IP range, such as the API server's. */
-export const addresses = (cidr: string) => ({ ipBlock: { cidr } });
+export const ipRange = (cidr: string) => ({ ipBlock: { cidr } });
 
 /** Returns TCP port entries for a NetworkPolicy rule. */
 export const tcp = (...ports: readonly number[]) => ports.map((port) => ({ protocol: "TCP", port }));
@@ -45,8 +45,8 @@ export const udp = (...ports: readonly number[]) => ports.map((port) => ({ proto
 
 /** Returns the egress rules for reaching the API server, directly or through its Service. */
 export const toApiServer = ({ apiServerCidr, apiServerPort = 443, serviceCidr }: ClusterTarget): EgressRule[] => [
-  { to: [addresses(apiServerCidr)], ports: tcp(...new Set([443, 6443, apiServerPort])) },
-  { to: [addresses(serviceCidr)], ports: tcp(443) },
+  { to: [ipRange(apiServerCidr)], ports: tcp(...new Set([443, 6443, apiServerPort])) },
+  { to: [ipRange(serviceCidr)], ports: tcp(443) },
 ];
 
 /** Creates a default-deny NetworkPolicy for all ingress and egress traffic in the namespace. */
@@ -69,12 +69,12 @@ export function denyAll(
  * Returns true if the peers include every address. Such a rule must list no peers at all. With Cilium, an `ipBlock`
  * never matches a pod or a node, so it would exclude the API server of a self-hosted cluster and the proxy pods of GKE.
  */
-const isAnyone = (peers: Rule["from"]): peers is undefined =>
+const matchesAllAddresses = (peers: Rule["from"]): peers is undefined =>
   peers === undefined ||
-  (Array.isArray(peers) && peers.some((peer) => isDeepStrictEqual(peer, addresses("0.0.0.0/0"))));
+  (Array.isArray(peers) && peers.some((peer) => isDeepStrictEqual(peer, ipRange("0.0.0.0/0"))));
 
 /** Creates a NetworkPolicy that allows the given traffic for the selected pods. */
-export function allow(
+export function createNetworkPolicy(
   name: string,
   traffic: PodTraffic,
   opts: pulumi.CustomResourceOptions,
@@ -86,8 +86,8 @@ export function allow(
       spec: {
         podSelector: { matchLabels: traffic.selector },
         policyTypes: ["Ingress", "Egress"],
-        ingress: traffic.ingress.map(({ from, ...rule }) => (isAnyone(from) ? rule : { ...rule, from })),
-        egress: traffic.egress.map(({ to, ...rule }) => (isAnyone(to) ? rule : { ...rule, to })),
+        ingress: traffic.ingress.map(({ from, ...rule }) => (matchesAllAddresses(from) ? rule : { ...rule, from })),
+        egress: traffic.egress.map(({ to, ...rule }) => (matchesAllAddresses(to) ? rule : { ...rule, to })),
       },
     },
     opts,

@@ -95,7 +95,7 @@ export const secretVolume = (name: string, secret: pulumi.Input<string>): Volume
 });
 
 /** Returns read-only volume mounts from a map of volume names to mount paths. */
-export const readOnly = (paths: Readonly<Record<string, string>>) =>
+export const readOnlyMounts = (paths: Readonly<Record<string, string>>) =>
   Object.entries(paths).map(([name, mountPath]) => ({ name, mountPath, readOnly: true }));
 
 /**

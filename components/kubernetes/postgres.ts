@@ -4,9 +4,9 @@ import { containerOf, restrictedContainer, variables } from "./pod.ts";
 
 export const postgresPort = 5432;
 /** The user ID that the postgres image runs as. */
-const user = 70;
+const postgresUserId = 70;
 
-export interface PostgresParts {
+export interface PostgresContainerArgs {
   readonly image: pulumi.Input<string>;
   /** The name of both the database and its user. */
   readonly database: string;
@@ -24,7 +24,7 @@ export function postgresContainer({
   password,
   resources,
   volume,
-}: PostgresParts): k8s.types.input.core.v1.Container {
+}: PostgresContainerArgs): k8s.types.input.core.v1.Container {
   return containerOf({
     name: "postgres",
     image,
@@ -38,7 +38,7 @@ export function postgresContainer({
     ],
     ports: [{ name: "postgres", containerPort: postgresPort }],
     resources,
-    securityContext: { ...restrictedContainer, runAsUser: user, runAsGroup: user },
+    securityContext: { ...restrictedContainer, runAsUser: postgresUserId, runAsGroup: postgresUserId },
     startupProbe: {
       exec: { command: ["pg_isready", "--host=127.0.0.1"] },
       periodSeconds: 2,

@@ -1,10 +1,10 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { awaitedRollout, notAwaited } from "./await.ts";
-import { patched } from "./deployed.ts";
+import { patchForceAnnotation } from "./deployed.ts";
 import { labelsOf, type Owner, selectorOf } from "./labels.ts";
 import type { NamespaceHandle } from "./namespace.ts";
-import { allow, type PodTraffic } from "./network-policy.ts";
+import { createNetworkPolicy, type PodTraffic } from "./network-policy.ts";
 import { claimSpec } from "./pod.ts";
 
 type PodSpec = k8s.types.input.core.v1.PodSpec;
@@ -107,7 +107,7 @@ export class Program {
   allow(resource: string, traffic: Pick<PodTraffic, "ingress" | "egress">): k8s.networking.v1.NetworkPolicy {
     const { labels, selector } = this;
     const policy = { namespace: this.#args.namespace.created, labels, selector, ...traffic };
-    return allow(this.#name(resource), policy, this.#args.opts);
+    return createNetworkPolicy(this.#name(resource), policy, this.#args.opts);
   }
 
   /** Creates a PodDisruptionBudget that limits how many of the pods may be down during cluster maintenance. */
@@ -149,12 +149,12 @@ export class Program {
       serviceName: service.metadata.name,
       ...(claims.length === 0 ? {} : { volumeClaimTemplates: claims }),
     };
-    const annotations = { ...awaitedRollout, ...(isScaled && { [patched]: "true" }) };
+    const annotations = { ...awaitedRollout, ...(isScaled && { [patchForceAnnotation]: "true" }) };
     const metadata = { ...this.metadata(name), annotations };
     // Pulumi's default of ten minutes is too short for hundreds of pods.
     const limit = `${600 + 2 * members.replicas}s`;
-    const patience = members.replicas > 100 && { customTimeouts: { create: limit, update: limit, delete: limit } };
-    return new k8s.apps.v1.StatefulSet(this.#name(resource), { metadata, spec }, { ...this.#opts(opts), ...patience });
+    const timeoutOptions = members.replicas > 100 && { customTimeouts: { create: limit, update: limit, delete: limit } };
+    return new k8s.apps.v1.StatefulSet(this.#name(resource), { metadata, spec }, { ...this.#opts(opts), ...timeoutOptions });
   }
 
   /** Creates a Deployment. */

@@ -3,7 +3,7 @@ import type { Experiment } from "../../schema/experiment.ts";
 import { tolerationsOf } from "../../schema/placement/declared-zones.ts";
 
 /** Karpenter and the Cluster Autoscaler do not remove a node that has a pod with these annotations. */
-const notEvicted = {
+const doNotEvictAnnotations = {
   "karpenter.sh/do-not-disrupt": "true",
   "cluster-autoscaler.kubernetes.io/safe-to-evict": "false",
 };
@@ -12,7 +12,7 @@ const notEvicted = {
  * Applies the experiment's node selection and tolerations to every pod of a component, and protects the pods from
  * autoscalers. DaemonSet pods are not protected, because they would prevent the removal of any node.
  */
-export function scheduling(experiment: Experiment): pulumi.ResourceTransformation {
+export function applyScheduling(experiment: Experiment): pulumi.ResourceTransformation {
   const { nodeSelectorTerms } = experiment.network;
   const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
   return ({ type, props, opts }) => {
@@ -26,7 +26,7 @@ export function scheduling(experiment: Experiment): pulumi.ResourceTransformatio
     };
     const metadata = type.endsWith(":DaemonSet")
       ? template.metadata
-      : { ...template.metadata, annotations: { ...template.metadata?.annotations, ...notEvicted } };
+      : { ...template.metadata, annotations: { ...template.metadata?.annotations, ...doNotEvictAnnotations } };
     return { props: { ...props, spec: { ...props.spec, template: { metadata, spec } } }, opts };
   };
 }

@@ -1,10 +1,10 @@
-import { dataRecordName, outgrownKey } from "../../schema/actions/upgrades.ts";
+import { dataRecordName, incompatibleVersionsKey } from "../../schema/actions/upgrades.ts";
 import { yamlText } from "../../schema/advice/fixes.ts";
 import type { Problem } from "../../schema/errors.ts";
 import { setupRecordName } from "../../schema/network/setup.ts";
 import type { DataChange } from "../../schema/results/preview.ts";
 import { formatBytes, parseBytes } from "../../schema/units.ts";
-import { type Claim, type Deployed, templateOf } from "./deployed.ts";
+import { type Claim, type Deployed, findClaimTemplate } from "./deployed.ts";
 
 /**
  * A volume whose size is set in the experiment. It is either a single claim or one claim per member of a StatefulSet.
@@ -52,7 +52,7 @@ export type DataRecord = Readonly<Record<string, string>>;
  * Builds the record of all data in a namespace. It keeps the entries of `known` for volumes that exist but are no
  * longer used.
  */
-export function recordOf({ madeWith, volumes }: StoredData, known: DataRecord = {}): DataRecord {
+export function buildDataRecord({ madeWith, volumes }: StoredData, known: DataRecord = {}): DataRecord {
   const sizes = volumes.map(({ field, bytes }) => [field, formatBytes(bytes)]);
   return { ...known, ...madeWith, ...Object.fromEntries(sizes) };
 }
@@ -63,7 +63,7 @@ export function recordOf({ madeWith, volumes }: StoredData, known: DataRecord = 
  *
  * @param wanted The data of the experiment to be deployed
  */
-export function knownRecord(deployed: Deployed, { volumes, foundIn }: StoredData): DataRecord {
+export function deployedDataRecord(deployed: Deployed, { volumes, foundIn }: StoredData): DataRecord {
   const kept = deployed.configMaps[dataRecordName];
   if (kept !== undefined) return kept;
   const claims = volumes.flatMap((volume) => {
@@ -81,7 +81,7 @@ export function knownRecord(deployed: Deployed, { volumes, foundIn }: StoredData
  * Returns the record of the setup that the deployed data was created with. It is empty until a setup has succeeded, unless the
  * members already have volumes that were created without one.
  */
-export function knownSetup(deployed: Deployed, { setup, volumes }: StoredData): DataRecord {
+export function deployedSetupRecord(deployed: Deployed, { setup, volumes }: StoredData): DataRecord {
   const hasData = volumes.some((one) => one.field.startsWith("network.") && deployedClaim(deployed, one));
   return deployed.configMaps[setupRecordName] ?? (setup !== undefined && hasData ? { [setupRecordName]: "{}" } : {});
 }
@@ -119,14 +119,14 @@ function setupChanges(known: string | undefined, wanted = "{}"): DataChange[] {
 }
 
 const deployedClaim = (deployed: Deployed, { set, claim }: SizedVolume): Claim | undefined =>
-  set === undefined ? deployed.claims.find(({ name }) => name === claim) : templateOf(deployed, set, claim);
+  set === undefined ? deployed.claims.find(({ name }) => name === claim) : findClaimTemplate(deployed, set, claim);
 
 /**
  * Returns a copy of the experiment in which fields that the user did not set have their deployed values.
  *
  * @param assumed The paths of those fields, keyed by their names in the record
  */
-export function keepAssumed<Document>(
+export function keepDeployedDefaults<Document>(
   experiment: Document,
   assumed: Readonly<Record<string, string>>,
   known: DataRecord,
@@ -146,7 +146,7 @@ export function keepAssumed<Document>(
 type Fields = Record<string, unknown>;
 
 /** Returns the data with each volume renamed to match its deployed claim or claim template. */
-export const asDeployed = (deployed: Deployed, data: StoredData): StoredData => ({
+export const withDeployedClaimNames = (deployed: Deployed, data: StoredData): StoredData => ({
   ...data,
   volumes: data.volumes.map((volume) => ({
     ...volume,
@@ -158,13 +158,13 @@ export const asDeployed = (deployed: Deployed, data: StoredData): StoredData => 
  * Returns the changes from {@link compareData}, plus changes to the setup and to a program version that can no longer
  * read the data.
  */
-export function changesOf(known: DataRecord, wanted: StoredData): DataChange[] {
-  const outgrown: Readonly<Record<string, string>> = JSON.parse(known[outgrownKey] ?? "{}");
+export function dataChangesOf(known: DataRecord, wanted: StoredData): DataChange[] {
+  const incompatibleVersions: Readonly<Record<string, string>> = JSON.parse(known[incompatibleVersionsKey] ?? "{}");
   const { version = "" } = wanted;
-  const newer = outgrown[version];
+  const newer = incompatibleVersions[version];
   const unset = Object.keys(known).length === 0 ? {} : wanted.unrecorded;
   const fields = [
-    ...compareData({ ...unset, ...known }, recordOf(wanted, unset)),
+    ...compareData({ ...unset, ...known }, buildDataRecord(wanted, unset)),
     ...setupChanges(known[setupRecordName], wanted.setup),
   ];
   if (newer === undefined) return fields;
@@ -181,18 +181,18 @@ export function compareData(known: DataRecord, wanted: DataRecord): DataChange[]
   return Object.entries(wanted).flatMap(([field, after]) => {
     const before = known[field];
     if (before === undefined || before === after) return [];
-    return field.endsWith(".storage") ? resized(field, before, after) : remade(field, before, after);
+    return field.endsWith(".storage") ? sizeChanges(field, before, after) : settingChanges(field, before, after);
   });
 }
 
-function resized(field: string, before: string, after: string): DataChange[] {
+function sizeChanges(field: string, before: string, after: string): DataChange[] {
   const grows = parseBytes(after) > parseBytes(before);
   return grows
     ? [{ field, before, after, outcome: "grows", reason: `volumes grow from ${before} to ${after}.` }]
     : [{ field, before, after, outcome: "lost", reason: `a volume of ${before} cannot shrink to ${after}.` }];
 }
 
-function remade(field: string, before: string, after: string): DataChange[] {
+function settingChanges(field: string, before: string, after: string): DataChange[] {
   const old = before.split(" ");
   const now = after.split(" ");
   const isReplaced = old.some((word) => !now.includes(word)) && now.some((word) => !old.includes(word));
@@ -205,7 +205,7 @@ function remade(field: string, before: string, after: string): DataChange[] {
  *
  * @param discard The CLI option that discards the data
  */
-export const lossProblems = (changes: readonly DataChange[], discard: string): Problem[] =>
+export const dataLossProblems = (changes: readonly DataChange[], discard: string): Problem[] =>
   changes
     .filter(({ outcome }) => outcome === "lost")
     .map(({ field, before, reason }) => ({

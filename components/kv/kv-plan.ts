@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Resizable } from "../../schema/actions/membership-api.ts";
 import type { Experiment } from "../../schema/experiment.ts";
-import { kvMembers } from "../../schema/systems/kv.ts";
+import { kvMemberLimits } from "../../schema/systems/kv.ts";
 import { memberPublicKey } from "../kubernetes/identity.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
 import type { StoredData } from "../kubernetes/stored-data.ts";
@@ -16,14 +16,14 @@ export const httpPort = 8080;
 export const peerPort = 7000;
 
 /** Returns what the conductor needs to scale the network, including the endpoints of all potential members. */
-export function resizableIn(namespace: string): Resizable {
-  const { least, most } = kvMembers;
-  const endpoints = Array.from({ length: most }, (_, ordinal) => {
+export function kvScalingInfo(namespace: string): Resizable {
+  const { least, most: maxMemberCount } = kvMemberLimits;
+  const endpoints = Array.from({ length: maxMemberCount }, (_, ordinal) => {
     const pod = `${setName}-${ordinal}`;
     const host = `${pod}.${setName}.${namespace}.svc.cluster.local`; // This DNS name survives rescheduling.
     return { group: groupName, ordinal, pod, url: `http://${host}:${httpPort}` };
   });
-  return { system: "kv", set: setName, record: `${setName}-config`, least, most, endpoints };
+  return { system: "kv", set: setName, record: `${setName}-config`, least, most: maxMemberCount, endpoints };
 }
 
 const peersSchema = z.object({
@@ -44,7 +44,7 @@ export function peersDocument(
   { endpoints }: Resizable,
   groupKeyHex: string,
   replicas: number,
-  most: number,
+  maxMemberCount: number,
   deployed?: string,
 ): string {
   const before = deployed === undefined ? undefined : peersSchema.parse(JSON.parse(deployed));
@@ -54,7 +54,7 @@ export function peersDocument(
     port: peerPort,
     publicKey: memberPublicKey(groupKeyHex, groupName, ordinal),
   }));
-  const count = Math.max(most, before?.peers.length ?? 0);
+  const count = Math.max(maxMemberCount, before?.peers.length ?? 0);
   const peers = all.slice(0, count);
   const candidates = all.slice(count);
   const first = before?.peers ?? peers.slice(0, replicas);

@@ -1,9 +1,9 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { mostMembers } from "../../schema/actions/actions.ts";
+import { peakMemberCount } from "../../schema/actions/actions.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { groupKey } from "../kubernetes/identity.ts";
-import { addresses, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
+import { ipRange, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import {
   containerOf,
   containerPorts,
@@ -11,7 +11,7 @@ import {
   httpProbes,
   memberPodOf,
   podNameVariable,
-  readOnly,
+  readOnlyMounts,
   resources,
   secretVolume,
   servicePorts,
@@ -22,7 +22,7 @@ import { headless } from "../kubernetes/program.ts";
 import type { NetworkArgs, NetworkHandle } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
 import { telemetryVariables, toCollector } from "../telemetry.ts";
-import { groupName, httpPort, peerPort, peersDocument, resizableIn, setName } from "./kv-plan.ts";
+import { groupName, httpPort, peerPort, peersDocument, kvScalingInfo, setName } from "./kv-plan.ts";
 
 const identityPath = "/run/orrery/identity";
 const peersPath = "/etc/orrery";
@@ -48,17 +48,17 @@ export class KvNetwork extends pulumi.ComponentResource {
   constructor(name: string, args: NetworkArgs<"kv">, opts?: pulumi.ComponentResourceOptions) {
     super("orrery:kv:KvNetwork", name, {}, opts);
     const { network, actions } = args.experiment;
-    const resizable = resizableIn(args.namespace.name);
+    const resizable = kvScalingInfo(args.namespace.name);
     const program = networkProgram(name, "kv", args, this);
     const { selector } = program;
 
     const key = args.rootSecret.apply((root) => groupKey(root, "kv", groupName));
     const identity = program.secret("identity", `${setName}-identity`, { "group-key": pulumi.secret(key) });
     const list = `${setName}-peers`;
-    const most = mostMembers(network.replicas, actions);
+    const maxMemberCount = peakMemberCount(network.replicas, actions);
     const before = args.deployed?.configMaps[list]?.["peers.json"];
     // The peer list contains only public keys.
-    const document = pulumi.unsecret(key.apply((hex) => peersDocument(resizable, hex, network.replicas, most, before)));
+    const document = pulumi.unsecret(key.apply((hex) => peersDocument(resizable, hex, network.replicas, maxMemberCount, before)));
     const peers = program.configMap("peers", list, { "peers.json": document });
     program.configMap("config", resizable.record, {}); // The conductor records the current membership here.
     const ports = { http: httpPort, peer: peerPort };
@@ -86,7 +86,7 @@ export class KvNetwork extends pulumi.ComponentResource {
         { from: [pods(selector)], ports: tcp(peerPort) },
         { from: args.callers.map(pods), ports: tcp(httpPort) },
         // The API server's service proxy, and health probes.
-        { from: [addresses(args.target.apiServerCidr)], ports: tcp(httpPort) },
+        { from: [ipRange(args.target.apiServerCidr)], ports: tcp(httpPort) },
       ],
       egress: [toDns, { to: [pods(selector)], ports: tcp(peerPort) }, ...toCollector(args.telemetry)],
     });
@@ -132,7 +132,7 @@ function memberContainer(
     ...httpProbes,
     volumeMounts: [
       { name: dataVolume, mountPath: dataPath },
-      ...readOnly({ identity: identityPath, peers: peersPath }),
+      ...readOnlyMounts({ identity: identityPath, peers: peersPath }),
     ],
   });
 }

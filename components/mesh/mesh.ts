@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { copySecret } from "../kubernetes/copy-secret.ts";
-import { addresses, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
+import { ipRange, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import {
   containerOf,
   containerPorts,
@@ -8,7 +8,7 @@ import {
   memberPodOf,
   podNameVariable,
   podOf,
-  readOnly,
+  readOnlyMounts,
   resources,
   secretVolume,
   servicePorts,
@@ -51,7 +51,7 @@ export class MeshNetwork extends pulumi.ComponentResource {
     const headlessPorts = { ...headless, ports: servicePorts(ports) };
     const secret =
       network.secret === undefined ? undefined : copySecret(network.secret, name, peers.metadata("mesh-secret"), this);
-    const mounts = secret && { volumeMounts: readOnly({ secret: "/etc/mesh" }) };
+    const mounts = secret && { volumeMounts: readOnlyMounts({ secret: "/etc/mesh" }) };
     const volumes = secret && { volumes: [secretVolume("secret", secret.metadata.name)] };
     const container = (role: string, environment: Readonly<Record<string, string>>) => ({
       name: role,
@@ -73,7 +73,7 @@ export class MeshNetwork extends pulumi.ComponentResource {
       MESH_DEGREE: String(network.degree),
       MESH_SEED: String(seed),
     };
-    const meeting = coordinator.deployment("deployment", coordinatorName, {
+    const coordinatorDeployment = coordinator.deployment("deployment", coordinatorName, {
       replicas: 1,
       strategy: { type: "Recreate" },
       pod: podOf({
@@ -111,7 +111,7 @@ export class MeshNetwork extends pulumi.ComponentResource {
     const fromPeers = { from: [pods(peers.selector)], ports: tcp(ports.peer) };
     const fromCallers = { from: callers.map(pods), ports: tcp(ports.http) };
     // The API server's service proxy, and health probes.
-    const fromCluster = { from: [addresses(target.apiServerCidr)], ports: tcp(ports.http) };
+    const fromCluster = { from: [ipRange(target.apiServerCidr)], ports: tcp(ports.http) };
     peers.allow("traffic", {
       ingress: [fromPeers, fromCallers, fromCluster],
       egress: [toDns, { to: [peers, coordinator].map(({ selector }) => pods(selector)), ports: tcp(ports.peer) }],
@@ -133,7 +133,7 @@ export class MeshNetwork extends pulumi.ComponentResource {
       scrapeTargets: [
         { selector: peers.selector, service: peerSet, portName: "http", port: ports.http, path: "/metrics" },
       ],
-      ready: [meeting, members],
+      ready: [coordinatorDeployment, members],
     };
     this.registerOutputs({ endpoints: this.handle.endpoints });
   }

@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import { dataPath, ports } from "./names.ts";
 
-const everywhere = (port: number) => `0.0.0.0:${port}`;
+const onAllInterfaces = (port: number) => `0.0.0.0:${port}`;
 
 /**
  * The settings that expose a collector's internal metrics. Jaeger uses them too, because it is built on the collector.
@@ -14,8 +14,8 @@ const telemetry = {
 
 const otlp = {
   protocols: {
-    grpc: { endpoint: everywhere(ports.otlpGrpc) },
-    http: { endpoint: everywhere(ports.otlpHttp) },
+    grpc: { endpoint: onAllInterfaces(ports.otlpGrpc) },
+    http: { endpoint: onAllInterfaces(ports.otlpHttp) },
   },
 } as const;
 
@@ -28,7 +28,7 @@ const otlp = {
 export function collectorConfig(settings: { readonly traces: boolean; readonly memory: number }): string {
   const processors = ["memory_limiter", "batch"];
   return stringify({
-    extensions: { health_check: { endpoint: everywhere(ports.health) } },
+    extensions: { health_check: { endpoint: onAllInterfaces(ports.health) } },
     receivers: { otlp },
     processors: {
       memory_limiter: {
@@ -39,7 +39,7 @@ export function collectorConfig(settings: { readonly traces: boolean; readonly m
       batch: { timeout: "1s" },
     },
     exporters: {
-      prometheus: { endpoint: everywhere(ports.sentMetrics), metric_expiration: "1h" },
+      prometheus: { endpoint: onAllInterfaces(ports.sentMetrics), metric_expiration: "1h" },
       ...(settings.traces ? { otlp_grpc: { endpoint: `jaeger:${ports.otlpGrpc}`, tls: { insecure: true } } } : {}),
     },
     service: {
@@ -62,8 +62,8 @@ export function jaegerConfig(retention: string): string {
   const store = "spans";
   return stringify({
     extensions: {
-      healthcheckv2: { use_v2: true, http: { endpoint: everywhere(ports.health) } },
-      jaeger_query: { storage: { traces: store }, http: { endpoint: everywhere(ports.jaeger) } },
+      healthcheckv2: { use_v2: true, http: { endpoint: onAllInterfaces(ports.health) } },
+      jaeger_query: { storage: { traces: store }, http: { endpoint: onAllInterfaces(ports.jaeger) } },
       jaeger_storage: {
         backends: {
           [store]: {

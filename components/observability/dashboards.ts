@@ -27,7 +27,7 @@ const panelOf = ({ title, unit, query, label }: Series): Panel => ({
 /**
  * The dashboard for every experiment: the load as reported by the conductor, and the resource usage of pods and nodes.
  */
-const run: Dashboard = {
+const runDashboard: Dashboard = {
   uid: "orrery-run",
   title: "Run",
   panels: [
@@ -52,7 +52,7 @@ const run: Dashboard = {
 };
 
 /** One dashboard for each system that defines system-specific series. */
-const ofSystems: Dashboard[] = Object.values(systems)
+const systemDashboards: Dashboard[] = Object.values(systems)
   .filter(({ series }) => series.length > 0)
   .map(({ system, title, series }) => ({ uid: `orrery-${system}`, title, panels: series.map(panelOf) }));
 
@@ -62,7 +62,7 @@ const ofSystems: Dashboard[] = Object.values(systems)
  * @param prometheus The base URL of Prometheus inside the cluster
  */
 export function grafanaFiles(prometheus: string): Readonly<Record<string, string>> {
-  const all = [run, ...ofSystems];
+  const all = [runDashboard, ...systemDashboards];
   const datasource = { name: "Prometheus", uid: "prometheus", type: "prometheus", url: prometheus, isDefault: true };
   const provider = {
     name: "orrery",

@@ -17,7 +17,7 @@ export const ports = {
 } as const;
 
 /** The name of the collector's Service, StatefulSet and image. The other services are named after their programs. */
-export const collector = "otel-collector";
+export const collectorName = "otel-collector";
 
 /** Returns the URL of Prometheus inside the cluster. */
 export const prometheusUrl = (namespace: string): string =>

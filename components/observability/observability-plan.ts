@@ -1,17 +1,17 @@
 import type { Observe } from "../../schema/observe/observe.ts";
-import { addresses, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
+import { ipRange, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
 import type { SizedVolume } from "../kubernetes/stored-data.ts";
 import { collectorConfig, jaegerConfig } from "./collector-config.ts";
 import { grafanaFiles } from "./dashboards.ts";
-import { collector, configPath, dataPath, ports, prometheusUrl, type ScrapeJob } from "./names.ts";
-import { type Part, partSelector, type Scope } from "./part.ts";
+import { collectorName, configPath, dataPath, ports, prometheusUrl, type ScrapeJob } from "./names.ts";
+import { type ObservabilityService, observabilitySelector, type ObservabilityScope } from "./part.ts";
 import { prometheusConfig } from "./prometheus-config.ts";
 
 const mebibyte = 2 ** 20;
 
 /** Returns the volumes of Prometheus and Jaeger, if they are enabled. */
-export const observedVolumes = ({ prometheus, traces, storage }: Observe): SizedVolume[] =>
+export const observabilityVolumes = ({ prometheus, traces, storage }: Observe): SizedVolume[] =>
   [...(prometheus ? ["prometheus"] : []), ...(traces === undefined ? [] : ["jaeger"])].map((set) => ({
     field: "observe.storage",
     bytes: storage,
@@ -20,19 +20,19 @@ export const observedVolumes = ({ prometheus, traces, storage }: Observe): Sized
   }));
 
 /** Formats a duration as whole seconds, in a syntax that both Prometheus and the collector accept. */
-const seconds = (milliseconds: number): string => `${Math.round(milliseconds / 1000)}s`;
+const formatWholeSeconds = (milliseconds: number): string => `${Math.round(milliseconds / 1000)}s`;
 
 const kubeletPort = 10_250;
 
-const podsOf = ({ experiment }: Scope, part: string) => pods(partSelector(experiment, part));
+const podsOf = ({ experiment }: ObservabilityScope, part: string) => pods(observabilitySelector(experiment, part));
 
 /**
  * Returns the NetworkPolicy peers that may access a web UI: the API server's proxy and, if there is an Ingress, the
  * ingress controller in any namespace.
  */
-function viewers({ target, observe }: Scope) {
+function webUiClients({ target, observe }: ObservabilityScope) {
   const ingress = observe.ingress !== undefined && target.ingressClass !== undefined;
-  return [addresses(target.apiServerCidr), ...(ingress ? [{ namespaceSelector: {} }] : [])];
+  return [ipRange(target.apiServerCidr), ...(ingress ? [{ namespaceSelector: {} }] : [])];
 }
 
 /**
@@ -40,14 +40,14 @@ function viewers({ target, observe }: Scope) {
  *
  * @param nodesUrl The URL of the list of kubelets
  */
-export function planPrometheus(scope: Scope, jobs: readonly ScrapeJob[], nodesUrl: string): Part {
+export function planPrometheus(scope: ObservabilityScope, jobs: readonly ScrapeJob[], nodesUrl: string): ObservabilityService {
   const { observe, namespace } = scope;
   return {
     name: "prometheus",
     args: [
       `--config.file=${configPath}/prometheus.yml`,
       `--storage.tsdb.path=${dataPath}`,
-      `--storage.tsdb.retention.time=${seconds(observe.retention)}`,
+      `--storage.tsdb.retention.time=${formatWholeSeconds(observe.retention)}`,
       `--storage.tsdb.retention.size=${Math.floor(observe.storage * 0.8)}B`,
       `--web.listen-address=0.0.0.0:${ports.prometheus}`,
     ],
@@ -58,7 +58,7 @@ export function planPrometheus(scope: Scope, jobs: readonly ScrapeJob[], nodesUr
     memory: 512 * mebibyte,
     storage: observe.storage,
     ingress: [
-      { from: viewers(scope), ports: tcp(ports.prometheus) },
+      { from: webUiClients(scope), ports: tcp(ports.prometheus) },
       ...(observe.grafana ? [{ from: [podsOf(scope, "grafana")], ports: tcp(ports.prometheus) }] : []),
     ],
     egress: [
@@ -73,11 +73,11 @@ export function planPrometheus(scope: Scope, jobs: readonly ScrapeJob[], nodesUr
  * Plans the collector. It receives OTLP from every pod of the experiment, forwards traces to Jaeger and exposes metrics
  * to Prometheus.
  */
-export function planCollector(scope: Scope): Part {
+export function planCollector(scope: ObservabilityScope): ObservabilityService {
   const { prometheus, traces } = scope.observe;
   const memory = 256 * mebibyte;
   return {
-    name: collector,
+    name: collectorName,
     args: [`--config=file:${configPath}/collector.yaml`],
     environment: { GOMEMLIMIT: String(Math.floor(memory * 0.8)) },
     files: { "collector.yaml": collectorConfig({ traces: traces !== undefined, memory }) },
@@ -101,29 +101,29 @@ export function planCollector(scope: Scope): Part {
 }
 
 /** Plans Jaeger, which stores spans on its volume for the retention period. */
-export function planJaeger(scope: Scope): Part {
+export function planJaeger(scope: ObservabilityScope): ObservabilityService {
   const { observe } = scope;
   const memory = 768 * mebibyte;
   return {
     name: "jaeger",
     args: [`--config=file:${configPath}/jaeger.yaml`],
     environment: { GOMEMLIMIT: String(Math.floor(memory * 0.8)) },
-    files: { "jaeger.yaml": jaegerConfig(seconds(observe.retention)) },
+    files: { "jaeger.yaml": jaegerConfig(formatWholeSeconds(observe.retention)) },
     ports: { http: ports.jaeger, "otlp-grpc": ports.otlpGrpc },
     probe: { path: "/status", port: ports.health },
     cpu: 0.1,
     memory,
     storage: observe.storage,
     ingress: [
-      { from: [podsOf(scope, collector)], ports: tcp(ports.otlpGrpc) },
-      { from: viewers(scope), ports: tcp(ports.jaeger) },
+      { from: [podsOf(scope, collectorName)], ports: tcp(ports.otlpGrpc) },
+      { from: webUiClients(scope), ports: tcp(ports.jaeger) },
     ],
     egress: [],
   };
 }
 
 /** Plans Grafana with anonymous read-only access, the built-in dashboards, and Prometheus as its data source. */
-export function planGrafana(scope: Scope): Part {
+export function planGrafana(scope: ObservabilityScope): ObservabilityService {
   return {
     name: "grafana",
     args: [],
@@ -141,7 +141,7 @@ export function planGrafana(scope: Scope): Part {
     probe: { path: "/api/health", port: ports.grafana },
     cpu: 0.1,
     memory: 512 * mebibyte, // The minimum that Grafana's documentation recommends.
-    ingress: [{ from: viewers(scope), ports: tcp(ports.grafana) }],
+    ingress: [{ from: webUiClients(scope), ports: tcp(ports.grafana) }],
     egress: [toDns, { to: [podsOf(scope, "prometheus")], ports: tcp(ports.prometheus) }],
   };
 }

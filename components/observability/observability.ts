@@ -4,12 +4,12 @@ import { hasCollector } from "../../schema/observe/observe.ts";
 import { notAwaited } from "../kubernetes/await.ts";
 import { grantInCluster } from "../kubernetes/cluster-role.ts";
 import { labelsOf } from "../kubernetes/labels.ts";
-import { allow, type PodTraffic, pods, tcp } from "../kubernetes/network-policy.ts";
+import { createNetworkPolicy, type PodTraffic, pods, tcp } from "../kubernetes/network-policy.ts";
 import type { NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import type { TelemetryHandle } from "../telemetry.ts";
-import { collector, ports, type ScrapeJob } from "./names.ts";
+import { collectorName, ports, type ScrapeJob } from "./names.ts";
 import { planCollector, planGrafana, planJaeger, planPrometheus } from "./observability-plan.ts";
-import { createPart, type ObservabilityArgs, partSelector, type Scope } from "./part.ts";
+import { createObservabilityService, type ObservabilityArgs, observabilitySelector, type ObservabilityScope } from "./part.ts";
 
 /**
  * The observability stack: an OpenTelemetry collector, Jaeger for traces, Prometheus for metrics, and Grafana. Only the
@@ -30,15 +30,15 @@ import { createPart, type ObservabilityArgs, partSelector, type Scope } from "./
 export class Observability extends pulumi.ComponentResource {
   /** The collector that receives telemetry, or undefined if none is deployed. */
   readonly telemetry: TelemetryHandle | undefined;
-  readonly #scope: Scope;
+  readonly #scope: ObservabilityScope;
   readonly #ready: pulumi.Resource[] = [];
 
   constructor(name: string, args: ObservabilityArgs, opts?: pulumi.ComponentResourceOptions) {
     super("orrery:observability:Observability", name, {}, opts);
     const { observe } = args;
     this.#scope = { ...args, name, parent: this };
-    if (observe.traces !== undefined) this.#ready.push(createPart(this.#scope, planJaeger(this.#scope)));
-    if (hasCollector(observe)) this.#ready.push(createPart(this.#scope, planCollector(this.#scope)));
+    if (observe.traces !== undefined) this.#ready.push(createObservabilityService(this.#scope, planJaeger(this.#scope)));
+    if (hasCollector(observe)) this.#ready.push(createObservabilityService(this.#scope, planCollector(this.#scope)));
     this.telemetry = hasCollector(observe) ? telemetryOf(args) : undefined;
     createIngress(this.#scope);
     this.registerOutputs({ endpoint: this.telemetry?.endpoint });
@@ -59,14 +59,14 @@ export class Observability extends pulumi.ComponentResource {
     const jobs: ScrapeJob[] = [
       ...network.scrapeTargets.map((target, index) => ({ ...target, name: jobName(network.system, index) })),
       { ...conductor.scrapeTarget, name: "conductor" },
-      ...(hasCollector(observe) ? ownJobs(experiment) : []),
+      ...(hasCollector(observe) ? collectorJobs(experiment) : []),
     ];
-    for (const job of jobs) letRead(this.#scope, job);
+    for (const job of jobs) allowScraping(this.#scope, job);
     const rights = createAccount(this.#scope, conductor);
     const prometheus = planPrometheus(this.#scope, jobs, `${conductor.url}/v1/nodes`);
-    this.#ready.push(createPart(this.#scope, { ...prometheus, ...rights }));
-    if (isAwaited) letAsk(this.#scope, conductor);
-    if (observe.grafana) this.#ready.push(createPart(this.#scope, planGrafana(this.#scope)));
+    this.#ready.push(createObservabilityService(this.#scope, { ...prometheus, ...rights }));
+    if (isAwaited) allowConductorQueries(this.#scope, conductor);
+    if (observe.grafana) this.#ready.push(createObservabilityService(this.#scope, planGrafana(this.#scope)));
   }
 }
 
@@ -82,10 +82,10 @@ const jobName = (system: string, index: number): string => (index === 0 ? system
 
 function telemetryOf({ experiment, namespace, observe }: ObservabilityArgs): TelemetryHandle {
   return {
-    endpoint: pulumi.output(`http://${collector}.${namespace.name}.svc.cluster.local:${ports.otlpHttp}`),
+    endpoint: pulumi.output(`http://${collectorName}.${namespace.name}.svc.cluster.local:${ports.otlpHttp}`),
     sampleRatio: observe.traces?.sample ?? 0,
     port: ports.otlpHttp,
-    podSelector: partSelector(experiment, collector),
+    podSelector: observabilitySelector(experiment, collectorName),
   };
 }
 
@@ -93,8 +93,8 @@ function telemetryOf({ experiment, namespace, observe }: ObservabilityArgs): Tel
  * Returns the collector's two scrape jobs: one for its internal metrics, and one for the metrics that drivers and
  * members sent to it.
  */
-function ownJobs(experiment: string): ScrapeJob[] {
-  const pod = { selector: partSelector(experiment, collector), service: collector, path: "/metrics" };
+function collectorJobs(experiment: string): ScrapeJob[] {
+  const pod = { selector: observabilitySelector(experiment, collectorName), service: collectorName, path: "/metrics" };
   return [
     { ...pod, name: "collector", portName: "metrics", port: ports.collectorMetrics },
     { ...pod, name: "telemetry", portName: "sent", port: ports.sentMetrics, honorLabels: true },
@@ -104,9 +104,9 @@ function ownJobs(experiment: string): ScrapeJob[] {
 /**
  * Allows Prometheus to scrape the pods of a job. The component that owns the pods defines the rest of their traffic.
  */
-function letRead({ name, experiment, namespace, parent }: Scope, job: ScrapeJob): void {
-  const prometheus = partSelector(experiment, "prometheus");
-  allow(
+function allowScraping({ name, experiment, namespace, parent }: ObservabilityScope, job: ScrapeJob): void {
+  const prometheus = observabilitySelector(experiment, "prometheus");
+  createNetworkPolicy(
     `${name}-read-${job.name}`,
     {
       namespace: namespace.created,
@@ -120,12 +120,12 @@ function letRead({ name, experiment, namespace, parent }: Scope, job: ScrapeJob)
 }
 
 /** Allows the conductor to query Prometheus, to evaluate the PromQL expressions of objectives and faults. */
-function letAsk({ name, experiment, namespace, parent }: Scope, conductor: Conductor): void {
-  const selector = partSelector(experiment, "prometheus");
+function allowConductorQueries({ name, experiment, namespace, parent }: ObservabilityScope, conductor: Conductor): void {
+  const selector = observabilitySelector(experiment, "prometheus");
   conductor.allow("to-prometheus", [{ to: [pods(selector)], ports: tcp(ports.prometheus) }]);
   const ingress = [{ from: [pods(conductor.scrapeTarget.selector)], ports: tcp(ports.prometheus) }];
   const labels = prometheusLabels(experiment);
-  allow(`${name}-ask-prometheus`, { namespace: namespace.created, labels, selector, ingress, egress: [] }, { parent });
+  createNetworkPolicy(`${name}-ask-prometheus`, { namespace: namespace.created, labels, selector, ingress, egress: [] }, { parent });
 }
 
 const prometheusLabels = (instance: string) => labelsOf({ instance, name: "prometheus", component: "observability" });
@@ -135,10 +135,10 @@ const prometheusLabels = (instance: string) => labelsOf({ instance, name: "prome
  * `nodes/proxy`, which would allow running commands in every pod of a node. Cluster-scoped objects are named after the
  * namespace, so that experiments do not share them.
  */
-function createAccount(scope: Scope, conductor: Conductor) {
+function createAccount(scope: ObservabilityScope, conductor: Conductor) {
   const { name, experiment, namespace, parent } = scope;
   const metadata = { name: "prometheus", namespace: namespace.created, labels: prometheusLabels(experiment) };
-  const { metadata: made } = new k8s.core.v1.ServiceAccount(
+  const { metadata: accountMetadata } = new k8s.core.v1.ServiceAccount(
     `${name}-prometheus-account`,
     { metadata, automountServiceAccountToken: false },
     { parent },
@@ -146,17 +146,17 @@ function createAccount(scope: Scope, conductor: Conductor) {
   const reader = { apiGroups: [""], resources: ["nodes/metrics"], verbs: ["get"] };
   const lister = { apiGroups: [""], resources: ["nodes"], verbs: ["get", "list"] };
   return {
-    account: made.name,
+    account: accountMetadata.name,
     dependsOn: [
-      grant(scope, "metrics-reader", reader, made.name),
-      grant(scope, "node-lister", lister, conductor.account),
+      grantClusterPermission(scope, "metrics-reader", reader, accountMetadata.name),
+      grantClusterPermission(scope, "node-lister", lister, conductor.account),
     ],
   };
 }
 
 /** Grants a cluster-wide permission to one ServiceAccount of the namespace. */
-function grant(
-  { name, experiment, namespace, parent }: Scope,
+function grantClusterPermission(
+  { name, experiment, namespace, parent }: ObservabilityScope,
   right: string,
   rule: k8s.types.input.rbac.v1.PolicyRule,
   account: pulumi.Output<string>,
@@ -172,7 +172,7 @@ function grant(
 }
 
 /** Exposes each web UI as a subdomain of the experiment's domain, if the cluster has an ingress controller. */
-function createIngress({ name, experiment, namespace, target, observe, parent }: Scope): void {
+function createIngress({ name, experiment, namespace, target, observe, parent }: ObservabilityScope): void {
   const { ingress: domain } = observe;
   const pages = [
     ...(observe.prometheus ? (["prometheus"] as const) : []),

@@ -11,7 +11,7 @@ import {
   containerPorts,
   dataVolume,
   podOf,
-  readOnly,
+  readOnlyMounts,
   resources,
   servicePorts,
   variables,
@@ -31,14 +31,14 @@ export interface ObservabilityArgs {
 }
 
 /** The inputs shared by all observability services. */
-export interface Scope extends ObservabilityArgs {
+export interface ObservabilityScope extends ObservabilityArgs {
   /** The prefix of the Pulumi resource names. */
   readonly name: string;
   readonly parent: pulumi.Resource;
 }
 
 /** One observability service, such as Prometheus: the settings needed to run it, and its allowed traffic. */
-export interface Part extends Pick<PodTraffic, "ingress" | "egress"> {
+export interface ObservabilityService extends Pick<PodTraffic, "ingress" | "egress"> {
   /** The name of the Service, StatefulSet and image. The pod is `<name>-0`. */
   readonly name: string;
   readonly args: readonly string[];
@@ -59,7 +59,7 @@ export interface Part extends Pick<PodTraffic, "ingress" | "egress"> {
 }
 
 /** Returns the labels that select an observability service's pod. */
-export const partSelector = (instance: string, part: string) =>
+export const observabilitySelector = (instance: string, part: string) =>
   selectorOf({ instance, name: part, component: "observability" });
 
 /**
@@ -68,7 +68,7 @@ export const partSelector = (instance: string, part: string) =>
  *
  * @returns the StatefulSet, which is ready when the service accepts requests
  */
-export function createPart(scope: Scope, part: Part): k8s.apps.v1.StatefulSet {
+export function createObservabilityService(scope: ObservabilityScope, part: ObservabilityService): k8s.apps.v1.StatefulSet {
   const { name, experiment, namespace, target, parent } = scope;
   const owner = { instance: experiment, name: part.name, component: "observability" };
   const program = new Program({ name: `${name}-${part.name}`, owner, namespace, opts: { parent } });
@@ -105,7 +105,7 @@ export function createPart(scope: Scope, part: Part): k8s.apps.v1.StatefulSet {
   );
 }
 
-function container(target: ClusterTarget, part: Part): k8s.types.input.core.v1.Container {
+function container(target: ClusterTarget, part: ObservabilityService): k8s.types.input.core.v1.Container {
   const httpGet = part.probe;
   return containerOf({
     name: part.name,
@@ -117,7 +117,7 @@ function container(target: ClusterTarget, part: Part): k8s.types.input.core.v1.C
     readinessProbe: { httpGet, periodSeconds: 1, timeoutSeconds: 2 },
     livenessProbe: { httpGet, initialDelaySeconds: 30, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 },
     volumeMounts: [
-      ...readOnly({ config: configPath }),
+      ...readOnlyMounts({ config: configPath }),
       { name: dataVolume, mountPath: dataPath },
       { name: "tmp", mountPath: "/tmp" },
     ],

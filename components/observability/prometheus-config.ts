@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { evaluationMs, scrapeTimeoutMs } from "../../schema/results/telemetry-files.ts";
+import { scrapeIntervalMs, scrapeTimeoutMs } from "../../schema/results/telemetry-files.ts";
 import type { ScrapeJob } from "./names.ts";
 
 const tokenFile = "/var/run/secrets/kubernetes.io/serviceaccount/token";
@@ -16,7 +16,7 @@ const tokenFile = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 export function prometheusConfig(namespace: string, jobs: readonly ScrapeJob[], nodes: string): string {
   return stringify(
     {
-      global: { scrape_interval: `${evaluationMs / 1000}s`, scrape_timeout: `${scrapeTimeoutMs / 1000}s` },
+      global: { scrape_interval: `${scrapeIntervalMs / 1000}s`, scrape_timeout: `${scrapeTimeoutMs / 1000}s` },
       scrape_configs: [
         ...jobs.map((job) => podJob(namespace, job)),
         ...containerJobs(namespace, nodes),
@@ -58,7 +58,7 @@ const memoryGauges = "container_memory_(.*_bytes|rss|cache|swap|mapped_file)";
  * the memory gauges without the timestamps, and stores them under the name of the first.
  */
 function containerJobs(namespace: string, nodes: string) {
-  const cadvisor = { metrics_path: "/metrics/cadvisor", ...kubelets(nodes) };
+  const cadvisor = { metrics_path: "/metrics/cadvisor", ...kubeletScrapeSettings(nodes) };
   const ours = { source_labels: ["namespace", "id"], separator: ";", regex: `${namespace};.*|;/`, action: "keep" };
   const memory = { source_labels: ["__name__"], regex: memoryGauges };
   return [
@@ -77,7 +77,7 @@ function nodesJob(nodes: string) {
   return {
     job_name: "nodes",
     metrics_path: "/metrics/resource",
-    ...kubelets(nodes),
+    ...kubeletScrapeSettings(nodes),
     metric_relabel_configs: [{ source_labels: ["__name__"], regex: "node_.*|scrape_error", action: "keep" }],
   };
 }
@@ -86,7 +86,7 @@ function nodesJob(nodes: string) {
  * Returns the common settings for scraping kubelets. Most kubelets use self-signed certificates, so TLS verification is
  * disabled.
  */
-const kubelets = (nodes: string) => ({
+const kubeletScrapeSettings = (nodes: string) => ({
   scheme: "https",
   authorization: { credentials_file: tokenFile },
   tls_config: { insecure_skip_verify: true },

@@ -1,13 +1,13 @@
-import { memberJobs, membersRead as membersReadName } from "../../schema/results/telemetry-files.ts";
+import { memberJobPattern, membersScrapedSeries as membersReadName } from "../../schema/results/telemetry-files.ts";
 import type { Series } from "../../schema/systems/system.ts";
 
 /**
  * Returns a query that yields 1 for each member whose metrics were scraped successfully. The scrape jobs are named
  * after the system.
  */
-export const membersRead = (system: string) => ({
+export const membersScrapedQuery = (system: string) => ({
   name: membersReadName,
-  query: `max by (pod) (up{job=~"${memberJobs(system)}"})`,
+  query: `max by (pod) (up{job=~"${memberJobPattern(system)}"})`,
 });
 
 const containers = 'container!="",container!="POD"';

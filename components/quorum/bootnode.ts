@@ -1,10 +1,10 @@
 import { replacedOnChange } from "../kubernetes/await.ts";
 import { selectorOf } from "../kubernetes/labels.ts";
-import { addresses, pods, tcp, toDns, udp } from "../kubernetes/network-policy.ts";
-import { containerOf, httpProbes, podOf, readOnly, resources, secretVolume, variables } from "../kubernetes/pod.ts";
+import { ipRange, pods, tcp, toDns, udp } from "../kubernetes/network-policy.ts";
+import { containerOf, httpProbes, podOf, readOnlyMounts, resources, secretVolume, variables } from "../kubernetes/pod.ts";
 import { networkProgram } from "../network-program.ts";
 import { bootnodeService, ports } from "./quorum-plan.ts";
-import { agentInstaller, agentPath, clientImage, identityPath, runPath, type Scope } from "./scope.ts";
+import { agentInstaller, agentPath, clientImage, identityPath, runPath, type QuorumScope } from "./scope.ts";
 
 const label = "quorum-bootnode";
 
@@ -12,7 +12,7 @@ const label = "quorum-bootnode";
 export const bootnodeSelector = (instance: string) => selectorOf({ instance, name: label, component: "network" });
 
 /** Creates a bootnode with a stable address. It consists of five objects and requests 20m CPU and 64Mi memory. */
-export function createBootnode(scope: Scope): void {
+export function createBootnode(scope: QuorumScope): void {
   const { name, args, nodes, parent } = scope;
   const program = networkProgram(`${name}-bootnode`, label, args, parent);
   const identity = program.secret("identity", "bootnode-identity", { "group-key": scope.keys.bootnode });
@@ -38,7 +38,7 @@ export function createBootnode(scope: Scope): void {
     ],
     resources: resources(0.02, 64 * 2 ** 20, 0.2),
     ...httpProbes,
-    volumeMounts: [...readOnly({ agent: agentPath, identity: identityPath }), { name: "run", mountPath: runPath }],
+    volumeMounts: [...readOnlyMounts({ agent: agentPath, identity: identityPath }), { name: "run", mountPath: runPath }],
   });
   const pod = podOf({
     terminationGracePeriodSeconds: 5,
@@ -54,7 +54,7 @@ export function createBootnode(scope: Scope): void {
   program.allow("traffic", {
     ingress: [
       { from: [pods(nodes.selector)], ports: udp(ports.discovery) },
-      { from: [addresses(args.target.apiServerCidr)], ports: tcp(ports.agent) }, // Health probes.
+      { from: [ipRange(args.target.apiServerCidr)], ports: tcp(ports.agent) }, // Health probes.
     ],
     egress: [toDns, { to: [pods(nodes.selector)], ports: udp(ports.p2p) }],
   });

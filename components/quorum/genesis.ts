@@ -23,7 +23,7 @@ const epoch = 30_000;
  * The extra delay for empty blocks. GoQuorum proposes an empty block before a block with pending transactions. If
  * blocks are late, as on a busy machine, the empty block would always win and no transaction would ever be included.
  */
-const holdBackSeconds = 1;
+const emptyBlockDelaySeconds = 1;
 /** The `mixHash` that identifies IBFT and QBFT blocks (EIP-650). It ends in "byzantine fault tolerance" in ASCII. */
 const istanbulDigest = "0x63746963616c2062797a616e74696e65206661756c7420746f6c6572616e6365";
 const forks = [
@@ -48,7 +48,7 @@ export function genesisDocument(args: GenesisArgs): string {
       ...(network.client === "goquorum"
         ? { isQuorum: true, maxCodeSizeConfig: [{ block: 0, size: 64 }], txnSizeLimit: 64 }
         : {}),
-      ...engine(network),
+      ...consensusConfig(network),
     },
     nonce: "0x0",
     timestamp: "0x0",
@@ -62,7 +62,7 @@ export function genesisDocument(args: GenesisArgs): string {
   return `${JSON.stringify(genesis, null, 2)}\n`;
 }
 
-function engine({ consensus, blockPeriod }: GenesisArgs["network"]): Record<string, unknown> {
+function consensusConfig({ consensus, blockPeriod }: GenesisArgs["network"]): Record<string, unknown> {
   const period = blockPeriod / 1000;
   switch (consensus) {
     case "qbft":
@@ -72,7 +72,7 @@ function engine({ consensus, blockPeriod }: GenesisArgs["network"]): Record<stri
           epochlength: epoch,
           blockperiodseconds: period,
           requesttimeoutseconds: 2 * period + 2, // A round must last longer than the block period.
-          ...(consensus === "qbft" ? { emptyblockperiodseconds: period + holdBackSeconds } : {}),
+          ...(consensus === "qbft" ? { emptyblockperiodseconds: period + emptyBlockDelaySeconds } : {}),
           policy: 0, // Round-robin proposer selection.
           ceil2Nby3Block: 0,
         },

@@ -21,7 +21,7 @@ export type KeyGroup = (typeof keyGroups)[number];
 /** The key of each group. By default, each key is a string of 32 bytes in hex. */
 export type GroupKeys<Key = string> = Readonly<Record<KeyGroup, Key>>;
 
-export const keysBy = <Key>(keyOf: (group: KeyGroup) => Key): GroupKeys<Key> =>
+export const buildGroupKeys = <Key>(keyOf: (group: KeyGroup) => Key): GroupKeys<Key> =>
   Object.fromEntries(keyGroups.map((group) => [group, keyOf(group)])) as GroupKeys<Key>;
 
 /** The public key and address of a key pair. The private key never leaves the process that derives it. */
@@ -38,19 +38,19 @@ export interface PublicIdentity {
  * @param groupKeyHex The group's key, 32 bytes in hex.
  */
 export function identityOf(groupKeyHex: string, group: string, ordinal: number): PublicIdentity {
-  return publicOf(memberKey(groupKeyHex, group, ordinal, purposeOf(groupKeyHex, group, ordinal)));
+  return publicIdentityOf(memberKey(groupKeyHex, group, ordinal, keyPurposeOf(groupKeyHex, group, ordinal)));
 }
 
 /** Returns the last part of the HKDF info for key number `ordinal` in a group, such as `secp256k1/2`. */
-export function purposeOf(groupKeyHex: string, group: string, ordinal: number): string {
+export function keyPurposeOf(groupKeyHex: string, group: string, ordinal: number): string {
   for (let attempt = 0; ; attempt++) {
     const purpose = attempt === 0 ? "secp256k1" : `secp256k1/${attempt}`;
     if (group !== "node") return purpose;
-    if (/^0x\d{6}/.test(publicOf(memberKey(groupKeyHex, group, ordinal, purpose)).address)) return purpose;
+    if (/^0x\d{6}/.test(publicIdentityOf(memberKey(groupKeyHex, group, ordinal, purpose)).address)) return purpose;
   }
 }
 
-function publicOf(privateKeyHex: string): PublicIdentity {
+function publicIdentityOf(privateKeyHex: string): PublicIdentity {
   const { publicKey } = new SigningKey(`0x${privateKeyHex}`);
   return { publicKey: publicKey.slice("0x04".length), address: computeAddress(publicKey) };
 }

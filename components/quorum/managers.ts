@@ -5,13 +5,13 @@ import {
   containerPorts,
   dataVolume,
   httpProbes,
-  readOnly,
+  readOnlyMounts,
   resources,
   secretVolume,
   variables,
 } from "../kubernetes/pod.ts";
 import { ports } from "./quorum-plan.ts";
-import { dataPath, identityPath, nameVariable, networkPath, type Scope, small } from "./scope.ts";
+import { dataPath, identityPath, memberNameVariable, networkPath, type QuorumScope, initContainerResources } from "./scope.ts";
 import { tesseraPaths } from "./tessera.ts";
 
 export const managerPath = tesseraPaths.run;
@@ -24,24 +24,24 @@ type Container = k8s.types.input.core.v1.Container;
  * Returns the address at which a node reaches its private transaction manager. Constellation supports only a Unix
  * socket.
  */
-export function managerOf(privacy: Privacy): string {
+export function managerAddressOf(privacy: Privacy): string {
   return privacy === "constellation" ? managerSocket : `http://127.0.0.1:${ports.ptmNode}`;
 }
 
 /**
  * Returns the private transaction manager sidecar, if privacy is enabled. It stores its payloads on the node's volume.
  */
-export function managerContainers(scope: Scope, ownSetOf: number | undefined): Container[] {
+export function managerContainers(scope: QuorumScope, fixedOrdinal: number | undefined): Container[] {
   const { privacy } = scope.network;
   if (privacy === "none") return [];
-  return [scope.tessera ? tesseraContainer(scope) : standInContainer(scope, privacy, ownSetOf)];
+  return [scope.tessera ? tesseraContainer(scope) : stubManagerContainer(scope, privacy, fixedOrdinal)];
 }
 
 /**
  * Returns the init container that writes Tessera's configuration and keys. The stub manager derives its keys itself and
  * needs none.
  */
-export function managerInitContainers({ args, tessera }: Scope, ownSetOf: number | undefined): Container[] {
+export function managerInitContainers({ args, tessera }: QuorumScope, fixedOrdinal: number | undefined): Container[] {
   if (!tessera) return [];
   return [
     containerOf({
@@ -49,7 +49,7 @@ export function managerInitContainers({ args, tessera }: Scope, ownSetOf: number
       image: args.target.images("quorum-agent"),
       args: ["tessera"],
       env: [
-        nameVariable("QUORUM_POD_NAME", ownSetOf),
+        memberNameVariable("QUORUM_POD_NAME", fixedOrdinal),
         ...variables({
           QUORUM_GROUP_KEY_FILE: `${identityPath}/group-key`,
           QUORUM_MANAGERS_FILE: `${networkPath}/ptm.json`,
@@ -57,17 +57,17 @@ export function managerInitContainers({ args, tessera }: Scope, ownSetOf: number
           QUORUM_RUN_DIR: managerPath,
         }),
       ],
-      resources: small,
+      resources: initContainerResources,
       volumeMounts: [
         { name: "ptm", mountPath: managerPath },
-        ...readOnly({ "ptm-identity": identityPath, network: networkPath }),
+        ...readOnlyMounts({ "ptm-identity": identityPath, network: networkPath }),
       ],
     }),
   ];
 }
 
 export function managerVolumes(
-  { tessera }: Scope,
+  { tessera }: QuorumScope,
   identity: k8s.core.v1.Secret | undefined,
 ): k8s.types.input.core.v1.Volume[] {
   if (identity === undefined) return [];
@@ -83,7 +83,7 @@ export function managerVolumes(
  * Returns the Tessera container. The JVM needs about 30 seconds to start and would use all available memory, so its
  * heap is limited.
  */
-function tesseraContainer({ args }: Scope): Container {
+function tesseraContainer({ args }: QuorumScope): Container {
   return containerOf({
     name: "ptm",
     image: args.target.images("tessera"),
@@ -106,12 +106,12 @@ const upcheck = { path: "/upcheck", port: "ptm-client" };
 const managerPorts = containerPorts({ "ptm-peer": ports.ptmPeer, "ptm-client": ports.ptmClient });
 
 /** Returns the container of nodes/ptm, a stub that implements both the Tessera and the Constellation API. */
-function standInContainer({ args }: Scope, privacy: Privacy, ownSetOf: number | undefined): Container {
+function stubManagerContainer({ args }: QuorumScope, privacy: Privacy, fixedOrdinal: number | undefined): Container {
   return containerOf({
     name: "ptm",
     image: args.target.images("ptm"),
     env: [
-      nameVariable("PTM_POD_NAME", ownSetOf),
+      memberNameVariable("PTM_POD_NAME", fixedOrdinal),
       ...variables({
         PTM_MODE: privacy,
         PTM_NODE_ADDR: privacy === "constellation" ? `unix:${managerSocket}` : `127.0.0.1:${ports.ptmNode}`,
@@ -129,7 +129,7 @@ function standInContainer({ args }: Scope, privacy: Privacy, ownSetOf: number | 
     volumeMounts: [
       { name: dataVolume, mountPath: dataPath },
       { name: "ptm", mountPath: managerPath },
-      ...readOnly({ "ptm-identity": identityPath, network: networkPath }),
+      ...readOnlyMounts({ "ptm-identity": identityPath, network: networkPath }),
     ],
   });
 }

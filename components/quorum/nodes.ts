@@ -6,14 +6,14 @@ import {
   dataVolume,
   httpProbes,
   memberPodOf,
-  readOnly,
+  readOnlyMounts,
   resources,
   secretVolume,
   spreadOverNodes,
   variables,
 } from "../kubernetes/pod.ts";
-import { createClaim, keepClaims, type OwnClaim } from "./claims.ts";
-import { managerContainers, managerInitContainers, managerOf, managerPath, managerVolumes } from "./managers.ts";
+import { createClaim, keepClaims, type NodeClaim } from "./claims.ts";
+import { managerContainers, managerInitContainers, managerAddressOf, managerPath, managerVolumes } from "./managers.ts";
 import { ports, setName } from "./quorum-plan.ts";
 import {
   agentInstaller,
@@ -21,10 +21,10 @@ import {
   clientImage,
   dataPath,
   identityPath,
-  nameVariable,
+  memberNameVariable,
   networkPath,
   runPath,
-  type Scope,
+  type QuorumScope,
 } from "./scope.ts";
 
 const genesisPath = "/etc/orrery/genesis";
@@ -41,7 +41,7 @@ export interface NodeParts {
 /**
  * Creates the nodes' StatefulSets: either a single one with a claim template, or one per node with a dedicated claim.
  */
-export function createNodes(scope: Scope, parts: NodeParts): k8s.apps.v1.StatefulSet[] {
+export function createNodes(scope: QuorumScope, parts: NodeParts): k8s.apps.v1.StatefulSet[] {
   const { args, network, members, nodes } = scope;
   const { service } = parts;
   if (network.layout === "one-set") {
@@ -52,13 +52,13 @@ export function createNodes(scope: Scope, parts: NodeParts): k8s.apps.v1.Statefu
   keepClaims(scope);
   return members.map((member) => {
     // The selectors of different StatefulSets must not overlap.
-    const own = nodes.only({ "orrery.dev/ordinal": String(member.ordinal) });
+    const nodeProgram = nodes.only({ "orrery.dev/ordinal": String(member.ordinal) });
     const pod = podSpec(scope, parts, createClaim(scope, member));
-    return own.members(`node-${member.ordinal}`, member.set, { service, replicas: 1, pod });
+    return nodeProgram.members(`node-${member.ordinal}`, member.set, { service, replicas: 1, pod });
   });
 }
 
-function podSpec(scope: Scope, parts: NodeParts, claim?: OwnClaim): k8s.types.input.core.v1.PodSpec {
+function podSpec(scope: QuorumScope, parts: NodeParts, claim?: NodeClaim): k8s.types.input.core.v1.PodSpec {
   const spec = {
     terminationGracePeriodSeconds: 20, // geth needs time to flush its state to disk.
     topologySpreadConstraints: spreadOverNodes(scope.nodes.selector),
@@ -77,14 +77,14 @@ function podSpec(scope: Scope, parts: NodeParts, claim?: OwnClaim): k8s.types.in
   return memberPodOf(spec, scope.args.target);
 }
 
-function nodeContainer(scope: Scope, claim: OwnClaim | undefined): k8s.types.input.core.v1.Container {
+function nodeContainer(scope: QuorumScope, claim: NodeClaim | undefined): k8s.types.input.core.v1.Container {
   const { cpu, memory, privacy } = scope.network;
   return containerOf({
     name: "node",
     image: clientImage(scope),
     command: [`${agentPath}/orrery-quorum`, "node"],
     env: [
-      nameVariable("QUORUM_POD_NAME", claim?.ordinal),
+      memberNameVariable("QUORUM_POD_NAME", claim?.ordinal),
       { name: "QUORUM_POD_IP", valueFrom: { fieldRef: { fieldPath: "status.podIP" } } },
       ...variables({
         QUORUM_GROUP_KEY_FILE: `${identityPath}/group-key`,
@@ -95,7 +95,7 @@ function nodeContainer(scope: Scope, claim: OwnClaim | undefined): k8s.types.inp
         QUORUM_LISTEN: `0.0.0.0:${ports.agent}`,
         HOME: runPath,
         GOMEMLIMIT: String(Math.floor(memory * 0.8)),
-        ...(privacy === "none" ? {} : { QUORUM_PTM: managerOf(privacy) }),
+        ...(privacy === "none" ? {} : { QUORUM_PTM: managerAddressOf(privacy) }),
       }),
     ],
     ports: [
@@ -105,10 +105,10 @@ function nodeContainer(scope: Scope, claim: OwnClaim | undefined): k8s.types.inp
     resources: resources(cpu, memory, cpu * 10),
     ...httpProbes,
     volumeMounts: [
-      ...readOnly({ agent: agentPath }),
+      ...readOnlyMounts({ agent: agentPath }),
       { name: dataVolume, mountPath: dataPath },
       { name: "run", mountPath: runPath },
-      ...readOnly({ identity: identityPath, network: networkPath, genesis: genesisPath }),
+      ...readOnlyMounts({ identity: identityPath, network: networkPath, genesis: genesisPath }),
       ...(privacy === "none" ? [] : [{ name: "ptm", mountPath: managerPath }]),
     ],
   });

@@ -1,10 +1,10 @@
-import { sidesOf, validatorFields } from "../../schema/network/validators.ts";
+import { splitTwinSides, validatorFields } from "../../schema/network/validators.ts";
 import {
   hasBootnode,
   podCount,
   type QuorumSection,
   usesTessera,
-  validatorsOf,
+  validatorCount,
 } from "../../schema/systems/quorum-network.ts";
 import { validatorsIn } from "../../schema/systems/quorum-twins.ts";
 import type { Deployed } from "../kubernetes/deployed.ts";
@@ -21,7 +21,7 @@ import { type GroupKeys, identitiesOf, identityOf } from "./keys.ts";
  */
 export const setName = "quorum";
 /** The name of the ConfigMap with the network files, which all nodes reload when they change. */
-export const documentName = `${setName}-network`;
+export const networkConfigMapName = `${setName}-network`;
 /** The name of the bootnode's Service, as in Kaleido's manifests. */
 export const bootnodeService = "bootnode-service";
 /** The name of the Service that balances across all nodes, as in Kaleido's manifests. */
@@ -49,7 +49,7 @@ export type QuorumMember = ReturnType<typeof membersOf>[number];
  */
 export function membersOf(network: QuorumSection, namespace: string) {
   const validators = validatorsIn(network);
-  const [, secondSide] = sidesOf(validators);
+  const [, secondSide] = splitTwinSides(validators);
   return Array.from({ length: podCount(network) }, (_, ordinal) => {
     const [set, pod] =
       network.layout === "one-set"
@@ -58,15 +58,15 @@ export function membersOf(network: QuorumSection, namespace: string) {
     const host = `${pod}.${setName}.${namespace}.svc.cluster.local`;
     const { twin } = validatorFields(ordinal, validators);
     const side = network.twins && (secondSide.includes(ordinal) ? 1 : 0);
-    return { ordinal, set, pod, host, validator: twin !== undefined || ordinal < validatorsOf(network), twin, side };
+    return { ordinal, set, pod, host, validator: twin !== undefined || ordinal < validatorCount(network), twin, side };
   });
 }
 
 /** The files that all nodes read, and the list of nodes. They contain only public keys and addresses. */
-export type Documents = ReturnType<typeof documentsOf>;
+export type QuorumNetworkFiles = ReturnType<typeof buildNetworkFiles>;
 
 /** Derives a network's public configuration files from its keys. */
-export function documentsOf(network: QuorumSection, namespace: string, keys: GroupKeys) {
+export function buildNetworkFiles(network: QuorumSection, namespace: string, keys: GroupKeys) {
   const { client, consensus, chainId, blockPeriod: blockPeriodMs, gasLimit, privacy } = network;
   const { p2p, raft, rpc, ws, metrics, discovery: port } = ports;
   const members = membersOf(network, namespace).map((member) => ({
@@ -76,9 +76,9 @@ export function documentsOf(network: QuorumSection, namespace: string, keys: Gro
   }));
   const accounts = [
     ...identitiesOf(keys.account, "account", network.accounts),
-    ...identitiesOf(keys.racecourse, "racecourse", racecourseAccounts(network)),
+    ...identitiesOf(keys.racecourse, "racecourse", racecourseAccountCount(network)),
   ].map(({ address }) => address);
-  const validators = members.slice(0, validatorsOf(network)).map(({ address }) => address);
+  const validators = members.slice(0, validatorCount(network)).map(({ address }) => address);
   const { publicKey } = identityOf(keys.bootnode, "bootnode", 0);
   const bootnode = { host: `${bootnodeService}.${namespace}.svc.cluster.local`, port, publicKey };
   const peers = members.map((member) => {
@@ -89,7 +89,7 @@ export function documentsOf(network: QuorumSection, namespace: string, keys: Gro
     genesis: genesisDocument({ network, validators, accounts }),
     origin: `${JSON.stringify({ members: members.length })}\n`,
     // Nodes reload `network` and `managers` when they change.
-    network: text({
+    network: formatJson({
       client,
       consensus,
       chainId,
@@ -99,18 +99,18 @@ export function documentsOf(network: QuorumSection, namespace: string, keys: Gro
       ...(hasBootnode(network) ? { bootnode } : {}),
       ports: { p2p, raft, rpc, ws, metrics },
     }),
-    managers: text({ peers: privacy === "none" ? [] : peers }),
+    managers: formatJson({ peers: privacy === "none" ? [] : peers }),
     members,
   };
 }
 
-const text = (document: object): string => `${JSON.stringify(document, null, 2)}\n`;
+const formatJson = (document: object): string => `${JSON.stringify(document, null, 2)}\n`;
 
 /**
  * Returns the number of web app accounts: one to deploy the contract and one per player. They need a balance if gas is
  * not free.
  */
-const racecourseAccounts = ({ racecourse }: QuorumSection): number =>
+const racecourseAccountCount = ({ racecourse }: QuorumSection): number =>
   racecourse === undefined ? 0 : racecourse.players + 1;
 
 /** Returns the URL at which other private transaction managers reach this node's manager. */
@@ -120,7 +120,7 @@ export const managerUrl = ({ host }: QuorumMember): string => `http://${host}:${
  * Returns the experiment settings that determine the genesis block, by field path. Validators are excluded because more
  * can be voted in later. The seed is included if the keys are derived from it.
  */
-function firstBlock(network: QuorumSection, seed: number): Record<string, string> {
+function genesisSettings(network: QuorumSection, seed: number): Record<string, string> {
   const { client, consensus, chainId, blockPeriod, gasLimit, allocations, accounts, deterministic } = network;
   return {
     "network.client": client,
@@ -136,10 +136,10 @@ function firstBlock(network: QuorumSection, seed: number): Record<string, string
 }
 
 /** Returns a short hash that identifies a chain by its genesis settings. */
-export const chainOf = (network: QuorumSection, seed: number): string => shortHash(firstBlock(network, seed));
+export const chainHashOf = (network: QuorumSection, seed: number): string => shortHash(genesisSettings(network, seed));
 
 /** Returns the chain hash as computed by versions up to December 2026, which hashed a different representation. */
-function earlierChainOf(network: QuorumSection, seed: number): string {
+function legacyChainHashOf(network: QuorumSection, seed: number): string {
   const { client, consensus, chainId, blockPeriod, gasLimit, allocations, accounts, deterministic } = network;
   const root = deterministic ? seed : null;
   return shortHash([client, consensus, chainId, blockPeriod, gasLimit, allocations, accounts, root]);
@@ -152,12 +152,12 @@ export const genesisName = (chain: string): string => `${setName}-genesis-${chai
  * Returns the hash under which this chain is already deployed, if any. Its genesis block may list fewer validators than
  * the network has now.
  */
-export const deployedChain = ({ configMaps }: Deployed, network: QuorumSection, seed: number): string | undefined =>
-  [earlierChainOf(network, seed), chainOf(network, seed)].find((chain) => configMaps[genesisName(chain)] !== undefined);
+export const findDeployedChainHash = ({ configMaps }: Deployed, network: QuorumSection, seed: number): string | undefined =>
+  [legacyChainHashOf(network, seed), chainHashOf(network, seed)].find((chain) => configMaps[genesisName(chain)] !== undefined);
 
 /** Infers the settings of a deployed network from its configuration files, for deployments that have no data record. */
-function madeAs(deployed: Deployed, network: QuorumSection, seed: number): Record<string, string> {
-  const files = deployed.configMaps[documentName];
+function inferDeployedSettings(deployed: Deployed, network: QuorumSection, seed: number): Record<string, string> {
+  const files = deployed.configMaps[networkConfigMapName];
   if (files === undefined) return {};
   const { client, consensus, chainId, blockPeriodMs, gasLimit } = JSON.parse(files["network.json"] ?? "{}");
   const block: Record<string, string> = {
@@ -167,9 +167,9 @@ function madeAs(deployed: Deployed, network: QuorumSection, seed: number): Recor
     "network.blockPeriod": `${blockPeriodMs}ms`,
     "network.gasLimit": String(gasLimit),
   };
-  const wanted = firstBlock(network, seed);
+  const wanted = genesisSettings(network, seed);
   const isOther =
-    deployedChain(deployed, network, seed) === undefined &&
+    findDeployedChainHash(deployed, network, seed) === undefined &&
     Object.keys(block).every((field) => block[field] === wanted[field]);
   return {
     ...block,
@@ -191,12 +191,12 @@ export function quorumData(network: QuorumSection, seed: number, pulls: boolean)
   const { layout, nodes, privacy, storage, twins, volumes } = network;
   const ordinals = Array.from({ length: podCount(network) }, (_, ordinal) => ordinal);
   const hosts =
-    volumes === undefined ? [] : ordinals.map((node) => [`network.volumes.hosts.${node}`, hostOf(volumes, node)]);
+    volumes === undefined ? [] : ordinals.map((node) => [`network.volumes.hosts.${node}`, volumeHostOf(volumes, node)]);
   const claims =
-    layout === "one-set" ? [{ claim: dataVolume, set: setName }] : ordinals.map((node) => ({ claim: claimOf(node) }));
+    layout === "one-set" ? [{ claim: dataVolume, set: setName }] : ordinals.map((node) => ({ claim: nodeClaimName(node) }));
   return {
     madeWith: {
-      ...firstBlock(network, seed),
+      ...genesisSettings(network, seed),
       ...(privacy === "none" ? {} : { "network.manager": usesTessera(network, pulls) ? "tessera" : "stand-in" }),
       "network.layout": layout,
       "network.volumes.path": volumes?.path ?? "none",
@@ -205,26 +205,26 @@ export function quorumData(network: QuorumSection, seed: number, pulls: boolean)
       ...(twins && {
         "network.twins": JSON.stringify(twins),
         "network.nodes": String(nodes),
-        "network.validators": String(validatorsOf(network)),
+        "network.validators": String(validatorCount(network)),
       }),
     },
     unrecorded: { "network.twins": "none" },
     volumes: claims.map((claim) => ({ field: "network.storage", bytes: storage, ...claim })),
-    foundIn: (deployed) => madeAs(deployed, network, seed),
+    foundIn: (deployed) => inferDeployedSettings(deployed, network, seed),
   };
 }
 
 /** Returns the claim name of a node that has its own StatefulSet, as in Kaleido's manifests. */
-export const claimOf = (ordinal: number): string => `node-${ordinal + 1}-pv-claim`;
+export const nodeClaimName = (ordinal: number): string => `node-${ordinal + 1}-pv-claim`;
 
 /** Returns the Kubernetes node that holds a member's data directory, if `network.volumes` is set. */
-export const hostOf = ({ hosts }: NonNullable<QuorumSection["volumes"]>, ordinal: number): string =>
+export const volumeHostOf = ({ hosts }: NonNullable<QuorumSection["volumes"]>, ordinal: number): string =>
   hosts[ordinal % hosts.length] ?? "";
 
 /** Returns a member's enode URL, which contains its public key, host and ports. */
 export function enodeOf(
   consensus: QuorumSection["consensus"],
-  { host, publicKey }: Documents["members"][number],
+  { host, publicKey }: QuorumNetworkFiles["members"][number],
 ): string {
   const query = consensus === "raft" ? `discport=0&raftport=${ports.raft}` : `discport=${ports.p2p}`;
   return `enode://${publicKey}@${host}:${ports.p2p}?${query}`;

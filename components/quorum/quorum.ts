@@ -5,28 +5,28 @@ import { validatorFields } from "../../schema/network/validators.ts";
 import {
   hasBootnode,
   type QuorumSection,
-  quorumOf,
+  quorumSize,
   usesTessera,
-  validatorsOf,
+  validatorCount,
 } from "../../schema/systems/quorum-network.ts";
 import { validatorsIn } from "../../schema/systems/quorum-twins.ts";
 import { ConfigError } from "../kubernetes/config-error.ts";
 import { nothingDeployed } from "../kubernetes/deployed.ts";
 import { groupKey } from "../kubernetes/identity.ts";
-import { addresses, pods, tcp, toDns, udp } from "../kubernetes/network-policy.ts";
+import { ipRange, pods, tcp, toDns, udp } from "../kubernetes/network-policy.ts";
 import { servicePorts } from "../kubernetes/pod.ts";
 import { headless } from "../kubernetes/program.ts";
 import type { NetworkArgs, NetworkHandle } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
 import { bootnodeSelector, createBootnode } from "./bootnode.ts";
-import { deterministicRoot, keysBy } from "./keys.ts";
+import { deterministicRoot, buildGroupKeys } from "./keys.ts";
 import { createNodes } from "./nodes.ts";
 import {
-  chainOf,
-  type Documents,
-  deployedChain,
-  documentName,
-  documentsOf,
+  chainHashOf,
+  type QuorumNetworkFiles,
+  findDeployedChainHash,
+  networkConfigMapName,
+  buildNetworkFiles,
   enodeOf,
   genesisName,
   managerUrl,
@@ -36,7 +36,7 @@ import {
   setName,
 } from "./quorum-plan.ts";
 import { createRacecourse } from "./racecourse.ts";
-import type { Scope } from "./scope.ts";
+import type { QuorumScope } from "./scope.ts";
 import { tesseraDocument } from "./tessera.ts";
 
 /**
@@ -61,13 +61,13 @@ export class QuorumNetwork extends pulumi.ComponentResource {
   constructor(name: string, args: NetworkArgs<"quorum">, opts?: pulumi.ComponentResourceOptions) {
     super("orrery:quorum:QuorumNetwork", name, {}, opts);
     const nodes = networkProgram(name, "quorum", args, this);
-    requireAddresses(name, args);
+    checkServiceAddresses(name, args);
     const { network } = args.experiment;
     const members = membersOf(network, args.namespace.name);
     const tessera = usesTessera(network, args.target.pullsImages);
-    const scope: Scope = { name, args, network, members, keys: keysOf(args), nodes, tessera, parent: this };
-    warnOfStandIn(scope);
-    const documents = pulumi.output(scope.keys).apply((keys) => documentsOf(network, args.namespace.name, keys));
+    const scope: QuorumScope = { name, args, network, members, keys: keysOf(args), nodes, tessera, parent: this };
+    warnIfTesseraIsStubbed(scope);
+    const documents = pulumi.output(scope.keys).apply((keys) => buildNetworkFiles(network, args.namespace.name, keys));
 
     const secret = (kind: string, values: Record<string, pulumi.Input<string>>) =>
       nodes.secret(kind, `${setName}-${kind}`, pulumi.secret(values));
@@ -76,15 +76,15 @@ export class QuorumNetwork extends pulumi.ComponentResource {
       network.privacy === "none" ? undefined : secret("ptm-identity", { "group-key": scope.keys.ptm });
     const accounts = { "accounts-key": scope.keys.account, accounts: String(network.accounts) };
     const credentials = secret("credentials", accounts);
-    const document = createDocument(scope, documents);
+    const document = createNetworkConfigMap(scope, documents);
     const genesis = createGenesis(scope, documents);
     const service = createServices(scope);
     if (hasBootnode(network)) createBootnode(scope);
     const sets = createNodes(scope, { identity, managerIdentity, network: document, genesis, service });
     // The budget uses `maxUnavailable`, because `minAvailable` would count observers, which do not contribute to the
     // quorum.
-    const validators = validatorsOf(network);
-    nodes.disruptionBudget("quorum", setName, { maxUnavailable: validators - quorumOf(network.consensus, validators) });
+    const validators = validatorCount(network);
+    nodes.disruptionBudget("quorum", setName, { maxUnavailable: validators - quorumSize(network.consensus, validators) });
     allowTraffic(scope);
     const pages = network.racecourse === undefined ? [] : [createRacecourse(scope, network.racecourse)];
 
@@ -92,7 +92,7 @@ export class QuorumNetwork extends pulumi.ComponentResource {
       system: "quorum",
       namespace: args.namespace.created,
       // The endpoints contain only public keys.
-      endpoints: pulumi.unsecret(documents).apply((made) => endpointsOf(network, made)),
+      endpoints: pulumi.unsecret(documents).apply((publicFiles) => endpointsOf(network, publicFiles)),
       podSelector: nodes.selector,
       credentials: credentials.metadata.name,
       servicePorts: [ports.rpc, ports.ws, ...(managerIdentity === undefined ? [] : [ports.ptmClient])],
@@ -112,7 +112,7 @@ export class QuorumNetwork extends pulumi.ComponentResource {
 }
 
 /** Warns if a stub replaces Tessera. The run's results report this too. */
-function warnOfStandIn({ args, network, tessera, parent }: Scope): void {
+function warnIfTesseraIsStubbed({ args, network, tessera, parent }: QuorumScope): void {
   if (network.privacy !== "tessera" || tessera) return;
   const reason = "private transactions go through nodes/ptm, a stub with Tessera's interface";
   pulumi.log.warn(`${reason}: target ${args.target.name} has no image of Tessera.`, parent);
@@ -122,7 +122,7 @@ function warnOfStandIn({ args, network, tessera, parent }: Scope): void {
  * Checks that fixed Service addresses are in the cluster's Service range. Kubernetes would reject them too, but only
  * after most of the network is deployed.
  */
-function requireAddresses(name: string, { experiment: { network }, target }: NetworkArgs<"quorum">): void {
+function checkServiceAddresses(name: string, { experiment: { network }, target }: NetworkArgs<"quorum">): void {
   const [range = "", bits] = target.serviceCidr.split("/");
   const services = new BlockList();
   services.addSubnet(range, Number(bits), range.includes(":") ? "ipv6" : "ipv4");
@@ -139,12 +139,12 @@ function requireAddresses(name: string, { experiment: { network }, target }: Net
   }
 }
 
-function keysOf({ experiment: { network, seed }, rootSecret }: NetworkArgs<"quorum">): Scope["keys"] {
+function keysOf({ experiment: { network, seed }, rootSecret }: NetworkArgs<"quorum">): QuorumScope["keys"] {
   const root = network.deterministic ? pulumi.secret(deterministicRoot(seed)) : rootSecret;
-  return keysBy((group) => pulumi.secret(root.apply((secret) => groupKey(secret, "quorum", group))));
+  return buildGroupKeys((group) => pulumi.secret(root.apply((secret) => groupKey(secret, "quorum", group))));
 }
 
-const endpointsOf = (network: QuorumSection, { members }: Documents) =>
+const endpointsOf = (network: QuorumSection, { members }: QuorumNetworkFiles) =>
   members.map((member) => ({
     group: member.validator ? "validator" : "observer",
     ordinal: member.ordinal,
@@ -167,14 +167,14 @@ const endpointsOf = (network: QuorumSection, { members }: Documents) =>
  * Creates the ConfigMap with the network files. It has a fixed name and is updated in place. Nodes reload it, so adding
  * nodes restarts no pods.
  */
-function createDocument(
-  { network, members, nodes, tessera }: Scope,
-  documents: pulumi.Output<Documents>,
+function createNetworkConfigMap(
+  { network, members, nodes, tessera }: QuorumScope,
+  documents: pulumi.Output<QuorumNetworkFiles>,
 ): k8s.core.v1.ConfigMap {
-  const made = pulumi.unsecret(documents); // The files contain only public keys.
-  return nodes.configMap("document", documentName, {
-    "network.json": made.network,
-    ...(network.privacy === "none" ? {} : { "ptm.json": made.managers }),
+  const publicFiles = pulumi.unsecret(documents); // The files contain only public keys.
+  return nodes.configMap("document", networkConfigMapName, {
+    "network.json": publicFiles.network,
+    ...(network.privacy === "none" ? {} : { "ptm.json": publicFiles.managers }),
     ...(tessera ? { "tessera.json": tesseraDocument(members.map(managerUrl)) } : {}),
   });
 }
@@ -183,12 +183,12 @@ function createDocument(
  * Creates the genesis ConfigMap. It is never updated, because nodes that join later need the same genesis block. A
  * different chain gets a different name.
  */
-function createGenesis({ args, nodes }: Scope, documents: pulumi.Output<Documents>): k8s.core.v1.ConfigMap {
+function createGenesis({ args, nodes }: QuorumScope, documents: pulumi.Output<QuorumNetworkFiles>): k8s.core.v1.ConfigMap {
   const { experiment, deployed = nothingDeployed } = args;
   const { network, seed } = experiment;
-  const chain = deployedChain(deployed, network, seed) ?? chainOf(network, seed);
-  const made = pulumi.unsecret(documents); // The genesis files contain only public addresses.
-  const data = { "genesis.json": made.genesis, "origin.json": made.origin };
+  const chain = findDeployedChainHash(deployed, network, seed) ?? chainHashOf(network, seed);
+  const publicFiles = pulumi.unsecret(documents); // The genesis files contain only public addresses.
+  const data = { "genesis.json": publicFiles.genesis, "origin.json": publicFiles.origin };
   return nodes.configMap(`genesis-${chain}`, genesisName(chain), data, { ignoreChanges: ["data"] });
 }
 
@@ -196,7 +196,7 @@ function createGenesis({ args, nodes }: Scope, documents: pulumi.Output<Document
  * Creates a Service that balances across all ready nodes, and returns the headless Service that gives each node a DNS
  * name.
  */
-function createServices({ network, nodes }: Scope): k8s.core.v1.Service {
+function createServices({ network, nodes }: QuorumScope): k8s.core.v1.Service {
   const { rpc, ws, p2p, metrics, agent } = ports;
   const address = network.addresses.nodes;
   nodes.service("node-service", nodeService, {
@@ -206,7 +206,7 @@ function createServices({ network, nodes }: Scope): k8s.core.v1.Service {
   return nodes.service("service", setName, { ...headless, ports: servicePorts({ rpc, ws, p2p, metrics, agent }) });
 }
 
-function allowTraffic({ args, network, nodes }: Scope): void {
+function allowTraffic({ args, network, nodes }: QuorumScope): void {
   const managed = network.privacy !== "none";
   const amongNodes = [
     ...tcp(ports.p2p, ports.rpc, ...(network.consensus === "raft" ? [ports.raft] : [])),
@@ -220,7 +220,7 @@ function allowTraffic({ args, network, nodes }: Scope): void {
       { from: args.callers.map(pods), ports: tcp(ports.rpc, ports.ws, ...(managed ? [ports.ptmClient] : [])) },
       ...bootnodes.map((bootnode) => ({ from: [bootnode], ports: udp(ports.p2p) })),
       {
-        from: [addresses(args.target.apiServerCidr)], // The API server's service proxy, and health probes.
+        from: [ipRange(args.target.apiServerCidr)], // The API server's service proxy, and health probes.
         ports: tcp(ports.agent, ports.rpc, ...(managed ? [ports.ptmClient] : [])),
       },
     ],

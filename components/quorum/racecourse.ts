@@ -3,13 +3,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { honestMembers } from "../../schema/network/validators.ts";
 import { racecoursePage as page, type RacecourseSection } from "../../schema/systems/quorum-racecourse.ts";
 import { notAwaited } from "../kubernetes/await.ts";
-import { addresses, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
+import { ipRange, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import {
   containerOf,
   containerPorts,
   httpProbes,
   podOf,
-  readOnly,
+  readOnlyMounts,
   resources,
   secretVolume,
   spreadOverNodes,
@@ -17,7 +17,7 @@ import {
 } from "../kubernetes/pod.ts";
 import { Program } from "../kubernetes/program.ts";
 import { ports } from "./quorum-plan.ts";
-import type { Scope } from "./scope.ts";
+import type { QuorumScope } from "./scope.ts";
 
 const accountsPath = "/run/orrery/accounts";
 
@@ -27,7 +27,7 @@ const accountsPath = "/run/orrery/accounts";
  *
  * @returns the Deployment, which is ready when the page is served and its contract is deployed on the chain
  */
-export function createRacecourse(scope: Scope, web: RacecourseSection): k8s.apps.v1.Deployment {
+export function createRacecourse(scope: QuorumScope, web: RacecourseSection): k8s.apps.v1.Deployment {
   const { args, members, nodes, parent } = scope;
   const program = new Program({
     name: `${scope.name}-racecourse`,
@@ -41,7 +41,7 @@ export function createRacecourse(scope: Scope, web: RacecourseSection): k8s.apps
   // The ingress controller may run in any namespace.
   const viewers = args.target.ingressClass === undefined ? [] : [{ namespaceSelector: {} }];
   program.allow("traffic", {
-    ingress: [{ from: [addresses(args.target.apiServerCidr), ...viewers], ports: tcp(page.port) }],
+    ingress: [{ from: [ipRange(args.target.apiServerCidr), ...viewers], ports: tcp(page.port) }],
     egress: [toDns, { to: [pods(nodes.selector)], ports: tcp(ports.rpc) }],
   });
   nodes.allow("racecourse-to-nodes", {
@@ -63,7 +63,7 @@ export function createRacecourse(scope: Scope, web: RacecourseSection): k8s.apps
     ports: containerPorts({ http: page.port }),
     resources: resources(0.05, 160 * 2 ** 20, 1),
     ...httpProbes,
-    volumeMounts: readOnly({ accounts: accountsPath }),
+    volumeMounts: readOnlyMounts({ accounts: accountsPath }),
   });
   return program.deployment("", page.name, {
     replicas: web.replicas,
@@ -80,7 +80,7 @@ export function createRacecourse(scope: Scope, web: RacecourseSection): k8s.apps
  * Creates the Ingress, or warns if the target has no ingress class. `orrery open racecourse` opens the page on any
  * target.
  */
-function createIngress({ name, args, parent }: Scope, program: Program, web: RacecourseSection): void {
+function createIngress({ name, args, parent }: QuorumScope, program: Program, web: RacecourseSection): void {
   const { ingressClass } = args.target;
   if (ingressClass === undefined) {
     const reason = `the target ${args.target.name} has no ingress class: the racecourse has no Ingress`;

@@ -8,7 +8,7 @@ import type { GroupKeys } from "./keys.ts";
 import type { QuorumMember } from "./quorum-plan.ts";
 
 /** The inputs shared by the functions that build a quorum network. */
-export interface Scope {
+export interface QuorumScope {
   readonly name: string;
   readonly args: NetworkArgs<"quorum">;
   readonly network: QuorumSection;
@@ -29,7 +29,7 @@ export const identityPath = "/run/orrery/identity";
 export const runPath = "/run/orrery/node";
 
 /** The resource requests and limits of the short-lived init containers. */
-export const small = {
+export const initContainerResources = {
   requests: { cpu: "10m", memory: "32Mi" },
   limits: { cpu: "500m", memory: "64Mi" },
 };
@@ -37,21 +37,21 @@ export const small = {
 /**
  * Returns the init container that copies the agent binary into the pod, so that the client image need not include it.
  */
-export const agentInstaller = ({ args }: Scope): k8s.types.input.core.v1.Container =>
+export const agentInstaller = ({ args }: QuorumScope): k8s.types.input.core.v1.Container =>
   containerOf({
     name: "agent",
     image: args.target.images("quorum-agent"),
     args: ["install", agentPath],
-    resources: small,
+    resources: initContainerResources,
     volumeMounts: [{ name: "agent", mountPath: agentPath }],
   });
 
 /** Returns the client image, which must have geth and bootnode on its PATH. */
-export const clientImage = ({ args, network }: Scope): string => network.image ?? args.target.images(network.client);
+export const clientImage = ({ args, network }: QuorumScope): string => network.image ?? args.target.images(network.client);
 
 /**
  * Returns an environment variable with a node name that ends in the node's ordinal. In a shared StatefulSet, that is
  * the pod name. With one StatefulSet per node, every pod name ends in 0, so the name is set explicitly.
  */
-export const nameVariable = (name: string, ownSetOf: number | undefined): k8s.types.input.core.v1.EnvVar =>
-  ownSetOf === undefined ? podNameVariable(name) : { name, value: `node-${ownSetOf}` };
+export const memberNameVariable = (name: string, fixedOrdinal: number | undefined): k8s.types.input.core.v1.EnvVar =>
+  fixedOrdinal === undefined ? podNameVariable(name) : { name, value: `node-${fixedOrdinal}` };

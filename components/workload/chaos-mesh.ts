@@ -2,18 +2,18 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Experiment } from "../../schema/experiment.ts";
 import { shapeOf } from "../../schema/faults/link-faults.ts";
-import { occurrences } from "../../schema/faults/timing.ts";
-import { linkProbes, podShell } from "../../schema/run/spec.ts";
+import { faultOccurrences } from "../../schema/faults/timing.ts";
+import { linkProbesContainer, podShell } from "../../schema/run/spec.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { ConfigError } from "../kubernetes/config-error.ts";
 import type { NamespaceHandle } from "../kubernetes/namespace.ts";
 import { pods, tcp } from "../kubernetes/network-policy.ts";
-import { containerOf, podNameVariable, readOnly, resources, secretVolume } from "../kubernetes/pod.ts";
+import { containerOf, podNameVariable, readOnlyMounts, resources, secretVolume } from "../kubernetes/pod.ts";
 import { headless, Program } from "../kubernetes/program.ts";
 import { agentName } from "../names.ts";
 import type { NetworkHandle } from "../network-handle.ts";
-import { type Conductor, conductorSelector, grant } from "./conductor.ts";
-import { agentArguments, agentPort, agentToken, allowProbes, type LinkChanger, tokenPath } from "./fault-agents.ts";
+import { type Conductor, conductorSelector, grantInNamespace } from "./conductor.ts";
+import { agentArguments, agentPort, agentToken, allowProbes, type LinkFaultInjector, tokenPath } from "./fault-agents.ts";
 
 interface ChaosMeshArgs {
   readonly experiment: Experiment;
@@ -24,7 +24,7 @@ interface ChaosMeshArgs {
 
 /**
  * Lets the conductor inject link faults through Chaos Mesh, on clusters that have it and forbid {@link FaultAgents}.
- * The agents then only measure the links, as unprivileged sidecars in the members' pods ({@link withProbes}).
+ * The agents then only measure the links, as unprivileged sidecars in the members' pods ({@link withLinkProbeSidecar}).
  *
  * It creates six objects: a Secret, a Service, a Role with its binding, and NetworkPolicies.
  * Cost per member: 0.05 cores and 32 MiB.
@@ -33,14 +33,14 @@ interface ChaosMeshArgs {
  * new ChaosMeshLinks("link-agents", {experiment, namespace, conductor, network}, {parent});
  * ```
  */
-export class ChaosMeshLinks extends pulumi.ComponentResource implements LinkChanger {
-  readonly address: LinkChanger["address"];
+export class ChaosMeshLinks extends pulumi.ComponentResource implements LinkFaultInjector {
+  readonly address: LinkFaultInjector["address"];
   readonly ready: readonly pulumi.Resource[];
 
   constructor(name: string, args: ChaosMeshArgs, opts?: pulumi.ComponentResourceOptions) {
     super("orrery:workload:ChaosMeshLinks", name, {}, opts);
     const { experiment, namespace, conductor, network } = args;
-    requirePossible(name, experiment);
+    checkChaosMeshSupport(name, experiment);
     const inside = { parent: this };
     const owner = { instance: experiment.name, name: agentName, component: agentName };
     const program = new Program({ name, owner, namespace, opts: inside });
@@ -51,7 +51,7 @@ export class ChaosMeshLinks extends pulumi.ComponentResource implements LinkChan
       { metadata, spec: { ...headless, selector: network.podSelector, ports: [{ name: "control", port: agentPort }] } },
       inside,
     );
-    const binding = grant(name, metadata, [rule], conductor.account, inside);
+    const binding = grantInNamespace(name, metadata, [networkChaosRule], conductor.account, inside);
     const callers = { from: [pods(conductorSelector(experiment.name))], ports: tcp(agentPort) };
     const probes = allowProbes(name, network, program.labels, [callers], inside);
     conductor.allow("to-link-agents", [{ to: [pods(network.podSelector)], ports: tcp(agentPort) }]);
@@ -65,7 +65,7 @@ export class ChaosMeshLinks extends pulumi.ComponentResource implements LinkChan
   }
 }
 
-const rule = {
+const networkChaosRule = {
   apiGroups: ["chaos-mesh.org"],
   resources: ["networkchaos"],
   verbs: ["create", "list", "deletecollection"],
@@ -76,11 +76,11 @@ export const chaosMeshRole = (namespace: string) => ({
   apiVersion: "rbac.authorization.k8s.io/v1",
   kind: "Role",
   metadata: { name: agentName, namespace },
-  rules: [rule],
+  rules: [networkChaosRule],
 });
 
 /** Returns a transformation that adds a sidecar to each member pod to measure its links. */
-export const withProbes =
+export const withLinkProbeSidecar =
   (target: ClusterTarget): pulumi.ResourceTransformation =>
   ({ props, opts }) => {
     const { template } = props.spec ?? {};
@@ -89,19 +89,19 @@ export const withProbes =
     const pod = {
       ...template.spec,
       containers: [...containers, probeContainer(target)],
-      volumes: [...(template.spec.volumes ?? []), secretVolume(linkProbes, agentName)],
+      volumes: [...(template.spec.volumes ?? []), secretVolume(linkProbesContainer, agentName)],
     };
     return { props: { ...props, spec: { ...props.spec, template: { ...template, spec: pod } } }, opts };
   };
 
 const probeContainer = (target: ClusterTarget): k8s.types.input.core.v1.Container =>
   containerOf({
-    name: linkProbes,
+    name: linkProbesContainer,
     image: target.images(agentName),
     args: ["--only", "probes", ...agentArguments],
     env: [podNameVariable("ORRERY_NODE")],
     resources: resources(0.05, 32 * 2 ** 20, 0.5),
-    volumeMounts: readOnly({ [linkProbes]: tokenPath }),
+    volumeMounts: readOnlyMounts({ [linkProbesContainer]: tokenPath }),
   });
 
 /**
@@ -109,18 +109,18 @@ const probeContainer = (target: ClusterTarget): k8s.types.input.core.v1.Containe
  *
  * @throws ConfigError if it does not
  */
-function requirePossible(component: string, { network, faults }: Experiment): void {
-  const own = "Leave it out, or use a cluster that allows Orrery's own agents (docs/network-faults.md).";
+function checkChaosMeshSupport(component: string, { network, faults }: Experiment): void {
+  const fix = "Leave it out, or use a cluster that allows Orrery's own agents (docs/network-faults.md).";
   if (network.links !== undefined) {
-    throw new ConfigError(component, "network.links", network.links, "Chaos Mesh has no profiles of links.", own);
+    throw new ConfigError(component, "network.links", network.links, "Chaos Mesh has no profiles of links.", fix);
   }
   const shaping = faults
-    .flatMap(occurrences)
+    .flatMap(faultOccurrences)
     .flatMap((fault) => ("links" in fault && !shapeOf(fault).cut ? fault : []))
     .sort((a, b) => a.at - b.at);
   for (const [index, fault] of shaping.entries()) {
     if ("inOrder" in fault && fault.inOrder) {
-      throw new ConfigError(component, "faults", fault, "Chaos Mesh has no jitter that keeps packets in order.", own);
+      throw new ConfigError(component, "faults", fault, "Chaos Mesh has no jitter that keeps packets in order.", fix);
     }
     const next = shaping[index + 1];
     if (next !== undefined && next.at < fault.at + fault.for + marginMs) {

@@ -9,7 +9,7 @@ import { grantInCluster } from "../kubernetes/cluster-role.ts";
 import { conductorKey } from "../kubernetes/identity.ts";
 import { selectorOf } from "../kubernetes/labels.ts";
 import type { NamespaceHandle } from "../kubernetes/namespace.ts";
-import { addresses, type PodTraffic, pods, tcp, toApiServer, toDns } from "../kubernetes/network-policy.ts";
+import { ipRange, type PodTraffic, pods, tcp, toApiServer, toDns } from "../kubernetes/network-policy.ts";
 import {
   claimSpec,
   containerOf,
@@ -18,7 +18,7 @@ import {
   nodeNameVariable,
   podNameVariable,
   podOf,
-  readOnly,
+  readOnlyMounts,
   resources,
   secretVolume,
   variables,
@@ -26,7 +26,7 @@ import {
 import { Program } from "../kubernetes/program.ts";
 import { conductorName, conductorPort } from "../names.ts";
 import type { NetworkHandle, ScrapeTarget } from "../network-handle.ts";
-import { driverFiles } from "./packaged-connector.ts";
+import { driverVolumes } from "./packaged-connector.ts";
 
 export interface ConductorArgs {
   /** The name of the experiment, which is used as the instance label. */
@@ -114,7 +114,7 @@ export class Conductor extends pulumi.ComponentResource {
       ...(args.upgrades === true ? upgradeRules : []),
       ...(args.keepsLogs === true ? [{ apiGroups: [""], resources: ["pods/log"], verbs: ["get"] }] : []),
     ];
-    const binding = grant(name, program.metadata(conductorName), rules, this.account, { parent: this });
+    const binding = grantInNamespace(name, program.metadata(conductorName), rules, this.account, { parent: this });
     const nodeRights = args.readsNodes
       ? grantInCluster(
           `${name}-zones`,
@@ -139,7 +139,7 @@ export class Conductor extends pulumi.ComponentResource {
     });
     const { apiServerCidr } = args.target;
     const policy = program.allow("traffic", {
-      ingress: [{ from: [pods(driverSelector(args.experiment)), addresses(apiServerCidr)], ports: tcp(conductorPort) }],
+      ingress: [{ from: [pods(driverSelector(args.experiment)), ipRange(apiServerCidr)], ports: tcp(conductorPort) }],
       egress: [toDns, ...toApiServer(args.target)],
     });
     this.allow("to-network", [{ to: [pods(podSelector)], ports: tcp(...servicePorts) }]);
@@ -157,7 +157,7 @@ export class Conductor extends pulumi.ComponentResource {
           volumes: [
             { name: "results", persistentVolumeClaim: { claimName: volume.metadata.name } },
             secretVolume("key", secret.metadata.name),
-            ...driverFiles(args.network).volumes,
+            ...driverVolumes(args.network).volumes,
           ],
         }),
       },
@@ -203,7 +203,7 @@ const faultRules: k8s.types.input.rbac.v1.PolicyRule[] = [
 ];
 
 /** Grants a ServiceAccount permissions in its namespace by creating a Role and a RoleBinding. */
-export function grant(
+export function grantInNamespace(
   name: string,
   metadata: ReturnType<Program["metadata"]>,
   rules: k8s.types.input.rbac.v1.PolicyRule[],
@@ -253,7 +253,7 @@ const container = ({ target, namespace, members, network }: ConductorArgs): k8s.
     ...httpProbes,
     volumeMounts: [
       { name: "results", mountPath: dataPath },
-      ...readOnly({ key: keyPath }),
-      ...driverFiles(network).volumeMounts,
+      ...readOnlyMounts({ key: keyPath }),
+      ...driverVolumes(network).volumeMounts,
     ],
   });

@@ -4,13 +4,13 @@ import { linkAgentToken } from "../../schema/derived-keys.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { selectorOf } from "../kubernetes/labels.ts";
 import { securedNamespace, securityLabels } from "../kubernetes/namespace.ts";
-import { denyAll, pods, podsOf, tcp, udp } from "../kubernetes/network-policy.ts";
+import { denyAll, pods, podsInNamespace, tcp, udp } from "../kubernetes/network-policy.ts";
 import {
   containerOf,
   containerPorts,
   nodeNameVariable,
   podOf,
-  readOnly,
+  readOnlyMounts,
   resources,
   secretVolume,
 } from "../kubernetes/pod.ts";
@@ -18,7 +18,7 @@ import { headless, Program } from "../kubernetes/program.ts";
 import { agentName, agentNamespaceOf } from "../names.ts";
 import type { NetworkHandle } from "../network-handle.ts";
 import { type Conductor, conductorSelector } from "./conductor.ts";
-import type { RunPlace } from "./run-spec.ts";
+import type { RunDeployment } from "./run-spec.ts";
 
 export interface FaultAgentsArgs {
   readonly experiment: string;
@@ -48,9 +48,9 @@ export const agentArguments = [
 ];
 
 /** A mechanism that changes the links between members during a run. */
-export interface LinkChanger {
+export interface LinkFaultInjector {
   /** DNS name and port of the agents, and the tool that changes the links if the agents only measure. */
-  readonly address: NonNullable<RunPlace["linkAgents"]>;
+  readonly address: NonNullable<RunDeployment["linkAgents"]>;
   /** Resources that must exist before a run. */
   readonly ready: readonly pulumi.Resource[];
 }
@@ -90,17 +90,17 @@ export function allowProbes(
  * new FaultAgents("link-agents", {experiment: "kv", namespace: "orrery-kv", target, conductor, network}, {parent});
  * ```
  */
-export class FaultAgents extends pulumi.ComponentResource implements LinkChanger {
-  readonly address: LinkChanger["address"];
+export class FaultAgents extends pulumi.ComponentResource implements LinkFaultInjector {
+  readonly address: LinkFaultInjector["address"];
   readonly ready: readonly pulumi.Resource[];
 
   constructor(name: string, args: FaultAgentsArgs, opts?: pulumi.ComponentResourceOptions) {
     super("orrery:workload:LinkAgents", name, {}, opts); // Existing stacks store this type token.
     const { experiment, target, conductor, network } = args;
     const owner = { instance: experiment, name: agentName, component: agentName };
-    const place = agentNamespaceOf(args.namespace);
+    const agentNamespace = agentNamespaceOf(args.namespace);
     const labels = { ...selectorOf(owner) };
-    const namespace = securedNamespace(`${name}-namespace`, place, { level: "privileged", labels }, { parent: this });
+    const namespace = securedNamespace(`${name}-namespace`, agentNamespace, { level: "privileged", labels }, { parent: this });
     const inside = { parent: this };
     const program = new Program({ name, owner, namespace, opts: inside });
     denyAll(`${name}-deny-all`, { namespace: namespace.created, labels }, inside);
@@ -109,7 +109,7 @@ export class FaultAgents extends pulumi.ComponentResource implements LinkChanger
       ...headless,
       ports: [{ name: "control", port: agentPort }],
     });
-    const callers = podsOf(args.namespace, conductorSelector(experiment));
+    const callers = podsInNamespace(args.namespace, conductorSelector(experiment));
     const policy = program.allow("traffic", { ingress: [{ from: [callers], ports: tcp(agentPort) }], egress: [] });
     const agents = program.onEachNode(
       "",
@@ -119,9 +119,9 @@ export class FaultAgents extends pulumi.ComponentResource implements LinkChanger
         dependsOn: [policy],
       },
     );
-    conductor.allow("to-link-agents", [{ to: [podsOf(place, program.selector)], ports: tcp(agentPort) }]);
+    conductor.allow("to-link-agents", [{ to: [podsInNamespace(agentNamespace, program.selector)], ports: tcp(agentPort) }]);
     const probes = allowProbes(name, network, labels, [], { parent: this });
-    this.address = { host: `${agentName}.${place}.svc.cluster.local`, port: agentPort };
+    this.address = { host: `${agentName}.${agentNamespace}.svc.cluster.local`, port: agentPort };
     this.ready = [agents, service, probes];
     this.registerOutputs({ address: this.address });
   }
@@ -176,7 +176,7 @@ export const agentPod = (
         },
         readinessProbe: { tcpSocket: { port: "control" }, periodSeconds: 1 },
         resources: members <= 100 ? resources(0.1, 64 * 2 ** 20, 2) : resources(0.25, 256 * 2 ** 20, 2),
-        volumeMounts: readOnly({ token: tokenPath }),
+        volumeMounts: readOnlyMounts({ token: tokenPath }),
       }),
     ],
     volumes: [secretVolume("token", secret)],

@@ -2,7 +2,7 @@ import type * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { holdName, podShell } from "../../schema/run/spec.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
-import { containerOf, podNameVariable, readOnly, resources } from "../kubernetes/pod.ts";
+import { containerOf, podNameVariable, readOnlyMounts, resources } from "../kubernetes/pod.ts";
 
 const holdsPath = "/run/orrery/holds";
 
@@ -22,7 +22,7 @@ done`;
  * Prepends an init container to member pods that lets the conductor keep a member down. The container exits immediately
  * unless the ConfigMap of the same name lists the pod. See docs/decisions/0028-an-init-container-holds-members-down.md.
  */
-export const withHolds =
+export const withHoldContainer =
   (target: ClusterTarget): pulumi.ResourceTransformation =>
   ({ props, opts }) => {
     const { template } = props.spec ?? {};
@@ -34,7 +34,7 @@ export const withHolds =
       command: [...podShell.command, "-c", holdScript, holdsPath],
       env: [podNameVariable("POD_NAME")],
       resources: resources(0.001, 16 * 2 ** 20, 0.5),
-      volumeMounts: readOnly({ [holdName]: holdsPath }),
+      volumeMounts: readOnlyMounts({ [holdName]: holdsPath }),
     });
     const { initContainers = [], volumes = [] } = template.spec;
     const pod = {

@@ -1,4 +1,4 @@
-import { plainLink } from "../../schema/links/links.ts";
+import { unshapedLink } from "../../schema/links/links.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { expiryAnnotation, selectorOf } from "../kubernetes/labels.ts";
 import { securityLabels } from "../kubernetes/namespace.ts";
@@ -13,11 +13,11 @@ export const trialClient = "client";
 const deadlineSeconds = 120;
 
 /** Returns a request that changes the link from the pod to itself, which carries no traffic. */
-const setLink = (id: number, change: object) => {
-  const links = [{ from: "$POD_IP", ...plainLink, ...change }];
+const setLinkRequest = (id: number, change: object) => {
+  const links = [{ from: "$POD_IP", ...unshapedLink, ...change }];
   return { id, set: { pods: [{ pod: "trial", uid: "$POD_UID", address: "$POD_IP", links, probes: null }] } };
 };
-const requests = [{ id: 0, hello: { token: "$TOKEN" } }, setLink(1, { cut: true }), setLink(2, { duplicate: 1 })];
+const requests = [{ id: 0, hello: { token: "$TOKEN" } }, setLinkRequest(1, { cut: true }), setLinkRequest(2, { duplicate: 1 })];
 const quotedRequests = requests.map((request) => JSON.stringify(JSON.stringify(request))).join(" ");
 const script = `until printf '%s\\n' ${quotedRequests} | busybox nc 127.0.0.1 ${agentPort} > /dev/termination-log; do sleep 0.1; done`;
 

@@ -3,12 +3,12 @@ import { fileURLToPath } from "node:url";
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import { InputError, messageOf } from "../../schema/errors.ts";
-import { bundledModule } from "../../schema/files/bundled-module.ts";
+import { bundleModule } from "../../schema/files/bundled-module.ts";
 import { labelsOf } from "../kubernetes/labels.ts";
 import type { NetworkArgs, NetworkHandle } from "../network-handle.ts";
 
 /** The maximum size of a bundled connector: the ConfigMap size limit, minus space for metadata. */
-const mostBytes = 1_000_000;
+const maxConnectorBytes = 1_000_000;
 
 /**
  * Creates the ConfigMap that delivers a user-defined system's connector to the drivers and the conductor.
@@ -16,7 +16,7 @@ const mostBytes = 1_000_000;
  * @param code The output of {@link bundleConnector}
  * @returns the name of the ConfigMap
  */
-export function packagedConnector(
+export function createConnectorConfigMap(
   code: string,
   { experiment, namespace }: Pick<NetworkArgs, "experiment" | "namespace">,
   opts: pulumi.CustomResourceOptions,
@@ -45,7 +45,7 @@ export function bundleConnector(connector: URL): string {
   const refuse = (rule: string, fix?: string) => new InputError([{ at: file, path: "", rule, ...(fix && { fix }) }]);
   let code: string;
   try {
-    code = bundledModule(file, ["undici"]); // undici is large, and the driver image already includes it.
+    code = bundleModule(file, ["undici"]); // undici is large, and the driver image already includes it.
   } catch (error) {
     throw refuse(`drivers cannot be given it: ${messageOf(error)}.`);
   }
@@ -54,8 +54,8 @@ export function bundleConnector(connector: URL): string {
     throw refuse("it does not export the functions `connect` and `role`.");
   }
   const bytes = Buffer.byteLength(code);
-  if (bytes <= mostBytes) return code;
-  const rule = `with all that it imports it has ${bytes} bytes; drivers are given ${mostBytes} at most.`;
+  if (bytes <= maxConnectorBytes) return code;
+  const rule = `with all that it imports it has ${bytes} bytes; drivers are given ${maxConnectorBytes} at most.`;
   throw refuse(rule, "Import less, or smaller packages.");
 }
 
@@ -63,7 +63,7 @@ export function bundleConnector(connector: URL): string {
  * Returns the volumes and mounts of every pod that runs the driver image: a writable /tmp, and the connector if the
  * image lacks it.
  */
-export function driverFiles({ connector, system }: NetworkHandle) {
+export function driverVolumes({ connector, system }: NetworkHandle) {
   const volumes = [{ name: "tmp", emptyDir: {} }];
   const volumeMounts = [{ name: "tmp", mountPath: "/tmp" }];
   if (connector === undefined) return { volumes, volumeMounts };

@@ -4,7 +4,7 @@ import type { RegisteredChecker } from "../../schema/checkers/definition.ts";
 import { addChecker, addedCheckersOf, allCheckers, violationKinds } from "../../schema/checkers/registry.ts";
 import { InputError, messageOf } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
-import { bundledModule } from "../../schema/files/bundled-module.ts";
+import { bundleModule } from "../../schema/files/bundled-module.ts";
 import { importModule } from "../../schema/load.ts";
 import { metricKinds } from "../../schema/objectives/metric-names.ts";
 import { runMetricsOf } from "../../schema/objectives/metrics.ts";
@@ -15,7 +15,7 @@ import { systemOf, systems } from "../../schema/systems/index.ts";
  * The maximum size of all bundled checkers. They share a ConfigMap, which is limited to 1 MiB, with the run
  * specification.
  */
-const mostBytes = 500_000;
+const maxCheckerBytes = 500_000;
 
 /** The module of each registered checker, by checker name. */
 const modules = new Map<string, string>();
@@ -98,10 +98,10 @@ export function bundleCheckers({ network }: Experiment): Record<string, string> 
     recording.map(({ name }) => {
       const file = modules.get(name) ?? name;
       try {
-        const code = bundledModule(file);
+        const code = bundleModule(file);
         bytes += Buffer.byteLength(code);
-        if (bytes > mostBytes)
-          throw new Error(`checkers with their imports take ${bytes} bytes, and the limit is ${mostBytes}`);
+        if (bytes > maxCheckerBytes)
+          throw new Error(`checkers with their imports take ${bytes} bytes, and the limit is ${maxCheckerBytes}`);
         return [checkerFile(name), code];
       } catch (error) {
         throw new InputError([

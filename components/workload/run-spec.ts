@@ -1,17 +1,17 @@
 import { createHash } from "node:crypto";
-import { changesOfNumber, inOrder, mostMembers } from "../../schema/actions/actions.ts";
+import { resizeActions, sortActionsByTime, peakMemberCount } from "../../schema/actions/actions.ts";
 import type { Resizable } from "../../schema/actions/membership-api.ts";
-import { upgraded, versionText } from "../../schema/actions/upgrades.ts";
+import { applyUpgrade, versionText } from "../../schema/actions/upgrades.ts";
 import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
 import { addedCheckersOf } from "../../schema/checkers/registry.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultNeed } from "../../schema/faults/definition.ts";
-import { countOfShare, faultTraits, kindNeeds } from "../../schema/faults/faults.ts";
+import { shareMemberCount, faultTraits, kindNeeds } from "../../schema/faults/faults.ts";
 import { linkFaults, shapeOf } from "../../schema/faults/link-faults.ts";
-import { type AwaitedEvent, occurrences } from "../../schema/faults/timing.ts";
+import { type AwaitedEvent, faultOccurrences } from "../../schema/faults/timing.ts";
 import { planProfile } from "../../schema/links/profiles.ts";
 import { keepsLogs, logLimitBytes } from "../../schema/logs/member-logs.ts";
-import { expressionsOf } from "../../schema/observe/observe.ts";
+import { promqlExpressionsOf } from "../../schema/observe/observe.ts";
 import { withDeclaredZones } from "../../schema/placement/declared-zones.ts";
 import {
   type Endpoint,
@@ -26,7 +26,7 @@ import { levelsOf } from "../../schema/workload/schedule.ts";
 import { prometheusUrl } from "../observability/names.ts";
 
 /** The addresses and members of the deployment that a run executes in. */
-export interface RunPlace {
+export interface RunDeployment {
   readonly namespace: string;
   readonly endpoints: readonly Endpoint[];
   readonly podSelector: Readonly<Record<string, string>>;
@@ -45,10 +45,10 @@ export interface RunPlace {
 }
 
 /** Builds the specification of one run, which the drivers and the conductor read. */
-export function planRun(written: Experiment, run: string, place: RunPlace): RunSpec {
+export function planRun(written: Experiment, run: string, place: RunDeployment): RunSpec {
   const experiment = withDeclaredZones(written, systemOf(written.network).members(written.network));
   const { workload, actions } = experiment;
-  const faults = experiment.faults.flatMap((fault) => occurrences(fault).map(inTurn));
+  const faults = experiment.faults.flatMap((fault) => faultOccurrences(fault).map(resolveAlternatingLinks));
   const checkers = addedCheckersOf(systemOf(experiment.network)).map(({ name }) => name);
   const expressions = requiredExpressions(experiment);
   return {
@@ -74,7 +74,7 @@ export function planRun(written: Experiment, run: string, place: RunPlace): RunS
       ...faults.map((fault, index) => planFault(fault, index, experiment)),
       ...planActions(experiment, place, faults.length),
     ],
-    ...(changesOfNumber(actions).length === 0
+    ...(resizeActions(actions).length === 0
       ? {}
       : { members: systemOf(experiment.network).members(experiment.network) }),
     ...checkerPlans(experiment).reduce((all, { spec }) => Object.assign(all, spec), {}),
@@ -92,12 +92,12 @@ export function planRun(written: Experiment, run: string, place: RunPlace): RunS
 }
 
 /** Converts the experiment's actions to the form that the conductor executes, in execution order. */
-function planActions(experiment: Experiment, { endpoints, programOf }: RunPlace, firstIndex: number): PlannedFault[] {
+function planActions(experiment: Experiment, { endpoints, programOf }: RunDeployment, firstIndex: number): PlannedFault[] {
   const { network, actions } = experiment;
   const { isOtherProgram = () => false } = systemOf(network);
   const pods = endpoints.filter((member) => !isOtherProgram(member)).map(({ pod }) => pod);
   const before = [versionText(network)];
-  return inOrder(actions).map(({ at: atMs, when, reconfigure, upgrade, request }, place) => {
+  return sortActionsByTime(actions).map(({ at: atMs, when, reconfigure, upgrade, request }, place) => {
     const start = { index: firstIndex + place, atMs, ...(when && { when }) };
     if (request !== undefined) {
       const { target, timeout: timeoutMs, ...sent } = request;
@@ -111,7 +111,7 @@ function planActions(experiment: Experiment, { endpoints, programOf }: RunPlace,
     }
     if (upgrade === undefined) return { kind: "reconfigure", ...start, replicas: reconfigure?.replicas ?? 0 };
     const { members, oneWay } = upgrade;
-    const section = upgraded(network, upgrade);
+    const section = applyUpgrade(network, upgrade);
     const version = versionText(section);
     const earlier = before.filter((one) => one !== version);
     before.push(version);
@@ -137,12 +137,12 @@ function planArrival({ arrival, phases }: Experiment["workload"]): RunSpec["arri
 }
 
 /** Returns every endpoint that is a member at any time during the run, including those added by scaling. */
-export function membersDuring(
+export function allMembersDuringRun(
   { network, actions }: Experiment,
   { endpoints, resizable }: Members,
 ): readonly Endpoint[] {
-  const most = mostMembers(systemOf(network).members(network), actions);
-  return most > endpoints.length && resizable !== undefined ? resizable.endpoints.slice(0, most) : endpoints;
+  const maxMemberCount = peakMemberCount(systemOf(network).members(network), actions);
+  return maxMemberCount > endpoints.length && resizable !== undefined ? resizable.endpoints.slice(0, maxMemberCount) : endpoints;
 }
 
 interface Members {
@@ -151,23 +151,23 @@ interface Members {
 }
 
 /** Returns the kinds of faults that the deployment must support. */
-const kindsOf = ({ faults, prepareFor = [] }: Experiment) => [...faults.map(({ kind }) => kind), ...prepareFor];
+const faultKindsOf = ({ faults, prepareFor = [] }: Experiment) => [...faults.map(({ kind }) => kind), ...prepareFor];
 
 /** Returns true if the experiment changes links between members, which requires agents on the nodes. */
 export const changesLinks = (experiment: Experiment): boolean =>
-  experiment.network.links !== undefined || kindsOf(experiment).some((kind) => kind in linkFaults);
+  experiment.network.links !== undefined || faultKindsOf(experiment).some((kind) => kind in linkFaults);
 
 /** Returns true if any fault of the experiment has this requirement. */
 export const faultsNeed = (experiment: Experiment, need: FaultNeed): boolean =>
-  kindsOf(experiment).some((kind) => kindNeeds(kind, need));
+  faultKindsOf(experiment).some((kind) => kindNeeds(kind, need));
 
 /** Returns true if a fault keeps members down, which requires an init container in their pods. */
 export const holdsMembers = (experiment: Experiment): boolean =>
-  kindsOf(experiment).some((kind) => faultTraits[kind].startsLate) ||
+  faultKindsOf(experiment).some((kind) => faultTraits[kind].startsLate) ||
   experiment.faults.some((fault) => faultTraits[fault.kind].isReplaced && "for" in fault && fault.for !== undefined);
 
 /** Returns true if the experiment has member faults that the node-level agents inject. */
-export const hitsByAgent = (experiment: Experiment): boolean => faultsNeed(experiment, "agents");
+export const hasAgentMemberFaults = (experiment: Experiment): boolean => faultsNeed(experiment, "agents");
 
 /** Returns true if the experiment upgrades members to another version during a run. */
 export const upgradesMembers = ({ actions }: Experiment): boolean =>
@@ -177,9 +177,9 @@ export const upgradesMembers = ({ actions }: Experiment): boolean =>
 export const changesNodes = (experiment: Experiment): boolean => faultsNeed(experiment, "privileged-agents");
 
 /** Returns the PromQL expressions of objectives and faults, which the conductor evaluates with Prometheus. */
-export const requiredExpressions = (experiment: Experiment): string[] => expressionsOf({ ...experiment, observe: {} });
+export const requiredExpressions = (experiment: Experiment): string[] => promqlExpressionsOf({ ...experiment, observe: {} });
 
-function profileOf({ network: { links } }: Experiment, { endpoints }: RunPlace) {
+function profileOf({ network: { links } }: Experiment, { endpoints }: RunDeployment) {
   return links === undefined
     ? {}
     : {
@@ -198,7 +198,7 @@ const planEvent = (event: AwaitedEvent, writes: readonly string[]): NonNullable<
   "writes" in event ? { operations: [...writes], succeeded: event.writes } : event;
 
 /** Resolves which of its two member groups an alternating link fault isolates in the given repetition. */
-function inTurn(fault: Experiment["faults"][number], turn: number): Experiment["faults"][number] {
+function resolveAlternatingLinks(fault: Experiment["faults"][number], turn: number): Experiment["faults"][number] {
   if (!("links" in fault) || typeof fault.links !== "object" || !("alternate" in fault.links)) return fault;
   return { ...fault, links: { isolate: turn % 2 === 0 ? fault.links.isolate : fault.links.alternate } };
 }
@@ -231,7 +231,7 @@ function planTarget(target: MemberFault["target"], index: number, { network, see
     `${named.has(ordinal) ? 1 : 0} ${createHash("sha256").update(`${seed} ${index} ${ordinal}`).digest("hex")}`;
   const keys = Array.from({ length: members }, (_, ordinal) => order(ordinal));
   const shuffled = [...keys.keys()].sort((one, other) => ((keys[one] ?? "") < (keys[other] ?? "") ? -1 : 1));
-  return { ordinals: shuffled.slice(0, countOfShare(target.share, members)).sort((one, other) => one - other) };
+  return { ordinals: shuffled.slice(0, shareMemberCount(target.share, members)).sort((one, other) => one - other) };
 }
 
 /**

@@ -11,7 +11,7 @@ import {
   nodeNameVariable,
   podNameVariable,
   podOf,
-  readOnly,
+  readOnlyMounts,
   resources,
   secretVolume,
 } from "../kubernetes/pod.ts";
@@ -20,10 +20,10 @@ import { conductorPort } from "../names.ts";
 import type { NetworkHandle } from "../network-handle.ts";
 import { type TelemetryHandle, telemetryVariables, toCollector } from "../telemetry.ts";
 import { type Conductor, conductorSelector } from "./conductor.ts";
-import type { FaultAgents, LinkChanger } from "./fault-agents.ts";
+import type { FaultAgents, LinkFaultInjector } from "./fault-agents.ts";
 import { driverMemory } from "./memory.ts";
-import { driverFiles } from "./packaged-connector.ts";
-import { membersDuring, planRun, type RunPlace, runDeadlineSeconds } from "./run-spec.ts";
+import { driverVolumes } from "./packaged-connector.ts";
+import { allMembersDuringRun, planRun, type RunDeployment, runDeadlineSeconds } from "./run-spec.ts";
 
 export interface WorkloadRunArgs {
   readonly experiment: Experiment;
@@ -36,10 +36,10 @@ export interface WorkloadRunArgs {
   readonly network: NetworkHandle;
   readonly conductor: Conductor;
   /** The injector of link faults. Set if the experiment changes links. */
-  readonly linkAgents: LinkChanger | undefined;
+  readonly linkAgents: LinkFaultInjector | undefined;
   /** The fault agents. Set if the experiment has member faults that the agents inject. */
   readonly memberAgents?: FaultAgents | undefined;
-  readonly programOf?: RunPlace["programOf"];
+  readonly programOf?: RunDeployment["programOf"];
   /**
    * The collector for the drivers' telemetry, if any, and the observability resources that must be ready before the
    * drivers start.
@@ -133,7 +133,7 @@ function specDocument(args: WorkloadRunArgs): pulumi.Output<string> {
   return pulumi.all([args.network.endpoints, telemetry?.endpoint]).apply(([endpoints, endpoint]) => {
     const place = {
       namespace: args.namespace.name,
-      endpoints: membersDuring(args.experiment, { endpoints, resizable: args.network.resizable }),
+      endpoints: allMembersDuringRun(args.experiment, { endpoints, resizable: args.network.resizable }),
       podSelector: args.network.podSelector,
       linkAgents: args.linkAgents?.address,
       memberAgents: args.memberAgents?.address,
@@ -161,7 +161,7 @@ function specDocument(args: WorkloadRunArgs): pulumi.Output<string> {
 /** Returns true if the text fits in a ConfigMap, leaving 4 KiB for metadata. */
 const fitsConfigMap = (text: string): boolean => Buffer.byteLength(text) <= 2 ** 20 - 4_096;
 
-interface Parts {
+interface RunObjects {
   readonly spec: k8s.core.v1.ConfigMap;
   readonly token: k8s.core.v1.Secret;
 }
@@ -170,7 +170,7 @@ function jobSpec(
   args: WorkloadRunArgs,
   { labels }: Program,
   activeDeadlineSeconds: number,
-  { spec, token }: Parts,
+  { spec, token }: RunObjects,
 ): k8s.types.input.batch.v1.JobSpec {
   const { workers } = args.experiment.workload;
   const { credentials } = args.network;
@@ -181,7 +181,7 @@ function jobSpec(
     volumes: [
       { name: "spec", configMap: { name: spec.metadata.name } },
       secretVolume("token", token.metadata.name),
-      ...driverFiles(args.network).volumes,
+      ...driverVolumes(args.network).volumes,
       ...(credentials === undefined ? [] : [secretVolume("credentials", credentials)]),
     ],
   });
@@ -213,9 +213,9 @@ function driverContainer(args: WorkloadRunArgs): k8s.types.input.core.v1.Contain
     ],
     resources: resources(0.2, memory.container, 2),
     volumeMounts: [
-      ...readOnly({ spec: specPath, token: tokenPath }),
-      ...driverFiles(args.network).volumeMounts,
-      ...(credentials === undefined ? [] : readOnly({ credentials: credentialsPath })),
+      ...readOnlyMounts({ spec: specPath, token: tokenPath }),
+      ...driverVolumes(args.network).volumeMounts,
+      ...(credentials === undefined ? [] : readOnlyMounts({ credentials: credentialsPath })),
     ],
   });
 }
@@ -223,10 +223,10 @@ function driverContainer(args: WorkloadRunArgs): k8s.types.input.core.v1.Contain
 /** Raises the heap limit if needed. By default, Node.js uses at most half of the container's memory for its heap. */
 function heapVariables(heapBytes: number): k8s.types.input.core.v1.EnvVar[] {
   const mebibytes = heapBytes / 2 ** 20;
-  return mebibytes > usualHeapMebibytes
-    ? [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${mebibytes + usualHeapMebibytes}` }]
+  return mebibytes > baseHeapMebibytes
+    ? [{ name: "NODE_OPTIONS", value: `--max-old-space-size=${mebibytes + baseHeapMebibytes}` }]
     : [];
 }
 
 /** The heap size of a driver that tracks little state. */
-const usualHeapMebibytes = 128;
+const baseHeapMebibytes = 128;

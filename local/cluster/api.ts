@@ -13,7 +13,7 @@ const kubeconfigSchema = z.object({
 const contentTypes = { GET: "", POST: "application/json", PATCH: "application/merge-patch+json" } as const;
 
 /** A response from the API server. */
-export interface ApiAnswer {
+export interface ApiResponse {
   readonly status: number;
   readonly text: string;
 }
@@ -25,20 +25,20 @@ export interface ApiAnswer {
 export class ClusterApi {
   readonly #server: URL;
   readonly #credentials: { readonly ca: Buffer; readonly cert: Buffer; readonly key: Buffer };
-  readonly #answerMs: number;
+  readonly #timeoutMs: number;
 
-  private constructor(server: URL, credentials: { ca: Buffer; cert: Buffer; key: Buffer }, answerMs: number) {
+  private constructor(server: URL, credentials: { ca: Buffer; cert: Buffer; key: Buffer }, timeoutMs: number) {
     this.#server = server;
     this.#credentials = credentials;
-    this.#answerMs = answerMs;
+    this.#timeoutMs = timeoutMs;
   }
 
   /**
    * Creates a client from a kubeconfig written by {@link writeKubeconfig}.
    *
-   * @param timeoutMs The request timeout for {@link answers} and {@link tryGet}
+   * @param timeoutMs The request timeout for {@link respondsOk} and {@link tryGet}
    */
-  static async fromKubeconfig(path: string, answerMs = 10_000): Promise<ClusterApi> {
+  static async fromKubeconfig(path: string, timeoutMs = 10_000): Promise<ClusterApi> {
     const config = kubeconfigSchema.parse(JSON.parse(await readFile(path, "utf8")));
     const { cluster } = config.clusters[0];
     const { user } = config.users[0];
@@ -47,7 +47,7 @@ export class ClusterApi {
       cert: Buffer.from(user["client-certificate-data"], "base64"),
       key: Buffer.from(user["client-key-data"], "base64"),
     };
-    return new ClusterApi(new URL(cluster.server), credentials, answerMs);
+    return new ClusterApi(new URL(cluster.server), credentials, timeoutMs);
   }
 
   /**
@@ -55,7 +55,7 @@ export class ClusterApi {
    *
    * @throws Error if there is no response within `timeoutMs`
    */
-  async send(method: "GET" | "POST" | "PATCH", path: string, body?: unknown, timeoutMs = 60_000): Promise<ApiAnswer> {
+  async send(method: "GET" | "POST" | "PATCH", path: string, body?: unknown, timeoutMs = 60_000): Promise<ApiResponse> {
     return await new Promise((resolve, reject) => {
       const sent = request(
         {
@@ -85,14 +85,14 @@ export class ClusterApi {
   }
 
   /** Returns true if a GET request returns 200, and false otherwise, including if the server is unreachable. */
-  async answers(path: string): Promise<boolean> {
+  async respondsOk(path: string): Promise<boolean> {
     return (await this.tryGet(path))?.status === 200;
   }
 
   /** Returns the response to a GET request, or undefined if the server does not respond. */
-  async tryGet(path: string): Promise<ApiAnswer | undefined> {
+  async tryGet(path: string): Promise<ApiResponse | undefined> {
     try {
-      return await this.send("GET", path, undefined, this.#answerMs);
+      return await this.send("GET", path, undefined, this.#timeoutMs);
     } catch {
       return undefined; // The server is not reachable yet, which polling callers expect.
     }
@@ -106,9 +106,9 @@ export class ClusterApi {
    */
   async ensure(path: string, object: { readonly metadata: { readonly name: string } }): Promise<void> {
     if ((await this.send("GET", `${path}/${object.metadata.name}`)).status === 200) return;
-    const answer = await this.send("POST", path, object);
-    if (answer.status === 201 || answer.status === 409) return;
-    throw refused("POST", path, answer);
+    const response = await this.send("POST", path, object);
+    if (response.status === 201 || response.status === 409) return;
+    throw requestRejectedError("POST", path, response);
   }
 
   /**
@@ -116,11 +116,11 @@ export class ClusterApi {
    *
    * @throws Error with the API server's message if it rejects the request
    */
-  async change(path: string, fields: object): Promise<void> {
-    const answer = await this.send("PATCH", path, fields);
-    if (answer.status !== 200) throw refused("PATCH", path, answer);
+  async patch(path: string, fields: object): Promise<void> {
+    const response = await this.send("PATCH", path, fields);
+    if (response.status !== 200) throw requestRejectedError("PATCH", path, response);
   }
 }
 
-const refused = (method: string, path: string, { status, text }: ApiAnswer): Error =>
+const requestRejectedError = (method: string, path: string, { status, text }: ApiResponse): Error =>
   new Error(`${method} ${path}: the API server answered ${status}: ${text}`);

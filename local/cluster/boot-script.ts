@@ -1,13 +1,13 @@
 import { podCidr } from "./addresses.ts";
-import { type ConfigInput, closedLinkRules } from "./config.ts";
-import { inside } from "./paths.ts";
+import { type ConfigInput, linkFirewallRules } from "./config.ts";
+import { inClusterPaths } from "./paths.ts";
 import { quote, type ServicePrograms } from "./services.ts";
 
 /**
  * The host folders that the cluster mounts over, so that the fixed paths of Kubernetes do not conflict with other
  * software.
  */
-const replaced = ["/run", "/tmp", "/var/tmp", "/var/lib", "/var/log"] as const;
+const shadowedFolders = ["/run", "/tmp", "/var/tmp", "/var/lib", "/var/log"] as const;
 
 /**
  * The kernel-wide settings that the kubelet would change. Plain files are mounted over them, so the host keeps its
@@ -49,7 +49,7 @@ umask 022
 # Hold on to what must stay reachable, then put the cluster's own folders in the place of the host's.
 mkdir -p ${run}
 mount -t tmpfs -o mode=755,nosuid,nodev orrery-run ${run}
-${keep.map((folder, index) => holdLines(folder, `${paths.folder}/run/orrery/keep/${index}`)).join("\n")}
+${keep.map((folder, index) => saveMountCommands(folder, `${paths.folder}/run/orrery/keep/${index}`)).join("\n")}
 mkdir -p ${run}/orrery/data
 mount --rbind ${data} ${run}/orrery/data
 mount --rbind ${run} /run
@@ -57,11 +57,11 @@ mount --bind /run/orrery/data/tmp /tmp
 mount --bind /run/orrery/data/tmp /var/tmp
 mount -t tmpfs -o mode=755,nosuid,nodev orrery-lib /var/lib
 mount -t tmpfs -o mode=755,nosuid,nodev orrery-log /var/log
-${keep.map((folder, index) => restoreLines(folder, index)).join("\n")}
+${keep.map((folder, index) => restoreMountCommands(folder, index)).join("\n")}
 for folder in ${dataMounts.map(([name]) => name).join(" ")}; do mkdir -p "/run/orrery/data/$folder"; done
 ${dataMounts.map(([name, place]) => `mkdir -p ${place}; mount --bind /run/orrery/data/${name} ${place}`).join("\n")}
-mkdir -p /run/lock /run/netns ${inside.cniState} ${inside.cniPlugins}
-ln -s ${quote(cniPlugins)}/* ${quote(programs.of("network-policy"))} ${inside.cniPlugins}/
+mkdir -p /run/lock /run/netns ${inClusterPaths.cniState} ${inClusterPaths.cniPlugins}
+ln -s ${quote(cniPlugins)}/* ${quote(programs.of("network-policy"))} ${inClusterPaths.cniPlugins}/
 chmod 1777 /tmp
 chmod 700 /run/orrery/data/etcd
 mount -t proc -o nosuid,nodev,noexec proc /proc
@@ -97,7 +97,7 @@ until ip link show eth0 > /dev/null 2>&1; do
   sleep 0.05
 done
 iptables-restore <<'RULES'
-${closedLinkRules(link)}RULES
+${linkFirewallRules(link)}RULES
 ip address add ${link.nodeAddress}/30 dev eth0
 ip link set eth0 up
 # No default route: nothing leaves. Pods have routes of their own; the rest of their range is nobody.
@@ -110,22 +110,22 @@ exec env -i PATH="$PATH" HOME=/tmp ORRERY_CLUSTER=${quote(paths.id)} ${quote(pro
 
 /** The cluster's persistent folders and their mount points inside the cluster. */
 const dataMounts: readonly (readonly [string, string])[] = [
-  ["containerd", inside.containerdRoot],
-  ["kubelet", inside.kubeletRoot],
-  ["pod-logs", inside.podLogs],
-  ["volumes", inside.volumes],
-  ["etcd", inside.etcd],
+  ["containerd", inClusterPaths.containerdRoot],
+  ["kubelet", inClusterPaths.kubeletRoot],
+  ["pod-logs", inClusterPaths.podLogs],
+  ["volumes", inClusterPaths.volumes],
+  ["etcd", inClusterPaths.etcd],
 ];
 
-function isReplaced(folder: string): boolean {
-  return replaced.some((place) => folder === place || folder.startsWith(`${place}/`));
+function isShadowed(folder: string): boolean {
+  return shadowedFolders.some((place) => folder === place || folder.startsWith(`${place}/`));
 }
 
-function holdLines(folder: string, held: string): string {
-  return isReplaced(folder) ? `mkdir -p ${quote(held)}; mount --rbind ${quote(folder)} ${quote(held)}` : "";
+function saveMountCommands(folder: string, held: string): string {
+  return isShadowed(folder) ? `mkdir -p ${quote(held)}; mount --rbind ${quote(folder)} ${quote(held)}` : "";
 }
 
-function restoreLines(folder: string, index: number): string {
-  const held = `${inside.keep}/${index}`;
-  return isReplaced(folder) ? `mkdir -p ${quote(folder)}; mount --rbind ${held} ${quote(folder)}` : "";
+function restoreMountCommands(folder: string, index: number): string {
+  const held = `${inClusterPaths.keep}/${index}`;
+  return isShadowed(folder) ? `mkdir -p ${quote(folder)}; mount --rbind ${held} ${quote(folder)}` : "";
 }

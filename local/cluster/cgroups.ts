@@ -19,11 +19,11 @@ export interface CgroupLayout {
 const neededControllers = ["cpu", "memory", "pids"] as const;
 
 /** The mount point of cgroup v2 on a machine that uses the unified hierarchy. */
-const unified = "/sys/fs/cgroup";
+const unifiedMountPoint = "/sys/fs/cgroup";
 
 /**
  * Parses the cgroup layout from the content of `/proc/self/mountinfo`. As in runc and the kubelet, the mount at
- * {@link unified} determines the version. A hybrid machine counts as v1, but a v2 machine with an additional v1 mount
+ * {@link unifiedMountPoint} determines the version. A hybrid machine counts as v1, but a v2 machine with an additional v1 mount
  * counts as v2.
  */
 export function parseCgroupLayout(mountinfo: string): CgroupLayout | undefined {
@@ -37,7 +37,7 @@ export function parseCgroupLayout(mountinfo: string): CgroupLayout | undefined {
     }
   }
   const all = [...roots.cgroup, ...roots.cgroup2];
-  if (roots.cgroup2.includes(unified)) return { version: 2, roots: [unified], all };
+  if (roots.cgroup2.includes(unifiedMountPoint)) return { version: 2, roots: [unifiedMountPoint], all };
   if (roots.cgroup.length > 0) return { version: 1, roots: roots.cgroup, all };
   return roots.cgroup2[0] === undefined ? undefined : { version: 2, roots: [roots.cgroup2[0]], all };
 }
@@ -62,7 +62,7 @@ export function cgroupName(id: string): string {
 }
 
 /** Creates the cluster's cgroup in every hierarchy. The kubelet creates its cgroups below it. */
-export async function makeCgroups(layout: CgroupLayout, id: string): Promise<void> {
+export async function createCgroups(layout: CgroupLayout, id: string): Promise<void> {
   for (const root of layout.roots) {
     const folder = join(root, cgroupName(id));
     await mkdir(folder, { recursive: true });
@@ -95,14 +95,14 @@ async function enableControllers(folder: string): Promise<void> {
     try {
       return await enable();
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "EBUSY" || attempt === mostMoves) throw error;
+      if ((error as NodeJS.ErrnoException).code !== "EBUSY" || attempt === maxMoveAttempts) throw error;
       await moveProcesses(folder, join(folder, "init"));
     }
   }
 }
 
 /** The maximum number of attempts to empty a cgroup. Processes may fork while they are being moved. */
-const mostMoves = 20;
+const maxMoveAttempts = 20;
 
 async function moveProcesses(from: string, to: string): Promise<void> {
   await mkdir(to, { recursive: true });
@@ -117,7 +117,7 @@ async function moveProcesses(from: string, to: string): Promise<void> {
 /** Copies the parent's cpuset settings. A new v1 cpuset has no CPUs, and no process can join it until it has some. */
 async function inheritCpuset(root: string, folder: string): Promise<void> {
   for (const setting of ["cpuset.cpus", "cpuset.mems"]) {
-    const value = await readIfThere(join(root, setting));
+    const value = await readCgroupFile(join(root, setting));
     if (value !== undefined && (await readFile(join(folder, setting), "utf8")).trim() === "") {
       await writeFile(join(folder, setting), value.trim());
     }
@@ -129,7 +129,7 @@ export async function cgroupPids(layout: CgroupLayout, id: string): Promise<numb
   const pids = new Set<number>();
   for (const root of layout.all) {
     for (const folder of await cgroupFolders(join(root, cgroupName(id)))) {
-      const text = (await readIfThere(join(folder, "cgroup.procs"))) ?? "";
+      const text = (await readCgroupFile(join(folder, "cgroup.procs"))) ?? "";
       for (const line of text.split("\n")) {
         if (line !== "") pids.add(Number(line));
       }
@@ -170,7 +170,7 @@ async function cgroupFolders(top: string): Promise<string[]> {
   return [...below, top];
 }
 
-async function readIfThere(file: string): Promise<string | undefined> {
+async function readCgroupFile(file: string): Promise<string | undefined> {
   try {
     return await readFile(file, "utf8");
   } catch (error) {

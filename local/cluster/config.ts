@@ -2,7 +2,7 @@ import { volumeProvisioner } from "../../components/kubernetes/labels.ts";
 import { ingressClassObject } from "../../targets/ingress-class.ts";
 import { tools } from "../../toolchain/versions.ts";
 import { apiPort, clusterCidr, dnsServiceAddress, type Link, podCidr, podRange, serviceCidr } from "./addresses.ts";
-import { type ClusterPaths, inside } from "./paths.ts";
+import { type ClusterPaths, inClusterPaths } from "./paths.ts";
 
 /** The DNS suffix of the cluster. */
 export const clusterDomain = "cluster.local";
@@ -40,7 +40,7 @@ export interface ConfigInput {
 export function containerdConfig({ paths, pauseImage, runtime, traits }: ConfigInput): string {
   const text = (value: string) => JSON.stringify(value);
   return `version = 2
-root = ${text(inside.containerdRoot)}
+root = ${text(inClusterPaths.containerdRoot)}
 state = "/run/containerd"
 disabled_plugins = [
   "io.containerd.internal.v1.opt",
@@ -53,7 +53,7 @@ disabled_plugins = [
 ]
 
 [grpc]
-  address = ${text(inside.containerdSocket)}
+  address = ${text(inClusterPaths.containerdSocket)}
 
 [plugins."io.containerd.grpc.v1.cri"]
   sandbox_image = ${text(pauseImage)}
@@ -64,7 +64,7 @@ disabled_plugins = [
   stream_server_address = "127.0.0.1"
   max_container_log_line_size = 262144
   [plugins."io.containerd.grpc.v1.cri".cni]
-    bin_dir = ${text(inside.cniPlugins)}
+    bin_dir = ${text(inClusterPaths.cniPlugins)}
     conf_dir = ${text(`${paths.config}/cni`)}
     max_conf_num = 1
   [plugins."io.containerd.grpc.v1.cri".containerd]
@@ -95,7 +95,7 @@ export function cniConfig({ link }: Pick<ConfigInput, "link">): string {
         mtu: 1500,
         ipam: {
           type: "host-local",
-          dataDir: inside.cniState,
+          dataDir: inClusterPaths.cniState,
           // The plugin requires the gateway to be in the same network as the pods.
           ranges: [[{ subnet: clusterCidr, ...podRange, gateway: link.nodeAddress }]],
           routes: [{ dst: "0.0.0.0/0" }],
@@ -103,7 +103,7 @@ export function cniConfig({ link }: Pick<ConfigInput, "link">): string {
       },
       { type: "portmap", capabilities: { portMappings: true } },
       // No container starts before its NetworkPolicies are enforced.
-      { type: "network-policy", socket: inside.policySocket },
+      { type: "network-policy", socket: inClusterPaths.policySocket },
     ],
   });
 }
@@ -122,9 +122,9 @@ export function kubeletConfig({ paths, link, traits }: ConfigInput): string {
       x509: { clientCAFile: `${paths.pki}/ca.crt` },
     },
     authorization: { mode: "Webhook" },
-    containerRuntimeEndpoint: `unix://${inside.containerdSocket}`,
-    podLogsDir: inside.podLogs,
-    volumePluginDir: `${inside.kubeletRoot}/volume-plugins`,
+    containerRuntimeEndpoint: `unix://${inClusterPaths.containerdSocket}`,
+    podLogsDir: inClusterPaths.podLogs,
+    volumePluginDir: `${inClusterPaths.kubeletRoot}/volume-plugins`,
     cgroupDriver: "cgroupfs",
     cgroupRoot: `/orrery-${paths.id}`,
     failCgroupV1: false,
@@ -197,7 +197,7 @@ export function corefile({ paths }: ConfigInput): string {
  * the Ingress ports, and connections from the cluster to the host are dropped. The rules are in the mangle table, so
  * they apply independently of the rules that kube-proxy and the CNI plugins write.
  */
-export function closedLinkRules(link: Link): string {
+export function linkFirewallRules(link: Link): string {
   return `*mangle
 :PREROUTING ACCEPT [0:0]
 :POSTROUTING ACCEPT [0:0]
@@ -221,7 +221,7 @@ export function kubeadmConfig({ paths, link, nodeName }: ControlPlaneInput): str
   });
   // Each component has one instance and starts together with the API server. With the authentication and authorization
   // kubeconfigs set, it would exit before the API server responds.
-  const alone = {
+  const singleInstanceArgs = {
     "leader-elect": "false",
     kubeconfig: paths.admin,
     "authentication-kubeconfig": "",
@@ -233,7 +233,7 @@ export function kubeadmConfig({ paths, link, nodeName }: ControlPlaneInput): str
     apiVersion,
     kind: "InitConfiguration",
     localAPIEndpoint: { advertiseAddress: link.nodeAddress, bindPort: apiPort },
-    nodeRegistration: { name: nodeName, criSocket: `unix://${inside.containerdSocket}` },
+    nodeRegistration: { name: nodeName, criSocket: `unix://${inClusterPaths.containerdSocket}` },
   };
   const cluster = {
     apiVersion,
@@ -246,8 +246,8 @@ export function kubeadmConfig({ paths, link, nodeName }: ControlPlaneInput): str
     networking: { serviceSubnet: serviceCidr },
     etcd: { external: { endpoints: ["http://127.0.0.1:2379"] } },
     // The controllers start immediately instead of each waiting for a ServiceAccount token.
-    controllerManager: extraArgs({ ...alone, "use-service-account-credentials": "false" }),
-    scheduler: extraArgs(alone),
+    controllerManager: extraArgs({ ...singleInstanceArgs, "use-service-account-credentials": "false" }),
+    scheduler: extraArgs(singleInstanceArgs),
   };
   return `${json(init)}---\n${json(cluster)}`;
 }

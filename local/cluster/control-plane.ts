@@ -5,7 +5,7 @@ import { parse } from "yaml";
 import { run } from "../../toolchain/exec.ts";
 import { exists } from "../../toolchain/files.ts";
 import { type ControlPlaneInput, kubeadmConfig } from "./config.ts";
-import { type ClusterPaths, inside } from "./paths.ts";
+import { type ClusterPaths, inClusterPaths } from "./paths.ts";
 import type { Service, ServicePrograms } from "./services.ts";
 import { readIfExists } from "./state.ts";
 
@@ -13,7 +13,7 @@ import { readIfExists } from "./state.ts";
  * Returns the control plane services, with the command lines that kubeadm generates. For a new cluster, it first
  * creates the certificates and the admin kubeconfig.
  */
-export async function controlPlane(
+export async function prepareControlPlane(
   input: ControlPlaneInput,
   programs: Pick<ServicePrograms, "path" | "of">,
   signal?: AbortSignal,
@@ -29,7 +29,7 @@ export async function controlPlane(
 
   if (!(await exists(paths.admin))) {
     await rm(paths.pki, { recursive: true, force: true }); // An interrupted start may have left certificates behind.
-    await takeKeysOfKwokctl(paths);
+    await migrateKwokctlKeys(paths);
     await phase("certs", "all");
     await phase("kubeconfig", "super-admin", "--kubeconfig-dir", paths.controlPlane);
     await rename(join(paths.controlPlane, "super-admin.conf"), paths.admin);
@@ -45,7 +45,7 @@ export async function controlPlane(
 
 /** The arguments for a single-member etcd that only the API server uses. */
 const etcdArguments = [
-  `--data-dir=${inside.etcd}`,
+  `--data-dir=${inClusterPaths.etcd}`,
   "--listen-client-urls=http://127.0.0.1:2379",
   "--advertise-client-urls=http://127.0.0.1:2379",
   "--listen-peer-urls=http://127.0.0.1:2380",
@@ -56,7 +56,7 @@ const etcdArguments = [
  * Migrates the keys of a cluster that an earlier Orrery version set up with kwokctl. The certificate authority and the
  * ServiceAccount signing key are kept, so that existing kubeconfigs and tokens stay valid.
  */
-async function takeKeysOfKwokctl({ folder, name, pki }: ClusterPaths): Promise<void> {
+async function migrateKwokctlKeys({ folder, name, pki }: ClusterPaths): Promise<void> {
   const earlier = join(folder, "kwok", "clusters", name, "pki");
   const key = await readIfExists(join(earlier, "admin.key")); // This is the last file that kwokctl writes.
   if (key === undefined) return;

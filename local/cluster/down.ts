@@ -1,9 +1,9 @@
 import { exec } from "../../toolchain/exec.ts";
 import { type CgroupLayout, cgroupLayout, cgroupPids, removeCgroups } from "./cgroups.ts";
-import { enterCommand, findInit, pathOf } from "./init.ts";
-import { disconnect } from "./network.ts";
+import { enterCommand, findInit, readClusterPathVariable } from "./init.ts";
+import { deleteLinks } from "./network.ts";
 import type { ClusterPaths } from "./paths.ts";
-import { isAlive, type ProcessIdentity, readProc, signal, waitUntil } from "./processes.ts";
+import { isAlive, type ProcessIdentity, readProc, sendSignal, waitUntil } from "./processes.ts";
 
 /** The grace period for pods to exit, in milliseconds. */
 export const podGraceMs = 4_000;
@@ -34,11 +34,11 @@ export async function stopCluster(
   const layout = await cgroupLayout();
   if (init !== undefined) {
     if (graceful) await stopServices(paths, init, layout, programs);
-    signal(init.pid, "SIGKILL");
+    sendSignal(init.pid, "SIGKILL");
     await waitUntil(async () => !(await isAlive(init)), 10_000, { intervalMs: 20 });
   }
-  for (const parent of parents) signal(parent.pid, "SIGKILL");
-  await disconnect(programs.ip, paths.id);
+  for (const parent of parents) sendSignal(parent.pid, "SIGKILL");
+  await deleteLinks(programs.ip, paths.id);
   await waitUntil(
     async () => {
       await removeCgroups(layout, paths.id);
@@ -62,7 +62,7 @@ async function stopServices(
     const lines = services.map((name) => `[ ! -d ${name}/supervise ] || s6-svc -wd -T ${waitMs} -d ${name} &`);
     const script = `cd "$0" || exit 1\n${lines.join("\n")}\nwait`;
     await exec(program, [...args, "/bin/sh", "-c", script, paths.services], {
-      env: { PATH: await pathOf(init) },
+      env: { PATH: await readClusterPathVariable(init) },
       timeoutMs: waitMs + 2_000,
     });
   };
@@ -81,7 +81,7 @@ async function stopPods(layout: CgroupLayout, id: string): Promise<void> {
   for (const pid of pids) {
     const name = (await readProc(`${pid}/comm`))?.trim();
     if (name === undefined || name === "pause") continue;
-    signal(pid, "SIGTERM");
+    sendSignal(pid, "SIGTERM");
     waiting.push(pid);
   }
   if (waiting.length === 0) return;

@@ -1,4 +1,4 @@
-import { ownFileSystem } from "../../components/kubernetes/labels.ts";
+import { dedicatedFileSystemKey } from "../../components/kubernetes/labels.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { exec } from "../../toolchain/exec.ts";
 import type { ClusterApi } from "./api.ts";
@@ -13,7 +13,7 @@ const probes = { "mkfs.ext4": ["-V"], losetup: ["--find"] } as const;
  * Annotates the cluster's StorageClass with "true" if volumes can have dedicated file systems, or else with the reason
  * why they cannot.
  */
-export async function tellFileSystems(api: ClusterApi): Promise<void> {
+export async function annotateStorageClass(api: ClusterApi): Promise<void> {
   const problems = await Promise.all(
     Object.entries(probes).map(async ([program, args]) => {
       try {
@@ -24,6 +24,6 @@ export async function tellFileSystems(api: ClusterApi): Promise<void> {
       }
     }),
   );
-  const annotations = { [ownFileSystem]: problems.flat().join("; ") || "true" };
-  await api.change(`/apis/storage.k8s.io/v1/storageclasses/${storageClassName}`, { metadata: { annotations } });
+  const annotations = { [dedicatedFileSystemKey]: problems.flat().join("; ") || "true" };
+  await api.patch(`/apis/storage.k8s.io/v1/storageclasses/${storageClassName}`, { metadata: { annotations } });
 }

@@ -1,11 +1,11 @@
 import type { ImageArchive } from "../../images/archive.ts";
 import { EnvironmentError } from "../../schema/errors.ts";
 import { exec, run } from "../../toolchain/exec.ts";
-import { inside } from "./paths.ts";
-import { hangMs, waitUntil } from "./processes.ts";
+import { inClusterPaths } from "./paths.ts";
+import { hangTimeoutMs, waitUntil } from "./processes.ts";
 
 /** The label that prevents the kubelet from deleting an image. The cluster has no registry to pull it from again. */
-const pinned = "io.cri-containerd.pinned=pinned";
+const pinnedLabel = "io.cri-containerd.pinned=pinned";
 
 /** The settings for running containerd's client, `ctr`, inside a cluster. */
 export interface ContainerdClient {
@@ -15,17 +15,17 @@ export interface ContainerdClient {
   readonly path: string;
 }
 
-function command(client: ContainerdClient, args: readonly string[]): [string, string[]] {
+function ctrCommand(client: ContainerdClient, args: readonly string[]): [string, string[]] {
   const [program = "", ...before] = client.enter;
-  return [program, [...before, "ctr", "--address", inside.containerdSocket, "--namespace", "k8s.io", ...args]];
+  return [program, [...before, "ctr", "--address", inClusterPaths.containerdSocket, "--namespace", "k8s.io", ...args]];
 }
 
 /**
  * Returns true if containerd responds. `ctr version` is not used, because it fails permanently if a power failure left
  * containerd's UUID file empty.
  */
-export async function containerdAnswers(client: ContainerdClient): Promise<boolean> {
-  const [program, args] = command(client, ["namespaces", "list", "-q"]);
+export async function isContainerdResponding(client: ContainerdClient): Promise<boolean> {
+  const [program, args] = ctrCommand(client, ["namespaces", "list", "-q"]);
   return (await exec(program, args, { env: { PATH: client.path }, timeoutMs: 3_000 })).code === 0;
 }
 
@@ -34,10 +34,10 @@ export async function containerdAnswers(client: ContainerdClient): Promise<boole
  * it.
  */
 export async function listImages(client: ContainerdClient, signal?: AbortSignal): Promise<Set<string>> {
-  const [program, args] = command(client, ["images", "list", "-q"]);
+  const [program, args] = ctrCommand(client, ["images", "list", "-q"]);
   const list = () => run(program, args, { env: { PATH: client.path } });
   const text = await list().catch(async () => {
-    await waitUntil(() => containerdAnswers(client), hangMs, { signal });
+    await waitUntil(() => isContainerdResponding(client), hangTimeoutMs, { signal });
     return await list();
   });
   return new Set(text.split("\n").filter((line) => line !== ""));
@@ -57,14 +57,14 @@ export async function importArchives(
   const missing = images.filter((image) => !present.has(image.reference));
   for (const image of missing) {
     const options = { env: { PATH: client.path, TMPDIR: "/tmp" }, signal };
-    const [program, args] = command(client, ["images", "import", image.archive]);
+    const [program, args] = ctrCommand(client, ["images", "import", image.archive]);
     await run(program, args, options).catch((error: Error) => {
       signal?.throwIfAborted();
-      throw notLoaded(image, error);
+      throw imageLoadError(image, error);
     });
     if (image.archived !== undefined) {
-      await run(...command(client, ["images", "tag", "--force", image.archived, image.reference]), options);
-      await run(...command(client, ["images", "remove", image.archived]), options);
+      await run(...ctrCommand(client, ["images", "tag", "--force", image.archived, image.reference]), options);
+      await run(...ctrCommand(client, ["images", "remove", image.archived]), options);
     }
     if (!(await listImages(client)).has(image.reference)) {
       throw new EnvironmentError(
@@ -72,13 +72,13 @@ export async function importArchives(
         "Remove the archive, so that the image is built again.",
       );
     }
-    const [labeller, labelArgs] = command(client, ["images", "label", image.reference, pinned]);
+    const [labeller, labelArgs] = ctrCommand(client, ["images", "label", image.reference, pinnedLabel]);
     await run(labeller, labelArgs, options);
   }
   return missing.map((image) => image.reference);
 }
 
-function notLoaded({ reference, archive }: ImageArchive, error: Error): EnvironmentError {
+function imageLoadError({ reference, archive }: ImageArchive, error: Error): EnvironmentError {
   const why = error.message.trim().split("\n").at(-1) ?? "";
   const fix = /no space left on device/i.test(why)
     ? "Free some space, or move the cluster to another disk: `npx orrery local reset`, then set ORRERY_HOME."

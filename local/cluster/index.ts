@@ -11,13 +11,13 @@ import { linkOf, podCidr, serviceCidr } from "./addresses.ts";
 import { ClusterApi } from "./api.ts";
 import { stopCluster } from "./down.ts";
 import { type ContainerdClient, importArchives, listImages } from "./images.ts";
-import { enterCommand, findInit, pathOf } from "./init.ts";
+import { enterCommand, findInit, readClusterPathVariable } from "./init.ts";
 import { contextName, markStopped, readKubeconfig } from "./kubeconfig.ts";
 import { leftoversOf } from "./leftovers.ts";
 import { type ClusterPaths, clusterPaths } from "./paths.ts";
 import { waitUntil } from "./processes.ts";
-import { apiReady, clusterReady, policiesHold } from "./ready.ts";
-import { patience, recovers } from "./recovery.ts";
+import { apiReady, clusterReady, networkPoliciesReady } from "./ready.ts";
+import { recoveryLimits, waitForRecovery } from "./recovery.ts";
 import { requireCapableMachine, requireLinuxRoot } from "./requirements.ts";
 import { lastService } from "./services.ts";
 import { readState } from "./state.ts";
@@ -46,8 +46,8 @@ export interface ClusterInfo {
 }
 
 /** The request timeouts for a quick health check and for a patient one, in milliseconds. */
-const promptAnswerMs = 2_000;
-const slowAnswerMs = 10_000;
+const quickTimeoutMs = 2_000;
+const slowTimeoutMs = 10_000;
 
 /**
  * Ensures that the cluster is running by creating, starting or repairing it as needed. Waits for a concurrent `up` or
@@ -59,13 +59,13 @@ const slowAnswerMs = 10_000;
 export async function clusterUp(home: OrreryHome, options: WorkOptions = {}): Promise<ClusterInfo> {
   const paths = clusterPaths(home);
   const progress = options.progress ?? silentProgress;
-  if (await isHealthy(paths)) return await describe(paths, "running");
+  if (await isHealthy(paths)) return await describeCluster(paths, "running");
   await requireCapableMachine();
-  return await withLock(paths.lock, () => up(home, paths, options, progress), waiting(paths, options));
+  return await withLock(paths.lock, () => up(home, paths, options, progress), lockOptionsOf(paths, options));
 }
 
 /** Returns the options for waiting on a cluster's lock. */
-const waiting = ({ name }: ClusterPaths, { signal, progress }: WorkOptions): LockOptions => ({
+const lockOptionsOf = ({ name }: ClusterPaths, { signal, progress }: WorkOptions): LockOptions => ({
   signal,
   onWait: (holder) => progress?.note(`Waiting for ${holder}, which is starting or stopping cluster ${name}.`),
 });
@@ -81,7 +81,7 @@ async function up(
   if (await isOutdated(paths)) {
     progress.note(`Cluster ${paths.name} was started by an earlier version; restarting it and keeping its data.`);
   } else if (await becomesHealthy(paths, options)) {
-    return await describe(paths, "running");
+    return await describeCluster(paths, "running");
   }
   await requireDiskSpace(paths.folder);
   const tools = await resolveTools(home, [...clusterTools, ...imageTools], { progress, signal });
@@ -96,20 +96,20 @@ async function up(
     await stopCluster(paths, false);
     throw error;
   });
-  return await describe(paths, "running");
+  return await describeCluster(paths, "running");
 }
 
 /** Returns true if the cluster is healthy or recovers without a restart. */
 async function becomesHealthy(
   paths: ClusterPaths,
   { progress, signal }: WorkOptions,
-  waitMs: number = patience.hangMs,
+  waitMs: number = recoveryLimits.hangMs,
 ): Promise<boolean> {
-  const look = async () => {
+  const poll = async () => {
     if (!(await isAlive(paths))) return { isAlive: false, isHealthy: false, processes: undefined };
     return {
       isAlive: true,
-      isHealthy: await isHealthy(paths, slowAnswerMs),
+      isHealthy: await isHealthy(paths, slowTimeoutMs),
       processes: await serviceProcesses(paths),
     };
   };
@@ -117,14 +117,14 @@ async function becomesHealthy(
     progress?.note(
       `Cluster ${paths.name} is running but responds slowly, possibly because the machine is busy; waiting for it.`,
     );
-  return await recovers(look, { signal, onBusy, limits: { ...patience, hangMs: waitMs } });
+  return await waitForRecovery(poll, { signal, onBusy, limits: { ...recoveryLimits, hangMs: waitMs } });
 }
 
 /** Stops a cluster and releases its host resources. Data and images are kept for the next {@link clusterUp}. */
 export async function clusterDown(home: OrreryHome, options: WorkOptions = {}): Promise<ClusterInfo> {
   const paths = clusterPaths(home);
   requireLinuxRoot();
-  await withLock(paths.lock, () => stopAndCheck(paths), waiting(paths, options));
+  await withLock(paths.lock, () => stopAndCheck(paths), lockOptionsOf(paths, options));
   return await clusterStatus(home);
 }
 
@@ -140,7 +140,7 @@ export async function clusterReset(home: OrreryHome, options: WorkOptions = {}):
       await stopAndCheck(paths);
       await rm(paths.folder, { recursive: true, force: true, maxRetries: 3 });
     },
-    waiting(paths, options),
+    lockOptionsOf(paths, options),
   );
 }
 
@@ -181,9 +181,9 @@ async function stopAndCheck(paths: ClusterPaths): Promise<void> {
 /** Returns the status of a cluster. Changes nothing and needs no lock. */
 export async function clusterStatus(home: OrreryHome): Promise<ClusterInfo> {
   const paths = clusterPaths(home);
-  if (!(await isAlive(paths))) return await describe(paths, "stopped");
-  if (await isHealthy(paths)) return await describe(paths, "running");
-  return await describe(paths, (await isOutdated(paths)) ? "outdated" : "broken");
+  if (!(await isAlive(paths))) return await describeCluster(paths, "stopped");
+  if (await isHealthy(paths)) return await describeCluster(paths, "running");
+  return await describeCluster(paths, (await isOutdated(paths)) ? "outdated" : "broken");
 }
 
 /**
@@ -191,18 +191,18 @@ export async function clusterStatus(home: OrreryHome): Promise<ClusterInfo> {
  *
  * @param waitMs The maximum time to wait
  */
-export async function patientStatus(
+export async function awaitClusterStatus(
   home: OrreryHome,
   options: WorkOptions = {},
   waitMs?: number,
 ): Promise<ClusterInfo> {
   const paths = clusterPaths(home);
-  if (!(await isAlive(paths))) return await describe(paths, "stopped");
-  if (await isOutdated(paths)) return await describe(paths, "outdated");
-  return await describe(paths, (await becomesHealthy(paths, options, waitMs)) ? "running" : "broken");
+  if (!(await isAlive(paths))) return await describeCluster(paths, "stopped");
+  if (await isOutdated(paths)) return await describeCluster(paths, "outdated");
+  return await describeCluster(paths, (await becomesHealthy(paths, options, waitMs)) ? "running" : "broken");
 }
 
-async function describe(paths: ClusterPaths, state: ClusterInfo["state"]): Promise<ClusterInfo> {
+async function describeCluster(paths: ClusterPaths, state: ClusterInfo["state"]): Promise<ClusterInfo> {
   const recorded = await readState(paths);
   return {
     name: paths.name,
@@ -233,7 +233,7 @@ export async function importImages(
 }
 
 /** Returns the containerd names of the images in a running cluster. */
-export async function imagesIn(home: OrreryHome, signal?: AbortSignal): Promise<Set<string>> {
+export async function listClusterImages(home: OrreryHome, signal?: AbortSignal): Promise<Set<string>> {
   return await listImages(await containerdOf(home), signal);
 }
 
@@ -245,7 +245,7 @@ async function containerdOf(home: OrreryHome): Promise<ContainerdClient> {
       "Run `orrery local up`.",
     );
   }
-  return { enter: enterCommand("nsenter", init), path: await pathOf(init) };
+  return { enter: enterCommand("nsenter", init), path: await readClusterPathVariable(init) };
 }
 
 /** Returns true if the cluster's init process (PID 1) exists. */
@@ -254,16 +254,16 @@ async function isAlive(paths: ClusterPaths): Promise<boolean> {
 }
 
 /** Returns true if the cluster is running and passes all health checks within the timeout. */
-const isHealthy = async (paths: ClusterPaths, answerMs = promptAnswerMs): Promise<boolean> =>
-  (await policiesHold(paths).holds()) && (await isUsable(paths, answerMs));
+const isHealthy = async (paths: ClusterPaths, timeoutMs = quickTimeoutMs): Promise<boolean> =>
+  (await networkPoliciesReady(paths).holds()) && (await isUsable(paths, timeoutMs));
 
 /** Returns true if the cluster works but lacks the newest service, because an earlier Orrery version started it. */
 const isOutdated = async (paths: ClusterPaths): Promise<boolean> =>
-  !(await hasService(paths, lastService)) && (await isUsable(paths, slowAnswerMs));
+  !(await hasService(paths, lastService)) && (await isUsable(paths, slowTimeoutMs));
 
-async function isUsable(paths: ClusterPaths, answerMs: number): Promise<boolean> {
+async function isUsable(paths: ClusterPaths, timeoutMs: number): Promise<boolean> {
   if (!(await isAlive(paths)) || (await readKubeconfig(paths)) === undefined) return false;
-  const api = await ClusterApi.fromKubeconfig(paths.kubeconfig, answerMs);
+  const api = await ClusterApi.fromKubeconfig(paths.kubeconfig, timeoutMs);
   const checks = [apiReady(api), ...clusterReady(api, nodeName(paths))];
   const results = await Promise.all(checks.map((check) => check.holds()));
   return results.every((holds) => holds);

@@ -3,7 +3,7 @@ import { mkdir, open, readFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { EnvironmentError } from "../../schema/errors.ts";
 import type { ClusterPaths } from "./paths.ts";
-import { allPids, hangMs, identify, type ProcessIdentity, readProc, waitUntil } from "./processes.ts";
+import { allPids, hangTimeoutMs, identifyProcess, type ProcessIdentity, readProc, waitUntil } from "./processes.ts";
 
 /** The Linux namespaces of a cluster, as options for `unshare` and `nsenter`. */
 const namespaces = ["--mount", "--net", "--pid", "--uts", "--ipc"] as const;
@@ -24,9 +24,9 @@ export async function findInit(paths: ClusterPaths): Promise<InitProcesses> {
   let init: ProcessIdentity | undefined;
   const parents: ProcessIdentity[] = [];
   for (const pid of await allPids()) {
-    const words = (await readProc(`${pid}/cmdline`))?.split("\0") ?? [];
-    if (!words.includes(paths.bootScript) && !isSupervisor(words, paths)) continue;
-    const process = await identify(pid);
+    const argv = (await readProc(`${pid}/cmdline`))?.split("\0") ?? [];
+    if (!argv.includes(paths.bootScript) && !isSupervisor(argv, paths)) continue;
+    const process = await identifyProcess(pid);
     const ids = /^NSpid:\t(.*)$/m.exec((await readProc(`${pid}/status`)) ?? "")?.[1]?.split("\t") ?? [];
     if (process === undefined) continue;
     if (ids.length > 1 && ids.at(-1) === "1") init = process;
@@ -35,8 +35,8 @@ export async function findInit(paths: ClusterPaths): Promise<InitProcesses> {
   return { init, parents };
 }
 
-function isSupervisor(words: readonly string[], paths: ClusterPaths): boolean {
-  return (words[0]?.endsWith("s6-svscan") ?? false) && words.includes(paths.services);
+function isSupervisor(argv: readonly string[], paths: ClusterPaths): boolean {
+  return (argv[0]?.endsWith("s6-svscan") ?? false) && argv.includes(paths.services);
 }
 
 /**
@@ -74,7 +74,7 @@ export async function startInit(
     init = (await findInit(paths)).init;
     return init !== undefined || ended !== undefined;
   };
-  await waitUntil(started, hangMs, { intervalMs: 10, signal });
+  await waitUntil(started, hangTimeoutMs, { intervalMs: 10, signal });
   if (init !== undefined) return init;
   const output = (await readFile(paths.bootLog, "utf8")).trim();
   throw new EnvironmentError(
@@ -92,7 +92,7 @@ export function enterCommand(nsenter: string, init: ProcessIdentity): string[] {
  * Returns the PATH of the cluster's processes, so that the supervisor's programs can be found without resolving the
  * toolchain.
  */
-export async function pathOf(init: ProcessIdentity): Promise<string> {
+export async function readClusterPathVariable(init: ProcessIdentity): Promise<string> {
   const environment = (await readProc(`${init.pid}/environ`)) ?? "";
   return /(?:^|\0)PATH=([^\0]*)/.exec(environment)?.[1] ?? "/usr/sbin:/usr/bin:/sbin:/bin";
 }

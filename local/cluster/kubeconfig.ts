@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { parse } from "yaml";
 import type { ClusterPaths } from "./paths.ts";
-import { readIfExists, writeWhole } from "./state.ts";
+import { readIfExists, writeFileAtomically } from "./state.ts";
 
 /** Returns the name of the context in a cluster's kubeconfig. */
 export function contextName(cluster: string): string {
@@ -22,7 +22,7 @@ export async function writeKubeconfig(paths: ClusterPaths): Promise<void> {
     users: [{ ...users[0], name }],
     contexts: [{ name, context: { cluster: name, user: name } }],
   };
-  await writeWhole(paths.kubeconfig, `${JSON.stringify(config, null, 2)}\n`, 0o600);
+  await writeFileAtomically(paths.kubeconfig, `${JSON.stringify(config, null, 2)}\n`, 0o600);
 }
 
 /** Returns the content of a cluster's kubeconfig, or undefined if the file is missing or marked as stopped. */
@@ -47,5 +47,5 @@ export async function markStopped({ kubeconfig }: ClusterPaths): Promise<void> {
   };
   // The client certificate is removed, because clients would otherwise skip the exec plugin.
   config.users[0].user = { exec };
-  await writeWhole(kubeconfig, `${JSON.stringify(config, null, 2)}\n`, 0o600);
+  await writeFileAtomically(kubeconfig, `${JSON.stringify(config, null, 2)}\n`, 0o600);
 }

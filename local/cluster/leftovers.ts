@@ -3,9 +3,9 @@ import { ifMissing } from "../../toolchain/files.ts";
 import { linkOf } from "./addresses.ts";
 import { cgroupLayout, cgroupPids, existingCgroups } from "./cgroups.ts";
 import { findInit } from "./init.ts";
-import { linksOf } from "./network.ts";
+import { findClusterInterfaces } from "./network.ts";
 import type { ClusterPaths } from "./paths.ts";
-import { allPids, identify, namespaceOf, readProc } from "./processes.ts";
+import { allPids, identifyProcess, namespaceOf, readProc } from "./processes.ts";
 import { readIfExists } from "./state.ts";
 
 /** A cluster resource that exists on the host outside the cluster's folder. */
@@ -21,16 +21,16 @@ export interface Leftover {
 export async function leftoversOf(paths: ClusterPaths): Promise<Leftover[]> {
   const layout = await cgroupLayout();
   return [
-    ...(await processes(paths, await cgroupPids(layout, paths.id))),
-    ...(await mounts(paths)),
-    ...(await interfaces(paths)),
+    ...(await leftoverProcesses(paths, await cgroupPids(layout, paths.id))),
+    ...(await leftoverMounts(paths)),
+    ...(await leftoverInterfaces(paths)),
     ...(await existingCgroups(layout, paths.id)).map((what): Leftover => ({ kind: "cgroup", what })),
     ...(await hostRules(paths)),
   ];
 }
 
 /** Returns the processes in the cluster's cgroups or namespaces, and the namespaces that they keep alive. */
-async function processes(paths: ClusterPaths, inCgroups: readonly number[]): Promise<Leftover[]> {
+async function leftoverProcesses(paths: ClusterPaths, inCgroups: readonly number[]): Promise<Leftover[]> {
   const { init, parents } = await findInit(paths);
   const own = await namespaceOf("self", "mnt");
   const pids = new Set([...inCgroups, ...parents.map((parent) => parent.pid)]);
@@ -43,7 +43,7 @@ async function processes(paths: ClusterPaths, inCgroups: readonly number[]): Pro
   }
   const found: Leftover[] = [];
   for (const pid of pids) {
-    if ((await identify(pid)) === undefined) continue;
+    if ((await identifyProcess(pid)) === undefined) continue;
     found.push({ kind: "process", what: `${pid} ${(await readProc(`${pid}/comm`))?.trim() ?? "?"}` });
     for (const kind of ["pid", "net", "mnt"] as const) {
       const space = await namespaceOf(pid, kind);
@@ -54,15 +54,15 @@ async function processes(paths: ClusterPaths, inCgroups: readonly number[]): Pro
 }
 
 /** Returns the mounts below the cluster's folder that are visible on the host. */
-async function mounts(paths: ClusterPaths): Promise<Leftover[]> {
+async function leftoverMounts(paths: ClusterPaths): Promise<Leftover[]> {
   const lines = ((await readProc("self/mountinfo")) ?? "").split("\n");
   const places = lines.map((line) => line.split(" ")[4] ?? "");
   const below = places.filter((place) => place === paths.folder || place.startsWith(`${paths.folder}/`));
   return below.map((what): Leftover => ({ kind: "mount", what }));
 }
 
-async function interfaces(paths: ClusterPaths): Promise<Leftover[]> {
-  return (await linksOf("ip", paths.id)).map((what): Leftover => ({ kind: "interface", what }));
+async function leftoverInterfaces(paths: ClusterPaths): Promise<Leftover[]> {
+  return (await findClusterInterfaces("ip", paths.id)).map((what): Leftover => ({ kind: "interface", what }));
 }
 
 /**

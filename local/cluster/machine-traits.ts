@@ -1,12 +1,12 @@
 import { readFile } from "node:fs/promises";
-import { takesOverlay } from "../../toolchain/overlay.ts";
+import { supportsOverlay } from "../../toolchain/overlay.ts";
 import type { MachineTraits } from "./config.ts";
 
 /** The bit number of CAP_SYS_RESOURCE in the kernel's capability masks. */
 const capSysResource = 24n;
 
 /** Returns true if the effective capability mask in the content of /proc/<pid>/status includes CAP_SYS_RESOURCE. */
-export function holdsSysResource(status: string): boolean {
+export function hasCapSysResource(status: string): boolean {
   const mask = /^CapEff:\s*([0-9a-f]+)$/m.exec(status)?.[1];
   return mask !== undefined && ((BigInt(`0x${mask}`) >> capSysResource) & 1n) === 1n;
 }
@@ -23,7 +23,7 @@ export async function machineTraits(
   folder = "/",
 ): Promise<MachineTraits> {
   return {
-    canLowerOomScore: holdsSysResource(await readFile("/proc/self/status", "utf8")),
-    snapshotter: snapshotter ?? ((await takesOverlay(folder)) ? "overlayfs" : "native"),
+    canLowerOomScore: hasCapSysResource(await readFile("/proc/self/status", "utf8")),
+    snapshotter: snapshotter ?? ((await supportsOverlay(folder)) ? "overlayfs" : "native"),
   };
 }

@@ -38,7 +38,7 @@ export class LinkTaken extends EnvironmentError {
 }
 
 /**
- * Returns unused links for a new cluster, in order of preference. They are not reserved yet (see {@link reserve}).
+ * Returns unused links for a new cluster, in order of preference. They are not reserved yet (see {@link reserveLink}).
  *
  * @throws EnvironmentError if all links are in use
  */
@@ -66,9 +66,9 @@ function peerName(link: Link): string {
  *
  * @throws LinkTaken if the link is already in use
  */
-export async function reserve(ip: string, link: Link, id: string): Promise<void> {
+export async function reserveLink(ip: string, link: Link, id: string): Promise<void> {
   if ((await usedLinks(ip)).has(link.index)) throw new LinkTaken(link, "an interface uses one of them");
-  const made = await exec(ip, [
+  const result = await exec(ip, [
     "link",
     "add",
     link.hostInterface,
@@ -80,9 +80,9 @@ export async function reserve(ip: string, link: Link, id: string): Promise<void>
     "name",
     peerName(link),
   ]);
-  if (made.code !== 0) {
-    if (made.stderr.includes("File exists")) throw new LinkTaken(link, "another cluster claimed them first");
-    throw new Error(`ip link add ${link.hostInterface} type veth: ${made.stderr.trim()}`);
+  if (result.code !== 0) {
+    if (result.stderr.includes("File exists")) throw new LinkTaken(link, "another cluster claimed them first");
+    throw new Error(`ip link add ${link.hostInterface} type veth: ${result.stderr.trim()}`);
   }
   // Disable IPv6 address generation on the host side. A failure is ignored, because the kernel may lack IPv6.
   await exec(ip, ["link", "set", link.hostInterface, "addrgenmode", "none"]);
@@ -91,21 +91,21 @@ export async function reserve(ip: string, link: Link, id: string): Promise<void>
 }
 
 /** Moves the cluster side of a reserved link into the network namespace of process `pid`, and renames it to `eth0`. */
-export async function attach(ip: string, link: Link, pid: number): Promise<void> {
+export async function attachLink(ip: string, link: Link, pid: number): Promise<void> {
   await run(ip, ["link", "set", peerName(link), "netns", String(pid), "name", "eth0"]);
 }
 
 /** Returns the names of the host interfaces that belong to a cluster, even if its state file is lost. */
-export async function linksOf(ip: string, id: string): Promise<string[]> {
+export async function findClusterInterfaces(ip: string, id: string): Promise<string[]> {
   const address = hardwareAddress(id);
   return (await hostInterfaces(ip)).filter((entry) => entry.address === address).map((entry) => entry.ifname);
 }
 
 /** Deletes a cluster's remaining host interfaces, which also deletes their peers. */
-export async function disconnect(ip: string, id: string): Promise<void> {
-  for (const name of await linksOf(ip, id)) {
+export async function deleteLinks(ip: string, id: string): Promise<void> {
+  for (const name of await findClusterInterfaces(ip, id)) {
     const removed = await exec(ip, ["link", "delete", name]);
-    if (removed.code !== 0 && (await linksOf(ip, id)).includes(name)) {
+    if (removed.code !== 0 && (await findClusterInterfaces(ip, id)).includes(name)) {
       throw new Error(`ip link delete ${name}: ${removed.stderr.trim()}`);
     }
   }

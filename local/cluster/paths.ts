@@ -27,7 +27,7 @@ export interface ClusterPaths {
 }
 
 /** The paths inside the cluster's mount namespace. They are short and the same for every cluster. */
-export const inside = {
+export const inClusterPaths = {
   run: "/run",
   keep: "/run/orrery/keep",
   containerdSocket: "/run/containerd/containerd.sock",

@@ -9,7 +9,7 @@ export interface ProcessIdentity {
 }
 
 /** Returns the identity of the process with this PID, or undefined if it does not exist or is a zombie. */
-export async function identify(pid: number): Promise<ProcessIdentity | undefined> {
+export async function identifyProcess(pid: number): Promise<ProcessIdentity | undefined> {
   const text = await readProc(`${pid}/stat`);
   if (text === undefined) return undefined;
   const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
@@ -18,11 +18,11 @@ export async function identify(pid: number): Promise<ProcessIdentity | undefined
 
 /** Returns true if the process still exists and its PID has not been reused. */
 export async function isAlive(process: ProcessIdentity): Promise<boolean> {
-  return (await identify(process.pid))?.started === process.started;
+  return (await identifyProcess(process.pid))?.started === process.started;
 }
 
 /** Sends a signal, and ignores a process that has already exited. */
-export function signal(pid: number, name: NodeJS.Signals): void {
+export function sendSignal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
   } catch (error) {
@@ -34,7 +34,7 @@ export function signal(pid: number, name: NodeJS.Signals): void {
  * The time after which a starting program is considered hung. A busy machine can need minutes for work that normally
  * takes a second.
  */
-export const hangMs = 300_000;
+export const hangTimeoutMs = 300_000;
 
 /** Polls until a condition is true. Returns false if `timeoutMs` elapses first. */
 export async function waitUntil(

@@ -6,7 +6,7 @@ import { ifMissing } from "../../toolchain/files.ts";
 import type { ClusterApi } from "./api.ts";
 import { clusterDomain } from "./config.ts";
 import type { ClusterPaths } from "./paths.ts";
-import { hangMs, waitUntil } from "./processes.ts";
+import { hangTimeoutMs, waitUntil } from "./processes.ts";
 import { isReady } from "./status.ts";
 
 const conditionSchema = z.object({ type: z.string(), status: z.string(), lastHeartbeatTime: z.iso.datetime() });
@@ -26,7 +26,7 @@ export function apiReady(api: ClusterApi): ReadinessCheck {
   return {
     name: "API server ready",
     services: ["kube-apiserver", "etcd"],
-    holds: () => api.answers("/readyz"),
+    holds: () => api.respondsOk("/readyz"),
   };
 }
 
@@ -46,7 +46,7 @@ export function clusterReady(api: ClusterApi, nodeName: string, since = 0): Read
     {
       name: "default ServiceAccount",
       services: ["kube-controller-manager"],
-      holds: () => api.answers("/api/v1/namespaces/default/serviceaccounts/default"),
+      holds: () => api.respondsOk("/api/v1/namespaces/default/serviceaccounts/default"),
     },
   ];
 }
@@ -79,7 +79,7 @@ export function dnsReady(enterNetwork: readonly string[], nodeAddress: string): 
  * Returns the check that the NetworkPolicy controller has installed the rules for all policies that existed at its
  * start.
  */
-export function policiesHold(paths: ClusterPaths): ReadinessCheck {
+export function networkPoliciesReady(paths: ClusterPaths): ReadinessCheck {
   return {
     name: "NetworkPolicies hold",
     services: ["network-policy"],
@@ -89,9 +89,9 @@ export function policiesHold(paths: ClusterPaths): ReadinessCheck {
 
 /** Returns true if the kubelet has reported Ready after `since`. Heartbeat times have a resolution of one second. */
 async function nodeIsReady(api: ClusterApi, name: string, since: number): Promise<boolean> {
-  const answer = await api.tryGet(`/api/v1/nodes/${name}`);
-  if (answer?.status !== 200) return false;
-  const node = nodeSchema.safeParse(JSON.parse(answer.text));
+  const response = await api.tryGet(`/api/v1/nodes/${name}`);
+  if (response?.status !== 200) return false;
+  const node = nodeSchema.safeParse(JSON.parse(response.text));
   return (
     node.success &&
     node.data.status.conditions.some(
@@ -107,13 +107,13 @@ async function nodeIsReady(api: ClusterApi, name: string, since: number): Promis
  * @throws Error with the last log lines of the related services if the check times out
  */
 export async function waitFor(check: ReadinessCheck, paths: ClusterPaths, signal?: AbortSignal): Promise<void> {
-  if (await waitUntil(check.holds, hangMs, { intervalMs: 100, signal })) return;
+  if (await waitUntil(check.holds, hangTimeoutMs, { intervalMs: 100, signal })) return;
   const logs: string[] = [];
   for (const service of check.services) {
     logs.push(`--- ${service}\n${await lastLines(join(paths.logs, service, "current"), 12)}`);
   }
   throw new Error(
-    `cluster ${paths.name}: ${check.name}: not within ${hangMs / 1000} s. Logs are in ${paths.logs}.\n${logs.join("\n")}`,
+    `cluster ${paths.name}: ${check.name}: not within ${hangTimeoutMs / 1000} s. Logs are in ${paths.logs}.\n${logs.join("\n")}`,
   );
 }
 

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { hangMs } from "./processes.ts";
+import { hangTimeoutMs } from "./processes.ts";
 
 /** A snapshot of a cluster's health. */
-export interface Condition {
+export interface HealthSnapshot {
   /** True if all components respond and are ready. */
   readonly isHealthy: boolean;
   /** True if the cluster's init process (PID 1) exists. */
@@ -12,21 +12,21 @@ export interface Condition {
 }
 
 /** The time limits for cluster recovery, in milliseconds. */
-export const patience = {
+export const recoveryLimits = {
   /** The time allowed for an exited service to be restarted. */
   deadMs: 15_000,
   /** The uptime after which a process is considered stable. A process that keeps exiting sooner is in a crash loop. */
   steadyMs: 5_000,
   /** The time allowed for a cluster to respond if all its processes are running. */
-  hangMs,
+  hangMs: hangTimeoutMs,
 } as const;
 
-/** The options of {@link recovers}. */
+/** The options of {@link waitForRecovery}. */
 export interface RecoveryOptions {
   readonly signal?: AbortSignal | undefined;
   /** Called once if the cluster is only slow and the wait continues. */
   readonly onBusy?: (() => void) | undefined;
-  readonly limits?: { readonly [Limit in keyof typeof patience]: number };
+  readonly limits?: { readonly [Limit in keyof typeof recoveryLimits]: number };
   readonly intervalMs?: number;
 }
 
@@ -36,32 +36,32 @@ export interface RecoveryOptions {
  *
  * @returns false if the cluster must be restarted
  */
-export async function recovers(look: () => Promise<Condition>, options: RecoveryOptions = {}): Promise<boolean> {
-  const { signal, onBusy, limits = patience, intervalMs = 300 } = options;
-  const began = performance.now();
+export async function waitForRecovery(poll: () => Promise<HealthSnapshot>, options: RecoveryOptions = {}): Promise<boolean> {
+  const { signal, onBusy, limits = recoveryLimits, intervalMs = 300 } = options;
+  const startMs = performance.now();
   let processes: string | undefined;
-  let sinceMs = began;
+  let sinceMs = startMs;
   /** The times of the polls that found a process missing or replaced, since the processes were last stable. */
   let losses: number[] = [];
-  let told = false;
+  let hasReportedBusy = false;
   for (;;) {
     signal?.throwIfAborted();
-    const now = await look();
+    const now = await poll();
     if (now.isHealthy) return true;
     if (!now.isAlive) return false;
     const atMs = performance.now();
-    const isOther = now.processes !== processes;
-    if (now.processes === undefined || (isOther && processes !== undefined)) losses.push(atMs);
-    if (isOther) sinceMs = atMs;
+    const hasChanged = now.processes !== processes;
+    if (now.processes === undefined || (hasChanged && processes !== undefined)) losses.push(atMs);
+    if (hasChanged) sinceMs = atMs;
     processes = now.processes;
     if (processes !== undefined && atMs - sinceMs >= limits.steadyMs) {
       losses = [];
-      if (!told) onBusy?.();
-      told = true;
+      if (!hasReportedBusy) onBusy?.();
+      hasReportedBusy = true;
     }
     // Two such polls may be caused by a single short outage if the polls are far apart.
     if (losses.length > 2 && atMs - (losses[0] ?? atMs) >= limits.deadMs) return false;
-    if (atMs - began >= limits.hangMs) return false;
+    if (atMs - startMs >= limits.hangMs) return false;
     await sleep(intervalMs);
   }
 }

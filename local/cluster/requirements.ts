@@ -5,7 +5,7 @@ import type { ToolSpec } from "../../toolchain/tool-spec.ts";
 import { tools } from "../../toolchain/versions.ts";
 import { cgroupLayout } from "./cgroups.ts";
 
-const elsewhere =
+const otherClusterHint =
   "Or use a cluster you have: npx orrery run <experiment> --context <kubeconfig context> --image kv=<reference> --image driver=<reference>";
 
 /**
@@ -13,12 +13,12 @@ const elsewhere =
  */
 export function requireLinuxRoot(): void {
   if (process.platform !== "linux") {
-    throw new EnvironmentError(`The local cluster needs Linux; this is ${process.platform}.`, elsewhere);
+    throw new EnvironmentError(`The local cluster needs Linux; this is ${process.platform}.`, otherClusterHint);
   }
   if (process.getuid?.() !== 0) {
     throw new EnvironmentError(
       `The local cluster needs root to create namespaces; this is user ${process.getuid?.()}.`,
-      `Start it as root: sudo env "PATH=$PATH" "HOME=$HOME" npx orrery ...\n  ${elsewhere}`,
+      `Start it as root: sudo env "PATH=$PATH" "HOME=$HOME" npx orrery ...\n  ${otherClusterHint}`,
     );
   }
 }
@@ -34,7 +34,7 @@ const probes: readonly { readonly feature: string; readonly script: string; read
   { feature: "bind mounts over /proc/sys", script: "mount --bind /dev/null /proc/sys/kernel/panic", module: "none" },
 ];
 
-const unshare = [
+const unshareArgs = [
   "--mount",
   "--net",
   "--pid",
@@ -57,11 +57,11 @@ const unshare = [
 export async function requireNamespaces(): Promise<void> {
   requireLinuxRoot();
   await requireProgram("unshare", tools["util-linux"]);
-  const made = await exec("unshare", [...unshare, "true"]);
-  if (made.code === 0) return;
+  const result = await exec("unshare", [...unshareArgs, "true"]);
+  if (result.code === 0) return;
   throw new EnvironmentError(
-    `This process is not allowed to create namespaces, although it runs as root: ${made.stderr.trim()}.`,
-    `In a container, run it privileged (with CAP_SYS_ADMIN and no seccomp filter). ${elsewhere}`,
+    `This process is not allowed to create namespaces, although it runs as root: ${result.stderr.trim()}.`,
+    `In a container, run it privileged (with CAP_SYS_ADMIN and no seccomp filter). ${otherClusterHint}`,
   );
 }
 
@@ -77,10 +77,10 @@ export async function requireCapableMachine(isRunning = false): Promise<void> {
   await requireProgram("ip", tools.iproute2);
   await cgroupLayout();
   for (const { feature, script, module } of probes) {
-    const tried = await exec("unshare", [...unshare, script]);
+    const tried = await exec("unshare", [...unshareArgs, script]);
     if (tried.code === 0) continue;
     const load = module === "none" ? "" : `Load the kernel module: \`modprobe ${module}\`. `;
-    throw new EnvironmentError(`The kernel has no ${feature}: ${tried.stderr.trim()}.`, `${load}${elsewhere}`);
+    throw new EnvironmentError(`The kernel has no ${feature}: ${tried.stderr.trim()}.`, `${load}${otherClusterHint}`);
   }
 }
 

@@ -3,7 +3,7 @@ import { type CgroupLayout, cgroupName } from "./cgroups.ts";
 import { quote } from "./services.ts";
 
 /** The CFS period that the kubelet uses for CPU limits, in microseconds. */
-const period = 100_000;
+const cfsPeriodMicros = 100_000;
 
 /**
  * Returns a runc wrapper script that caps CPU limits at values the kernel accepts. cgroup v1 rejects a limit above the
@@ -22,7 +22,7 @@ for group in ${groups.map(quote).join(" ")}; do
   read -r quota < "$group/cpu.cfs_quota_us"
   read -r period < "$group/cpu.cfs_period_us"
   [ "$quota" -gt 0 ] || continue
-  share=$((quota * ${period} / period))
+  share=$((quota * ${cfsPeriodMicros} / period))
   [ -n "$most" ] && [ "$most" -le "$share" ] || most=$share
 done
 # Lowers the limit in a file of JSON.

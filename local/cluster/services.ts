@@ -5,7 +5,7 @@ import { clusterTools, type Tools } from "../../toolchain/toolchain.ts";
 import { tools as table } from "../../toolchain/versions.ts";
 import { serviceCidr } from "./addresses.ts";
 import type { ConfigInput } from "./config.ts";
-import { inside } from "./paths.ts";
+import { inClusterPaths } from "./paths.ts";
 
 /** The paths of the programs that service run scripts start. */
 export interface ServicePrograms {
@@ -59,8 +59,8 @@ export function nodeServices(input: ConfigInput, programs: ServicePrograms): Ser
         programs.of("kubelet"),
         `--config=${paths.config}/kubelet.json`,
         `--kubeconfig=${kubeconfig}`,
-        `--root-dir=${inside.kubeletRoot}`,
-        `--cert-dir=${inside.kubeletRoot}/pki`,
+        `--root-dir=${inClusterPaths.kubeletRoot}`,
+        `--cert-dir=${inClusterPaths.kubeletRoot}/pki`,
         `--hostname-override=${nodeName}`,
         `--node-ip=${link.nodeAddress}`,
         "--node-labels=orrery.dev/target=local",
@@ -73,8 +73,8 @@ export function nodeServices(input: ConfigInput, programs: ServicePrograms): Ser
       command: [
         programs.of("volume-provisioner"),
         `--kubeconfig=${kubeconfig}`,
-        `--root=${inside.volumes}`,
-        `--mounts=${inside.mountedVolumes}`,
+        `--root=${inClusterPaths.volumes}`,
+        `--mounts=${inClusterPaths.mountedVolumes}`,
         `--provisioner-name=${volumeProvisioner}`,
       ],
     },
@@ -86,7 +86,7 @@ export function nodeServices(input: ConfigInput, programs: ServicePrograms): Ser
         `--node=${nodeName}`,
         `--node-address=${link.nodeAddress}`,
         `--service-cidr=${serviceCidr}`,
-        `--socket=${inside.policySocket}`,
+        `--socket=${inClusterPaths.policySocket}`,
       ],
       tellsReady: true,
     },
@@ -119,13 +119,13 @@ export async function writeService(
   await mkdir(logFolder, { recursive: true });
   const folder = join(scanFolder, `.${service.name}`);
   await mkdir(join(folder, "log"), { recursive: true });
-  await script(join(folder, "run"), runScript(service));
+  await writeExecutable(join(folder, "run"), runScript(service));
   if (service.tellsReady) await writeFile(join(folder, "notification-fd"), "3\n");
-  await script(join(folder, "log", "run"), logScript(programs.of("s6-log"), logFolder));
+  await writeExecutable(join(folder, "log", "run"), logScript(programs.of("s6-log"), logFolder));
   await rename(folder, join(scanFolder, service.name));
 }
 
-async function script(path: string, text: string): Promise<void> {
+async function writeExecutable(path: string, text: string): Promise<void> {
   await writeFile(path, text);
   await chmod(path, 0o755);
 }

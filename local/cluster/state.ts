@@ -55,11 +55,11 @@ export async function readState(paths: ClusterPaths): Promise<ClusterState | und
 
 /** Writes the cluster's state file atomically. */
 export async function writeState(paths: ClusterPaths, state: ClusterState): Promise<void> {
-  await writeWhole(paths.state, `${JSON.stringify(state, null, 2)}\n`, 0o644);
+  await writeFileAtomically(paths.state, `${JSON.stringify(state, null, 2)}\n`, 0o644);
 }
 
 /** Replaces a file atomically, and flushes the content so that it survives a power failure. */
-export async function writeWhole(path: string, text: string, mode: number): Promise<void> {
+export async function writeFileAtomically(path: string, text: string, mode: number): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   const next = `${path}.new`;
   await writeFile(next, text, { mode, flush: true });

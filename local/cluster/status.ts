@@ -19,7 +19,7 @@ export async function componentStates(paths: ClusterPaths): Promise<ComponentSta
   return await Promise.all(
     names.sort().map(async (name) => ({
       name,
-      state: (await supervised(join(paths.services, name))).pid > 0 ? ("up" as const) : ("down" as const),
+      state: (await readSupervisorStatus(join(paths.services, name))).pid > 0 ? ("up" as const) : ("down" as const),
       logs: join(paths.logs, name),
     })),
   );
@@ -33,7 +33,7 @@ export async function serviceProcesses(paths: ClusterPaths): Promise<string | un
   const names = (await componentStates(paths)).map(({ name }) => name);
   if (!names.includes(lastService)) return undefined;
   const found = await Promise.all(
-    names.map(async (name) => ({ name, ...(await supervised(join(paths.services, name))) })),
+    names.map(async (name) => ({ name, ...(await readSupervisorStatus(join(paths.services, name))) })),
   );
   if (found.some(({ pid }) => pid === 0)) return undefined;
   return found.map(({ name, pid }) => `${name} ${pid}`).join("\n");
@@ -45,7 +45,7 @@ export const hasService = async (paths: ClusterPaths, name: string): Promise<boo
 
 /** Returns true if a service has signaled readiness to the supervisor. */
 export async function isReady(paths: ClusterPaths, name: string): Promise<boolean> {
-  return (await supervised(join(paths.services, name))).ready;
+  return (await readSupervisorStatus(join(paths.services, name))).ready;
 }
 
 /**
@@ -53,7 +53,7 @@ export async function isReady(paths: ClusterPaths, name: string): Promise<boolea
  * is s6's status file: two 12-byte timestamps, the PID as a big-endian 64-bit number, the last exit status, and a byte
  * of flags.
  */
-async function supervised(service: string): Promise<{ readonly pid: number; readonly ready: boolean }> {
+async function readSupervisorStatus(service: string): Promise<{ readonly pid: number; readonly ready: boolean }> {
   const path = join(service, "supervise", "status");
   if ((await readIfExists(path)) === undefined) return { pid: 0, ready: false };
   const file = await open(path);

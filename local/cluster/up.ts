@@ -1,7 +1,7 @@
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { ImageArchive } from "../../images/archive.ts";
-import { freshFolder } from "../../toolchain/cache.ts";
+import { recreateFolder } from "../../toolchain/cache.ts";
 import { run } from "../../toolchain/exec.ts";
 import { exists } from "../../toolchain/files.ts";
 import type { OrreryHome } from "../../toolchain/home.ts";
@@ -9,18 +9,18 @@ import type { Tools } from "../../toolchain/toolchain.ts";
 import { dnsServiceAddress, type Link, linkOf } from "./addresses.ts";
 import { ClusterApi } from "./api.ts";
 import { type BootInput, bootScript } from "./boot-script.ts";
-import { cgroupLayout, makeCgroups } from "./cgroups.ts";
+import { cgroupLayout, createCgroups } from "./cgroups.ts";
 import { baseObjects, cniConfig, containerdConfig, corefile, kubeletConfig, kubeProxyConfig } from "./config.ts";
-import { controlPlane } from "./control-plane.ts";
-import { tellFileSystems } from "./file-systems.ts";
-import { containerdAnswers, importArchives } from "./images.ts";
+import { prepareControlPlane } from "./control-plane.ts";
+import { annotateStorageClass } from "./file-systems.ts";
+import { isContainerdResponding, importArchives } from "./images.ts";
 import { enterCommand, startInit } from "./init.ts";
 import { writeKubeconfig } from "./kubeconfig.ts";
 import { machineTraits } from "./machine-traits.ts";
-import { attach, freeLinks, LinkTaken, reserve } from "./network.ts";
+import { attachLink, freeLinks, LinkTaken, reserveLink } from "./network.ts";
 import type { ClusterPaths } from "./paths.ts";
-import { hangMs, type ProcessIdentity, signal as sendSignal, waitUntil } from "./processes.ts";
-import { apiReady, clusterReady, dnsReady, policiesHold, waitFor } from "./ready.ts";
+import { hangTimeoutMs, type ProcessIdentity, sendSignal, waitUntil } from "./processes.ts";
+import { apiReady, clusterReady, dnsReady, networkPoliciesReady, waitFor } from "./ready.ts";
 import { runtimeScript } from "./runtime.ts";
 import {
   nodeServices,
@@ -57,7 +57,7 @@ export function nodeName(paths: ClusterPaths): string {
 export async function boot(context: BootContext): Promise<void> {
   const { paths, tools, signal } = context;
   const programs = servicePrograms(tools);
-  const began = Date.now();
+  const startMs = Date.now();
   const { link, state } = await claimLink(context);
   const layout = await cgroupLayout();
   const runtime = runtimeScript(tools.path("runc"), layout, paths.id);
@@ -74,15 +74,15 @@ export async function boot(context: BootContext): Promise<void> {
   };
   await writeFiles(input);
   if (runtime !== undefined) await writeFile(input.runtime, runtime, { mode: 0o755 });
-  await freshFolder(paths.services);
+  await recreateFolder(paths.services);
   const write = (service: Service) => writeService(paths.services, paths.logs, service, programs);
   for (const service of runtimeServices(input, programs)) await write(service);
-  for (const service of await controlPlane(input, programs, signal)) await write(service);
-  await makeCgroups(layout, paths.id);
+  for (const service of await prepareControlPlane(input, programs, signal)) await write(service);
+  await createCgroups(layout, paths.id);
 
   const init = await startInit(paths, { path: programs.path, unshare: tools.path("unshare") }, signal);
-  await attach(tools.path("ip"), link, init.pid);
-  await supervisorRuns(paths, signal);
+  await attachLink(tools.path("ip"), link, init.pid);
+  await waitForSupervisor(paths, signal);
   const enter = enterCommand(tools.path("nsenter"), init);
   await writeKubeconfig(paths);
   const api = await ClusterApi.fromKubeconfig(paths.kubeconfig);
@@ -93,9 +93,9 @@ export async function boot(context: BootContext): Promise<void> {
   await createBaseObjects(api, link);
   const enterNetwork = [tools.path("nsenter"), "--target", String(init.pid), "--net", "--"];
   const checks = [
-    ...clusterReady(api, input.nodeName, began),
+    ...clusterReady(api, input.nodeName, startMs),
     dnsReady(enterNetwork, link.nodeAddress),
-    policiesHold(paths),
+    networkPoliciesReady(paths),
   ];
   await Promise.all(checks.map((check) => waitFor(check, paths, signal)));
 }
@@ -109,7 +109,7 @@ async function claimLink(context: BootContext): Promise<{ link: Link; state: Clu
   const ip = tools.path("ip");
   if (context.state !== undefined) {
     const link = linkOf(context.state.linkIndex);
-    await reserve(ip, link, paths.id);
+    await reserveLink(ip, link, paths.id);
     return { link, state: context.state };
   }
   const { snapshotter } = await machineTraits(undefined, paths.folder);
@@ -124,7 +124,7 @@ async function claimLink(context: BootContext): Promise<{ link: Link; state: Clu
     // The state is written first, so that any later failure can be cleaned up.
     await writeState(paths, state);
     try {
-      await reserve(ip, link, paths.id);
+      await reserveLink(ip, link, paths.id);
       return { link, state };
     } catch (error) {
       await rm(paths.state);
@@ -162,9 +162,9 @@ async function writeFiles(input: BootInput): Promise<void> {
   ]);
 }
 
-async function supervisorRuns(paths: ClusterPaths, signal: AbortSignal | undefined): Promise<void> {
-  const there = () => exists(join(paths.services, ".s6-svscan", "control"));
-  if (await waitUntil(there, hangMs, { intervalMs: 10, signal })) return;
+async function waitForSupervisor(paths: ClusterPaths, signal: AbortSignal | undefined): Promise<void> {
+  const isPresent = () => exists(join(paths.services, ".s6-svscan", "control"));
+  if (await waitUntil(isPresent, hangTimeoutMs, { intervalMs: 10, signal })) return;
   throw new Error(`cluster ${paths.name}: the supervisor did not start:\n${await lastBootLines(paths)}`);
 }
 
@@ -179,13 +179,13 @@ function rescan(init: ProcessIdentity): void {
 
 async function importPause(context: BootContext, programs: ServicePrograms, enter: readonly string[]): Promise<void> {
   const client = { enter, path: programs.path };
-  const check = { name: "containerd answers", services: ["containerd"], holds: () => containerdAnswers(client) };
+  const check = { name: "containerd answers", services: ["containerd"], holds: () => isContainerdResponding(client) };
   await waitFor(check, context.paths, context.signal);
   await importArchives(client, [context.pause], context.signal);
 }
 
 async function createBaseObjects(api: ClusterApi, link: Link): Promise<void> {
-  const places: Readonly<Record<string, string>> = {
+  const collectionPaths: Readonly<Record<string, string>> = {
     StorageClass: "/apis/storage.k8s.io/v1/storageclasses",
     IngressClass: "/apis/networking.k8s.io/v1/ingressclasses",
     Service: "/api/v1/namespaces/kube-system/services",
@@ -193,12 +193,12 @@ async function createBaseObjects(api: ClusterApi, link: Link): Promise<void> {
     ClusterRoleBinding: "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
   };
   const ensure = async () => {
-    for (const object of baseObjects(link)) await api.ensure(places[object.kind] ?? "", object);
-    await tellFileSystems(api);
+    for (const object of baseObjects(link)) await api.ensure(collectionPaths[object.kind] ?? "", object);
+    await annotateStorageClass(api);
     return true;
   };
   // The API server creates kube-system shortly after it starts responding.
-  const there = () => api.answers("/api/v1/namespaces/kube-system");
-  if (await waitUntil(there, hangMs)) await ensure();
+  const isPresent = () => api.respondsOk("/api/v1/namespaces/kube-system");
+  if (await waitUntil(isPresent, hangTimeoutMs)) await ensure();
   else throw new Error(`the namespace kube-system did not appear, so ${dnsServiceAddress} cannot serve DNS`);
 }

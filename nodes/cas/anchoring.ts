@@ -1,13 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { CID } from "multiformats/cid";
 import { messageOf } from "../../schema/errors.ts";
-import { type Block, carOf } from "../shared/car.ts";
+import { type Block, encodeCar } from "../shared/car.ts";
 import { log } from "../shared/log.ts";
-import { blockOf } from "./blocks.ts";
-import { type Chain, transactionCid } from "./chain.ts";
+import { encodeCborBlock } from "./blocks.ts";
+import { type AnchorChainClient, transactionCid } from "./chain.ts";
 import { merkleTree, type Witness } from "./merkle.ts";
-import type { AnchorRequest, Queue } from "./queue.ts";
-import { genesisOf } from "./stream-id.ts";
+import type { AnchorRequest, AnchorQueue } from "./queue.ts";
+import { genesisCidOf } from "./stream-id.ts";
 
 const retryMs = 1_000;
 
@@ -16,7 +16,7 @@ const retryMs = 1_000;
  *
  * @param lingerMs How long to wait for more requests before a batch is closed
  */
-export async function anchorAll(queue: Queue, chain: Chain, lingerMs: number, signal: AbortSignal): Promise<void> {
+export async function anchorAll(queue: AnchorQueue, chain: AnchorChainClient, lingerMs: number, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     try {
       if (queue.pending().length === 0) await sleep(100, undefined, { signal });
@@ -39,14 +39,14 @@ export async function anchorAll(queue: Queue, chain: Chain, lingerMs: number, si
  *
  * @param batchSize The maximum number of requests per transaction
  */
-export async function anchorBatch(queue: Queue, chain: Chain, batchSize = 1_024): Promise<void> {
+export async function anchorBatch(queue: AnchorQueue, chain: AnchorChainClient, batchSize = 1_024): Promise<void> {
   const batch = queue.pending().slice(0, batchSize);
   const newest = [...new Map(batch.map((request) => [request.streamId, request])).values()];
   if (newest.length === 0) return;
   const tree = await merkleTree(newest.map(({ cid }) => CID.parse(cid)));
   const chainId = await chain.id();
   const { txHash, blockNumber } = await chain.anchor(tree.root);
-  const proof = await blockOf({ chainId, root: tree.root, txHash: transactionCid(txHash), txType: "f(bytes32)" });
+  const proof = await encodeCborBlock({ chainId, root: tree.root, txHash: transactionCid(txHash), txType: "f(bytes32)" });
   const atMs = Date.now();
   const anchored = await Promise.all(
     newest.map(async (request, index) => {
@@ -62,7 +62,7 @@ export async function anchorBatch(queue: Queue, chain: Chain, batchSize = 1_024)
 }
 
 async function anchorOf({ cid, streamId }: AnchorRequest, proof: Block, { path, blocks }: Witness) {
-  const anchor = await blockOf({ id: genesisOf(streamId), prev: CID.parse(cid), proof: proof.cid, path });
-  const car = carOf([anchor, proof, ...blocks]);
+  const anchor = await encodeCborBlock({ id: genesisCidOf(streamId), prev: CID.parse(cid), proof: proof.cid, path });
+  const car = encodeCar([anchor, proof, ...blocks]);
   return { anchorCid: anchor.cid.toString(), witness: Buffer.from(car).toString("base64").replace(/=+$/, "") };
 }

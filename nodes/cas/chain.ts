@@ -9,11 +9,11 @@ import { z } from "zod";
 const contract = "0x231055A0852D67C7107Ad0d0DFeab60278fE6AdC";
 /** First four bytes of keccak256("anchorDagCbor(bytes32)"). */
 const selector = "0x97ad09eb";
-const requestLimitMs = 30_000;
-const receiptLimitMs = 120_000;
+const requestTimeoutMs = 30_000;
+const receiptTimeoutMs = 120_000;
 
 /** A client for an Ethereum JSON-RPC endpoint whose first account is unlocked. */
-export class Chain {
+export class AnchorChainClient {
   readonly #url: string;
   #requests = 0;
 
@@ -38,30 +38,30 @@ export class Chain {
       .parse(await this.#call("eth_accounts", []));
     const data = `${selector}${Buffer.from(root.multihash.digest).toString("hex")}`;
     const txHash = z.string().parse(await this.#call("eth_sendTransaction", [{ from, to: contract, data }]));
-    for (const until = Date.now() + receiptLimitMs; Date.now() < until; await sleep(200)) {
+    for (const until = Date.now() + receiptTimeoutMs; Date.now() < until; await sleep(200)) {
       const receipt = receiptSchema.parse(await this.#call("eth_getTransactionReceipt", [txHash]));
       if (receipt === null) continue;
       if (Number(receipt.status) !== 1) throw new Error(`transaction ${txHash} was reverted`);
       return { txHash, blockNumber: Number(receipt.blockNumber) };
     }
-    throw new Error(`transaction ${txHash} is in no block after ${receiptLimitMs / 1000} s`);
+    throw new Error(`transaction ${txHash} is in no block after ${receiptTimeoutMs / 1000} s`);
   }
 
   async #call(method: string, params: readonly unknown[]): Promise<unknown> {
-    const answer = await fetch(this.#url, {
+    const response = await fetch(this.#url, {
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify({ jsonrpc: "2.0", id: ++this.#requests, method, params }),
-      signal: AbortSignal.timeout(requestLimitMs),
+      signal: AbortSignal.timeout(requestTimeoutMs),
     });
-    const { result, error } = answerSchema.parse(await answer.json());
+    const { result, error } = responseSchema.parse(await response.json());
     if (error !== undefined) throw new Error(`${method}: ${error.message}`);
     return result;
   }
 }
 
 const receiptSchema = z.object({ status: z.string(), blockNumber: z.string() }).nullable();
-const answerSchema = z.object({ result: z.unknown().optional(), error: z.object({ message: z.string() }).optional() });
+const responseSchema = z.object({ result: z.unknown().optional(), error: z.object({ message: z.string() }).optional() });
 
 /** Returns the CID of a transaction: its keccak-256 hash with the eth-tx codec. */
 export const transactionCid = (txHash: string): CID =>

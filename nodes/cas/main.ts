@@ -9,9 +9,9 @@ import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
 import { log } from "../shared/log.ts";
 import { anchorAll } from "./anchoring.ts";
-import { Chain } from "./chain.ts";
-import { Queue } from "./queue.ts";
-import { application } from "./server.ts";
+import { AnchorChainClient } from "./chain.ts";
+import { AnchorQueue } from "./queue.ts";
+import { createAnchorApp } from "./server.ts";
 
 const settingsSchema = z.object({
   CAS_PORT: z.coerce.number().int().min(1).max(65_535).default(8081),
@@ -22,9 +22,9 @@ const settingsSchema = z.object({
 
 async function main(): Promise<void> {
   const settings = settingsSchema.parse(process.env);
-  const queue = await Queue.open(settings.CAS_DATA_DIR);
-  const chain = new Chain(settings.ETH_RPC_URL);
-  const { fetch } = application(queue, chain);
+  const queue = await AnchorQueue.open(settings.CAS_DATA_DIR);
+  const chain = new AnchorChainClient(settings.ETH_RPC_URL);
+  const { fetch } = createAnchorApp(queue, chain);
   const server = serve({ fetch, port: settings.CAS_PORT, hostname: "0.0.0.0" });
   await once(server, "listening");
   log("info", "the anchor service serves: a stand-in for ceramic-anchor-service", {

@@ -1,6 +1,6 @@
 import type { CID } from "multiformats/cid";
 import type { Block } from "../shared/car.ts";
-import { blockOf } from "./blocks.ts";
+import { encodeCborBlock } from "./blocks.ts";
 
 /** The inclusion proof of a leaf: its IPLD path from the root, and the blocks along that path, starting at the root. */
 export interface Witness {
@@ -26,7 +26,7 @@ export async function merkleTree(leaves: readonly CID[]): Promise<MerkleTree> {
   const middle = Math.ceil(leaves.length / 2);
   const halves = [leaves.slice(0, middle), leaves.slice(middle)].filter(({ length }) => length > 0);
   const below = await Promise.all(halves.map(subtree));
-  const block = await blockOf(below.map(({ root }) => root));
+  const block = await encodeCborBlock(below.map(({ root }) => root));
   const witnesses = below.flatMap((half, side) =>
     half.witnesses.map(({ path, blocks }) => ({
       path: path === "" ? String(side) : `${side}/${path}`,

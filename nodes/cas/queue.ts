@@ -19,7 +19,7 @@ const anchoredRecord = z.strictObject({
 });
 const replacedRecord = z.strictObject({ kind: z.literal("replaced"), cid: z.string(), atMs: z.number() });
 const record = z.discriminatedUnion("kind", [requestRecord, anchoredRecord, replacedRecord]);
-type Record = z.output<typeof record>;
+type QueueRecord = z.output<typeof record>;
 
 /** An anchor request and its outcome. The request is pending while `end` is undefined. */
 export interface AnchorRequest extends z.output<typeof requestRecord> {
@@ -30,7 +30,7 @@ export interface AnchorRequest extends z.output<typeof requestRecord> {
  * A durable queue of anchor requests, stored in an append-only file with one line per request and per outcome. Records
  * are on disk when `add` or `write` resolves. A line truncated by a crash is dropped when the file is reopened.
  */
-export class Queue {
+export class AnchorQueue {
   readonly #file: FileHandle;
   readonly #requests = new Map<string, AnchorRequest>();
   #writing: Promise<void> = Promise.resolve();
@@ -39,18 +39,18 @@ export class Queue {
     this.#file = file;
   }
 
-  static async open(folder: string): Promise<Queue> {
+  static async open(folder: string): Promise<AnchorQueue> {
     await mkdir(folder, { recursive: true });
     const path = join(folder, "requests.jsonl");
     const text = await readFile(path, "utf8").catch((error: NodeJS.ErrnoException) => {
       if (error.code === "ENOENT") return "";
       throw error;
     });
-    const whole = text.slice(0, text.lastIndexOf("\n") + 1);
+    const completeLines = text.slice(0, text.lastIndexOf("\n") + 1);
     const file = await open(path, "a");
-    await file.truncate(Buffer.byteLength(whole));
-    const queue = new Queue(file);
-    for (const line of whole.split("\n")) if (line !== "") queue.#apply(record.parse(JSON.parse(line)));
+    await file.truncate(Buffer.byteLength(completeLines));
+    const queue = new AnchorQueue(file);
+    for (const line of completeLines.split("\n")) if (line !== "") queue.#apply(record.parse(JSON.parse(line)));
     return queue;
   }
 
@@ -81,7 +81,7 @@ export class Queue {
    * Appends requests and outcomes to the file. Writes are serialized, and the in-memory state is updated only after the
    * data is synced.
    */
-  async write(records: readonly Record[]): Promise<void> {
+  async write(records: readonly QueueRecord[]): Promise<void> {
     const write = this.#writing.then(async () => {
       await this.#file.appendFile(records.map((one) => `${JSON.stringify(one)}\n`).join(""));
       await this.#file.sync();
@@ -91,7 +91,7 @@ export class Queue {
     await write;
   }
 
-  #apply(one: Record): void {
+  #apply(one: QueueRecord): void {
     const known = this.#requests.get(one.cid);
     if (one.kind !== "request") {
       if (known !== undefined) this.#requests.set(one.cid, { ...known, end: one });

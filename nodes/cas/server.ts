@@ -2,14 +2,14 @@ import { Hono } from "hono";
 import { bodyLimit } from "hono/body-limit";
 import { CID } from "multiformats/cid";
 import { z } from "zod";
-import type { Chain } from "./chain.ts";
-import type { AnchorRequest, Queue } from "./queue.ts";
-import { genesisOf } from "./stream-id.ts";
+import type { AnchorChainClient } from "./chain.ts";
+import type { AnchorRequest, AnchorQueue } from "./queue.ts";
+import { genesisCidOf } from "./stream-id.ts";
 
 const requestSchema = z.object({ streamId: z.string(), cid: z.string(), timestamp: z.string().optional() });
 
 /** Creates the subset of ceramic-anchor-service's HTTP API that js-ceramic 6 uses. */
-export function application(queue: Queue, chain: Chain): Hono {
+export function createAnchorApp(queue: AnchorQueue, chain: AnchorChainClient): Hono {
   const app = new Hono();
   app.get("/api/v0/healthcheck", (context) => context.text("Alive!"));
   app.get("/api/v0/service-info/supported_chains", async (context) =>
@@ -19,22 +19,22 @@ export function application(queue: Queue, chain: Chain): Hono {
     const parsed = requestSchema.safeParse(await context.req.json().catch(() => undefined));
     if (!parsed.success) return context.json({ error: z.prettifyError(parsed.error) }, 400);
     const { streamId, cid } = parsed.data;
-    const problem = problemOf(streamId, cid);
+    const problem = validationErrorOf(streamId, cid);
     if (problem !== undefined) return context.json({ error: problem }, 400);
-    return context.json(presented(await queue.add(streamId, cid)), 201);
+    return context.json(toResponseBody(await queue.add(streamId, cid)), 201);
   });
   app.get("/api/v0/requests/:cid", (context) => {
     const request = queue.get(context.req.param("cid"));
     return request === undefined
       ? context.json({ error: "there is no request for that CID" }, 404)
-      : context.json(presented(request));
+      : context.json(toResponseBody(request));
   });
   return app;
 }
 
-function problemOf(streamId: string, cid: string): string | undefined {
+function validationErrorOf(streamId: string, cid: string): string | undefined {
   try {
-    genesisOf(streamId);
+    genesisCidOf(streamId);
     CID.parse(cid);
     return undefined;
   } catch (error) {
@@ -43,7 +43,7 @@ function problemOf(streamId: string, cid: string): string | undefined {
 }
 
 /** Returns the API response body for an anchor request. */
-function presented({ cid, streamId, atMs, end }: AnchorRequest): object {
+function toResponseBody({ cid, streamId, atMs, end }: AnchorRequest): object {
   const common = { id: cid, streamId, cid, createdAt: atMs, updatedAt: end?.atMs ?? atMs };
   switch (end?.kind) {
     case undefined:

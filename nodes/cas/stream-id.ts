@@ -10,7 +10,7 @@ const streamIdCodec = 0xce;
  *
  * @throws Error if the string is not a StreamID
  */
-export function genesisOf(streamId: string): CID {
+export function genesisCidOf(streamId: string): CID {
   const bytes = base36.decode(streamId);
   const [codec, codecLength] = varint.decode(bytes);
   if (codec !== streamIdCodec) throw new Error(`${streamId} is no StreamID`);

@@ -6,34 +6,34 @@
  * peers file.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Peer, readPeers, required } from "./peers.ts";
-import { edges, type Method, methods } from "./topology.ts";
+import { type Peer, readPeers, requireEnvVariable } from "./peers.ts";
+import { bootstrapEdges, type BootstrapMethod, bootstrapMethods } from "./topology.ts";
 
-const answerLimitMs = 240_000;
-const requestLimitMs = 30_000;
+const connectTimeoutMs = 240_000;
+const requestTimeoutMs = 30_000;
 
 const log = (message: string, details: object = {}): void =>
   console.log(JSON.stringify({ at: new Date().toISOString(), message, ...details }));
 
 async function main(): Promise<number> {
-  const method = required("BOOTSTRAP_METHOD") as Method;
-  const n = Number(required("BOOTSTRAP_N"));
+  const method = requireEnvVariable("BOOTSTRAP_METHOD") as BootstrapMethod;
+  const n = Number(requireEnvVariable("BOOTSTRAP_N"));
   const seed = Number(process.env.BOOTSTRAP_SEED ?? "0");
-  if (!methods.includes(method) || !Number.isInteger(n) || n < 1 || !Number.isInteger(seed)) {
-    log("BOOTSTRAP_METHOD, BOOTSTRAP_N or BOOTSTRAP_SEED cannot be used", { method, n, seed, methods });
+  if (!bootstrapMethods.includes(method) || !Number.isInteger(n) || n < 1 || !Number.isInteger(seed)) {
+    log("BOOTSTRAP_METHOD, BOOTSTRAP_N or BOOTSTRAP_SEED cannot be used", { method, n, seed, methods: bootstrapMethods });
     return 3;
   }
-  const peers = await readPeers(required("BOOTSTRAP_PEERS_PATH"));
-  const until = Date.now() + answerLimitMs;
-  await Promise.all(peers.map((peer) => answering(peer, until)));
-  for (const { from, to } of edges(method, n, peers.length, seed)) await connect(peers[from], peers[to], until);
-  const isolated = await isolatedOf(peers);
+  const peers = await readPeers(requireEnvVariable("BOOTSTRAP_PEERS_PATH"));
+  const until = Date.now() + connectTimeoutMs;
+  await Promise.all(peers.map((peer) => waitForPeer(peer, until)));
+  for (const { from, to } of bootstrapEdges(method, n, peers.length, seed)) await connect(peers[from], peers[to], until);
+  const isolated = await findIsolatedPeers(peers);
   log("done", { peers: peers.length, method, n, isolated });
   return isolated.length === 0 || peers.length < 2 ? 0 : 4;
 }
 
 /** Waits until a peer's kubo responds, and checks that its identity matches the peers file. */
-async function answering(peer: Peer, until: number): Promise<void> {
+async function waitForPeer(peer: Peer, until: number): Promise<void> {
   for (;;) {
     const id = await rpc<{ readonly ID: string }>(peer, "id").catch((error: Error) => error);
     if (!(id instanceof Error)) {
@@ -50,13 +50,13 @@ async function connect(from: Peer | undefined, to: Peer | undefined, until: numb
   if (from === undefined || to === undefined) return;
   const query = to.p2pAddrs.map((address) => `arg=${encodeURIComponent(address)}`).join("&");
   for (let pauseMs = 500; ; pauseMs *= 2) {
-    const answer = await rpc<{ readonly Strings: readonly string[] }>(from, `swarm/connect?${query}`).catch(
+    const response = await rpc<{ readonly Strings: readonly string[] }>(from, `swarm/connect?${query}`).catch(
       (error: Error) => error,
     );
-    const good = !(answer instanceof Error) && answer.Strings.every((line) => line.endsWith("success"));
+    const good = !(response instanceof Error) && response.Strings.every((line) => line.endsWith("success"));
     if (good) return log("connected", { from: from.pod, to: to.pod });
     if (Date.now() + pauseMs > until || pauseMs > 8_000) {
-      const problem = answer instanceof Error ? answer.message : answer.Strings.join("; ");
+      const problem = response instanceof Error ? response.message : response.Strings.join("; ");
       return log("not connected", { from: from.pod, to: to.pod, problem });
     }
     await sleep(pauseMs);
@@ -64,7 +64,7 @@ async function connect(from: Peer | undefined, to: Peer | undefined, until: numb
 }
 
 /** Returns the pods of the peers that are not connected to any other peer in the list. */
-async function isolatedOf(peers: readonly Peer[]): Promise<string[]> {
+async function findIsolatedPeers(peers: readonly Peer[]): Promise<string[]> {
   const ids = new Set(peers.map(({ peerId }) => peerId));
   const counts = await Promise.all(
     peers.map(async (peer) => {
@@ -81,12 +81,12 @@ async function isolatedOf(peers: readonly Peer[]): Promise<string[]> {
 
 /** Calls the RPC API of a peer's kubo. Every call is a POST, and errors are returned as `{Message}`. */
 async function rpc<T>(peer: Peer, call: string): Promise<T> {
-  const answer = await fetch(`${peer.ipfsRpcAddr}/api/v0/${call}`, {
+  const response = await fetch(`${peer.ipfsRpcAddr}/api/v0/${call}`, {
     method: "POST",
-    signal: AbortSignal.timeout(requestLimitMs),
+    signal: AbortSignal.timeout(requestTimeoutMs),
   });
-  const body = (await answer.json()) as T & { readonly Message?: string };
-  if (!answer.ok) throw new Error(body.Message ?? `status ${answer.status}`);
+  const body = (await response.json()) as T & { readonly Message?: string };
+  if (!response.ok) throw new Error(body.Message ?? `status ${response.status}`);
   return body;
 }
 

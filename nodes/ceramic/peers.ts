@@ -25,7 +25,7 @@ export async function readPeers(path: string): Promise<Peer[]> {
 }
 
 /** Returns the value of an environment variable, or throws if it is unset or empty. */
-export function required(name: string, environment: NodeJS.ProcessEnv = process.env): string {
+export function requireEnvVariable(name: string, environment: NodeJS.ProcessEnv = process.env): string {
   const value = environment[name];
   if (value === undefined || value === "") throw new Error(`${name} is not set`);
   return value;

@@ -9,8 +9,8 @@
  */
 import { access, readFile, rename, writeFile } from "node:fs/promises";
 import { type KeyPair, libp2pPrivateKey, openSshPrivateKey, peerKey } from "./identity.ts";
-import { type Peer, readPeers, required } from "./peers.ts";
-import { edges, type Method } from "./topology.ts";
+import { type Peer, readPeers, requireEnvVariable } from "./peers.ts";
+import { bootstrapEdges, type BootstrapMethod } from "./topology.ts";
 
 interface DaemonConfig {
   readonly node: Readonly<Record<string, unknown>>;
@@ -24,16 +24,16 @@ interface KuboConfig {
 const root = process.env.CERAMIC_PREPARE_ROOT ?? ""; // Tests override the root folder.
 
 async function main(): Promise<void> {
-  const pod = required("POD_NAME");
-  const group = required("CERAMIC_GROUP");
+  const pod = requireEnvVariable("POD_NAME");
+  const group = requireEnvVariable("CERAMIC_GROUP");
   const peers = await readPeers(`${root}/etc/orrery/peers/peers.json`);
   const index = peers.findIndex((peer) => peer.pod === pod);
   const self = peers[index];
   if (self === undefined) throw new Error(`${pod} is not in the list of peers`);
   const ordinal = Number(pod.slice(group.length + 1));
   const groupKey = (await readFile(`${root}/run/orrery/identity/group-key`, "utf8")).trim();
-  const did = proven(peerKey(groupKey, group, ordinal, "did"), self.didKey, pod);
-  const ipfs = proven(peerKey(groupKey, group, ordinal, "ipfs"), self.ipfsKey, pod);
+  const did = verifyKey(peerKey(groupKey, group, ordinal, "did"), self.didKey, pod);
+  const ipfs = verifyKey(peerKey(groupKey, group, ordinal, "ipfs"), self.ipfsKey, pod);
 
   const daemon = await readJson<DaemonConfig>("daemon-config.json");
   const privateSeed = `inplace:ed25519#${did.seed.toString("hex")}`;
@@ -59,25 +59,25 @@ async function writeKubo(peers: readonly Peer[], index: number, self: Peer, key:
 
 /** Returns kubo's `Peering.Peers` list. kubo reconnects to these peers whenever a connection drops. */
 function peering(peers: readonly Peer[], index: number): unknown[] {
-  return partners(peers, index).map((peer) => ({
+  return peeringPartners(peers, index).map((peer) => ({
     ID: peer.peerId,
     Addrs: peer.p2pAddrs.map((address) => address.replace(/\/p2p\/[^/]+$/, "")),
   }));
 }
 
-function partners(peers: readonly Peer[], index: number): Peer[] {
-  const kept = required("CERAMIC_PEERING");
+function peeringPartners(peers: readonly Peer[], index: number): Peer[] {
+  const kept = requireEnvVariable("CERAMIC_PEERING");
   if (kept === "none") return [];
   if (kept === "all") return peers.filter((_, other) => other !== index);
-  const n = Number(required("BOOTSTRAP_N"));
-  const seed = Number(required("BOOTSTRAP_SEED"));
-  return edges(required("BOOTSTRAP_METHOD") as Method, n, peers.length, seed)
+  const n = Number(requireEnvVariable("BOOTSTRAP_N"));
+  const seed = Number(requireEnvVariable("BOOTSTRAP_SEED"));
+  return bootstrapEdges(requireEnvVariable("BOOTSTRAP_METHOD") as BootstrapMethod, n, peers.length, seed)
     .filter(({ from }) => from === index)
     .flatMap(({ to }) => peers[to] ?? []);
 }
 
 /** Returns the derived key after checking that it matches the public key in the peers file. */
-function proven(key: KeyPair, publicKeyHex: string, pod: string): KeyPair {
+function verifyKey(key: KeyPair, publicKeyHex: string, pod: string): KeyPair {
   if (key.publicKey.toString("hex") === publicKeyHex) return key;
   throw new Error(`the group's key does not make the identity of ${pod} in the list of peers`);
 }

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 
-export const methods = ["ring", "random", "sentinel"] as const;
+export const bootstrapMethods = ["ring", "random", "sentinel"] as const;
 /** The topology in which the peers are connected. */
-export type Method = (typeof methods)[number];
+export type BootstrapMethod = (typeof bootstrapMethods)[number];
 
 /** A connection that peer `from` opens to peer `to`. Both are indexes into the list of peers. */
 export interface Edge {
@@ -19,12 +19,12 @@ export interface Edge {
  *
  * No peer connects to itself or twice to the same peer.
  */
-export function edges(method: Method, n: number, peers: number, seed: number): Edge[] {
+export function bootstrapEdges(method: BootstrapMethod, n: number, peers: number, seed: number): Edge[] {
   const all = Array.from({ length: peers }, (_, index) => index);
-  return all.flatMap((from) => choose(method, from, Math.min(n, peers - 1), all, seed).map((to) => ({ from, to })));
+  return all.flatMap((from) => chooseTargets(method, from, Math.min(n, peers - 1), all, seed).map((to) => ({ from, to })));
 }
 
-function choose(method: Method, from: number, n: number, all: readonly number[], seed: number): number[] {
+function chooseTargets(method: BootstrapMethod, from: number, n: number, all: readonly number[], seed: number): number[] {
   switch (method) {
     case "ring":
       return Array.from({ length: n }, (_, step) => (from + step + 1) % all.length);

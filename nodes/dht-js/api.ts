@@ -4,10 +4,10 @@ import { CID } from "multiformats/cid";
 import * as digest from "multiformats/hashes/digest";
 import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
-import { Durations } from "./metrics.ts";
+import { DurationMetrics } from "./metrics.ts";
 
 /** The result of a provide or lookup operation. */
-export interface Outcome {
+export interface DhtOperationResult {
   readonly durationMs: number;
   /** The error message, or an empty string on success. */
   readonly failure: string;
@@ -18,15 +18,15 @@ export interface Outcome {
 }
 
 /** The part of a member that the HTTP interface uses. */
-export interface Lookups {
-  provide(content: CID): Promise<Outcome>;
-  find(content: CID, caller: AbortSignal): Promise<Outcome>;
+export interface DhtOperations {
+  provide(content: CID): Promise<DhtOperationResult>;
+  find(content: CID, caller: AbortSignal): Promise<DhtOperationResult>;
   readonly tableSize: number;
   readonly description: object;
 }
 
 /** An error that is returned to the client with an HTTP status. */
-class Refusal extends Error {
+class HttpError extends Error {
   readonly status: number;
   constructor(status: number, message: string) {
     super(message);
@@ -35,7 +35,7 @@ class Refusal extends Error {
 }
 
 /** The maximum size of a request body, in bytes. */
-const bodyLimit = 2 ** 20;
+const maxBodyBytes = 2 ** 20;
 /** The multicodec codes for raw content and SHA-256. */
 const raw = 0x55;
 const sha256 = 0x12;
@@ -51,10 +51,10 @@ type Handler = (request: IncomingMessage, response: ServerResponse, argument: st
  *
  * @param unready Returns the reason why schedulers cannot use this member yet, if any
  */
-export function apiOf(lookups: Lookups, unready: () => string | undefined): RequestListener {
-  const durations = new Durations();
+export function createDhtApi(lookups: DhtOperations, unready: () => string | undefined): RequestListener {
+  const durations = new DurationMetrics();
 
-  const report = (request: IncomingMessage, response: ServerResponse, cid: string, step: string, outcome: Outcome) => {
+  const report = (request: IncomingMessage, response: ServerResponse, cid: string, step: string, outcome: DhtOperationResult) => {
     durations.add(step === "provide" ? "provide_duration" : "retrieval_ttfpr", schedulerOf(request), outcome);
     const measured = { Duration: Math.max(1, Math.round(outcome.durationMs * 1e6)), Error: outcome.failure };
     respond(response, 200, {
@@ -104,15 +104,15 @@ export function apiOf(lookups: Lookups, unready: () => string | undefined): Requ
     try {
       const path = (request.url ?? "/").replace(/\?.*/, "");
       const route = routes.find(([, pattern]) => pattern.test(path));
-      if (route === undefined) throw new Refusal(404, `there is nothing at ${path}`);
+      if (route === undefined) throw new HttpError(404, `there is nothing at ${path}`);
       const [method, pattern, handler] = route;
       if (request.method !== method) {
         response.setHeader("allow", method);
-        throw new Refusal(405, `${path} is for ${method} only`);
+        throw new HttpError(405, `${path} is for ${method} only`);
       }
       await handler(request, response, pattern.exec(path)?.[1] ?? "");
     } catch (error) {
-      respond(response, error instanceof Refusal ? error.status : 500, { Error: messageOf(error) });
+      respond(response, error instanceof HttpError ? error.status : 500, { Error: messageOf(error) });
     }
   };
 }
@@ -121,7 +121,7 @@ function cidOf(text: string): CID {
   try {
     return CID.parse(text);
   } catch (error) {
-    throw new Refusal(400, `"${text}" is not a CID: ${messageOf(error)}`);
+    throw new HttpError(400, `"${text}" is not a CID: ${messageOf(error)}`);
   }
 }
 
@@ -131,13 +131,13 @@ async function bodyOf<T>(request: IncomingMessage, schema: z.ZodType<T>): Promis
   // Without this option, the connection would close before the 413 response is sent.
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
     size += chunk.length;
-    if (size > bodyLimit) throw new Refusal(413, `the body is larger than ${bodyLimit} bytes`);
+    if (size > maxBodyBytes) throw new HttpError(413, `the body is larger than ${maxBodyBytes} bytes`);
     chunks.push(chunk);
   }
   try {
     return schema.parse(JSON.parse(Buffer.concat(chunks).toString()));
   } catch (error) {
-    throw new Refusal(400, `the body is not the JSON object expected: ${messageOf(error)}`);
+    throw new HttpError(400, `the body is not the JSON object expected: ${messageOf(error)}`);
   }
 }
 

@@ -7,7 +7,7 @@ import { createServer } from "node:http";
 import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
 import { log } from "../shared/log.ts";
-import { apiOf } from "./api.ts";
+import { createDhtApi } from "./api.ts";
 import { Member } from "./member.ts";
 import { Registration } from "./registration.ts";
 import { readSettings } from "./settings.ts";
@@ -23,7 +23,7 @@ async function main(): Promise<void> {
   const member = await Member.start(settings);
   const registration =
     settings.database === undefined ? undefined : new Registration(settings.database, settings, member.id);
-  const server = createServer(apiOf(member, () => member.unready ?? registration?.unready));
+  const server = createServer(createDhtApi(member, () => member.unready ?? registration?.unready));
   server.listen(settings.httpPort);
   await once(server, "listening");
   const { podName: pod, fleet, address, peerPort, httpPort } = settings;
@@ -33,8 +33,8 @@ async function main(): Promise<void> {
   if (!stop.signal.aborted) await once(stop.signal, "abort");
   log("info", "stopping");
   setTimeout(() => process.exit(0), stopTimeoutMs);
-  const answered = new Promise((resolve) => server.close(resolve));
-  await Promise.all([registered, answered]);
+  const serverClosed = new Promise((resolve) => server.close(resolve));
+  await Promise.all([registered, serverClosed]);
   await member.stop();
 }
 

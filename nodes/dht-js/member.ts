@@ -14,16 +14,16 @@ import { createLibp2p } from "libp2p";
 import type { CID } from "multiformats/cid";
 import { messageOf } from "../../schema/errors.ts";
 import { log } from "../shared/log.ts";
-import type { Lookups, Outcome } from "./api.ts";
+import type { DhtOperations, DhtOperationResult } from "./api.ts";
 import { memberId, memberKey } from "./identity.ts";
-import { Route } from "./route.ts";
-import type { BootstrapPeer, Settings } from "./settings.ts";
+import { LookupTracker } from "./route.ts";
+import type { BootstrapPeer, DhtMemberSettings } from "./settings.ts";
 
 const provideTimeoutMs = 180_000;
 const findTimeoutMs = 60_000;
 const connectTimeoutMs = 10_000;
 const firstRetryMs = 500;
-const lastRetryMs = 10_000;
+const maxRetryMs = 10_000;
 /**
  * The lifetime of provider records in js-libp2p. Provider addresses are kept just as long, because the records are
  * useless without them.
@@ -39,18 +39,18 @@ interface Dht extends KadDHT {
 }
 
 /** One peer of the DHT network. */
-export class Member implements Lookups {
-  readonly #settings: Settings;
+export class Member implements DhtOperations {
+  readonly #settings: DhtMemberSettings;
   readonly #node: Awaited<ReturnType<typeof createNode>>;
   readonly #stop = new AbortController();
 
-  private constructor(settings: Settings, node: Awaited<ReturnType<typeof createNode>>) {
+  private constructor(settings: DhtMemberSettings, node: Awaited<ReturnType<typeof createNode>>) {
     this.#settings = settings;
     this.#node = node;
   }
 
   /** Listens for peers, and joins the network through the bootstrap peers in the background. */
-  static async start(settings: Settings): Promise<Member> {
+  static async start(settings: DhtMemberSettings): Promise<Member> {
     const member = new Member(settings, await createNode(settings));
     for (const peer of settings.bootstrap) void member.#stayConnected(peer);
     return member;
@@ -84,9 +84,9 @@ export class Member implements Lookups {
    * Publishes a provider record. js-libp2p sometimes reports success although too few peers stored the record, so the
    * record is republished for as long as each attempt reaches more peers.
    */
-  async provide(content: CID): Promise<Outcome> {
+  async provide(content: CID): Promise<DhtOperationResult> {
     const route = this.#routeTo(content);
-    const signal = timeout(provideTimeoutMs);
+    const signal = timeoutSignal(provideTimeoutMs);
     const start = performance.now();
     let failure = "";
     try {
@@ -100,11 +100,11 @@ export class Member implements Lookups {
     } catch (error) {
       failure = messageOf(error);
     }
-    return { durationMs: performance.now() - start, failure, peersAsked: route.asked, hops: route.hops, records: 0 };
+    return { durationMs: performance.now() - start, failure, peersAsked: route.peersQueried, hops: route.hops, records: 0 };
   }
 
   /** Publishes the record once and returns the number of peers that stored it. */
-  async #publish(content: CID, route: Route, signal: AbortSignal): Promise<number> {
+  async #publish(content: CID, route: LookupTracker, signal: AbortSignal): Promise<number> {
     let stored = 0;
     for await (const event of this.#dht.provide(content, { signal })) {
       route.add(event);
@@ -114,9 +114,9 @@ export class Member implements Lookups {
   }
 
   /** Looks up the providers of the content and stops at the first record. */
-  async find(content: CID, caller: AbortSignal): Promise<Outcome> {
+  async find(content: CID, caller: AbortSignal): Promise<DhtOperationResult> {
     const route = this.#routeTo(content);
-    const signal = AbortSignal.any([caller, timeout(findTimeoutMs)]);
+    const signal = AbortSignal.any([caller, timeoutSignal(findTimeoutMs)]);
     setMaxListeners(0, signal);
     const start = performance.now();
     let durationMs: number | undefined;
@@ -137,9 +137,9 @@ export class Member implements Lookups {
       if (!signal.aborted) failure = messageOf(error);
     }
     durationMs ??= performance.now() - start;
-    const outcome = { durationMs, failure, peersAsked: route.asked, hops: route.hops };
+    const outcome = { durationMs, failure, peersAsked: route.peersQueried, hops: route.hops };
     if (provider === undefined) return { ...outcome, records: 0 };
-    await this.#forget(provider);
+    await this.#disconnectFrom(provider);
     return { ...outcome, records: 1, provider: provider.toString() };
   }
 
@@ -153,13 +153,13 @@ export class Member implements Lookups {
   }
 
   /** Creates a tracker for a lookup, starting from the closest peers in the routing table. */
-  #routeTo(content: CID): Route {
+  #routeTo(content: CID): LookupTracker {
     const kadId = createHash("sha256").update(content.multihash.bytes).digest();
-    return new Route(this.#dht.routingTable.closestPeers(kadId, { count: this.#settings.bucketSize }));
+    return new LookupTracker(this.#dht.routingTable.closestPeers(kadId, { count: this.#settings.bucketSize }));
   }
 
   /** Closes the connection to a provider, so that the next lookup cannot reuse it. */
-  async #forget(provider: PeerId): Promise<void> {
+  async #disconnectFrom(provider: PeerId): Promise<void> {
     if (provider.equals(this.#node.peerId)) return;
     await this.#node.hangUp(provider).catch(() => undefined); // The connection is already closed.
   }
@@ -171,10 +171,10 @@ export class Member implements Lookups {
     const kind = isIPv4(host) ? "ip4" : isIPv6(host) ? "ip6" : "dns";
     const address = multiaddr(`/${kind}/${host}/tcp/${port}/p2p/${id}`);
     for (let retryMs = firstRetryMs, failed = false; !signal.aborted; ) {
-      let waitMs = lastRetryMs;
+      let waitMs = maxRetryMs;
       if (this.#node.getConnections(id).length === 0) {
         try {
-          await this.#node.dial(address, { signal: AbortSignal.any([signal, timeout(connectTimeoutMs)]) });
+          await this.#node.dial(address, { signal: AbortSignal.any([signal, timeoutSignal(connectTimeoutMs)]) });
           log("info", "connected to bootstrap peer", { peer: podName });
           if (failed) await this.#dht.refreshRoutingTable();
           [retryMs, failed] = [firstRetryMs, false];
@@ -184,7 +184,7 @@ export class Member implements Lookups {
           if (!failed) log("warn", "bootstrap peer cannot be reached; trying again until it can", fields);
           failed = true;
           waitMs = retryMs;
-          retryMs = Math.min(2 * retryMs, lastRetryMs);
+          retryMs = Math.min(2 * retryMs, maxRetryMs);
         }
       }
       await sleep(waitMs, undefined, { signal }).catch(() => undefined); // `stop()` aborts the sleep.
@@ -196,7 +196,7 @@ export class Member implements Lookups {
  * Creates the libp2p node. The network is private, so all address types are accepted and the connection limits are
  * raised.
  */
-async function createNode(settings: Settings) {
+async function createNode(settings: DhtMemberSettings) {
   const { address, peerPort, bucketSize, concurrency, protocol } = settings;
   return await createLibp2p({
     privateKey: await memberKey(settings.groupKey, settings.podName),
@@ -233,7 +233,7 @@ async function createNode(settings: Settings) {
  * Returns a timeout signal without a listener limit. Each request of a lookup adds a listener, and Node.js warns of a
  * leak above ten.
  */
-function timeout(ms: number): AbortSignal {
+function timeoutSignal(ms: number): AbortSignal {
   const signal = AbortSignal.timeout(ms);
   setMaxListeners(0, signal);
   return signal;

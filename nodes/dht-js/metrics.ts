@@ -1,5 +1,5 @@
 /** Collects sums and counts of durations, and formats them for Prometheus under parsec's metric names. */
-export class Durations {
+export class DurationMetrics {
   readonly #series = new Map<string, { seconds: number; count: number }>();
 
   add(

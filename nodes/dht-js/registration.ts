@@ -3,24 +3,24 @@ import { setTimeout as sleep } from "node:timers/promises";
 import postgres from "postgres";
 import { messageOf } from "../../schema/errors.ts";
 import { log } from "../shared/log.ts";
-import type { Settings } from "./settings.ts";
+import type { DhtMemberSettings } from "./settings.ts";
 
 const heartbeatIntervalMs = 60_000;
 const firstRetryMs = 500;
-const lastRetryMs = 10_000;
+const maxRetryMs = 10_000;
 /** PostgreSQL's error code for a table that does not exist. */
 const undefinedTable = "42P01";
 
 /** Maintains this member's row in the `nodes_ecs` table, which schedulers use to discover members. */
 export class Registration {
-  readonly #settings: Settings;
+  readonly #settings: DhtMemberSettings;
   readonly #peerId: string;
   readonly #sql: postgres.Sql;
   /** The ID of this member's row, or undefined until the row is inserted. */
   #row: number | undefined;
   #problem: string | undefined;
 
-  constructor(database: NonNullable<Settings["database"]>, settings: Settings, peerId: string) {
+  constructor(database: NonNullable<DhtMemberSettings["database"]>, settings: DhtMemberSettings, peerId: string) {
     this.#settings = settings;
     this.#peerId = peerId;
     this.#sql = postgres({
@@ -57,7 +57,7 @@ export class Registration {
       }
       this.#problem = problem;
       await pause(problem === undefined ? heartbeatIntervalMs : retryMs);
-      retryMs = problem === undefined ? firstRetryMs : Math.min(2 * retryMs, lastRetryMs);
+      retryMs = problem === undefined ? firstRetryMs : Math.min(2 * retryMs, maxRetryMs);
     }
     await this.#leave();
   }

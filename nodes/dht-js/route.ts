@@ -2,10 +2,10 @@ import type { PeerId } from "@libp2p/interface";
 import type { QueryEvent } from "@libp2p/kad-dht";
 
 /** Counts the peers that a lookup queried and the number of hops to the farthest one. */
-export class Route {
+export class LookupTracker {
   /** The hop count by peer ID: 1 for peers known at the start, 2 for the peers that they returned, and so on. */
   readonly #distances: Map<string, number>;
-  asked = 0;
+  peersQueried = 0;
   /** The hop count of the farthest peer that was queried. */
   hops = 0;
 
@@ -15,7 +15,7 @@ export class Route {
 
   add(event: QueryEvent): void {
     if (event.name === "SEND_QUERY" && event.messageName !== "ADD_PROVIDER") {
-      this.asked += 1;
+      this.peersQueried += 1;
       this.hops = Math.max(this.hops, this.#distance(event.to));
     } else if (event.name === "PEER_RESPONSE") {
       const next = this.#distance(event.from) + 1;

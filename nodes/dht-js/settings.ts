@@ -51,7 +51,7 @@ const settingsSchema = z
     DHT_READY_PEERS: z.coerce.number().int().min(0).max(100_000).default(1),
     DHT_HTTP_PORT: port.default(7070),
     DHT_PEER_PORT: port.default(4001),
-    DHT_POD_IP: z.union([z.ipv4(), z.ipv6()]).default(ownAddress),
+    DHT_POD_IP: z.union([z.ipv4(), z.ipv6()]).default(defaultAddress),
     DHT_CPU: quantity.default(1),
     DHT_MEMORY: quantity.default(mebi),
     AWS_REGION: z.string().default("local"),
@@ -93,20 +93,20 @@ const settingsSchema = z
           },
   }));
 
-export type Settings = z.output<typeof settingsSchema>;
+export type DhtMemberSettings = z.output<typeof settingsSchema>;
 
 /**
  * Reads a member's settings from the environment. Blank variables are treated as unset.
  *
  * @throws z.ZodError listing every invalid variable
  */
-export function readSettings(environment: NodeJS.ProcessEnv): Settings {
+export function readSettings(environment: NodeJS.ProcessEnv): DhtMemberSettings {
   const given = Object.entries(environment).filter(([, value]) => value !== undefined && value.trim() !== "");
   return settingsSchema.parse(Object.fromEntries(given));
 }
 
 /** Returns this machine's first external IPv4 address, or 127.0.0.1 if it has none. */
-function ownAddress(): string {
+function defaultAddress(): string {
   const addresses = Object.values(networkInterfaces()).flatMap((of) => of ?? []);
   return addresses.find(({ family, internal }) => family === "IPv4" && !internal)?.address ?? "127.0.0.1";
 }

@@ -7,16 +7,16 @@ import { envelopeSchema } from "./envelope.ts";
 import { fromBase64, toBase64 } from "./keys.ts";
 import type { Manager } from "./manager.ts";
 import type { Metrics } from "./metrics.ts";
-import { Problem } from "./problem.ts";
+import { HttpError } from "./problem.ts";
 import type { PayloadStore } from "./store.ts";
 
 /** The API that the manager implements: Constellation's, or version 1 of Tessera's. */
-export type Mode = "constellation" | "tessera";
+export type ManagerMode = "constellation" | "tessera";
 
-export interface ApiParts {
+export interface ApiDependencies {
   readonly manager: Manager;
   readonly metrics: Metrics;
-  readonly mode: Mode;
+  readonly mode: ManagerMode;
   readonly store: PayloadStore;
 }
 
@@ -24,7 +24,7 @@ export interface ApiParts {
 export const version = "0.1.0-orrery-stand-in";
 
 /** The maximum request size. It fits a 4 MiB payload that is base64-encoded, encrypted and base64-encoded again. */
-const largestBody = 12 * 1024 * 1024;
+const maxBodyBytes = 12 * 1024 * 1024;
 
 const sendSchema = z.object({
   payload: z.base64(),
@@ -36,11 +36,11 @@ const sendSchema = z.object({
  * Creates the API for other managers. It has one endpoint, whose request and response are encrypted with the keys of
  * both sides.
  */
-export function createPeerApi(parts: ApiParts): Hono {
+export function createPeerApi(parts: ApiDependencies): Hono {
   const app = createApp(parts);
   app.post("/v1/push", async (context) => {
     const envelope = envelopeSchema.parse(await context.req.json());
-    return context.json(await parts.manager.take(envelope));
+    return context.json(await parts.manager.acceptPush(envelope));
   });
   return app;
 }
@@ -50,7 +50,7 @@ export function createPeerApi(parts: ApiParts): Hono {
  * returns them. Tessera's third-party API has `/storeraw`. With Constellation, clients use `/sendraw` and must name the
  * recipients immediately.
  */
-export function createClientApi(parts: ApiParts): Hono {
+export function createClientApi(parts: ApiDependencies): Hono {
   const { manager, metrics, mode, store } = parts;
   const app = createApp(parts);
   for (const path of ["/healthz", "/readyz"]) app.get(path, (context) => context.text("ok\n"));
@@ -72,13 +72,13 @@ export function createClientApi(parts: ApiParts): Hono {
  * anything else. Tessera supports Constellation's endpoints too, and GoQuorum assumes Constellation if `/version` is
  * missing.
  */
-export function createNodeApi(parts: ApiParts): Hono {
+export function createNodeApi(parts: ApiDependencies): Hono {
   const { manager, mode } = parts;
   const app = createApp(parts);
   app.get("/upcheck", (context) => context.text("I'm up!"));
   app.post("/sendraw", (context) => sendRaw(context, manager));
   app.get("/receiveraw", async (context) => {
-    const { payload } = await opened(manager, context.req.header("c11n-key"));
+    const { payload } = await requirePayload(manager, context.req.header("c11n-key"));
     return context.body(new Uint8Array(payload), 200, { "content-type": "application/octet-stream" });
   });
   app.post("/send", async (context) => {
@@ -86,12 +86,12 @@ export function createNodeApi(parts: ApiParts): Hono {
     const key = await manager.send(fromBase64(payload), from, to ?? []);
     return context.json({ key, managedParties: [manager.ownKey], senderKey: manager.ownKey });
   });
-  if (mode === "tessera") addTesseraCalls(app, manager);
+  if (mode === "tessera") addTesseraRoutes(app, manager);
   return app;
 }
 
 /** Adds the Tessera API 1.0 endpoints that the client in GoQuorum 22.7.4 (private/engine/tessera) also calls. */
-function addTesseraCalls(app: Hono, manager: Manager): void {
+function addTesseraRoutes(app: Hono, manager: Manager): void {
   app.get("/version", (context) => context.text(version));
   app.get("/version/api", (context) => context.json(["1.0"]));
   app.get("/keys", (context) => context.json({ keys: [{ key: manager.ownKey }] }));
@@ -102,7 +102,7 @@ function addTesseraCalls(app: Hono, manager: Manager): void {
     return context.text(sent, 200, { tesserasender: manager.ownKey, tesseramanagedparties: manager.ownKey });
   });
   app.get("/transaction/:hash", async (context) => {
-    const { payload, sender } = await opened(manager, context.req.param("hash"));
+    const { payload, sender } = await requirePayload(manager, context.req.param("hash"));
     return context.json({
       payload: toBase64(payload),
       affectedContractTransactions: [],
@@ -113,11 +113,11 @@ function addTesseraCalls(app: Hono, manager: Manager): void {
     });
   });
   app.get("/transaction/:hash/isSender", async (context) => {
-    const { sender } = await opened(manager, context.req.param("hash"));
+    const { sender } = await requirePayload(manager, context.req.param("hash"));
     return context.text(String(sender === manager.ownKey));
   });
   app.get("/transaction/:hash/participants", async (context) => {
-    const { parties } = await opened(manager, context.req.param("hash"));
+    const { parties } = await requirePayload(manager, context.req.param("hash"));
     return context.text(parties.join(","));
   });
 }
@@ -140,10 +140,10 @@ async function storeRaw(context: Context, manager: Manager): Promise<Response> {
  *
  * @throws HttpError 404 if this member is not a party to the payload. GoQuorum does not treat that as an error.
  */
-async function opened(manager: Manager, hash = "") {
+async function requirePayload(manager: Manager, hash = "") {
   const found = await manager.receive(hash);
   if (found === undefined) {
-    throw new Problem(404, `this member is no party to a payload ${hash}`);
+    throw new HttpError(404, `this member is no party to a payload ${hash}`);
   }
   return found;
 }
@@ -152,7 +152,7 @@ const partiesOf = (context: Context): string[] =>
   (context.req.header("c11n-to") ?? "").split(",").flatMap((key) => (key.trim() === "" ? [] : [key.trim()]));
 
 /** Creates a Hono app that counts its requests and returns errors as JSON. */
-function createApp({ metrics }: Pick<ApiParts, "metrics">): Hono {
+function createApp({ metrics }: Pick<ApiDependencies, "metrics">): Hono {
   const app = new Hono();
   app.use(async (context, next) => {
     await next();
@@ -160,21 +160,21 @@ function createApp({ metrics }: Pick<ApiParts, "metrics">): Hono {
   });
   app.use(
     bodyLimit({
-      maxSize: largestBody,
+      maxSize: maxBodyBytes,
       onError: () => {
-        throw new Problem(413, `a request may have ${largestBody} bytes at most`);
+        throw new HttpError(413, `a request may have ${maxBodyBytes} bytes at most`);
       },
     }),
   );
-  app.notFound((context) => refuse(context, 404, `there is no ${context.req.method} ${context.req.path}`));
+  app.notFound((context) => errorResponse(context, 404, `there is no ${context.req.method} ${context.req.path}`));
   app.onError((error, context) => {
     if (error instanceof z.ZodError || error instanceof SyntaxError) {
       const problem = error instanceof z.ZodError ? z.prettifyError(error) : error.message;
-      return refuse(context, 400, `the body of ${context.req.path} is not as agreed: ${problem}`);
+      return errorResponse(context, 400, `the body of ${context.req.path} is not as agreed: ${problem}`);
     }
-    const status = error instanceof Problem ? error.status : 500;
+    const status = error instanceof HttpError ? error.status : 500;
     log(status >= 500 ? "error" : "warn", "a request failed", { path: context.req.path, problem: messageOf(error) });
-    return refuse(context, status, messageOf(error));
+    return errorResponse(context, status, messageOf(error));
   });
   return app;
 }
@@ -182,7 +182,7 @@ function createApp({ metrics }: Pick<ApiParts, "metrics">): Hono {
 /**
  * Sends an error response. The reason is in both a header and the body, because GoQuorum does not always log the body.
  */
-function refuse(context: Context, status: Problem["status"], error: string): Response {
+function errorResponse(context: Context, status: HttpError["status"], error: string): Response {
   const header = error.replace(/[^\x20-\x7e]+/g, " ").slice(0, 500);
   return context.json({ error }, status, { "orrery-problem": header });
 }

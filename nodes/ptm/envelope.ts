@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import nacl from "tweetnacl";
 import { z } from "zod";
 import { fromBase64, type KeyPair, toBase64 } from "./keys.ts";
-import { Problem } from "./problem.ts";
+import { HttpError } from "./problem.ts";
 
 /**
  * A message between two members, encrypted with NaCl's box using the sender's private key and the receiver's public
@@ -21,7 +21,7 @@ export type Envelope = z.output<typeof envelopeSchema>;
 const contentSchema = z.strictObject({ kind: z.string(), sentAtMs: z.number(), body: z.unknown() });
 
 /** Encrypts a message for one receiver. `kind` prevents a response from being mistaken for a request. */
-export function closeEnvelope(kind: string, body: unknown, own: KeyPair, to: string): Envelope {
+export function sealEnvelope(kind: string, body: unknown, own: KeyPair, to: string): Envelope {
   const nonce = new Uint8Array(randomBytes(nacl.box.nonceLength));
   const content = Buffer.from(JSON.stringify({ kind, sentAtMs: Date.now(), body }));
   const box = nacl.box(new Uint8Array(content), nonce, fromBase64(to), own.secretKey);
@@ -38,7 +38,7 @@ export function openEnvelope(kind: string, envelope: Envelope, own: KeyPair): un
   const from = fromBase64(envelope.from);
   const nonce = fromBase64(envelope.nonce);
   if (envelope.to !== toBase64(own.publicKey)) {
-    throw new Problem(
+    throw new HttpError(
       401,
       `the message is for the key ${envelope.to}, not for this member's ${toBase64(own.publicKey)}`,
     );
@@ -46,11 +46,11 @@ export function openEnvelope(kind: string, envelope: Envelope, own: KeyPair): un
   const wellFormed = from.length === nacl.box.publicKeyLength && nonce.length === nacl.box.nonceLength;
   const opened = wellFormed ? nacl.box.open(fromBase64(envelope.box), nonce, from, own.secretKey) : null;
   if (opened === null) {
-    throw new Problem(401, `the message is not by the holder of the key ${envelope.from}`);
+    throw new HttpError(401, `the message is not by the holder of the key ${envelope.from}`);
   }
   const content = contentSchema.parse(JSON.parse(Buffer.from(opened).toString()));
   if (content.kind !== kind) {
-    throw new Problem(401, `the message is a ${content.kind}, where a ${kind} is expected`);
+    throw new HttpError(401, `the message is a ${content.kind}, where a ${kind} is expected`);
   }
   return content.body;
 }

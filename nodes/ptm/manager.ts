@@ -1,30 +1,30 @@
 import { messageOf } from "../../schema/errors.ts";
-import { closeEnvelope, type Envelope, openEnvelope } from "./envelope.ts";
+import { sealEnvelope, type Envelope, openEnvelope } from "./envelope.ts";
 import { fromBase64, type KeyPair, toBase64 } from "./keys.ts";
 import type { Metrics } from "./metrics.ts";
-import { hashOf, open, type Sealed, seal, sealAgain, sealedSchema } from "./payload.ts";
+import { hashOf, decryptPayload, type SealedPayload, seal, resealForParties, sealedSchema } from "./payload.ts";
 import type { Peer, Peers } from "./peers.ts";
-import { Problem } from "./problem.ts";
+import { HttpError } from "./problem.ts";
 import type { PayloadStore } from "./store.ts";
 
 /**
  * The private transaction manager that backs both the Constellation and the Tessera API. Keys and hashes are in base64.
  */
 export class Manager {
-  readonly #own: KeyPair;
+  readonly #keyPair: KeyPair;
   readonly #store: PayloadStore;
   readonly #peers: Peers;
   readonly #metrics: Metrics;
 
-  constructor(own: KeyPair, store: PayloadStore, peers: Peers, metrics: Metrics) {
-    this.#own = own;
+  constructor(keyPair: KeyPair, store: PayloadStore, peers: Peers, metrics: Metrics) {
+    this.#keyPair = keyPair;
     this.#store = store;
     this.#peers = peers;
     this.#metrics = metrics;
   }
 
   get ownKey(): string {
-    return toBase64(this.#own.publicKey);
+    return toBase64(this.#keyPair.publicKey);
   }
 
   get memberKeys(): readonly string[] {
@@ -40,23 +40,23 @@ export class Manager {
   async send(payload: Uint8Array, from: string | undefined, to: readonly string[]): Promise<string> {
     this.#assertSendable(payload, from);
     const peers = await this.#find(to);
-    return await this.#distribute(seal(payload, this.#own, to), peers);
+    return await this.#distribute(seal(payload, this.#keyPair, to), peers);
   }
 
   /** Stores a payload locally until {@link sendSigned} names its recipients. */
   async storeRaw(payload: Uint8Array, from: string | undefined): Promise<string> {
     this.#assertSendable(payload, from);
-    return await this.#store.keep(seal(payload, this.#own, []));
+    return await this.#store.save(seal(payload, this.#keyPair, []));
   }
 
   /** Distributes a payload that was stored with {@link storeRaw}, in the same way as {@link send}. */
   async sendSigned(hash: string, to: readonly string[]): Promise<string> {
     const raw = await this.#store.find(hash);
     if (raw === undefined || raw.sender !== this.ownKey) {
-      throw new Problem(404, `no payload ${hash} was stored here; store it with /storeraw first`);
+      throw new HttpError(404, `no payload ${hash} was stored here; store it with /storeraw first`);
     }
     const peers = await this.#find(to);
-    return await this.#distribute(sealAgain(raw, this.#own, to), peers);
+    return await this.#distribute(resealForParties(raw, this.#keyPair, to), peers);
   }
 
   /**
@@ -69,7 +69,7 @@ export class Manager {
       return undefined;
     }
     return {
-      payload: open(sealed, this.#own),
+      payload: decryptPayload(sealed, this.#keyPair),
       sender: sealed.sender,
       parties: sealed.boxes.map(({ party }) => party),
     };
@@ -80,14 +80,14 @@ export class Manager {
    *
    * @returns The receipt, once the payload is on disk.
    */
-  async take(envelope: Envelope): Promise<Envelope> {
+  async acceptPush(envelope: Envelope): Promise<Envelope> {
     try {
       const sender = await this.#peers.find(envelope.from, 401);
-      const sealed = sealedSchema.parse(openEnvelope("push", envelope, this.#own));
-      await this.#keepOf(sender.publicKey, sealed);
+      const sealed = sealedSchema.parse(openEnvelope("push", envelope, this.#keyPair));
+      await this.#verifyAndStore(sender.publicKey, sealed);
       this.#metrics.count("received", "stored");
       const receipt = { stored: hashOf(sealed), nonce: envelope.nonce };
-      return closeEnvelope("stored", receipt, this.#own, sender.publicKey);
+      return sealEnvelope("stored", receipt, this.#keyPair, sender.publicKey);
     } catch (error) {
       this.#metrics.count("received", "refused");
       throw error;
@@ -95,21 +95,21 @@ export class Manager {
   }
 
   /** Stores a received payload after checking its sender and that this member can decrypt it. */
-  async #keepOf(sender: string, sealed: Sealed): Promise<void> {
+  async #verifyAndStore(sender: string, sealed: SealedPayload): Promise<void> {
     if (sealed.sender !== sender) {
-      throw new Problem(401, `member ${sender} sent a payload of ${sealed.sender}`);
+      throw new HttpError(401, `member ${sender} sent a payload of ${sealed.sender}`);
     }
     try {
-      open(sealed, this.#own);
+      decryptPayload(sealed, this.#keyPair);
     } catch (error) {
-      throw new Problem(400, `the payload cannot be opened: ${messageOf(error)}`, { cause: error });
+      throw new HttpError(400, `the payload cannot be opened: ${messageOf(error)}`, { cause: error });
     }
-    await this.#store.keep(sealed);
+    await this.#store.save(sealed);
   }
 
-  async #distribute(sealed: Sealed, peers: readonly Peer[]): Promise<string> {
+  async #distribute(sealed: SealedPayload, peers: readonly Peer[]): Promise<string> {
     const [hash] = await Promise.all([
-      this.#store.keep(sealed),
+      this.#store.save(sealed),
       ...peers.map(async (peer) => await this.#peers.push(sealed, peer)),
     ]);
     return hash;
@@ -123,7 +123,7 @@ export class Manager {
   async #find(keys: readonly string[]): Promise<Peer[]> {
     const malformed = keys.find((key) => fromBase64(key).length !== 32);
     if (malformed !== undefined) {
-      throw new Problem(400, `"${malformed}" is no public key: 32 bytes in base64`);
+      throw new HttpError(400, `"${malformed}" is no public key: 32 bytes in base64`);
     }
     const others = [...new Set(keys)].filter((key) => key !== this.ownKey);
     return await Promise.all(others.map(async (key) => await this.#peers.find(key, 400)));
@@ -131,8 +131,8 @@ export class Manager {
 
   #assertSendable(payload: Uint8Array, from: string | undefined): void {
     if (from !== undefined && from !== "" && from !== this.ownKey) {
-      throw new Problem(400, `payloads can be sent from this member's key only, ${this.ownKey}; not from ${from}`);
+      throw new HttpError(400, `payloads can be sent from this member's key only, ${this.ownKey}; not from ${from}`);
     }
-    if (payload.length === 0) throw new Problem(400, "the payload is empty");
+    if (payload.length === 0) throw new HttpError(400, "the payload is empty");
   }
 }

@@ -31,17 +31,17 @@ export const sealedSchema = z.strictObject({
     .min(1),
 });
 
-export type Sealed = z.output<typeof sealedSchema>;
+export type SealedPayload = z.output<typeof sealedSchema>;
 
 /**
  * Returns the hash that the chain stores instead of the payload: the SHA3-512 of the ciphertext, 64 bytes in base64.
  */
-export function hashOf({ cipherText }: Pick<Sealed, "cipherText">): string {
+export function hashOf({ cipherText }: Pick<SealedPayload, "cipherText">): string {
   return createHash("sha3-512").update(fromBase64(cipherText)).digest("base64");
 }
 
 /** Encrypts a payload for the given parties and for the sender. Keys are in base64. */
-export function seal(payload: Uint8Array, own: KeyPair, parties: readonly string[]): Sealed {
+export function seal(payload: Uint8Array, own: KeyPair, parties: readonly string[]): SealedPayload {
   const key = new Uint8Array(randomBytes(nacl.secretbox.keyLength));
   const nonce = new Uint8Array(randomBytes(nacl.secretbox.nonceLength));
   return {
@@ -54,11 +54,11 @@ export function seal(payload: Uint8Array, own: KeyPair, parties: readonly string
 }
 
 /** Makes an encrypted payload readable by the given parties. Only the sender can do this. */
-export function sealAgain(sealed: Sealed, own: KeyPair, parties: readonly string[]): Sealed {
-  return { ...sealed, boxes: boxesFor(keyOf(sealed, own), own, parties) };
+export function resealForParties(sealed: SealedPayload, own: KeyPair, parties: readonly string[]): SealedPayload {
+  return { ...sealed, boxes: boxesFor(decryptPayloadKey(sealed, own), own, parties) };
 }
 
-function boxesFor(key: Uint8Array, own: KeyPair, parties: readonly string[]): Sealed["boxes"] {
+function boxesFor(key: Uint8Array, own: KeyPair, parties: readonly string[]): SealedPayload["boxes"] {
   return [...new Set([toBase64(own.publicKey), ...parties])].map((party) => {
     const nonce = new Uint8Array(randomBytes(nacl.box.nonceLength));
     return { party, nonce: toBase64(nonce), box: toBase64(nacl.box(key, nonce, fromBase64(party), own.secretKey)) };
@@ -66,7 +66,7 @@ function boxesFor(key: Uint8Array, own: KeyPair, parties: readonly string[]): Se
 }
 
 /** Returns the copy of a payload for one party, without the boxes of the other parties. */
-export function payloadFor(sealed: Sealed, party: string): Sealed {
+export function payloadFor(sealed: SealedPayload, party: string): SealedPayload {
   return { ...sealed, boxes: sealed.boxes.filter((box) => box.party === party) };
 }
 
@@ -75,15 +75,15 @@ export function payloadFor(sealed: Sealed, party: string): Sealed {
  *
  * @throws Error if the payload is not addressed to this key or was altered.
  */
-export function open(sealed: Sealed, own: KeyPair): Uint8Array {
-  const payload = nacl.secretbox.open(fromBase64(sealed.cipherText), fromBase64(sealed.nonce), keyOf(sealed, own));
+export function decryptPayload(sealed: SealedPayload, own: KeyPair): Uint8Array {
+  const payload = nacl.secretbox.open(fromBase64(sealed.cipherText), fromBase64(sealed.nonce), decryptPayloadKey(sealed, own));
   if (payload === null) {
     throw new Error("the encrypted payload was altered");
   }
   return payload;
 }
 
-function keyOf({ boxes, sender }: Sealed, own: KeyPair): Uint8Array {
+function decryptPayloadKey({ boxes, sender }: SealedPayload, own: KeyPair): Uint8Array {
   const ownKey = toBase64(own.publicKey);
   const found = boxes.find(({ party }) => party === ownKey);
   if (found === undefined) {

@@ -2,11 +2,11 @@ import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
-import { closeEnvelope, envelopeSchema, openEnvelope } from "./envelope.ts";
+import { sealEnvelope, envelopeSchema, openEnvelope } from "./envelope.ts";
 import { type KeyPair, toBase64 } from "./keys.ts";
 import type { Metrics } from "./metrics.ts";
-import { hashOf, payloadFor, type Sealed } from "./payload.ts";
-import { Problem } from "./problem.ts";
+import { hashOf, payloadFor, type SealedPayload } from "./payload.ts";
+import { HttpError } from "./problem.ts";
 
 const peersSchema = z.strictObject({
   peers: z
@@ -30,10 +30,10 @@ export type Peer = z.output<typeof peersSchema>["peers"][number];
 
 const storedSchema = z.strictObject({ stored: z.string(), nonce: z.string() });
 
-const firstPauseMs = 50;
-const longestPauseMs = 1_000;
+const initialBackoffMs = 50;
+const maxBackoffMs = 1_000;
 /** The timeout for one attempt. It is short enough to leave time for a retry after a lost packet. */
-const attemptLimitMs = 2_000;
+const attemptTimeoutMs = 2_000;
 
 /** Reads the list of members from the peers file. */
 export async function readPeers(file: string): Promise<readonly Peer[]> {
@@ -78,7 +78,7 @@ export class Peers {
     this.#known = await readPeers(this.#file); // New members may have joined.
     const joined = find();
     if (joined === undefined) {
-      throw new Problem(status, `no member has the public key ${publicKey}; known keys: ${this.keys.join(", ")}`);
+      throw new HttpError(status, `no member has the public key ${publicKey}; known keys: ${this.keys.join(", ")}`);
     }
     return joined;
   }
@@ -88,43 +88,43 @@ export class Peers {
    *
    * @throws HttpError 502 if the member rejects the payload, or 503 if it cannot be reached in time.
    */
-  async push(sealed: Sealed, peer: Peer): Promise<void> {
+  async push(sealed: SealedPayload, peer: Peer): Promise<void> {
     const copy = payloadFor(sealed, peer.publicKey);
     const endMs = performance.now() + this.#limitMs;
-    for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
+    for (let pauseMs = initialBackoffMs; ; pauseMs = Math.min(2 * pauseMs, maxBackoffMs)) {
       try {
-        await this.#attempt(copy, peer, Math.min(attemptLimitMs, endMs - performance.now()));
+        await this.#attempt(copy, peer, Math.min(attemptTimeoutMs, endMs - performance.now()));
         this.#metrics.count("push", "stored");
         return;
       } catch (error) {
-        const refused = error instanceof Problem && error.status === 502;
+        const refused = error instanceof HttpError && error.status === 502;
         this.#metrics.count("push", refused ? "refused" : "unreachable");
         if (refused) {
           throw error;
         }
         if (performance.now() + pauseMs >= endMs) {
           const what = `member ${peer.ordinal} at ${peer.url} did not take the payload within ${this.#limitMs} ms`;
-          throw new Problem(503, `${what}: ${messageOf(error)}`, { cause: error });
+          throw new HttpError(503, `${what}: ${messageOf(error)}`, { cause: error });
         }
         await sleep(pauseMs);
       }
     }
   }
 
-  async #attempt(copy: Sealed, peer: Peer, limitMs: number): Promise<void> {
-    const envelope = closeEnvelope("push", copy, this.#own, peer.publicKey);
-    const answer = await fetch(new URL("/v1/push", peer.url), {
+  async #attempt(copy: SealedPayload, peer: Peer, limitMs: number): Promise<void> {
+    const envelope = sealEnvelope("push", copy, this.#own, peer.publicKey);
+    const response = await fetch(new URL("/v1/push", peer.url), {
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify(envelope),
       signal: AbortSignal.timeout(Math.max(1, Math.ceil(limitMs))),
     });
-    const text = await answer.text();
-    if (answer.status >= 400 && answer.status < 500) {
-      throw new Problem(502, `member ${peer.ordinal} at ${peer.url} refused the payload: ${text.slice(0, 300)}`);
+    const text = await response.text();
+    if (response.status >= 400 && response.status < 500) {
+      throw new HttpError(502, `member ${peer.ordinal} at ${peer.url} refused the payload: ${text.slice(0, 300)}`);
     }
-    if (answer.status !== 200) {
-      throw new Error(`it answered ${answer.status} ${text.slice(0, 300)}`);
+    if (response.status !== 200) {
+      throw new Error(`it answered ${response.status} ${text.slice(0, 300)}`);
     }
     const reply = envelopeSchema.parse(JSON.parse(text));
     if (reply.from !== peer.publicKey) {

@@ -2,8 +2,8 @@ import { createHash, randomUUID } from "node:crypto";
 import { mkdir, open, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { messageOf } from "../../schema/errors.ts";
-import { hashBytes, hashOf, type Sealed, sealedSchema } from "./payload.ts";
-import { Problem } from "./problem.ts";
+import { hashBytes, hashOf, type SealedPayload, sealedSchema } from "./payload.ts";
+import { HttpError } from "./problem.ts";
 
 /**
  * Stores payloads on disk, one file per payload, named after its hash. Each file starts with the SHA-256 of the
@@ -33,17 +33,17 @@ export class PayloadStore {
   }
 
   /** Stores a payload under its hash, replacing any existing one. Resolves once the payload is on disk. */
-  async keep(sealed: Sealed): Promise<string> {
+  async save(sealed: SealedPayload): Promise<string> {
     const hash = hashOf(sealed);
-    const place = this.#placeOf(hash);
+    const path = this.#pathOf(hash);
     const body = JSON.stringify(sealed);
-    const part = `${place}.${randomUUID()}.part`;
+    const part = `${path}.${randomUUID()}.part`;
     try {
       await writeFile(part, `${digestOf(body)}\n${body}`, { flag: "wx", mode: 0o600, flush: true });
-      await rename(part, place);
+      await rename(part, path);
     } catch (error) {
       await rm(part, { force: true });
-      throw new Problem(500, `the payload cannot be kept: ${messageOf(error)}`, { cause: error });
+      throw new HttpError(500, `the payload cannot be kept: ${messageOf(error)}`, { cause: error });
     }
     await flushFolder(this.#folder);
     return hash;
@@ -54,9 +54,9 @@ export class PayloadStore {
    *
    * @throws HttpError 500 if the payload's file is corrupted.
    */
-  async find(hash: string): Promise<Sealed | undefined> {
-    const place = this.#placeOf(hash);
-    const text = await readFile(place, "utf8").catch((error: NodeJS.ErrnoException) => {
+  async find(hash: string): Promise<SealedPayload | undefined> {
+    const path = this.#pathOf(hash);
+    const text = await readFile(path, "utf8").catch((error: NodeJS.ErrnoException) => {
       if (error.code === "ENOENT") return undefined;
       throw error;
     });
@@ -64,19 +64,19 @@ export class PayloadStore {
     const split = text.indexOf("\n");
     const body = text.slice(split + 1);
     if (text.slice(0, split) !== digestOf(body)) {
-      throw damaged(place, "its checksum does not match");
+      throw corruptFileError(path, "its checksum does not match");
     }
     const sealed = sealedSchema.parse(JSON.parse(body));
     if (hashOf(sealed) !== hash) {
-      throw damaged(place, "it holds another payload");
+      throw corruptFileError(path, "it holds another payload");
     }
     return sealed;
   }
 
-  #placeOf(hash: string): string {
+  #pathOf(hash: string): string {
     const bytes = Buffer.from(hash, "base64");
     if (bytes.length !== hashBytes) {
-      throw new Problem(400, `a payload is named by ${hashBytes} bytes in base64; these are ${bytes.length}`);
+      throw new HttpError(400, `a payload is named by ${hashBytes} bytes in base64; these are ${bytes.length}`);
     }
     return join(this.#folder, bytes.toString("hex"));
   }
@@ -84,10 +84,10 @@ export class PayloadStore {
 
 const digestOf = (text: string): string => createHash("sha256").update(text).digest("hex");
 
-function damaged(place: string, why: string): Problem {
-  return new Problem(
+function corruptFileError(path: string, why: string): HttpError {
+  return new HttpError(
     500,
-    `the payload file ${place} is damaged: ${why}. Restore it, or copy it from its sender's volume`,
+    `the payload file ${path} is damaged: ${why}. Restore it, or copy it from its sender's volume`,
   );
 }
 

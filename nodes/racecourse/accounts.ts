@@ -17,7 +17,7 @@ export interface Accounts {
  *
  * @throws Error if the text is not 32 bytes in hex. The message does not include the text.
  */
-export function accountsFrom(keyText: string, players: number): Accounts {
+export function deriveAccounts(keyText: string, players: number): Accounts {
   const hex = keyText.trim();
   if (!/^[0-9a-f]{64}$/.test(hex)) throw new Error("the key file does not hold 32 bytes in lower-case hex");
   const account = (number: number): Wallet =>

@@ -28,15 +28,15 @@ const gasLimit = 4_000_000;
  * The maximum number of the deployer's contracts to search. The deployer creates one more contract each time the
  * contract code changes.
  */
-const mostContracts = 16;
+const maxContractsToSearch = 16;
 
-const overtaken = "Another transaction came first and changed the race. Look, and try again.";
+const conflictMessage = "Another transaction came first and changed the race. Look, and try again.";
 
 /** The contract rejected a call that violates a rule of the race. The message is shown to the player. */
-export class Refused extends Error {}
+export class CallRejectedError extends Error {}
 
 /** The contract no longer exists, because the chain was reset or the node is still far behind. */
-export class ContractGone extends Error {}
+export class ContractMissingError extends Error {}
 
 export interface Bet {
   readonly player: string;
@@ -46,7 +46,7 @@ export interface Bet {
 }
 
 /** The state of the current race, or of the last race if none is open. */
-export interface Standing {
+export interface RaceState {
   /** The race number, which is 0 before the first bet. */
   readonly race: number;
   readonly finished: boolean;
@@ -67,10 +67,10 @@ export interface RaceEvent {
 }
 
 /** The contract methods that players call. */
-export type Method = "placeBet" | "setReady";
+export type ContractMethod = "placeBet" | "setReady";
 
 /** A transaction that has been included in a block. */
-export interface Mined {
+export interface MinedTransaction {
   readonly transaction: string;
   readonly block: number;
 }
@@ -79,7 +79,7 @@ export interface Mined {
  * Creates a JSON-RPC provider for one node. It gets a placeholder chain ID, because ethers would otherwise block all
  * requests until the node reports its ID.
  */
-export function nodeAt(url: string, timeoutMs = 3_000): JsonRpcProvider {
+export function createRpcProvider(url: string, timeoutMs = 3_000): JsonRpcProvider {
   const request = new FetchRequest(url);
   request.timeout = timeoutMs;
   return new JsonRpcProvider(request, 0, { staticNetwork: true, batchMaxCount: 1, cacheTimeout: -1 });
@@ -91,7 +91,7 @@ export function nodeAt(url: string, timeoutMs = 3_000): JsonRpcProvider {
  */
 export async function findContract(node: JsonRpcProvider, deployer: string): Promise<string | undefined> {
   const deployed = await node.getTransactionCount(deployer);
-  for (let nonce = 0; nonce < Math.min(deployed, mostContracts); nonce += 1) {
+  for (let nonce = 0; nonce < Math.min(deployed, maxContractsToSearch); nonce += 1) {
     const address = getCreateAddress({ from: deployer, nonce });
     if ((await node.getCode(address)) === `0x${artifact.deployedBytecode}`) return address;
   }
@@ -102,17 +102,17 @@ export async function findContract(node: JsonRpcProvider, deployer: string): Pro
  * Sends the transaction that deploys the contract. Replicas that do so concurrently sign an identical transaction,
  * which the chain includes only once.
  */
-export async function sendContract(node: JsonRpcProvider, deployer: Wallet): Promise<void> {
+export async function deployContract(node: JsonRpcProvider, deployer: Wallet): Promise<void> {
   const nonce = await node.getTransactionCount(deployer.address);
   try {
     await send(node, deployer, { nonce, data: `0x${artifact.bytecode}` });
   } catch (error) {
-    if (!tookNonce(error)) throw error;
+    if (!isNonceConflict(error)) throw error;
   }
 }
 
 /** Reads the state of the race at the node's latest block. */
-export async function readStanding(node: JsonRpcProvider, address: string): Promise<Standing> {
+export async function readRaceState(node: JsonRpcProvider, address: string): Promise<RaceState> {
   const { race, finished, winner, jackpot, bets } = (await read(node, address, "standing")).toObject();
   return {
     race: Number(race),
@@ -136,7 +136,7 @@ async function read(node: JsonRpcProvider, address: string, method: string, ...a
     return await new Contract(address, artifact.abi, node).getFunction(method).staticCall(...args);
   } catch (error) {
     if (!isError(error, "BAD_DATA")) throw error;
-    throw new ContractGone("the race is not on the chain any more");
+    throw new ContractMissingError("the race is not on the chain any more");
   }
 }
 
@@ -163,7 +163,7 @@ export async function sendCall(
   node: JsonRpcProvider,
   player: Wallet,
   address: string,
-  method: Method,
+  method: ContractMethod,
   args: readonly number[],
 ): Promise<string> {
   const contract = new Contract(address, artifact.abi, player.connect(node));
@@ -171,14 +171,14 @@ export async function sendCall(
     await contract.getFunction(method).staticCall(...args);
   } catch (error) {
     if (!isError(error, "CALL_EXCEPTION")) throw error;
-    const rule = rules[error.revert?.name ?? ""]?.([...(error.revert?.args ?? [])]);
-    throw new Refused(rule ?? error.shortMessage, { cause: error });
+    const rule = contractErrorMessages[error.revert?.name ?? ""]?.([...(error.revert?.args ?? [])]);
+    throw new CallRejectedError(rule ?? error.shortMessage, { cause: error });
   }
   const nonce = await node.getTransactionCount(player.address, "pending");
   try {
     return await send(node, player, { nonce, to: address, data: contract.interface.encodeFunctionData(method, args) });
   } catch (error) {
-    throw tookNonce(error) ? new Refused(overtaken, { cause: error }) : error;
+    throw isNonceConflict(error) ? new CallRejectedError(conflictMessage, { cause: error }) : error;
   }
 }
 
@@ -187,10 +187,10 @@ export async function sendCall(
  *
  * @throws CallRejectedError if the transaction was reverted because another one changed the race first
  */
-export async function minedIn(node: JsonRpcProvider, transaction: string): Promise<Mined | undefined> {
+export async function findMinedTransaction(node: JsonRpcProvider, transaction: string): Promise<MinedTransaction | undefined> {
   const receipt = await node.send("eth_getTransactionReceipt", [transaction]);
   if (receipt === null) return undefined;
-  if (Number(receipt.status) !== 1) throw new Refused(overtaken);
+  if (Number(receipt.status) !== 1) throw new CallRejectedError(conflictMessage);
   return { transaction, block: Number(receipt.blockNumber) };
 }
 
@@ -214,11 +214,11 @@ async function send(node: JsonRpcProvider, wallet: Wallet, unsigned: Unsigned): 
 }
 
 /** Returns true if another transaction from the same account has already used the nonce. */
-const tookNonce = (error: unknown): boolean =>
+const isNonceConflict = (error: unknown): boolean =>
   isError(error, "NONCE_EXPIRED") || isError(error, "REPLACEMENT_UNDERPRICED");
 
 /** The user-facing message for each of the contract's errors. */
-const rules: Readonly<Record<string, (args: readonly bigint[]) => string>> = {
+const contractErrorMessages: Readonly<Record<string, (args: readonly bigint[]) => string>> = {
   NoSuchHorse: ([horse]) => `There is no horse ${Number(horse) + 1}.`,
   NothingStaked: () => "A bet needs at least one point.",
   NotEnoughPoints: ([points, amount]) => `The bet is ${amount} points and the player has ${points}.`,

@@ -4,25 +4,25 @@ import { messageOf } from "../../schema/errors.ts";
 import { log } from "../shared/log.ts";
 import type { Accounts } from "./accounts.ts";
 import {
-  ContractGone,
+  ContractMissingError,
   findContract,
   horses,
-  type Method,
-  type Mined,
-  minedIn,
+  type ContractMethod,
+  type MinedTransaction,
+  findMinedTransaction,
   type RaceEvent,
-  Refused,
+  CallRejectedError,
   readEvents,
   readPoints,
-  readStanding,
-  type Standing,
+  readRaceState,
+  type RaceState,
   sendCall,
-  sendContract,
+  deployContract,
 } from "./contract.ts";
-import { highest, type NodeStatus, WatchedNode } from "./nodes.ts";
+import { nodeWithHighestBlock, type NodeStatus, WatchedNode } from "./nodes.ts";
 
 /** A temporary failure. The request may succeed later, and the message is shown to the player. */
-export class Unavailable extends Error {}
+export class UnavailableError extends Error {}
 
 export interface Player {
   /** The zero-based index of the player. */
@@ -40,13 +40,13 @@ export interface Snapshot {
   /** The reason why the race cannot continue at the moment. */
   readonly problem?: string;
   readonly horses: readonly string[];
-  readonly race?: Standing;
+  readonly race?: RaceState;
   readonly players: readonly Player[];
   readonly nodes: readonly NodeStatus[];
   readonly happenings: readonly RaceEvent[];
 }
 
-export interface CourseOptions {
+export interface RaceControllerOptions {
   readonly nodes: readonly string[];
   readonly accounts: Accounts;
   readonly pollMs: number;
@@ -55,14 +55,14 @@ export interface CourseOptions {
 /** The factor by which polling slows down while no page is connected, to limit the load on the network under test. */
 const idleFactor = 10;
 /** The timeout for a transaction to be mined. */
-const transactionMs = 60_000;
+const transactionTimeoutMs = 60_000;
 /** The maximum number of events shown on the page. */
-const mostEvents = 30;
+const maxEvents = 30;
 
 /** Polls the chain for the state of the race, and sends transactions on behalf of the players. */
-export class Course {
+export class RaceController {
   readonly #nodes: readonly WatchedNode[];
-  readonly #options: CourseOptions;
+  readonly #options: RaceControllerOptions;
   readonly #listeners = new Set<(snapshot: string) => void>();
   readonly #stop = new AbortController();
   #pause = new AbortController();
@@ -70,7 +70,7 @@ export class Course {
    * The last queued transaction of each player. A player's transactions are sent one at a time to keep nonces
    * sequential.
    */
-  readonly #turns = new Map<number, Promise<unknown>>();
+  readonly #playerQueues = new Map<number, Promise<unknown>>();
   #loop: Promise<void> | undefined;
   #contract: string | undefined;
   #chainId: number | undefined;
@@ -80,7 +80,7 @@ export class Course {
   /** True once the contract was found or deployed. */
   ready = false;
 
-  constructor(options: CourseOptions) {
+  constructor(options: RaceControllerOptions) {
     this.#options = options;
     this.#nodes = options.nodes.map((url) => new WatchedNode(url));
     const players = options.accounts.players.map(({ address }, index) => ({ index, address, points: 0, balance: 0 }));
@@ -109,28 +109,28 @@ export class Course {
    *
    * @throws CallRejectedError or UnavailableError, each with a message for the player
    */
-  async act(player: number, method: Method, args: readonly number[] = []): Promise<Mined> {
-    const before = this.#turns.get(player) ?? Promise.resolve();
+  async act(player: number, method: ContractMethod, args: readonly number[] = []): Promise<MinedTransaction> {
+    const before = this.#playerQueues.get(player) ?? Promise.resolve();
     const turn = before.then(() => this.#transact(player, method, args));
-    this.#turns.set(
+    this.#playerQueues.set(
       player,
       turn.catch(() => undefined),
     );
     return await turn;
   }
 
-  async #transact(player: number, method: Method, args: readonly number[]): Promise<Mined> {
+  async #transact(player: number, method: ContractMethod, args: readonly number[]): Promise<MinedTransaction> {
     const wallet = this.#options.accounts.players[player];
     const contract = this.#contract;
-    const node = highest(this.#nodes);
-    if (wallet === undefined) throw new Refused(`There is no player ${player + 1}.`);
-    if (node === undefined || contract === undefined) throw new Unavailable(this.#snapshot.problem ?? "Not yet.");
+    const node = nodeWithHighestBlock(this.#nodes);
+    if (wallet === undefined) throw new CallRejectedError(`There is no player ${player + 1}.`);
+    if (node === undefined || contract === undefined) throw new UnavailableError(this.#snapshot.problem ?? "Not yet.");
     try {
       const transaction = await sendCall(node.rpc, wallet, contract, method, args);
-      return await this.#mined(transaction);
+      return await this.#waitUntilMined(transaction);
     } catch (error) {
-      if (error instanceof Refused || error instanceof Unavailable || isAnswer(error)) throw error;
-      throw new Unavailable("The node went away. Look, and try again.", { cause: error });
+      if (error instanceof CallRejectedError || error instanceof UnavailableError || isRpcErrorResponse(error)) throw error;
+      throw new UnavailableError("The node went away. Look, and try again.", { cause: error });
     }
   }
 
@@ -138,28 +138,28 @@ export class Course {
    * Waits until a transaction is mined. Polls the node with the highest block, because the node that received the
    * transaction may go down.
    */
-  async #mined(transaction: string): Promise<Mined> {
-    const until = Date.now() + transactionMs;
+  async #waitUntilMined(transaction: string): Promise<MinedTransaction> {
+    const until = Date.now() + transactionTimeoutMs;
     while (Date.now() < until && !this.#stop.signal.aborted) {
-      const node = highest(this.#nodes);
-      const mined = node === undefined ? undefined : await minedIn(node.rpc, transaction).catch(unlessAway);
+      const node = nodeWithHighestBlock(this.#nodes);
+      const mined = node === undefined ? undefined : await findMinedTransaction(node.rpc, transaction).catch(ignoreTransientError);
       if (mined !== undefined) return mined;
       await sleep(200);
     }
-    throw new Unavailable(`The transaction ${transaction} is in no block yet. The chain may have halted.`);
+    throw new UnavailableError(`The transaction ${transaction} is in no block yet. The chain may have halted.`);
   }
 
   async #watch(): Promise<void> {
     while (!this.#stop.signal.aborted) {
-      const looks = Promise.all(this.#nodes.map((node) => node.look()));
-      await Promise.race([looks, sleep(this.#options.pollMs)]); // An unresponsive node must not delay the update.
-      this.#publish(await this.#look());
-      await this.#rest();
+      const polls = Promise.all(this.#nodes.map((node) => node.refresh()));
+      await Promise.race([polls, sleep(this.#options.pollMs)]); // An unresponsive node must not delay the update.
+      this.#publish(await this.#poll());
+      await this.#sleepUntilNextPoll();
     }
   }
 
   /** Sleeps until the next poll. Wakes early if a listener subscribes. */
-  async #rest(): Promise<void> {
+  async #sleepUntilNextPoll(): Promise<void> {
     const idle = this.ready && this.#listeners.size === 0;
     this.#pause = new AbortController();
     const signal = AbortSignal.any([this.#stop.signal, this.#pause.signal]);
@@ -167,9 +167,9 @@ export class Course {
   }
 
   /** Polls the chain once. On failure, the snapshot keeps its previous values and reports the problem. */
-  async #look(): Promise<Snapshot> {
+  async #poll(): Promise<Snapshot> {
     const { problem: _, ...last } = { ...this.#snapshot, nodes: this.#statuses() };
-    const node = highest(this.#nodes);
+    const node = nodeWithHighestBlock(this.#nodes);
     if (node === undefined) return { ...last, problem: "No node of the network answers. Trying again." };
     try {
       return { ...last, ...(await this.#read(node.rpc, node.status.height ?? 0, last)) };
@@ -177,7 +177,7 @@ export class Course {
       const problem = messageOf(error);
       if (problem !== this.#snapshot.problem)
         log("warn", "the race cannot be read", { node: node.status.name, problem });
-      if (!(error instanceof ContractGone)) return { ...last, problem };
+      if (!(error instanceof ContractMissingError)) return { ...last, problem };
       this.#contract = undefined;
       this.#chainId = undefined;
       const { race: __, contract: ___, ...rest } = last;
@@ -188,15 +188,15 @@ export class Course {
   async #read(rpc: JsonRpcProvider, height: number, last: Snapshot): Promise<Partial<Snapshot>> {
     this.#chainId ??= Number(await rpc.send("eth_chainId", []));
     const chain = { id: this.#chainId, height };
-    const contract = await this.#attach(rpc);
+    const contract = await this.#findOrDeployContract(rpc);
     if (contract === undefined) return { chain, problem: "Putting the race on the chain." };
     if (last.chain?.height === height && last.contract === contract) return { chain };
-    const race = await readStanding(rpc, contract);
+    const race = await readRaceState(rpc, contract);
     const changed = JSON.stringify(race) !== JSON.stringify(last.race);
     const players = await Promise.all(
-      this.#options.accounts.players.map((one, index) => read(rpc, contract, one, index)),
+      this.#options.accounts.players.map((one, index) => readPlayer(rpc, contract, one, index)),
     );
-    const happenings = changed ? (await readEvents(rpc, contract, height)).slice(-mostEvents) : last.happenings;
+    const happenings = changed ? (await readEvents(rpc, contract, height)).slice(-maxEvents) : last.happenings;
     return { chain, contract, race, players, happenings };
   }
 
@@ -204,12 +204,12 @@ export class Course {
    * Returns the contract's address if it is deployed. Otherwise, sends the deployment transaction and returns
    * undefined.
    */
-  async #attach(rpc: JsonRpcProvider): Promise<string | undefined> {
+  async #findOrDeployContract(rpc: JsonRpcProvider): Promise<string | undefined> {
     if (this.#contract !== undefined) return this.#contract;
     const { deployer } = this.#options.accounts;
     this.#contract = await findContract(rpc, deployer.address);
     this.ready ||= this.#contract !== undefined;
-    if (this.#contract === undefined) await sendContract(rpc, deployer);
+    if (this.#contract === undefined) await deployContract(rpc, deployer);
     else log("info", "the race is on the chain", { contract: this.#contract });
     return this.#contract;
   }
@@ -227,17 +227,17 @@ export class Course {
   }
 }
 
-async function read(rpc: JsonRpcProvider, contract: string, { address }: Wallet, index: number): Promise<Player> {
+async function readPlayer(rpc: JsonRpcProvider, contract: string, { address }: Wallet, index: number): Promise<Player> {
   const points = await readPoints(rpc, contract, address);
   const wei = await rpc.getBalance(address);
   return { index, address, points, balance: Number(wei / 10n ** 12n) / 1e6 };
 }
 
 /** Returns true if the node responded with an error, as opposed to being unreachable. */
-const isAnswer = (error: unknown): boolean =>
+const isRpcErrorResponse = (error: unknown): boolean =>
   isError(error, "INSUFFICIENT_FUNDS") || isError(error, "CALL_EXCEPTION") || isError(error, "UNKNOWN_ERROR");
 
 /** Rethrows rejections by the contract. Other errors are ignored, because a later poll or another node may succeed. */
-function unlessAway(error: unknown): undefined {
-  if (error instanceof Refused) throw error;
+function ignoreTransientError(error: unknown): undefined {
+  if (error instanceof CallRejectedError) throw error;
 }

@@ -1,15 +1,15 @@
 import { readFile } from "node:fs/promises";
 import { messageOf } from "../../schema/errors.ts";
 import { log } from "../shared/log.ts";
-import { accountsFrom } from "./accounts.ts";
-import { Course } from "./course.ts";
+import { deriveAccounts } from "./accounts.ts";
+import { RaceController } from "./course.ts";
 import { startServer } from "./server.ts";
-import { settingsFrom } from "./settings.ts";
+import { parseSettings } from "./settings.ts";
 
 async function main(): Promise<void> {
-  const settings = settingsFrom(process.env);
-  const accounts = accountsFrom(await readFile(settings.RACECOURSE_KEY_FILE, "utf8"), settings.RACECOURSE_PLAYERS);
-  const course = new Course({ nodes: settings.RACECOURSE_NODES, accounts, pollMs: settings.RACECOURSE_POLL_MS });
+  const settings = parseSettings(process.env);
+  const accounts = deriveAccounts(await readFile(settings.RACECOURSE_KEY_FILE, "utf8"), settings.RACECOURSE_PLAYERS);
+  const course = new RaceController({ nodes: settings.RACECOURSE_NODES, accounts, pollMs: settings.RACECOURSE_POLL_MS });
   course.start();
   const server = await startServer(course, settings.RACECOURSE_HTTP_PORT);
   log("info", "the racecourse serves", { port: server.port, nodes: settings.RACECOURSE_NODES });

@@ -1,6 +1,6 @@
 import type { JsonRpcProvider } from "ethers";
 import { messageOf } from "../../schema/errors.ts";
-import { nodeAt } from "./contract.ts";
+import { createRpcProvider } from "./contract.ts";
 
 /** The status of a node, as reported by the node itself. */
 export interface NodeStatus {
@@ -17,17 +17,17 @@ export interface NodeStatus {
 }
 
 /** The number of polls between refreshes of a node's client, role and consensus, which rarely change. */
-const rarely = 10;
+const identityRefreshPolls = 10;
 
 /** A node of the network and its last known status. */
 export class WatchedNode {
   readonly rpc: JsonRpcProvider;
   status: NodeStatus;
-  #looks = 0;
-  #asking: Promise<void> | undefined;
+  #pollCount = 0;
+  #pendingRefresh: Promise<void> | undefined;
 
   constructor(url: string) {
-    this.rpc = nodeAt(url);
+    this.rpc = createRpcProvider(url);
     this.status = { name: nameOf(url), up: false, problem: "not asked yet" };
   }
 
@@ -35,20 +35,20 @@ export class WatchedNode {
    * Refreshes the node's status, or waits for a refresh that is in progress. Never throws: an unreachable node is
    * reported as down.
    */
-  async look(): Promise<void> {
-    this.#asking ??= this.#ask().finally(() => {
-      this.#asking = undefined;
+  async refresh(): Promise<void> {
+    this.#pendingRefresh ??= this.#fetchStatus().finally(() => {
+      this.#pendingRefresh = undefined;
     });
-    await this.#asking;
+    await this.#pendingRefresh;
   }
 
-  async #ask(): Promise<void> {
+  async #fetchStatus(): Promise<void> {
     const { name } = this.status;
     try {
       const height = await this.rpc.getBlockNumber();
-      const peers = await this.#optional("net_peerCount");
-      const steady = this.status.up && this.#looks % rarely !== 0 ? this.status : await this.#identity();
-      this.#looks += 1;
+      const peers = await this.#tryCall("net_peerCount");
+      const steady = this.status.up && this.#pollCount % identityRefreshPolls !== 0 ? this.status : await this.#identity();
+      this.#pollCount += 1;
       const { client, role, consensus } = steady;
       this.status = { name, up: true, height, peers: peers && Number(peers), client, role, consensus };
     } catch (error) {
@@ -58,26 +58,26 @@ export class WatchedNode {
 
   /** Detects the node's client, role and consensus algorithm from the RPC methods that it supports. */
   async #identity(): Promise<Pick<NodeStatus, "client" | "role" | "consensus">> {
-    const client = await this.#optional("web3_clientVersion");
-    const raft = await this.#optional("raft_role");
+    const client = await this.#tryCall("web3_clientVersion");
+    const raft = await this.#tryCall("raft_role");
     if (raft) return { client, consensus: "raft", role: raft };
-    const validators = await this.#optional("istanbul_getValidators", "latest");
-    const members = validators ?? (await this.#optional("clique_getSigners", "latest"));
+    const validators = await this.#tryCall("istanbul_getValidators", "latest");
+    const members = validators ?? (await this.#tryCall("clique_getSigners", "latest"));
     if (members === undefined) return { client };
-    const own = await this.#optional(validators === undefined ? "eth_coinbase" : "istanbul_nodeAddress");
+    const own = await this.#tryCall(validators === undefined ? "eth_coinbase" : "istanbul_nodeAddress");
     const isMember = members.some((member: string) => member.toLowerCase() === own?.toLowerCase());
     const consensus = validators === undefined ? "clique" : "istanbul";
     return { client, consensus, role: isMember ? "validator" : "observer" };
   }
 
   /** Calls an RPC method, and returns undefined if the method is unsupported or fails. */
-  #optional(method: string, ...params: string[]) {
+  #tryCall(method: string, ...params: string[]) {
     return this.rpc.send(method, params).catch(() => undefined);
   }
 }
 
 /** Returns the node with the highest block among the nodes that are up. */
-export function highest(nodes: readonly WatchedNode[]): WatchedNode | undefined {
+export function nodeWithHighestBlock(nodes: readonly WatchedNode[]): WatchedNode | undefined {
   const up = nodes.filter(({ status }) => status.up);
   return up.toSorted((a, b) => (b.status.height ?? 0) - (a.status.height ?? 0))[0];
 }

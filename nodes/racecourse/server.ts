@@ -14,8 +14,8 @@ import { type WebSocket, WebSocketServer } from "ws";
 import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
 import { log } from "../shared/log.ts";
-import { Refused } from "./contract.ts";
-import { type Course, Unavailable } from "./course.ts";
+import { CallRejectedError } from "./contract.ts";
+import { type RaceController, UnavailableError } from "./course.ts";
 
 const files = {
   "/": ["index.html", "text/html; charset=utf-8"],
@@ -32,7 +32,7 @@ const readySchema = z.strictObject({ player: playerSchema });
  * The maximum send buffer of a WebSocket client. A slower client is disconnected, and gets the latest state when it
  * reconnects.
  */
-const mostBehind = 1_000_000;
+const maxBufferedBytes = 1_000_000;
 
 /** A server that is listening. */
 export interface RunningServer {
@@ -42,9 +42,9 @@ export interface RunningServer {
 }
 
 /** Serves the page, its API, and the live state on the WebSocket `/live`. */
-export async function startServer(course: Course, port: number): Promise<RunningServer> {
+export async function startServer(course: RaceController, port: number): Promise<RunningServer> {
   const readers = new WebSocketServer({ noServer: true, maxPayload: 1_024 });
-  const app = await application(course);
+  const app = await createApp(course);
   const heartbeat = setInterval(() => {
     for (const reader of readers.clients) reader.ping(); // Without pings, proxies close idle connections.
   }, 20_000);
@@ -61,14 +61,14 @@ export async function startServer(course: Course, port: number): Promise<Running
       clearInterval(heartbeat);
       const all = [...readers.clients];
       for (const reader of all) reader.close(1001, "the server stops");
-      const patience = setTimeout(() => all.forEach((reader) => void reader.terminate()), 2_000);
+      const forceCloseTimer = setTimeout(() => all.forEach((reader) => void reader.terminate()), 2_000);
       await new Promise((resolve) => server.close(resolve));
-      clearTimeout(patience);
+      clearTimeout(forceCloseTimer);
     },
   };
 }
 
-async function application(course: Course): Promise<Hono> {
+async function createApp(course: RaceController): Promise<Hono> {
   const app = new Hono();
   app.use(
     secureHeaders({
@@ -104,22 +104,22 @@ async function application(course: Course): Promise<Hono> {
   app.post("/api/ready", async (c) => c.json(await course.act((await bodyOf(c, readySchema)).player, "setReady")));
   app.get(
     "/live",
-    async (c, next) => (fromElsewhere(c) ? c.json({ error: "This page may not listen here." }, 403) : await next()),
-    upgradeWebSocket(() => live(course)),
+    async (c, next) => (isCrossOrigin(c) ? c.json({ error: "This page may not listen here." }, 403) : await next()),
+    upgradeWebSocket(() => liveStateHandlers(course)),
   );
-  app.onError((error, c) => answerTo(error, c));
+  app.onError((error, c) => errorResponse(error, c));
   return app;
 }
 
 /** Returns WebSocket handlers that send the current state and then every update until the connection closes. */
-function live(course: Course): WSEvents<WebSocketLike> {
+function liveStateHandlers(course: RaceController): WSEvents<WebSocketLike> {
   let stop = () => {};
   return {
     onOpen(_event, { raw }) {
       const reader = raw as WebSocket; // The server was created with the `ws` library.
       reader.send(course.text);
       stop = course.listen((text) => {
-        if (reader.bufferedAmount > mostBehind) reader.terminate();
+        if (reader.bufferedAmount > maxBufferedBytes) reader.terminate();
         else reader.send(text);
       });
     },
@@ -134,7 +134,7 @@ class BadRequest extends Error {}
  * without a CORS preflight.
  */
 async function bodyOf<T>(c: Context, schema: z.ZodType<T>): Promise<T> {
-  if (fromElsewhere(c) || c.req.header("content-type")?.startsWith("application/json") !== true) {
+  if (isCrossOrigin(c) || c.req.header("content-type")?.startsWith("application/json") !== true) {
     throw new BadRequest("The body must be application/json and come from this page.");
   }
   const body: unknown = await c.req.json().catch(() => undefined);
@@ -144,15 +144,15 @@ async function bodyOf<T>(c: Context, schema: z.ZodType<T>): Promise<T> {
 }
 
 /** Returns true if the `Origin` header names a different host. */
-function fromElsewhere(c: Context): boolean {
+function isCrossOrigin(c: Context): boolean {
   const origin = c.req.header("origin");
   return origin !== undefined && (!URL.canParse(origin) || new URL(origin).host !== c.req.header("host"));
 }
 
-function answerTo(error: Error, c: Context): Response {
+function errorResponse(error: Error, c: Context): Response {
   if (error instanceof BadRequest) return c.json({ error: error.message }, 400);
-  if (error instanceof Refused) return c.json({ error: error.message }, 409);
-  if (error instanceof Unavailable) return c.json({ error: error.message }, 503);
+  if (error instanceof CallRejectedError) return c.json({ error: error.message }, 409);
+  if (error instanceof UnavailableError) return c.json({ error: error.message }, 503);
   log("error", "a request failed", { path: c.req.path, problem: messageOf(error) });
   return c.json({ error: `The chain did not take it: ${messageOf(error)}` }, 502);
 }

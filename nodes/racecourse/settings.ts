@@ -21,5 +21,5 @@ const settingsSchema = z.object({
  *
  * @throws z.ZodError listing every invalid variable
  */
-export const settingsFrom = (environment: Readonly<Record<string, string | undefined>>) =>
+export const parseSettings = (environment: Readonly<Record<string, string | undefined>>) =>
   settingsSchema.parse(environment);

@@ -9,7 +9,7 @@ export interface Block {
 }
 
 /** Encodes blocks as a CARv1 file (ipld.io/specs/transport/car/carv1), with the first block as the root. */
-export function carOf(blocks: readonly Block[]): Uint8Array {
+export function encodeCar(blocks: readonly Block[]): Uint8Array {
   const header = dagCbor.encode({ roots: blocks.slice(0, 1).map(({ cid }) => cid), version: 1 });
   return Buffer.concat([section(header), ...blocks.map(({ cid, bytes }) => section(cid.bytes, bytes))]);
 }

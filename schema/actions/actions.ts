@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { type Finding, orMore, upTo } from "../advice/fixes.ts";
-import { blockEvents, withTime } from "../faults/timing.ts";
+import { type ValidationFinding, orMore, valueRange } from "../advice/fixes.ts";
+import { blockEvents, normalizeTrigger } from "../faults/timing.ts";
 import { durationSchema } from "../units.ts";
 import { type Upgrade, versionsOf, versionText } from "./upgrades.ts";
 
@@ -45,29 +45,29 @@ export const actionSchema = <Request extends z.ZodType>(upgrade: z.ZodType<Upgra
       description: "A planned change to the network; it is verified and judged like a fault.",
       examples: [{ at: "20s", upgrade: { image: "registry.example/node:1.3" } }],
     })
-    .transform(withTime);
+    .transform(normalizeTrigger);
 
 type Action = z.output<ReturnType<typeof actionSchema<z.ZodType>>>;
 
 /** The minimum gap between two membership changes. A new member needs at least this long to start and sync. */
-const changeMs = 5_000;
+const minResizeGapMs = 5_000;
 
 /** Returns the actions sorted by start time, each with its index in the experiment file. */
-export const inOrder = <One extends Action>(actions: readonly One[]) =>
+export const sortActionsByTime = <One extends Action>(actions: readonly One[]) =>
   actions.map((action, index) => ({ ...action, index })).sort((one, other) => one.at - other.at);
 
 /** Returns the actions that change the number of members, sorted by start time. */
-export const changesOfNumber = (actions: readonly Action[]) =>
-  inOrder(actions).flatMap(({ reconfigure, ...action }) =>
+export const resizeActions = (actions: readonly Action[]) =>
+  sortActionsByTime(actions).flatMap(({ reconfigure, ...action }) =>
     reconfigure === undefined ? [] : [{ ...action, replicas: reconfigure.replicas }],
   );
 
 /** Returns the largest number of members at any time during a run. */
-export const mostMembers = (members: number, actions: readonly Action[]): number =>
-  Math.max(members, ...changesOfNumber(actions).map(({ replicas }) => replicas));
+export const peakMemberCount = (members: number, actions: readonly Action[]): number =>
+  Math.max(members, ...resizeActions(actions).map(({ replicas }) => replicas));
 
 /** The actions to validate and the network that they apply to. */
-interface Changed {
+interface ActionContext {
   readonly network: object;
   readonly actions: readonly Action[];
   readonly members: number;
@@ -76,13 +76,13 @@ interface Changed {
 }
 
 /** Returns a problem for each action that cannot be executed or would have no effect. */
-export const actionProblems = (changed: Changed): Finding[] => [
-  ...numberProblems(changed),
+export const actionProblems = (changed: ActionContext): ValidationFinding[] => [
+  ...resizeProblems(changed),
   ...upgradeProblems(changed),
 ];
 
-function numberProblems({ actions, members, resizable }: Changed): Finding[] {
-  const ordered = changesOfNumber(actions);
+function resizeProblems({ actions, members, resizable }: ActionContext): ValidationFinding[] {
+  const ordered = resizeActions(actions);
   if (ordered.length === 0) return [];
   if (resizable === undefined) {
     return ordered.map(({ index }) => ({
@@ -92,12 +92,12 @@ function numberProblems({ actions, members, resizable }: Changed): Finding[] {
     }));
   }
   const { least, most } = resizable;
-  return ordered.flatMap(({ at, index, replicas }, place): Finding[] => {
-    const before = ordered[place - 1];
+  return ordered.flatMap(({ at, index, replicas }, position): ValidationFinding[] => {
+    const before = ordered[position - 1];
     const present = before?.replicas ?? members;
     const path = `actions[${index}].reconfigure.replicas`;
     if (replicas < least || replicas > most) {
-      return [{ path, rule: `the network cannot have ${replicas} members.`, fix: { [path]: upTo(least, most) } }];
+      return [{ path, rule: `the network cannot have ${replicas} members.`, fix: { [path]: valueRange(least, most) } }];
     }
     if (replicas === present) {
       return [
@@ -108,31 +108,31 @@ function numberProblems({ actions, members, resizable }: Changed): Finding[] {
         },
       ];
     }
-    return before !== undefined && at - before.at < changeMs
+    return before !== undefined && at - before.at < minResizeGapMs
       ? [
           {
             path: `actions[${index}].at`,
             rule: `the membership change of actions[${before.index}] is still in progress at that time.`,
-            fix: { [`actions[${index}].at`]: orMore(`${before.at + changeMs}ms`) },
+            fix: { [`actions[${index}].at`]: orMore(`${before.at + minResizeGapMs}ms`) },
           },
         ]
       : [];
   });
 }
 
-function upgradeProblems({ network, actions, ...changed }: Changed): Finding[] {
-  const members = mostMembers(changed.members, actions);
-  const ordered = inOrder(actions).filter(({ upgrade }) => upgrade !== undefined);
+function upgradeProblems({ network, actions, ...changed }: ActionContext): ValidationFinding[] {
+  const members = peakMemberCount(changed.members, actions);
+  const ordered = sortActionsByTime(actions).filter(({ upgrade }) => upgrade !== undefined);
   const versions = versionsOf({ network, actions: ordered }).map(versionText);
-  return ordered.flatMap(({ index, upgrade }, place): Finding[] => {
+  return ordered.flatMap(({ index, upgrade }, position): ValidationFinding[] => {
     const path = `actions[${index}].upgrade`;
     const { members: count = members } = upgrade ?? {};
     if (count > members) {
       const rule = `cannot upgrade ${count} members: the network has ${members}.`;
-      return [{ path: `${path}.members`, rule, fix: { [`${path}.members`]: upTo(1, members) } }];
+      return [{ path: `${path}.members`, rule, fix: { [`${path}.members`]: valueRange(1, members) } }];
     }
-    const had = ordered[place - 1]?.upgrade?.members ?? members;
-    const isSame = versions[place] === versions[place + 1] && count <= had;
+    const previouslyUpgraded = ordered[position - 1]?.upgrade?.members ?? members;
+    const isSame = versions[position] === versions[position + 1] && count <= previouslyUpgraded;
     return isSame
       ? [{ path, rule: "the members already run this version at that time.", fix: { [`actions[${index}]`]: null } }]
       : [];

@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { type Finding, found, orMore } from "../advice/fixes.ts";
+import { type ValidationFinding, collectFindings, orMore } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
-import { countOfShare, countOfTarget, faultTraits, type WrittenTarget } from "../faults/faults.ts";
-import { endOf } from "../faults/overlaps.ts";
-import { occurrences } from "../faults/timing.ts";
-import { memberProblems } from "../links/problems.ts";
+import { shareMemberCount, targetMemberCount, faultTraits, type WrittenTarget } from "../faults/faults.ts";
+import { recoveredAtMs } from "../faults/overlaps.ts";
+import { faultOccurrences } from "../faults/timing.ts";
+import { memberSelectionProblems } from "../links/problems.ts";
 import type { AnySystem } from "../systems/index.ts";
 
 /** The ports and the connector that a request can refer to. Only custom networks have them. */
@@ -14,11 +14,11 @@ const clientSchema = z.object({
 });
 
 /** Returns a problem for each request action that cannot be sent or cannot get a response. */
-export function requestProblems({ network, workload, actions, faults }: Experiment, system: AnySystem): Finding[] {
+export function requestProblems({ network, workload, actions, faults }: Experiment, system: AnySystem): ValidationFinding[] {
   const members = system.members(network);
   const { ports, connector } = clientSchema.parse(network.system === "custom" ? system.client?.(network) : {});
   const isAll = (target: WrittenTarget) =>
-    ("share" in target ? countOfShare(target.share, members) : countOfTarget(target)) >= members;
+    ("share" in target ? shareMemberCount(target.share, members) : targetMemberCount(target)) >= members;
   const intersect = (one: WrittenTarget, other: WrittenTarget) =>
     "ordinals" in one && "ordinals" in other
       ? one.ordinals.some((ordinal) => other.ordinals.includes(ordinal))
@@ -29,14 +29,14 @@ export function requestProblems({ network, workload, actions, faults }: Experime
     const { port, call, target } = request;
     const [outage] = faults.flatMap((fault, position) =>
       "target" in fault && faultTraits[fault.kind].isAway && !(fault.when ?? when) && intersect(target, fault.target)
-        ? occurrences(fault).flatMap((one) =>
-            one.at <= at && at < endOf(one) ? { position, untilMs: endOf(one) } : [],
+        ? faultOccurrences(fault).flatMap((one) =>
+            one.at <= at && at < recoveredAtMs(one) ? { position, untilMs: recoveredAtMs(one) } : [],
           )
         : [],
     );
     return [
-      ...memberProblems(target, { members, holders: system.holders(network) }, `${path}.target`),
-      ...found(
+      ...memberSelectionProblems(target, { members, holders: system.holders(network) }, `${path}.target`),
+      ...collectFindings(
         port !== undefined &&
           !Object.hasOwn(ports, port) && {
             path: `${path}.port`,

@@ -1,7 +1,7 @@
 import { z } from "zod";
 
 /** The upgrade fields that all systems share. */
-const common = {
+const commonUpgradeFields = {
   members: z
     .int()
     .min(1)
@@ -32,14 +32,14 @@ interface ProgramChange {
 export type Upgrade = ProgramChange & { readonly members?: number | undefined; readonly oneWay: boolean };
 
 /** Returns an upgrade schema with the given system-specific fields. */
-export const upgradeWith = <const Fields extends z.core.$ZodShape>(fields: Fields) =>
-  z.strictObject({ ...fields, ...common }).meta({
+export const createUpgradeSchema = <const Fields extends z.core.$ZodShape>(fields: Fields) =>
+  z.strictObject({ ...fields, ...commonUpgradeFields }).meta({
     description:
       "Rolling upgrade of the members while the network is serving. The new version stays deployed after the run.",
   });
 
 /** The upgrade schema for systems whose `network` section has an `image`. */
-export const imageUpgrade = upgradeWith({
+export const imageUpgradeSchema = createUpgradeSchema({
   image: z
     .string()
     .min(1)
@@ -52,10 +52,10 @@ export const imageUpgrade = upgradeWith({
  * migrated the data. Versions are formatted by {@link versionText}.
  */
 export const dataRecordName = "stored-data";
-export const outgrownKey = "outgrown";
+export const incompatibleVersionsKey = "outgrown";
 
 /** Returns the `network` section with an upgrade applied. */
-export function upgraded<Network extends object>(
+export function applyUpgrade<Network extends object>(
   network: Network,
   { members: _, oneWay, ...change }: Upgrade,
 ): Network {
@@ -73,7 +73,7 @@ interface Upgradable {
 /** Returns the `network` section as deployed, followed by the section after each upgrade. */
 export const versionsOf = <One extends Upgradable>({ network, actions }: One): One["network"][] => [
   network,
-  ...actions.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [upgraded(network, upgrade)])),
+  ...actions.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [applyUpgrade(network, upgrade)])),
 ];
 
 /** Serializes the program fields of a `network` section. Equal versions produce equal strings. */

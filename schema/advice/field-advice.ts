@@ -1,7 +1,7 @@
 import type { z } from "zod";
-import { takesPlainText } from "../files/preserve-scalars.ts";
-import { childOf, isNode, type JsonSchema, nodesAt } from "../json-schema.ts";
-import { type Finding, orMore, Sample, upTo, yamlText } from "./fixes.ts";
+import { acceptsPlainText } from "../files/preserve-scalars.ts";
+import { childOf, isNode, type JsonSchema, schemaNodesAt } from "../json-schema.ts";
+import { type ValidationFinding, orMore, SuggestedValue, valueRange, yamlText } from "./fixes.ts";
 
 type Issue = z.core.$ZodIssue;
 type Nodes = readonly JsonSchema[];
@@ -21,44 +21,44 @@ export function fieldAdvice(
   schema: JsonSchema,
   path: string,
   written: unknown,
-): Pick<Finding, "rule" | "fix"> {
+): Pick<ValidationFinding, "rule" | "fix"> {
   const { input, message } = issue;
-  const nodes = nodesAt(schema, issue.path, written);
+  const nodes = schemaNodesAt(schema, issue.path, written);
   const sample = sampleOf(nodes[0] ?? {});
-  const values = wanted(issue, nodes).map((value) => ({ [path]: value }));
+  const values = suggestedValues(issue, nodes).map((value) => ({ [path]: value }));
   const leaveOut = isRequired(issue, schema, written) ? [] : [{ [path]: null }];
   if (input === undefined) {
     const text = `${String(issue.path.at(-1))}: ${yamlText(sample)}`;
-    return { rule: "it is missing.", fix: { [path]: new Sample(sample, text) } };
+    return { rule: "it is missing.", fix: { [path]: new SuggestedValue(sample, text) } };
   }
   if (input === null) {
-    const empty = takesPlainText(nodes) ? [{ [path]: new Sample("", '"" for an empty string') }] : values;
+    const empty = acceptsPlainText(nodes) ? [{ [path]: new SuggestedValue("", '"" for an empty string') }] : values;
     return { rule: "it is empty.", fix: [...empty, ...leaveOut] };
   }
   const isTemplate = issue.code === "custom" && issue.params !== undefined; // Templates may contain shell variables.
   if (!isTemplate && typeof input === "string" && /\$(\{\w+\}|[a-z_]\w*)/i.test(input)) {
-    const rule = `${foundText(input)} contains a variable, but variables are not expanded.`;
+    const rule = `${describeValue(input)} contains a variable, but variables are not expanded.`;
     return { rule, fix: [{ [path]: sample }, `set it on the command line: --set ${path}=${yamlText(sample)}`] };
   }
   if (message === "" && typeof input === "string" && isNumeric(nodes) && /^\d+(\.\d+)?$/.test(input)) {
-    const rule = `${foundText(input)} is a text.`;
-    return { rule, fix: { [path]: new Sample(Number(input), `${input} without quotes`) } };
+    const rule = `${describeValue(input)} is a text.`;
+    return { rule, fix: { [path]: new SuggestedValue(Number(input), `${input} without quotes`) } };
   }
   if (message !== "") {
-    const found = foundText(input);
+    const found = describeValue(input);
     const isNamed =
       isNode(input) || message.startsWith(found) || (typeof input === "string" && message.includes(found));
     const rule = `${isNamed ? "" : `${found}: `}${message}.`;
     return message.includes("; ") ? { rule } : { rule, fix: values };
   }
-  const isTooSmall = issue.code === "too_small" && !isEntry(issue);
-  return { rule: `${ruleOf(issue, nodes)}.`, fix: [...values, ...(isTooSmall ? leaveOut : [])] };
+  const isTooSmall = issue.code === "too_small" && !isArrayItem(issue);
+  return { rule: `${describeViolation(issue, nodes)}.`, fix: [...values, ...(isTooSmall ? leaveOut : [])] };
 }
 
-function ruleOf({ code, input }: Issue, nodes: Nodes): string {
+function describeViolation({ code, input }: Issue, nodes: Nodes): string {
   const types = typesOf(nodes);
   const [type = ""] = types;
-  const found = foundText(input);
+  const found = describeValue(input);
   if (code === "too_small" || code === "too_big") {
     return Array.isArray(input) ? `a list of ${input.length} has the wrong length` : `${found} is out of range`;
   }
@@ -67,7 +67,7 @@ function ruleOf({ code, input }: Issue, nodes: Nodes): string {
     : `${found} is not allowed here`;
 }
 
-const foundText = (input: unknown): string =>
+const describeValue = (input: unknown): string =>
   Array.isArray(input)
     ? "a list"
     : typeof input === "object"
@@ -82,53 +82,53 @@ const typesOf = (nodes: Nodes): string[] => [
 
 const isNumeric = (nodes: Nodes): boolean => typesOf(nodes).some((type) => type === "integer" || type === "number");
 
-const isEntry = ({ path }: Issue): boolean => typeof path.at(-1) === "number";
+const isArrayItem = ({ path }: Issue): boolean => typeof path.at(-1) === "number";
 
 function isRequired({ path }: Issue, schema: JsonSchema, written: unknown): boolean {
-  const around = nodesAt(schema, path.slice(0, -1), written);
+  const parentNodes = schemaNodesAt(schema, path.slice(0, -1), written);
   const parent = path.slice(0, -1).reduce(childOf, written);
-  if (Array.isArray(parent)) return around.some(({ minItems = 0 }) => parent.length <= Number(minItems));
-  return around.some(({ required }) => Array.isArray(required) && required.includes(path.at(-1)));
+  if (Array.isArray(parent)) return parentNodes.some(({ minItems = 0 }) => parent.length <= Number(minItems));
+  return parentNodes.some(({ required }) => Array.isArray(required) && required.includes(path.at(-1)));
 }
 
 /**
  * Returns values that would fix the field: the issue's suggestion (`params.value`) if it has one, otherwise all valid
  * values, or an example if there are too many.
  */
-function wanted(issue: Issue, nodes: Nodes): readonly unknown[] {
+function suggestedValues(issue: Issue, nodes: Nodes): readonly unknown[] {
   const { input } = issue;
   if (issue.code === "custom" && issue.params !== undefined) return [issue.params.value];
   const sample = sampleOf(nodes[0] ?? {});
-  const example = [new Sample(sample, `something like ${yamlText(sample)}`)];
+  const example = [new SuggestedValue(sample, `something like ${yamlText(sample)}`)];
   const [typed, ...others] = nodes.filter(({ type }) => type !== undefined);
   if (typed === undefined || others.some(({ type }) => type !== typed.type)) return example;
   const options = nodes.flatMap((node) => (Array.isArray(node.enum) ? node.enum : (node.const ?? [])));
   if (options.length > 0) return [...new Set(options)];
-  if (typed.type === "boolean") return booleansMeant(input);
-  if (typed.type === "integer" || typed.type === "number") return [numberIn(typed)];
+  if (typed.type === "boolean") return likelyBooleans(input);
+  if (typed.type === "integer" || typed.type === "number") return [rangeSample(typed)];
   const isPlain = typeof input === "number" || typeof input === "boolean";
   const text = String(input);
-  return isPlain && typed.type === "string" && typed.examples === undefined && takes(typed, text)
-    ? [new Sample(text, `"${text}", with quotes`)]
+  return isPlain && typed.type === "string" && typed.examples === undefined && acceptsString(typed, text)
+    ? [new SuggestedValue(text, `"${text}", with quotes`)]
     : example;
 }
 
-const booleansMeant = (input: unknown): readonly boolean[] =>
+const likelyBooleans = (input: unknown): readonly boolean[] =>
   /^(yes|on|y|1)$/i.test(String(input)) ? [true] : /^(no|off|n|0)$/i.test(String(input)) ? [false] : [true, false];
 
-const takes = ({ pattern, minLength = 0 }: JsonSchema, text: string): boolean =>
+const acceptsString = ({ pattern, minLength = 0 }: JsonSchema, text: string): boolean =>
   text.length >= Number(minLength) && (typeof pattern !== "string" || new RegExp(pattern).test(text));
 
 /** Describes the valid range of a number. Ignores the largest safe integer, which zod emits for a missing bound. */
-function numberIn(node: JsonSchema): Sample {
+function rangeSample(node: JsonSchema): SuggestedValue {
   const bound = (value: unknown) =>
     typeof value === "number" && Math.abs(value) < Number.MAX_SAFE_INTEGER ? value : undefined;
   const [least, most, above] = [node.minimum, node.maximum, node.exclusiveMinimum].map(bound);
   if (above !== undefined) {
-    return new Sample(above + 1, `a number above ${above}${most === undefined ? "" : ` and up to ${most}`}`);
+    return new SuggestedValue(above + 1, `a number above ${above}${most === undefined ? "" : ` and up to ${most}`}`);
   }
-  if (least !== undefined) return most === undefined ? orMore(least) : upTo(least, most);
-  return new Sample(1, "a number");
+  if (least !== undefined) return most === undefined ? orMore(least) : valueRange(least, most);
+  return new SuggestedValue(1, "a number");
 }
 
 /** Returns an example value that is valid for a JSON Schema node. */

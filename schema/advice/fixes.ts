@@ -6,48 +6,48 @@ export const yamlText = (value: unknown): string =>
   stringify(value, { collectionStyle: "flow", flowCollectionPadding: false, lineWidth: 0 }).trim();
 
 /** Converts a finding to a problem by formatting its fix as a sentence: `Write 5s or more, or leave it out.` */
-export function toProblem({ fix, ...finding }: Finding): Problem {
+export function toProblem({ fix, ...finding }: ValidationFinding): Problem {
   if (typeof fix !== "object") return { ...finding, ...(fix === undefined ? {} : { fix }) };
   const remedies = [fix].flat();
   if (remedies.length === 0) return finding;
   const edits = remedies.filter((remedy) => typeof remedy !== "string");
   const text = remedies
-    .map((remedy) => (typeof remedy === "string" ? remedy : clauseOf(remedy, finding.path)))
+    .map((remedy) => (typeof remedy === "string" ? remedy : formatEdit(remedy, finding.path)))
     .join(", or ");
-  return { ...finding, fix: `${text.charAt(0).toUpperCase()}${text.slice(1)}.`, edits: edits.map(withoutWords) };
+  return { ...finding, fix: `${text.charAt(0).toUpperCase()}${text.slice(1)}.`, edits: edits.map(unwrapSuggestedValues) };
 }
 
 /** Formats an edit as a clause. The problem's own path, `problemPath`, is not repeated in the text. */
-function clauseOf(edit: Edit, own: string): string {
+function formatEdit(edit: Edit, problemPath: string): string {
   const removed = Object.keys(edit).find((path) => edit[path] === null);
-  if (removed !== undefined) return `leave ${removed === own ? "it" : removed} out`;
+  if (removed !== undefined) return `leave ${removed === problemPath ? "it" : removed} out`;
   const settings = Object.entries(edit).map(([path, value]) => {
-    const text = value instanceof Sample ? value.text : yamlText(value);
-    return path === own ? text : `${path}: ${text}`;
+    const text = value instanceof SuggestedValue ? value.text : yamlText(value);
+    return path === problemPath ? text : `${path}: ${text}`;
   });
   return `write ${settings.join(" and ")}`;
 }
 
-const withoutWords = (edit: Edit): Edit =>
+const unwrapSuggestedValues = (edit: Edit): Edit =>
   Object.fromEntries(
-    Object.entries(edit).map(([path, value]) => [path, value instanceof Sample ? value.value : value]),
+    Object.entries(edit).map(([path, value]) => [path, value instanceof SuggestedValue ? value.value : value]),
   );
 
 /** One way to fix a problem: an edit of the file, or a description if no specific edit is known. */
 export type Remedy = Edit | string;
 
 /** A problem as a validation check returns it. `fix` is an edit, a list of alternatives or a complete sentence. */
-export type Finding = Omit<Problem, "fix"> & {
+export type ValidationFinding = Omit<Problem, "fix"> & {
   readonly fix?: string | Edit | readonly Remedy[];
   /** The path as segments, for paths whose keys contain dots. */
   readonly segments?: readonly PropertyKey[];
 };
 
 /** Returns the findings of the checks that failed. Write each check as `isWrong && {path, rule, fix}`. */
-export const found = (...checks: readonly (Finding | false)[]): Finding[] => checks.filter((check) => check !== false);
+export const collectFindings = (...checks: readonly (ValidationFinding | false)[]): ValidationFinding[] => checks.filter((check) => check !== false);
 
 /** A suggested value in an edit, with custom display text such as `5s or more`. */
-export class Sample {
+export class SuggestedValue {
   readonly value: unknown;
   readonly text: string;
   constructor(value: unknown, text: string) {
@@ -56,8 +56,8 @@ export class Sample {
   }
 }
 
-export const orMore = (value: string | number) => new Sample(value, `${value} or more`);
+export const orMore = (value: string | number) => new SuggestedValue(value, `${value} or more`);
 export const orLess = (value: string | number) =>
-  new Sample(value, `${value} or ${typeof value === "number" ? "fewer" : "less"}`);
-export const upTo = (least: number, most: number) =>
-  new Sample(least, least === most ? `${least}` : `${least} to ${most}`);
+  new SuggestedValue(value, `${value} or ${typeof value === "number" ? "fewer" : "less"}`);
+export const valueRange = (min: number, max: number) =>
+  new SuggestedValue(min, min === max ? `${min}` : `${min} to ${max}`);

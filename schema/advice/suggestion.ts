@@ -4,12 +4,12 @@ export const suggestionText = (name: string | undefined): string =>
 
 /** Returns the known name that is closest to a misspelled one, or undefined if none is close. */
 export function closestName(written: string, names: Iterable<string>): string | undefined {
-  const mostEdits = Math.min(3, Math.ceil(written.length / 4));
+  const maxEdits = Math.min(3, Math.ceil(written.length / 4));
   const [closest] = [...names]
-    .filter((name) => Math.abs(name.length - written.length) <= mostEdits)
+    .filter((name) => Math.abs(name.length - written.length) <= maxEdits)
     .map((name) => ({ name, edits: editDistance(written.toLowerCase(), name.toLowerCase()) }))
     .sort((one, other) => one.edits - other.edits);
-  return closest !== undefined && closest.edits <= mostEdits ? closest.name : undefined;
+  return closest !== undefined && closest.edits <= maxEdits ? closest.name : undefined;
 }
 
 /** Counts the insertions, deletions, substitutions and swaps of adjacent characters that turn one text into another. */

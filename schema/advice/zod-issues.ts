@@ -1,6 +1,6 @@
 import type { z } from "zod";
 import type { Problem } from "../errors.ts";
-import { type JsonSchema, keysAt } from "../json-schema.ts";
+import { type JsonSchema, schemaKeysAt } from "../json-schema.ts";
 import { fieldAdvice } from "./field-advice.ts";
 import { toProblem } from "./fixes.ts";
 
@@ -8,10 +8,10 @@ export type Path = readonly PropertyKey[];
 
 type Issue = z.core.$ZodIssue;
 /** A problem with its path as segments, since keys may contain dots. */
-export type PlacedProblem = Problem & { readonly segments: Path };
+export type ProblemWithSegments = Problem & { readonly segments: Path };
 
 /**
- * The zod options for parsing user input. They keep the input and drop zod's messages, so that {@link problemsOf} can
+ * The zod options for parsing user input. They keep the input and drop zod's messages, so that {@link zodErrorToProblems} can
  * write its own.
  */
 export const parseOptions = { reportInput: true, error: () => "" } as const;
@@ -22,16 +22,16 @@ export const parseOptions = { reportInput: true, error: () => "" } as const;
  * @param jsonSchema Describes the valid values at each path. See `writtenJsonSchema`.
  * @param written The parsed value. It selects the alternatives of the schema that the advice refers to.
  */
-export function problemsOf(error: z.ZodError, jsonSchema: JsonSchema, written: unknown): PlacedProblem[] {
+export function zodErrorToProblems(error: z.ZodError, jsonSchema: JsonSchema, written: unknown): ProblemWithSegments[] {
   const issues = error.issues.flatMap(flattenIssue);
-  const problems = issues.slice(0, mostProblems).map((issue) => problemOf(issue, jsonSchema, written));
+  const problems = issues.slice(0, maxProblems).map((issue) => issueToProblem(issue, jsonSchema, written));
   const texts = problems.map(({ path, rule }) => `${path}: ${rule}`);
   const distinct = problems.filter((_, index) => texts.indexOf(texts[index] ?? "") === index);
-  const omitted = { segments: [], path: "", rule: `${issues.length - mostProblems} more problems are not shown.` };
-  return issues.length > mostProblems ? [...distinct, omitted] : distinct;
+  const omitted = { segments: [], path: "", rule: `${issues.length - maxProblems} more problems are not shown.` };
+  return issues.length > maxProblems ? [...distinct, omitted] : distinct;
 }
 
-const mostProblems = 50;
+const maxProblems = 50;
 
 /**
  * Returns the issues to show to the user. For a union, these are the issues of the alternative that the user clearly
@@ -44,26 +44,26 @@ function flattenIssue(issue: Issue): Issue[] {
   const isWithin = (error: Issue) => error.code !== "unrecognized_keys" && error.path.length > 0;
   const isOfContent = (error: Issue) => error.code === "custom" && error.params !== undefined;
   const only =
-    onlyOne(issue.errors, (errors) => errors.every(isWithin)) ??
-    onlyOne(issue.errors, (errors) => errors.every(isOfContent));
+    findUnique(issue.errors, (errors) => errors.every(isWithin)) ??
+    findUnique(issue.errors, (errors) => errors.every(isOfContent));
   if (only === undefined) return [issue];
   return only.map((error) => ({ ...error, path: [...issue.path, ...error.path] })).flatMap(flattenIssue);
 }
 
-function onlyOne<Item>(items: readonly Item[], fits: (item: Item) => boolean): Item | undefined {
+function findUnique<Item>(items: readonly Item[], fits: (item: Item) => boolean): Item | undefined {
   const [only, second] = items.filter(fits);
   return second === undefined ? only : undefined;
 }
 
-function problemOf(issue: Issue, jsonSchema: JsonSchema, written: unknown): PlacedProblem {
+function issueToProblem(issue: Issue, jsonSchema: JsonSchema, written: unknown): ProblemWithSegments {
   if (issue.code === "unrecognized_keys") {
     const key = issue.keys[0] ?? "";
     const segments = [...issue.path, key];
     const path = pathText(segments);
-    const known = keysAt(jsonSchema, issue.path, written).filter((name) => !issue.keys.includes(name));
+    const known = schemaKeysAt(jsonSchema, issue.path, written).filter((name) => !issue.keys.includes(name));
     const mapping = issue.input ?? {};
     const unknown = issue.keys.map((name) => `"${name}"`).join(", ");
-    const isOfOtherKind = typeof mapping.kind === "string" && keysAt(jsonSchema, issue.path).includes(key);
+    const isOfOtherKind = typeof mapping.kind === "string" && schemaKeysAt(jsonSchema, issue.path).includes(key);
     const rule = `unknown ${issue.keys.length > 1 ? "keys" : "key"} ${unknown}${isOfOtherKind ? ` with kind: ${mapping.kind}` : ""}.`;
     const others = known.some((name) => !(name in mapping)) ? [`write one of ${known.join(", ")}`] : [];
     return { segments, ...toProblem({ path, rule, fix: [...others, { [path]: null }] }) };
@@ -86,7 +86,7 @@ export function pathText(path: Path): string {
 }
 
 /** Splits a path that {@link pathText} has formatted into its segments. */
-export function segmentsOf(path: string): Path {
+export function parsePath(path: string): Path {
   return path === ""
     ? []
     : path

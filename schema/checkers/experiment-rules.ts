@@ -1,4 +1,4 @@
-import type { Finding } from "../advice/fixes.ts";
+import type { ValidationFinding } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
 import type { ParsedMetric } from "../objectives/metric-definition.ts";
 import type { Metric } from "../objectives/metrics.ts";
@@ -7,7 +7,7 @@ import type { AnySystem } from "../systems/index.ts";
 import type { RegisteredChecker } from "./definition.ts";
 import { checkersOf } from "./registry.ts";
 
-type Advice = Pick<Finding, "rule" | "fix">;
+type Advice = Pick<ValidationFinding, "rule" | "fix">;
 
 /** The optional hooks with which a built-in checker validates and plans an experiment. */
 export interface ExperimentRules extends RegisteredChecker {
@@ -16,7 +16,7 @@ export interface ExperimentRules extends RegisteredChecker {
   /** Explains why no run of the experiment could judge an objective. `place` is the path of the objective. */
   objectiveProblem?(metric: ParsedMetric, place: string, experiment: Experiment, system: AnySystem): Advice | undefined;
   /** Finds settings that conflict with the checker. */
-  problems?(experiment: Experiment, system: AnySystem): Finding[];
+  problems?(experiment: Experiment, system: AnySystem): ValidationFinding[];
   /** Returns the checker's fields of the run specification, and the time that its recorder may need after the load. */
   plan?(
     experiment: Experiment,

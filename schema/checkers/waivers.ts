@@ -1,14 +1,14 @@
-import type { Finding } from "../advice/fixes.ts";
+import type { ValidationFinding } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
 import type { AnySystem } from "../systems/index.ts";
 import { propertiesOf, violatedProperty } from "./definition.ts";
 import { checkersOf } from "./registry.ts";
 
 /** Returns a problem for each waiver of a property that the system does not have or that an objective depends on. */
-export function waiverProblems({ waive = [], objectives }: Experiment, system: AnySystem): Finding[] {
+export function waiverProblems({ waive = [], objectives }: Experiment, system: AnySystem): ValidationFinding[] {
   const checkers = checkersOf(system);
   const names = checkers.flatMap((checker) => Object.keys(propertiesOf(checker)));
-  return waive.flatMap((name, index): Finding[] => {
+  return waive.flatMap((name, index): ValidationFinding[] => {
     const path = `waive[${index}]`;
     if (!names.includes(name)) {
       const rule = `this network has no property ${JSON.stringify(name)}.`;

@@ -2,10 +2,10 @@ import type { Environment } from "@marcbachmann/cel-js";
 import { compilePattern, type Pattern, patternError, withTimeLimit } from "./regex.ts";
 
 /** The time limit for matching a backtracking pattern against one string. */
-const limitMs = 1_000;
+const matchTimeoutMs = 1_000;
 
 /** The parts of cel-js's type checker and evaluator that a macro uses. */
-interface Checker {
+interface CelTypeChecker {
   check(node: unknown, context: unknown): { readonly kind: string; readonly name: string };
   getType(name: string): unknown;
 }
@@ -25,25 +25,25 @@ export const withRe2Matches = (environment: Environment): Environment =>
       let last: { readonly source: string; readonly pattern: Pattern } | undefined;
       return {
         async: false,
-        typeCheck(checker: Checker, _macro: unknown, context: unknown) {
+        typeCheck(checker: CelTypeChecker, _macro: unknown, context: unknown) {
           const types = operands.map((node) => checker.check(node, context));
-          if (types.some(({ kind, name }) => kind !== "dyn" && name !== "string")) throw new Error(needsStrings);
+          if (types.some(({ kind, name }) => kind !== "dyn" && name !== "string")) throw new Error(operandTypeMessage);
           return checker.getType("bool");
         },
         evaluate(evaluator: Evaluator, _macro: unknown, context: unknown): boolean {
           const [text, source] = operands.map((node) => evaluator.run(node, context));
-          if (typeof text !== "string" || typeof source !== "string") throw new Error(needsStrings);
-          if (last?.source !== source) last = { source, pattern: compiled(source) };
+          if (typeof text !== "string" || typeof source !== "string") throw new Error(operandTypeMessage);
+          if (last?.source !== source) last = { source, pattern: compileOrThrow(source) };
           const { isLinear, test } = last.pattern;
-          return isLinear ? test(text) : withTimeLimit(limitMs, () => test(text));
+          return isLinear ? test(text) : withTimeLimit(matchTimeoutMs, () => test(text));
         },
       };
     },
   );
 
-const needsStrings = "matches() needs a string on its left and a string as its argument";
+const operandTypeMessage = "matches() needs a string on its left and a string as its argument";
 
-function compiled(source: string): Pattern {
+function compileOrThrow(source: string): Pattern {
   const error = patternError(source);
   if (error === undefined) return compilePattern(source);
   throw new Error(

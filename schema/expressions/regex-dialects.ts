@@ -5,10 +5,10 @@
  */
 
 import { patternError } from "./regex.ts";
-import { codeOf, PatternError, quote, type Token, tokenize } from "./regex-syntax.ts";
+import { tokenCodePoint, PatternError, escapePattern, type Token, tokenize } from "./regex-syntax.ts";
 
 /** The meaning of a pattern in another tool. */
-export interface Reading {
+export interface PatternInterpretation {
   /** The name of the other syntax, worded to complete "read as ...". */
   readonly dialect: string;
   /** The equivalent pattern in Orrery's syntax. */
@@ -17,7 +17,7 @@ export interface Reading {
   readonly isLikely: boolean;
 }
 
-export function otherReadings(pattern: string): Reading[] {
+export function otherInterpretations(pattern: string): PatternInterpretation[] {
   const tokens = tokenize(pattern);
   const [, body] = /^\/(.+)\/[gmsu]*i[gmsu]*$/.exec(pattern) ?? [];
   const logQl = fromLogQl(pattern);
@@ -26,13 +26,13 @@ export function otherReadings(pattern: string): Reading[] {
     logQl === undefined ? undefined : { dialect: "LogQL", spelling: logQl, isLikely: true },
     pattern.includes("<_>") ? { dialect: "LogQL", spelling: fromWildcards(pattern), isLikely: true } : undefined,
     body === undefined ? undefined : { dialect: "a JavaScript literal", spelling: `(?i)${body}`, isLikely: true },
-    { dialect: "plain text", spelling: quote(pattern), isLikely: false },
+    { dialect: "plain text", spelling: escapePattern(pattern), isLikely: false },
   ];
   return readings.flatMap((one) => (one && one.spelling !== pattern && !patternError(one.spelling) ? one : []));
 }
 
 /** Returns an equivalent pattern that no other tool would interpret differently. */
-export const unambiguous = (pattern: string): string =>
+export const disambiguatePattern = (pattern: string): string =>
   tokenize(pattern)
     .map(({ text, inClass }, index) => {
       const isAmbiguous = /^(\\[|(){}+?<>`']|<)$/.test(text) || (index === 0 && /^[/!{]$/.test(text));
@@ -41,7 +41,7 @@ export const unambiguous = (pattern: string): string =>
     .join("");
 
 /** Interprets `\<` and `\>` as GNU grep does, and `\|`, `\(`, `\{`, `\+` and `\?` as grep's basic syntax does. */
-function fromGrep(tokens: readonly Token[]): Reading | undefined {
+function fromGrep(tokens: readonly Token[]): PatternInterpretation | undefined {
   // Mask the contents of character classes, so that the tests below see only operators.
   const shape = tokens.map(({ text, inClass }) => (inClass ? "]" : text === "\\\\" ? "_" : text)).join("");
   const hasBoundary = /\\<[\w([\\]|[\w)\]*+]\\>|^\\`|\\'$/.test(shape) && !/\\'.*\\'|\\`.*\\`/.test(shape);
@@ -54,7 +54,7 @@ function fromGrep(tokens: readonly Token[]): Reading | undefined {
     if (inClass) return text;
     if (hasBoundary && text in anchors) return anchors[text];
     if (!isBasic) return text;
-    return /^\\[|(){}+?]$/.test(text) ? text.slice(1) : /^[(){}+?]/.test(text) ? quote(text) : text;
+    return /^\\[|(){}+?]$/.test(text) ? text.slice(1) : /^[(){}+?]/.test(text) ? escapePattern(text) : text;
   });
   const spelling = translated.join("").replaceAll("{,", "{0,");
   // An empty alternative, as in the literal `a\|\|b`, would match every line.
@@ -67,7 +67,7 @@ const selector = String.raw`^\s*(?:\{[^{}]*\})?\s*`;
 const quoted = String.raw`"(?:[^"\\]|\\.)*"|\x60[^\x60]*\x60`;
 const lineFilter = String.raw`([|!])([=~>])\s*((?:${quoted})(?:\s+or\s+(?:${quoted}))*)\s*`;
 
-const fromWildcards = (text: string): string => quote(text).replaceAll("<_>", ".*");
+const fromWildcards = (text: string): string => escapePattern(text).replaceAll("<_>", ".*");
 
 /** Translates a query that consists of Loki's line filters, such as `|= "error" != "timeout"`. */
 function fromLogQl(query: string): string | undefined {
@@ -77,7 +77,7 @@ function fromLogQl(query: string): string | undefined {
       const texts = [...operands.matchAll(new RegExp(quoted, "g"))].map(([text]) =>
         text.startsWith("`") ? text.slice(1, -1) : text.slice(1, -1).replaceAll(/\\([\\"])/g, "$1"),
       );
-      const sources = texts.map((text) => (kind === "~" ? text : kind === "=" ? quote(text) : fromWildcards(text)));
+      const sources = texts.map((text) => (kind === "~" ? text : kind === "=" ? escapePattern(text) : fromWildcards(text)));
       return { isWanted: sign === "|", source: sources.join("|") };
     },
   );
@@ -87,7 +87,7 @@ function fromLogQl(query: string): string | undefined {
 }
 
 /** Returns the tokens that are outside all groups and classes. */
-function topLevel(pattern: string): Token[] {
+function topLevelTokens(pattern: string): Token[] {
   let depth = 0;
   return tokenize(pattern).filter(({ text, inClass }) => {
     if (!inClass) depth += Number(text.startsWith("(")) - Number(/^(\(.*)?\)$/.test(text));
@@ -97,7 +97,7 @@ function topLevel(pattern: string): Token[] {
 
 /** Returns true for a pattern such as `a|` or `a || b`, which matches every line. */
 export const hasEmptyAlternative = (pattern: string): boolean =>
-  /^\||\|\||\|$/.test(topLevel(pattern).reduce((shape, { text }) => shape + (text === "|" ? "|" : "x"), ""));
+  /^\||\|\||\|$/.test(topLevelTokens(pattern).reduce((shape, { text }) => shape + (text === "|" ? "|" : "x"), ""));
 
 /** Returns the reason why a pattern is invalid for log lines, or undefined if it is valid. */
 export function logPatternError(pattern: string): PatternError | undefined {
@@ -107,8 +107,8 @@ export function logPatternError(pattern: string): PatternError | undefined {
   ) {
     return new PatternError("it is a LogQL query", fromLogQl(pattern));
   }
-  const tokens = topLevel(pattern);
-  if (tokens.some((token, index) => codeOf(token) === 10 && !/^([*?]|\{0)/.test(tokens[index + 1]?.text ?? ""))) {
+  const tokens = topLevelTokens(pattern);
+  if (tokens.some((token, index) => tokenCodePoint(token) === 10 && !/^([*?]|\{0)/.test(tokens[index + 1]?.text ?? ""))) {
     const [firstLine] = pattern.split(/\n|\\n/);
     return new PatternError("it requires a line break, but lines are matched one at a time", firstLine);
   }

@@ -48,12 +48,12 @@ export function tokenize(pattern: string): Token[] {
 }
 
 /** Returns a pattern that matches exactly this text. */
-export const quote = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+export const escapePattern = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, "\\$&");
 
 const namedCodes: Readonly<Record<string, number>> = { a: 7, t: 9, n: 10, v: 11, f: 12, r: 13 };
 
 /** Returns the code point of a token that is a literal character or a character escape. */
-export function codeOf({ text, inClass }: Token): number | undefined {
+export function tokenCodePoint({ text, inClass }: Token): number | undefined {
   if (!text.startsWith("\\")) return [...text].length === 1 ? text.codePointAt(0) : undefined;
   const name = text.slice(1);
   if (/^[xu](\{[\da-fA-F]+\}|[\da-fA-F]+)$/.test(name)) return Number.parseInt(name.replaceAll(/[xu{}]/g, ""), 16);
@@ -82,11 +82,11 @@ const foreignEscapes: Readonly<Record<string, string>> = {
 };
 
 /** Returns an error and a replacement for a token that an engine would accept with an unintended meaning. */
-function mistakeIn({ text, inClass }: Token, groups: number): readonly [why: string, instead: string] | undefined {
+function findTokenMistake({ text, inClass }: Token, groups: number): readonly [why: string, instead: string] | undefined {
   if (/^\[\[:[<>]:\]\]$/.test(text)) return ["is a word boundary only in BSD grep", "\\b"];
   if (!inClass && posixName.test(text)) return ["is a character class only inside brackets", `[${text}]`];
   if (/^\[[=.].+\]$/.test(text))
-    return ["is a POSIX collating element, which is not supported", quote(text.slice(2, -2))];
+    return ["is a POSIX collating element, which is not supported", escapePattern(text.slice(2, -2))];
   if (text.startsWith("{,")) return ["is a repetition only in GNU grep", `{0${text.slice(1)}`];
   if (!inClass && /^\\[1-9]$/.test(text) && Number(text[1]) > groups) {
     return ["refers to a group that does not exist", `\\x0${text[1]}`];
@@ -103,7 +103,7 @@ function mistakeIn({ text, inClass }: Token, groups: number): readonly [why: str
 const spaces = String.raw`\s\v\p{Z}\x{feff}\s`;
 const nonSpaces = String.raw`\d\x00-\x08\x0e-\x1f!-\x9f\xa1-\x{167f}\x{1681}-\x{1fff}\x{200b}-\x{2027}\x{202a}-\x{202e}\x{2030}-\x{205e}\x{2060}-\x{2fff}\x{3001}-\x{fefe}\x{ff00}-\x{10ffff}\d`;
 
-function forRe2(token: Token): string {
+function toRe2Syntax(token: Token): string {
   const { text, inClass } = token;
   if (text === "\\s" || text === "\\S") {
     const members = text === "\\s" ? spaces : nonSpaces;
@@ -111,13 +111,13 @@ function forRe2(token: Token): string {
   }
   // RE2 treats {01} as literal text.
   if (/^\{\d/.test(text)) return text.replaceAll(/\d+/g, (digits) => `${Number(digits)}`);
-  const code = text.startsWith("\\") ? codeOf(token) : undefined;
+  const code = text.startsWith("\\") ? tokenCodePoint(token) : undefined;
   return code === undefined ? text : `\\x{${code.toString(16)}}`;
 }
 
 const unitEscape = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
-function forJavaScript(token: Token): string {
+function toJavaScriptSyntax(token: Token): string {
   const { text } = token;
   if (/^\\[pP]/.test(text) || /^\[:\^/.test(text)) {
     throw new PatternError(`${text} is unknown, or is combined with a look-around or a back-reference`);
@@ -127,9 +127,9 @@ function forJavaScript(token: Token): string {
     const ascii = Array.from({ length: 128 }, (_, code) => String.fromCharCode(code));
     return ascii.flatMap((character) => (members.test(character) ? unitEscape(character) : [])).join("");
   }
-  if (text.startsWith("\\Q")) return quote(text.slice(2).replace(/\\E$/, ""));
+  if (text.startsWith("\\Q")) return escapePattern(text.slice(2).replace(/\\E$/, ""));
   if (/^\\([xu]\{|a$)/.test(text))
-    return String.fromCodePoint(codeOf(token) ?? Number.NaN).replaceAll(/./gs, unitEscape);
+    return String.fromCodePoint(tokenCodePoint(token) ?? Number.NaN).replaceAll(/./gs, unitEscape);
   return { "\\A": "^", "\\z": "$" }[text] ?? text.replace(/^\(\?P</, "(?<");
 }
 
@@ -137,7 +137,7 @@ function javaScriptExpression(tokens: readonly Token[]): RegExp {
   const flags = /^\(\?([ims]+)\)$/.exec(tokens[0]?.text ?? "")?.[1];
   const source = tokens.slice(flags === undefined ? 0 : 1).map((token, index, all) => {
     const opensWithBracket = /^\[\^?\]$/.test(token.text) && all[index + 1]?.inClass === true;
-    return opensWithBracket ? token.text.replace("]", "\\]") : forJavaScript(token);
+    return opensWithBracket ? token.text.replace("]", "\\]") : toJavaScriptSyntax(token);
   });
   // A leading .* does not change whether a text matches, but makes the search quadratic.
   return new RegExp(source.join("").replace(/^\.\*\??(?![*+?{])/, ""), flags);
@@ -150,7 +150,7 @@ function javaScriptExpression(tokens: readonly Token[]): RegExp {
  */
 export function compileTokens(tokens: readonly Token[]): RE2JS | RegExp {
   const groups = tokens.filter(({ text, inClass }) => !inClass && /^\((\?P?<[^=!].*)?$/.test(text)).length;
-  const mistakes = tokens.map((token) => mistakeIn(token, groups));
+  const mistakes = tokens.map((token) => findTokenMistake(token, groups));
   const first = mistakes.findIndex((mistake) => mistake !== undefined);
   if (first >= 0) {
     const spelling = tokens.map(({ text }, index) => mistakes[index]?.[1] ?? text).join("");
@@ -164,7 +164,7 @@ export function compileTokens(tokens: readonly Token[]): RE2JS | RegExp {
   );
   let re2Error: unknown;
   try {
-    if (!needsJavaScript) return RE2JS.compile(tokens.map(forRe2).join(""));
+    if (!needsJavaScript) return RE2JS.compile(tokens.map(toRe2Syntax).join(""));
   } catch (error) {
     re2Error = error; // JavaScript accepts more patterns, such as a{2000}.
   }
@@ -173,7 +173,7 @@ export function compileTokens(tokens: readonly Token[]): RE2JS | RegExp {
   } catch (error) {
     const { message } = (re2Error ?? error) as Error;
     const reason = message.replace(/^error parsing regexp: |^Invalid regular expression: .*: /s, "");
-    throw new PatternError(reason, repaired(tokens));
+    throw new PatternError(reason, suggestValidPattern(tokens));
   }
 }
 
@@ -181,7 +181,7 @@ export function compileTokens(tokens: readonly Token[]): RE2JS | RegExp {
  * Suggests a valid pattern by removing Perl's possessive quantifiers, atomic groups and comments. If there are none,
  * escapes the pattern as plain text.
  */
-function repaired(tokens: readonly Token[]): string {
+function suggestValidPattern(tokens: readonly Token[]): string {
   const pattern = tokens.map(({ text }) => text).join("");
   const plain = pattern
     .replaceAll(/(?<![\\+])([*+?}])\+(?=.)/g, "$1")
@@ -189,5 +189,5 @@ function repaired(tokens: readonly Token[]): string {
     .replaceAll(/\(\?#[^)]*\)/g, "")
     .replaceAll(/\(\?P=(\w+)\)/g, "\\k<$1>")
     .replace(/^\*([^*]+)\*$/, "$1"); // These are shell wildcards.
-  return plain === pattern ? quote(pattern) : plain;
+  return plain === pattern ? escapePattern(pattern) : plain;
 }

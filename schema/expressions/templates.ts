@@ -1,6 +1,6 @@
 import { Environment, type ParseResult } from "@marcbachmann/cel-js";
 import { z } from "zod";
-import { Sample, yamlText } from "../advice/fixes.ts";
+import { SuggestedValue, yamlText } from "../advice/fixes.ts";
 import { closestName, suggestionText } from "../advice/suggestion.ts";
 import { messageOf } from "../errors.ts";
 import { parseExactJson } from "../files/exact-numbers.ts";
@@ -11,7 +11,7 @@ import { withRe2Matches } from "./cel-matches.ts";
 export type Variables = Readonly<Record<string, unknown>>;
 
 /** Options for braces in a template that do not contain a CEL expression. */
-interface Braces {
+interface BraceOptions {
   /** Placeholders for variables whose values are known only later. Each replaces a bare reference such as `{name}`. */
   readonly later?: Readonly<Record<string, string>>;
   /** True if the output is passed to a program that expands its own variables. `${HOME}` is then left unchanged. */
@@ -59,13 +59,13 @@ export type ResultTypes = readonly ["string" | "bool" | "list", ..."int"[]];
 /**
  * The CEL environment for user expressions, with the variables that are in scope in one part of the experiment file.
  */
-export class Language {
+export class ExpressionLanguage {
   readonly #environment: Environment;
   readonly names: readonly string[];
-  readonly braces: Braces;
+  readonly braces: BraceOptions;
 
   /** @param variables The CEL type of each variable, by name */
-  constructor(variables: Readonly<Record<string, string>>, braces: Braces = {}) {
+  constructor(variables: Readonly<Record<string, string>>, braces: BraceOptions = {}) {
     this.#environment = withRe2Matches(new Environment())
       .registerFunction("string.base64(): string", (text: string) => Buffer.from(text).toString("base64"))
       .registerFunction("string.unbase64(): string", (text: string) => Buffer.from(text, "base64").toString())
@@ -135,14 +135,14 @@ export class TemplateError extends Error {
  *
  * @throws TemplateError with a one-line message if the template is invalid
  */
-export function compileTemplate(text: string, language: Language): Template {
+export function compileTemplate(text: string, language: ExpressionLanguage): Template {
   const { later = {} } = language.braces;
-  const withLater = (part: string) =>
+  const withPlaceholders = (part: string) =>
     part.replaceAll(/\{(\w+)\}/g, (whole, name: string) => (Object.hasOwn(later, name) ? `${later[name]}` : whole));
-  const parts = partsOf(text, language).map((part) => {
+  const parts = splitTemplate(text, language).map((part) => {
     if (typeof part === "string") return part;
     const [from, to] = part.range;
-    const written = withLater(text.slice(from, to));
+    const written = withPlaceholders(text.slice(from, to));
     if (!written.startsWith("{")) return written;
     try {
       const value = language.compile(written.slice(1, -1), "string", "int");
@@ -163,52 +163,52 @@ const jsonObject = /\{\s*(\}|"(\\.|[^"\\])*"\s*:)/y;
 /** Matches the start of a shell variable reference, after the `$`. */
 const shellVariable = /\{(\w+|[@*?$!#-]\w*)/y;
 
-function partsOf(text: string, language: Language): Part[] {
+function splitTemplate(text: string, language: ExpressionLanguage): Part[] {
   const parts: Part[] = [];
   let plain = "";
   const open: ("doubled" | "own")[] = []; // The stack of open literal braces.
-  for (let place = 0; place < text.length; place += 1) {
-    const sign = text[place] ?? "";
-    const next = text[place + 1];
-    if (sign === "}" && open.at(-1) === "own") {
-      plain += sign;
+  for (let position = 0; position < text.length; position += 1) {
+    const character = text[position] ?? "";
+    const next = text[position + 1];
+    if (character === "}" && open.at(-1) === "own") {
+      plain += character;
       open.pop();
-    } else if ((sign === "{" || sign === "}") && next === sign) {
-      plain += sign;
-      place += 1;
-      if (sign === "{") open.push("doubled");
+    } else if ((character === "{" || character === "}") && next === character) {
+      plain += character;
+      position += 1;
+      if (character === "{") open.push("doubled");
       else open.pop();
-    } else if (sign === "{" && isOwn(text, place, language)) {
-      plain += sign;
+    } else if (character === "{" && isLiteralBrace(text, position, language)) {
+      plain += character;
       open.push("own");
-    } else if (sign === "{") {
-      const end = endOfExpression(text, place);
+    } else if (character === "{") {
+      const end = endOfExpression(text, position);
       const isDollared = language.braces.forPrograms && /(^|[^$])\$$/.test(plain);
-      parts.push(isDollared ? plain.slice(0, -1) : plain, { range: [place, end + 1] });
+      parts.push(isDollared ? plain.slice(0, -1) : plain, { range: [position, end + 1] });
       plain = "";
-      place = end;
-    } else if (sign === "}") {
-      throw lonelyBrace(text, place);
+      position = end;
+    } else if (character === "}") {
+      throw unmatchedBraceError(text, position);
     } else {
-      plain += sign;
+      plain += character;
     }
   }
   return [...parts, plain].filter((part) => part !== "");
 }
 
 /** Returns true if a brace is literal: it opens a JSON object or a variable that the target program expands. */
-function isOwn(text: string, place: number, { braces, names }: Language): boolean {
-  jsonObject.lastIndex = place;
+function isLiteralBrace(text: string, position: number, { braces, names }: ExpressionLanguage): boolean {
+  jsonObject.lastIndex = position;
   if (jsonObject.test(text)) return true;
-  if (braces.forPrograms !== true || text[place - 1] !== "$") return false;
-  shellVariable.lastIndex = place;
+  if (braces.forPrograms !== true || text[position - 1] !== "$") return false;
+  shellVariable.lastIndex = position;
   const [, name] = shellVariable.exec(text) ?? [];
   return name !== undefined && !names.includes(name);
 }
 
-function lonelyBrace(text: string, place: number): TemplateError {
-  const [brace, other] = text[place] === "{" ? ["{", "}"] : ["}", "{"];
-  const literal = `${text.slice(0, place)}${brace}${text.slice(place)}`;
+function unmatchedBraceError(text: string, position: number): TemplateError {
+  const [brace, other] = text[position] === "{" ? ["{", "}"] : ["}", "{"];
+  const literal = `${text.slice(0, position)}${brace}${text.slice(position)}`;
   return new TemplateError(`a "${brace}" without its "${other}"`, literal);
 }
 
@@ -216,30 +216,30 @@ function lonelyBrace(text: string, place: number): TemplateError {
 function endOfExpression(text: string, from: number): number {
   let depth = 0;
   let quote: string | undefined;
-  for (let place = from + 1; place < text.length; place += 1) {
-    const sign = text[place] ?? "";
-    if (quote !== undefined) quote = sign === quote ? undefined : quote;
-    else if (sign === "'" || sign === '"') quote = sign;
-    else if (sign === "{") depth += 1;
-    else if (sign === "}" && depth === 0) return place;
-    else if (sign === "}") depth -= 1;
+  for (let position = from + 1; position < text.length; position += 1) {
+    const character = text[position] ?? "";
+    if (quote !== undefined) quote = character === quote ? undefined : quote;
+    else if (character === "'" || character === '"') quote = character;
+    else if (character === "{") depth += 1;
+    else if (character === "}" && depth === 0) return position;
+    else if (character === "}") depth -= 1;
   }
-  throw lonelyBrace(text, from);
+  throw unmatchedBraceError(text, from);
 }
 
 /** Returns the schema of a field that holds a CEL expression. The expression is checked when the file is parsed. */
-export const expressionField = (language: Language, ...types: ResultTypes) =>
-  z.string().superRefine((text, context) => report(context, () => language.compile(text, ...types)));
+export const expressionField = (language: ExpressionLanguage, ...types: ResultTypes) =>
+  z.string().superRefine((text, context) => reportCompileError(context, () => language.compile(text, ...types)));
 
 /**
  * Returns the schema of a field that holds a string template.
  *
  * @param text The schema that validates the raw string
  */
-export const templateField = (language: Language, text: z.ZodType<string> = plainText) =>
-  text.pipe(z.string().superRefine((text, context) => report(context, () => compileTemplate(text, language))));
+export const templateField = (language: ExpressionLanguage, text: z.ZodType<string> = plainText) =>
+  text.pipe(z.string().superRefine((text, context) => reportCompileError(context, () => compileTemplate(text, language))));
 
-function report(context: z.RefinementCtx, compile: () => unknown): void {
+function reportCompileError(context: z.RefinementCtx, compile: () => unknown): void {
   try {
     compile();
   } catch (error) {
@@ -248,5 +248,5 @@ function report(context: z.RefinementCtx, compile: () => unknown): void {
   }
 }
 
-const literalSample = (text: string): Sample =>
-  new Sample(text, `${yamlText(text)} if the text contains literal braces`);
+const literalSample = (text: string): SuggestedValue =>
+  new SuggestedValue(text, `${yamlText(text)} if the text contains literal braces`);

@@ -1,14 +1,14 @@
-import { inOrder } from "../actions/actions.ts";
-import { type Finding, found } from "../advice/fixes.ts";
+import { sortActionsByTime } from "../actions/actions.ts";
+import { type ValidationFinding, collectFindings } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
 import type { AnySystem } from "../systems/index.ts";
 import { type BlockEvent, isBlockEvent } from "./timing.ts";
 
 /** Returns problems for block triggers on a network without blocks, and for upgrades whose order is ambiguous. */
-export function heightProblems({ faults, actions }: Experiment, { hasBlocks }: AnySystem): Finding[] {
+export function blockTriggerProblems({ faults, actions }: Experiment, { hasBlocks }: AnySystem): ValidationFinding[] {
   const withoutBlocks = Object.entries({ faults, actions }).flatMap(([list, entries]) =>
     entries.flatMap(({ when }, index) =>
-      found(
+      collectFindings(
         isBlockEvent(when) &&
           !hasBlocks && {
             path: `${list}[${index}].at`,
@@ -19,12 +19,12 @@ export function heightProblems({ faults, actions }: Experiment, { hasBlocks }: A
     ),
   );
   // Each upgrade is planned from the version that the previous upgrade installs, so their order must be known.
-  const upgrades = inOrder(actions).filter(({ upgrade }) => upgrade !== undefined);
+  const upgrades = sortActionsByTime(actions).filter(({ upgrade }) => upgrade !== undefined);
   const unordered = upgrades.flatMap(({ when, index }, place) => {
     const before = upgrades[place - 1];
-    return found(
+    return collectFindings(
       before !== undefined &&
-        !follows(when, before.when) && {
+        !isOrderedAfter(when, before.when) && {
           path: `actions[${index}].at`,
           rule: `this upgrade may be due before that of actions[${before.index}], which runs first.`,
           fix: "Start all upgrades at times, or all at ascending values of `height` or of `blocks`.",
@@ -34,7 +34,7 @@ export function heightProblems({ faults, actions }: Experiment, { hasBlocks }: A
   return [...withoutBlocks, ...unordered];
 }
 
-function follows(one: BlockEvent | undefined, before: BlockEvent | undefined): boolean {
+function isOrderedAfter(one: BlockEvent | undefined, before: BlockEvent | undefined): boolean {
   if (one === undefined || before === undefined) return one === before;
   return "height" in one
     ? "height" in before && one.height > before.height
@@ -46,7 +46,7 @@ function follows(one: BlockEvent | undefined, before: BlockEvent | undefined): b
  * trigger. Overlaps between groups are detected later, from the evidence. To preserve the indexes of the file, each
  * group replaces the faults of other groups with an empty link fault, which never conflicts.
  */
-export function timelinesOf(faults: Experiment["faults"]) {
+export function groupFaultsByTrigger(faults: Experiment["faults"]) {
   const blockOf = ({ when }: (typeof faults)[number]) => (isBlockEvent(when) ? JSON.stringify(when) : undefined);
   return [...new Set(faults.map(blockOf))].map((block) =>
     faults.map((fault) => (blockOf(fault) !== block ? { links: [] } : { ...fault, at: block ? 0 : fault.at })),

@@ -1,5 +1,5 @@
 import type { z } from "zod";
-import type { Finding } from "../advice/fixes.ts";
+import type { ValidationFinding } from "../advice/fixes.ts";
 import { durationSchema } from "../units.ts";
 
 /** Something that a fault requires from the system under test or from the cluster. */
@@ -68,7 +68,7 @@ export interface MemberFaultDefinition<Fields extends Shape, Stored extends Shap
     format: Record<"ms" | "ratio", (value: number) => string>,
   ): string | undefined;
   /** Validates the fault at `path`. `cpuLimit` is a member's limit in cores, or 0 without a limit. */
-  problems?(fields: ValuesOf<Fields>, path: string, member: { readonly cpuLimit: number }): Finding[];
+  problems?(fields: ValuesOf<Fields>, path: string, member: { readonly cpuLimit: number }): ValidationFinding[];
 }
 
 /** The `for` field of a fault. */

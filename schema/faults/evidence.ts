@@ -1,13 +1,13 @@
 import { z } from "zod";
-import { isOnLinks } from "../links/link-set.ts";
+import { hasAffectedLinks } from "../links/link-set.ts";
 import { linkChoiceSchema, linkGroupsSchema, linkSchema, linkShapeSchema } from "../links/links.ts";
-import { ordinalsSchema, placeSchemas } from "../placement/zones.ts";
+import { ordinalsSchema, topologySelectorSchemas } from "../placement/zones.ts";
 import { faultKinds, storedParameters } from "./faults.ts";
 
 export const faultTarget = z.union([
   z.strictObject({ role: z.string(), count: z.int().min(1) }),
   ordinalsSchema,
-  ...placeSchemas,
+  ...topologySelectorSchemas,
   // Results of older runs store a single `ordinal`.
   z.strictObject({ ordinal: z.int().min(0) }).transform(({ ordinal }) => ({ ordinals: [ordinal] })),
 ]);
@@ -142,7 +142,7 @@ export function endOfFault(fault: FaultEvidence): number | null {
   const { healedAtMs, members, answers } = fault;
   const ends =
     answers?.map(({ atMs }) => atMs) ??
-    (isOnLinks(fault) ? [healedAtMs ?? null] : members.map(({ readyAtMs }) => readyAtMs));
+    (hasAffectedLinks(fault) ? [healedAtMs ?? null] : members.map(({ readyAtMs }) => readyAtMs));
   const seen = ends.flatMap((atMs) => atMs ?? []);
   return seen.length === 0 || seen.length < ends.length ? null : Math.max(...seen);
 }

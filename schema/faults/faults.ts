@@ -1,16 +1,16 @@
 import { z } from "zod";
-import { mostPods } from "../network/member-pods.ts";
+import { maxMemberPods } from "../network/member-pods.ts";
 import { type Validators, validatorTargets } from "../network/validators.ts";
-import { type Place, placeSchemas } from "../placement/zones.ts";
+import { type TopologySelector, topologySelectorSchemas } from "../placement/zones.ts";
 import type { FaultDefinition, FaultNeed, FaultTraits, MemberFaultDefinition } from "./definition.ts";
 import { linkFaultSchemas, linkFaults } from "./link-faults.ts";
 import { memberFaults } from "./member-faults.ts";
-import { timing, withTime } from "./timing.ts";
+import { faultTimingFields, normalizeTrigger } from "./timing.ts";
 
 const count = z
   .int()
   .min(1)
-  .max(mostPods)
+  .max(maxMemberPods)
   .default(1)
   .meta({ description: "Number of members with this role, chosen by the experiment's seed.", unit: "members" });
 
@@ -26,7 +26,7 @@ export const targetSchema = (roles: readonly [string, ...string[]], validators?:
         ordinals: z
           .array(z.int().min(0).max(9_999))
           .min(1)
-          .max(mostPods)
+          .max(maxMemberPods)
           .meta({ description: "Members by the ordinals of their pods.", examples: [[0]] }),
       }),
       z.strictObject({
@@ -44,7 +44,7 @@ export const targetSchema = (roles: readonly [string, ...string[]], validators?:
         .meta({ description: "The ordinal of one member. Use `ordinals` instead.", deprecated: true })
         .transform(({ ordinal }) => ({ ordinals: [ordinal] })),
       ...validatorTargets(validators, 1),
-      ...placeSchemas,
+      ...topologySelectorSchemas,
     ],
     {
       error: `a target is {role: ${roles.join(" | ")}, count: 1}, {ordinals: [0]}, {share: 1}, {node: {of: 0}} or {zone: a}`,
@@ -55,16 +55,16 @@ export const targetSchema = (roles: readonly [string, ...string[]], validators?:
 export type PlannedTarget =
   | { readonly ordinals: readonly number[] }
   | { readonly role: string; readonly count: number }
-  | Place;
+  | TopologySelector;
 /** A target in the experiment file. */
 export type WrittenTarget = PlannedTarget | { readonly share: number };
 
 /** Returns the number of members in a target. A node or zone counts as 1, its minimum. */
-export const countOfTarget = (target: PlannedTarget): number =>
+export const targetMemberCount = (target: PlannedTarget): number =>
   "ordinals" in target ? new Set(target.ordinals).size : "count" in target ? target.count : 1;
 
 /** Returns the number of members in a share, which is at least 1. */
-export const countOfShare = (share: number, members: number): number => Math.max(1, Math.round(share * members));
+export const shareMemberCount = (share: number, members: number): number => Math.max(1, Math.round(share * members));
 
 /** Actions run and are reported like faults, but cannot be listed under `faults`. */
 const actions = {
@@ -109,9 +109,9 @@ export const memberFaultKinds = Object.keys(memberFaults) as [MemberFaultKind, .
 export const kindNeeds = (kind: FaultKind, need: FaultNeed): boolean =>
   faultTraits[kind].needs?.includes(need) === true;
 /** The member fault kinds that every system supports. */
-export const usualFaults = memberFaultKinds.filter((one) => !kindNeeds(one, "volumes") && !kindNeeds(one, "neighbors"));
+export const commonFaultKinds = memberFaultKinds.filter((one) => !kindNeeds(one, "volumes") && !kindNeeds(one, "neighbors"));
 /** Additional kinds for systems whose members have volumes. */
-export const volumeFaults = memberFaultKinds.filter((kind) => kindNeeds(kind, "volumes"));
+export const volumeFaultKinds = memberFaultKinds.filter((kind) => kindNeeds(kind, "volumes"));
 
 /** The intersection of the `stored` shapes of all member faults. */
 type Stored = {
@@ -126,7 +126,7 @@ export const storedParameters = z.object(stored).partial().shape;
 function memberFault<Kind extends MemberFaultKind>(kind: Kind, target: ReturnType<typeof targetSchema>) {
   const fields: Members[Kind]["fields"] = memberFaults[kind].fields;
   const { description } = memberFaults[kind];
-  return z.strictObject({ ...timing, ...fields, kind: z.literal(kind), target }).meta({ description });
+  return z.strictObject({ ...faultTimingFields, ...fields, kind: z.literal(kind), target }).meta({ description });
 }
 
 /** The schema of a fault for a system with these roles and member faults. Every system supports all link faults. */
@@ -148,5 +148,5 @@ export const faultSchema = (
           : `this system does not support the fault ${JSON.stringify(kind)}`;
       },
     })
-    .transform(withTime);
+    .transform(normalizeTrigger);
 };

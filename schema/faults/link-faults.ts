@@ -1,17 +1,17 @@
 import { z } from "zod";
-import { type LinkShape, linkPatterns, plainLink } from "../links/links.ts";
+import { type LinkShape, linkPatterns, unshapedLink } from "../links/links.ts";
 import { twinLinks, type Validators, validatorTargets } from "../network/validators.ts";
-import { placeSchemas } from "../placement/zones.ts";
+import { topologySelectorSchemas } from "../placement/zones.ts";
 import { bitRateSchema, durationSchema } from "../units.ts";
 import { type FaultDefinition, faultDuration, type ValuesOf } from "./definition.ts";
-import { timing } from "./timing.ts";
+import { faultTimingFields } from "./timing.ts";
 
 type Roles = readonly [string, ...string[]];
 
 const share = z.number().min(0.001).max(1);
 
 /** Returns the schema that selects the members at one end of the affected links. */
-const endSchema = (roles: Roles, validators?: Validators) =>
+const linkEndSchema = (roles: Roles, validators?: Validators) =>
   z.union([
     z.strictObject({
       role: z.enum(roles).meta({ description: "Role held when the fault starts.", examples: [roles[0]] }),
@@ -31,12 +31,12 @@ const endSchema = (roles: Roles, validators?: Validators) =>
     }),
     z.literal("others").meta({ description: "All members that are not at the other end." }),
     ...validatorTargets(validators),
-    ...placeSchemas,
+    ...topologySelectorSchemas,
   ]);
 
 /** Returns the schema that selects the links that a fault affects. */
 const linksSchema = (roles: Roles, validators?: Validators) => {
-  const end = endSchema(roles, validators);
+  const end = linkEndSchema(roles, validators);
   return z
     .union(
       [
@@ -63,7 +63,7 @@ const linksSchema = (roles: Roles, validators?: Validators) => {
     });
 };
 
-const shareOf = (what: string) => share.meta({ description: `Share of the packets that ${what}.`, examples: [0.05] });
+const packetShareSchema = (what: string) => share.meta({ description: `Share of the packets that ${what}.`, examples: [0.05] });
 
 interface LinkFaultDefinition<Fields extends z.core.$ZodShape> extends FaultDefinition<Fields> {
   /** The change to each affected link. The run specification and the evidence store this shape. */
@@ -98,7 +98,7 @@ export const linkFaults = {
   }),
   loss: define({
     description: "Drop packets between members.",
-    fields: { share: shareOf("are dropped") },
+    fields: { share: packetShareSchema("are dropped") },
     shape: ({ share: loss }) => ({ loss }),
     done: "set to drop packets",
     canLoseData: false,
@@ -106,7 +106,7 @@ export const linkFaults = {
   }),
   duplicate: define({
     description: "Duplicate packets between members.",
-    fields: { share: shareOf("are duplicated") },
+    fields: { share: packetShareSchema("are duplicated") },
     shape: ({ share: duplicate }) => ({ duplicate }),
     needs: ["packet-duplication"],
     done: "set to duplicate packets",
@@ -116,7 +116,7 @@ export const linkFaults = {
   reorder: define({
     description: "Delay some packets between members, so that later packets overtake them.",
     fields: {
-      share: shareOf("are delayed"),
+      share: packetShareSchema("are delayed"),
       by: durationSchema({ min: "1ms", max: "5s" }).prefault("20ms").meta({ description: "Delay of these packets." }),
     },
     shape: ({ share: reorder, by }) => ({ reorder, reorderMs: by }),
@@ -153,7 +153,7 @@ export const linkFaultKinds = Object.keys(linkFaults) as [LinkFaultKind, ...Link
 function linkFault<Kind extends LinkFaultKind>(kind: Kind, links: ReturnType<typeof linksSchema>) {
   const fields: (typeof linkFaults)[Kind]["fields"] = linkFaults[kind].fields;
   return z
-    .strictObject({ ...timing, for: faultDuration("Duration.", "10s"), kind: z.literal(kind), links, ...fields })
+    .strictObject({ ...faultTimingFields, for: faultDuration("Duration.", "10s"), kind: z.literal(kind), links, ...fields })
     .meta({ description: linkFaults[kind].description });
 }
 
@@ -167,5 +167,5 @@ export function linkFaultSchemas(roles: Roles, validators?: Validators) {
 /** Returns the link shape that a parsed fault applies to each of its links. */
 export function shapeOf(fault: { readonly kind: LinkFaultKind; readonly [field: string]: unknown }): LinkShape {
   const definition: LinkFaultDefinition<z.core.$ZodShape> = linkFaults[fault.kind];
-  return { ...plainLink, ...definition.shape(fault) };
+  return { ...unshapedLink, ...definition.shape(fault) };
 }

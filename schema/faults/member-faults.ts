@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { found, orLess, orMore } from "../advice/fixes.ts";
+import { collectFindings, orLess, orMore } from "../advice/fixes.ts";
 import { cpuSchema, durationSchema, shareSchema, signedDurationSchema, sizeSchema } from "../units.ts";
 import { faultDuration, type MemberFaultDefinition } from "./definition.ts";
 
@@ -7,7 +7,7 @@ const define = <Fields extends z.core.$ZodShape, Stored extends z.core.$ZodShape
   definition: MemberFaultDefinition<Fields, Stored>,
 ) => definition;
 
-const restarts = { state: "gone", back: "ready again", isAway: true, isReplaced: true, erases: "memory" } as const;
+const restartTraits = { state: "gone", back: "ready again", isAway: true, isReplaced: true, erases: "memory" } as const;
 
 const downtime = {
   for: faultDuration("How long the members stay down. Without it, they restart at once.").optional(),
@@ -17,14 +17,14 @@ const kill = define({
   description:
     "Kill pods with SIGKILL. Kubernetes starts new pods on the same volumes. The node keeps running and keeps writes that were not synced to disk, so a kill cannot detect a missing fsync.",
   fields: downtime,
-  ...restarts,
+  ...restartTraits,
   done: "killed",
   canLoseData: true,
   needs: ["pod-exec"],
   search: { rank: 0 },
 });
 
-const shortestPauseMs = 2_000;
+const minPauseMs = 2_000;
 
 const pause = define({
   description: "Suspend the processes of pods, then resume them.",
@@ -45,8 +45,8 @@ const pause = define({
   search: { rank: 0 },
   problems: ({ for: ms }, path) => {
     const rule = `a pause of ${ms} ms cannot be distinguished from a slow response, so it cannot be verified.`;
-    const fix = { [`${path}.for`]: orMore(`${shortestPauseMs / 1000}s`) };
-    return found(ms < shortestPauseMs && { path: `${path}.for`, rule, fix });
+    const fix = { [`${path}.for`]: orMore(`${minPauseMs / 1000}s`) };
+    return collectFindings(ms < minPauseMs && { path: `${path}.for`, rule, fix });
   },
 });
 
@@ -67,14 +67,14 @@ const slow = define({
   canLoseData: false,
   needs: ["pod-resize"],
   search: { rank: 1 },
-  problems: ({ cpu }, place, { cpuLimit }) => {
-    const path = `${place}.cpu`;
+  problems: ({ cpu }, faultPath, { cpuLimit }) => {
+    const path = `${faultPath}.cpu`;
     if (cpuLimit === 0) {
-      const fix = [{ [place]: null }, "give the members a limit"];
+      const fix = [{ [faultPath]: null }, "give the members a limit"];
       return [{ path, rule: "the members have no CPU limit to lower.", fix }];
     }
     const rule = `the members are already limited to ${cpuLimit} cores, so the fault would not slow them down.`;
-    return found(cpu >= cpuLimit && { path, rule, fix: { [path]: orLess(`${cpuLimit * 500}m`) } });
+    return collectFindings(cpu >= cpuLimit && { path, rule, fix: { [path]: orLess(`${cpuLimit * 500}m`) } });
   },
 });
 
@@ -92,7 +92,7 @@ const rewire = define({
 const wipe = define({
   description: "Delete the volumes of members and kill their pods, so that they restart with empty disks.",
   fields: downtime,
-  ...restarts,
+  ...restartTraits,
   done: "wiped",
   erases: "volumes",
   canLoseData: true,
@@ -104,7 +104,7 @@ const power = define({
   description:
     "Simulate a power failure: members lose the writes that they have not synced to disk. Each volume needs a separate file system.",
   fields: downtime,
-  ...restarts,
+  ...restartTraits,
   done: "powered off",
   canLoseData: true,
   needs: ["volumes", "own-file-system", "agents", "privileged-agents"],
@@ -112,7 +112,7 @@ const power = define({
 });
 
 /** The smallest clock skew that the fault agents can verify. */
-const leastSkewMs = 10;
+const minSkewMs = 10;
 
 const clock = define({
   description: "Skew the clocks of members.",
@@ -141,9 +141,9 @@ const clock = define({
   needs: ["agents", "x86-64"],
   search: { rank: 1 },
   problems: ({ offset = 0, drift = 0, for: ms }, path) => {
-    const mostMs = Math.max(Math.abs(offset), Math.abs(offset + drift * ms));
-    const rule = `the clock error would stay below ${leastSkewMs} ms, which is the smallest that can be verified.`;
-    return found(mostMs < leastSkewMs && { path, rule, fix: { [`${path}.offset`]: "-5m" } });
+    const maxSkewMs = Math.max(Math.abs(offset), Math.abs(offset + drift * ms));
+    const rule = `the clock error would stay below ${minSkewMs} ms, which is the smallest that can be verified.`;
+    return collectFindings(maxSkewMs < minSkewMs && { path, rule, fix: { [`${path}.offset`]: "-5m" } });
   },
 });
 
@@ -190,14 +190,14 @@ const disk = define({
   problems: ({ sync, writes, hangs }, path) => {
     const fix = [{ [`${path}.sync`]: "fails" }, { [`${path}.writes`]: "full" }, { [`${path}.hangs`]: true }];
     const rule = "the fault does not specify how the disks fail.";
-    return found((sync ?? writes ?? hangs) === undefined && { path, rule, fix });
+    return collectFindings((sync ?? writes ?? hangs) === undefined && { path, rule, fix });
   },
 });
 
 const memory = define({
   description: "Make the kernel kill members for running out of memory. Kubernetes restarts their containers.",
   fields: {},
-  ...restarts,
+  ...restartTraits,
   done: "OOM-killed",
   isReplaced: false,
   canLoseData: true,
@@ -247,7 +247,7 @@ const corrupt = define({
   },
   stored: { corrupt: z.strictObject({ damage, file: z.string(), fromEnd: z.number() }) },
   plan: (fields) => ({ corrupt: fields }),
-  ...restarts,
+  ...restartTraits,
   done: "restarted with a damaged file",
   damagesFiles: true,
   label: ({ corrupt: planned }) => planned && (planned.damage === "flip" ? "flipped bit" : "truncated file"),

@@ -1,7 +1,7 @@
-import { type Finding, found, orMore } from "../advice/fixes.ts";
-import { isPlace, partsOf, placeText } from "../placement/zones.ts";
-import { countOfShare, countOfTarget, type FaultKind, faultTraits, type WrittenTarget } from "./faults.ts";
-import { occurrences, type Repeat } from "./timing.ts";
+import { type ValidationFinding, collectFindings, orMore } from "../advice/fixes.ts";
+import { isTopologySelector, splitTopologySelector, formatTopologySelector } from "../placement/zones.ts";
+import { shareMemberCount, targetMemberCount, type FaultKind, faultTraits, type WrittenTarget } from "./faults.ts";
+import { faultOccurrences, type Repeat } from "./timing.ts";
 
 interface Fault {
   readonly kind: FaultKind;
@@ -23,33 +23,33 @@ interface LinkFault {
 /** The minimum recovery time. Terminating a killed pod and restoring a CPU limit each take two seconds. */
 const recoveryMs = 2_000;
 
-export const endOf = (fault: Pick<Fault, "at" | "for">): number => fault.at + (fault.for ?? 0) + recoveryMs;
+export const recoveredAtMs = (fault: Pick<Fault, "at" | "for">): number => fault.at + (fault.for ?? 0) + recoveryMs;
 
 /** Returns true if two faults overlap in time. */
-export const overlap = (one: Pick<Fault, "at" | "for">, other: Pick<Fault, "at" | "for">): boolean =>
-  one.at < endOf(other) && other.at < endOf(one);
+export const faultsOverlap = (one: Pick<Fault, "at" | "for">, other: Pick<Fault, "at" | "for">): boolean =>
+  one.at < recoveredAtMs(other) && other.at < recoveredAtMs(one);
 
 const countOf = ({ target }: Fault, members: number): number =>
-  "share" in target ? countOfShare(target.share, members) : countOfTarget(target);
+  "share" in target ? shareMemberCount(target.share, members) : targetMemberCount(target);
 
 const ordinalsOf = ({ target }: Fault): readonly number[] => ("ordinals" in target ? target.ordinals : []);
 
 /** Returns what a fault is certain to hit on any cluster: member ordinals, or the name of its node or zone. */
-function certainlyHit(fault: Fault): readonly (number | string)[] {
-  if (!isPlace(fault.target)) return ordinalsOf(fault);
-  const [, which] = partsOf(fault.target);
-  return [typeof which === "string" ? placeText(fault.target) : which.of];
+function fixedTargets(fault: Fault): readonly (number | string)[] {
+  if (!isTopologySelector(fault.target)) return ordinalsOf(fault);
+  const [, which] = splitTopologySelector(fault.target);
+  return [typeof which === "string" ? formatTopologySelector(fault.target) : which.of];
 }
 
 /** The time that a fault must last to be verified. Only then may a crash end it. */
 const verificationMs = 2_000;
 
 /** Returns true if the second fault replaces a member's pod and thereby ends the first fault. */
-const ends = (first: Fault, { kind }: Fault): boolean =>
+const isEndedBy = (first: Fault, { kind }: Fault): boolean =>
   faultTraits[first.kind].endsWithPod === true && faultTraits[kind].isReplaced === true;
 
 /** Returns a problem for each late start that cannot be prepared before the load. */
-export function lateStartProblems(written: readonly (Fault | LinkFault)[], members: number): Finding[] {
+export function lateStartProblems(written: readonly (Fault | LinkFault)[], members: number): ValidationFinding[] {
   let late = 0;
   return written.flatMap((fault, position) => {
     if (!("target" in fault) || !faultTraits[fault.kind].startsLate) return [];
@@ -57,9 +57,9 @@ export function lateStartProblems(written: readonly (Fault | LinkFault)[], membe
     const repeat = `faults[${position}].repeat`;
     const fix = { [target]: { ordinals: [members - 1] } };
     late += countOf(fault, members);
-    return found(
+    return collectFindings(
       "role" in fault.target && { path: target, rule: "a member that has not started has no role.", fix },
-      isPlace(fault.target) && {
+      isTopologySelector(fault.target) && {
         path: target,
         rule: "a member that has not started has no node, and no zone unless placement.zones declares one.",
         fix,
@@ -75,38 +75,38 @@ export function lateStartProblems(written: readonly (Fault | LinkFault)[], membe
  * neither could be verified. Faults that can choose among members avoid each other. A crash may end a fault that has
  * lasted long enough to be verified.
  */
-export function meetingProblems(written: readonly (Fault | LinkFault)[], members: number): Finding[] {
+export function faultOverlapProblems(written: readonly (Fault | LinkFault)[], members: number): ValidationFinding[] {
   const faults = written.flatMap((fault, position) => {
     if (!("target" in fault)) return [];
     if (faultTraits[fault.kind].startsLate) return { ...fault, at: -1, for: fault.at + 1, position };
-    return occurrences(fault).map((one) => ({ ...one, position }));
+    return faultOccurrences(fault).map((one) => ({ ...one, position }));
   });
   /** Returns when `other` stops blocking `fault`. A crash of all members that `other` targets ends it early. */
   const freeAt = (other: Fault, fault: Fault): number => {
-    if (ends(other, fault)) return other.at + verificationMs;
+    if (isEndedBy(other, fault)) return other.at + verificationMs;
     const own = ordinalsOf(other);
     const crashes =
       own.length === 0 || !faultTraits[other.kind].endsWithPod
         ? []
-        : faults.filter((one) => one.at > other.at && ends(other, one));
+        : faults.filter((one) => one.at > other.at && isEndedBy(other, one));
     const covering = crashes.filter((crash) => own.every((ordinal) => ordinalsOf(crash).includes(ordinal)));
-    return Math.min(endOf(other), ...covering.map(({ at }) => at));
+    return Math.min(recoveredAtMs(other), ...covering.map(({ at }) => at));
   };
   return faults.flatMap((fault, index) => {
-    const lasting = faults.filter(
+    const activeFaults = faults.filter(
       (other, place) =>
         (other.at < fault.at || (other.at === fault.at && place < index)) &&
-        endOf(other) > fault.at &&
+        recoveredAtMs(other) > fault.at &&
         freeAt(other, fault) > fault.at,
     );
-    const same = lasting.find((other) => certainlyHit(other).some((one) => certainlyHit(fault).includes(one)));
-    const hit = [fault, ...lasting].reduce((sum, one) => sum + countOf(one, members), 0);
-    if (lasting.length === 0 || (same === undefined && hit <= members)) return [];
-    const until = Math.max(...lasting.map((other) => freeAt(other, fault)));
+    const same = activeFaults.find((other) => fixedTargets(other).some((one) => fixedTargets(fault).includes(one)));
+    const hit = [fault, ...activeFaults].reduce((sum, one) => sum + countOf(one, members), 0);
+    if (activeFaults.length === 0 || (same === undefined && hit <= members)) return [];
+    const until = Math.max(...activeFaults.map((other) => freeAt(other, fault)));
     const rule =
       same === undefined
         ? `${hit} members would be hit at the same time, and there are ${members}.`
-        : ends(same, fault)
+        : isEndedBy(same, fault)
           ? `it would end faults[${same.position}] (${same.kind}) on the same member before that fault can be verified.`
           : `the same member is hit by faults[${same.position}] (${same.kind}) at that time, or is still recovering from it.`;
     const other = same === undefined ? "hit fewer" : "hit another member";

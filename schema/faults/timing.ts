@@ -66,7 +66,7 @@ const events = [
 /**
  * The timing fields of a fault. Times are relative to the measure phase, so changing the warm-up does not move a fault.
  */
-export const timing = {
+export const faultTimingFields = {
   at: z
     .union([durationSchema({ max: "24h" }), ...events], {
       error:
@@ -92,17 +92,17 @@ export const timing = {
     .meta({ description: "Repeat the fault. Members are chosen again each time." }),
 };
 
-type Written = z.output<typeof timing.at>;
+type WrittenTrigger = z.output<typeof faultTimingFields.at>;
 type WithoutTime<Event> = Event extends unknown ? Omit<Event, "by"> : never;
 /** The event that a fault waits for. */
-export type AwaitedEvent = WithoutTime<Exclude<Written, number>>;
+export type AwaitedEvent = WithoutTime<Exclude<WrittenTrigger, number>>;
 
 /** A fault with a numeric start time. For an event-triggered fault, this is the deadline. */
 type Timed<Fault> = Fault extends { readonly at: infer At }
   ? Omit<Fault, "at"> & { readonly at: number; readonly when?: WithoutTime<Exclude<At, number>> }
   : never;
 
-export function withTime<Fault extends { readonly at: Written }>(fault: Fault): Timed<Fault> {
+export function normalizeTrigger<Fault extends { readonly at: WrittenTrigger }>(fault: Fault): Timed<Fault> {
   const { at } = fault;
   // TypeScript cannot narrow a conditional type that depends on a type parameter.
   if (typeof at === "number") return fault as unknown as Timed<Fault>;
@@ -120,9 +120,9 @@ export const withDeadline = <Fault extends { readonly at: number; readonly for?:
 ): Fault => (fault.at === noDeadline ? { ...fault, at: Math.max(0, endMs - (fault.for ?? 0)) } : fault);
 
 /** Expands a repeating fault into its occurrences, each with its own start time. */
-export function occurrences<Fault extends { readonly at: number; readonly repeat?: Repeat }>(fault: Fault): Fault[] {
+export function faultOccurrences<Fault extends { readonly at: number; readonly repeat?: Repeat }>(fault: Fault): Fault[] {
   const { every, times } = fault.repeat ?? { every: 0, times: 1 };
-  return Array.from({ length: times }, (_, turn) => ({ ...fault, at: fault.at + turn * every }));
+  return Array.from({ length: times }, (_, index) => ({ ...fault, at: fault.at + index * every }));
 }
 
-export type Repeat = z.output<typeof timing.repeat>;
+export type Repeat = z.output<typeof faultTimingFields.repeat>;

@@ -8,7 +8,7 @@ const importedTypes = /\bimport\s+type\b[^;"']*["'][^"']+["']/g;
 const imports = /\b(?:from|import)\s*\(?\s*["']([^"']+)["']/g;
 
 /** Returns true if a module imports only Node.js built-in modules. */
-export const standsAlone = (text: string): boolean =>
+export const importsOnlyBuiltins = (text: string): boolean =>
   [...text.replaceAll(importedTypes, "").matchAll(imports)].every(([, name = ""]) => isBuiltin(name));
 
 /**
@@ -17,7 +17,7 @@ export const standsAlone = (text: string): boolean =>
  * @param external Packages to exclude because they are available at run time
  * @throws Error if an import cannot be resolved
  */
-export function bundledModule(file: string, external: readonly string[] = []): string {
+export function bundleModule(file: string, external: readonly string[] = []): string {
   const rolldown = fileURLToPath(new URL("bin/cli.mjs", import.meta.resolve("rolldown/package.json")));
   const args = [rolldown, file, "--format", "esm", "--platform", "node", "--minify"];
   const more = ["--no-codeSplitting", ...external.flatMap((name) => ["--external", name])];
@@ -25,10 +25,10 @@ export function bundledModule(file: string, external: readonly string[] = []): s
     encoding: "utf8",
     maxBuffer: 2 ** 28,
   });
-  const said = stripVTControlCharacters(stderr);
-  const missing = [...new Set([...said.matchAll(/Could not resolve ('[^']+')/g)].map(([, name]) => name))];
+  const errorOutput = stripVTControlCharacters(stderr);
+  const missing = [...new Set([...errorOutput.matchAll(/Could not resolve ('[^']+')/g)].map(([, name]) => name))];
   if (missing.length > 0) throw new Error(`${missing.join(", ")} cannot be found`);
-  if (status !== 0) throw new Error(said.trim());
+  if (status !== 0) throw new Error(errorOutput.trim());
   return stdout;
 }
 
@@ -36,7 +36,7 @@ export function bundledModule(file: string, external: readonly string[] = []): s
  * Wraps a bundled connector in a smaller module that extracts and imports it, so stored runs and drivers need no second format.
  * It extracts to a file because bundled CommonJS code calls `createRequire(import.meta.url)`, which rejects data URLs.
  */
-export function compressedModule(code: string): string {
+export function compressModule(code: string): string {
   const params = { [constants.BROTLI_PARAM_QUALITY]: 9 }; // The default quality takes seconds per MiB.
   return `import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -35,7 +35,7 @@ const significantDigits = (text: string): string => /[1-9](?:\d*[1-9])?/.exec(te
  *
  * @param source The number as written
  */
-export function digitsLostIn(value: number, source: string): string | undefined {
+export function exactDigitsIfRounded(value: number, source: string): string | undefined {
   if (/^([+-]?\d+|0x[\da-f]+|0o[0-7]+)$/i.test(source)) {
     const digits = String(BigInt(source));
     return digits === String(value) ? undefined : digits;

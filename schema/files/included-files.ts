@@ -2,14 +2,14 @@ import { isUtf8 } from "node:buffer";
 import { lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { dirname, isAbsolute, resolve } from "node:path";
 import { type Document, isMap, isPair, isScalar, type Scalar, visit } from "yaml";
-import { InputError, messageOf, refusal } from "../errors.ts";
-import { bundledModule, compressedModule, standsAlone } from "./bundled-module.ts";
+import { InputError, messageOf, fileInputError } from "../errors.ts";
+import { bundleModule, compressModule, importsOnlyBuiltins } from "./bundled-module.ts";
 import { decodeText } from "./yaml-checks.ts";
 
 /** The size limit of a ConfigMap. */
-const mostBytes = 2 ** 20;
+const maxIncludedBytes = 2 ** 20;
 /** The size limit for a connector module. Its ConfigMap must also hold the run specification. */
-const mostOfModule = 512 * 2 ** 10;
+const maxModuleBytes = 512 * 2 ** 10;
 /** Larger bundles are rejected without an attempt to compress them. */
 const maxBundleBytes = 4 * 2 ** 20;
 
@@ -42,7 +42,7 @@ export function includeFiles(document: Document, file: string, locate: (offset: 
       isChanged = true;
       const bytes = readIncluded(path, at);
       if (!isModule && !isUtf8(bytes)) return document.createNode({ base64: bytes.toString("base64") });
-      node.value = isModule ? moduleIn(path, bytes, at) : bytes.toString();
+      node.value = isModule ? prepareConnectorModule(path, bytes, at) : bytes.toString();
       // A block literal would lose carriage returns.
       node.type = bytes.includes("\r") ? "QUOTE_DOUBLE" : "BLOCK_LITERAL";
       delete (node as Partial<Scalar>).tag;
@@ -52,7 +52,7 @@ export function includeFiles(document: Document, file: string, locate: (offset: 
   return isChanged;
 }
 
-const intoImage =
+const useImageHint =
   "Put it into an image: `image: {files: {/path: ./file}}`, or `image: {build: ./folder}` with a Dockerfile.";
 
 function readIncluded(path: string, at: string): Buffer {
@@ -60,9 +60,9 @@ function readIncluded(path: string, at: string): Buffer {
   try {
     const found = statSync(path);
     if (found.isDirectory())
-      throw refusal(at, `${path} is a folder; !file takes one file.`, `Name each file. ${intoImage}`);
-    if (!found.isFile()) throw refusal(at, `${path} is not a regular file.`, "Name a regular file.");
-    if (found.size > mostBytes) throw tooLarge(path, found.size, at);
+      throw fileInputError(at, `${path} is a folder; !file takes one file.`, `Name each file. ${useImageHint}`);
+    if (!found.isFile()) throw fileInputError(at, `${path} is not a regular file.`, "Name a regular file.");
+    if (found.size > maxIncludedBytes) throw tooLargeError(path, found.size, at);
     bytes = readFileSync(path);
   } catch (error) {
     if (error instanceof InputError) throw error;
@@ -70,31 +70,31 @@ function readIncluded(path: string, at: string): Buffer {
       ? ` It is a link to ${readlinkSync(path)}.`
       : "";
     const rule = `!file names a file that cannot be read: ${messageOf(error)}.${link}`;
-    throw refusal(at, rule, "Paths are relative to the experiment's folder.");
+    throw fileInputError(at, rule, "Paths are relative to the experiment's folder.");
   }
-  if (bytes.length <= mostBytes) return bytes;
-  throw tooLarge(path, bytes.length, at);
+  if (bytes.length <= maxIncludedBytes) return bytes;
+  throw tooLargeError(path, bytes.length, at);
 }
 
-const tooLarge = (path: string, bytes: number, at: string): InputError =>
-  refusal(at, `${path} has ${bytes} bytes; the limit for !file is ${mostBytes}.`, intoImage);
+const tooLargeError = (path: string, bytes: number, at: string): InputError =>
+  fileInputError(at, `${path} has ${bytes} bytes; the limit for !file is ${maxIncludedBytes}.`, useImageHint);
 
 /** Returns the source of a connector module, bundled with its imports and compressed if necessary. */
-function moduleIn(path: string, bytes: Buffer, at: string): string {
+function prepareConnectorModule(path: string, bytes: Buffer, at: string): string {
   try {
     const text = decodeText(bytes, path);
-    const whole = standsAlone(text) && text.length <= mostOfModule ? text : bundledModule(path);
-    if (whole.length <= mostOfModule) return whole;
-    const size = Buffer.byteLength(whole);
+    const bundle = importsOnlyBuiltins(text) && text.length <= maxModuleBytes ? text : bundleModule(path);
+    if (bundle.length <= maxModuleBytes) return bundle;
+    const size = Buffer.byteLength(bundle);
     const fix = "Import fewer or smaller packages.";
     if (size > maxBundleBytes)
-      throw refusal(at, `${path} has ${size} bytes with its imports; the limit is ${maxBundleBytes}.`, fix);
-    const compressed = compressedModule(whole);
-    if (compressed.length <= mostOfModule) return compressed;
-    throw refusal(at, `${path} has ${compressed.length} bytes after compression; the limit is ${mostOfModule}.`, fix);
+      throw fileInputError(at, `${path} has ${size} bytes with its imports; the limit is ${maxBundleBytes}.`, fix);
+    const compressed = compressModule(bundle);
+    if (compressed.length <= maxModuleBytes) return compressed;
+    throw fileInputError(at, `${path} has ${compressed.length} bytes after compression; the limit is ${maxModuleBytes}.`, fix);
   } catch (error) {
     if (error instanceof InputError) throw error;
     const fix = "Fix its imports, or install the packages next to it.";
-    throw refusal(at, `cannot bundle ${path} for the drivers: ${messageOf(error)}.`, fix);
+    throw fileInputError(at, `cannot bundle ${path} for the drivers: ${messageOf(error)}.`, fix);
   }
 }

@@ -9,7 +9,7 @@ import {
   visit,
   YAMLParseError,
 } from "yaml";
-import { InputError, messageOf, refusal } from "../errors.ts";
+import { InputError, messageOf, fileInputError } from "../errors.ts";
 import { yamlProblems } from "./yaml-checks.ts";
 
 type Options = ParseOptions & DocumentOptions & SchemaOptions;
@@ -22,10 +22,10 @@ interface ParsedYaml {
 }
 
 /** Length of the first prefix of a long text that is checked on its own. */
-const firstPrefix = 16_384;
+const firstPrefixLength = 16_384;
 
 /** Returns true for errors that truncating the text can cause at an earlier position. */
-const isCausedByCut = ({ code, message }: YAMLParseError): boolean =>
+const isCausedByTruncation = ({ code, message }: YAMLParseError): boolean =>
   code === "TAG_RESOLVE_FAILED" || /end with a|closing|directives-end/.test(message);
 
 /**
@@ -33,9 +33,9 @@ const isCausedByCut = ({ code, message }: YAMLParseError): boolean =>
  * first. An error in the first half of a prefix ends parsing early.
  */
 export function parseYaml(text: string, options: Options = {}): ParsedYaml {
-  for (let length = firstPrefix; length * 4 <= text.length; length *= 8) {
+  for (let length = firstPrefixLength; length * 4 <= text.length; length *= 8) {
     const prefix = parseAll(text.slice(0, length), options);
-    const errors = prefix.errors.filter((error) => error.pos[0] < length / 2 && !isCausedByCut(error));
+    const errors = prefix.errors.filter((error) => error.pos[0] < length / 2 && !isCausedByTruncation(error));
     if (errors.length > 0) return { ...prefix, trees: [], errors };
   }
   return parseAll(text, options);
@@ -80,7 +80,7 @@ function duplicateKeys(tree: Document): YAMLParseError[] {
  * @throws InputError with the first few errors
  */
 export function parseYamlFile(text: string, file: string, options?: Options): Omit<ParsedYaml, "errors"> {
-  requireShallow(text, file);
+  checkNestingDepth(text, file);
   const { trees, errors, lines } = parseYaml(text, options);
   if (errors.length > 0) throw new InputError(yamlProblems(errors, { text, lines, file }));
   return { trees, lines };
@@ -93,30 +93,30 @@ export function parseYamlFile(text: string, file: string, options?: Options): Om
  */
 export function yamlValue(text: string, file: string): unknown {
   const [tree, second] = parseYamlFile(text, file).trees;
-  if (second !== undefined) throw refusal(file, "the file has a second YAML document.", "Remove it.");
+  if (second !== undefined) throw fileInputError(file, "the file has a second YAML document.", "Remove it.");
   try {
     return tree?.toJS();
   } catch (error) {
-    throw refusal(file, `not valid YAML: ${messageOf(error)}.`);
+    throw fileInputError(file, `not valid YAML: ${messageOf(error)}.`);
   }
 }
 
 /** The maximum nesting depth of lists and mappings, far more than any file needs. */
-const mostLevels = 500;
+const maxNestingDepth = 500;
 
 /**
  * Rejects brackets and dashes that are nested too deeply, which the parser would spend minutes on.
  *
  * @throws InputError
  */
-export function requireShallow(text: string, file: string): void {
+export function checkNestingDepth(text: string, file: string): void {
   let level = 0;
-  let isDeep = new RegExp(`(?:[-?] +){${mostLevels}}`).test(text);
+  let isDeep = new RegExp(`(?:[-?] +){${maxNestingDepth}}`).test(text);
   for (let at = 0; at < text.length && !isDeep; at += 1) {
     const character = text[at];
     if (character === "[" || character === "{") level += 1;
     else if (character === "]" || character === "}") level = Math.max(0, level - 1);
-    isDeep = level > mostLevels;
+    isDeep = level > maxNestingDepth;
   }
-  if (isDeep) throw refusal(file, `lists and mappings are nested more than ${mostLevels} levels deep.`);
+  if (isDeep) throw fileInputError(file, `lists and mappings are nested more than ${maxNestingDepth} levels deep.`);
 }

@@ -1,8 +1,8 @@
-import { type JsonSchema, nodesAt } from "../json-schema.ts";
-import { bracedNumber, digitsLostIn } from "./exact-numbers.ts";
+import { type JsonSchema, schemaNodesAt } from "../json-schema.ts";
+import { bracedNumber, exactDigitsIfRounded } from "./exact-numbers.ts";
 
 /** Returns true if one of the JSON Schema nodes describes a `plainText` field. */
-export const takesPlainText = (nodes: readonly JsonSchema[]): boolean =>
+export const acceptsPlainText = (nodes: readonly JsonSchema[]): boolean =>
   nodes.some(({ type }) => String(type) === "string,number,boolean");
 
 /**
@@ -12,7 +12,7 @@ export const takesPlainText = (nodes: readonly JsonSchema[]): boolean =>
  * @param texts A copy of `value` in which each number and boolean is replaced by its source text
  * @param rounded Called for each integer that is rounded because its field holds a floating-point number
  */
-export function withTexts(
+export function preserveScalarSource(
   value: unknown,
   texts: unknown,
   schema: () => JsonSchema,
@@ -31,10 +31,10 @@ export function withTexts(
     const isChanged = (typeof found === "number" || typeof found === "boolean") && String(found) !== text;
     if (!isChanged) return found;
     const root = schema();
-    if (takesPlainText(nodesAt(root, path))) return text;
-    const digits = typeof found === "number" ? digitsLostIn(found, String(text)) : undefined;
+    if (acceptsPlainText(schemaNodesAt(root, path))) return text;
+    const digits = typeof found === "number" ? exactDigitsIfRounded(found, String(text)) : undefined;
     if (digits === undefined) return found;
-    const isExact = path.some((_, depth) => nodesAt(root, path.slice(0, depth + 1)).some((node) => node.exactNumbers));
+    const isExact = path.some((_, depth) => schemaNodesAt(root, path.slice(0, depth + 1)).some((node) => node.exactNumbers));
     if (isExact) return bracedNumber(digits);
     if (Math.abs(Number(found)) > Number.MAX_SAFE_INTEGER) rounded(path, digits, Number(found));
     return found;

@@ -1,5 +1,5 @@
 import type { LineCounter, YAMLParseError } from "yaml";
-import { formatProblem, type Problem, refusal } from "../errors.ts";
+import { formatProblem, type Problem, fileInputError } from "../errors.ts";
 
 /**
  * Decodes a file as UTF-8, or as UTF-16 if it has that byte-order mark, as files saved on Windows may. Converts line
@@ -17,12 +17,12 @@ export function decodeText(bytes: Uint8Array, file: string): string {
       .replaceAll(/\r\n?/g, "\n")
       .replaceAll(/^\ufeff/gm, "");
   } catch {
-    throw refusal(file, "it is not encoded in UTF-8.", "Save it as UTF-8.");
+    throw fileInputError(file, "it is not encoded in UTF-8.", "Save it as UTF-8.");
   }
 }
 
 /** Characters that look harmless but make YAML invalid, ordered from the most to the least certain cause. */
-const causes: readonly (readonly [RegExp, string, string])[] = [
+const hiddenErrorCauses: readonly (readonly [RegExp, string, string])[] = [
   [/^ *\t[ \t]*\S/m, "this line is indented with a tab.", "Indent with spaces."],
   [
     /^```/m,
@@ -48,7 +48,7 @@ export function yamlProblems(
   { text, lines, file }: { readonly text: string; readonly lines: LineCounter; readonly file: string },
 ): Problem[] {
   const at = (offset: number): string => `${file}:${lines.linePos(offset).line}`;
-  for (const [pattern, rule, fix] of causes) {
+  for (const [pattern, rule, fix] of hiddenErrorCauses) {
     const found = pattern.exec(text);
     if (found !== null) return [{ at: at(found.index), path: "", rule: `not valid YAML: ${rule}`, fix }];
   }

@@ -12,10 +12,10 @@ import {
   visit,
 } from "yaml";
 import { type Path, pathText } from "../advice/zod-issues.ts";
-import { InputError, messageOf, refusal } from "../errors.ts";
+import { InputError, messageOf, fileInputError } from "../errors.ts";
 import { includeFiles } from "./included-files.ts";
 import { parseYamlFile } from "./parse-yaml.ts";
-import { type Locate, locateIn } from "./source-positions.ts";
+import { type Locate, createLocator } from "./source-positions.ts";
 
 /** YAML tags that serialize numbers with their source text, so that `01234` stays `01234`. */
 const customTags = (tags: Tags): Tags =>
@@ -51,7 +51,7 @@ function withSources(value: unknown, texts: unknown): unknown {
 }
 
 /** The maximum length of a list that `--set` can create, including skipped entries. */
-const longestList = 1_000;
+const maxListLength = 1_000;
 
 const options = { merge: true, prettyErrors: false, uniqueKeys: true, customTags } as const;
 
@@ -77,7 +77,7 @@ export class YamlDocument {
     try {
       return this.tree.toJS();
     } catch (error) {
-      throw refusal(this.file, `not valid YAML: ${messageOf(error)}.`);
+      throw fileInputError(this.file, `not valid YAML: ${messageOf(error)}.`);
     }
   }
 
@@ -125,9 +125,9 @@ export class YamlDocument {
     const written = parseDocument(text, options);
     const [invalid] = written.errors;
     if (invalid !== undefined) throw invalid;
-    this.#ownParents(path);
+    this.#copyAliasedParents(path);
     const isInMap = (depth: number): boolean => isMap(this.tree.getIn(path.slice(0, depth), true));
-    const isTooFar = (segment: PropertyKey): boolean => typeof segment === "number" && segment >= longestList;
+    const isTooFar = (segment: PropertyKey): boolean => typeof segment === "number" && segment >= maxListLength;
     if (path.some((segment, depth) => isTooFar(segment) && !isInMap(depth)))
       throw new Error("the list index is too large");
     const before = this.tree.getIn(path, true);
@@ -144,7 +144,7 @@ export class YamlDocument {
   /**
    * Replaces the ancestors of a field that come from an alias or a merge key with copies, so that they can be edited.
    */
-  #ownParents(path: Path): void {
+  #copyAliasedParents(path: Path): void {
     for (let depth = 1; depth < path.length; depth += 1) {
       const parent = path.slice(0, depth);
       if (isCollection(this.tree.getIn(parent, true))) continue;
@@ -171,7 +171,7 @@ export function readDocuments(text: string, file: string): YamlDocument[] {
   return trees
     .filter(({ contents }) => !isScalar(contents) || contents.value !== null)
     .map((tree) => {
-      const locate = locateIn(tree.contents, lines, file); // Do this before other files are inlined.
+      const locate = createLocator(tree.contents, lines, file); // Do this before other files are inlined.
       const includes = includeFiles(tree, file, (offset) => `${file}:${lines.linePos(offset).line}`);
       return new YamlDocument(file, tree, locate, includes);
     });

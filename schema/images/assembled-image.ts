@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { basename, resolve } from "node:path";
 import { z } from "zod";
-import { placeOf, wordOf } from "./folder-image.ts";
+import { repoRelativePath, imageNameSlug } from "./folder-image.ts";
 import { type PackagesImage, packagesImage } from "./packages-image.ts";
 
 const packageName = z.string().regex(/^[a-z0-9]+([.-][a-z0-9]+)*$/, {
@@ -81,9 +81,9 @@ export function assembledImage({ pull, go, packages, conda, files = {} }: Assemb
     .sort()
     .map((path) => [path, resolve(files[path] ?? "")] as const);
   if (packages !== undefined && (pull ?? go ?? conda ?? sources[0]) === undefined) return packagesImage(packages);
-  const identity = [pull, go, packages?.toSorted(), sources.map(([path, from]) => [path, placeOf(from)])];
+  const identity = [pull, go, packages?.toSorted(), sources.map(([path, from]) => [path, repoRelativePath(from)])];
   if (conda !== undefined) identity.push(conda.toSorted());
-  const word = wordOf(
+  const word = imageNameSlug(
     go === undefined ? (sources[0]?.[0] ?? conda?.[0]?.split("=")[0] ?? packages?.[0] ?? "") : goProgramName(go),
   );
   const name =

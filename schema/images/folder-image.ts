@@ -13,29 +13,29 @@ const folders = new Map<string, string>();
  */
 export function folderImage(path: string): FolderImage {
   const folder = resolve(path);
-  const name = nameOf(placeOf(folder));
+  const name = nameOf(repoRelativePath(folder));
   folders.set(name, folder);
   return name;
 }
 
 /** Returns the image name that releases up to December 2026 used, which was derived from the folder's absolute path. */
-export function formerName(name: string): string {
+export function legacyImageName(name: string): string {
   const folder = folders.get(name);
   return folder === undefined ? name : nameOf(folder);
 }
 
-const nameOf = (place: string): FolderImage =>
-  `folder__${wordOf(place)}-${createHash("sha256").update(place).digest("hex").slice(0, 4)}`;
+const nameOf = (path: string): FolderImage =>
+  `folder__${imageNameSlug(path)}-${createHash("sha256").update(path).digest("hex").slice(0, 4)}`;
 
 /** Returns the last element of a path, reduced to the characters that an image name allows. */
-export const wordOf = (path: string): string =>
+export const imageNameSlug = (path: string): string =>
   basename(path)
     .toLowerCase()
     .replaceAll(/[^a-z0-9]+/g, "-")
     .replaceAll(/^-|-$/g, "") || "root";
 
 /** Returns a folder's path relative to its git repository, or its absolute path if it is not in a repository. */
-export function placeOf(folder: string): string {
+export function repoRelativePath(folder: string): string {
   for (let top = folder; top !== dirname(top); top = dirname(top)) {
     if (existsSync(join(top, ".git"))) return relative(top, folder);
   }

@@ -1,37 +1,37 @@
-import { segmentsOf } from "../advice/zod-issues.ts";
+import { parsePath } from "../advice/zod-issues.ts";
 import { InputError } from "../errors.ts";
-import { keysAt, writtenJsonSchema } from "../json-schema.ts";
-import { type Resource, schemas } from "./resources.ts";
+import { schemaKeysAt, writtenJsonSchema } from "../json-schema.ts";
+import { type Resource, keramikSchemas } from "./resources.ts";
 
 /** The Keramik resources that make up one experiment. */
-export interface Chosen {
+export interface SelectedResources {
   readonly Network: Resource;
   readonly Simulation: Resource | undefined;
 }
 
 const kinds = ["Network", "Simulation"] as const;
 const fieldsOf = (kind: (typeof kinds)[number], section: string): string[] =>
-  keysAt(writtenJsonSchema(schemas[kind]), [section]);
+  schemaKeysAt(writtenJsonSchema(keramikSchemas[kind]), [section]);
 
 /** Returns the resource kind that has a field, such as `spec.replicas`. If both kinds have it, returns Network. */
-function kindWith(path: string): (typeof kinds)[number] | undefined {
-  const [section = "", field = ""] = segmentsOf(path).map(String);
+function findKindWithField(path: string): (typeof kinds)[number] | undefined {
+  const [section = "", field = ""] = parsePath(path).map(String);
   return kinds.find((kind) => fieldsOf(kind, section).includes(field));
 }
 
 /**
  * Returns true for a field of the Network. Such a field keeps its value when another Simulation runs on the network.
  */
-export const isNetworkField = (path: string): boolean => kindWith(path) === "Network";
+export const isNetworkField = (path: string): boolean => findKindWithField(path) === "Network";
 
 /**
  * Overrides fields of the resources.
  *
  * @throws InputError if neither resource has a field
  */
-export function changeFields(chosen: Chosen, changes: Readonly<Record<string, string>>): void {
+export function applyKeramikOverrides(chosen: SelectedResources, changes: Readonly<Record<string, string>>): void {
   for (const [path, text] of Object.entries(changes)) {
-    const kind = kindWith(path);
+    const kind = findKindWithField(path);
     if (kind === undefined) {
       const known = new Set(kinds.flatMap((one) => fieldsOf(one, "spec")));
       const fix = `There are ${[...known].map((name) => `spec.${name}`).join(", ")}.`;
@@ -42,6 +42,6 @@ export function changeFields(chosen: Chosen, changes: Readonly<Record<string, st
       const fix = "Name the Simulation's file too.";
       throw new InputError([{ at: "--set", path, rule: "there is no Simulation to set it on.", fix }]);
     }
-    resource.document.set([...resource.root, ...segmentsOf(path)], text);
+    resource.document.set([...resource.root, ...parsePath(path)], text);
   }
 }

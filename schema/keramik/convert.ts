@@ -4,22 +4,22 @@ import type { KeramikGroup, KeramikNetwork } from "./network.ts";
 import type { KeramikSimulation } from "./simulation.ts";
 
 /** The result of converting Keramik resources to an experiment in its input form. */
-export interface Converted {
+export interface ConvertedExperiment {
   readonly written: Readonly<Record<string, unknown>>;
-  readonly assumed: Assumed;
+  readonly assumed: AssumedFields;
   /** Warnings about Keramik fields that Orrery ignores or interprets differently. */
-  readonly remarks: readonly Remark[];
+  readonly warnings: readonly KeramikProblem[];
   /** Problems that involve several fields. */
-  readonly problems: readonly Remark[];
+  readonly problems: readonly KeramikProblem[];
 }
 
 /**
  * The fields that the file does not set. They keep their deployed values, because an earlier version may have had other
  * defaults. Maps the name of each field in the stored-data record to its path in the experiment.
  */
-export type Assumed = Readonly<Record<string, string>>;
+export type AssumedFields = Readonly<Record<string, string>>;
 
-export interface Remark extends Problem {
+export interface KeramikProblem extends Problem {
   readonly document: "network" | "simulation";
 }
 
@@ -47,26 +47,26 @@ const limits = {
  * The experiment takes the Network's name, so that several Simulations can run on one deployed network. `users` is a
  * count per peer if the Simulation uses `runTime`, and a total for all peers if it uses the legacy `run_time`.
  */
-export function convertKeramik(network: KeramikNetwork, simulation: KeramikSimulation | undefined): Converted {
+export function convertKeramik(network: KeramikNetwork, simulation: KeramikSimulation | undefined): ConvertedExperiment {
   const { replicas } = network.spec;
-  const unwritten = usualIpfs(network.spec, simulation);
-  const load = simulation === undefined ? standIn() : loadOf(simulation, replicas);
-  const observe = { ...load.observe, ...watchingOf(network.spec) };
+  const defaultIpfs = chooseDefaultIpfs(network.spec, simulation);
+  const load = simulation === undefined ? defaultLoad() : loadOf(simulation, replicas);
+  const observe = { ...load.observe, ...observeSettingsOf(network.spec) };
   return {
     written: {
       schema: "orrery/v1",
       name: network.metadata.name,
       ...(simulation?.status?.nonce === undefined ? {} : { seed: simulation.status.nonce }),
-      network: networkOf(network.spec, unwritten),
+      network: networkOf(network.spec, defaultIpfs),
       ...load.sections,
       ...(Object.keys(observe).length === 0 ? {} : { observe }),
     },
-    assumed: assumedIn(network.spec, unwritten),
-    remarks: [
-      ...networkRemarks(network.spec, unwritten),
-      ...(simulation === undefined ? [noSimulation] : simulationRemarks(simulation.spec)),
+    assumed: findAssumedFields(network.spec, defaultIpfs),
+    warnings: [
+      ...networkWarnings(network.spec, defaultIpfs),
+      ...(simulation === undefined ? [noSimulationWarning] : simulationWarnings(simulation.spec)),
     ],
-    problems: simulation === undefined ? [] : fitProblems(network, simulation),
+    problems: simulation === undefined ? [] : compatibilityProblems(network, simulation),
   };
 }
 
@@ -76,7 +76,7 @@ function groupsIn({ ceramic }: KeramikNetwork["spec"]): readonly KeramikGroup[] 
   return written.length === 0 ? [{}] : written;
 }
 
-function assumedIn(spec: KeramikNetwork["spec"], unwritten: UsualIpfs): Assumed {
+function findAssumedFields(spec: KeramikNetwork["spec"], defaultIpfs: DefaultIpfs): AssumedFields {
   const sizes = groupsIn(spec).flatMap(({ storage, ipfs, postgresStorage }, index) => {
     const blocks = (ipfs?.rust ?? ipfs?.go ?? ipfs)?.storage;
     const open = [
@@ -87,7 +87,7 @@ function assumedIn(spec: KeramikNetwork["spec"], unwritten: UsualIpfs): Assumed 
     const group = `network.groups.ceramic-${index}`;
     return [
       ...open.map((field) => [`${group}.${field}`, `network.groups.${index}.${field}`]),
-      ...(ipfs === undefined && unwritten === "either"
+      ...(ipfs === undefined && defaultIpfs === "either"
         ? [[`${group}.ipfs.kind`, `network.groups.${index}.pulledIpfs.kind`]]
         : []),
     ];
@@ -96,7 +96,7 @@ function assumedIn(spec: KeramikNetwork["spec"], unwritten: UsualIpfs): Assumed 
   return Object.fromEntries([...(spec.networkType === undefined ? [[type, type]] : []), ...sizes]);
 }
 
-function networkOf(spec: KeramikNetwork["spec"], unwritten: UsualIpfs): Fields {
+function networkOf(spec: KeramikNetwork["spec"], defaultIpfs: DefaultIpfs): Fields {
   const { replicas, networkType = defaults.networkType, privateKeySecret, devMode, debugMode } = spec;
   const { percent: _, ...bootstrap } = spec.bootstrap ?? {};
   const external = (url: string | undefined, own: string) =>
@@ -105,7 +105,7 @@ function networkOf(spec: KeramikNetwork["spec"], unwritten: UsualIpfs): Fields {
     system: "ceramic",
     replicas,
     networkType,
-    groups: groupsIn(spec).map((group) => groupOf(group, devMode === true, unwritten)),
+    groups: groupsIn(spec).map((group) => groupOf(group, devMode === true, defaultIpfs)),
     bootstrap: spec.bootstrap && bootstrap,
     privateKeySecret: privateKeySecret && `keramik/${privateKeySecret}`,
     casApiUrl: external(spec.casApiUrl, "http://cas:8081"),
@@ -116,15 +116,15 @@ function networkOf(spec: KeramikNetwork["spec"], unwritten: UsualIpfs): Fields {
   };
 }
 
-function groupOf(group: KeramikGroup, devMode: boolean, unwritten: UsualIpfs): Fields {
+function groupOf(group: KeramikGroup, devMode: boolean, defaultIpfs: DefaultIpfs): Fields {
   const { weight, image, imagePullPolicy, env, postgresResourceLimits, postgresStorage } = group;
   const postgres = { resourceLimits: postgresResourceLimits, storage: postgresStorage };
   const hasPostgres = (postgresResourceLimits ?? postgresStorage) !== undefined;
   const limitOf = (part: keyof typeof limits) => (devMode ? undefined : limits[part]);
   const ipfsOf = (written: NonNullable<KeramikGroup["ipfs"]>): Fields => {
-    const { kind: _, rust, go, ...beside } = written;
-    const { resourceLimits, storage, storageClass, migrationCmd, ...own } = { ...beside, ...go, ...rust };
-    const kind = programOf(written);
+    const { kind: _, rust, go, ...legacyFields } = written;
+    const { resourceLimits, storage, storageClass, migrationCmd, ...own } = { ...legacyFields, ...go, ...rust };
+    const kind = ipfsKindOf(written);
     const resources = resourcesOf({ resourceLimits, storage, storageClass }, limitOf(kind));
     return { kind, ...own, ...resources, ...(migrationCmd && { migrationCommand: migrationCmd }) };
   };
@@ -135,8 +135,8 @@ function groupOf(group: KeramikGroup, devMode: boolean, unwritten: UsualIpfs): F
     ...resourcesOf(group, limitOf("ceramic")),
     env,
     ...(hasPostgres ? { index: "postgres", postgres: resourcesOf(postgres, limitOf("postgres")) } : {}),
-    ipfs: ipfsOf(group.ipfs ?? (unwritten === "rust" ? { rust: {} } : {})),
-    pulledIpfs: group.ipfs === undefined && unwritten === "either" ? ipfsOf({ rust: {} }) : undefined,
+    ipfs: ipfsOf(group.ipfs ?? (defaultIpfs === "rust" ? { rust: {} } : {})),
+    pulledIpfs: group.ipfs === undefined && defaultIpfs === "either" ? ipfsOf({ rust: {} }) : undefined,
   };
 }
 
@@ -168,7 +168,7 @@ function bytesOf(quantity: string | number | undefined): string | undefined {
  * Returns the `observe` settings that replace Keramik's Prometheus, Jaeger, collector and runner metrics, if the
  * network enables monitoring.
  */
-function watchingOf({ monitoring }: KeramikNetwork["spec"]): Fields {
+function observeSettingsOf({ monitoring }: KeramikNetwork["spec"]): Fields {
   return monitoring?.namespaced === true ? { prometheus: true, traces: {}, goose: true } : {};
 }
 
@@ -178,7 +178,7 @@ interface Load {
 }
 
 /** Returns the default load for a Network without a Simulation. */
-function standIn(): Load {
+function defaultLoad(): Load {
   const { operations, parameters } = ceramicScenarios["ceramic-simple"];
   return {
     sections: {
@@ -215,19 +215,19 @@ function loadOf({ spec }: KeramikSimulation, peers: number): Load {
         parameters: {
           ...scenario.parameters,
           authors: Math.max(1, Math.floor(users)),
-          ...(looksAtAnchors(spec) && anchorWaitTime !== undefined ? { anchors: { wait: anchorWaitTime } } : {}),
+          ...(checksAnchors(spec) && anchorWaitTime !== undefined ? { anchors: { wait: anchorWaitTime } } : {}),
         },
       },
       objectives: [
         ...(judged ? [{ metric: "member_rate", min: `${rate}/s` }] : []),
-        ...(looksAtAnchors(spec) ? [{ metric: "bad_anchors", max: 0 }] : []),
+        ...(checksAnchors(spec) ? [{ metric: "bad_anchors", max: 0 }] : []),
       ],
     },
     observe: hasFeed(scenario) ? { replication: { deadline: replicationDeadline } } : {},
   };
 }
 
-const looksAtAnchors = (spec: KeramikSimulation["spec"]): boolean => spec.scenario === "ceramic-anchoring-benchmark";
+const checksAnchors = (spec: KeramikSimulation["spec"]): boolean => spec.scenario === "ceramic-anchoring-benchmark";
 
 /**
  * Returns true if a scenario writes documents, which appear in js-ceramic's feed. Writes that go only to IPFS have no
@@ -237,10 +237,10 @@ const hasFeed = ({ operations }: CeramicScenario): boolean =>
   operations.create !== undefined || operations.update !== undefined;
 
 /** Returns the problems that prevent the Simulation from running on the Network. */
-function fitProblems({ metadata, spec: network }: KeramikNetwork, simulation: KeramikSimulation): Remark[] {
+function compatibilityProblems({ metadata, spec: network }: KeramikNetwork, simulation: KeramikSimulation): KeramikProblem[] {
   const { metadata: own, spec } = simulation;
   const { replicas } = network;
-  const isKubo = groupsIn(network).some(({ ipfs }) => ipfs !== undefined && programOf(ipfs) === "go");
+  const isKubo = groupsIn(network).some(({ ipfs }) => ipfs !== undefined && ipfsKindOf(ipfs) === "go");
   const problems: (false | Problem)[] = [
     own.namespace !== undefined &&
       own.namespace !== `keramik-${metadata.name}` && {
@@ -260,13 +260,13 @@ function fitProblems({ metadata, spec: network }: KeramikNetwork, simulation: Ke
         rule: "recon-event-sync needs ceramic-one, and peers run kubo.",
         fix: "Write ipfs: {rust: {}} in all groups.",
       },
-    looksAtAnchors(spec) &&
+    checksAnchors(spec) &&
       spec.anchorWaitTime === undefined && {
         path: "spec.anchorWaitTime",
         rule: "it is missing, and the scenario waits for anchors.",
         fix: "Write it, in seconds.",
       },
-    looksAtAnchors(spec) &&
+    checksAnchors(spec) &&
       network.networkType === "inmemory" && {
         path: "spec.scenario",
         rule: "an inmemory network has no anchors.",
@@ -276,7 +276,7 @@ function fitProblems({ metadata, spec: network }: KeramikNetwork, simulation: Ke
   return problems.flatMap((problem) => (problem ? { document: "simulation", ...problem } : []));
 }
 
-const noSimulation: Remark = {
+const noSimulationWarning: KeramikProblem = {
   document: "network",
   path: "",
   rule: "there is no Simulation, so a run has one user that updates and reads for a minute.",
@@ -284,18 +284,18 @@ const noSimulation: Remark = {
 };
 
 /** Returns a warning, with its reason, for each ignored field that is set. */
-const readOver = (
-  document: Remark["document"],
+const ignoredFieldWarnings = (
+  document: KeramikProblem["document"],
   fields: readonly (readonly [path: string, value: unknown, why: string])[],
-): Remark[] =>
+): KeramikProblem[] =>
   fields
     .filter(([, value]) => value !== undefined && value !== false)
     .map(([path, , why]) => ({ document, path, rule: `it is ignored: ${why}.` }));
 
-function networkRemarks(spec: KeramikNetwork["spec"], unwritten: UsualIpfs): Remark[] {
+function networkWarnings(spec: KeramikNetwork["spec"], defaultIpfs: DefaultIpfs): KeramikProblem[] {
   const groups = groupsIn(spec);
   const isPrepared = groups.some(({ initConfigMap, initImageName }) => (initConfigMap ?? initImageName) !== undefined);
-  const remarks = readOver("network", [
+  const warnings = ignoredFieldWarnings("network", [
     [
       "spec.datadog",
       spec.datadog,
@@ -315,18 +315,18 @@ function networkRemarks(spec: KeramikNetwork["spec"], unwritten: UsualIpfs): Rem
     ],
     ["spec.bootstrap.percent", spec.bootstrap?.percent, "peers are connected as soon as they are available"],
   ]);
-  if (unwritten !== "either" || groups.every(({ ipfs }) => ipfs !== undefined)) return remarks;
+  if (defaultIpfs !== "either" || groups.every(({ ipfs }) => ipfs !== undefined)) return warnings;
   const rule =
     "ipfs is not set: peers run ceramic-one, as in Keramik, if the cluster can pull images, and kubo otherwise.";
   const fix = "Write ipfs: {go: {}} or ipfs: {rust: {}} to run the same on every cluster.";
-  return [...remarks, { document: "network", path: "spec.ceramic", rule, fix }];
+  return [...warnings, { document: "network", path: "spec.ceramic", rule, fix }];
 }
 
-function simulationRemarks(spec: KeramikSimulation["spec"]): Remark[] {
+function simulationWarnings(spec: KeramikSimulation["spec"]): KeramikProblem[] {
   const { target }: CeramicScenario = ceramicScenarios[spec.scenario as CeramicScenarioName];
   const { image, imagePullPolicy, devMode, logLevel, casNetwork, casController } = spec;
-  const waits = !looksAtAnchors(spec) && spec.anchorWaitTime;
-  return readOver("simulation", [
+  const waits = !checksAnchors(spec) && spec.anchorWaitTime;
+  return ignoredFieldWarnings("simulation", [
     ["spec.image", image, "drivers run the image `driver`; `--image driver=<reference>` replaces it"],
     ["spec.imagePullPolicy", imagePullPolicy, "drivers run the image `driver`"],
     ["spec.devMode", devMode, "it configures Redis, which Orrery does not use"],
@@ -343,22 +343,22 @@ function simulationRemarks(spec: KeramikSimulation["spec"]): Remark[] {
 }
 
 /** Returns the implementation that a group's `ipfs` field selects, in either the legacy or the current format. */
-export const programOf = ({ kind, rust }: NonNullable<KeramikGroup["ipfs"]>) =>
+export const ipfsKindOf = ({ kind, rust }: NonNullable<KeramikGroup["ipfs"]>) =>
   kind ?? (rust === undefined ? "go" : "rust");
 
 /**
  * The IPFS implementation for groups that specify none. `either` means ceramic-one, as in Keramik, or kubo if the
  * cluster cannot pull images.
  */
-export type UsualIpfs = "rust" | "go" | "either";
+export type DefaultIpfs = "rust" | "go" | "either";
 
 /**
  * Chooses the IPFS implementation for groups that specify none. Block scenarios need kubo and event scenarios need
  * ceramic-one. The two cannot be mixed, because their peers would not exchange data.
  */
-export function usualIpfs({ ceramic }: KeramikNetwork["spec"], simulation: KeramikSimulation | undefined): UsualIpfs {
+export function chooseDefaultIpfs({ ceramic }: KeramikNetwork["spec"], simulation: KeramikSimulation | undefined): DefaultIpfs {
   const scenario: CeramicScenario | undefined = ceramicScenarios[simulation?.spec.scenario as CeramicScenarioName];
   if (scenario?.operations.recon_event !== undefined) return "rust";
-  const isKubo = [ceramic ?? []].flat().some(({ ipfs }) => ipfs !== undefined && programOf(ipfs) === "go");
+  const isKubo = [ceramic ?? []].flat().some(({ ipfs }) => ipfs !== undefined && ipfsKindOf(ipfs) === "go");
   return isKubo || scenario?.operations.ipfs_put !== undefined ? "go" : "either";
 }

@@ -7,8 +7,8 @@ import { simulationSpecs } from "./simulation.ts";
  * The Keramik formats that a CRD can accept: current (`today`), legacy (`seed`) or `both`. With `both`, a field that
  * has two shapes is not validated.
  */
-export const spellings = ["both", "today", "seed"] as const;
-export type Spelling = (typeof spellings)[number];
+export const keramikFormats = ["both", "today", "seed"] as const;
+export type KeramikFormat = (typeof keramikFormats)[number];
 
 type Node = Readonly<Record<string, unknown>>;
 
@@ -16,10 +16,10 @@ type Node = Readonly<Record<string, unknown>>;
  * Generates the CustomResourceDefinitions (apiextensions.k8s.io/v1) of Keramik's Network and Simulation from their
  * schemas.
  */
-export function customResourceDefinitions(spelling: Spelling): Node[] {
+export function customResourceDefinitions(format: KeramikFormat): Node[] {
   return [
-    definition("Network", "networks", "Cluster", networkSpecs[spelling]),
-    definition("Simulation", "simulations", "Namespaced", simulationSpecs[spelling]),
+    definition("Network", "networks", "Cluster", networkSpecs[format]),
+    definition("Simulation", "simulations", "Namespaced", simulationSpecs[format]),
   ];
 }
 
@@ -44,7 +44,7 @@ function definition(kind: string, plural: string, scope: "Cluster" | "Namespaced
             openAPIV3Schema: {
               type: "object",
               required: ["spec"],
-              properties: { spec: structural(spec), status },
+              properties: { spec: toStructuralSchema(spec), status },
             },
           },
         },
@@ -54,17 +54,17 @@ function definition(kind: string, plural: string, scope: "Cluster" | "Namespaced
 }
 
 /** Keywords that a structural schema does not allow. `x-kubernetes-int-or-string` expresses alternatives instead. */
-const foreign = ["unit", "examples", "propertyNames", "anyOf"];
+const unsupportedKeywords = ["unit", "examples", "propertyNames", "anyOf"];
 
 /**
  * Converts a zod schema to a Kubernetes structural schema. It does not forbid unknown fields, because the API server
  * already rejects them (with strict validation) or prunes them.
  */
-function structural(spec: z.ZodType): Node {
+function toStructuralSchema(spec: z.ZodType): Node {
   const { $schema: _, ...schema } = z.toJSONSchema(spec, {
     io: "input",
     override: ({ jsonSchema }) => {
-      for (const key of foreign) delete jsonSchema[key];
+      for (const key of unsupportedKeywords) delete jsonSchema[key];
       if (jsonSchema.additionalProperties === false) delete jsonSchema.additionalProperties;
     },
   });

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { bootstrap, ceramicSpec, ignored, keramikVersion, metadata, nodeSelectorTerm } from "./parts.ts";
+import { bootstrap, ceramicSpec, ignoredSection, keramikVersion, metadata, nodeSelectorTerm } from "./parts.ts";
 
 /**
  * The fields of Keramik's `Network.spec` except `ceramic`, which is a list in the current format and an object in the
@@ -16,8 +16,8 @@ const networkFields = {
   networkType: z.enum(["mainnet", "testnet-clay", "dev-unstable", "local", "inmemory"]).optional(),
   ethRpcUrl: z.string().optional(),
   casApiUrl: z.string().optional(),
-  cas: ignored.optional(),
-  datadog: ignored.optional(),
+  cas: ignoredSection.optional(),
+  datadog: ignoredSection.optional(),
   ttlSeconds: z.int().min(0).optional(),
   devMode: z.boolean().optional(),
   debugMode: z.boolean().optional(),

@@ -29,7 +29,7 @@ export const persistentStorage = z
   .strictObject({ size: quantity.optional(), class: z.string().min(1).optional() })
   .meta({ description: "A volume." });
 
-const flavour = {
+const commonIpfsFields = {
   image: image.optional(),
   imagePullPolicy: pullPolicy.optional(),
   resourceLimits: resourceLimits.optional(),
@@ -38,27 +38,27 @@ const flavour = {
 };
 
 const rust = z.strictObject({
-  ...flavour,
+  ...commonIpfsFields,
   rustLog: z.string().optional(),
   env: environment.optional(),
   migrationCmd: z.array(z.string()).optional(),
 });
-const go = z.strictObject({ ...flavour, commands: z.array(z.string()).optional() });
+const go = z.strictObject({ ...commonIpfsFields, commands: z.array(z.string()).optional() });
 
 /**
  * The IPFS settings: `rust: {...}` or `go: {...}` in the current format, or `kind: rust` with sibling fields in the
  * legacy format.
  */
 export const ipfs = z
-  .strictObject({ kind: z.enum(["rust", "go"]).optional(), ...flavour, rust: rust.optional(), go: go.optional() })
+  .strictObject({ kind: z.enum(["rust", "go"]).optional(), ...commonIpfsFields, rust: rust.optional(), go: go.optional() })
   .superRefine((written, context) => {
     const ways = [written.kind, written.rust, written.go].filter((way) => way !== undefined);
     if (ways.length !== 1) {
       context.addIssue({ code: "custom", message: "set only one of rust, go and kind" });
     }
-    const beside = Object.keys(flavour).find((key) => key in written);
-    if (written.kind === undefined && beside !== undefined) {
-      context.addIssue({ code: "custom", path: [beside], message: "it belongs inside rust or go" });
+    const misplacedKey = Object.keys(commonIpfsFields).find((key) => key in written);
+    if (written.kind === undefined && misplacedKey !== undefined) {
+      context.addIssue({ code: "custom", path: [misplacedKey], message: "it belongs inside rust or go" });
     }
   })
   .meta({
@@ -99,7 +99,7 @@ export const bootstrap = z.strictObject({
 });
 
 /** A section that Orrery accepts but ignores. */
-export const ignored = z.unknown().meta({ "x-kubernetes-preserve-unknown-fields": true });
+export const ignoredSection = z.unknown().meta({ "x-kubernetes-preserve-unknown-fields": true });
 
 export const nodeSelectorTerm = z.strictObject({
   matchExpressions: z.array(selectorRequirement).optional(),

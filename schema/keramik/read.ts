@@ -1,18 +1,18 @@
 import type { z } from "zod";
-import { type Path, parseOptions, pathText, problemsOf, segmentsOf } from "../advice/zod-issues.ts";
-import { InputError, nameSome, type Problem, refusal } from "../errors.ts";
-import { type Locate, placed } from "../files/source-positions.ts";
+import { type Path, parseOptions, pathText, zodErrorToProblems, parsePath } from "../advice/zod-issues.ts";
+import { InputError, formatNameList, type Problem, fileInputError } from "../errors.ts";
+import { type Locate, withSourceLocation } from "../files/source-positions.ts";
 import { joinDocuments } from "../files/yaml-documents.ts";
 import { writtenJsonSchema } from "../json-schema.ts";
-import { type Chosen, changeFields } from "./changes.ts";
-import { type Assumed, convertKeramik, type Remark } from "./convert.ts";
+import { type SelectedResources, applyKeramikOverrides } from "./changes.ts";
+import { type AssumedFields, convertKeramik, type KeramikProblem } from "./convert.ts";
 import type { KeramikNetwork } from "./network.ts";
-import { type Kind, kindOf, type Resource, readAsKubernetes, schemas, textOf } from "./resources.ts";
+import { type KeramikKind, kindOf, type Resource, readAsKubernetes, keramikSchemas, resourceToYaml } from "./resources.ts";
 
 /** Keramik resources converted to an experiment that has not been validated yet. */
 export interface KeramikExperiment {
   readonly written: Readonly<Record<string, unknown>>;
-  readonly assumed: Assumed;
+  readonly assumed: AssumedFields;
   /** The original resources, as YAML. */
   readonly source: string;
   /** The files that contain the resources, starting with the Network's file. */
@@ -21,11 +21,11 @@ export interface KeramikExperiment {
   /**
    * Translates a problem of the converted experiment to the field names and source location of the Keramik resource.
    */
-  readonly retell: (problem: Problem) => Problem;
+  readonly translateProblem: (problem: Problem) => Problem;
 }
 
 /** A resource that has passed schema validation. */
-interface Checked<Value> {
+interface ValidatedResource<Value> {
   readonly value: Value;
   readonly locate: Locate;
 }
@@ -40,93 +40,93 @@ export function readKeramik(
   resources: readonly Resource[],
   changes: Readonly<Record<string, string>> = {},
 ): KeramikExperiment {
-  const chosen = choose(resources);
-  changeFields(chosen, changes);
-  const { network, simulation } = check(chosen);
+  const chosen = selectResources(resources);
+  applyKeramikOverrides(chosen, changes);
+  const { network, simulation } = validateResources(chosen);
   const converted = convertKeramik(network.value, simulation?.value);
-  const place = ({ document, ...problem }: Remark): Problem =>
-    placed(problem, ((document === "network" ? undefined : simulation) ?? network).locate);
+  const withLocation = ({ document, ...problem }: KeramikProblem): Problem =>
+    withSourceLocation(problem, ((document === "network" ? undefined : simulation) ?? network).locate);
   if (converted.problems.length > 0) {
-    throw new InputError(converted.problems.map(place));
+    throw new InputError(converted.problems.map(withLocation));
   }
   const used = [chosen.Network, ...(chosen.Simulation === undefined ? [] : [chosen.Simulation])];
   return {
     written: converted.written,
     assumed: converted.assumed,
-    source: joinDocuments(used.map(textOf)),
+    source: joinDocuments(used.map(resourceToYaml)),
     files: [...new Set(used.map(({ document }) => document.file))],
     warnings: [
-      ...converted.remarks.map(place),
-      ...resources.filter((resource) => !used.includes(resource)).map((resource) => readOver(resource, chosen)),
+      ...converted.warnings.map(withLocation),
+      ...resources.filter((resource) => !used.includes(resource)).map((resource) => ignoredResourceWarning(resource, chosen)),
     ],
-    retell: (problem) => retell(problem, network, simulation),
+    translateProblem: (problem) => toKeramikProblem(problem, network, simulation),
   };
 }
 
-function choose(resources: readonly Resource[]): Chosen {
-  const ofKind = (kind: Kind) => resources.filter((resource) => kindOf(resource) === kind);
-  const network = only(ofKind("Network"));
+function selectResources(resources: readonly Resource[]): SelectedResources {
+  const ofKind = (kind: KeramikKind) => resources.filter((resource) => kindOf(resource) === kind);
+  const network = atMostOne(ofKind("Network"));
   if (network === undefined) {
     const found = [...new Set(resources.map(({ kind }) => String(kind)))];
-    const rule = `there is no Network in it, only ${nameSome(found)}.`;
+    const rule = `there is no Network in it, only ${formatNameList(found)}.`;
     const fix = "Name the Network's file too: orrery run small.yaml basic.yaml.";
-    throw refusal(resources[0]?.document.file ?? "", rule, fix);
+    throw fileInputError(resources[0]?.document.file ?? "", rule, fix);
   }
   const simulations = ofKind("Simulation");
-  const apart = simulations.filter(({ document }) => document.file !== network.document.file);
+  const inOtherFiles = simulations.filter(({ document }) => document.file !== network.document.file);
   return {
     Network: network,
-    Simulation: only(apart.length > 0 ? apart : simulations),
+    Simulation: atMostOne(inOtherFiles.length > 0 ? inOtherFiles : simulations),
   };
 }
 
-function only([first, second]: readonly Resource[]): Resource | undefined {
+function atMostOne([first, second]: readonly Resource[]): Resource | undefined {
   if (second === undefined) return first;
-  const at = locateIn(second)([]) ?? second.document.file;
+  const at = resourceLocator(second)([]) ?? second.document.file;
   const fix = "Run one after the other; each run takes one Network and one Simulation.";
-  throw refusal(at, `it is a second ${second.kind}.`, fix);
+  throw fileInputError(at, `it is a second ${second.kind}.`, fix);
 }
 
 /** Hints for resource kinds that belong to other tools but often appear in the same files. */
-const otherTools: Readonly<Record<string, string>> = {
+const otherToolHints: Readonly<Record<string, string>> = {
   Cluster: "Use --target kind.",
   LoadGenerator: "Write its load as a Simulation.",
 };
 
 /** Returns the warning for a resource that the experiment does not use. */
-function readOver(resource: Resource, { Simulation }: Chosen): Problem {
+function ignoredResourceWarning(resource: Resource, { Simulation }: SelectedResources): Problem {
   const kind = String(resource.kind ?? "document without a kind");
   const isOther = kindOf(resource) === undefined;
   const rule = isOther
     ? `it is ignored: a ${kind} is not a Network or Simulation.`
     : `it is ignored: this run uses the Simulation in ${Simulation?.document.file}.`;
   const fix = isOther
-    ? (otherTools[kind] ?? "Apply it with kubectl, from a file of its own, if the cluster lacks it.")
+    ? (otherToolHints[kind] ?? "Apply it with kubectl, from a file of its own, if the cluster lacks it.")
     : "Run it separately afterwards.";
-  return placed({ path: isOther ? "kind" : "", rule, fix }, locateIn(resource));
+  return withSourceLocation({ path: isOther ? "kind" : "", rule, fix }, resourceLocator(resource));
 }
 
 /** @throws InputError with all problems of both resources */
-function check(chosen: Chosen) {
+function validateResources(chosen: SelectedResources) {
   const problems: Problem[] = [];
-  const read = <Value>(kind: Kind, schema: z.ZodType<Value>): Checked<Value> | undefined => {
+  const read = <Value>(kind: KeramikKind, schema: z.ZodType<Value>): ValidatedResource<Value> | undefined => {
     const resource = chosen[kind];
     if (resource === undefined) return undefined;
-    const locate = locateIn(resource);
+    const locate = resourceLocator(resource);
     const written = readAsKubernetes(resource);
     const { data, error } = schema.safeParse(written, parseOptions);
     problems.push(
-      ...(error ? problemsOf(error, writtenJsonSchema(schema), written) : []).map((problem) => placed(problem, locate)),
+      ...(error ? zodErrorToProblems(error, writtenJsonSchema(schema), written) : []).map((problem) => withSourceLocation(problem, locate)),
     );
     return data === undefined ? undefined : { value: data, locate };
   };
-  const network = read("Network", schemas.Network);
-  const simulation = read("Simulation", schemas.Simulation);
+  const network = read("Network", keramikSchemas.Network);
+  const simulation = read("Simulation", keramikSchemas.Simulation);
   if (network === undefined || problems.length > 0) throw new InputError(problems);
   return { network, simulation };
 }
 
-const locateIn =
+const resourceLocator =
   ({ document, root }: Resource): Locate =>
   (path) =>
     document.locate([...root, ...path]);
@@ -137,7 +137,7 @@ const origins: readonly (readonly [RegExp, "network" | "simulation", (...found: 
   [/^network\.groups$/, "network", () => ["spec", "ceramic"]],
   [/^network\.groups\[(\d+)\]\.ipfs/, "network", (group) => ["spec", "ceramic", Number(group), "ipfs"]],
   [/^network\.groups\[(\d+)\]\.?(\w*)/, "network", (group, field = "") => ["spec", "ceramic", Number(group), field]],
-  [/^network\.(.*)$/, "network", (path = "") => ["spec", ...segmentsOf(path)]],
+  [/^network\.(.*)$/, "network", (path = "") => ["spec", ...parsePath(path)]],
   [/^workload\.phases/, "simulation", () => ["spec", "runTime"]],
   [/^workload\.(arrival|parameters\.authors)/, "simulation", () => ["spec", "users"]],
   [/^(workload|objectives|observe)/, "simulation", () => ["spec"]],
@@ -146,26 +146,26 @@ const origins: readonly (readonly [RegExp, "network" | "simulation", (...found: 
 /** Matches an experiment path in the message of a problem. */
 const sectionPath = /\b(?:network|workload|observe)(?:\.\w+|\[\d+\])+/g;
 
-function retell(problem: Problem, network: Checked<KeramikNetwork>, simulation: Checked<unknown> | undefined): Problem {
+function toKeramikProblem(problem: Problem, network: ValidatedResource<KeramikNetwork>, simulation: ValidatedResource<unknown> | undefined): Problem {
   const found = originOf(problem.path, network);
   if (found === undefined) return problem;
   const at = (found.document === "network" ? network : simulation)?.locate(found.segments);
-  const inKeramiksWords = (text: string): string =>
+  const toKeramikTerms = (text: string): string =>
     text
       .replace(sectionPath, (path) => pathText(originOf(path, network)?.segments ?? [path]))
       .replaceAll(/\{kind: (go|rust)\}/g, "{$1: {}}");
   return {
     ...(at === undefined ? {} : { at }),
     path: pathText(found.segments),
-    rule: inKeramiksWords(problem.rule),
-    ...(problem.fix === undefined ? {} : { fix: inKeramiksWords(problem.fix) }),
+    rule: toKeramikTerms(problem.rule),
+    ...(problem.fix === undefined ? {} : { fix: toKeramikTerms(problem.fix) }),
   };
 }
 
 /**
  * Returns the Keramik field that an experiment path was converted from. `ceramic` may be one group instead of a list.
  */
-function originOf(path: string, network: Checked<KeramikNetwork>) {
+function originOf(path: string, network: ValidatedResource<KeramikNetwork>) {
   const { ceramic } = network.value.spec;
   for (const [pattern, document, toPath] of origins) {
     const match = pattern.exec(path);

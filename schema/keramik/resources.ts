@@ -5,8 +5,8 @@ import type { YamlDocument } from "../files/yaml-documents.ts";
 import { networkSchema } from "./network.ts";
 import { simulationSchema } from "./simulation.ts";
 
-export const schemas = { Network: networkSchema, Simulation: simulationSchema };
-export type Kind = keyof typeof schemas;
+export const keramikSchemas = { Network: networkSchema, Simulation: simulationSchema };
+export type KeramikKind = keyof typeof keramikSchemas;
 
 /** A Kubernetes resource in a YAML document. */
 export interface Resource {
@@ -42,13 +42,13 @@ export const isKeramik = ({ apiVersion, kind }: Resource): boolean =>
   /^(keramik\.3box\.io|kind\.x-k8s\.io)\//.test(String(apiVersion)) || (apiVersion === undefined && isKnown(kind));
 
 /** Returns the kind of a Keramik resource, or undefined if Orrery does not read that kind. */
-export const kindOf = (resource: Resource): Kind | undefined =>
+export const kindOf = (resource: Resource): KeramikKind | undefined =>
   isKeramik(resource) && isKnown(resource.kind) ? resource.kind : undefined;
 
-const isKnown = (kind: unknown): kind is Kind => typeof kind === "string" && Object.hasOwn(schemas, kind);
+const isKnown = (kind: unknown): kind is KeramikKind => typeof kind === "string" && Object.hasOwn(keramikSchemas, kind);
 
 /** Serializes a resource as YAML. */
-export const textOf = ({ document, root }: Resource): string =>
+export const resourceToYaml = ({ document, root }: Resource): string =>
   root.length === 0 ? String(document) : stringify(document.valueAt(root));
 
 /**
@@ -61,7 +61,7 @@ export function readAsKubernetes({ document, root }: Resource): unknown {
   visit(node, {
     Pair(_, { key, value }) {
       if (isScalar(key) && key.value === "env") {
-        textsIn(value, document.tree);
+        convertScalarsToStrings(value, document.tree);
         return visit.SKIP;
       }
       return value === null || (isScalar(value) && value.value === null) ? visit.REMOVE : undefined;
@@ -70,10 +70,10 @@ export function readAsKubernetes({ document, root }: Resource): unknown {
   return document.valueAt(root);
 }
 
-function textsIn(value: unknown, tree: YamlDocument["tree"]): void {
+function convertScalarsToStrings(value: unknown, tree: YamlDocument["tree"]): void {
   const node = isAlias(value) ? value.resolve(tree) : value;
   if (isMap(node) || isSeq(node)) {
-    for (const item of node.items) textsIn(isPair(item) ? item.value : item, tree);
+    for (const item of node.items) convertScalarsToStrings(isPair(item) ? item.value : item, tree);
   } else if (isScalar(node) && typeof node.value !== "string") {
     node.value = node.value === null ? "" : (node.source ?? String(node.value));
   }

@@ -39,7 +39,7 @@ function unknownScenario(input: unknown): string {
 }
 
 const runTime = minutes.meta({ description: "Duration of the load.", unit: "min" });
-const onceRunTime = "give the run time once, as runTime or, in the old spelling, as run_time";
+const runTimeRule = "give the run time once, as runTime or, in the old spelling, as run_time";
 
 /** The schemas of `Simulation.spec` by format: current (`today`), Keramik's first version (`seed`), and `both`. */
 export const simulationSpecs = {
@@ -47,9 +47,9 @@ export const simulationSpecs = {
   seed: z.strictObject({ ...simulationFields, run_time: runTime }),
   both: z
     .strictObject({ ...simulationFields, runTime: runTime.optional(), run_time: runTime.optional() })
-    .refine((written) => (written.runTime === undefined) !== (written.run_time === undefined), { error: onceRunTime })
+    .refine((written) => (written.runTime === undefined) !== (written.run_time === undefined), { error: runTimeRule })
     .meta({
-      "x-kubernetes-validations": [{ rule: "has(self.runTime) != has(self.run_time)", message: onceRunTime }],
+      "x-kubernetes-validations": [{ rule: "has(self.runTime) != has(self.run_time)", message: runTimeRule }],
     }),
 };
 

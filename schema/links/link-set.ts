@@ -4,9 +4,9 @@ import type { Link, LinkGroups } from "./links.ts";
  * The maximum number of links that the evidence lists individually. This covers every fault in a network of 200
  * members.
  */
-const mostListed = 40_000;
+const maxListedLinks = 40_000;
 
-type Ends = ReadonlyMap<string, ReadonlySet<string>>;
+type PeersByPod = ReadonlyMap<string, ReadonlySet<string>>;
 
 /**
  * A set of directed links. Pods in one group share one set of peers, so memory use is linear in the number of members.
@@ -14,13 +14,13 @@ type Ends = ReadonlyMap<string, ReadonlySet<string>>;
 export class LinkSet {
   /** Undefined if the set was created from a list of links. */
   readonly groups: LinkGroups | undefined;
-  readonly #receivers: Ends;
-  readonly #senders: Ends;
-  readonly #except: { readonly receivers: Ends; readonly senders: Ends };
+  readonly #receivers: PeersByPod;
+  readonly #senders: PeersByPod;
+  readonly #except: { readonly receivers: PeersByPod; readonly senders: PeersByPod };
 
   constructor(links: LinkGroups | readonly Link[]) {
     const groups = "from" in links ? links : undefined;
-    const endsOf = (own: keyof Link, other: keyof Link): Ends =>
+    const endsOf = (own: keyof Link, other: keyof Link): PeersByPod =>
       "from" in links ? groupEnds(links[own], links[other], links.bothWays) : listEnds(links, own, other);
     const { except = [] } = groups ?? {};
     this.groups = groups;
@@ -79,15 +79,15 @@ export class LinkSet {
   }
 }
 
-const countOthers = (ends: Ends, pod: string): number =>
+const countOthers = (ends: PeersByPod, pod: string): number =>
   (ends.get(pod)?.size ?? 0) - (ends.get(pod)?.has(pod) === true ? 1 : 0);
 
-const listEnds = (links: readonly Link[], own: keyof Link, other: keyof Link): Ends =>
+const listEnds = (links: readonly Link[], own: keyof Link, other: keyof Link): PeersByPod =>
   new Map(
     [...Map.groupBy(links, (link) => link[own])].map(([pod, some]) => [pod, new Set(some.map((one) => one[other]))]),
   );
 
-function groupEnds(own: readonly string[], other: readonly string[], bothWays: boolean): Ends {
+function groupEnds(own: readonly string[], other: readonly string[], bothWays: boolean): PeersByPod {
   const first = new Set(own);
   const second = new Set(other);
   const all = new Set([...own, ...other]);
@@ -96,32 +96,32 @@ function groupEnds(own: readonly string[], other: readonly string[], bothWays: b
   return ends;
 }
 
-interface OnLinks {
+interface LinkFaultFields {
   readonly links?: readonly Link[] | undefined;
   readonly linkGroups?: LinkGroups | undefined;
 }
 
-const known = new WeakMap<object, LinkSet>();
+const linkSetCache = new WeakMap<object, LinkSet>();
 
 /**
  * Returns the links that a fault affected. Returns undefined for member faults, and before a link fault has selected
  * its links.
  */
-export function linksOf({ links, linkGroups }: OnLinks): LinkSet | undefined {
+export function linksOf({ links, linkGroups }: LinkFaultFields): LinkSet | undefined {
   const stored = linkGroups ?? links;
   if (stored === undefined) return undefined;
-  const set = known.get(stored) ?? new LinkSet(stored);
-  known.set(stored, set);
+  const set = linkSetCache.get(stored) ?? new LinkSet(stored);
+  linkSetCache.set(stored, set);
   return set;
 }
 
-export const isOnLinks = ({ links, linkGroups }: OnLinks): boolean => (linkGroups ?? links) !== undefined;
+export const hasAffectedLinks = ({ links, linkGroups }: LinkFaultFields): boolean => (linkGroups ?? links) !== undefined;
 
 /**
  * Adds the list of individual links to a fault's evidence, unless it would be too long. The conductor itself keeps only
  * the groups.
  */
-export function withLinkList<Fault extends OnLinks>(fault: Fault): Fault {
+export function withLinkList<Fault extends LinkFaultFields>(fault: Fault): Fault {
   const links = linksOf(fault);
-  return links === undefined || links.size > mostListed ? fault : { ...fault, links: [...links] };
+  return links === undefined || links.size > maxListedLinks ? fault : { ...fault, links: [...links] };
 }

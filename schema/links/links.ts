@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { ordinalsSchema, placeSchemas } from "../placement/zones.ts";
+import { ordinalsSchema, topologySelectorSchemas } from "../placement/zones.ts";
 
 /**
  * The changes applied to packets on a link, in addition to the behavior of the cluster network. A link is one direction
@@ -28,19 +28,19 @@ export const linkShapeSchema = z.strictObject({
 export type LinkShape = z.output<typeof linkShapeSchema>;
 
 /** The shape that leaves a link unchanged. */
-export const plainLink: LinkShape = linkShapeSchema.parse({});
+export const unshapedLink: LinkShape = linkShapeSchema.parse({});
 
 /** Returns true if a shape leaves the link unchanged. */
-export const isPlain = (shape: LinkShape): boolean =>
-  shape === plainLink ||
-  Object.entries(plainLink).every(([key, value]) => key === "inOrder" || shape[key as keyof LinkShape] === value);
+export const isUnshaped = (shape: LinkShape): boolean =>
+  shape === unshapedLink ||
+  Object.entries(unshapedLink).every(([key, value]) => key === "inOrder" || shape[key as keyof LinkShape] === value);
 
 /**
  * Combines several shapes on one link. Delays and jitter variances are summed, loss probabilities are treated as
  * independent, and the lowest bandwidth applies.
  */
-export function combined(shapes: readonly LinkShape[]): LinkShape {
-  if (shapes.length < 2) return shapes[0] ?? plainLink;
+export function combineLinkShapes(shapes: readonly LinkShape[]): LinkShape {
+  if (shapes.length < 2) return shapes[0] ?? unshapedLink;
   const either = (pick: (shape: LinkShape) => number): number =>
     1 - shapes.reduce((none, shape) => none * (1 - pick(shape)), 1);
   const rates = shapes.flatMap(({ bitsPerSecond }) => bitsPerSecond ?? []);
@@ -69,7 +69,7 @@ export type LinkAspect = (typeof linkAspects)[number];
 const linkEnd = z.union([
   z.strictObject({ role: z.string(), count: z.int().min(1).optional() }),
   ordinalsSchema,
-  ...placeSchemas,
+  ...topologySelectorSchemas,
   z.strictObject({ share: z.number().positive().max(1) }),
   z.literal("others"),
 ]);
@@ -125,12 +125,12 @@ const measuredLink = linkSchema.extend({
 export type MeasuredLink = z.output<typeof measuredLink>;
 
 /** An external program that can shape links instead of Orrery's fault agents. */
-export const linkChanger = z.literal("Chaos Mesh");
+export const externalLinkShaperSchema = z.literal("Chaos Mesh");
 
 /** The evidence of the network conditions during a run: probes between member pods, and the agents' reports. */
 export const networkEvidenceSchema = z.strictObject({
   /** The program that shaped the links. Absent if Orrery's fault agents did. */
-  changedBy: linkChanger.optional(),
+  changedBy: externalLinkShaperSchema.optional(),
   /** Consecutive periods during which no link changed. Times are Unix milliseconds on the conductor's clock. */
   periods: z.array(
     z.strictObject({

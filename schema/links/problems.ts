@@ -1,5 +1,5 @@
-import { type Finding, upTo } from "../advice/fixes.ts";
-import { isPlace } from "../placement/zones.ts";
+import { type ValidationFinding, valueRange } from "../advice/fixes.ts";
+import { isTopologySelector } from "../placement/zones.ts";
 import type { LinkChoice, LinkEnd } from "./links.ts";
 
 interface Network {
@@ -9,19 +9,19 @@ interface Network {
 }
 
 /** The minimum number of members that each pattern needs to select any link. */
-const fewest = { all: 2, halves: 2, bridge: 3, ring: 4 } as const;
+const minMembersByPattern = { all: 2, halves: 2, bridge: 3, ring: 4 } as const;
 
 /** Returns the problems of a link selection that does not fit the network. */
-export function linkProblems(links: LinkChoice, network: Network, path: string): Finding[] {
+export function linkProblems(links: LinkChoice, network: Network, path: string): ValidationFinding[] {
   const { members } = network;
   if (members < 2) {
     const owner = path.replace("].links", "]"); // This is the entire fault, or `network.links`.
     return [{ path, rule: "the network has one member, so there are no links.", fix: { [owner]: null } }];
   }
   if (typeof links === "string") {
-    return members >= fewest[links]
+    return members >= minMembersByPattern[links]
       ? []
-      : [{ path, rule: `${links} needs ${fewest[links]} members, and there are ${members}.`, fix: { [path]: "all" } }];
+      : [{ path, rule: `${links} needs ${minMembersByPattern[links]} members, and there are ${members}.`, fix: { [path]: "all" } }];
   }
   const ends = Object.entries(links).flatMap(([name, value]: [string, LinkEnd | readonly LinkEnd[]]) =>
     Array.isArray(value)
@@ -29,44 +29,44 @@ export function linkProblems(links: LinkChoice, network: Network, path: string):
       : [{ end: value as LinkEnd, path: `${path}.${name}` }],
   );
   const problems = ends.flatMap(({ end, path: place }) =>
-    end === "others" ? [] : memberProblems(end, network, place),
+    end === "others" ? [] : memberSelectionProblems(end, network, place),
   );
   if (ends.every(({ end }) => end === "others")) {
     problems.push({ path, rule: "others are those not named, and none is named.", fix: { [path]: "all" } });
   }
   const [only] = ends;
-  if ("isolate" in links && only !== undefined && namedBy(only.end, network) >= members) {
+  if ("isolate" in links && only !== undefined && maxSelectedMembers(only.end, network) >= members) {
     problems.push({ path, rule: "all members are named, so no other is left.", fix: { [path]: "all" } });
   }
   return problems;
 }
 
 /** Returns the maximum number of members that a link end can select. */
-function namedBy(end: LinkEnd, { members, holders }: Network): number {
-  if (end === "others" || isPlace(end)) return 0;
+function maxSelectedMembers(end: LinkEnd, { members, holders }: Network): number {
+  if (end === "others" || isTopologySelector(end)) return 0;
   if ("ordinals" in end) return new Set(end.ordinals).size;
   return "share" in end ? Math.round(end.share * members) : (end.count ?? holders[end.role] ?? 0);
 }
 
 /** Returns the problems of a member selection that does not fit the network. */
-export function memberProblems(
+export function memberSelectionProblems(
   chosen: Exclude<LinkEnd, "others">,
   { members, holders }: Network,
   path: string,
-): Finding[] {
-  if ("share" in chosen || isPlace(chosen)) return [];
+): ValidationFinding[] {
+  if ("share" in chosen || isTopologySelector(chosen)) return [];
   if ("ordinals" in chosen) {
     const missing = chosen.ordinals.filter((ordinal) => ordinal >= members);
     const rule = `there is no member ${missing.join(", ")} among ${members}, which are 0 to ${members - 1}.`;
     return missing.length === 0 ? [] : [{ path: `${path}.ordinals`, rule, fix: { [`${path}.ordinals`]: [0] } }];
   }
-  const most = holders[chosen.role] ?? 0;
-  if (most === 0) {
+  const maxHolders = holders[chosen.role] ?? 0;
+  if (maxHolders === 0) {
     const held = Object.keys(holders).filter((role) => (holders[role] ?? 0) > 0);
     const rule = `no member of this network is ever a ${chosen.role}.`;
     return [{ path: `${path}.role`, rule, fix: held.map((role) => ({ [`${path}.role`]: role })) }];
   }
-  const rule = `${chosen.count} members cannot be hit: at most ${most} can be a ${chosen.role} at one time.`;
-  const fix = { [`${path}.count`]: upTo(1, most) };
-  return (chosen.count ?? 1) <= most ? [] : [{ path: `${path}.count`, rule, fix }];
+  const rule = `${chosen.count} members cannot be hit: at most ${maxHolders} can be a ${chosen.role} at one time.`;
+  const fix = { [`${path}.count`]: valueRange(1, maxHolders) };
+  return (chosen.count ?? 1) <= maxHolders ? [] : [{ path: `${path}.count`, rule, fix }];
 }

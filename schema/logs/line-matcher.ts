@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noControlCharactersInRegex: this file removes control characters
 
 import { compilePattern } from "../expressions/regex.ts";
-import { codeOf, tokenize } from "../expressions/regex-syntax.ts";
+import { tokenCodePoint, tokenize } from "../expressions/regex-syntax.ts";
 
 /**
  * The escape sequences of ECMA-48: control sequences (colors, cursor movement), control strings (titles, hyperlinks) and all others. An
@@ -38,7 +38,7 @@ const colorCode =
 export function lineMatcher(source: string): (line: string) => boolean {
   const { test } = compilePattern(source, true); // Patterns of new experiments have already been validated.
   const tokens = tokenize(source);
-  const named = tokens.map((token) => String.fromCharCode(Math.min(codeOf(token) ?? 32, 0xff))).join("");
+  const named = tokens.map((token) => String.fromCharCode(Math.min(tokenCodePoint(token) ?? 32, 0xff))).join("");
   const kept = named.match(controls)?.join("") ?? "";
   const isRaw = /[^\t\n\r]/.test(kept) || colorCode.test(source) || tokens.some(({ text }) => text === "[:cntrl:]");
   return isRaw ? test : (line) => test(visibleText(line, kept));

@@ -1,7 +1,7 @@
-import type { Finding } from "../advice/fixes.ts";
+import type { ValidationFinding } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
-import { hasEmptyAlternative, logPatternError, otherReadings, unambiguous } from "../expressions/regex-dialects.ts";
-import { quote } from "../expressions/regex-syntax.ts";
+import { hasEmptyAlternative, logPatternError, otherInterpretations, disambiguatePattern } from "../expressions/regex-dialects.ts";
+import { escapePattern } from "../expressions/regex-syntax.ts";
 
 const patternsIn = ({ objectives, faults }: Experiment): (readonly [path: string, pattern: string])[] => [
   ...objectives.flatMap(({ log }, index) => (log === undefined ? [] : [[`objectives[${index}].log`, log] as const])),
@@ -11,7 +11,7 @@ const patternsIn = ({ objectives, faults }: Experiment): (readonly [path: string
 ];
 
 /** Returns a problem for each log pattern that is malformed or cannot match what its author intended. */
-export const logProblems = (experiment: Experiment): Finding[] =>
+export const logProblems = (experiment: Experiment): ValidationFinding[] =>
   patternsIn(experiment).flatMap(([path, pattern]) => {
     const { message, spelling } = logPatternError(pattern) ?? {};
     if (message === undefined) return [];
@@ -21,19 +21,19 @@ export const logProblems = (experiment: Experiment): Finding[] =>
   });
 
 /** Returns a warning for each log pattern that is valid but probably does not mean what its author intended. */
-export const logWarnings = (experiment: Experiment): Finding[] =>
-  patternsIn(experiment).flatMap(([path, pattern]): Finding[] => {
+export const logWarnings = (experiment: Experiment): ValidationFinding[] =>
+  patternsIn(experiment).flatMap(([path, pattern]): ValidationFinding[] => {
     if (hasEmptyAlternative(pattern)) {
       return [
         {
           path,
           rule: "the pattern has an empty alternative, so it matches every line.",
-          fix: { [path]: quote(pattern) },
+          fix: { [path]: escapePattern(pattern) },
         },
       ];
     }
-    const reading = otherReadings(pattern).find(({ isLikely }) => isLikely);
+    const reading = otherInterpretations(pattern).find(({ isLikely }) => isLikely);
     if (reading === undefined) return [];
     const rule = `the pattern looks like ${reading.dialect}, but is read as RE2, where these operators are ordinary characters.`;
-    return [{ path, rule, fix: [{ [path]: reading.spelling }, { [path]: unambiguous(pattern) }] }];
+    return [{ path, rule, fix: [{ [path]: reading.spelling }, { [path]: disambiguatePattern(pattern) }] }];
   });

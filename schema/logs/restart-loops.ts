@@ -2,7 +2,7 @@
  * If a shell loop or a supervisor restarts a crashed program, the container keeps running and Kubernetes counts no
  * restart.
  */
-import type { Finding } from "../advice/fixes.ts";
+import type { ValidationFinding } from "../advice/fixes.ts";
 
 export const hiddenRestartsRule =
   "it seems to restart a program inside the container. Kubernetes does not see such a crash, so `restarts` does not count it.";
@@ -26,8 +26,8 @@ function restartsProgram(script: string): boolean {
 
 /** Warns about each command line or script that restarts a program. */
 export const restartLoopWarnings = (
-  scripts: readonly (Pick<Finding, "path" | "segments"> & { readonly text: string })[],
-): Finding[] =>
+  scripts: readonly (Pick<ValidationFinding, "path" | "segments"> & { readonly text: string })[],
+): ValidationFinding[] =>
   scripts.flatMap(({ text, ...place }) =>
     restartsProgram(text) ? { ...place, rule: hiddenRestartsRule, fix: hiddenRestartsFix } : [],
   );

@@ -6,7 +6,7 @@ export const networkComponent = "network";
 export const networkSelector = `app.kubernetes.io/component=${networkComponent}`;
 
 /** The largest number of members of a custom, dht or mesh network. */
-export const mostPods = 1_000;
+export const maxMemberPods = 1_000;
 
 /**
  * The labels of a StatefulSet that a run has upgraded to a version other than the stack's. They remain until the next

@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { type Finding, Sample } from "../advice/fixes.ts";
+import { type ValidationFinding, SuggestedValue } from "../advice/fixes.ts";
 import type { Edit } from "../errors.ts";
 import type { LinkEnd } from "../links/links.ts";
-import { mostPods } from "./member-pods.ts";
+import { maxMemberPods } from "./member-pods.ts";
 
 /** The voting weight of each member, and the members that have a twin. Twin `n` is the pod with the ordinal `weights.length + n`. */
 export interface Validators {
@@ -13,7 +13,7 @@ export interface Validators {
 export const weightsSchema = z
   .array(z.int().min(0).max(1_000_000_000))
   .min(1)
-  .max(mostPods)
+  .max(maxMemberPods)
   .meta({
     description: "Voting weight of each member, which `setup` receives as ORRERY_WEIGHTS. Default: 1 for each member.",
     examples: [[7, 2, 2]],
@@ -24,7 +24,7 @@ export const twinsOfSchema = z
     z
       .int()
       .min(0)
-      .max(mostPods - 1),
+      .max(maxMemberPods - 1),
   )
   .min(1)
   .max(64)
@@ -35,7 +35,7 @@ export const twinsOfSchema = z
  *
  * @param more The edit that adds members to a network that is too small
  */
-export const twinsOfProblem = (of: readonly number[], members: number, more: Edit): Finding | false =>
+export const twinsOfProblem = (of: readonly number[], members: number, more: Edit): ValidationFinding | false =>
   (new Set(of).size < of.length || of.some((ordinal) => ordinal >= members) || members - of.length < 2) && {
     path: "network.twins.of",
     rule: `it must name distinct members from 0 to ${members - 1}, and leave at least two honest members to compare.`,
@@ -45,9 +45,9 @@ export const twinsOfProblem = (of: readonly number[], members: number, more: Edi
 const total = (weights: readonly number[]): number => weights.reduce((sum, weight) => sum + weight, 0);
 
 /** Returns the ordinals of the twin pods. */
-const copiesOf = ({ weights, twins }: Validators): number[] => twins.map((_, index) => weights.length + index);
+const twinOrdinals = ({ weights, twins }: Validators): number[] => twins.map((_, index) => weights.length + index);
 
-const honestOf = ({ weights, twins }: Validators): number[] =>
+const honestOrdinals = ({ weights, twins }: Validators): number[] =>
   [...weights.keys()].filter((one) => !twins.includes(one));
 
 const heaviestFirst = (ordinals: readonly number[], { weights }: Validators): number[] =>
@@ -56,7 +56,7 @@ const heaviestFirst = (ordinals: readonly number[], { weights }: Validators): nu
 /** Returns the additional fields of a pod's endpoint. Networks without weights and twins have none. */
 export function validatorFields(ordinal: number, validators: Validators) {
   const { weights, twins } = validators;
-  const twin = twins[ordinal - weights.length] ?? copiesOf(validators)[twins.indexOf(ordinal)];
+  const twin = twins[ordinal - weights.length] ?? twinOrdinals(validators)[twins.indexOf(ordinal)];
   return { ...(twins.length > 0 && { weight: weights[ordinal] ?? 0 }), ...(twin !== undefined && { twin }) };
 }
 
@@ -69,12 +69,12 @@ export const honestMembers = <Member extends { readonly twin?: number | undefine
 ): Member[] => members.filter((member) => !isTwin(member));
 
 /** Selects members, heaviest first, while their combined weight stays under `numerator / denominator` of the total. */
-function under(parts: number, whole: number, validators: Validators): number[] {
+function selectUnderWeight(numerator: number, denominator: number, validators: Validators): number[] {
   const { weights } = validators;
   let taken = 0;
   return heaviestFirst([...weights.keys()], validators).filter((ordinal) => {
     const weight = weights[ordinal] ?? 0;
-    const fits = weight > 0 && (taken + weight) * whole < parts * total(weights);
+    const fits = weight > 0 && (taken + weight) * denominator < numerator * total(weights);
     if (fits) taken += weight;
     return fits;
   });
@@ -82,32 +82,32 @@ function under(parts: number, whole: number, validators: Validators): number[] {
 
 const bounds = ["under 1/3", "over 1/3", "under 2/3", "over 2/3"] as const;
 
-function byWeight(bound: (typeof bounds)[number], validators: Validators): number[] {
+function selectByWeight(bound: (typeof bounds)[number], validators: Validators): number[] {
   const { weights, twins } = validators;
   const thirds = bound.endsWith("1/3") ? 1 : 2;
-  const rest = under(3 - thirds, 3, validators);
+  const rest = selectUnderWeight(3 - thirds, 3, validators);
   const chosen = bound.startsWith("under")
-    ? under(thirds, 3, validators)
+    ? selectUnderWeight(thirds, 3, validators)
     : [...weights.keys()].filter((ordinal) => weights[ordinal] !== 0 && !rest.includes(ordinal));
-  const copies = copiesOf(validators).filter((_, index) => chosen.includes(twins[index] ?? -1));
+  const copies = twinOrdinals(validators).filter((_, index) => chosen.includes(twins[index] ?? -1));
   return [...chosen, ...copies].sort((one, other) => one - other);
 }
 
 /** Puts each member that has a twin on one side and its twin on the other, and divides the honest weight as evenly as possible. */
-export function sidesOf(validators: Validators): [number[], number[]] {
+export function splitTwinSides(validators: Validators): [number[], number[]] {
   const sides: [number[], number[]] = [[], []];
   const weightOf = (side: readonly number[]): number => total(side.map((ordinal) => validators.weights[ordinal] ?? 0));
-  for (const ordinal of heaviestFirst(honestOf(validators), validators))
+  for (const ordinal of heaviestFirst(honestOrdinals(validators), validators))
     sides[weightOf(sides[0]) <= weightOf(sides[1]) ? 0 : 1].push(ordinal);
   return [
     [...validators.twins, ...sides[0]],
-    [...copiesOf(validators), ...sides[1]],
+    [...twinOrdinals(validators), ...sides[1]],
   ];
 }
 
-const byOrdinal = new Sample({ ordinals: [0] }, "{ordinals: [0]} or other members");
+const ordinalsSuggestion = new SuggestedValue({ ordinals: [0] }, "{ordinals: [0]} or other members");
 
-function refuse(context: z.RefinementCtx, message: string, value = byOrdinal): never {
+function addTargetIssue(context: z.RefinementCtx, message: string, value = ordinalsSuggestion): never {
   context.addIssue({ code: "custom", message, continue: true, params: { value } });
   return { ordinals: [0] } as never;
 }
@@ -118,7 +118,7 @@ function refuse(context: z.RefinementCtx, message: string, value = byOrdinal): n
  *
  * @param defaultCount The number of members of a role if the file specifies none. Default: all
  */
-export function validatorTargets(validators: Validators | undefined, usualCount?: number) {
+export function validatorTargets(validators: Validators | undefined, defaultCount?: number) {
   if (validators === undefined) return [];
   const role = z
     .strictObject({
@@ -128,14 +128,14 @@ export function validatorTargets(validators: Validators | undefined, usualCount?
       count: z
         .int()
         .min(1)
-        .max(mostPods)
+        .max(maxMemberPods)
         .optional()
         .meta({ description: "Number of members with this role.", unit: "members" }),
     })
-    .transform(({ role, count = usualCount }, context) => {
-      const all = role === "honest" ? honestOf(validators) : [...copiesOf(validators), ...validators.twins];
+    .transform(({ role, count = defaultCount }, context) => {
+      const all = role === "honest" ? honestOrdinals(validators) : [...twinOrdinals(validators), ...validators.twins];
       if (all.length >= (count ?? 1)) return { ordinals: all.slice(0, count) };
-      return refuse(context, `the network has ${all.length} pods with the role ${role}, as set by network.twins`);
+      return addTargetIssue(context, `the network has ${all.length} pods with the role ${role}, as set by network.twins`);
     });
   const weight = z
     .strictObject({
@@ -144,8 +144,8 @@ export function validatorTargets(validators: Validators | undefined, usualCount?
         .meta({ description: "Members with just under or just over this share of the voting weight." }),
     })
     .transform(({ weight }, context) => {
-      const ordinals = byWeight(weight, validators);
-      return ordinals.length > 0 ? { ordinals } : refuse(context, `no member has ${weight} of the voting weight`);
+      const ordinals = selectByWeight(weight, validators);
+      return ordinals.length > 0 ? { ordinals } : addTargetIssue(context, `no member has ${weight} of the voting weight`);
     });
   return [role, weight];
 }
@@ -166,14 +166,14 @@ export function twinLinks(validators: Validators | undefined) {
   return [
     pattern.transform((name, context): AlternatingLinks | { between: [LinkEnd, LinkEnd] } => {
       if (validators.twins.length === 0)
-        refuse(
+        addTargetIssue(
           context,
           "the network has no twins, because network.twins is not set",
-          new Sample("halves", "halves or other links"),
+          new SuggestedValue("halves", "halves or other links"),
         );
-      const [one, other] = sidesOf(validators);
+      const [one, other] = splitTwinSides(validators);
       if (name === "twins") return { between: [{ ordinals: one }, { ordinals: other }] };
-      return { isolate: { ordinals: copiesOf(validators) }, alternate: { ordinals: [...validators.twins] } };
+      return { isolate: { ordinals: twinOrdinals(validators) }, alternate: { ordinals: [...validators.twins] } };
     }),
   ];
 }

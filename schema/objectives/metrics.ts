@@ -50,13 +50,13 @@ export interface Metric extends ParsedMetric {
 }
 
 /** Returns the name of a metric or expression that is restricted to the load stages with the given name. */
-export const inStage = (metric: string, stage: string): string => `${metric} during ${stage}`;
+export const stagedMetricName = (metric: string, stage: string): string => `${metric} during ${stage}`;
 
 /** Parses the name of a metric. Returns undefined if the system has no such metric. */
 export function parseMetric(name: string, system: MeasuredSystem, checkers = checkersOf(system)): Metric | undefined {
   const [whole = name, stage] = name.split(" during ");
   const metric =
-    runMetric(whole, system, checkers) ?? familyMetric(whole, system, checkers) ?? operationMetric(whole, system);
+    parseRunMetric(whole, system, checkers) ?? parseFamilyMetric(whole, system, checkers) ?? parseOperationMetric(whole, system);
   if (stage === undefined || metric === undefined) return metric;
   const { subject, measure = "", checker } = metric;
   const hasStages = subject === "success_ratio" || (checker === undefined && stagedMeasures.includes(measure));
@@ -70,7 +70,7 @@ const entryOf = <Value>(record: Readonly<Record<string, Value>>, key: string): V
   Object.hasOwn(record, key) ? record[key] : undefined;
 
 /** Parses a run-level metric, which may be restricted to parts of the network. */
-function runMetric(name: string, system: MeasuredSystem, checkers: readonly RegisteredChecker[]): Metric | undefined {
+function parseRunMetric(name: string, system: MeasuredSystem, checkers: readonly RegisteredChecker[]): Metric | undefined {
   const [subject = "", ...scopes] = name.split(".");
   const ofSystem = entryOf(system.metrics, subject);
   const checker = ofSystem === undefined ? checkers.find(({ metrics }) => Object.hasOwn(metrics, subject)) : undefined;
@@ -80,7 +80,7 @@ function runMetric(name: string, system: MeasuredSystem, checkers: readonly Regi
   return { kind: definition.kind, subject, checker, definition, own: definition.merge && definition, scopes };
 }
 
-function familyMetric(
+function parseFamilyMetric(
   name: string,
   system: MeasuredSystem,
   checkers: readonly RegisteredChecker[],
@@ -92,7 +92,7 @@ function familyMetric(
 }
 
 /** Parses `<operation>.rate`, `<operation>.success_ratio` and `<operation>.<latency or another time>.<percentile>`. */
-function operationMetric(name: string, { operations, times }: MeasuredSystem): Metric | undefined {
+function parseOperationMetric(name: string, { operations, times }: MeasuredSystem): Metric | undefined {
   const metric = splitMetric(name);
   const { subject, member, measure, percentile } = metric;
   const measures = percentile === undefined ? ["rate", "success_ratio"] : ["latency", ...timesOf(subject, times)];

@@ -1,12 +1,12 @@
 import { z } from "zod";
-import { Sample } from "../advice/fixes.ts";
+import { SuggestedValue } from "../advice/fixes.ts";
 import { closestName, suggestionText } from "../advice/suggestion.ts";
 import type { MeasuredSystem } from "../checkers/measured-system.ts";
 import { logMetric, logPattern } from "../logs/member-logs.ts";
 import { promqlSchema } from "../observe/promql.ts";
 import { parseDuration, parseRate } from "../units.ts";
 import type { MetricKind } from "./metric-names.ts";
-import { inStage, metricForms, metricNames, parseMetric, runMetricsOf } from "./metrics.ts";
+import { stagedMetricName, metricForms, metricNames, parseMetric, runMetricsOf } from "./metrics.ts";
 
 const writtenBound = z.union([z.string(), z.number()]);
 
@@ -25,12 +25,12 @@ function resolveBound(kind: MetricKind, written: string | number): number | unde
   }
 }
 
-const boundSamples: Readonly<Record<MetricKind, Sample>> = {
-  duration: new Sample("50ms", "something like 50ms"),
-  rate: new Sample("500/s", "something like 500/s"),
-  ratio: new Sample(0.999, "a number from 0 to 1"),
-  count: new Sample(0, "a whole number"),
-  value: new Sample(0, "a number"),
+const boundSamples: Readonly<Record<MetricKind, SuggestedValue>> = {
+  duration: new SuggestedValue("50ms", "something like 50ms"),
+  rate: new SuggestedValue("500/s", "something like 500/s"),
+  ratio: new SuggestedValue(0.999, "a number from 0 to 1"),
+  count: new SuggestedValue(0, "a whole number"),
+  value: new SuggestedValue(0, "a number"),
 };
 
 /** Infers the metric kind from a bound. This is needed for objectives of past runs whose metric no longer exists. */
@@ -89,7 +89,7 @@ export const objectiveSchema = (system: MeasuredSystem, recorded = false) =>
         return refuse({ message: "an objective has one of metric, promql and log", params: { value } });
       }
       const stage = during === "measure" || (during === "run" && promql !== undefined) ? undefined : during;
-      const metric = stage === undefined ? judged : inStage(judged, stage);
+      const metric = stage === undefined ? judged : stagedMetricName(judged, stage);
       const isStaged = promql !== undefined || parseMetric(metric, system) !== undefined;
       if (stage !== undefined && !isStaged && (log !== undefined || parseMetric(judged, system) !== undefined)) {
         return refuse({ path: ["during"], message: `${judged} applies to the whole run; remove it` });

@@ -27,7 +27,7 @@ export function operationsNeeded(percentile: PercentileName): number {
   return percentile === "max" ? 1 : Math.round(minBeyondPercentile / (1 - quantiles[percentile]));
 }
 
-export const failoverNeeds = {
+export const failoverRequirements = {
   /** The minimum number of writes before the fault that gives a usable baseline. */
   writesBefore: 20,
   /** The shortest outage that can be distinguished from the noise of a busy machine. */
@@ -39,7 +39,7 @@ export const failoverNeeds = {
 /**
  * Returns the operations that failover is measured on: the workload's writes, or all operations if it has no writes.
  */
-export function servedOperations(sent: readonly string[], writes: readonly string[]): readonly string[] {
+export function failoverOperations(sent: readonly string[], writes: readonly string[]): readonly string[] {
   const writing = sent.filter((name) => writes.includes(name));
   return writing.length > 0 ? writing : sent;
 }
@@ -51,7 +51,7 @@ export function servedOperations(sent: readonly string[], writes: readonly strin
  * @param sent The operations of the load
  */
 export function judgedOperations(metric: string, system: AnySystem, sent: readonly string[]): readonly string[] {
-  if (metric === "halt" || metric === "failover") return servedOperations(sent, system.writes);
+  if (metric === "halt" || metric === "failover") return failoverOperations(sent, system.writes);
   const restricted = restrictedOperations(metric, system);
   if (restricted !== undefined) return restricted;
   const { subject = "", definition } = parseMetric(metric, system) ?? {};

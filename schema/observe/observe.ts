@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { durationSchema, sizeSchema } from "../units.ts";
-import { promqlSchema, traitsOf } from "./promql.ts";
+import { promqlSchema, analyzePromql } from "./promql.ts";
 import { replicationSchema } from "./replication.ts";
 
 const tracesSchema = z
@@ -71,14 +71,14 @@ export const observeSchema = z
 export type Observe = z.output<typeof observeSchema>;
 
 /** The parts of an experiment that can contain PromQL expressions. */
-export interface Asking {
+export interface PromqlSources {
   readonly objectives: readonly { readonly promql?: string | undefined }[];
   readonly faults: readonly { readonly when?: object | undefined }[];
   readonly observe: Pick<Observe, "charts">;
 }
 
 /** Returns the distinct PromQL expressions of an experiment's objectives, faults and charts. */
-export const expressionsOf = ({ objectives, faults, observe }: Asking): string[] => [
+export const promqlExpressionsOf = ({ objectives, faults, observe }: PromqlSources): string[] => [
   ...new Set([
     ...objectives.flatMap(({ promql }) => promql ?? []),
     ...faults.flatMap(({ when }) => (when !== undefined && "promql" in when ? String(when.promql) : [])),
@@ -95,7 +95,7 @@ const collectedMetrics = /^(orrery_operation_|db_client_|nodejs_eventloop_delay_
 
 /** True if an expression may read a metric that reaches Prometheus through the collector, or the state of its targets. */
 export const readsCollector = (expression: string): boolean =>
-  traitsOf(expression).selectors.some(
+  analyzePromql(expression).selectors.some(
     ({ name, targetMatchers }) =>
       name === undefined ||
       collectedMetrics.test(name) ||

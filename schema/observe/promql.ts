@@ -3,7 +3,7 @@ import type * as Grammar from "@prometheus-io/lezer-promql";
 import { z } from "zod";
 
 /** Descriptions of the expression types that have no instant value, by grammar node name. */
-const withoutValue: Readonly<Record<string, string>> = {
+const nonInstantTypes: Readonly<Record<string, string>> = {
   MatrixSelector: "a range of samples",
   SubqueryExpr: "a range of samples",
   StringLiteral: "a text",
@@ -17,7 +17,7 @@ function parse(expression: string) {
 }
 
 /** Returns the syntax error of an expression, if any. The server checks types and function names before the load starts. */
-function problemIn(expression: string): string | undefined {
+function findPromqlError(expression: string): string | undefined {
   const tree = parse(expression);
   let wrongAt: number | undefined;
   tree.iterate({
@@ -31,7 +31,7 @@ function problemIn(expression: string): string | undefined {
   }
   let outermost = tree.topNode.firstChild;
   while (outermost?.name === "ParenExpr") outermost = outermost.firstChild;
-  const kind = withoutValue[outermost?.name ?? ""];
+  const kind = nonInstantTypes[outermost?.name ?? ""];
   return kind && `it is ${kind}, which has no single value: wrap it in a function, such as rate(...)`;
 }
 
@@ -40,7 +40,7 @@ export const promqlSchema = z
   .string()
   .max(2_000)
   .superRefine((text, context) => {
-    const problem = problemIn(text);
+    const problem = findPromqlError(text);
     if (problem !== undefined)
       context.addIssue({ code: "custom", message: `not a valid PromQL expression: ${problem}` });
   });
@@ -73,13 +73,13 @@ export interface ExpressionTraits {
 }
 
 // These patterns match node names of the grammar.
-const filtering = /^(Eql|Neq|Gtr|Gte|Lss|Lte|And|Unless)$/;
-const aboutAbsence = /^(Or|Unless|Count|Absent|AbsentOverTime|PresentOverTime)$/;
-const counting = /^(Sum|Max|Avg|Rate|Irate|Increase|MaxOverTime|Vector|Add|Or)$/;
-const newer =
+const filteringNodes = /^(Eql|Neq|Gtr|Gte|Lss|Lte|And|Unless)$/;
+const absenceNodes = /^(Or|Unless|Count|Absent|AbsentOverTime|PresentOverTime)$/;
+const countingNodes = /^(Sum|Max|Avg|Rate|Irate|Increase|MaxOverTime|Vector|Add|Or)$/;
+const newerSyntaxNodes =
   /^(Limit(K|Ratio)|Histogram(Avg|Std.*|Quantiles)|(Mad|First|TsOf.*)OverTime|SortByLabel.*|DoubleExp.*|Info|Start(Fn|Timestamp)|EndFn|Range|Step|Anchored|Smoothed|FillModifier|Trim.*|QuotedLabelName)$/;
 
-export function traitsOf(expression: string): ExpressionTraits {
+export function analyzePromql(expression: string): ExpressionTraits {
   const textOf = ({ from, to }: { from: number; to: number }) => expression.slice(from, to);
   const selectors = new Map<string, Selector>();
   const operations: string[] = [];
@@ -87,7 +87,7 @@ export function traitsOf(expression: string): ExpressionTraits {
   let hasRange = false;
   parse(expression).iterate({
     enter: ({ node, name }) => {
-      if (newer.test(name)) newerSyntax.add(textOf(node));
+      if (newerSyntaxNodes.test(name)) newerSyntax.add(textOf(node));
       if (name === "MatrixSelector" || name === "SubqueryExpr") hasRange = true;
       if (name === "FunctionIdentifier" || name === "AggregateOp") operations.push(node.firstChild?.name ?? name);
       if (name === "UnaryExpr") operations.push(name);
@@ -108,12 +108,12 @@ export function traitsOf(expression: string): ExpressionTraits {
   return {
     selectors: all,
     hasRange,
-    filters: operations.some((name) => filtering.test(name)),
-    handlesAbsence: operations.some((name) => aboutAbsence.test(name)),
+    filters: operations.some((name) => filteringNodes.test(name)),
+    handlesAbsence: operations.some((name) => absenceNodes.test(name)),
     countsEvents:
       all.length > 0 &&
       all.every(({ name }) => name?.endsWith("_total")) &&
-      operations.every((name) => counting.test(name)),
+      operations.every((name) => countingNodes.test(name)),
     newerSyntax: [...newerSyntax],
   };
 }

@@ -1,20 +1,20 @@
-import { type Finding, found } from "../advice/fixes.ts";
-import { nameSome } from "../errors.ts";
+import { type ValidationFinding, collectFindings } from "../advice/fixes.ts";
+import { formatNameList } from "../errors.ts";
 import type { Experiment } from "../experiment.ts";
 import type { Toleration } from "./section.ts";
-import { mapPlaces, membersIn, type Place, partsOf, placesIn } from "./zones.ts";
+import { mapTopologySelectors, resolveTopologySelector, type TopologySelector, splitTopologySelector, findTopologySelectors } from "./zones.ts";
 
-type Placed = Pick<Experiment, "placement">;
+type WithPlacement = Pick<Experiment, "placement">;
 
 /** Returns the tolerations as Kubernetes expects them. */
-export const tolerationsOf = ({ placement }: Placed): Toleration[] =>
+export const tolerationsOf = ({ placement }: WithPlacement): Toleration[] =>
   (placement?.tolerations ?? []).map((one) => ({
     ...one,
     operator: one.operator ?? (one.value === undefined ? "Exists" : "Equal"),
   }));
 
 /** Returns the declared zone of each member by ordinal, or undefined if the experiment declares no zones. */
-export function declaredZones({ placement }: Placed, members: number): ReadonlyMap<number, string> | undefined {
+export function declaredZones({ placement }: WithPlacement, members: number): ReadonlyMap<number, string> | undefined {
   const { zones } = placement ?? {};
   if (zones === undefined) return undefined;
   return new Map(
@@ -25,35 +25,35 @@ export function declaredZones({ placement }: Placed, members: number): ReadonlyM
 }
 
 /** Returns the nodes and zones that faults and actions select, with their paths. */
-export const placesOf = ({ faults, actions }: Pick<Experiment, "faults" | "actions">) => [
+export const topologySelectorsOf = ({ faults, actions }: Pick<Experiment, "faults" | "actions">) => [
   ...faults.flatMap((fault, index) =>
     "links" in fault
-      ? placesIn(fault.links, `faults[${index}].links`)
-      : placesIn(fault.target, `faults[${index}].target`),
+      ? findTopologySelectors(fault.links, `faults[${index}].links`)
+      : findTopologySelectors(fault.target, `faults[${index}].target`),
   ),
-  ...actions.flatMap(({ request }, index) => placesIn(request?.target, `actions[${index}].request.target`)),
+  ...actions.flatMap(({ request }, index) => findTopologySelectors(request?.target, `actions[${index}].request.target`)),
 ];
 
 /** True if faults select zones by the labels of nodes. */
 export const readsZoneLabels = (experiment: Experiment): boolean =>
-  experiment.placement?.zones === undefined && placesOf(experiment).some(({ place }) => "zone" in place);
+  experiment.placement?.zones === undefined && topologySelectorsOf(experiment).some(({ place }) => "zone" in place);
 
 /** Replaces declared zones in faults and actions with the ordinals of their members. */
 export function withDeclaredZones(experiment: Experiment, members: number): Experiment {
   const zones = declaredZones(experiment, members);
   if (zones === undefined) return experiment;
-  const resolve = (place: Place) => {
-    const inside = "zone" in place ? membersIn(place, zones) : place;
+  const resolve = (place: TopologySelector) => {
+    const inside = "zone" in place ? resolveTopologySelector(place, zones) : place;
     return typeof inside === "string" ? place : inside;
   };
   const faults = experiment.faults.map((fault) =>
     "links" in fault
-      ? { ...fault, links: mapPlaces(fault.links, resolve) }
-      : { ...fault, target: mapPlaces(fault.target, resolve) },
+      ? { ...fault, links: mapTopologySelectors(fault.links, resolve) }
+      : { ...fault, target: mapTopologySelectors(fault.target, resolve) },
   );
   const actions = experiment.actions.map(({ request, ...action }) => ({
     ...action,
-    ...(request && { request: { ...request, target: mapPlaces(request.target, resolve) } }),
+    ...(request && { request: { ...request, target: mapTopologySelectors(request.target, resolve) } }),
   }));
   return { ...experiment, faults, actions } as Experiment;
 }
@@ -62,22 +62,22 @@ export function withDeclaredZones(experiment: Experiment, members: number): Expe
  * Returns the problems of zones and node or zone selectors that do not fit the members, and of tolerations that
  * Kubernetes would reject.
  */
-export function placementProblems(experiment: Experiment, members: number): Finding[] {
+export function placementProblems(experiment: Experiment, members: number): ValidationFinding[] {
   const { zones: written = [], tolerations = [] } = experiment.placement ?? {};
   const listed = Array.isArray(written) ? [] : Object.values(written).flat();
   const zones = declaredZones(experiment, members);
   const names = [...new Set(zones?.values())];
   const wrong = new Set(listed.filter((ordinal, index) => ordinal >= members || listed.indexOf(ordinal) < index));
   return [
-    ...found(
+    ...collectFindings(
       wrong.size > 0 && {
         path: "placement.zones",
-        rule: `each ordinal must be from 0 to ${members - 1} and in one zone only, which is not true of ${nameSome([...wrong].map(String))}.`,
+        rule: `each ordinal must be from 0 to ${members - 1} and in one zone only, which is not true of ${formatNameList([...wrong].map(String))}.`,
         fix: ["correct these ordinals", { "placement.zones": Object.keys(written) }],
       },
     ),
     ...tolerations.flatMap(({ key, operator, value }, index) =>
-      found(
+      collectFindings(
         (key === undefined ? operator === "Equal" || value !== undefined : operator === "Exists" && !!value) && {
           path: `placement.tolerations[${index}]`,
           rule: "a value needs a key and the operator Equal.",
@@ -85,14 +85,14 @@ export function placementProblems(experiment: Experiment, members: number): Find
         },
       ),
     ),
-    ...placesOf(experiment).flatMap(({ place, path }): Finding[] => {
-      const [kind, which] = partsOf(place);
+    ...topologySelectorsOf(experiment).flatMap(({ place, path }): ValidationFinding[] => {
+      const [kind, which] = splitTopologySelector(place);
       const field = `${path}.${kind}`;
       if (typeof which !== "string" && which.of >= members) {
         const rule = `there is no member ${which.of} among ${members}, which are 0 to ${members - 1}.`;
         return [{ path: `${field}.of`, rule, fix: { [`${field}.of`]: 0 } }];
       }
-      const inside = kind === "zone" && zones !== undefined ? membersIn(place, zones) : undefined;
+      const inside = kind === "zone" && zones !== undefined ? resolveTopologySelector(place, zones) : undefined;
       const fix =
         names.length === 0 ? { "placement.zones": null } : names.slice(0, 5).map((name) => ({ [field]: name }));
       return typeof inside === "string" ? [{ path: field, rule: `${inside}.`, fix }] : [];

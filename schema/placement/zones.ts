@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { nameSome } from "../errors.ts";
+import { formatNameList } from "../errors.ts";
 
 /** The node and zone of a member's pod. Each is null if unknown. */
-export interface MemberPlace {
+export interface MemberLocation {
   readonly pod: string;
   readonly node: string | null;
   readonly zone: string | null;
@@ -13,7 +13,7 @@ export interface MemberPlace {
  * leave no choice.
  */
 export function sharedNodeText(
-  members: readonly Pick<MemberPlace, "pod" | "node">[],
+  members: readonly Pick<MemberLocation, "pod" | "node">[],
   nodes: number,
 ): string | undefined {
   if (nodes < 2 || members.length < 2) return undefined;
@@ -23,7 +23,7 @@ export function sharedNodeText(
     ) ?? [];
   return node === undefined
     ? undefined
-    : `${shared.length} of ${members.length} members share node ${node} (${nameSome(shared.map(({ pod }) => pod))}), so they compete for its resources and would fail together`;
+    : `${shared.length} of ${members.length} members share node ${node} (${formatNameList(shared.map(({ pod }) => pod))}), so they compete for its resources and would fail together`;
 }
 
 /** The node label that names a zone. */
@@ -47,11 +47,11 @@ const selector = (what: string, example: string) =>
     .meta({ description: `All members in one ${what}: its name, or {of: <ordinal>}.`, examples: [example, { of: 0 }] });
 
 /** The schemas that select members by node or zone. The conductor resolves them when the fault starts. */
-export const placeSchemas = [
+export const topologySelectorSchemas = [
   z.strictObject({ node: selector("node", "worker-1") }),
   z.strictObject({ zone: selector("zone", "a") }),
 ] as const;
-export type Place = z.output<(typeof placeSchemas)[number]>;
+export type TopologySelector = z.output<(typeof topologySelectorSchemas)[number]>;
 
 /** Members by their ordinals. `place` names the node or zone that they were selected by, such as `zone a`. */
 export const ordinalsSchema = z.strictObject({
@@ -60,16 +60,16 @@ export const ordinalsSchema = z.strictObject({
 });
 export type Ordinals = z.output<typeof ordinalsSchema>;
 
-export const isPlace = (selection: unknown): selection is Place =>
+export const isTopologySelector = (selection: unknown): selection is TopologySelector =>
   typeof selection === "object" && selection !== null && ("node" in selection || "zone" in selection);
 
 /** Splits a topology selector into its kind (`node` or `zone`) and its value. */
-export const partsOf = (place: Place) =>
+export const splitTopologySelector = (place: TopologySelector) =>
   "node" in place ? (["node", place.node] as const) : (["zone", place.zone] as const);
 
 /** Formats a topology selector, for example as `zone a` or `the node of member 0`. */
-export function placeText(place: Place): string {
-  const [kind, which] = partsOf(place);
+export function formatTopologySelector(place: TopologySelector): string {
+  const [kind, which] = splitTopologySelector(place);
   return typeof which === "string" ? `${kind} ${which}` : `the ${kind} of member ${which.of}`;
 }
 
@@ -79,29 +79,29 @@ export function placeText(place: Place): string {
  * @param names The node or zone of each member, by ordinal
  * @returns The members, or the reason why there are none
  */
-export function membersIn(place: Place, names: ReadonlyMap<number, string>): Ordinals | string {
-  const [kind, which] = partsOf(place);
+export function resolveTopologySelector(place: TopologySelector, names: ReadonlyMap<number, string>): Ordinals | string {
+  const [kind, which] = splitTopologySelector(place);
   const name = typeof which === "string" ? which : names.get(which.of);
   const ordinals = [...names].flatMap(([ordinal, own]) => (own === name ? ordinal : []));
   if (ordinals.length > 0) return { ordinals, place: `${kind} ${name}` };
   const others = [...new Set(names.values())].sort();
   const known =
     others.length === 0 ? `no member has a ${kind}` : `the ${kind}s of the members are ${others.join(", ")}`;
-  return `no member is in ${placeText(place)}: ${known}`;
+  return `no member is in ${formatTopologySelector(place)}: ${known}`;
 }
 
 /** Returns a deep copy of a value, such as a target or a link selection, with each topology selector replaced. */
-export function mapPlaces<Value>(value: Value, replace: (place: Place, path: string) => unknown, path = ""): Value {
-  if (isPlace(value)) return replace(value, path) as Value;
-  if (Array.isArray(value)) return value.map((one, index) => mapPlaces(one, replace, `${path}[${index}]`)) as Value;
+export function mapTopologySelectors<Value>(value: Value, replace: (place: TopologySelector, path: string) => unknown, path = ""): Value {
+  if (isTopologySelector(value)) return replace(value, path) as Value;
+  if (Array.isArray(value)) return value.map((one, index) => mapTopologySelectors(one, replace, `${path}[${index}]`)) as Value;
   if (typeof value !== "object" || value === null) return value;
-  const entries = Object.entries(value).map(([key, one]) => [key, mapPlaces(one, replace, `${path}.${key}`)]);
+  const entries = Object.entries(value).map(([key, one]) => [key, mapTopologySelectors(one, replace, `${path}.${key}`)]);
   return Object.fromEntries(entries);
 }
 
 /** Returns the topology selectors in a target or a link selection, with their paths. */
-export function placesIn(value: unknown, path = ""): { readonly place: Place; readonly path: string }[] {
-  const found: { place: Place; path: string }[] = [];
-  mapPlaces(value, (place, at) => found.push({ place, path: at }), path);
+export function findTopologySelectors(value: unknown, path = ""): { readonly place: TopologySelector; readonly path: string }[] {
+  const found: { place: TopologySelector; path: string }[] = [];
+  mapTopologySelectors(value, (place, at) => found.push({ place, path: at }), path);
   return found;
 }

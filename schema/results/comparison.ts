@@ -61,14 +61,14 @@ const spreadSchema = z.strictObject({
  * `no-worse`: a regression that reaches the threshold is ruled out. `unclear`: neither applies. `shown`: the metric is
  * only displayed, for the reason in `why`.
  */
-export const findings = ["worse", "unclear", "no-worse", "better", "shown"] as const;
-export type Finding = (typeof findings)[number];
+export const metricOutcomes = ["worse", "unclear", "no-worse", "better", "shown"] as const;
+export type MetricOutcome = (typeof metricOutcomes)[number];
 
 const metricComparisonSchema = z.strictObject({
   metric: z.string(),
   kind: z.enum(metricKinds),
   better: z.enum(["lower", "higher"]),
-  finding: z.enum(findings),
+  finding: z.enum(metricOutcomes),
   /** The reason why the metric was not evaluated, or was evaluated without a statistical test. */
   why: z.string().optional(),
   baseline: spreadSchema,

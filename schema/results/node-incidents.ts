@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { nameSome } from "../errors.ts";
+import { formatNameList } from "../errors.ts";
 
 /** The failure of a node that hosts pods of an experiment. Times are Unix milliseconds, as recorded by Kubernetes. */
 export const nodeIncidentSchema = z.strictObject({
@@ -17,7 +17,7 @@ export type NodeIncident = z.output<typeof nodeIncidentSchema>;
  * Kubelet stopped posting node status)`.
  */
 export const incidentText = ({ node, what, pods }: NodeIncident): string =>
-  `node ${node}, which runs ${nameSome(pods)}, ${what}`;
+  `node ${node}, which runs ${formatNameList(pods)}, ${what}`;
 
 /** The result of watching the nodes during a run. */
 export interface NodeObservations {

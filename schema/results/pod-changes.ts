@@ -5,43 +5,43 @@ import type { ConductorResult } from "./run-files.ts";
 import type { PodChange } from "./summary.ts";
 
 /** The conductor's record of a run, which may still be in progress. */
-interface Protocol {
+interface ConductorRecord {
   readonly spec: RunSpec;
   readonly conductor: Pick<ConductorResult, "members" | "faults" | "startAtMs">;
 }
 
 /** The Kubernetes termination reasons for containers that were lost with their node or container runtime. */
-const lostContainers = ["Unknown", "ContainerStatusUnknown"];
+const lostContainerReasons = ["Unknown", "ContainerStatusUnknown"];
 /**
  * The time after a fault in which a container exit is still attributed to the fault. If Kubernetes gives up on a paused
  * container, the container exits only after it resumes.
  */
-const afterFaultMs = 5_000;
+const faultExitGraceMs = 5_000;
 /**
  * The minimum time that a new pod needs to become ready. The conductor's first poll can be late on a busy machine, so a
  * pod that is already ready within this time of the start must have existed before.
  */
-const shortestStartMs = 1_000;
+const minPodStartupMs = 1_000;
 /**
  * Returns true if a pod was evicted for exceeding its limits: `Usage of EmptyDir volume "data" exceeds the limit
  * "1Gi".`
  */
-const isOverOwnLimit = (why: string | null): boolean => why !== null && /\bexceed(s|ed)\b/.test(why);
+const isEvictedOverLimit = (why: string | null): boolean => why !== null && /\bexceed(s|ed)\b/.test(why);
 
 /**
  * Returns the changes to the network's pods during the run, sorted by time: pods that were deleted, replaced or not
  * ready when the load started, and containers that exited.
  */
-export function podChanges({ spec, conductor }: Protocol): PodChange[] {
+export function podChanges({ spec, conductor }: ConductorRecord): PodChange[] {
   const { members, faults, startAtMs } = conductor;
   if (members === undefined || startAtMs === null) return [];
   const { pods } = members;
   const late = faults.flatMap(({ kind, members: held }) => (faultTraits[kind].startsLate ? held : []));
   const isHeld = ({ uid }: PodRecord): boolean => late.some(({ replacementUid }) => replacementUid === uid);
   const changes = pods.flatMap((record) => [
-    ...endsOf(record, faults),
-    ...goneOf(record, pods, faults),
-    ...unscheduled(record),
+    ...containerExitChanges(record, faults),
+    ...podDeletionChanges(record, pods, faults),
+    ...unscheduledChanges(record),
     ...(isHeld(record) ? [] : unreadyAtStart(record, startAtMs)),
   ]);
   const missing = missingAtStart({ spec, conductor }, pods).map((pod): PodChange => {
@@ -51,40 +51,40 @@ export function podChanges({ spec, conductor }: Protocol): PodChange[] {
 }
 
 /** Returns the members that had no pod when the load started, except those that the experiment adds or starts later. */
-function missingAtStart({ spec, conductor: { startAtMs, faults } }: Protocol, pods: readonly PodRecord[]): string[] {
+function missingAtStart({ spec, conductor: { startAtMs, faults } }: ConductorRecord, pods: readonly PodRecord[]): string[] {
   const first = spec.endpoints.filter(({ ordinal }) => ordinal < (spec.members ?? Number.POSITIVE_INFINITY));
   const added = faults.flatMap(({ kind, members }) =>
     faultTraits[kind].changes === "membership" || faultTraits[kind].startsLate ? members.map(({ pod }) => pod) : [],
   );
   const isKnown = ({ seenAtMs, readyAtMs }: PodRecord): boolean =>
-    seenAtMs <= (startAtMs ?? 0) || (readyAtMs === seenAtMs && seenAtMs < (startAtMs ?? 0) + shortestStartMs);
+    seenAtMs <= (startAtMs ?? 0) || (readyAtMs === seenAtMs && seenAtMs < (startAtMs ?? 0) + minPodStartupMs);
   const known = new Set(pods.filter(isKnown).map(({ pod }) => pod));
   return [...new Set([...first, ...pods].map(({ pod }) => pod))].filter(
     (pod) => !known.has(pod) && !added.includes(pod),
   );
 }
 
-function endsOf({ pod, uid, ends }: PodRecord, faults: readonly FaultEvidence[]): PodChange[] {
+function containerExitChanges({ pod, uid, ends }: PodRecord, faults: readonly FaultEvidence[]): PodChange[] {
   return ends.map(({ container, atMs, exitCode, reason }) => {
     const isHit = faults.some(({ kind, actedAtMs, members }) =>
       members.some(
         (member) =>
           faultTraits[kind].changes !== "version" && // An upgrade does not excuse a crash of the new version.
           (member.uid === uid || member.replacementUid === uid) &&
-          isBetween(atMs, actedAtMs, member.readyAtMs === null ? null : member.readyAtMs + afterFaultMs),
+          isBetween(atMs, actedAtMs, member.readyAtMs === null ? null : member.readyAtMs + faultExitGraceMs),
       ),
     );
-    const by = isHit ? "fault" : lostContainers.includes(reason) ? "others" : "itself";
+    const by = isHit ? "fault" : lostContainerReasons.includes(reason) ? "others" : "itself";
     return { pod, atMs, by, what: `container ${container} ended: ${reason}, exit code ${exitCode}` };
   });
 }
 
-function goneOf(record: PodRecord, pods: readonly PodRecord[], faults: readonly FaultEvidence[]): PodChange[] {
+function podDeletionChanges(record: PodRecord, pods: readonly PodRecord[], faults: readonly FaultEvidence[]): PodChange[] {
   const { pod, uid, revision, seenAtMs, goneAtMs: atMs, goneBecause: why } = record;
   if (atMs === null) return [];
   const next = pods.find((other) => other.pod === pod && other.seenAtMs >= atMs && other.uid !== uid);
-  const isOther = next !== undefined && next.revision !== revision;
-  const isMeant = faults.some(({ kind, actedAtMs, replicas = 0, members }) => {
+  const hasNewRevision = next !== undefined && next.revision !== revision;
+  const isIntended = faults.some(({ kind, actedAtMs, replicas = 0, members }) => {
     const { isReplaced, changes } = faultTraits[kind];
     const isHit = (member: FaultEvidence["members"][number]): boolean =>
       isReplaced
@@ -94,8 +94,8 @@ function goneOf(record: PodRecord, pods: readonly PodRecord[], faults: readonly 
   });
   const upgrades = faults.filter(({ kind }) => faultTraits[kind].changes === "version");
   const isUpgraded = upgrades.some(({ members }) => members.some((one) => one.uid === uid));
-  const by = isUpgraded || (isMeant && !isOther) ? "fault" : isOverOwnLimit(why) ? "itself" : "others";
-  const what = isOther ? `replaced by one with other settings${imageChange(record, next)}` : "deleted";
+  const by = isUpgraded || (isIntended && !hasNewRevision) ? "fault" : isEvictedOverLimit(why) ? "itself" : "others";
+  const what = hasNewRevision ? `replaced by one with other settings${imageChange(record, next)}` : "deleted";
   return [{ pod, atMs, by, what: why === null ? what : `${what} (${why})` }];
 }
 
@@ -108,7 +108,7 @@ function imageChange({ containers }: PodRecord, next: PodRecord): string {
 }
 
 /** Reports a pod that was never scheduled. The cluster, not the experiment, keeps such a member down. */
-const unscheduled = ({ pod, seenAtMs, unschedulable }: PodRecord): PodChange[] =>
+const unscheduledChanges = ({ pod, seenAtMs, unschedulable }: PodRecord): PodChange[] =>
   unschedulable?.untilMs === null
     ? [{ pod, atMs: seenAtMs, by: "others", what: `could not be scheduled (${unschedulable.reason})` }]
     : [];

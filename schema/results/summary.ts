@@ -12,7 +12,7 @@ export const summaryVersion = "orrery/summary/v1";
 const percentilesMs = z.record(z.enum(percentileNames), z.number());
 
 /** Replication time percentiles. A value is null if it exceeds the deadline or if there were no events. */
-const spreadMs = z.record(z.enum(percentileNames), z.number().nullable());
+const replicationPercentilesMs = z.record(z.enum(percentileNames), z.number().nullable());
 
 const failoverState = z.enum(["none", "recovered", "not-recovered", "unknown"]);
 
@@ -294,8 +294,8 @@ export const summarySchema = z.strictObject({
       persisted_ratio: z.number().nullable(),
       replicated_ratio: z.number().nullable(),
       /** The time from the acknowledgment until a write was visible on every member, and on a majority. */
-      all_ms: spreadMs,
-      majority_ms: spreadMs,
+      all_ms: replicationPercentilesMs,
+      majority_ms: replicationPercentilesMs,
       /** The number of members that form a majority. */
       majority: z.int(),
       /** The measurement error of the times above, in either direction. */
@@ -318,7 +318,7 @@ export const summarySchema = z.strictObject({
         /** The fraction of all acknowledged writes that became visible on this member within the deadline. */
         replicated_ratio: z.number().nullable(),
         unknown: z.int(),
-        replication_ms: spreadMs,
+        replication_ms: replicationPercentilesMs,
         /** The writes in the measure phase that this member responded to. Absent in older summaries. */
         writes: z
           .strictObject({
@@ -379,7 +379,7 @@ export const summarySchema = z.strictObject({
            * The time until writes acknowledged during the fault were visible on every member. Absent if replication was
            * not tracked.
            */
-          replication_ms: spreadMs.optional(),
+          replication_ms: replicationPercentilesMs.optional(),
           /** Like `failover`, but measured from the end of the fault. */
           recovery: z.strictObject({ state: failoverState, ms: z.number().nullable() }),
         })

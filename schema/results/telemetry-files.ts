@@ -20,7 +20,7 @@ const spanSchema = z.strictObject({
   attributes: z.record(z.string(), attribute),
 });
 
-/** `traces.json`: operations that were sampled, oldest first; at most {@link tracesKept}. */
+/** `traces.json`: operations that were sampled, oldest first; at most {@link maxStoredTraces}. */
 export const tracesFileSchema = z.strictObject({
   schema: z.literal(tracesVersion),
   run: z.string(),
@@ -30,7 +30,7 @@ export type TracesFile = z.output<typeof tracesFileSchema>;
 export type Span = z.output<typeof spanSchema>;
 
 /** The maximum number of traces stored for one run. */
-export const tracesKept = 200;
+export const maxStoredTraces = 200;
 
 const scrapeTimes = z.array(z.number());
 
@@ -101,16 +101,16 @@ export const metricsFileSchema = z.strictObject({
 });
 
 /** The scrape interval, which is also the step of `series`. */
-export const evaluationMs = 5_000;
+export const scrapeIntervalMs = 5_000;
 export const scrapeTimeoutMs = 4_000;
 
 /** A regular expression for the names of the jobs that scrape the members of a system. */
-export const memberJobs = (system: string): string => `${system}(-[0-9]+)?`;
+export const memberJobPattern = (system: string): string => `${system}(-[0-9]+)?`;
 
 /**
  * The name of the series that reports, per pod, whether the member's application metrics could be scraped (1) or not
  * (0).
  */
-export const membersRead = "members_read";
+export const membersScrapedSeries = "members_read";
 
 export type MetricsFile = z.output<typeof metricsFileSchema>;

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { faultEvidenceSchema, faultForMs, faultTarget } from "../faults/evidence.ts";
 import { memberFaultKinds, storedParameters } from "../faults/faults.ts";
 import { linkFaultKinds } from "../faults/link-faults.ts";
-import { linkChanger, linkChoiceSchema, linkProfileSchema, linkShapeSchema } from "../links/links.ts";
+import { externalLinkShaperSchema, linkChoiceSchema, linkProfileSchema, linkShapeSchema } from "../links/links.ts";
 import { isTwin } from "../network/validators.ts";
 
 export { endOfFault, type FaultEvidence, faultEvidenceSchema, startOfFault } from "../faults/evidence.ts";
@@ -67,7 +67,7 @@ const telemetry = z.strictObject({
 /**
  * The name of the container in a member's pod that measures its links. It exists only if Chaos Mesh shapes the links.
  */
-export const linkProbes = "link-probes";
+export const linkProbesContainer = "link-probes";
 
 /** A command, and the container of a member's pod to run it in. */
 export interface PodCommand {
@@ -81,7 +81,7 @@ export const podShell: PodCommand = { container: "shell", command: ["/bin/busybo
 /** The name of the init container that keeps a member down, and of the ConfigMap that lists such members. */
 export const holdName = "orrery-hold";
 
-const planned = {
+const plannedTimingFields = {
   index: z.int().min(0),
   /** The offset from the start of the measure phase. */
   atMs: z.number().min(0),
@@ -103,7 +103,7 @@ const planned = {
 
 /** A fault that targets members. */
 const plannedMemberFault = z.strictObject({
-  ...planned,
+  ...plannedTimingFields,
   kind: z.enum(memberFaultKinds),
   ...storedParameters,
   target: faultTarget,
@@ -111,7 +111,7 @@ const plannedMemberFault = z.strictObject({
 
 /** A fault that targets the links between members. */
 const plannedLinkFault = z.strictObject({
-  ...planned,
+  ...plannedTimingFields,
   kind: z.enum(linkFaultKinds),
   forMs: z.number().positive(),
   links: linkChoiceSchema,
@@ -119,11 +119,11 @@ const plannedLinkFault = z.strictObject({
 });
 
 /** A change of the number of members to `replicas`. */
-const plannedChange = z.strictObject({ ...planned, kind: z.literal("reconfigure"), replicas: z.int().min(1) });
+const plannedResize = z.strictObject({ ...plannedTimingFields, kind: z.literal("reconfigure"), replicas: z.int().min(1) });
 
 /** A rolling upgrade of members. */
 const plannedUpgrade = z.strictObject({
-  ...planned,
+  ...plannedTimingFields,
   kind: z.literal("upgrade"),
   /**
    * The candidate pods, in replacement order. `members` limits how many of the existing pods are upgraded, and defaults
@@ -142,7 +142,7 @@ const plannedUpgrade = z.strictObject({
 
 /** A request that is sent once to each target member. */
 const plannedRequest = z.strictObject({
-  ...planned,
+  ...plannedTimingFields,
   kind: z.literal("request"),
   target: faultTarget,
   /**
@@ -156,7 +156,7 @@ const plannedRequest = z.strictObject({
 export const plannedFaultSchema = z.union([
   plannedMemberFault,
   plannedLinkFault,
-  plannedChange,
+  plannedResize,
   plannedUpgrade,
   plannedRequest,
 ]);
@@ -164,7 +164,7 @@ export const plannedFaultSchema = z.union([
 /** The agents that shape links between pods, one per node. Absent if the run does not change links. */
 const linkAgents = z.strictObject({
   /** The external program that shapes links instead. The agents then run in the member pods and only measure. */
-  changedBy: linkChanger.optional(),
+  changedBy: externalLinkShaperSchema.optional(),
   /** The DNS name that resolves to the addresses of all agents. */
   host: z.string(),
   port: z.int().min(1).max(65_535),
@@ -242,7 +242,7 @@ export type Endpoint = RunSpec["endpoints"][number];
 export type PlannedFault = RunSpec["faults"][number];
 export type PlannedMemberFault = z.output<typeof plannedMemberFault>;
 export type PlannedLinkFault = z.output<typeof plannedLinkFault>;
-export type PlannedChange = z.output<typeof plannedChange>;
+export type PlannedResize = z.output<typeof plannedResize>;
 export type PlannedUpgrade = z.output<typeof plannedUpgrade>;
 export type PlannedRequest = z.output<typeof plannedRequest>;
 

@@ -5,7 +5,7 @@ import { type Experiment, schemaFor } from "../experiment.ts";
 import { crossFieldProblems } from "../experiment-problems.ts";
 import { faultTraits, type WrittenFaultKind } from "../faults/faults.ts";
 import { linkFaultKinds } from "../faults/link-faults.ts";
-import { isNode, type JsonSchema, nodesAt, writtenJsonSchema } from "../json-schema.ts";
+import { isNode, type JsonSchema, schemaNodesAt, writtenJsonSchema } from "../json-schema.ts";
 import { type AnySystem, systemOf } from "../systems/index.ts";
 import { twinPartitions } from "./twin-partitions.ts";
 
@@ -29,7 +29,7 @@ export interface FaultChoice {
 }
 
 /** The members or links that a fault targets. */
-interface Place {
+interface TargetChoice {
   readonly name: string;
   readonly rank: number;
   /** The rank for faults that crash the members, if it differs. */
@@ -48,25 +48,25 @@ interface Place {
  */
 export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFaultKind[] | "all"): FaultChoice[] {
   const system = systemOf(experiment.network);
-  const nodes = nodesAt(writtenJsonSchema(schemaFor(experiment.network.system, experiment.network, false)), [
+  const nodes = schemaNodesAt(writtenJsonSchema(schemaFor(experiment.network.system, experiment.network, false)), [
     "faults",
     0,
   ]);
-  const places = { target: targetsOf(experiment, system), links: linksOf(experiment, system) };
+  const places = { target: memberTargets(experiment, system), links: linkTargets(experiment, system) };
   const isKept = keepsData(experiment, system);
-  const usual = [...system.faults, ...linkFaultKinds].filter(
+  const defaultKinds = [...system.faults, ...linkFaultKinds].filter(
     (kind) =>
       kinds === "all" || !faultTraits[kind].search.isOptIn || (faultTraits[kind].startsLate && system.hasBlocks),
   );
-  return (typeof kinds === "object" ? kinds : usual).flatMap((kind) => {
+  return (typeof kinds === "object" ? kinds : defaultKinds).flatMap((kind) => {
     const { fields, required } = fieldsOf(nodes, kind);
     const { erases, damagesFiles, search, startsLate = false, canLoseData, isReplaced } = faultTraits[kind];
     const forgets = startsLate || damagesFiles || erases === "volumes" || (erases === "memory" && !isKept);
     const lasts = required.includes("for");
-    const found = (startsLate ? [latePlace(experiment, system)] : places["target" in fields ? "target" : "links"])
+    const found = (startsLate ? [lateStartTarget(experiment, system)] : places["target" in fields ? "target" : "links"])
       .filter(({ mayForget, separatesTwins }) => (!forgets || mayForget) && (!separatesTwins || canLoseData))
       .flatMap((place) =>
-        strengths(fields).map(({ name, own }): FaultChoice => {
+        parameterVariants(fields).map(({ name, own }): FaultChoice => {
           const fault = { kind, ...place.fields, ...own };
           return {
             name: [kind, place.name, name].filter((part) => part !== "").join(" "),
@@ -79,7 +79,7 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
           };
         }),
       )
-      .filter(({ fault }) => allows(experiment, [{ at: "5s", ...(lasts && { for: "5s" }), ...fault }]));
+      .filter(({ fault }) => isValidWithFaults(experiment, [{ at: "5s", ...(lasts && { for: "5s" }), ...fault }]));
     if (found.length > 0 || typeof kinds !== "object") return found;
     const rule = `this network does not support the fault ${kind}.`;
     throw new InputError([{ path: "break.with", rule, fix: `Leave ${kind} out.` }]);
@@ -89,7 +89,7 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
 /**
  * Returns true if the experiment is valid with the given faults, which are in their input form and include their times.
  */
-export function allows(experiment: Experiment, written: readonly Readonly<Record<string, unknown>>[]): boolean {
+export function isValidWithFaults(experiment: Experiment, written: readonly Readonly<Record<string, unknown>>[]): boolean {
   const { faults } = schemaFor(experiment.network.system, experiment.network, false).shape;
   const parsed = faults.safeParse(written);
   if (!parsed.success) return false;
@@ -114,7 +114,7 @@ function fieldsOf(nodes: readonly JsonSchema[], kind: WrittenFaultKind) {
 const sharedFields = ["kind", "at", "for", "repeat", "target", "links"];
 
 /** Lists the values to try for the kind-specific fields of a fault: each example of one field at a time. */
-function strengths(fields: Readonly<Record<string, JsonSchema>>) {
+function parameterVariants(fields: Readonly<Record<string, JsonSchema>>) {
   const own = Object.entries(fields).filter(
     ([name, field]) => !sharedFields.includes(name) && field.default === undefined,
   );
@@ -127,7 +127,7 @@ function strengths(fields: Readonly<Record<string, JsonSchema>>) {
   return own.length === 0 ? [{ name: "", own: {} }] : found;
 }
 
-function targetsOf({ network }: Experiment, system: AnySystem): Place[] {
+function memberTargets({ network }: Experiment, system: AnySystem): TargetChoice[] {
   const members = system.members(network);
   const majority = Math.floor(members / 2) + 1;
   const first = (count: number): number[] => Array.from({ length: count }, (_, ordinal) => ordinal);
@@ -155,12 +155,12 @@ function targetsOf({ network }: Experiment, system: AnySystem): Place[] {
   ];
 }
 
-function latePlace({ network }: Experiment, { validators, members }: AnySystem): Place {
+function lateStartTarget({ network }: Experiment, { validators, members }: AnySystem): TargetChoice {
   const target = validators?.twins.length ? { role: "twin" } : { ordinals: [members(network) - 1] };
   return { name: `${target.role ?? "last member"} late`, rank: 0, mayForget: true, fields: { target } };
 }
 
-function twinPlaces({ validators }: AnySystem): Place[] {
+function twinLinkTargets({ validators }: AnySystem): TargetChoice[] {
   if (!validators?.twins.length) return [];
   const others = twinPartitions(validators).map((sides, position) => ({
     name: sides.join(" | "),
@@ -171,13 +171,13 @@ function twinPlaces({ validators }: AnySystem): Place[] {
   return places.map((place) => ({ ...place, separatesTwins: true }));
 }
 
-function linksOf({ network }: Experiment, system: AnySystem): Place[] {
+function linkTargets({ network }: Experiment, system: AnySystem): TargetChoice[] {
   const roles = rolesOf(network, system);
   const [role = "member"] = roles;
   const one = { role, count: 1 };
-  const place = (name: string, rank: number, links: unknown): Place => ({ name, rank, fields: { links } });
+  const place = (name: string, rank: number, links: unknown): TargetChoice => ({ name, rank, fields: { links } });
   return [
-    ...twinPlaces(system),
+    ...twinLinkTargets(system),
     ...roles.map((own, rank) => place(own, rank / 2, { isolate: { role: own, count: 1 } })),
     place("halves", 1.5, "halves"),
     place(`from ${role}`, 3, { from: one, to: "others" }),

@@ -6,7 +6,7 @@ import { durationSchema } from "../units.ts";
 const kinds = [...memberFaultKinds, ...linkFaultKinds] as const;
 
 /** The `break` section of a study, which configures a search for faults that the network does not survive. */
-export const breakSchema = z.strictObject({
+export const faultSearchSchema = z.strictObject({
   with: z
     .union([z.literal("all"), z.array(z.enum(kinds)).min(1)])
     .optional()
@@ -28,10 +28,10 @@ export const breakSchema = z.strictObject({
     }),
 });
 export const defaultRecoverMs = 15_000;
-export type Break = z.output<typeof breakSchema>;
+export type FaultSearchSettings = z.output<typeof faultSearchSchema>;
 
 /** A failure found in a run. All times in this file are milliseconds after the start of the measure phase. */
-const brokenSchema = z.strictObject({
+const observedFailureSchema = z.strictObject({
   /**
    * The kind of failure, such as `lost-writes` or the missed objective. It also names the search for its cause and its
    * reproducer file.
@@ -41,10 +41,10 @@ const brokenSchema = z.strictObject({
   atMs: z.number().nullable(),
   text: z.string(),
 });
-export type Broken = z.output<typeof brokenSchema>;
+export type ObservedFailure = z.output<typeof observedFailureSchema>;
 
 /** A fault as it was executed in a run. */
-const actedSchema = z.strictObject({
+const executedFaultSchema = z.strictObject({
   kind: z.string(),
   /** A description of the targeted members or links. */
   whom: z.string(),
@@ -63,19 +63,19 @@ const actedSchema = z.strictObject({
 });
 
 /** The findings of one run, as the fault search uses them. */
-export const seenSchema = z.strictObject({
+export const runFindingsSchema = z.strictObject({
   /** False if the run is inconclusive, for example because a property is unknown. The findings in `broken` count in any case. */
   conclusive: z.boolean(),
-  broken: z.array(brokenSchema),
+  broken: z.array(observedFailureSchema),
   /** The properties that are waived, or that the experiment cannot verify. */
   notChecked: z.array(z.string()).optional(),
-  faults: z.array(actedSchema),
+  faults: z.array(executedFaultSchema),
 });
-export type Seen = z.output<typeof seenSchema>;
+export type RunFindings = z.output<typeof runFindingsSchema>;
 
 /** Returns true if a fault of a run was proved to have taken effect. */
-export const tookEffect = ({ atMs, isUnproved }: Seen["faults"][number]): boolean => atMs !== null && !isUnproved;
+export const tookEffect = ({ atMs, isUnproved }: RunFindings["faults"][number]): boolean => atMs !== null && !isUnproved;
 
 /** Returns true if the network survived a run: the run is conclusive, found no failure, and a fault took effect. */
-export const survived = (seen: Seen | undefined): boolean =>
+export const survived = (seen: RunFindings | undefined): boolean =>
   seen?.conclusive === true && seen.broken.length === 0 && seen.faults.some(tookEffect);

@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
 import { basename, dirname, isAbsolute, join } from "node:path";
 import { isScalar } from "yaml";
-import { type Path, parseOptions, problemsOf } from "../advice/zod-issues.ts";
-import { InputError, type Problem, refusal } from "../errors.ts";
+import { type Path, parseOptions, zodErrorToProblems } from "../advice/zod-issues.ts";
+import { InputError, type Problem, fileInputError } from "../errors.ts";
 import type { WrittenFaultKind } from "../faults/faults.ts";
-import { digitsLostIn, rawNumber } from "../files/exact-numbers.ts";
+import { exactDigitsIfRounded, rawNumber } from "../files/exact-numbers.ts";
 import { parseYaml } from "../files/parse-yaml.ts";
-import { placed } from "../files/source-positions.ts";
+import { withSourceLocation } from "../files/source-positions.ts";
 import { readTextFile } from "../files/text-file.ts";
 import { decodeText } from "../files/yaml-checks.ts";
 import { readDocuments, type YamlDocument } from "../files/yaml-documents.ts";
@@ -14,7 +14,7 @@ import { writtenJsonSchema } from "../json-schema.ts";
 import { type Changes, type LoadedExperiment, loadExperiment } from "../load.ts";
 import { systemOf } from "../systems/index.ts";
 import { type FaultChoice, faultChoices, recoveryWaitMs } from "./fault-choices.ts";
-import { type Break, defaultRecoverMs } from "./fault-search.ts";
+import { type FaultSearchSettings, defaultRecoverMs } from "./fault-search.ts";
 import { type SearchRange, searchRange } from "./quantities.ts";
 import { combinationsOf, type Settings, settingsText } from "./record.ts";
 import { type Study, studySchema } from "./study.ts";
@@ -25,7 +25,7 @@ export interface StudyPoint {
   readonly loaded: LoadedExperiment;
 }
 
-export type FaultSearchRange = Omit<Break, "with"> & {
+export type FaultSearchRange = Omit<FaultSearchSettings, "with"> & {
   readonly recover: number;
   readonly choices: readonly FaultChoice[];
   /** True if the study names no fault kinds, so the defaults apply. */
@@ -61,7 +61,7 @@ export interface LoadedStudy {
 export const hasTwins = ({ points }: Pick<LoadedStudy, "points">): boolean =>
   points.some(({ loaded }) => systemOf(loaded.experiment.network).validators?.twins.length);
 
-const mostRuns = 2_000;
+const maxStudyRuns = 2_000;
 
 /**
  * Reads a study and validates every combination of its values.
@@ -73,15 +73,15 @@ export async function loadStudy(file: string, changes: Changes = {}): Promise<Lo
   const document = await readStudyFile(file);
   const parsed = studySchema.safeParse(withExactValues(document), parseOptions);
   if (!parsed.success) {
-    const problems = problemsOf(parsed.error, writtenJsonSchema(studySchema), document.value);
-    throw new InputError(problems.map((problem) => placed(problem, document.locate)));
+    const problems = zodErrorToProblems(parsed.error, writtenJsonSchema(studySchema), document.value);
+    throw new InputError(problems.map((problem) => withSourceLocation(problem, document.locate)));
   }
   const study = parsed.data;
   const name = study.name ?? basename(file).replace(/\.[^.]*$/, "");
-  requireSound(study, name, document);
+  validateStudy(study, name, document);
   const range = study.find === undefined ? undefined : searchRange(study.find);
   if (range === null) {
-    throw misfit(
+    throw studyError(
       document,
       ["find"],
       "`from` and `to` must be numbers in the same unit, and `from` must be lower.",
@@ -89,11 +89,11 @@ export async function loadStudy(file: string, changes: Changes = {}): Promise<Lo
     );
   }
   const experiment = isAbsolute(study.experiment) ? study.experiment : join(dirname(file), study.experiment);
-  const common = Object.fromEntries(Object.entries(study.set).map(([path, value]) => [path, textOf(value)]));
+  const common = Object.fromEntries(Object.entries(study.set).map(([path, value]) => [path, toYamlValue(value)]));
   const experimentWith = (settings: Settings) => loadExperiment(experiment, { ...common, ...changes, ...settings });
-  const vary = Object.fromEntries(Object.entries(study.vary).map(([path, values]) => [path, values.map(textOf)]));
+  const vary = Object.fromEntries(Object.entries(study.vary).map(([path, values]) => [path, values.map(toYamlValue)]));
   const base = await experimentWith({});
-  const points = await checkedPoints(combinationsOf(vary), range, experimentWith, document);
+  const points = await loadPoints(combinationsOf(vary), range, experimentWith, document);
   const faults = study.break && faultsToTry(study.break, base, document);
   const identity = JSON.stringify([
     base.source,
@@ -129,7 +129,7 @@ export function withoutFaults(study: LoadedStudy, omitted: readonly WrittenFault
 const searchVersion = 3;
 
 function faultsToTry(
-  { with: kinds, ...range }: Break,
+  { with: kinds, ...range }: FaultSearchSettings,
   base: LoadedExperiment,
   document: YamlDocument,
 ): FaultSearchRange {
@@ -138,7 +138,7 @@ function faultsToTry(
     return { ...range, recover, choices: faultChoices(base.experiment, kinds), hasDefaultKinds: kinds === undefined };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    throw new InputError(error.problems.map((problem) => placed(problem, document.locate)));
+    throw new InputError(error.problems.map((problem) => withSourceLocation(problem, document.locate)));
   }
 }
 
@@ -149,7 +149,7 @@ async function readStudyFile(file: string): Promise<YamlDocument> {
   const [document, second] = readDocuments(decodeText(bytes, file), file);
   if (document === undefined || second !== undefined) {
     const rule = document === undefined ? "the file is empty." : "there is a second document.";
-    throw refusal(file, rule, "Write one study per file.");
+    throw fileInputError(file, rule, "Write one study per file.");
   }
   return document;
 }
@@ -158,7 +158,7 @@ async function readStudyFile(file: string): Promise<YamlDocument> {
 function withExactValues(document: YamlDocument): unknown {
   const exact = (value: unknown, text: unknown, section?: string): unknown => {
     if (section !== undefined && section !== "set" && section !== "vary") return value;
-    const digits = typeof value === "number" ? digitsLostIn(value, String(text)) : undefined;
+    const digits = typeof value === "number" ? exactDigitsIfRounded(value, String(text)) : undefined;
     if (digits !== undefined) return rawNumber(digits);
     if (typeof value !== "object" || value === null) return value;
     const entries = Object.entries(value).map(([key, one]) => [key, exact(one, Object(text)[key], section ?? key)]);
@@ -167,38 +167,38 @@ function withExactValues(document: YamlDocument): unknown {
   return exact(document.value, document.texts);
 }
 
-const misfit = (document: YamlDocument, path: Path, rule: string, fix: string): InputError =>
-  new InputError([placed({ segments: path, path: path.join("."), rule, fix }, document.locate)]);
+const studyError = (document: YamlDocument, path: Path, rule: string, fix: string): InputError =>
+  new InputError([withSourceLocation({ segments: path, path: path.join("."), rule, fix }, document.locate)]);
 
 /**
  * Validates the rules that involve several fields of a study.
  *
  * @throws InputError
  */
-function requireSound({ vary, find, repeat, break: faults }: Study, name: string, document: YamlDocument): void {
+function validateStudy({ vary, find, repeat, break: faults }: Study, name: string, document: YamlDocument): void {
   const paths = Object.keys(vary);
   if (paths.length === 0 && find === undefined && faults === undefined && document.valueAt(["repeat"]) === undefined) {
     const fix = "Write `vary:` with the values of a field, `repeat:` with a number of runs, `find:` or `break:`.";
-    throw misfit(document, [], "nothing varies.", fix);
+    throw studyError(document, [], "nothing varies.", fix);
   }
   if (faults !== undefined && (paths.length > 0 || find !== undefined)) {
     const rule = "a search for faults has one network and one load.";
-    throw misfit(document, ["break"], rule, "Remove `vary` and `find`; use `set` to override fields.");
+    throw studyError(document, ["break"], rule, "Remove `vary` and `find`; use `set` to override fields.");
   }
   if (!/^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/.test(name)) {
     const rule = `"${name}" is not a valid name: use 1 to 40 lower-case letters, digits and dashes, starting with a letter.`;
-    throw misfit(document, ["name"], rule, "Set `name:` to a valid name.");
+    throw studyError(document, ["name"], rule, "Set `name:` to a valid name.");
   }
   const fixed = [...paths, find?.most].find((path) => path === "name" || path === "schema");
   if (fixed !== undefined) {
-    throw misfit(document, ["vary"], `all runs of a study share their ${fixed}.`, "Vary another field.");
+    throw studyError(document, ["vary"], `all runs of a study share their ${fixed}.`, "Vary another field.");
   }
   if (find !== undefined && paths.includes(find.most)) {
-    throw misfit(document, ["find", "most"], `${find.most} is already in \`vary\`.`, "Remove it from `vary`.");
+    throw studyError(document, ["find", "most"], `${find.most} is already in \`vary\`.`, "Remove it from `vary`.");
   }
-  const twice = paths.find((path) => new Set(vary[path]?.map(textOf)).size !== vary[path]?.length);
+  const twice = paths.find((path) => new Set(vary[path]?.map(toYamlValue)).size !== vary[path]?.length);
   if (twice !== undefined) {
-    throw misfit(
+    throw studyError(
       document,
       ["vary", twice],
       "a value is listed twice.",
@@ -206,18 +206,18 @@ function requireSound({ vary, find, repeat, break: faults }: Study, name: string
     );
   }
   const runs = Object.values(vary).reduce((count, { length }) => count * length, find?.runs ?? repeat);
-  if (runs > mostRuns) {
-    throw misfit(
+  if (runs > maxStudyRuns) {
+    throw studyError(
       document,
       ["vary"],
       `this results in ${runs} runs.`,
-      `A study can have at most ${mostRuns} runs: remove some values.`,
+      `A study can have at most ${maxStudyRuns} runs: remove some values.`,
     );
   }
 }
 
 /** Formats a value as a YAML string that parses back to the same value. */
-function textOf(value: unknown): string {
+function toYamlValue(value: unknown): string {
   if (typeof value !== "string") return JSON.stringify(value);
   const { trees, errors } = parseYaml(value);
   const read = trees[0]?.contents;
@@ -228,7 +228,7 @@ function textOf(value: unknown): string {
  * Loads and validates the experiment of every combination. For a limit search, it also validates both ends of the
  * range.
  */
-async function checkedPoints(
+async function loadPoints(
   combinations: readonly Settings[],
   range: SearchRange | undefined,
   experimentWith: LoadedStudy["experimentWith"],
@@ -247,11 +247,11 @@ async function checkedPoints(
       } catch (error) {
         if (!(error instanceof InputError)) throw error;
         for (const problem of error.problems) {
-          const segments = placeOf(problem.path, all, range);
-          const told = problem.at === "--set" ? placed({ ...problem, segments }, document.locate) : problem;
-          const key = `${told.path}: ${told.rule}`;
+          const segments = studyPathOf(problem.path, all, range);
+          const located = problem.at === "--set" ? withSourceLocation({ ...problem, segments }, document.locate) : problem;
+          const key = `${located.path}: ${located.rule}`;
           if (!problems.has(key))
-            problems.set(key, { ...told, rule: `${told.rule.replace(/\.$/, "")} (with ${settingsText(all)}).` });
+            problems.set(key, { ...located, rule: `${located.rule.replace(/\.$/, "")} (with ${settingsText(all)}).` });
         }
       }
     }
@@ -261,7 +261,7 @@ async function checkedPoints(
 }
 
 /** Returns the path in the study file that set an experiment field. */
-function placeOf(path: string, settings: Settings, range: SearchRange | undefined): Path {
+function studyPathOf(path: string, settings: Settings, range: SearchRange | undefined): Path {
   const varied = Object.keys(settings).find((one) => path.startsWith(one));
   return varied === undefined ? ["vary"] : varied === range?.most ? ["find"] : ["vary", varied];
 }

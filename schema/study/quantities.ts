@@ -16,11 +16,11 @@ export interface SearchRange {
   readonly text: (value: number) => string;
 }
 
-const pattern = /^(\d+(?:\.\d+)?)(\D*)$/;
+const quantityPattern = /^(\d+(?:\.\d+)?)(\D*)$/;
 
 /** Parses the range of a search. Returns null unless both bounds are numbers in the same unit, in ascending order. */
 export function searchRange(written: NonNullable<Study["find"]>): SearchRange | null {
-  const [from, to] = [written.from, written.to].map((end) => pattern.exec(String(end)));
+  const [from, to] = [written.from, written.to].map((end) => quantityPattern.exec(String(end)));
   if (from == null || to == null || from[2] !== to[2]) return null;
   const low = Number(from[1]);
   const high = Number(to[1]);
@@ -31,7 +31,7 @@ export function searchRange(written: NonNullable<Study["find"]>): SearchRange | 
 }
 
 /** Converts the values of one parameter to numbers for a chart axis. Returns undefined if any value is not numeric. */
-export function numbersOf(texts: readonly string[]): number[] | undefined {
+export function parseAxisValues(texts: readonly string[]): number[] | undefined {
   for (const parse of [parseDuration, parseRate, parseBytes]) {
     const numbers = texts.map((text) => parse(text) ?? Number.NaN);
     if (numbers.every(Number.isFinite)) return numbers;

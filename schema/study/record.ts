@@ -2,7 +2,7 @@ import { z } from "zod";
 import { runRecordSchema } from "../results/comparison.ts";
 import { objectiveResultSchema, verdicts } from "../results/summary.ts";
 import { violationName } from "../results/violation-names.ts";
-import { seenSchema } from "./fault-search.ts";
+import { runFindingsSchema } from "./fault-search.ts";
 
 /** The format version of study.json. Changes to the format only add fields. */
 export const studyRecordVersion = "orrery/study-record/v1";
@@ -34,7 +34,7 @@ const studyRunSchema = z.strictObject({
   /** The number of twins and their share of the voting weight, if the network had any. */
   twins: z.strictObject({ count: z.int(), share: z.number() }).optional(),
   /** Present for the runs of a fault search. */
-  seen: z.preprocess(withoutFormerName, seenSchema).optional(),
+  seen: z.preprocess(withoutFormerName, runFindingsSchema).optional(),
   /** Everything that comparisons need, so that run folders can be deleted. */
   record: runRecordSchema,
 });
@@ -47,7 +47,7 @@ export function failuresOf({ objectives, violations = [] }: Pick<StudyRun, "obje
   return [...unmet, ...violations.map(violationName).filter((kind) => !unmet.includes(kind.replaceAll("-", "_")))];
 }
 
-const foundSchema = z.strictObject({
+const searchFindingSchema = z.strictObject({
   what: z.string(),
   /** The description of the finding, from the run that demonstrates it best. */
   text: z.string(),
@@ -60,7 +60,7 @@ const foundSchema = z.strictObject({
   file: z.string(),
 });
 /** A failure that a fault search has found. */
-export type Found = z.output<typeof foundSchema>;
+export type Found = z.output<typeof searchFindingSchema>;
 
 /** `study.json`: the study and its runs so far. Running the same command again resumes from this record. */
 export const studyRecordSchema = z.strictObject({
@@ -77,7 +77,7 @@ export const studyRecordSchema = z.strictObject({
     .strictObject({ most: z.string(), from: z.string(), to: z.string(), precision: z.number(), runs: z.int() })
     .optional(),
   /** The findings so far. Present only for fault searches. */
-  found: z.array(foundSchema).optional(),
+  found: z.array(searchFindingSchema).optional(),
   /** Default fault kinds that a search left out because the cluster does not support them. */
   omittedFaults: z.array(z.string()).optional(),
   runs: z.array(studyRunSchema),
@@ -105,7 +105,7 @@ export const combinationsOf = (vary: Readonly<Record<string, readonly string[]>>
   );
 
 /** Returns a predicate that matches the runs with the given settings. */
-export const isAt =
+export const matchesSettings =
   (settings: Settings) =>
   (run: { readonly settings: Settings }): boolean =>
     Object.entries(settings).every(([path, value]) => run.settings[path] === value);

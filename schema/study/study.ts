@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { breakSchema } from "./fault-search.ts";
+import { faultSearchSchema } from "./fault-search.ts";
 
 /** The version of the study file format that this program reads. */
 export const studySchemaVersion = "orrery/study/v1";
@@ -52,7 +52,7 @@ export const studySchema = z.strictObject({
       description: "Search for the highest value that meets all objectives, for every combination in `vary`.",
       examples: [{ most: "workload.arrival.rate", from: "100/s", to: "20000/s" }],
     }),
-  break: breakSchema.optional().meta({
+  break: faultSearchSchema.optional().meta({
     description:
       "Search for faults that the network does not survive, and for the shortest experiment that reproduces each failure.",
     examples: [{ with: ["kill", "pause", "partition"], for: "20m" }],

@@ -1,4 +1,4 @@
-import { sidesOf, type Validators } from "../network/validators.ts";
+import { splitTwinSides, type Validators } from "../network/validators.ts";
 
 type Sides = readonly [number[], number[]];
 
@@ -11,8 +11,8 @@ const distinct = <Item>(all: readonly Item[], key: (item: Item) => string): Item
   [...Map.groupBy(all, key).values()].flatMap((same) => same.slice(0, 1));
 
 /** Bounds the work for networks with many different weights. */
-const mostCandidates = 2_000;
-const mostPartitions = 8;
+const maxCandidates = 2_000;
+const maxPartitions = 8;
 
 /**
  * Lists partitions that separate at least one member from its twin, other than `links: twins`. Two partitions are equivalent if one
@@ -48,15 +48,15 @@ export function twinPartitions(validators: Validators): Sides[] {
         shape: withMember(shape, count, member),
       })),
     );
-    candidates = distinct(extended, ({ shape }) => keyOf(shape)).slice(0, mostCandidates);
+    candidates = distinct(extended, ({ shape }) => keyOf(shape)).slice(0, maxCandidates);
   }
   const separating = candidates
     .map(({ sides }) => sides)
     .filter(([one]) => countsOn(one).some((count, member) => count === 1 && twins.includes(member)));
-  return distinct([sidesOf(validators), ...separating], classOf)
+  return distinct([splitTwinSides(validators), ...separating], classOf)
     .slice(1)
     .map((sides) => ({ sides, weight: lighterSide(sides) }))
     .sort((one, other) => other.weight - one.weight)
-    .slice(0, mostPartitions)
+    .slice(0, maxPartitions)
     .map(({ sides }) => sides.map((side) => side.toSorted((one, other) => one - other)) as unknown as Sides);
 }

@@ -59,7 +59,7 @@ const common = {
 };
 
 /** Splits an `ipfs config` line into words as a shell would, at whitespace outside quotes. */
-export function wordsOf(line: string): string[] {
+export function splitShellWords(line: string): string[] {
   return [...line.matchAll(/'([^']*)'|"((?:[^"\\]|\\.)*)"|([^\s'"]+)/g)].map(
     ([, single, double, plain]) => single ?? double?.replace(/\\(.)/g, "$1") ?? plain ?? "",
   );
@@ -72,8 +72,8 @@ export interface KuboSetting {
 }
 
 /** Parses one line of `commands`. Returns undefined if the line is not a setting. */
-export function kuboSetting(line: string): KuboSetting | undefined {
-  const [program, command, ...rest] = wordsOf(line);
+export function parseKuboSetting(line: string): KuboSetting | undefined {
+  const [program, command, ...rest] = splitShellWords(line);
   const flags = rest.filter((word) => word.startsWith("--"));
   const [key, text, more] = rest.filter((word) => !word.startsWith("--"));
   const known = flags.length < 2 && flags.every((flag) => flag === "--json" || flag === "--bool");
@@ -98,7 +98,7 @@ const kuboSchema = z
       .array(
         z
           .string()
-          .refine((line) => kuboSetting(line) !== undefined, {
+          .refine((line) => parseKuboSetting(line) !== undefined, {
             error: "only `ipfs config [--json] <key> <value>` is supported, because there is no shell",
           })
           .meta({ examples: ["ipfs config Routing.Type none"] }),

@@ -39,13 +39,13 @@ export function splitByWeight(replicas: number, weights: readonly number[]): num
 }
 
 /** The maximum number of peers in a Ceramic network. */
-export const mostPeers = 100;
+export const maxCeramicPeers = 100;
 
 /** The `network` section. */
 export const ceramicNetwork = z
   .strictObject({
     system: z.literal("ceramic"),
-    replicas: z.int().min(1).max(mostPeers).default(3).meta({
+    replicas: z.int().min(1).max(maxCeramicPeers).default(3).meta({
       description: "Total number of peers across all groups; each peer is js-ceramic plus an IPFS node.",
       unit: "pods",
     }),
@@ -129,15 +129,15 @@ export const withChosenIpfs = (network: CeramicSection, pulls: boolean): Ceramic
 });
 
 /** Returns true if the peers join a public Ceramic network rather than a private one. */
-export const isPublic = ({ networkType }: CeramicSection): boolean =>
+export const isPublicNetwork = ({ networkType }: CeramicSection): boolean =>
   networkType !== "inmemory" && networkType !== "local";
 
 /** Returns true if an anchor service and a chain are deployed with the network. */
-export const hasOwnAnchors = ({ networkType, casApiUrl, cas }: CeramicSection): boolean =>
+export const deploysAnchorService = ({ networkType, casApiUrl, cas }: CeramicSection): boolean =>
   networkType === "local" && casApiUrl === undefined && cas.enabled;
 
 /**
  * Returns true if the upstream anchor service is used instead of the stub. `auto` selects it if images can be pulled.
  */
-export const usesAnchorService = ({ cas }: Pick<CeramicSection, "cas">, pulls: boolean): boolean =>
+export const usesUpstreamAnchorService = ({ cas }: Pick<CeramicSection, "cas">, pulls: boolean): boolean =>
   cas.service === "ceramic-anchor-service" || (cas.service === "auto" && pulls);

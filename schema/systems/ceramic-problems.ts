@@ -1,28 +1,28 @@
 import type { z } from "zod";
-import { type Finding, orMore } from "../advice/fixes.ts";
-import { type CeramicSection, ceramicGroups, hasOwnAnchors, isPublic, mostPeers } from "./ceramic-network.ts";
+import { type ValidationFinding, orMore } from "../advice/fixes.ts";
+import { type CeramicSection, ceramicGroups, deploysAnchorService, isPublicNetwork, maxCeramicPeers } from "./ceramic-network.ts";
 import type { ceramicParameters } from "./ceramic-workload.ts";
 import type { Load } from "./system.ts";
 
 type CeramicLoad = Load<z.output<typeof ceramicParameters>>;
 
-const anchorService = { "network.casApiUrl": "http://cas.example:8081" };
-const chain = { "network.ethRpcUrl": "http://chain.example:8545" };
+const externalAnchorServiceEdit = { "network.casApiUrl": "http://cas.example:8081" };
+const externalChainEdit = { "network.ethRpcUrl": "http://chain.example:8545" };
 
 /** Returns the edit that makes all groups run the given IPFS implementation. */
-const allOf = (kind: "go" | "rust", groups: CeramicSection["groups"]) =>
+const switchIpfsEdit = (kind: "go" | "rust", groups: CeramicSection["groups"]) =>
   Object.fromEntries(
     groups.flatMap(({ ipfs }, index) => (ipfs.kind === kind ? [] : [[`network.groups[${index}].ipfs`, { kind }]])),
   );
 
-export const ceramicProblems = (network: CeramicSection): Finding[] => [
+export const ceramicProblems = (network: CeramicSection): ValidationFinding[] => [
   ...nameProblems(network),
   ...weightProblems(network),
   ...anchorProblems(network),
   ...anchorServiceProblems(network),
 ];
 
-function nameProblems(network: CeramicSection): Finding[] {
+function nameProblems(network: CeramicSection): ValidationFinding[] {
   const names = ceramicGroups(network).map(({ name }) => name);
   return names.flatMap((name, index) => {
     const path = `network.groups[${index}].name`;
@@ -32,10 +32,10 @@ function nameProblems(network: CeramicSection): Finding[] {
 }
 
 /** Returns a problem if a group's weight gives it no peers. */
-function weightProblems(network: CeramicSection): Finding[] {
+function weightProblems(network: CeramicSection): ValidationFinding[] {
   const empty = ceramicGroups(network).findIndex(({ replicas }) => replicas === 0);
   if (empty < 0) return [];
-  const enough = Array.from({ length: mostPeers }, (_, index) => index + 1).find((replicas) =>
+  const enough = Array.from({ length: maxCeramicPeers }, (_, index) => index + 1).find((replicas) =>
     ceramicGroups({ ...network, replicas }).every((group) => group.replicas > 0),
   );
   return [
@@ -52,8 +52,8 @@ function weightProblems(network: CeramicSection): Finding[] {
   ];
 }
 
-function anchorServiceProblems(network: CeramicSection): Finding[] {
-  if (network.cas.service !== "ceramic-anchor-service" || hasOwnAnchors(network)) return [];
+function anchorServiceProblems(network: CeramicSection): ValidationFinding[] {
+  if (network.cas.service !== "ceramic-anchor-service" || deploysAnchorService(network)) return [];
   return [
     {
       path: "network.cas.service",
@@ -63,7 +63,7 @@ function anchorServiceProblems(network: CeramicSection): Finding[] {
   ];
 }
 
-function anchorProblems({ networkType, casApiUrl, ethRpcUrl, cas }: CeramicSection): Finding[] {
+function anchorProblems({ networkType, casApiUrl, ethRpcUrl, cas }: CeramicSection): ValidationFinding[] {
   if (networkType === "inmemory" && casApiUrl !== undefined) {
     return [
       {
@@ -79,7 +79,7 @@ function anchorProblems({ networkType, casApiUrl, ethRpcUrl, cas }: CeramicSecti
       {
         path: "network.cas.enabled",
         rule: "a local network needs an anchor service, and its own is disabled.",
-        fix: [{ "network.cas.enabled": true }, { ...anchorService, ...chain }],
+        fix: [{ "network.cas.enabled": true }, { ...externalAnchorServiceEdit, ...externalChainEdit }],
       },
     ];
   }
@@ -88,7 +88,7 @@ function anchorProblems({ networkType, casApiUrl, ethRpcUrl, cas }: CeramicSecti
       {
         path: "network.ethRpcUrl",
         rule: "the network's anchor service writes to its own chain, but anchors would be verified against another.",
-        fix: [{ "network.ethRpcUrl": null }, anchorService],
+        fix: [{ "network.ethRpcUrl": null }, externalAnchorServiceEdit],
       },
     ];
   }
@@ -97,20 +97,20 @@ function anchorProblems({ networkType, casApiUrl, ethRpcUrl, cas }: CeramicSecti
         {
           path: "network.casApiUrl",
           rule: "peers of a local network do not start without the chain that this service writes to.",
-          fix: [chain, { "network.casApiUrl": null }],
+          fix: [externalChainEdit, { "network.casApiUrl": null }],
         },
       ]
     : [];
 }
 
 /** Returns a problem for each operation that has no documents to work on or that the peers do not support. */
-export function ceramicLoadProblems({ groups }: CeramicSection, { operations, parameters }: CeramicLoad): Finding[] {
-  const problems: Finding[] = [];
-  const needy = ["update", "read", "query"].find((name) => operations[name] !== undefined);
-  if (needy !== undefined && parameters.documents === 0) {
+export function ceramicLoadProblems({ groups }: CeramicSection, { operations, parameters }: CeramicLoad): ValidationFinding[] {
+  const problems: ValidationFinding[] = [];
+  const documentOperation = ["update", "read", "query"].find((name) => operations[name] !== undefined);
+  if (documentOperation !== undefined && parameters.documents === 0) {
     problems.push({
       path: "workload.parameters.documents",
-      rule: `${needy} needs documents, and none are created before the load starts.`,
+      rule: `${documentOperation} needs documents, and none are created before the load starts.`,
       fix: { "workload.parameters.documents": orMore(1) },
     });
   }
@@ -126,22 +126,22 @@ export function ceramicLoadProblems({ groups }: CeramicSection, { operations, pa
     problems.push({
       path: `workload.operations.${onBlocks[0]}`,
       rule: "ceramic-one does not accept blocks over the IPFS RPC API: block/put was removed in January 2024.",
-      fix: [allOf("go", groups), { "workload.operations": { create: 1 } }],
+      fix: [switchIpfsEdit("go", groups), { "workload.operations": { create: 1 } }],
     });
   }
   if (operations.recon_event !== undefined && groups.some(({ ipfs }) => ipfs.kind !== "rust" && !ipfs.image)) {
     problems.push({
       path: "workload.operations.recon_event",
       rule: "only ceramic-one accepts such events, and the peers run kubo.",
-      fix: [allOf("rust", groups), { "workload.operations": { create: 1 } }],
+      fix: [switchIpfsEdit("rust", groups), { "workload.operations": { create: 1 } }],
     });
   }
   return problems;
 }
 
-export function ceramicWarnings(network: CeramicSection, { parameters }: CeramicLoad): Finding[] {
+export function ceramicWarnings(network: CeramicSection, { parameters }: CeramicLoad): ValidationFinding[] {
   const { replicas, bootstrap, groups, networkType, casApiUrl, ethRpcUrl } = network;
-  const problems: Finding[] = [];
+  const problems: ValidationFinding[] = [];
   if (replicas > 1 && !bootstrap.enabled) {
     problems.push({
       path: "network.bootstrap.enabled",
@@ -153,7 +153,7 @@ export function ceramicWarnings(network: CeramicSection, { parameters }: Ceramic
     problems.push({
       path: "network.groups",
       rule: "kubo announces writes over pubsub and current ceramic-one over Recon, so peers of one kind may not see writes from the other.",
-      fix: [allOf("go", groups), "keep it if the images are compatible"],
+      fix: [switchIpfsEdit("go", groups), "keep it if the images are compatible"],
     });
   }
   if (parameters.anchors !== undefined && networkType === "inmemory") {
@@ -163,18 +163,18 @@ export function ceramicWarnings(network: CeramicSection, { parameters }: Ceramic
       fix: [{ "workload.parameters.anchors": null }, { "network.networkType": "local" }],
     });
   }
-  if (isPublic(network) && casApiUrl === undefined) {
+  if (isPublicNetwork(network) && casApiUrl === undefined) {
     problems.push({
       path: "network.networkType",
       rule: `the peers use the public anchor service of ${networkType}, which must be reachable.`,
-      fix: ["make sure that the peers can reach it", anchorService],
+      fix: ["make sure that the peers can reach it", externalAnchorServiceEdit],
     });
   }
-  if (isPublic(network) && casApiUrl !== undefined && ethRpcUrl === undefined) {
+  if (isPublicNetwork(network) && casApiUrl !== undefined && ethRpcUrl === undefined) {
     problems.push({
       path: "network.casApiUrl",
       rule: "without the chain that this service writes to, the peers cannot check its anchors.",
-      fix: chain,
+      fix: externalChainEdit,
     });
   }
   return problems;

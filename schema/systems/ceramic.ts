@@ -1,10 +1,10 @@
 import { z } from "zod";
-import { usualFaults, volumeFaults } from "../faults/faults.ts";
+import { commonFaultKinds, volumeFaultKinds } from "../faults/faults.ts";
 import {
   type CeramicSection,
   ceramicNetwork,
-  hasOwnAnchors,
-  usesAnchorService,
+  deploysAnchorService,
+  usesUpstreamAnchorService,
   withChosenIpfs,
 } from "./ceramic-network.ts";
 import { ceramicLoadProblems, ceramicProblems, ceramicWarnings } from "./ceramic-problems.ts";
@@ -16,7 +16,7 @@ import { defineSystem } from "./system.ts";
 const swarmSchema = z.object({ Peers: z.array(z.object({ Peer: z.string() })).nullable() });
 
 /** The time allowed for checking the anchors of a document sample twice. */
-const lookMs = 120_000;
+const anchorCheckMs = 120_000;
 
 /** Ceramic: streams of signed events, replicated by the peers that are interested in them. */
 export const ceramic = defineSystem({
@@ -26,7 +26,7 @@ export const ceramic = defineSystem({
   operations: ceramicOperations,
   writes: ceramicWrites,
   judged: { lost_writes: ["create", "update", "ipfs_put"], missing_writes: [], replication: ["create", "update"] },
-  faults: [...usualFaults, ...volumeFaults],
+  faults: [...commonFaultKinds, ...volumeFaultKinds],
   metrics: {
     /** The new documents (or ceramic-one events) per second at the member that received the fewest. */
     member_rate: { kind: "rate", operations: ["create", "recon_event"], merge: "least-member" },
@@ -45,7 +45,7 @@ export const ceramic = defineSystem({
       : undefined,
   network: ceramicNetwork,
   parameters: ceramicParameters,
-  timeAroundLoad: ({ anchors }) => ({ beforeMs: 0, afterMs: anchors === undefined ? 0 : anchors.wait * 1000 + lookMs }),
+  timeAroundLoad: ({ anchors }) => ({ beforeMs: 0, afterMs: anchors === undefined ? 0 : anchors.wait * 1000 + anchorCheckMs }),
   members: ({ replicas }) => replicas,
   holders: ({ replicas }) => ({ peer: replicas }),
   cpuLimit: cpuLimitOf,
@@ -76,7 +76,7 @@ function cpuLimitOf({ groups, devMode }: CeramicSection): number {
 function imagesOf(network: CeramicSection, pulls: boolean): string[] {
   const { groups } = withChosenIpfs(network, pulls);
   const ipfs = groups.filter((group) => group.ipfs.image === undefined).map(({ ipfs: { kind } }) => kind);
-  const anchors = usesAnchorService(network, pulls)
+  const anchors = usesUpstreamAnchorService(network, pulls)
     ? ["ceramic-anchor-service", "kubo", "postgres", "rclone"]
     : ["cas"];
   const names = [
@@ -84,7 +84,7 @@ function imagesOf(network: CeramicSection, pulls: boolean): string[] {
     ...(ipfs.includes("go") ? ["kubo"] : []),
     ...(ipfs.includes("rust") ? ["ceramic-one"] : []),
     ...(groups.some(({ index }) => index === "postgres") ? ["postgres"] : []),
-    ...(hasOwnAnchors(network) ? [...anchors, "ganache"] : []),
+    ...(deploysAnchorService(network) ? [...anchors, "ganache"] : []),
   ];
   return [...new Set(names)];
 }

@@ -1,17 +1,17 @@
 import { z } from "zod";
-import { expressionField, Language } from "../expressions/templates.ts";
+import { expressionField, ExpressionLanguage } from "../expressions/templates.ts";
 import { durationSchema } from "../units.ts";
-import { answerLanguage, checkRequest, requestFields, uses } from "./custom-requests.ts";
+import { responseLanguage, checkRequest, requestFields, usesVariable } from "./custom-requests.ts";
 
 /** The expression environment of the request for a block. */
-export const blockLanguage = new Language({ height: "int" });
+export const blockLanguage = new ExpressionLanguage({ height: "int" });
 /** The expression environment of height requests, which have no variables. */
-export const headLanguage = new Language({});
+export const headLanguage = new ExpressionLanguage({});
 
 const heightRequest = z
   .strictObject({
     ...requestFields(headLanguage, { path: "/status", text: "latest" }),
-    height: expressionField(answerLanguage, "string", "int").meta({
+    height: expressionField(responseLanguage, "string", "int").meta({
       description: "Expression for the height in the response: a number, a decimal string or a hex string with 0x.",
       examples: ["json.result.sync_info.latest_block_height"],
     }),
@@ -21,37 +21,37 @@ const heightRequest = z
 const blockRequest = z
   .strictObject({
     ...requestFields(blockLanguage, { path: "/block?height={height}", text: "{height}" }),
-    hash: expressionField(answerLanguage, "string")
+    hash: expressionField(responseLanguage, "string")
       .optional()
       .meta({ description: "Expression for the hash of the block.", examples: ["json.result.block_id.hash"] }),
-    parent: expressionField(answerLanguage, "string")
+    parent: expressionField(responseLanguage, "string")
       .optional()
       .meta({
         description: "Expression for the hash of the previous block. It proves which heights have no block.",
         examples: ["json.result.block.header.last_block_id.hash"],
       }),
-    height: expressionField(answerLanguage, "string", "int")
+    height: expressionField(responseLanguage, "string", "int")
       .optional()
       .meta({
         description:
           "Expression for the block's own height. A response with another height means that `{height}` has no block.",
         examples: ["json.result.block.header.height"],
       }),
-    absent: expressionField(answerLanguage, "bool")
+    absent: expressionField(responseLanguage, "bool")
       .optional()
       .meta({
         description:
           "Condition for a response that means that `{height}` has no block. Status 404 and a JSON-RPC result of null always mean that.",
         examples: ["has(json.error) && json.error.code == -32007"],
       }),
-    entry: expressionField(answerLanguage, "string")
+    entry: expressionField(responseLanguage, "string")
       .optional()
       .meta({
         description:
           "For a replicated log, instead of `hash` and `transactions`: expression for the entry at position `{height}`.",
         examples: ["json.value"],
       }),
-    transactions: expressionField(answerLanguage, "list")
+    transactions: expressionField(responseLanguage, "list")
       .optional()
       .meta({
         description: "Expression for the transactions of the block, as a list of strings.",
@@ -66,7 +66,7 @@ const blockRequest = z
       return context.addIssue({ code: "custom", message, params: { value } });
     }
     checkRequest(written, context, blockLanguage);
-    if (written.call === undefined && !uses(written, "height"))
+    if (written.call === undefined && !usesVariable(written, "height"))
       context.addIssue({ code: "custom", message: "the request for a block must contain {height} or {height.hex()}" });
   });
 

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { Language, templateField } from "../expressions/templates.ts";
+import { ExpressionLanguage, templateField } from "../expressions/templates.ts";
 import { plainText } from "../files/plain-text.ts";
 import { assembledImage, assemblySchema } from "../images/assembled-image.ts";
 import { folderImage } from "../images/folder-image.ts";
@@ -16,7 +16,7 @@ export const podLists = {
   groups: "map<string, list<map<string, string>>>",
 };
 
-export const podLanguage = new Language(
+export const podLanguage = new ExpressionLanguage(
   { ...podLists, name: "string", host: "string", ordinal: "string" },
   {
     later: Object.fromEntries(Object.entries(podVariables).map(([name, variable]) => [name, `$(${variable})`])),
@@ -49,7 +49,7 @@ export const image = z
   });
 
 /** Returns the name of an image that Orrery builds. */
-export const madeImage = (written: Exclude<z.output<typeof image>, string>): string =>
+export const builtImageName = (written: Exclude<z.output<typeof image>, string>): string =>
   "build" in written ? folderImage(written.build) : assembledImage(written);
 
 /** The fields that define a pod's program, other than its image. */

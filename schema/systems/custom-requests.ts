@@ -1,14 +1,14 @@
 import { z } from "zod";
-import { expressionField, Language, templateField } from "../expressions/templates.ts";
+import { expressionField, ExpressionLanguage, templateField } from "../expressions/templates.ts";
 import { bracedNumber, digitsInBraces } from "../files/exact-numbers.ts";
 import { durationSchema } from "../units.ts";
 
 /** The expression environment of a request: the key and the value of the operation. */
-export const requestLanguage = new Language({ key: "string", value: "string" });
+export const requestLanguage = new ExpressionLanguage({ key: "string", value: "string" });
 /** The expression environment of a response: its status, its body, and its body parsed as JSON. */
-export const answerLanguage = new Language({ status: "int", body: "string", json: "dyn" });
+export const responseLanguage = new ExpressionLanguage({ status: "int", body: "string", json: "dyn" });
 /** The expression environment of `transaction`, with the variables of both the request and the response. */
-export const transactionLanguage = new Language({
+export const transactionLanguage = new ExpressionLanguage({
   key: "string",
   value: "string",
   status: "int",
@@ -17,12 +17,12 @@ export const transactionLanguage = new Language({
 });
 
 const methods = ["get", "put", "post", "delete", "patch"] as const;
-const ways = [...methods, "call"] as const;
+const requestKinds = [...methods, "call"] as const;
 
 /**
  * Returns the schema fields of a request whose templates use the given variables. A request sets exactly one method.
  */
-export const requestFields = (language: Language, examples: { readonly path: string; readonly text: string }) => ({
+export const requestFields = (language: ExpressionLanguage, examples: { readonly path: string; readonly text: string }) => ({
   ...(Object.fromEntries(
     methods.map((method) => [
       method,
@@ -80,11 +80,11 @@ type AnyRequest = z.output<z.ZodObject<typeof request>>;
 /** Validates that a request has exactly one method, at most one body, and valid templates in its JSON body. */
 export function checkRequest(written: AnyRequest, context: z.RefinementCtx, language = requestLanguage): void {
   const add = (message: string) => context.addIssue({ code: "custom", message });
-  const named = ways.filter((way) => written[way] !== undefined);
+  const named = requestKinds.filter((way) => written[way] !== undefined);
   if (named.length !== 1) add(`a request has one of ${methods.join(", ")} with a path, or call with a function`);
   const bodies = (["body", "json", "form"] as const).filter((kind) => written[kind] !== undefined);
   if (bodies.length > 1) add(`a request has one body, not ${bodies.join(" and ")}`);
-  for (const [place, text] of textsIn(written.json)) {
+  for (const [place, text] of findStrings(written.json)) {
     if (digitsInBraces(text) !== undefined) continue;
     const { error } = templateField(language).safeParse(text);
     for (const { message } of error?.issues ?? [])
@@ -93,15 +93,15 @@ export function checkRequest(written: AnyRequest, context: z.RefinementCtx, lang
 }
 
 /** Returns all strings in a JSON value, with their paths. */
-function textsIn(value: unknown, place: readonly (string | number)[] = []): [(string | number)[], string][] {
+function findStrings(value: unknown, place: readonly (string | number)[] = []): [(string | number)[], string][] {
   if (typeof value === "string") return [[[...place], value]];
   if (typeof value !== "object" || value === null) return [];
   return Object.entries(value).flatMap(([key, inner]) =>
-    textsIn(inner, [...place, Array.isArray(value) ? Number(key) : key]),
+    findStrings(inner, [...place, Array.isArray(value) ? Number(key) : key]),
   );
 }
 
-const ok = expressionField(answerLanguage, "bool")
+const ok = expressionField(responseLanguage, "bool")
   .optional()
   .meta({
     description:
@@ -139,13 +139,13 @@ export const operationSchema = z
       .literal(true)
       .optional()
       .meta({ description: "The operation deletes {key}. It may also be sent more than once." }),
-    reads: expressionField(answerLanguage, "string")
+    reads: expressionField(responseLanguage, "string")
       .optional()
       .meta({
         description: "The operation reads {key}; this expression extracts the value from the response.",
         examples: ["body", "json.value"],
       }),
-    absent: expressionField(answerLanguage, "bool").optional().meta({
+    absent: expressionField(responseLanguage, "bool").optional().meta({
       description: "Expression that is true if the response means that the key has no value. Default: status 404.",
     }),
     mayBeStale: z
@@ -164,7 +164,7 @@ export const operationSchema = z
       add("a transaction is sent once, so it cannot have resendAfter with a duration");
     const needed =
       effects.length === 0 || written.call !== undefined ? [] : written.writes ? ["key", "value"] : ["key"];
-    for (const name of needed.filter((one) => !uses(written, one)))
+    for (const name of needed.filter((one) => !usesVariable(written, one)))
       add(`{${name}} is not available in a request that ${effects[0]}`);
     for (const name of ["absent", "mayBeStale"] as const) {
       if (written[name] !== undefined && written.reads === undefined) add(`${name} is for operations that read`);
@@ -176,10 +176,10 @@ export const operationSchema = z
   });
 
 /** Returns true if one of a request's templates uses the given variable. */
-export const uses = (request: AnyRequest, name: string): boolean =>
+export const usesVariable = (request: AnyRequest, name: string): boolean =>
   new RegExp(`\\{[^}]*\\b${name}\\b`).test(JSON.stringify(request));
 
-const noVariables = new Language({});
+const noVariables = new ExpressionLanguage({});
 
 /** The request that initializes a network before the load. */
 export const prepareSchema = z
@@ -195,7 +195,7 @@ export const roleSchema = z
         "Expression that is true if the responding member is the leader, or that returns the ID of the leader known to that member; the second form also needs `id`.",
       examples: ["json.isLeader", "json.leader"],
     }),
-    id: expressionField(answerLanguage, "string")
+    id: expressionField(responseLanguage, "string")
       .optional()
       .meta({
         description: "The responding member's own ID: a string or an integer.",
@@ -204,7 +204,7 @@ export const roleSchema = z
   })
   .superRefine((written, context) => {
     checkRequest(written, context);
-    const { error } = expressionField(answerLanguage, written.id === undefined ? "bool" : "string").safeParse(
+    const { error } = expressionField(responseLanguage, written.id === undefined ? "bool" : "string").safeParse(
       written.leader,
     );
     for (const { message } of error?.issues ?? []) context.addIssue({ code: "custom", path: ["leader"], message });
@@ -217,7 +217,7 @@ export const plannedOperationSchema = z.object({
 });
 
 export type Operation = z.output<typeof operationSchema>;
-export type RoleQuestion = z.output<typeof roleSchema>;
+export type RoleRequest = z.output<typeof roleSchema>;
 export type Request = AnyRequest;
 
 /** Returns the HTTP method and the path of a request. */

@@ -1,11 +1,11 @@
 import { z } from "zod";
-import type { Finding } from "../advice/fixes.ts";
-import { Language, templateField } from "../expressions/templates.ts";
+import type { ValidationFinding } from "../advice/fixes.ts";
+import { ExpressionLanguage, templateField } from "../expressions/templates.ts";
 import { setupPath } from "../network/setup.ts";
 import { absolutePath, image, type PodSection, podLists } from "./custom-pods.ts";
 
 /** The setup command runs once for the entire network, so its placeholders cannot refer to a current pod. */
-export const setupLanguage = new Language(podLists, { forPrograms: true });
+export const setupLanguage = new ExpressionLanguage(podLists, { forPrograms: true });
 
 export const setupSchema = z
   .strictObject({
@@ -39,9 +39,9 @@ const isInside = (path: string, folder: string): boolean =>
 export function setupProblems(
   { setup, volume }: Pick<PodSection, "volume"> & { readonly setup?: z.output<typeof setupSchema> | undefined },
   groups: readonly (readonly [place: string, pods: PodSection])[],
-): Finding[] {
+): ValidationFinding[] {
   if (setup === undefined) return [];
-  const problems = groups.flatMap(([place, pods]): Finding[] =>
+  const problems = groups.flatMap(([place, pods]): ValidationFinding[] =>
     Object.entries({ files: Object.keys(pods.files), volume: [pods.volume?.path ?? ""] }).flatMap(([field, paths]) =>
       paths
         .filter((path) => isInside(path, setupPath))

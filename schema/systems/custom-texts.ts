@@ -1,4 +1,4 @@
-import { type Finding, Sample, yamlText } from "../advice/fixes.ts";
+import { type ValidationFinding, SuggestedValue, yamlText } from "../advice/fixes.ts";
 import { restartLoopWarnings } from "../logs/restart-loops.ts";
 import { type PodSection, podLanguage } from "./custom-pods.ts";
 
@@ -13,10 +13,10 @@ interface ProgramText {
 /**
  * Matches Go or Jinja template syntax, such as `{{ GetInterfaceIP "eth0" }}`, but not `{{a: 1}}` or `{{ echo a; }}`.
  */
-const template = /(?<![{$])\{\{(?!\s*\w+\s*:(?!=))(-?\s*[.$(A-Za-z][^{};]*)\}\}(?!\})/g;
-const ownNames = podLanguage.names.join("|");
+const foreignTemplate = /(?<![{$])\{\{(?!\s*\w+\s*:(?!=))(-?\s*[.$(A-Za-z][^{};]*)\}\}(?!\})/g;
+const placeholderNames = podLanguage.names.join("|");
 /** Matches an Orrery placeholder that is written like a shell variable, such as `${name}`. */
-const ownValue = new RegExp(`(?<!\\$)\\$\\{((?:${ownNames})\\b[^{}]*)\\}`, "g");
+const dollarPlaceholder = new RegExp(`(?<!\\$)\\$\\{((?:${placeholderNames})\\b[^{}]*)\\}`, "g");
 /** Matches a variable that a shell or Docker Compose would expand. */
 const variable = /(?<!\$)\$(?:\{(\w+)[^}]*\}|([A-Z][A-Z0-9_]+))/;
 /** Matches `$$` at the end of a word, which is the process ID in a shell. */
@@ -25,9 +25,9 @@ const processId = /(?<!\$)\$\$(?![\w${(])/g;
 /**
  * Returns warnings about pod commands, arguments and variables that the program would probably not receive as intended.
  */
-export function textWarnings(section: string, pod: PodSection): Finding[] {
+export function programTextWarnings(section: string, pod: PodSection): ValidationFinding[] {
   const empty = Object.entries(pod.env).flatMap(([name, value]) =>
-    value === null ? [withoutValue(section, name)] : [],
+    value === null ? [unsetVariableWarning(section, name)] : [],
   );
   return [...empty, ...textsOf(section, pod).flatMap(warningsFor), ...restartLoopWarnings(scriptsOf(section, pod))];
 }
@@ -54,28 +54,28 @@ function textsOf(section: string, { command = [], args = [], env }: PodSection):
   return [...words, ...values];
 }
 
-function withoutValue(section: string, name: string): Finding {
+function unsetVariableWarning(section: string, name: string): ValidationFinding {
   const path = `${section}.env.${name}`;
   const fix = [
-    { [path]: new Sample("", '"" for an empty string') },
+    { [path]: new SuggestedValue("", '"" for an empty string') },
     `take it from your shell, as docker compose does: --set ${path}="$${name}"`,
   ];
   return { path, rule: "it has no value, so the program does not get this variable.", fix };
 }
 
-function warningsFor({ path, text, isScript }: ProgramText): Finding[] {
-  const findings: Finding[] = [];
-  const shown = (value: string, reason: string) => ({ [path]: new Sample(value, `${yamlText(value)} ${reason}`) });
-  const [inBraces] = text.match(template) ?? [];
+function warningsFor({ path, text, isScript }: ProgramText): ValidationFinding[] {
+  const findings: ValidationFinding[] = [];
+  const shown = (value: string, reason: string) => ({ [path]: new SuggestedValue(value, `${yamlText(value)} ${reason}`) });
+  const [inBraces] = text.match(foreignTemplate) ?? [];
   if (inBraces !== undefined) {
     const rule = `the program gets ${inBraces.slice(1, -1)}, since {{ and }} stand for single braces.`;
-    findings.push({ path, rule, fix: shown(text.replaceAll(template, "{{{{$1}}}}"), "for double ones") });
+    findings.push({ path, rule, fix: shown(text.replaceAll(foreignTemplate, "{{{{$1}}}}"), "for double ones") });
   }
-  const [own] = text.match(ownValue) ?? [];
+  const [own] = text.match(dollarPlaceholder) ?? [];
   if (own !== undefined) {
     const fix = [
-      shown(text.replaceAll(ownValue, "{$1}"), "for that"),
-      shown(text.replaceAll(ownValue, "$${{$1}}"), "for a variable of the program"),
+      shown(text.replaceAll(dollarPlaceholder, "{$1}"), "for that"),
+      shown(text.replaceAll(dollarPlaceholder, "$${{$1}}"), "for a variable of the program"),
     ];
     findings.push({ path, rule: `${own} is a placeholder of this experiment.`, fix });
   }
@@ -84,10 +84,10 @@ function warningsFor({ path, text, isScript }: ProgramText): Finding[] {
     const fix = shown(escaped, "for both");
     findings.push({ path, rule: "Kubernetes replaces $$ with $.", fix });
   }
-  const [unread, name = ""] = variable.exec(text.replaceAll(ownValue, ""))?.filter((part) => part !== undefined) ?? [];
-  if (unread !== undefined && !isScript) {
-    const fix = `Write $(${name}) for a variable from env, or set the value: --set ${path}=<value>. If the program expands it itself, write $${unread}.`;
-    findings.push({ path, rule: `the program gets ${unread} literally, because no shell expands this text.`, fix });
+  const [unexpanded, name = ""] = variable.exec(text.replaceAll(dollarPlaceholder, ""))?.filter((part) => part !== undefined) ?? [];
+  if (unexpanded !== undefined && !isScript) {
+    const fix = `Write $(${name}) for a variable from env, or set the value: --set ${path}=<value>. If the program expands it itself, write $${unexpanded}.`;
+    findings.push({ path, rule: `the program gets ${unexpanded} literally, because no shell expands this text.`, fix });
   }
   return findings;
 }

@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { type Finding, found } from "../advice/fixes.ts";
-import { mostPods } from "../network/member-pods.ts";
+import { type ValidationFinding, collectFindings } from "../advice/fixes.ts";
+import { maxMemberPods } from "../network/member-pods.ts";
 import { twinsOfProblem, twinsOfSchema, type Validators, weightsSchema } from "../network/validators.ts";
 
 export const twinsSchema = z
@@ -27,7 +27,7 @@ export const twinsSchema = z
   });
 
 /** The number of members. The `network` section uses the same schema, so the two cannot accept different values. */
-export const membersSchema = z.int().min(1).max(mostPods).default(3).meta({ description: "Pods.", unit: "pods" });
+export const membersSchema = z.int().min(1).max(maxMemberPods).default(3).meta({ description: "Pods.", unit: "pods" });
 
 const validatorsSchema = z.object({
   replicas: membersSchema,
@@ -49,8 +49,8 @@ interface Section extends z.output<typeof validatorsSchema> {
 }
 
 /** Finds weights and twins that do not fit the members, or that could have no effect. */
-export function twinProblems({ replicas, weights, twins, setup, chain }: Section): Finding[] {
-  return found(
+export function twinProblems({ replicas, weights, twins, setup, chain }: Section): ValidationFinding[] {
+  return collectFindings(
     weights !== undefined &&
       (weights.length !== replicas || weights.every((weight) => weight === 0)) && {
         path: "network.weights",

@@ -1,18 +1,18 @@
 import { z } from "zod";
-import { upgradeWith } from "../actions/upgrades.ts";
-import { type Finding, orMore } from "../advice/fixes.ts";
-import { usualFaults, volumeFaults } from "../faults/faults.ts";
+import { createUpgradeSchema } from "../actions/upgrades.ts";
+import { type ValidationFinding, orMore } from "../advice/fixes.ts";
+import { commonFaultKinds, volumeFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
-import { mostPods } from "../network/member-pods.ts";
+import { maxMemberPods } from "../network/member-pods.ts";
 import { weightsSchema } from "../network/validators.ts";
 import { valueSizeSchema } from "../workload/value-sizes.ts";
 import { chainRequestsIn, chainSchema } from "./custom-chain.ts";
-import { fileWarnings, sizeProblems } from "./custom-files.ts";
+import { fileWarnings, fileSizeProblems } from "./custom-files.ts";
 import {
   cpuLimitOf,
   environment,
   image,
-  madeImage,
+  builtImageName,
   type PodSection,
   podFields,
   portsFor,
@@ -21,7 +21,7 @@ import {
 } from "./custom-pods.ts";
 import { operationSchema, prepareSchema, roleSchema } from "./custom-requests.ts";
 import { setupProblems, setupSchema } from "./custom-setup.ts";
-import { textWarnings } from "./custom-texts.ts";
+import { programTextWarnings } from "./custom-texts.ts";
 import { membersSchema, twinProblems, twinsSchema, validatorsIn } from "./custom-twins.ts";
 import { defineSystem, keyDistribution, nodeSelectorTerms } from "./system.ts";
 
@@ -31,7 +31,7 @@ const operationName = z.string().regex(/^[a-z][a-z0-9_]{0,31}$/, {
 const groupName = z.string().regex(/^(?!member$)[a-z]([a-z0-9-]{0,28}[a-z0-9])?$/, {
   error: "a name is lower-case letters, digits and dashes, begins with a letter, and is not member",
 });
-const replicas = z.int().min(1).max(mostPods).default(1).meta({ description: "Pods.", unit: "pods" });
+const replicas = z.int().min(1).max(maxMemberPods).default(1).meta({ description: "Pods.", unit: "pods" });
 
 const network = z
   .strictObject({
@@ -117,7 +117,7 @@ export const custom = defineSystem({
       ...(latest.length > 0 && writes.length > 0 ? { linearizable: true } : {}),
     };
   },
-  upgrade: upgradeWith({
+  upgrade: createUpgradeSchema({
     ...programFields,
     image: image.optional(),
     env: environment.optional().meta({
@@ -125,12 +125,12 @@ export const custom = defineSystem({
       examples: [{ LOG_LEVEL: "debug" }],
     }),
   }),
-  faults: [...usualFaults, ...volumeFaults],
+  faults: [...commonFaultKinds, ...volumeFaultKinds],
   faultProblems: ({ volume }, faults) =>
     volume !== undefined
       ? []
       : faults.flatMap(({ kind }, index) =>
-          !volumeFaults.some((one) => one === kind)
+          !volumeFaultKinds.some((one) => one === kind)
             ? []
             : [
                 {
@@ -174,7 +174,7 @@ export const custom = defineSystem({
   images: ({ image, groups, setup }) => [
     ...new Set(
       [image, ...Object.values(groups).map((group) => group.image), setup?.image].flatMap((one) =>
-        typeof one === "object" ? [madeImage(one)] : [],
+        typeof one === "object" ? [builtImageName(one)] : [],
       ),
     ),
   ],
@@ -184,7 +184,7 @@ export const custom = defineSystem({
     ...transactionProblems(section),
     ...twinProblems(section),
     ...setupProblems(section, podsIn(section)),
-    ...podsIn(section).flatMap(([place, { files }]) => sizeProblems(`${place}.files`, files)),
+    ...podsIn(section).flatMap(([place, { files }]) => fileSizeProblems(`${place}.files`, files)),
     ...podsIn(section)
       .filter(([, pods]) => cpuLimitOf(pods) < pods.cpu)
       .map(([place, pods]) => ({
@@ -195,7 +195,7 @@ export const custom = defineSystem({
   ],
   warnings: (section) => [
     ...podsIn(section).flatMap(([place, pods]) => [
-      ...textWarnings(place, pods),
+      ...programTextWarnings(place, pods),
       ...fileWarnings(`${place}.files`, pods.files),
     ]),
     ...roundingWarnings(section),
@@ -203,7 +203,7 @@ export const custom = defineSystem({
 });
 
 /** The CEL library's own `bytes.json()` uses `JSON.parse`, and cannot be replaced. */
-const roundingWarnings = (section: Section): Finding[] =>
+const roundingWarnings = (section: Section): ValidationFinding[] =>
   requestsIn(section)
     .filter(([, request]) => /\bbytes\([^"]*\)\.json\(\)/.test(JSON.stringify(request ?? {})))
     .map(([place]) => ({
@@ -227,7 +227,7 @@ const requestsIn = ({ role, operations, chain, prepare }: Section) => [
 ];
 
 /** Finds requests, readiness checks and metrics that have no TCP port. */
-function portProblems(section: Section): Finding[] {
+function portProblems(section: Section): ValidationFinding[] {
   const named = [
     ...podsIn(section).flatMap(([place, { ready, metrics, ports }]) => [
       [`${place}.ready`, ready, ports] as const,
@@ -235,7 +235,7 @@ function portProblems(section: Section): Finding[] {
     ]),
     ...requestsIn(section).map(([place, request]) => [`network.${place}`, request, section.ports] as const),
   ];
-  return named.flatMap(([place, one, ports]): Finding[] => {
+  return named.flatMap(([place, one, ports]): ValidationFinding[] => {
     const names = Object.keys(portsFor("TCP", ports));
     if (one === undefined || names.includes(one.port ?? names[0] ?? "")) return [];
     if (names.length === 0) {
@@ -249,7 +249,7 @@ function portProblems(section: Section): Finding[] {
 }
 
 /** Returns a problem for each transaction that cannot be looked up in blocks. */
-const transactionProblems = ({ operations, chain }: Section): Finding[] =>
+const transactionProblems = ({ operations, chain }: Section): ValidationFinding[] =>
   Object.entries(operations)
     .filter(
       ([, { transaction }]) =>
@@ -262,7 +262,7 @@ const transactionProblems = ({ operations, chain }: Section): Finding[] =>
     }));
 
 /** Returns a problem for each request that calls a function although the network has no connector. */
-const callProblems = (section: Section): Finding[] =>
+const callProblems = (section: Section): ValidationFinding[] =>
   requestsIn(section)
     .filter(([, one]) => one?.call !== undefined && section.connector === undefined)
     .map(([place]) => ({

@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { type Finding, found, orLess, orMore } from "../advice/fixes.ts";
-import { usualFaults } from "../faults/faults.ts";
+import { type ValidationFinding, collectFindings, orLess, orMore } from "../advice/fixes.ts";
+import { commonFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
-import { mostPods } from "../network/member-pods.ts";
+import { maxMemberPods } from "../network/member-pods.ts";
 import { cpuSchema, durationSchema, sizeSchema } from "../units.ts";
 import { dhtTables } from "./dht-tables.ts";
 import { defineSystem, type Load, nodeSelectorTerms } from "./system.ts";
@@ -15,7 +15,7 @@ const fleet = z.strictObject({
     .string()
     .regex(/^[a-z]([a-z0-9-]{0,18}[a-z0-9])?$/, "is not a name of up to 20 lower-case letters, digits and hyphens")
     .meta({ description: "Name of the fleet, used in results and pod names.", examples: ["default"] }),
-  count: z.int().min(1).max(mostPods).meta({ description: "Number of members in the fleet.", unit: "pods" }),
+  count: z.int().min(1).max(maxMemberPods).meta({ description: "Number of members in the fleet.", unit: "pods" }),
   client: z.enum(clients).default("default").meta({
     description:
       "How the fleet's members publish and look up records: the standard client; optimistic provide, which does not wait for the last peers; the accelerated client, which knows every peer; or js-libp2p instead of go-libp2p, which gets at least 192Mi of memory.",
@@ -29,7 +29,7 @@ const fleets = [
 ] as const;
 
 /** The two roles in a per-pair lookup metric: the member that published the record and the member that looked it up. */
-const lookups = ["published", "looked"] as const;
+const lookupRoles = ["published", "looked"] as const;
 
 /** A Kademlia DHT of libp2p: members publish provider records and look them up. */
 export const dht = defineSystem({
@@ -38,23 +38,23 @@ export const dht = defineSystem({
   roles: clients,
   operations: ["provide", "find"],
   writes: ["provide"],
-  followUps: ({ fleets }) => ({ find: membersOf(fleets) - 1 }),
+  followUps: ({ fleets }) => ({ find: totalMembers(fleets) - 1 }),
   judged: { lost_writes: [], replication: [] },
   metricProblem: ({ scopes }, { fleets }) => {
     const missing = scopes.find((scope) => fleets.every(({ client }) => client !== scope));
     return missing === undefined ? undefined : { rule: `no fleet has the client ${missing}.` };
   },
-  faults: [...usualFaults],
+  faults: [...commonFaultKinds],
   isOtherProgram: ({ attributes }) => attributes?.client === "js",
   metrics: {
     /** The median time to publish a record. */
     provide_time: { kind: "duration", operations: ["provide"], merge: "largest", scopes: clients },
     /** The median time until a lookup received its first provider record. */
-    first_record_time: { kind: "duration", operations: ["find"], merge: "largest", scopes: clients, pairs: lookups },
+    first_record_time: { kind: "duration", operations: ["find"], merge: "largest", scopes: clients, pairs: lookupRoles },
     /** The fraction of lookups that found a record. */
-    found_ratio: { kind: "ratio", operations: ["find"], merge: "share", scopes: clients, pairs: lookups },
+    found_ratio: { kind: "ratio", operations: ["find"], merge: "share", scopes: clients, pairs: lookupRoles },
     /** The mean number of referrals to the farthest peer that a lookup queried. */
-    hops: { kind: "count", better: "lower", operations: ["find"], merge: "share", scopes: clients, pairs: lookups },
+    hops: { kind: "count", better: "lower", operations: ["find"], merge: "share", scopes: clients, pairs: lookupRoles },
     /** The mean number of peers queried per lookup. */
     peers_asked: {
       kind: "count",
@@ -62,7 +62,7 @@ export const dht = defineSystem({
       operations: ["find"],
       merge: "share",
       scopes: clients,
-      pairs: lookups,
+      pairs: lookupRoles,
     },
     /** The number of entries in the smallest routing table. */
     routing_table_size: { kind: "count", better: "higher", merge: "smallest", scopes: clients },
@@ -146,9 +146,9 @@ export const dht = defineSystem({
     .meta({ description: "Records that the driver publishes." }),
   /** Allows time for pending measurements to reach the database. */
   timeAroundLoad: () => ({ beforeMs: 30_000, afterMs: 60_000 }),
-  members: ({ fleets }) => membersOf(fleets),
+  members: ({ fleets }) => totalMembers(fleets),
   holders: ({ fleets }) =>
-    Object.fromEntries(clients.map((client) => [client, membersOf(fleets.filter((one) => one.client === client))])),
+    Object.fromEntries(clients.map((client) => [client, totalMembers(fleets.filter((one) => one.client === client))])),
   cpuLimit: ({ cpu }) => Math.max(1, cpu),
   images: ({ image, fleets }) => [
     ...(image === undefined ? ["dht"] : []),
@@ -163,7 +163,7 @@ export const dht = defineSystem({
   },
 });
 
-const membersOf = (all: readonly { readonly count: number }[]): number =>
+const totalMembers = (all: readonly { readonly count: number }[]): number =>
   all.reduce((sum, { count }) => sum + count, 0);
 
 interface Section {
@@ -171,22 +171,22 @@ interface Section {
   readonly bucketSize: number;
 }
 
-function networkProblems({ fleets, bucketSize }: Section): Finding[] {
-  const members = membersOf(fleets);
+function networkProblems({ fleets, bucketSize }: Section): ValidationFinding[] {
+  const members = totalMembers(fleets);
   const names = fleets.map(({ name }) => name);
   const twice = names.findIndex((name, index) => names.indexOf(name) < index);
-  return found(
+  return collectFindings(
     twice >= 0 && {
       path: "network.fleets",
       rule: `two fleets are named ${names[twice]}.`,
       fix: { [`network.fleets[${twice}].name`]: `${names[twice]}-${twice}` },
     },
-    members > mostPods && {
+    members > maxMemberPods && {
       path: "network.fleets",
-      rule: `the fleets have ${members} members together, and the limit is ${mostPods}.`,
+      rule: `the fleets have ${members} members together, and the limit is ${maxMemberPods}.`,
       fix: Object.fromEntries(
         fleets.flatMap(({ count }, index) => {
-          const fewer = Math.max(1, Math.floor((count * (mostPods - fleets.length)) / members));
+          const fewer = Math.max(1, Math.floor((count * (maxMemberPods - fleets.length)) / members));
           return fewer < count ? [[`network.fleets[${index}].count`, fewer]] : [];
         }),
       ),
@@ -209,8 +209,8 @@ function networkProblems({ fleets, bucketSize }: Section): Finding[] {
   );
 }
 
-const loadProblems = ({ operations, arrival, workers }: Load): Finding[] =>
-  found(
+const loadProblems = ({ operations, arrival, workers }: Load): ValidationFinding[] =>
+  collectFindings(
     operations.provide === undefined && {
       path: "workload.operations",
       rule: "find looks up published records, and the load publishes none.",

@@ -19,7 +19,7 @@ export const systemNames = (): SystemName[] => Object.keys(systems) as SystemNam
 export const builtInSystems: readonly SystemName[] = systemNames();
 
 /** The system for a user's first experiment, because it deploys fastest. */
-export const firstSystem: SystemName = "kv";
+export const starterSystem: SystemName = "kv";
 
 type AnyNetwork = z.output<(typeof systems)[SystemName]["network"]>;
 
@@ -28,14 +28,14 @@ export type AnySystem = SystemDefinition<SystemName, z.ZodType<AnyNetwork>, z.Zo
 
 /** Returns the system definition for a `network` section. */
 export function systemOf(network: AnyNetwork): AnySystem {
-  return withDescribed(systems[network.system] as AnySystem, network);
+  return withSectionOverrides(systems[network.system] as AnySystem, network);
 }
 
 /**
  * Returns a definition merged with the parts that its `network` section determines. The section may not be validated
  * yet.
  */
-export function withDescribed<Definition extends Pick<AnySystem, "described">>(
+export function withSectionOverrides<Definition extends Pick<AnySystem, "described">>(
   definition: Definition,
   network: unknown,
 ): Definition {

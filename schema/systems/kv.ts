@@ -1,14 +1,14 @@
 import { z } from "zod";
-import { type Finding, orLess, orMore } from "../advice/fixes.ts";
-import { usualFaults, volumeFaults } from "../faults/faults.ts";
+import { type ValidationFinding, orLess, orMore } from "../advice/fixes.ts";
+import { commonFaultKinds, volumeFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
 import { cpuSchema, durationSchema, formatBytes, sizeSchema } from "../units.ts";
-import { sampledKeysOf, sampledShare } from "../workload/key-sample.ts";
+import { sampledKeysPerWorker, sampledShare } from "../workload/key-sample.ts";
 import { levelsOf, scheduleOf } from "../workload/schedule.ts";
 import { averageSize, type ValueSizes, valueSizeSchema } from "../workload/value-sizes.ts";
 import { defineSystem, keyDistribution, type Load, nodeSelectorTerms } from "./system.ts";
 
-export const kvMembers = { least: 2, most: 9 };
+export const kvMemberLimits = { least: 2, most: 9 };
 
 /** A replicated key-value store that runs OmniPaxos over persistent logs. Every member accepts every request. */
 export const kv = defineSystem({
@@ -18,7 +18,7 @@ export const kv = defineSystem({
   operations: ["put", "get", "get_local", "delete"],
   writes: ["put", "delete"],
   judged: { lost_writes: ["put", "delete"], linearizable: ["get"] },
-  faults: [...usualFaults, ...volumeFaults],
+  faults: [...commonFaultKinds, ...volumeFaultKinds],
   linearizable: true,
   series: [
     {
@@ -69,7 +69,7 @@ export const kv = defineSystem({
   network: z
     .strictObject({
       system: z.literal("kv"),
-      replicas: z.int().min(kvMembers.least).max(kvMembers.most).default(3).meta({
+      replicas: z.int().min(kvMemberLimits.least).max(kvMemberLimits.most).default(3).meta({
         description:
           "Number of members in the consensus group; odd counts give the best fault tolerance for their size. It can change while the network is serving.",
         unit: "pods",
@@ -116,14 +116,14 @@ export const kv = defineSystem({
     .prefault({})
     .meta({ description: "Data that the driver reads and writes." }),
   members: ({ replicas }) => replicas,
-  resizable: { ...kvMembers, to: (network, replicas) => ({ ...network, replicas }) },
+  resizable: { ...kvMemberLimits, to: (network, replicas) => ({ ...network, replicas }) },
   holders: ({ replicas }) => ({ leader: 1, follower: replicas - 1 }),
   cpuLimit: ({ cpu }) => cpu * 2,
   images: (network) => (network.image === undefined ? ["kv"] : []),
-  warnings: ({ replicas, storage }, load) => [...evenWarnings(replicas), ...storageWarnings(storage, load)],
+  warnings: ({ replicas, storage }, load) => [...evenReplicaWarnings(replicas), ...storageWarnings(storage, load)],
 });
 
-const evenWarnings = (replicas: number): Finding[] =>
+const evenReplicaWarnings = (replicas: number): ValidationFinding[] =>
   replicas % 2 === 0
     ? [
         {
@@ -134,7 +134,7 @@ const evenWarnings = (replicas: number): Finding[] =>
       ]
     : [];
 
-interface Values {
+interface KvParameters {
   readonly keys: number;
   readonly valueSize: ValueSizes;
   readonly distribution: "uniform" | "zipfian";
@@ -146,8 +146,8 @@ interface Values {
  */
 function storageWarnings(
   storage: number,
-  { operations, arrival, phases, workers, parameters }: Load<Values>,
-): Finding[] {
+  { operations, arrival, phases, workers, parameters }: Load<KvParameters>,
+): ValidationFinding[] {
   const { keys, distribution } = parameters;
   const valueSize = averageSize(parameters.valueSize);
   if (!("rate" in arrival) || distribution !== "uniform" || operations.delete !== undefined) return [];
@@ -155,17 +155,17 @@ function storageWarnings(
   const sent = scheduleOf(levelsOf(arrival, phases)).dueBetween(0, phases.warmup + phases.measure);
   const writes = (sent * (operations.put ?? 0)) / weights;
   const all = keys * workers;
-  const sampled = Math.min(writes * sampledShare, workers * sampledKeysOf(workers, { keys, valueSize }));
+  const sampled = Math.min(writes * sampledShare, workers * sampledKeysPerWorker(workers, { keys, valueSize }));
   // Some keys are drawn twice, and others not at all.
   const written = Math.floor(sampled + all * (1 - Math.exp((sampled - writes) / all)));
-  const room = storage * 0.4;
+  const usableBytes = storage * 0.4;
   const bytes = written * storedBytes(valueSize);
-  if (bytes <= room) return [];
-  const fewerKeys = Math.floor(room / 1.5 / storedBytes(valueSize) / workers); // The read-back sample adds 50 %.
+  if (bytes <= usableBytes) return [];
+  const fewerKeys = Math.floor(usableBytes / 1.5 / storedBytes(valueSize) / workers); // The read-back sample adds 50 %.
   return [
     {
       path: "network.storage",
-      rule: `about ${written} values of ${formatBytes(valueSize)} would be written and take ${mebibytes(bytes)}; a volume of ${formatBytes(storage)} can hold only ${mebibytes(room)} if a member that was down must receive a copy.`,
+      rule: `about ${written} values of ${formatBytes(valueSize)} would be written and take ${mebibytes(bytes)}; a volume of ${formatBytes(storage)} can hold only ${mebibytes(usableBytes)} if a member that was down must receive a copy.`,
       fix: [
         { "network.storage": orMore(mebibytes(3 * bytes)) },
         ...(fewerKeys > 0 ? [{ "workload.parameters.keys": orLess(fewerKeys) }] : []),

@@ -1,8 +1,8 @@
 import { z } from "zod";
-import { type Finding, found, orMore } from "../advice/fixes.ts";
-import { usualFaults } from "../faults/faults.ts";
+import { type ValidationFinding, collectFindings, orMore } from "../advice/fixes.ts";
+import { commonFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
-import { mostPods } from "../network/member-pods.ts";
+import { maxMemberPods } from "../network/member-pods.ts";
 import { cpuSchema, durationSchema, formatBytes, sizeSchema } from "../units.ts";
 import { defineSystem, type Load, nodeSelectorTerms, secretPath } from "./system.ts";
 
@@ -13,7 +13,7 @@ const graphs = ["full", "ring", "star", "tree", "random", "local"] as const;
  * Returns the update rate limit. Two cores handle 60,000 updates per second, and above that the machine is the
  * bottleneck. More than 200 peers need several machines, so the limit then grows with the number of peers.
  */
-const mostUpdatesPerSecond = (peers: number): number => 300 * Math.max(200, peers);
+const maxUpdatesPerSecond = (peers: number): number => 300 * Math.max(200, peers);
 
 /** A mesh of peers that share one document and forward its changes to their neighbors. */
 export const mesh = defineSystem({
@@ -25,7 +25,7 @@ export const mesh = defineSystem({
   judged: { lost_writes: ["write"], replication: [] },
   reportsDelivery: true,
   // Clock faults are excluded because peers measure the load with their own clocks.
-  faults: [...usualFaults.filter((kind) => kind !== "clock"), "rewire"],
+  faults: [...commonFaultKinds.filter((kind) => kind !== "clock"), "rewire"],
   series: [
     { name: "mesh_links", title: "Neighbours of a peer", unit: "short", query: "orrery_mesh_links", label: "pod" },
     {
@@ -61,7 +61,7 @@ export const mesh = defineSystem({
       peers: z
         .int()
         .min(2)
-        .max(mostPods)
+        .max(maxMemberPods)
         .default(20)
         .meta({ description: "Number of peers that share the document.", unit: "pods" }),
       graph: z.enum(graphs).default("random").meta({
@@ -122,7 +122,7 @@ export const mesh = defineSystem({
           },
         ],
   problems: ({ graph, peers, image, secret }) =>
-    found(
+    collectFindings(
       graph === "ring" &&
         peers < 3 && {
           path: "network.graph",
@@ -139,7 +139,7 @@ export const mesh = defineSystem({
   loadProblems: (network, load) => [...trafficProblems(network, load), ...documentProblems(network, load.parameters)],
   faultProblems: (network, faults) =>
     faults.flatMap(({ kind }, index) =>
-      kind === "rewire" && isFull(network)
+      kind === "rewire" && isFullyConnected(network)
         ? [
             {
               path: `faults[${index}].kind`,
@@ -155,36 +155,36 @@ export const mesh = defineSystem({
   },
 });
 
-interface Shape {
+interface MeshTopology {
   readonly graph: (typeof graphs)[number];
   readonly peers: number;
   readonly degree: number;
 }
 
 /** Returns the number of links in a fully connected network. */
-const allLinks = ({ peers }: Shape): number => (peers * (peers - 1)) / 2;
+const fullMeshLinkCount = ({ peers }: MeshTopology): number => (peers * (peers - 1)) / 2;
 
 /** Returns true if the network is fully connected. A `local` network starts with four fully connected peers. */
-const isFull = (network: Shape): boolean =>
-  network.graph === "local" ? network.peers <= 4 : linksOf(network) === allLinks(network);
+const isFullyConnected = (network: MeshTopology): boolean =>
+  network.graph === "local" ? network.peers <= 4 : maxLinkCount(network) === fullMeshLinkCount(network);
 
 /** Returns the maximum number of links that the network is created with. A `local` network has about four per peer. */
-function linksOf(network: Shape): number {
+function maxLinkCount(network: MeshTopology): number {
   const { graph, peers, degree } = network;
-  const links = { full: allLinks(network), ring: peers, star: peers - 1, tree: peers - 1 };
+  const links = { full: fullMeshLinkCount(network), ring: peers, star: peers - 1, tree: peers - 1 };
   const most = { ...links, random: Math.floor((peers * degree) / 2), local: 4 * peers };
-  return Math.min(allLinks(network), most[graph]);
+  return Math.min(fullMeshLinkCount(network), most[graph]);
 }
 
 /**
  * Returns a problem if the update rate exceeds what a machine can handle. Each write crosses every link, and most links
  * in both directions.
  */
-function trafficProblems(network: Shape, { parameters: { interval } }: Load<{ readonly interval: number }>): Finding[] {
+function trafficProblems(network: MeshTopology, { parameters: { interval } }: Load<{ readonly interval: number }>): ValidationFinding[] {
   const { graph, peers } = network;
-  const perWrite = 2 * linksOf(network) - peers + 1;
+  const perWrite = 2 * maxLinkCount(network) - peers + 1;
   const perSecond = Math.round((peers * perWrite * 1000) / interval);
-  const most = mostUpdatesPerSecond(peers);
+  const most = maxUpdatesPerSecond(peers);
   if (perSecond <= most) return [];
   return [
     {
@@ -199,30 +199,30 @@ function trafficProblems(network: Shape, { parameters: { interval } }: Load<{ re
 }
 
 /** The largest document that a peer can send. It must fit in one frame (nodes/mesh/src/frame.rs). */
-const longestDocument = 60 * 2 ** 20;
+const maxDocumentBytes = 60 * 2 ** 20;
 /**
  * The measured memory use of a peer that receives a full document: six times the document size, plus a fixed overhead.
  */
-const copies = 6;
-const memoryBeside = 8 * 2 ** 20;
+const documentMemoryFactor = 6;
+const memoryOverheadBytes = 8 * 2 ** 20;
 
 /** Returns a problem if the document is too large for a peer to hold or to send to a restarted peer. */
 function documentProblems(
   { peers, memory, image }: { readonly peers: number; readonly memory: number; readonly image?: string | undefined },
   { entries, valueSize }: { readonly entries: number; readonly valueSize: number },
-): Finding[] {
+): ValidationFinding[] {
   if (image !== undefined) return []; // A custom image may store the document differently.
   const document = (entries + peers) * valueSize;
-  const most = Math.min(longestDocument, (memory - memoryBeside) / copies);
+  const most = Math.min(maxDocumentBytes, (memory - memoryOverheadBytes) / documentMemoryFactor);
   if (document <= most) return [];
-  const enough = `${Math.ceil((copies * document + memoryBeside) / 2 ** 20)}Mi`;
+  const enough = `${Math.ceil((documentMemoryFactor * document + memoryOverheadBytes) / 2 ** 20)}Mi`;
   return [
     {
       path: "workload.parameters.valueSize",
       rule: `a document of ${formatBytes(document)} would be too large for a peer to receive from its neighbors.`,
       fix: [
         { "workload.parameters.valueSize": `${Math.floor(most / (entries + peers))}B` },
-        ...(document > longestDocument ? [] : [{ "network.memory": enough }]),
+        ...(document > maxDocumentBytes ? [] : [{ "network.memory": enough }]),
       ],
     },
   ];

@@ -1,15 +1,15 @@
 import type { Problem } from "../errors.ts";
 import type { Endpoint } from "../run/spec.ts";
-import { type QuorumSection as Network, quorumOf } from "./quorum-network.ts";
+import { type QuorumSection as Network, quorumSize } from "./quorum-network.ts";
 
 /**
  * Returns a problem if a scale-down leaves too few validators for a quorum. The remaining validators must vote out the
  * removed ones.
  */
-export function changeProblems({ consensus, nodes }: Network, deployed: readonly Endpoint[]): Problem[] {
+export function scaleDownProblems({ consensus, nodes }: Network, deployed: readonly Endpoint[]): Problem[] {
   const validators = deployed.filter(({ group }) => group === "validator");
   const staying = validators.filter(({ ordinal }) => ordinal < nodes).length;
-  const needed = quorumOf(consensus, validators.length);
+  const needed = quorumSize(consensus, validators.length);
   if (staying === validators.length || staying >= needed) return [];
   return [
     {

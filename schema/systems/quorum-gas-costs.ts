@@ -1,4 +1,4 @@
-import { type Finding, orLess, orMore } from "../advice/fixes.ts";
+import { type ValidationFinding, orLess, orMore } from "../advice/fixes.ts";
 import { formatBytes } from "../units.ts";
 import type { Load } from "./system.ts";
 
@@ -21,19 +21,19 @@ export function putGas(valueBytes: number): number {
 }
 
 /** Returns the largest value size, in bytes, whose `put` fits in the given gas. */
-function bytesWithin(gas: number): number {
+function maxPutBytes(gas: number): number {
   let bytes = Math.floor(gas / ((22_100 + 600) / wordBytes + 16));
   while (bytes > 0 && putGas(bytes) > gas) bytes -= 1;
   return bytes;
 }
 
 /** The operations that write a value, whose gas cost depends on the value size. */
-const puts = ["contract_call", "private_transfer"];
+const putOperations = ["contract_call", "private_transfer"];
 
 /** Returns a problem if a transaction would need more gas than the block gas limit. */
-export function gasProblems(gasLimit: number, { operations, parameters }: Load<{ valueSize: number }>): Finding[] {
+export function gasProblems(gasLimit: number, { operations, parameters }: Load<{ valueSize: number }>): ValidationFinding[] {
   const { valueSize } = parameters;
-  const operation = puts.find((name) => operations[name] !== undefined);
+  const operation = putOperations.find((name) => operations[name] !== undefined);
   const gas = putGas(valueSize);
   if (operation === undefined || gas <= gasLimit) return [];
   return [
@@ -42,7 +42,7 @@ export function gasProblems(gasLimit: number, { operations, parameters }: Load<{
       rule: `${operation} of ${formatBytes(valueSize)} needs up to ${gas} gas, and the block gas limit is ${gasLimit}, so every transaction would be rejected.`,
       fix: [
         { "network.gasLimit": orMore(gas) },
-        { "workload.parameters.valueSize": orLess(`${bytesWithin(gasLimit)}B`) },
+        { "workload.parameters.valueSize": orLess(`${maxPutBytes(gasLimit)}B`) },
       ],
     },
   ];

@@ -12,12 +12,12 @@ const layouts = ["one-set", "set-per-node"] as const;
 /**
  * The maximum number of nodes in the `set-per-node` layout, which creates separate Kubernetes objects for each node.
  */
-export const maxSets = 16;
+export const maxPerNodeStatefulSets = 16;
 const managers = ["auto", "tessera", "stand-in"] as const;
 const privacies = ["none", "constellation", "tessera"] as const;
 
 /** The privacy modes that each client supports with each consensus algorithm. All other combinations are rejected. */
-export const combinations: Readonly<
+export const supportedPrivacyModes: Readonly<
   Record<(typeof clients)[number], Partial<Record<(typeof consensuses)[number], readonly (typeof privacies)[number][]>>>
 > = {
   goquorum: { qbft: privacies, ibft: privacies, raft: privacies, clique: ["none"] },
@@ -127,7 +127,7 @@ export const quorumNetwork = z
         hosts: z
           .array(z.string().regex(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/))
           .min(1)
-          .max(maxSets)
+          .max(maxPerNodeStatefulSets)
           .meta({
             description:
               "Kubernetes nodes that hold the folders, assigned to the network's nodes in round-robin order.",
@@ -212,14 +212,14 @@ export const hasBootnode = ({ bootnode, consensus, addresses, twins }: QuorumSec
 export const podCount = ({ nodes, twins }: QuorumSection): number => nodes + (twins?.of.length ?? 0);
 
 /** Returns the number of nodes that produce blocks. */
-export const validatorsOf = ({ nodes, validators }: Pick<QuorumSection, "nodes" | "validators">): number =>
+export const validatorCount = ({ nodes, validators }: Pick<QuorumSection, "nodes" | "validators">): number =>
   validators ?? nodes;
 
 /**
  * Returns the number of validators that a chain needs to make progress: two thirds for QBFT and IBFT, otherwise a
  * majority.
  */
-export function quorumOf(consensus: QuorumSection["consensus"], validators: number): number {
+export function quorumSize(consensus: QuorumSection["consensus"], validators: number): number {
   const byThirds = consensus === "qbft" || consensus === "ibft";
   return byThirds ? Math.ceil((2 * validators) / 3) : Math.floor(validators / 2) + 1;
 }

@@ -1,14 +1,14 @@
-import { type Finding, found, orLess, orMore, Sample, upTo } from "../advice/fixes.ts";
+import { type ValidationFinding, collectFindings, orLess, orMore, SuggestedValue, valueRange } from "../advice/fixes.ts";
 import type { FaultKind } from "../faults/faults.ts";
 import { gasProblems } from "./quorum-gas-costs.ts";
 import {
-  combinations,
+  supportedPrivacyModes,
   contractLimitMs,
   hasBootnode,
-  maxSets,
+  maxPerNodeStatefulSets,
   type QuorumSection as Network,
-  quorumOf,
-  validatorsOf,
+  quorumSize,
+  validatorCount,
 } from "./quorum-network.ts";
 import { racecourseProblems } from "./quorum-racecourse.ts";
 import { twinProblems } from "./quorum-twins.ts";
@@ -17,16 +17,16 @@ import type { Load } from "./system.ts";
 /** The operations that send a transaction. */
 export const quorumWrites = ["transfer", "contract_call", "private_transfer", "deploy"];
 /** The operations that use a contract that drivers deploy before the load. */
-const onContracts = ["contract_call", "contract_read", "private_transfer"];
+const contractOperations = ["contract_call", "contract_read", "private_transfer"];
 
 /** Returns a problem for each fault that this network's volumes do not support. */
 export const faultProblems = (
   { layout, volumes }: Pick<Network, "layout" | "volumes">,
   faults: readonly { readonly kind: FaultKind }[],
-): Finding[] =>
+): ValidationFinding[] =>
   faults.flatMap(({ kind }, index) => {
     const fix = { [`faults[${index}].kind`]: "kill" };
-    return found(
+    return collectFindings(
       (kind === "wipe" || kind === "start") &&
         layout === "set-per-node" && {
           path: `faults[${index}]`,
@@ -42,18 +42,18 @@ export const faultProblems = (
     );
   });
 
-export function networkProblems(section: Network): Finding[] {
+export function networkProblems(section: Network): ValidationFinding[] {
   const { client, consensus, privacy, manager, chainId, layout, volumes, nodes, validators, blockPeriod } = section;
-  const known = combinations[client];
-  const carried = known[consensus];
+  const known = supportedPrivacyModes[client];
+  const supported = known[consensus];
   return [
-    ...found(
-      carried === undefined && {
+    ...collectFindings(
+      supported === undefined && {
         path: "network.consensus",
         rule: `${client} does not support ${consensus}.`,
         fix: [{ "network.client": "goquorum" }, ...Object.keys(known).map((one) => ({ "network.consensus": one }))],
       },
-      carried?.includes(privacy) === false && {
+      supported?.includes(privacy) === false && {
         path: "network.privacy",
         rule: `${client} with ${consensus} does not support private transactions.`,
         fix: [{ "network.privacy": "none" }, { "network.client": "goquorum", "network.consensus": "qbft" }],
@@ -63,7 +63,7 @@ export function networkProblems(section: Network): Finding[] {
           path: "network.manager",
           rule: `Tessera does not support private transactions with privacy: ${privacy}.`,
           fix: [
-            ...(carried?.includes("tessera") === true ? [{ "network.privacy": "tessera" }] : []),
+            ...(supported?.includes("tessera") === true ? [{ "network.privacy": "tessera" }] : []),
             { "network.manager": null },
           ],
         },
@@ -72,7 +72,7 @@ export function networkProblems(section: Network): Finding[] {
           path: "network.volumes",
           rule: "a single StatefulSet for all nodes can only use the cluster's storage.",
           fix: [
-            { "network.layout": "set-per-node", ...(nodes > maxSets ? { "network.nodes": maxSets } : {}) },
+            { "network.layout": "set-per-node", ...(nodes > maxPerNodeStatefulSets ? { "network.nodes": maxPerNodeStatefulSets } : {}) },
             { "network.volumes": null },
           ],
         },
@@ -82,14 +82,14 @@ export function networkProblems(section: Network): Finding[] {
         chainId === 1 && {
           path: "network.chainId",
           rule: "goquorum treats every transaction signed for chain 1 as private.",
-          fix: { "network.chainId": new Sample(1337, "any other number, such as 1337") },
+          fix: { "network.chainId": new SuggestedValue(1337, "any other number, such as 1337") },
         },
       layout === "set-per-node" &&
-        nodes > maxSets && {
+        nodes > maxPerNodeStatefulSets && {
           path: "network.layout",
           rule: `${nodes} nodes would need as many StatefulSets and claims.`,
           fix: [
-            { "network.nodes": orLess(maxSets) },
+            { "network.nodes": orLess(maxPerNodeStatefulSets) },
             ...(volumes === undefined ? [{ "network.layout": "one-set" }] : []),
           ],
         },
@@ -97,7 +97,7 @@ export function networkProblems(section: Network): Finding[] {
         validators > nodes && {
           path: "network.validators",
           rule: `${validators} validators are more than the ${nodes} nodes, so they could never form a majority.`,
-          fix: { "network.validators": upTo(1, nodes) },
+          fix: { "network.validators": valueRange(1, nodes) },
         },
       consensus === "raft" &&
         validators !== undefined &&
@@ -125,10 +125,10 @@ export function networkProblems(section: Network): Finding[] {
   ];
 }
 
-function addressProblems(section: Network): Finding[] {
+function addressProblems(section: Network): ValidationFinding[] {
   const { bootnode, nodes } = section.addresses;
   const funded = section.allocations.map(({ address }) => address.toLowerCase());
-  return found(
+  return collectFindings(
     bootnode !== undefined &&
       !hasBootnode(section) && {
         path: "network.addresses.bootnode",
@@ -153,16 +153,16 @@ function addressProblems(section: Network): Finding[] {
   );
 }
 
-export function loadProblems(section: Network, load: Load<{ valueSize: number }>): Finding[] {
+export function loadProblems(section: Network, load: Load<{ valueSize: number }>): ValidationFinding[] {
   const { client, consensus, privacy, accounts, blockPeriod, gasLimit } = section;
   const { operations, workers } = load;
-  const carried = combinations[client][consensus]?.includes("constellation") === true;
-  const others = carried ? {} : { "network.client": "goquorum", "network.consensus": "qbft" };
+  const supported = supportedPrivacyModes[client][consensus]?.includes("constellation") === true;
+  const others = supported ? {} : { "network.client": "goquorum", "network.consensus": "qbft" };
   const isOnly = Object.keys(operations).length === 1;
-  const needsContract = onContracts.find((name) => operations[name] !== undefined);
+  const needsContract = contractOperations.find((name) => operations[name] !== undefined);
   const longestMs = contractLimitMs / 2; // A transaction may be included only in the second block after it was sent.
   return [
-    ...found(
+    ...collectFindings(
       privacy === "none" &&
         operations.private_transfer !== undefined && {
           path: "workload.operations.private_transfer",
@@ -188,19 +188,19 @@ export function loadProblems(section: Network, load: Load<{ valueSize: number }>
   ];
 }
 
-export function quorumWarnings(section: Network, { operations, timeout }: Load): Finding[] {
+export function quorumWarnings(section: Network, { operations, timeout }: Load): ValidationFinding[] {
   const { deterministic, consensus, nodes, validators, blockPeriod } = section;
-  const count = validatorsOf(section);
+  const count = validatorCount(section);
   const field = validators === undefined ? "network.nodes" : "network.validators";
-  const waits = Object.keys(operations).find((name) => quorumWrites.includes(name));
-  return found(
+  const writeOperation = Object.keys(operations).find((name) => quorumWrites.includes(name));
+  return collectFindings(
     deterministic && {
       path: "network.deterministic",
       rule: "anyone who knows the seed can derive every key.",
       fix: [{ "network.deterministic": null }, "use it only for tests"],
     },
     count > 1 &&
-      quorumOf(consensus, count) === count && {
+      quorumSize(consensus, count) === count && {
         path: field,
         rule: `${count} validators tolerate no failure.`,
         fix: [
@@ -209,10 +209,10 @@ export function quorumWarnings(section: Network, { operations, timeout }: Load):
         ],
       },
     // Transactions that are sent just after a block would time out before the next block.
-    waits !== undefined &&
+    writeOperation !== undefined &&
       timeout <= blockPeriod && {
         path: "workload.timeout",
-        rule: `${waits} times out after ${timeout} ms, and blocks are ${blockPeriod} ms apart, so many operations may fail.`,
+        rule: `${writeOperation} times out after ${timeout} ms, and blocks are ${blockPeriod} ms apart, so many operations may fail.`,
         fix: { "workload.timeout": orMore(`${2 * blockPeriod}ms`) },
       },
   );

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import type { Finding } from "../advice/fixes.ts";
+import type { ValidationFinding } from "../advice/fixes.ts";
 
 /** The Racecourse web page. It uses the same port as the original Racecourse app. */
 export const racecoursePage = { name: "racecourse", port: 3000, setting: "racecourse" } as const;
@@ -44,7 +44,7 @@ export const racecourseSchema = z
 export type RacecourseSection = z.output<typeof racecourseSchema>;
 
 /** Returns the problems that involve several fields of the section. */
-export function racecourseProblems(section: RacecourseSection | undefined): Finding[] {
+export function racecourseProblems(section: RacecourseSection | undefined): ValidationFinding[] {
   return section?.tls !== undefined && section.host === undefined
     ? [
         {

@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { type Finding, found } from "../advice/fixes.ts";
+import { type ValidationFinding, collectFindings } from "../advice/fixes.ts";
 import { twinsOfProblem, type Validators } from "../network/validators.ts";
-import { type QuorumSection, quorumNetwork, validatorsOf } from "./quorum-network.ts";
+import { type QuorumSection, quorumNetwork, validatorCount } from "./quorum-network.ts";
 
 const { shape } = quorumNetwork;
 const validatorsSchema = z.object({ nodes: shape.nodes, validators: shape.validators, twins: shape.twins });
@@ -18,13 +18,13 @@ export function validatorsIn(section: object): Validators {
 }
 
 /** Finds twins that do not fit the validators, and settings that cannot be combined with twins. */
-export function twinProblems(section: QuorumSection): Finding[] {
+export function twinProblems(section: QuorumSection): ValidationFinding[] {
   const { twins, consensus, privacy, bootnode, nodes } = section;
   if (twins === undefined) return [];
   const more = { "network.nodes": Math.max(4, nodes), ...(section.validators && { "network.validators": null }) };
   const withoutTwins = { "network.twins": null };
-  return found(
-    twinsOfProblem(twins.of, validatorsOf(section), more),
+  return collectFindings(
+    twinsOfProblem(twins.of, validatorCount(section), more),
     consensus === "raft" && {
       path: "network.twins",
       rule: "raft does not tolerate Byzantine members, and its nodes do not vote with signatures.",

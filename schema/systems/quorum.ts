@@ -1,9 +1,9 @@
 import { z } from "zod";
-import { usualFaults, volumeFaults } from "../faults/faults.ts";
+import { commonFaultKinds, volumeFaultKinds } from "../faults/faults.ts";
 import { referenceLimitMs } from "../run/spec.ts";
 import { sizeSchema } from "../units.ts";
-import { changeProblems } from "./quorum-changes.ts";
-import { podCount, type QuorumSection, quorumNetwork, usesTessera, validatorsOf } from "./quorum-network.ts";
+import { scaleDownProblems } from "./quorum-changes.ts";
+import { podCount, type QuorumSection, quorumNetwork, usesTessera, validatorCount } from "./quorum-network.ts";
 import { faultProblems, loadProblems, networkProblems, quorumWarnings, quorumWrites } from "./quorum-problems.ts";
 import { racecoursePage } from "./quorum-racecourse.ts";
 import { quorumSeries } from "./quorum-series.ts";
@@ -41,10 +41,10 @@ export const quorum = defineSystem({
   described: (section) => ({ operations, writes: quorumWrites, validators: validatorsIn(section) }),
   // A minority of k Clique signers seals at most k blocks of difficulty 2, which outweigh at most 2k blocks of the others.
   finality: (section) => {
-    const depth = section.chain?.final?.depth ?? (section.consensus === "clique" ? validatorsOf(section) : 0);
+    const depth = section.chain?.final?.depth ?? (section.consensus === "clique" ? validatorCount(section) : 0);
     return { depth, settle: section.chain?.settle ?? Math.max(60_000, 3 * (depth + 1) * section.blockPeriod) };
   },
-  faults: [...usualFaults, ...volumeFaults],
+  faults: [...commonFaultKinds, ...volumeFaultKinds],
   faultProblems,
   metrics: {
     /** The transfers per second of a minimal raw sender, measured before the load. */
@@ -87,14 +87,14 @@ export const quorum = defineSystem({
   ],
   problems: networkProblems,
   loadProblems,
-  changeProblems,
+  changeProblems: scaleDownProblems,
   warnings: quorumWarnings,
 });
 
 /** Returns the number of nodes per role, using the role names of the consensus algorithm. */
 function holdersOf(section: QuorumSection): Readonly<Record<string, number>> {
   const { consensus, nodes } = section;
-  const validators = validatorsOf(section);
+  const validators = validatorCount(section);
   return consensus === "raft"
     ? { minter: 1, verifier: nodes - 1 }
     : { validator: validators + podCount(section) - nodes, observer: nodes - validators };

@@ -1,18 +1,18 @@
 import { z } from "zod";
 import type { Upgrade } from "../actions/upgrades.ts";
-import type { Finding } from "../advice/fixes.ts";
+import type { ValidationFinding } from "../advice/fixes.ts";
 import type { MeasuredSystem } from "../checkers/measured-system.ts";
 import type { Edit, Problem } from "../errors.ts";
 import type { FaultKind, MemberFaultKind } from "../faults/faults.ts";
 import type { networkLinks } from "../links/profiles.ts";
 import type { Validators } from "../network/validators.ts";
 import type { Endpoint } from "../run/spec.ts";
-import type { ChangingArrival } from "../workload/schedule.ts";
+import type { ArrivalSettings } from "../workload/schedule.ts";
 
 /** The `workload` section as passed to a system's validation functions. Durations are in milliseconds. */
 export interface Load<Parameters = unknown> {
   readonly operations: Readonly<Record<string, number | undefined>>;
-  readonly arrival: ({ readonly rate: number } | { readonly users: number }) & ChangingArrival;
+  readonly arrival: ({ readonly rate: number } | { readonly users: number }) & ArrivalSettings;
   readonly phases: { readonly warmup: number; readonly measure: number };
   readonly workers: number;
   readonly timeout: number;
@@ -178,14 +178,14 @@ export interface SystemDefinition<
    */
   readonly images: (network: z.output<Network>, pulls: boolean) => readonly string[];
   /** Returns the problems that involve several fields, such as impossible quorums or unsupported combinations. */
-  readonly problems: (network: z.output<Network>) => readonly Finding[];
+  readonly problems: (network: z.output<Network>) => readonly ValidationFinding[];
   /** Returns the reasons why the network cannot serve the load, such as unsupported operations or exceeded limits. */
-  readonly loadProblems: (network: z.output<Network>, load: Load<z.output<Parameters>>) => readonly Finding[];
+  readonly loadProblems: (network: z.output<Network>, load: Load<z.output<Parameters>>) => readonly ValidationFinding[];
   /** Returns the reasons why this network configuration does not support faults that the system otherwise supports. */
   readonly faultProblems?: (
     network: z.output<Network>,
     faults: readonly { readonly kind: FaultKind }[],
-  ) => readonly Finding[];
+  ) => readonly ValidationFinding[];
   /**
    * Returns the additional time that drivers may need before and after the load for the given parameters. Default:
    * none.
@@ -218,7 +218,7 @@ export interface SystemDefinition<
   /** How a restarted member catches up. The report shows this if catching up is not automatic. */
   readonly catchUp?: { readonly text: string; readonly fix: string };
   /** Returns warnings about settings that are valid but probably unintended, or that may degrade the load. */
-  readonly warnings: (network: z.output<Network>, load: Load<z.output<Parameters>>) => readonly Finding[];
+  readonly warnings: (network: z.output<Network>, load: Load<z.output<Parameters>>) => readonly ValidationFinding[];
 }
 
 /** The parts of a system definition that an experiment's `network` section can determine. */
@@ -230,7 +230,7 @@ export type Described = Pick<
 const noParameters = z.strictObject({}).prefault({});
 
 /** The defaults for the optional parts of a definition. */
-const usual = {
+const definitionDefaults = {
   metrics: {},
   times: {},
   parameters: noParameters,
@@ -244,8 +244,8 @@ const usual = {
 };
 
 /** The input of `defineSystem`, in which the parts with defaults are optional. */
-type WrittenDefinition<Definition> = Omit<Definition, keyof typeof usual> &
-  Partial<Pick<Definition, keyof typeof usual & keyof Definition>>;
+type WrittenDefinition<Definition> = Omit<Definition, keyof typeof definitionDefaults> &
+  Partial<Pick<Definition, keyof typeof definitionDefaults & keyof Definition>>;
 
 export function defineSystem<
   const Name extends string,
@@ -254,5 +254,5 @@ export function defineSystem<
 >(
   definition: WrittenDefinition<SystemDefinition<Name, Network, Parameters>>,
 ): SystemDefinition<Name, Network, Parameters> {
-  return { ...usual, ...definition } as SystemDefinition<Name, Network, Parameters>;
+  return { ...definitionDefaults, ...definition } as SystemDefinition<Name, Network, Parameters>;
 }

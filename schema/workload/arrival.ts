@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { durationSchema, rateSchema } from "../units.ts";
-import { highest, type Peaks, type Segment } from "./schedule.ts";
+import { highestLevel, type Peaks, type Segment } from "./schedule.ts";
 
 const rate = rateSchema({ min: "0.1/s", max: "200000/s" });
 const users = z.int().min(1).max(10_000);
@@ -13,15 +13,15 @@ const thinkTime = durationSchema({ max: "1h" })
   .meta({ description: "Time that a user waits between two operations." });
 
 /** Names that objectives already use for other time windows. */
-const reserved = ["measure", "run"];
+const reservedStageNames = ["measure", "run"];
 
 const stageName = z
   .string()
   .regex(/^[a-z][a-z0-9-]{0,39}$/, {
     error: "a name is 1 to 40 lower-case letters, digits and dashes, starting with a letter",
   })
-  .refine((name) => !reserved.includes(name), {
-    error: `${reserved.join(" and ")} are reserved for other time windows`,
+  .refine((name) => !reservedStageNames.includes(name), {
+    error: `${reservedStageNames.join(" and ")} are reserved for other time windows`,
   })
   .meta({
     description: "Name by which objectives refer to this stage; several stages can share a name.",
@@ -43,7 +43,7 @@ interface WrittenStage {
  *
  * @param name The name of the field that sets a constant level
  */
-const stagesOf = (name: "rate" | "users", level: z.ZodType<number>, example: unknown) =>
+const stagesSchema = (name: "rate" | "users", level: z.ZodType<number>, example: unknown) =>
   z
     .array(
       z.strictObject({
@@ -90,7 +90,7 @@ const stagesOf = (name: "rate" | "users", level: z.ZodType<number>, example: unk
       ],
     });
 
-const averageOf = (stages: readonly Segment[]): number =>
+const averageLevel = (stages: readonly Segment[]): number =>
   stages.reduce((sum, { from, to, ms }) => sum + ((from + to) / 2) * ms, 0) /
   stages.reduce((sum, { ms }) => sum + ms, 0);
 
@@ -130,12 +130,12 @@ export const arrivalSchema = z
         })
         .meta({ description: "Closed arrival: each user waits for a response before sending the next operation." }),
       z
-        .strictObject({ stages: stagesOf("rate", rate, "500/s"), process })
-        .transform((written) => ({ rate: averageOf(written.stages), ...written }))
+        .strictObject({ stages: stagesSchema("rate", rate, "500/s"), process })
+        .transform((written) => ({ rate: averageLevel(written.stages), ...written }))
         .meta({ description: "Open arrival with a rate that changes over time." }),
       z
-        .strictObject({ stages: stagesOf("users", users, 16), thinkTime })
-        .transform((written) => ({ users: highest(written.stages), ...written }))
+        .strictObject({ stages: stagesSchema("users", users, 16), thinkTime })
+        .transform((written) => ({ users: highestLevel(written.stages), ...written }))
         .meta({ description: "Closed arrival with a number of users that changes over time." }),
     ],
     { error: 'arrival is open, {rate: "500/s"}, or closed, {users: 16}' },

@@ -1,6 +1,6 @@
 import type { Experiment } from "../experiment.ts";
 import type { AnySystem } from "../systems/index.ts";
-import { lengthOf, levelsOf, type Stretch, scheduleOf } from "./schedule.ts";
+import { totalDurationMs, levelsOf, type TimeWindow, scheduleOf } from "./schedule.ts";
 
 /** The number of operations that a load is expected to send in a period, estimated from the experiment file. */
 export interface ExpectedOperations {
@@ -16,13 +16,13 @@ export interface ExpectedOperations {
 }
 
 /** Margins in standard deviations: one that is almost never exceeded (one in a million), and a normal safety margin. */
-const surely = 5;
-const safely = 3;
+const upperBoundSigmas = 5;
+const lowerBoundSigmas = 3;
 
 /** Returns an upper bound that the number of operations practically never exceeds. */
-export const mostOf = ({ count, deviation }: ExpectedOperations): number => count + surely * deviation + 1;
+export const maxExpectedOperations = ({ count, deviation }: ExpectedOperations): number => count + upperBoundSigmas * deviation + 1;
 /** Returns a lower bound that the number of operations rarely falls below. */
-export const leastOf = ({ count, deviation }: ExpectedOperations): number => count - safely * deviation;
+export const minExpectedOperations = ({ count, deviation }: ExpectedOperations): number => count - lowerBoundSigmas * deviation;
 
 /**
  * Estimates how many operations with the given names are sent in the given time windows. Returns undefined if this is
@@ -32,7 +32,7 @@ export function expectedOperations(
   { workload, network }: Experiment,
   system: AnySystem,
   names: readonly string[],
-  time: readonly Stretch[],
+  time: readonly TimeWindow[],
 ): ExpectedOperations | undefined {
   const { arrival, phases } = workload;
   const followUps = system.followUps?.(network) ?? {};
@@ -44,7 +44,7 @@ export function expectedOperations(
   const turns =
     "rate" in arrival
       ? time.reduce((sum, { fromMs, toMs }) => sum + dueBetween(fromMs, toMs), 0)
-      : turnsOf(arrival, lengthOf(time));
+      : maxClosedLoopOperations(arrival, totalDurationMs(time));
   if (turns === undefined) return undefined;
   const isPoisson = "rate" in arrival && arrival.process === "poisson";
   const variance = isPoisson ? perTurn : perTurn * Math.max(0, 1 - perTurn);
@@ -54,12 +54,12 @@ export function expectedOperations(
     deviation: Math.sqrt(turns * variance),
     factorFor: (needed) => {
       if (!("rate" in arrival)) return (2 * needed) / count; // Doubled because responses also take time.
-      const spread = safely * Math.sqrt(variance / perTurn);
+      const spread = lowerBoundSigmas * Math.sqrt(variance / perTurn);
       return ((spread + Math.sqrt(spread ** 2 + 4 * needed)) / 2) ** 2 / count;
     },
   };
 }
 
 /** Returns the maximum number of operations that a closed load can start, or undefined if it has no think time. */
-const turnsOf = ({ users, thinkTime }: { readonly users: number; readonly thinkTime: number }, ms: number) =>
+const maxClosedLoopOperations = ({ users, thinkTime }: { readonly users: number; readonly thinkTime: number }, ms: number) =>
   thinkTime === 0 ? undefined : users * (ms / thinkTime + 1);

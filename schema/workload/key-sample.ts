@@ -4,19 +4,19 @@ import { averageSize, type ValueSizes } from "./value-sizes.ts";
  * The required sensitivity of the lost-write check: losing this fraction of the acknowledged writes must be detected
  * with a probability of 99.9 %.
  */
-export const lossToShow = { share: 0.1, unseenProbability: 0.001 };
+export const detectableLoss = { share: 0.1, unseenProbability: 0.001 };
 
 /** The fraction of writes that go to write-once keys, on which a loss is detectable. */
 export const sampledShare = 0.5;
 
 /** The maximum number of keys to read back. This is enough to detect a loss of 0.2 % in a run of any length. */
-export const mostKeys = 5_000;
+export const maxSampledKeys = 5_000;
 /**
  * The bounds of the sample's total size. Member volumes and memory are sized for the experiment's keys, so within these
  * bounds the sample uses half as much space as those keys.
  */
-const leastBytes = 4 * 2 ** 20;
-const mostBytes = 128 * 2 ** 20;
+const minSampleBytes = 4 * 2 ** 20;
+const maxSampleBytes = 128 * 2 ** 20;
 
 /**
  * Returns the maximum number of write-once keys per worker for detecting lost writes, in addition to
@@ -24,12 +24,12 @@ const mostBytes = 128 * 2 ** 20;
  *
  * @param parameters The workload's keys per worker and value size, if the system has these parameters
  */
-export function sampledKeysOf(workers: number, { keys, valueSize }: Readonly<Record<string, unknown>> = {}): number {
-  if (valueSize === undefined) return Math.ceil(mostKeys / workers);
+export function sampledKeysPerWorker(workers: number, { keys, valueSize }: Readonly<Record<string, unknown>> = {}): number {
+  if (valueSize === undefined) return Math.ceil(maxSampledKeys / workers);
   const size = averageSize(valueSize as ValueSizes);
-  const half = typeof keys === "number" ? (workers * keys * size) / 2 : mostBytes;
-  const bytes = Math.min(mostBytes, Math.max(leastBytes, half));
-  return Math.ceil(Math.min(mostKeys, bytes / size) / workers);
+  const half = typeof keys === "number" ? (workers * keys * size) / 2 : maxSampleBytes;
+  const bytes = Math.min(maxSampleBytes, Math.max(minSampleBytes, half));
+  return Math.ceil(Math.min(maxSampledKeys, bytes / size) / workers);
 }
 
 /**
@@ -42,5 +42,5 @@ export function sampledKeysOf(workers: number, { keys, valueSize }: Readonly<Rec
 export function writesNeeded(expected: number, keys: unknown): number {
   const once = typeof keys === "number" ? Math.exp((-expected * (1 - sampledShare)) / keys) : 0;
   const unread = (1 - once) * (1 - sampledShare);
-  return Math.ceil(Math.log(lossToShow.unseenProbability) / Math.log(unread) / lossToShow.share);
+  return Math.ceil(Math.log(detectableLoss.unseenProbability) / Math.log(unread) / detectableLoss.share);
 }

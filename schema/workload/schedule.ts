@@ -21,7 +21,7 @@ export interface Segment {
 }
 
 /** A time window of a run, in milliseconds after its start. */
-export interface Stretch {
+export interface TimeWindow {
   readonly fromMs: number;
   readonly toMs: number;
 }
@@ -32,7 +32,7 @@ export interface Stretch {
 export type Levels = number | readonly Segment[];
 
 /** The stage name of the segments that {@link Peaks} generate. */
-export const peaksName = "peaks";
+export const peaksStageName = "peaks";
 
 /** Short, periodic bursts at a different rate. The first burst starts after `every`. */
 export interface Peaks {
@@ -42,7 +42,7 @@ export interface Peaks {
 }
 
 /** The `arrival` section of an experiment: a rate or a number of users. Durations are in milliseconds. */
-export interface ChangingArrival {
+export interface ArrivalSettings {
   readonly rate?: number;
   readonly users?: number;
   readonly stages?: readonly Segment[] | undefined;
@@ -60,7 +60,7 @@ interface Phases {
  * phase.
  */
 export function levelsOf(
-  { rate, users = 0, stages = [], peaks }: ChangingArrival,
+  { rate, users = 0, stages = [], peaks }: ArrivalSettings,
   { warmup, measure }: Phases,
 ): Levels {
   const level = rate ?? users;
@@ -70,13 +70,13 @@ export function levelsOf(
   if (peaks === undefined) return level;
   const turns = Array.from({ length: Math.floor(measure / peaks.every) }, (_, turn) => [
     flat(level, turn === 0 ? peaks.every : peaks.every - peaks.for),
-    { ...flat(peaks.rate, peaks.for), name: peaksName },
+    { ...flat(peaks.rate, peaks.for), name: peaksStageName },
   ]);
   return [flat(level, warmup), ...turns.flat(), flat(level, measure)];
 }
 
 /** Returns the time windows of all segments with the given name, clipped at the end of the measure phase. */
-export function stretchesOf(name: string, levels: Levels, { warmup, measure }: Phases): Stretch[] {
+export function namedWindows(name: string, levels: Levels, { warmup, measure }: Phases): TimeWindow[] {
   let fromMs = 0;
   return (typeof levels === "number" ? [] : levels).flatMap((level) => {
     const stretch = { fromMs, toMs: Math.min(fromMs + level.ms, warmup + measure) };
@@ -85,44 +85,44 @@ export function stretchesOf(name: string, levels: Levels, { warmup, measure }: P
   });
 }
 
-export const lengthOf = (stretches: readonly Stretch[]): number =>
-  stretches.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
+export const totalDurationMs = (windows: readonly TimeWindow[]): number =>
+  windows.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
 
 export function scheduleOf(levels: Levels): Schedule {
-  const parts = partsOf(levels);
+  const parts = cumulativeSegments(levels);
   let current = 0; // Cached because operations are usually requested in order.
   const dueUs = (n: number): number => {
     while (n < (parts[current]?.count ?? 0)) current -= 1;
     while (n >= (parts[current + 1]?.count ?? Number.POSITIVE_INFINITY)) current += 1;
-    const { from, slope, count, atMs } = parts[current] as Part;
+    const { from, slope, count, atMs } = parts[current] as CumulativeSegment;
     const more = n - count;
     // A constant rate is used directly, so that its send times stay exact in a run of any length.
     const average = slope === 0 ? from : (from + Math.sqrt(from ** 2 + 2 * slope * more)) / 2;
     return atMs * 1000 + (more === 0 ? 0 : (more * 1e6) / average);
   };
   const dueBy = (ms: number): number => {
-    const { from, slope, count, atMs } = parts.findLast((part) => part.atMs <= ms) ?? (parts[0] as Part);
+    const { from, slope, count, atMs } = parts.findLast((part) => part.atMs <= ms) ?? (parts[0] as CumulativeSegment);
     const seconds = (ms - atMs) / 1000;
     return count + from * seconds + (slope * seconds ** 2) / 2;
   };
   return {
     dueUs,
     dueBetween: (fromMs, toMs) => dueBy(toMs) - dueBy(fromMs),
-    mostWithin: (ms) => (highest(levels) * ms) / 1000,
+    mostWithin: (ms) => (highestLevel(levels) * ms) / 1000,
   };
 }
 
 /** Returns the highest level at any time. */
-export const highest = (levels: Levels): number =>
+export const highestLevel = (levels: Levels): number =>
   typeof levels === "number" ? levels : Math.max(...levels.flatMap(({ from, to }) => [from, to]));
 
 /**
  * Returns the first time at or after `fromMs` when the level exceeds `value`, or undefined if it never does. Times are
  * milliseconds after the start.
  */
-export function nextAbove(levels: Levels, value: number, fromMs: number): number | undefined {
+export function nextTimeAbove(levels: Levels, value: number, fromMs: number): number | undefined {
   if (typeof levels === "number") return levels > value ? fromMs : undefined;
-  const parts = partsOf(levels);
+  const parts = cumulativeSegments(levels);
   for (const [index, { from, slope, atMs }] of parts.entries()) {
     const endMs = parts[index + 1]?.atMs ?? Number.POSITIVE_INFINITY;
     const beginMs = Math.max(atMs, fromMs);
@@ -135,7 +135,7 @@ export function nextAbove(levels: Levels, value: number, fromMs: number): number
 }
 
 /** A segment with its start time and cumulative operation count. */
-interface Part {
+interface CumulativeSegment {
   readonly from: number;
   /** The change in the level per second. */
   readonly slope: number;
@@ -144,9 +144,9 @@ interface Part {
   readonly count: number;
 }
 
-function partsOf(levels: Levels): Part[] {
+function cumulativeSegments(levels: Levels): CumulativeSegment[] {
   if (typeof levels === "number") return [{ from: levels, slope: 0, atMs: 0, count: 0 }];
-  const parts: Part[] = [];
+  const parts: CumulativeSegment[] = [];
   let atMs = 0;
   let count = 0;
   for (const { from, to, ms } of levels.filter((segment) => segment.ms > 0)) {

@@ -2,18 +2,18 @@ import { z } from "zod";
 import { sizeSchema } from "../units.ts";
 
 /** The value sizes of a load, in bytes: a constant, a uniform range, or a weighted list. */
-const resolved = z.union([
+const resolvedSizesSchema = z.union([
   z.number(),
   z.strictObject({ from: z.number(), to: z.number() }),
   z.array(z.strictObject({ size: z.number(), weight: z.number() })),
 ]);
-export type ValueSizes = z.output<typeof resolved>;
+export type ValueSizes = z.output<typeof resolvedSizesSchema>;
 
 /** The value sizes as stored in the run specification. */
-export const plannedValueSizes = resolved;
+export const plannedValueSizes = resolvedSizesSchema;
 
 /** Returns the schema of the `valueSize` field in a system's load parameters. */
-export const valueSizeSchema = (usual: string) => {
+export const valueSizeSchema = (defaultSize: string) => {
   const size = sizeSchema({ min: "8B", max: "1Mi" });
   const range = z
     .strictObject({
@@ -33,7 +33,7 @@ export const valueSizeSchema = (usual: string) => {
     .union([size, range, z.array(weighted).min(1).max(100)], {
       error: "values have one size, {from: 64B, to: 4Ki}, or [{size: 64B, weight: 9}, {size: 64Ki, weight: 1}]",
     })
-    .prefault(usual)
+    .prefault(defaultSize)
     .meta({ description: "Size of each value." });
 };
 
@@ -45,7 +45,7 @@ export const averageSize = (sizes: ValueSizes): number =>
       : sizes.reduce((sum, { size, weight }) => sum + size * weight, 0) / weightOf(sizes);
 
 /** Returns the size at the given quantile, such as the median for 0.5. */
-export function sizeAt(sizes: ValueSizes, share: number): number {
+export function sizeAtQuantile(sizes: ValueSizes, share: number): number {
   if (typeof sizes === "number") return sizes;
   if ("from" in sizes) return Math.min(sizes.to, Math.floor(sizes.from + share * (sizes.to - sizes.from + 1)));
   let found = 0;

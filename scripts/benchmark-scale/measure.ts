@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 
-export interface Usage {
+export interface ProcessUsage {
   readonly seconds: number;
   /** Includes child processes. */
   readonly cpuSeconds: number;
@@ -15,8 +15,8 @@ export interface Usage {
 /**
  * Starts a Node.js process. `usage` resolves when the process exits, or rejects with the process's output if it fails.
  */
-export function measured(args: readonly string[], env: NodeJS.ProcessEnv = {}) {
-  const beganMs = performance.now();
+export function spawnMeasured(args: readonly string[], env: NodeJS.ProcessEnv = {}) {
+  const startMs = performance.now();
   const child = spawn(process.execPath, ["--import", join(import.meta.dirname, "preload.ts"), ...args], {
     env: { ...process.env, CI: "true", ...env },
   });
@@ -26,11 +26,11 @@ export function measured(args: readonly string[], env: NodeJS.ProcessEnv = {}) {
       output += part.toString();
     });
   }
-  const usage = once(child, "close").then(([code]): Usage => {
-    const took = /^took (.*)$/m.exec(output)?.[1];
-    if (code !== 0 || took === undefined)
+  const usage = once(child, "close").then(([code]): ProcessUsage => {
+    const usageJson = /^took (.*)$/m.exec(output)?.[1];
+    if (code !== 0 || usageJson === undefined)
       throw new Error(`${args.join(" ")} exited with ${code}\n${output.slice(-6_000)}`);
-    return { seconds: (performance.now() - beganMs) / 1_000, ...JSON.parse(took) };
+    return { seconds: (performance.now() - startMs) / 1_000, ...JSON.parse(usageJson) };
   });
   return { usage, stop: () => void child.kill() };
 }

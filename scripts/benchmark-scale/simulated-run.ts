@@ -13,16 +13,16 @@ import { freePorts } from "../../test/support/ports.ts";
 import type { FakeCluster } from "../../test/support/stubs/fake-nodes.ts";
 import { SimulatedAgents } from "../../test/support/stubs/simulated-agents.ts";
 import { startKubeletProxy, startSharedStore } from "../../test/support/stubs/simulated-members.ts";
-import { measured, type Usage } from "./measure.ts";
+import { spawnMeasured, type ProcessUsage } from "./measure.ts";
 
-export const run = "20260115-120000";
+export const simulatedRunId = "20260115-120000";
 
 /** Runs the real conductor and driver against a network on fake nodes, and stores the results in `runFolder`. */
 export async function simulateRun(
   { experiment, source }: LoadedExperiment,
   cluster: FakeCluster,
   { folder, runFolder, memberPort }: { folder: string; runFolder: string; memberPort: number },
-): Promise<Record<"conductor" | "driver", Usage>> {
+): Promise<Record<"conductor" | "driver", ProcessUsage>> {
   const agents = new SimulatedAgents();
   const [store, proxy, [port]] = await Promise.all([
     startSharedStore(memberPort),
@@ -32,7 +32,7 @@ export async function simulateRun(
   ]);
   const namespace = namespaceOf(experiment.name);
   const key = randomBytes(32).toString("hex");
-  const spec = planRun(experiment, run, {
+  const spec = planRun(experiment, simulatedRunId, {
     namespace,
     endpoints: Array.from({ length: systemOf(experiment.network).members(experiment.network) }, (_, ordinal) => {
       return { group: "member", ordinal, pod: `member-${ordinal}`, url: store.url };
@@ -41,12 +41,12 @@ export async function simulateRun(
     conductorUrl: `http://127.0.0.1:${port}`,
     linkAgents: { host: "agents", port: agents.port },
   });
-  const files = { "spec.json": JSON.stringify(spec), key, token: runToken(key, run) };
+  const files = { "spec.json": JSON.stringify(spec), key, token: runToken(key, simulatedRunId) };
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder, name), text);
-  const configMap = { metadata: { name: `run-${run}` }, data: { "spec.json": files["spec.json"] } };
+  const configMap = { metadata: { name: `run-${simulatedRunId}` }, data: { "spec.json": files["spec.json"] } };
   await cluster.server.send("POST", `/api/v1/namespaces/${namespace}/configmaps`, configMap);
 
-  const conductor = measured(["workloads/conductor.ts"], {
+  const conductor = spawnMeasured(["workloads/conductor.ts"], {
     ORRERY_DATA_DIR: folder,
     ORRERY_RUN_KEY_FILE: join(folder, "key"),
     ORRERY_NAMESPACE: namespace,
@@ -56,7 +56,7 @@ export async function simulateRun(
     ORRERY_HTTP_PORT: String(port),
     BENCHMARK_AGENTS: agents.addresses.join(),
   });
-  const driver = measured(["workloads/driver.ts"], {
+  const driver = spawnMeasured(["workloads/driver.ts"], {
     ORRERY_RUN_SPEC: join(folder, "spec.json"),
     ORRERY_RUN_TOKEN_FILE: join(folder, "token"),
     JOB_COMPLETION_INDEX: "0",
@@ -65,19 +65,19 @@ export async function simulateRun(
   });
   const over = new AbortController();
   // The CLI polls the status at this rate, so the polling is part of the conductor's load.
-  const follow = async () => {
+  const pollStatus = async () => {
     const headers = { [runTokenHeader]: files.token };
     for (let state = ""; state !== "complete" && !over.signal.aborted; await delay(500)) {
-      const answer = await fetch(`${spec.conductorUrl}/v1/runs/${run}/status?brief`, { headers }).catch(
+      const response = await fetch(`${spec.conductorUrl}/v1/runs/${simulatedRunId}/status?brief`, { headers }).catch(
         () => undefined,
       ); // The conductor may still be starting.
-      if (answer?.ok) state = runStatusSchema.parse(await answer.json()).state;
+      if (response?.ok) state = runStatusSchema.parse(await response.json()).state;
     }
     conductor.stop();
   };
   try {
-    const [conductorUsage, driverUsage] = await Promise.all([conductor.usage, driver.usage, follow()]);
-    await cp(join(folder, "runs", run, "files"), runFolder, { recursive: true });
+    const [conductorUsage, driverUsage] = await Promise.all([conductor.usage, driver.usage, pollStatus()]);
+    await cp(join(folder, "runs", simulatedRunId, "files"), runFolder, { recursive: true });
     await writeFile(join(runFolder, "experiment.yaml"), source);
     return { conductor: conductorUsage, driver: driverUsage };
   } finally {

@@ -3,7 +3,7 @@ import type { KnownBug } from "./examples.ts";
 
 export type Outcome = Pick<StudyRun, "verdict" | "objectives" | "violations">;
 
-export interface Row {
+export interface KnownBugRow {
   readonly bug: KnownBug;
   readonly faulty: readonly Outcome[];
   readonly fixed: readonly Outcome[];
@@ -15,7 +15,7 @@ export const validRuns = (runs: readonly Outcome[]): Outcome[] => runs.filter(({
 const failedRuns = (runs: readonly Outcome[]): Outcome[] => runs.filter(({ verdict }) => verdict === "fail");
 
 /** Returns true if the faulty variant failed in at least 80 % of its valid runs and the fixed variant never failed. */
-export function isReproduced({ faulty, fixed }: Pick<Row, "faulty" | "fixed">, runs: number): boolean {
+export function isReproduced({ faulty, fixed }: Pick<KnownBugRow, "faulty" | "fixed">, runs: number): boolean {
   const isComplete = [faulty, fixed].every((side) => validRuns(side).length >= runs);
   return isComplete && failedRuns(faulty).length >= 0.8 * validRuns(faulty).length && failedRuns(fixed).length === 0;
 }
@@ -24,7 +24,7 @@ export function isReproduced({ faulty, fixed }: Pick<Row, "faulty" | "fixed">, r
  * Summarizes the failures of one variant. It names the missed objectives and violations, so that a failure unrelated to
  * the bug stands out.
  */
-function sideText(runs: readonly Outcome[]): string {
+function variantText(runs: readonly Outcome[]): string {
   const failed = failedRuns(runs);
   const valid = validRuns(runs);
   const missed = failed.flatMap(failuresOf);
@@ -34,7 +34,7 @@ function sideText(runs: readonly Outcome[]): string {
 }
 
 /** Lists each finding with the time until it first occurred, including deployments. */
-function searchText(search: Row["search"]): string {
+function searchText(search: KnownBugRow["search"]): string {
   if (search === undefined) return "not run";
   const { runs, found = [] } = search;
   const minutes = (count: number): string =>
@@ -46,10 +46,10 @@ function searchText(search: Row["search"]): string {
   return findings.join("; ") || `nothing in ${minutes(runs.length)}`;
 }
 
-export function markdownTable(rows: readonly Row[]): string {
+export function markdownTable(rows: readonly KnownBugRow[]): string {
   const cells = rows.map(({ bug, faulty, fixed, search }) => [
     `[${bug.name}](${bug.source})`,
-    ...[sideText(faulty), sideText(fixed), searchText(search)].map((text) => text.replaceAll("|", "\\|")),
+    ...[variantText(faulty), variantText(fixed), searchText(search)].map((text) => text.replaceAll("|", "\\|")),
   ]);
   const heads = ["Bug", "Faulty side fails", "Fixed side fails", "Fault search"];
   return [heads, heads.map(() => "---"), ...cells].map((row) => `| ${row.join(" | ")} |`).join("\n");

@@ -7,7 +7,7 @@ import type { Argument, Command, Option } from "commander";
 import { parse } from "yaml";
 import { z } from "zod";
 import { isStudy } from "../../schema/study/study.ts";
-import { type JsonSchema, type Variation, variationsOf, vary } from "./variations.ts";
+import { type JsonSchema, type Variation, variationsOf, applyVariation } from "./variations.ts";
 
 /**
  * Inspects the interface of a checkout and prints it as JSON. It runs as a separate process, because two versions of
@@ -15,22 +15,22 @@ import { type JsonSchema, type Variation, variationsOf, vary } from "./variation
  *
  *     node scripts/release/ask-checkout.ts <folder> commands|summary|accepted
  */
-const [folder = ".", question = ""] = process.argv.slice(2);
+const [folder = ".", topic = ""] = process.argv.slice(2);
 const root = resolve(folder);
 
 /** Imports a module of the checkout from its current path or, in an older checkout, from its earlier path. */
-async function module(path: string, earlierPath = path) {
+async function importFromCheckout(path: string, earlierPath = path) {
   return await import(pathToFileURL(join(root, existsSync(join(root, path)) ? path : earlierPath)).href);
 }
 
 /** The interface of a CLI command: its arguments, its options with all their aliases, and its subcommands. */
-interface Described {
+interface CommandDescription {
   readonly arguments: readonly string[];
   readonly options: readonly string[];
-  readonly commands: Readonly<Record<string, Described>>;
+  readonly commands: Readonly<Record<string, CommandDescription>>;
 }
 
-const describe = (command: Command): Described => ({
+const describe = (command: Command): CommandDescription => ({
   arguments: command.registeredArguments.map((one: Argument) => argumentText(one)),
   options: command.options.map((option: Option) => option.flags),
   commands: Object.fromEntries(command.commands.map((one) => [one.name(), describe(one)])),
@@ -42,15 +42,15 @@ const argumentText = (argument: Argument): string => {
 };
 
 /** Loads and describes all CLI commands. */
-async function commands(): Promise<Described> {
-  const { loadVerb, verbNames } = await module("cli/command-list.ts", "cli/verbs.ts");
+async function commands(): Promise<CommandDescription> {
+  const { loadVerb, verbNames } = await importFromCheckout("cli/command-list.ts", "cli/verbs.ts");
   const loaded = await Promise.all(verbNames.map(async (name: string) => [name, describe(await loadVerb(name))]));
   return { arguments: [], options: ["-V, --version"], commands: Object.fromEntries(loaded) };
 }
 
 /** Returns, for each example, the variations that are valid experiments. */
 async function accepted(): Promise<Record<string, Variation[]>> {
-  const { loadExperiment } = await module("schema/load.ts");
+  const { loadExperiment } = await importFromCheckout("schema/load.ts");
   const scratch = await mkdtemp(join(tmpdir(), "orrery-accepted-"));
   const file = join(scratch, "experiment.yaml");
   const isValid = async (experiment: unknown): Promise<boolean> => {
@@ -70,7 +70,7 @@ async function accepted(): Promise<Record<string, Variation[]>> {
     const example: unknown = parse(text);
     const valid: Variation[] = [];
     for (const variation of await variationsFor(example)) {
-      if (await isValid(vary(example, variation))) valid.push(variation);
+      if (await isValid(applyVariation(example, variation))) valid.push(variation);
     }
     found[name] = valid;
   }
@@ -80,7 +80,7 @@ async function accepted(): Promise<Record<string, Variation[]>> {
 
 /** Returns the paths of all fields that a run's summary.json may have. */
 async function summary(): Promise<string[]> {
-  const { summarySchema } = await module("schema/results/summary.ts", "schema/summary.ts");
+  const { summarySchema } = await importFromCheckout("schema/results/summary.ts", "schema/summary.ts");
   const schema = z.toJSONSchema(summarySchema, { io: "input", unrepresentable: "any" });
   return [...new Set(fieldsOf(schema as JsonSchema, ""))].sort();
 }
@@ -102,7 +102,7 @@ function fieldsOf(schema: JsonSchema, path: string): string[] {
 
 /** Returns the variations of all fields in the schema of the example's system. */
 async function variationsFor(example: unknown): Promise<Variation[]> {
-  const { experimentSchema, experimentSchemas } = await module("schema/experiment.ts");
+  const { experimentSchema, experimentSchemas } = await importFromCheckout("schema/experiment.ts");
   const { system } = z.object({ network: z.object({ system: z.string() }) }).parse(example).network;
   const schema = z.toJSONSchema(experimentSchema?.(system) ?? experimentSchemas[system], {
     io: "input",
@@ -112,13 +112,13 @@ async function variationsFor(example: unknown): Promise<Variation[]> {
   return [...variations.values()];
 }
 
-const answers: Readonly<Record<string, () => Promise<unknown>>> = {
+const inspectors: Readonly<Record<string, () => Promise<unknown>>> = {
   commands,
   summary,
   accepted,
 };
-const answer = answers[question];
-if (answer === undefined) throw new Error(`usage: ask-checkout.ts <folder> ${Object.keys(answers).join("|")}`);
+const inspect = inspectors[topic];
+if (inspect === undefined) throw new Error(`usage: ask-checkout.ts <folder> ${Object.keys(inspectors).join("|")}`);
 if (existsSync(join(root, "schema/checkers/registry.ts")))
-  (await module("checkers/index.ts")).registerBuiltInCheckers();
-process.stdout.write(`${JSON.stringify(await answer(), null, 2)}\n`);
+  (await importFromCheckout("checkers/index.ts")).registerBuiltInCheckers();
+process.stdout.write(`${JSON.stringify(await inspect(), null, 2)}\n`);

@@ -18,7 +18,7 @@ interface Deployment {
   readonly first?: Readonly<Record<string, unknown>>;
 }
 
-const small = { schema: "orrery/v1", seed: 7 };
+const commonFields = { schema: "orrery/v1", seed: 7 };
 const arrival = { rate: "50/s" };
 const phases = { warmup: "2s", measure: "10s" };
 
@@ -26,7 +26,7 @@ const phases = { warmup: "2s", measure: "10s" };
 const deployments: readonly Deployment[] = [
   {
     experiment: {
-      ...small,
+      ...commonFields,
       name: "released-kv",
       network: { system: "kv", replicas: 3, storage: "64Mi", cpu: "50m", memory: "64Mi" },
       workload: { operations: { put: 1, get: 3 }, arrival, phases, parameters: { keys: 100 } },
@@ -35,7 +35,7 @@ const deployments: readonly Deployment[] = [
   },
   {
     experiment: {
-      ...small,
+      ...commonFields,
       name: "released-quorum",
       network: { system: "quorum", nodes: 3, storage: "128Mi", cpu: "20m" },
       workload: { operations: { transfer: 1 }, arrival: { rate: "5/s" }, phases },
@@ -44,7 +44,7 @@ const deployments: readonly Deployment[] = [
   },
   {
     experiment: {
-      ...small,
+      ...commonFields,
       name: "released-ceramic",
       network: { system: "ceramic", replicas: 2 },
       workload: { operations: { create: 1 }, arrival: { rate: "2/s" }, phases },
@@ -83,14 +83,14 @@ const builtTools = (await readdir(tools).catch(() => []))
   .map((name) => join(tools, name, "bin"));
 const PATH = [...builtTools, process.env.PATH].join(delimiter);
 
-const options = ({ checkout, home }: Release): ExecOptions => ({
+const execOptions = ({ checkout, home }: Release): ExecOptions => ({
   cwd: checkout,
   env: { ...process.env, PATH, ORRERY_HOME: home, ORRERY_CACHE: cache },
   onLine: (line, stream) => stream === "stderr" && process.stderr.write(`${line}\n`),
 });
 
 const orrery = async (release: Release, ...args: string[]): Promise<string> =>
-  await run(process.execPath, ["cli/orrery.js", ...args], options(release));
+  await run(process.execPath, ["cli/orrery.js", ...args], execOptions(release));
 
 async function recordDeployment(release: Release, { experiment, first }: Deployment): Promise<void> {
   const { name, network } = experiment;
@@ -115,10 +115,10 @@ async function recordDeployment(release: Release, { experiment, first }: Deploym
   const stack = `${name}-local`;
   const pulumi = async (command: string): Promise<unknown> => {
     const script = `eval "$('${process.execPath}' cli/orrery.js env)" && pulumi ${command} --stack ${stack}`;
-    return JSON.parse(await run("bash", ["-c", script], options(release)));
+    return JSON.parse(await run("bash", ["-c", script], execOptions(release)));
   };
   const state = JSON.stringify(await pulumi("stack export --show-secrets"));
-  await writeCompressed(join(folder, "state.json.gz"), JSON.parse(withoutPlaces(state, release)));
+  await writeCompressed(join(folder, "state.json.gz"), JSON.parse(withPlaceholderPaths(state, release)));
   await writeCompressed(join(folder, "settings.json.gz"), await pulumi("config --json --show-secrets"));
   for (const path of [file, `stacks/Pulumi.${stack}.yaml`]) {
     await cp(join(release.checkout, path), join(folder, path.replace("stacks/", "")));
@@ -137,40 +137,40 @@ async function recordRun(release: Release, name: string): Promise<void> {
 }
 
 /** Replaces the machine-specific checkout and home paths in a stack state with fixed placeholders. */
-const withoutPlaces = (state: string, { checkout, home }: Release): string =>
+const withPlaceholderPaths = (state: string, { checkout, home }: Release): string =>
   state.replaceAll(checkout, "/orrery").replaceAll(home, "/home/orrery");
 
 /** Writes keys `kept-<n>` with the values `value-<n>`. */
 async function writeKeys({ home }: Release, name: string): Promise<void> {
-  const config = clusterOf(home);
+  const config = loadKubeConfig(home);
   for (let index = 0; index < 300; index += 1) {
-    const place = { namespace: `orrery-${name}`, pod: `kv-${index % 3}`, port: 8080 };
+    const destination = { namespace: `orrery-${name}`, pod: `kv-${index % 3}`, port: 8080 };
     const write = { method: "PUT", body: `value-${index}` } as const;
-    const { status, text } = await requestPod(config, place, `kv/kept-${index}`, write);
+    const { status, text } = await requestPod(config, destination, `kv/kept-${index}`, write);
     if (status !== 200) throw new Error(`kept-${index} was not written: ${status} ${text}`);
   }
 }
 
 /** Creates unsigned documents and returns their tags by stream ID. */
 async function writeDocuments({ home }: Release, name: string): Promise<Record<string, string>> {
-  const place = { namespace: `orrery-${name}`, pod: "ceramic-0-0", port: 7007 };
+  const destination = { namespace: `orrery-${name}`, pod: "ceramic-0-0", port: 7007 };
   const written: Record<string, string> = {};
   for (let index = 0; index < 10; index += 1) {
     const tag = `kept-${index}`;
     const genesis = {
       header: { controllers: ["did:key:z6MkgY8hqzv1TCaTaqkz6J87wBM14jPtxqHCaUBL3DMFJVVb"], tags: [tag] },
     };
-    const answer = await askPod(clusterOf(home), place, "api/v0/streams", {
+    const response = await askPod(loadKubeConfig(home), destination, "api/v0/streams", {
       type: 0,
       genesis,
       opts: { anchor: false },
     });
-    written[z.object({ streamId: z.string() }).parse(answer).streamId] = tag;
+    written[z.object({ streamId: z.string() }).parse(response).streamId] = tag;
   }
   return written;
 }
 
-function clusterOf(home: string): KubeConfig {
+function loadKubeConfig(home: string): KubeConfig {
   const config = new KubeConfig();
   config.loadFromFile(join(home, "clusters/local/kubeconfig"));
   return config;
@@ -179,9 +179,9 @@ function clusterOf(home: string): KubeConfig {
 /** Archives the volumes of an experiment. Each volume is a folder named `<namespace>_<claim>_<volume>`. */
 async function recordVolumes({ home, output }: Release, name: string): Promise<void> {
   const volumes = join(home, "clusters/local/data/volumes");
-  const own = (await readdir(volumes)).filter((folder) => folder.startsWith(`orrery-${name}_`));
+  const volumeFolders = (await readdir(volumes)).filter((folder) => folder.startsWith(`orrery-${name}_`));
   const archive = join(output, "stacks", name, "volumes.tar.gz");
-  await run("tar", ["--create", "--gzip", "--sparse", "--file", archive, "--directory", volumes, ...own]);
+  await run("tar", ["--create", "--gzip", "--sparse", "--file", archive, "--directory", volumes, ...volumeFolders]);
 }
 
 /** Writes a value as gzipped JSON. */

@@ -25,7 +25,7 @@ export interface JsonSchema {
 }
 
 /** Sample values for string fields whose schema specifies only a unit. */
-const amounts: Readonly<Record<string, readonly string[]>> = {
+const sampleValuesByUnit: Readonly<Record<string, readonly string[]>> = {
   duration: ["50ms", "500ms", "1s", "5s", "30s", "10m"],
   size: ["16B", "2Ki", "64Mi", "256Mi", "1Gi"],
   cores: ["50m", "1", "2"],
@@ -39,10 +39,10 @@ const amounts: Readonly<Record<string, readonly string[]>> = {
  */
 export function variationsOf(schema: JsonSchema, path: Variation["path"] = []): Variation[] {
   const branches = [...(schema.oneOf ?? []), ...(schema.anyOf ?? [])];
-  const whole = valuesOf(schema).map((value) => ({ path, value }));
+  const direct = valuesOf(schema).map((value) => ({ path, value }));
   const fields = Object.entries(schema.properties ?? {}).flatMap(([key, field]) => variationsOf(field, [...path, key]));
   const elements = schema.items === undefined ? [] : variationsOf(schema.items, [...path, 0]);
-  return [...whole, ...fields, ...elements, ...branches.flatMap((branch) => variationsOf(branch, path))];
+  return [...direct, ...fields, ...elements, ...branches.flatMap((branch) => variationsOf(branch, path))];
 }
 
 function valuesOf(schema: JsonSchema): unknown[] {
@@ -56,15 +56,15 @@ function valuesOf(schema: JsonSchema): unknown[] {
     ...(schema.default === undefined ? [] : [schema.default]),
     ...(schema.type === "boolean" ? [true, false] : []),
     ...(isNumber ? bounds : []),
-    ...(amounts[unit] ?? []),
-    ...(schema.type === "object" ? [smallest(schema)] : []),
+    ...(sampleValuesByUnit[unit] ?? []),
+    ...(schema.type === "object" ? [minimalObject(schema)] : []),
   ];
   const texts = new Set<string>();
   return values.filter((value) => !texts.has(JSON.stringify(value)) && texts.add(JSON.stringify(value)));
 }
 
 /** Returns an object that has only the required fields. */
-function smallest({ properties = {}, required = [] }: JsonSchema): unknown {
+function minimalObject({ properties = {}, required = [] }: JsonSchema): unknown {
   return Object.fromEntries(
     required.flatMap((key) => {
       const field = properties[key];
@@ -75,9 +75,9 @@ function smallest({ properties = {}, required = [] }: JsonSchema): unknown {
 }
 
 /** Returns a copy of an experiment with one field changed. */
-export function vary(experiment: unknown, { path: [key, ...rest], value }: Variation): unknown {
+export function applyVariation(experiment: unknown, { path: [key, ...rest], value }: Variation): unknown {
   if (key === undefined) return value;
-  const inner = (of: unknown) => vary(of, { path: rest, value });
+  const inner = (of: unknown) => applyVariation(of, { path: rest, value });
   if (typeof key === "number") {
     const list: readonly unknown[] = Array.isArray(experiment) ? experiment : [];
     return [inner(list[key]), ...list.slice(1)];

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { TargetConnection } from "../../components/cluster-target.ts";
-import { notLoadable } from "../images.ts";
+import { imagesNotLoadableError } from "../images.ts";
 import { kubeConfigOf, serverVersion } from "../kube-client.ts";
 import { defaultKubeconfig } from "../kubeconfig.ts";
 import type { TargetModule, TargetSettings } from "../module.ts";
@@ -11,7 +11,7 @@ import { contextPreflight } from "./doctor.ts";
 export const contextModule: TargetModule = {
   takesImages: false,
   options: z.strictObject(clusterOptions),
-  ownContext: false,
+  managesContext: false,
   missing: ({ context }) =>
     context === undefined
       ? [{ path: "--target", rule: "target context needs a context.", fix: "Add --context <name>." }]
@@ -28,7 +28,7 @@ export const contextModule: TargetModule = {
     return { connection, networkPolicyEnforced: false, versions: {} };
   },
   load: async (_settings, names) => {
-    throw notLoadable(names);
+    throw imagesNotLoadableError(names);
   },
   preflight: contextPreflight,
 };

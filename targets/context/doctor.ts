@@ -1,6 +1,6 @@
 import { type Check, doctor } from "../../toolchain/doctor.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
-import { attempt } from "../attempt.ts";
+import { runCheck } from "../attempt.ts";
 import { kubeConfigOf, serverVersion } from "../kube-client.ts";
 import { defaultKubeconfig } from "../kubeconfig.ts";
 import type { TargetSettings } from "../module.ts";
@@ -9,7 +9,7 @@ import type { TargetSettings } from "../module.ts";
 export async function contextPreflight({ context }: TargetSettings): Promise<readonly Check[]> {
   const checks = await doctor(OrreryHome.fromEnvironment(), { target: "context" });
   if (context === undefined) return checks;
-  const cluster = await attempt("cluster", "a reachable cluster", async () => {
+  const cluster = await runCheck("cluster", "a reachable cluster", async () => {
     const version = await serverVersion(kubeConfigOf({ name: "context", kubeconfig: defaultKubeconfig(), context }));
     return `context ${context}, Kubernetes ${version}`;
   });

@@ -1,15 +1,15 @@
 import { EnvironmentError } from "../../schema/errors.ts";
 import { requireImages } from "../images.ts";
 import type { TargetProgram, TargetTraits } from "../module.ts";
-import { traitsIn } from "../options.ts";
-import { checkedProvider, factsOf, ownCluster } from "../program-parts.ts";
+import { traitsFromOptions } from "../options.ts";
+import { checkedProvider, queryClusterTraits, inClusterProvider } from "../program-parts.ts";
 
 const traits: TargetProgram["traits"] = (options): TargetTraits => ({
   name: "context",
   serviceCidr: "0.0.0.0/0", // The ranges of an external cluster are unknown. NetworkPolicies still restrict the ports.
   apiServerCidr: "0.0.0.0/0",
   pullsImages: true,
-  ...traitsIn(options),
+  ...traitsFromOptions(options),
 });
 
 /**
@@ -28,8 +28,8 @@ export const contextProgram: TargetProgram = {
     }
     return {
       ...traits(options),
-      provider: context === undefined ? ownCluster() : await checkedProvider(context),
-      ...(context === undefined ? {} : await factsOf(context)),
+      provider: context === undefined ? inClusterProvider() : await checkedProvider(context),
+      ...(context === undefined ? {} : await queryClusterTraits(context)),
       images: await requireImages({ takesImages: false }, settings, names),
     };
   },

@@ -1,12 +1,12 @@
 import { type Check, check } from "../../toolchain/doctor.ts";
-import type { Amounts, FreeCapacity } from "./free-capacity.ts";
-import { type Needs, type PodNeed, sum } from "./needs.ts";
+import type { ResourceAmounts, FreeCapacity } from "./free-capacity.ts";
+import { type ResourceRequirements, type PodRequests, sum } from "./needs.ts";
 
 /**
  * The oldest supported Kubernetes minor version. Orrery's objects use native sidecars and StatefulSet volume retention.
  */
 const oldestMinor = 29;
-const rounding = 1e-9; // This absorbs floating-point error in sums of fractional cores.
+const cpuTolerance = 1e-9; // This absorbs floating-point error in sums of fractional cores.
 
 /**
  * Compares the total requests of a deployment with the cluster's free capacity. Pod placement and namespace quotas are
@@ -15,18 +15,18 @@ const rounding = 1e-9; // This absorbs floating-point error in sums of fractiona
  * @param targetArgs The CLI options that select this cluster, each preceded by a space
  * @param autoscales True if the cluster adds nodes on demand, so that a lack of capacity is only a warning
  */
-export function capacityChecks(needs: Needs, room: FreeCapacity, where = "", autoscales = false): Check[] {
-  const mayGrow = (found: Check): Check =>
+export function capacityChecks(needs: ResourceRequirements, capacity: FreeCapacity, targetArgs = "", autoscales = false): Check[] {
+  const warnIfAutoscaling = (found: Check): Check =>
     autoscales && found.status === "fail"
       ? { ...found, status: "warn", fix: "The cluster's autoscaler must add nodes, or the deployment times out." }
       : found;
   return [
-    versionCheck(room),
-    permissionCheck(room),
-    mayGrow(roomCheck(needs, room, where)),
-    storageCheck(needs, room),
-    ...attachmentChecks(needs, room).map(mayGrow),
-    imageCheck(needs, room),
+    versionCheck(capacity),
+    permissionCheck(capacity),
+    warnIfAutoscaling(freeCapacityCheck(needs, capacity, targetArgs)),
+    storageCheck(needs, capacity),
+    ...attachmentChecks(needs, capacity).map(warnIfAutoscaling),
+    imageCheck(needs, capacity),
   ];
 }
 
@@ -45,14 +45,14 @@ function permissionCheck({ refused }: FreeCapacity): Check {
   );
 }
 
-function roomCheck({ pods }: Needs, room: FreeCapacity, where: string): Check {
-  const asked = { cpu: sum(pods.map(({ cpu }) => cpu)), memory: sum(pods.map(({ memory }) => memory)) };
-  const fits = asked.cpu <= room.cpu + rounding && asked.memory <= room.memory && pods.length <= room.pods;
-  const closed = room.closedNodes.map((node) => `; ${node}`).join("");
-  const left = `${amountsText(room, Math.floor)}, ${room.pods} pods left on ${room.nodes} node(s)${closed}`;
-  const needed = `${pods.length} pods with ${amountsText(asked, Math.ceil)}${fits ? "" : largestOf(pods, asked.memory > room.memory ? "memory" : "cpu")}`;
-  const held = room.holders.map((one) => `${one.experiment} holds ${amountsText(one, Math.ceil)}`);
-  const destroy = room.holders.map(({ experiment }) => `\`npx orrery destroy ${experiment}${where}\``).join(" or ");
+function freeCapacityCheck({ pods }: ResourceRequirements, capacity: FreeCapacity, targetArgs: string): Check {
+  const requested = { cpu: sum(pods.map(({ cpu }) => cpu)), memory: sum(pods.map(({ memory }) => memory)) };
+  const fits = requested.cpu <= capacity.cpu + cpuTolerance && requested.memory <= capacity.memory && pods.length <= capacity.pods;
+  const closed = capacity.closedNodes.map((node) => `; ${node}`).join("");
+  const left = `${formatAmounts(capacity, Math.floor)}, ${capacity.pods} pods left on ${capacity.nodes} node(s)${closed}`;
+  const needed = `${pods.length} pods with ${formatAmounts(requested, Math.ceil)}${fits ? "" : describeLargestPod(pods, requested.memory > capacity.memory ? "memory" : "cpu")}`;
+  const held = capacity.holders.map((one) => `${one.experiment} holds ${formatAmounts(one, Math.ceil)}`);
+  const destroy = capacity.holders.map(({ experiment }) => `\`npx orrery destroy ${experiment}${targetArgs}\``).join(" or ");
   const fix =
     "Request fewer resources (replicas, workers, cpu, memory in the experiment), or use a larger cluster. If it adds nodes on demand, pass --target-option autoscaling=true with --context.";
   return check(
@@ -65,16 +65,16 @@ function roomCheck({ pods }: Needs, room: FreeCapacity, where: string): Check {
 }
 
 /** Describes the workload whose pods request the most of the scarce resource. */
-function largestOf(pods: readonly PodNeed[], scarce: keyof Amounts): string {
+function describeLargestPod(pods: readonly PodRequests[], scarce: keyof ResourceAmounts): string {
   const [largest] = [...pods].sort((one, other) => other[scarce] - one[scarce]);
-  return largest === undefined ? "" : `, up to ${amountsText(largest, Math.ceil)} for a pod of ${largest.workload}`;
+  return largest === undefined ? "" : `, up to ${formatAmounts(largest, Math.ceil)} for a pod of ${largest.workload}`;
 }
 
-function storageCheck({ volumes, storageClasses }: Needs, room: FreeCapacity): Check {
+function storageCheck({ volumes, storageClasses }: ResourceRequirements, capacity: FreeCapacity): Check {
   const missing = storageClasses.filter(
-    (name) => !room.storageClasses.some((one) => (name === "" ? one.isDefault : one.name === name)),
+    (name) => !capacity.storageClasses.some((one) => (name === "" ? one.isDefault : one.name === name)),
   );
-  const known = room.storageClasses.map(({ name }) => name).join(", ") || "none";
+  const known = capacity.storageClasses.map(({ name }) => name).join(", ") || "none";
   return check(
     "storage",
     missing.length === 0,
@@ -87,8 +87,8 @@ function storageCheck({ volumes, storageClasses }: Needs, room: FreeCapacity): C
 }
 
 /** Checks the volume attachment limits. Cloud nodes can often attach fewer volumes than they can run pods. */
-function attachmentChecks({ volumes, storageClasses }: Needs, room: FreeCapacity): Check[] {
-  const used = room.storageClasses.filter(
+function attachmentChecks({ volumes, storageClasses }: ResourceRequirements, capacity: FreeCapacity): Check[] {
+  const used = capacity.storageClasses.filter(
     ({ name, isDefault }) => storageClasses.includes(name) || (isDefault && storageClasses.includes("")),
   );
   return used.flatMap(({ name, attachments }) => {
@@ -103,8 +103,8 @@ function attachmentChecks({ volumes, storageClasses }: Needs, room: FreeCapacity
  * Reports the images that are not on the nodes yet. This is only a warning, because they are loaded or pulled during
  * deployment.
  */
-function imageCheck({ images }: Needs, room: FreeCapacity): Check {
-  const missing = images.filter((image) => !room.images.includes(image));
+function imageCheck({ images }: ResourceRequirements, capacity: FreeCapacity): Check {
+  const missing = images.filter((image) => !capacity.images.includes(image));
   const found = missing.length === 0 ? "all on the nodes" : `to be loaded or pulled: ${missing.join(", ")}`;
   const status = missing.length === 0 ? "ok" : "warn";
   const fix =
@@ -120,7 +120,7 @@ function imageCheck({ images }: Needs, room: FreeCapacity): Check {
  */
 type Rounding = (value: number) => number;
 
-const amountsText = ({ cpu, memory }: Amounts, round: Rounding): string =>
+const formatAmounts = ({ cpu, memory }: ResourceAmounts, round: Rounding): string =>
   `${(round(Math.round(cpu * 1e6) / 1e4) / 100).toFixed(2)} CPU, ${mebibytes(memory, round)}`;
 
 const mebibytes = (bytes: number, round: Rounding): string => `${round(bytes / 2 ** 20)} MiB`;

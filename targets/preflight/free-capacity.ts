@@ -7,19 +7,19 @@ import {
   type V1Node,
   type V1Pod,
 } from "@kubernetes/client-node";
-import { instanceLabel, isOurs } from "../../components/kubernetes/labels.ts";
+import { instanceLabel, hasOrreryLabels } from "../../components/kubernetes/labels.ts";
 import type { Toleration } from "../../schema/placement/section.ts";
-import { answered, serverVersion } from "../kube-client.ts";
-import { amount, type PodSpec, requestsOf, sum } from "./needs.ts";
+import { withClusterErrors, serverVersion } from "../kube-client.ts";
+import { quantityToNumber, type PodSpec, requestsOf, sum } from "./needs.ts";
 
 /** An amount of CPU, in cores, and memory, in bytes. */
-export interface Amounts {
+export interface ResourceAmounts {
   readonly cpu: number;
   readonly memory: number;
 }
 
 /** The unallocated resources of a cluster. */
-export interface FreeCapacity extends Amounts {
+export interface FreeCapacity extends ResourceAmounts {
   readonly version: string;
   /** The number of nodes that can schedule the pods. */
   readonly nodes: number;
@@ -28,7 +28,7 @@ export interface FreeCapacity extends Amounts {
   /** The number of additional pods that the nodes can run. */
   readonly pods: number;
   /** The other deployed experiments and their total pod requests, largest first. */
-  readonly holders: readonly (Amounts & { readonly experiment: string })[];
+  readonly holders: readonly (ResourceAmounts & { readonly experiment: string })[];
   /** `attachments` is the number of volumes that the nodes can still attach; it is absent if the driver has no limit. */
   readonly storageClasses: readonly {
     readonly name: string;
@@ -52,48 +52,48 @@ const defaultClass = "storageclass.kubernetes.io/is-default-class";
  */
 export async function freeCapacityOf(
   config: KubeConfig,
-  own: readonly string[],
+  replacedNamespaces: readonly string[],
   tolerations: readonly Toleration[] = [],
 ): Promise<FreeCapacity> {
   const core = config.makeApiClient(CoreV1Api);
-  const [version, nodes, pods, classes, limits, refused] = await answered(config, () =>
+  const [version, nodes, pods, classes, limits, refused] = await withClusterErrors(config, () =>
     Promise.all([
       serverVersion(config),
       core.listNode(),
       core.listPodForAllNamespaces({ fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" }),
       config.makeApiClient(StorageV1Api).listStorageClass(),
       attachmentLimits(config),
-      refusals(config),
+      missingPermissions(config),
     ]),
   );
-  const open = usableNodes(nodes.items, tolerations);
-  const names = new Set(open.map(({ metadata }) => metadata?.name));
+  const schedulable = usableNodes(nodes.items, tolerations);
+  const names = new Set(schedulable.map(({ metadata }) => metadata?.name));
   const others = pods.items.filter(
-    ({ metadata, spec }) => !own.includes(metadata?.namespace ?? "") && names.has(spec?.nodeName),
+    ({ metadata, spec }) => !replacedNamespaces.includes(metadata?.namespace ?? "") && names.has(spec?.nodeName),
   );
   const ownVolumes = pods.items
-    .filter(({ metadata }) => own.includes(metadata?.namespace ?? ""))
+    .filter(({ metadata }) => replacedNamespaces.includes(metadata?.namespace ?? ""))
     .flatMap(({ spec }) => spec?.volumes?.filter(({ persistentVolumeClaim }) => persistentVolumeClaim) ?? []).length;
   const attachmentsOf = (driver: string) => {
-    const free = open.map(({ metadata, status }) => {
+    const free = schedulable.map(({ metadata, status }) => {
       const attached = status?.volumesAttached?.filter(({ name }) => name.startsWith(`kubernetes.io/csi/${driver}^`));
       return (limits.get(`${metadata?.name} ${driver}`) ?? Number.POSITIVE_INFINITY) - (attached?.length ?? 0);
     });
     return free.length > 0 && Number.isFinite(sum(free)) && { attachments: sum(free) + ownVolumes };
   };
   const used = amountsOf(others);
-  const allocatable = (resource: string) => sum(open.map(({ status }) => amount(status?.allocatable?.[resource])));
+  const allocatable = (resource: string) => sum(schedulable.map(({ status }) => quantityToNumber(status?.allocatable?.[resource])));
   return {
     version,
-    nodes: open.length,
+    nodes: schedulable.length,
     closedNodes: nodes.items.flatMap((node) => {
-      const why = closedBecause(node, tolerations);
+      const why = unschedulableReason(node, tolerations);
       return why === undefined ? [] : `${node.metadata?.name} ${why}`;
     }),
     cpu: allocatable("cpu") - used.cpu,
     memory: allocatable("memory") - used.memory,
     pods: allocatable("pods") - others.length,
-    holders: holdersOf(others),
+    holders: usageByExperiment(others),
     storageClasses: classes.items.map(({ metadata, provisioner }) => ({
       name: metadata?.name ?? "",
       isDefault: metadata?.annotations?.[defaultClass] === "true",
@@ -123,46 +123,46 @@ async function attachmentLimits(config: KubeConfig): Promise<ReadonlyMap<string,
   );
 }
 
-function amountsOf(pods: readonly V1Pod[]): Amounts {
+function amountsOf(pods: readonly V1Pod[]): ResourceAmounts {
   const requests = pods.map(({ spec }) => requestsOf((spec ?? {}) as PodSpec));
   return { cpu: sum(requests.map(({ cpu }) => cpu)), memory: sum(requests.map(({ memory }) => memory)) };
 }
 
-function holdersOf(pods: readonly V1Pod[]): FreeCapacity["holders"] {
-  const ours = pods.filter(({ metadata }) => isOurs(metadata?.labels));
+function usageByExperiment(pods: readonly V1Pod[]): FreeCapacity["holders"] {
+  const ours = pods.filter(({ metadata }) => hasOrreryLabels(metadata?.labels));
   return Object.entries(Object.groupBy(ours, ({ metadata }) => metadata?.labels?.[instanceLabel] ?? ""))
     .map(([experiment, held = []]) => ({ experiment, ...amountsOf(held) }))
     .sort((a, b) => b.cpu - a.cpu || b.memory - a.memory);
 }
 
 /** Returns the permissions that every experiment needs and this user lacks. */
-async function refusals(config: KubeConfig): Promise<string[]> {
+async function missingPermissions(config: KubeConfig): Promise<string[]> {
   const api = config.makeApiClient(AuthorizationV1Api);
-  const asked = [
+  const required = [
     { group: "", resource: "namespaces" },
     { group: "apps", resource: "statefulsets" },
     { group: "batch", resource: "jobs" },
     { group: "rbac.authorization.k8s.io", resource: "roles" },
   ];
-  const answers = await Promise.all(
-    asked.map(({ group, resource }) =>
+  const reviews = await Promise.all(
+    required.map(({ group, resource }) =>
       api.createSelfSubjectAccessReview({
         body: { spec: { resourceAttributes: { verb: "create", group, resource } } },
       }),
     ),
   );
-  return asked
-    .filter((_, index) => answers[index]?.status?.allowed !== true)
+  return required
+    .filter((_, index) => reviews[index]?.status?.allowed !== true)
     .map(({ resource }) => `create ${resource}`);
 }
 
 /** Returns the nodes that accept pods with these tolerations. */
 export function usableNodes(nodes: readonly V1Node[], tolerations: readonly Toleration[]): V1Node[] {
-  return nodes.filter((node) => closedBecause(node, tolerations) === undefined);
+  return nodes.filter((node) => unschedulableReason(node, tolerations) === undefined);
 }
 
 /** Returns the reason why a node cannot schedule pods with these tolerations, or undefined if it can. */
-export function closedBecause({ spec, status }: V1Node, tolerations: readonly Toleration[] = []): string | undefined {
+export function unschedulableReason({ spec, status }: V1Node, tolerations: readonly Toleration[] = []): string | undefined {
   if (status?.conditions?.some((one) => one.type === "Ready" && one.status === "True") !== true) return "is not ready";
   if (spec?.unschedulable === true) return "is cordoned";
   const taint = spec?.taints?.find(

@@ -6,7 +6,7 @@ import type { Check } from "../../toolchain/doctor.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { usableNodes } from "./free-capacity.ts";
 
-export const architectureCheck = "image architecture";
+export const architectureCheckName = "image architecture";
 
 interface Cluster {
   readonly nodes: readonly V1Node[];
@@ -37,7 +37,7 @@ export async function imageArchitectureChecks(
     const isEmulated = mayEmulate && !isAmd64Upstream(image);
     const push = `\`npx orrery images push --platform linux/${found[0]}\` publishes the images that Orrery builds`;
     checks.push({
-      name: architectureCheck,
+      name: architectureCheckName,
       status: isEmulated ? "warn" : "fail",
       found: `${image} has only ${needed} programs, and the nodes are ${found.join(", ")}`,
       needed: `an image for ${found[0]}${isEmulated ? ", because emulation distorts all timing" : ""}`,

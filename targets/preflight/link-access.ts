@@ -6,8 +6,8 @@ import {
   KubernetesObjectApi,
 } from "@kubernetes/client-node";
 import { type Check, check } from "../../toolchain/doctor.ts";
-import { answered, coreApi, messageIn } from "../kube-client.ts";
-import { closedBecause } from "./free-capacity.ts";
+import { withClusterErrors, coreApi, statusMessageOf } from "../kube-client.ts";
+import { unschedulableReason } from "./free-capacity.ts";
 
 /** The Kubernetes objects of the fault agents. */
 interface AgentObjects {
@@ -17,7 +17,7 @@ interface AgentObjects {
 }
 
 const linkCheckName = "network faults";
-const otherwise =
+const linkFaultAlternatives =
   "use another cluster, or remove network.links and link faults. See docs/network-faults.md for their requirements.";
 
 /**
@@ -26,15 +26,15 @@ const otherwise =
  *
  * @throws EnvironmentError if the cluster does not respond
  */
-export async function agentCheck(config: KubeConfig, { namespace, inside }: AgentObjects): Promise<Check> {
-  return await answered(config, async () => {
+export async function linkAgentCheck(config: KubeConfig, { namespace, inside }: AgentObjects): Promise<Check> {
+  return await withClusterErrors(config, async () => {
     const objects = [namespace, ...inside];
-    const reasons = await Promise.all([addressReasons(config), nodeReasons(config), refusals(config, objects)]);
+    const reasons = await Promise.all([ipFamilyProblems(config), operatingSystemProblems(config), dryRunRejections(config, objects)]);
     const needed = "IPv4, Linux on each node, and a namespace for privileged pods";
     const instead = (await hasChaosMesh(config))
       ? "This cluster has Chaos Mesh, which can replace the fault agents: --target-option networkFaults=chaos-mesh (targets context and eks). Or"
       : "Ask an administrator to allow it,";
-    return checkOf(reasons.flat(), "the cluster admits the fault agents", needed, `${instead} ${otherwise}`);
+    return checkOf(reasons.flat(), "the cluster admits the fault agents", needed, `${instead} ${linkFaultAlternatives}`);
   });
 }
 
@@ -44,8 +44,8 @@ export async function agentCheck(config: KubeConfig, { namespace, inside }: Agen
  * @throws EnvironmentError if the cluster does not respond
  */
 export async function memberAgentCheck(config: KubeConfig, { namespace, inside }: AgentObjects): Promise<Check> {
-  return await answered(config, async () => {
-    const reasons = await refusals(config, [namespace, ...inside]);
+  return await withClusterErrors(config, async () => {
+    const reasons = await dryRunRejections(config, [namespace, ...inside]);
     const isGood = reasons.length === 0;
     const found = isGood ? "fault agents can act on members" : reasons.join("; ");
     const fix =
@@ -61,11 +61,11 @@ export async function memberAgentCheck(config: KubeConfig, { namespace, inside }
  * @throws EnvironmentError if the cluster does not respond
  */
 export async function chaosMeshCheck(config: KubeConfig, role: KubernetesObject): Promise<Check> {
-  return await answered(config, async () => {
+  return await withClusterErrors(config, async () => {
     const missing = (await hasChaosMesh(config)) ? [] : ["the cluster does not serve chaos-mesh.org/v1alpha1"];
-    const reasons = await Promise.all([addressReasons(config), missing, refusals(config, [role])]);
+    const reasons = await Promise.all([ipFamilyProblems(config), missing, dryRunRejections(config, [role])]);
     const needed = "IPv4, Chaos Mesh, and permission to use it";
-    return checkOf(reasons.flat(), "Chaos Mesh changes links between pods", needed, `Install Chaos Mesh, ${otherwise}`);
+    return checkOf(reasons.flat(), "Chaos Mesh changes links between pods", needed, `Install Chaos Mesh, ${linkFaultAlternatives}`);
   });
 }
 
@@ -79,17 +79,17 @@ async function hasChaosMesh(config: KubeConfig): Promise<boolean> {
   return groups.some(({ name }) => name === "chaos-mesh.org");
 }
 
-async function addressReasons(config: KubeConfig): Promise<string[]> {
+async function ipFamilyProblems(config: KubeConfig): Promise<string[]> {
   const { spec } = await coreApi(config).readNamespacedService({ namespace: "default", name: "kubernetes" });
   const [family = "IPv4"] = spec?.ipFamilies ?? [];
   return family === "IPv4" ? [] : [`pods have ${family} addresses`];
 }
 
-async function nodeReasons(config: KubeConfig): Promise<string[]> {
+async function operatingSystemProblems(config: KubeConfig): Promise<string[]> {
   const { items } = await coreApi(config).listNode();
   return items.flatMap((node) => {
     const { operatingSystem = "" } = node.status?.nodeInfo ?? {};
-    return operatingSystem === "linux" || closedBecause(node) !== undefined
+    return operatingSystem === "linux" || unschedulableReason(node) !== undefined
       ? []
       : [`node ${node.metadata?.name} runs ${operatingSystem}`];
   });
@@ -100,27 +100,27 @@ async function nodeReasons(config: KubeConfig): Promise<string[]> {
  * substitute namespace of the dry run. Their pods are created by a controller, not by this user. Some admission
  * webhooks do not support dry runs.
  */
-const beside = /violates PodSecurity|cannot create resource "pods"|does not support dry run/;
+const irrelevantRejection = /violates PodSecurity|cannot create resource "pods"|does not support dry run/;
 
 /** Creates the objects in a dry run and returns the API server's reasons for rejecting them. */
-async function refusals(config: KubeConfig, objects: readonly KubernetesObject[]): Promise<string[]> {
+async function dryRunRejections(config: KubeConfig, objects: readonly KubernetesObject[]): Promise<string[]> {
   const api = KubernetesObjectApi.makeApiClient(config);
-  const refusal = async (object: KubernetesObject): Promise<{ readonly code: number; readonly why: string }> => {
+  const dryRun = async (object: KubernetesObject): Promise<{ readonly code: number; readonly why: string }> => {
     try {
       await api.create(object, undefined, "All");
       return { code: 201, why: "" };
     } catch (error) {
       if (!(error instanceof ApiException)) throw error;
       // HTTP 409 means that the object already exists.
-      return { code: error.code, why: error.code === 409 ? "" : messageIn(error.body) };
+      return { code: error.code, why: error.code === 409 ? "" : statusMessageOf(error.body) };
     }
   };
-  const answers = objects.map(async (object) => {
-    const { code, why } = await refusal(object);
+  const results = objects.map(async (object) => {
+    const { code, why } = await dryRun(object);
     // If the namespace does not exist yet, retry in `default`. This tests everything except namespace-specific
     // policies.
     const elsewhere = { ...object, metadata: { ...object.metadata, namespace: "default" } };
-    return code === 404 ? (await refusal(elsewhere)).why : why;
+    return code === 404 ? (await dryRun(elsewhere)).why : why;
   });
-  return [...new Set(await Promise.all(answers))].filter((why) => why !== "" && !beside.test(why));
+  return [...new Set(await Promise.all(results))].filter((why) => why !== "" && !irrelevantRejection.test(why));
 }

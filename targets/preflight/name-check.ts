@@ -1,7 +1,7 @@
 import { CoreV1Api, type KubeConfig, RbacAuthorizationV1Api, type V1ObjectMeta } from "@kubernetes/client-node";
 import { instanceLabel } from "../../components/kubernetes/labels.ts";
 import { type Check, check } from "../../toolchain/doctor.ts";
-import { answered } from "../kube-client.ts";
+import { withClusterErrors } from "../kube-client.ts";
 import type { GraphObject } from "./needs.ts";
 
 /**
@@ -11,18 +11,18 @@ import type { GraphObject } from "./needs.ts";
  */
 export async function nameCheck(config: KubeConfig, graph: readonly GraphObject[], experiment: string): Promise<Check> {
   const names = graph.filter(({ type }) => type.startsWith("kubernetes:")).flatMap(({ inputs }) => nameOf(inputs));
-  const twice = new Set(names.filter((name, index) => names.indexOf(name) < index));
-  const owners = await ownersOfOthers(config, names, experiment);
+  const duplicates = new Set(names.filter((name, index) => names.indexOf(name) < index));
+  const owners = await findOtherExperimentObjects(config, names, experiment);
   const taken = names.flatMap((name) => {
     const owner = owners.get(name);
     return owner === undefined ? [] : [`${name} belongs to experiment ${owner}`];
   });
   return check(
     "names",
-    twice.size + taken.length === 0,
-    [...[...twice].map((name) => `${name} would be created twice`), ...taken].join(", ") || "free",
+    duplicates.size + taken.length === 0,
+    [...[...duplicates].map((name) => `${name} would be created twice`), ...taken].join(", ") || "free",
     "a unique name for each object",
-    twice.size > 0
+    duplicates.size > 0
       ? "Rename the part of the network that has this name."
       : "Give this experiment another `name:`, or destroy the other one.",
   );
@@ -41,22 +41,22 @@ function nameOf({ kind, metadata }: GraphObject["inputs"]): string[] {
  * Maps the cluster-scoped objects of other experiments to the experiment that owns them. Only the kinds that occur in
  * `names` are listed.
  */
-async function ownersOfOthers(
+async function findOtherExperimentObjects(
   config: KubeConfig,
   names: readonly string[],
   experiment: string,
 ): Promise<ReadonlyMap<string, string>> {
   const core = config.makeApiClient(CoreV1Api);
-  const rights = config.makeApiClient(RbacAuthorizationV1Api);
+  const rbac = config.makeApiClient(RbacAuthorizationV1Api);
   const others = { labelSelector: `${instanceLabel},${instanceLabel}!=${experiment}` };
   const lists = {
     Namespace: () => core.listNamespace(others),
     PersistentVolume: () => core.listPersistentVolume(others),
-    ClusterRole: () => rights.listClusterRole(others),
-    ClusterRoleBinding: () => rights.listClusterRoleBinding(others),
+    ClusterRole: () => rbac.listClusterRole(others),
+    ClusterRoleBinding: () => rbac.listClusterRoleBinding(others),
   };
   const wanted = Object.entries(lists).filter(([kind]) => names.some((name) => name.startsWith(`${kind} `)));
-  const found = await answered(config, () =>
+  const found = await withClusterErrors(config, () =>
     Promise.all(wanted.map(async ([kind, list]) => ({ kind, items: (await list()).items }))),
   );
   return new Map(

@@ -7,7 +7,7 @@ export interface GraphObject {
 }
 
 /** The resource requests of one pod, with CPU in cores and memory in bytes. */
-export interface PodNeed {
+export interface PodRequests {
   /** The workload that owns the pod, as `Kind name`. */
   readonly workload: string;
   readonly cpu: number;
@@ -15,8 +15,8 @@ export interface PodNeed {
 }
 
 /** The pods, volumes and images that a rendered resource graph requires. */
-export interface Needs {
-  readonly pods: readonly PodNeed[];
+export interface ResourceRequirements {
+  readonly pods: readonly PodRequests[];
   /** The size of each volume, in bytes. */
   readonly volumes: readonly number[];
   /** The StorageClasses that must provision volumes. The empty string means the default class. */
@@ -50,8 +50,8 @@ interface WorkloadSpec extends Claim {
 }
 
 /** Returns the total requirements of a rendered graph's Kubernetes objects when all pods are running. */
-export function needsOf(graph: readonly GraphObject[]): Needs {
-  const pods: PodNeed[] = [];
+export function resourceRequirementsOf(graph: readonly GraphObject[]): ResourceRequirements {
+  const pods: PodRequests[] = [];
   const claims: Claim[] = [];
   const images = new Set<string>();
   for (const { type, inputs } of graph) {
@@ -65,21 +65,21 @@ export function needsOf(graph: readonly GraphObject[]): Needs {
       if (image !== undefined) images.add(image);
     }
     const { name = "" } = (inputs.metadata ?? {}) as { readonly name?: string };
-    for (let copy = copiesOf(kind, spec); copy > 0; copy -= 1) {
+    for (let copy = podCountOf(kind, spec); copy > 0; copy -= 1) {
       pods.push({ workload: `${kind} ${name}`.trim(), ...requestsOf(template) });
       claims.push(...(spec.volumeClaimTemplates ?? []).map((claim) => claim.spec ?? {}));
     }
   }
-  const made = claims.filter(({ volumeName }) => volumeName === undefined);
+  const provisioned = claims.filter(({ volumeName }) => volumeName === undefined);
   return {
     pods,
-    volumes: claims.map((claim) => amount(claim.resources?.requests?.storage)),
-    storageClasses: [...new Set(made.map(({ storageClassName = "" }) => storageClassName))],
+    volumes: claims.map((claim) => quantityToNumber(claim.resources?.requests?.storage)),
+    storageClasses: [...new Set(provisioned.map(({ storageClassName = "" }) => storageClassName))],
     images: [...images],
   };
 }
 
-function copiesOf(kind: string, spec: WorkloadSpec): number {
+function podCountOf(kind: string, spec: WorkloadSpec): number {
   if (kind === "StatefulSet" || kind === "Deployment") return spec.replicas ?? 1;
   if (kind === "DaemonSet") return 1; // A DaemonSet runs on every node, so at least one pod must fit.
   return kind === "Job" ? (spec.parallelism ?? 1) : 0;
@@ -91,18 +91,18 @@ function copiesOf(kind: string, spec: WorkloadSpec): number {
  */
 export function requestsOf(spec: PodSpec): { readonly cpu: number; readonly memory: number } {
   const init = spec.initContainers ?? [];
-  const lasting = [...(spec.containers ?? []), ...init.filter((one) => one.restartPolicy === "Always")];
-  const passing = init.filter((one) => one.restartPolicy !== "Always");
+  const longRunning = [...(spec.containers ?? []), ...init.filter((one) => one.restartPolicy === "Always")];
+  const runOnce = init.filter((one) => one.restartPolicy !== "Always");
   const of = (resource: "cpu" | "memory") =>
     Math.max(
-      sum(lasting.map((one) => amount(one.resources?.requests?.[resource]))),
-      ...passing.map((one) => amount(one.resources?.requests?.[resource])),
+      sum(longRunning.map((one) => quantityToNumber(one.resources?.requests?.[resource]))),
+      ...runOnce.map((one) => quantityToNumber(one.resources?.requests?.[resource])),
     );
   return { cpu: of("cpu"), memory: of("memory") };
 }
 
 /** Parses a Kubernetes quantity. Returns 0 for undefined. */
-export function amount(quantity: string | undefined): number {
+export function quantityToNumber(quantity: string | undefined): number {
   return quantity === undefined ? 0 : Number(quantityToScalar(quantity));
 }
 

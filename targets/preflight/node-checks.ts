@@ -1,10 +1,10 @@
 import type { V1Node } from "@kubernetes/client-node";
-import { nameSome } from "../../schema/errors.ts";
+import { formatNameList } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultNeed } from "../../schema/faults/definition.ts";
 import { type FaultKind, kindNeeds } from "../../schema/faults/faults.ts";
-import { placesOf, readsZoneLabels, tolerationsOf } from "../../schema/placement/declared-zones.ts";
-import { partsOf, zoneLabel } from "../../schema/placement/zones.ts";
+import { topologySelectorsOf, readsZoneLabels, tolerationsOf } from "../../schema/placement/declared-zones.ts";
+import { splitTopologySelector, zoneLabel } from "../../schema/placement/zones.ts";
 import { type Check, check } from "../../toolchain/doctor.ts";
 import { usableNodes } from "./free-capacity.ts";
 
@@ -19,9 +19,9 @@ export interface NodeFacts {
 
 /** Checks that the cluster's version and nodes support the experiment's faults. Checks that do not apply are left out. */
 export function nodeChecks(experiment: Experiment, { version, nodes }: NodeFacts): Check[] {
-  const open = usableNodes(nodes, tolerationsOf(experiment));
+  const schedulable = usableNodes(nodes, tolerationsOf(experiment));
   const kinds = [...new Set([...experiment.faults.map(({ kind }) => kind), ...(experiment.prepareFor ?? [])])];
-  return [...faultChecks(kinds, { version, nodes: open }), ...placeChecks(experiment, nodes)];
+  return [...faultChecks(kinds, { version, nodes: schedulable }), ...faultLocationChecks(experiment, nodes)];
 }
 
 /** Checks that a cluster of this version supports these fault kinds on these nodes. */
@@ -50,7 +50,7 @@ function runtimeCheck(nodes: readonly V1Node[], kinds: readonly FaultKind[]): Ch
   return check(
     "container runtime",
     onDocker.length === 0,
-    onDocker.length === 0 ? "no node uses Docker Engine" : `Docker Engine on ${nameSome(onDocker.map(nameOf))}`,
+    onDocker.length === 0 ? "no node uses Docker Engine" : `Docker Engine on ${formatNameList(onDocker.map(nameOf))}`,
     `containerd or CRI-O, which confirm the CPU limits of the fault ${kinds.join(", ")}`,
     "Remove that fault, or use another cluster. A new minikube profile that Orrery creates uses containerd.",
   );
@@ -66,18 +66,18 @@ function amd64Check(nodes: readonly V1Node[], name: string, alternative: string)
 const nameOf = ({ metadata }: V1Node): string => metadata?.name ?? "";
 
 /** Checks that the nodes and zones targeted by faults exist. */
-function placeChecks(experiment: Experiment, nodes: readonly V1Node[]): Check[] {
+function faultLocationChecks(experiment: Experiment, nodes: readonly V1Node[]): Check[] {
   const zones = new Set(nodes.flatMap(({ metadata }) => metadata?.labels?.[zoneLabel] ?? []));
   const known = { node: nodes.map(nameOf), zone: [...zones].sort() };
   const fixes = {
     node: "Name an existing node, or write {node: {of: 0}} for the node of a member.",
     zone: `Name a zone from the nodes' label ${zoneLabel}, or declare zones in placement.zones.`,
   };
-  return placesOf(experiment).flatMap(({ place, path }) => {
-    const [kind, which] = partsOf(place);
+  return topologySelectorsOf(experiment).flatMap(({ place, path }) => {
+    const [kind, which] = splitTopologySelector(place);
     const exists = typeof which === "string" ? known[kind].includes(which) : known[kind].length > 0;
     if (exists || (kind === "zone" && !readsZoneLabels(experiment))) return [];
-    const found = known[kind].length === 0 ? `no node has a ${kind}` : `the ${kind}s are ${nameSome(known[kind])}`;
+    const found = known[kind].length === 0 ? `no node has a ${kind}` : `the ${kind}s are ${formatNameList(known[kind])}`;
     return check(path, false, found, typeof which === "string" ? `${kind} ${which}` : `a ${kind}`, fixes[kind]);
   });
 }

@@ -1,20 +1,20 @@
 import { type KubeConfig, StorageV1Api, type V1PersistentVolume, type V1StorageClass } from "@kubernetes/client-node";
-import { ownFileSystem, volumeProvisioner } from "../../components/kubernetes/labels.ts";
+import { dedicatedFileSystemKey, volumeProvisioner } from "../../components/kubernetes/labels.ts";
 import { networkSelector } from "../../schema/network/member-pods.ts";
 import { type Check, check } from "../../toolchain/doctor.ts";
-import { answered, coreApi } from "../kube-client.ts";
+import { withClusterErrors, coreApi } from "../kube-client.ts";
 
 /** Matches the names of provisioners whose volumes are folders on a node or a file server. */
-const folders = /local-path|hostpath|\bnfs\b|\befs\b|azurefile|cephfs|filestore/;
+const folderProvisioners = /local-path|hostpath|\bnfs\b|\befs\b|azurefile|cephfs|filestore/;
 const provisionedBy = "pv.kubernetes.io/provisioned-by";
-const usual = "storageclass.kubernetes.io/is-default-class";
+const defaultClassAnnotation = "storageclass.kubernetes.io/is-default-class";
 
 const name = "power faults";
 const needed = "volumes with dedicated file systems";
 const blockVolumesFix =
   "Use a cluster with block volumes, such as the embedded cluster or a cloud cluster, or remove the power faults.";
 
-/** Returns the {@link powerCheck} result for a target with folder volumes whose cluster is not running yet. */
+/** Returns the {@link powerFaultCheck} result for a target with folder volumes whose cluster is not running yet. */
 export const folderVolumesCheck = (target: string): Check =>
   check(name, false, `volumes of ${target} are folders`, needed, blockVolumesFix);
 
@@ -31,8 +31,8 @@ export interface MemberVolumes {
  *
  * @throws EnvironmentError if the cluster does not respond
  */
-export async function powerCheck(config: KubeConfig, { namespace, storageClass }: MemberVolumes): Promise<Check> {
-  return await answered(config, async () => {
+export async function powerFaultCheck(config: KubeConfig, { namespace, storageClass }: MemberVolumes): Promise<Check> {
+  return await withClusterErrors(config, async () => {
     const [classes, claims, volumes] = await Promise.all([
       config.makeApiClient(StorageV1Api).listStorageClass(),
       coreApi(config).listNamespacedPersistentVolumeClaim({ namespace, labelSelector: networkSelector }),
@@ -46,7 +46,7 @@ export async function powerCheck(config: KubeConfig, { namespace, storageClass }
       return check(name, false, found, needed, fix);
     }
     const wanted = classes.items.find(({ metadata }) =>
-      storageClass === undefined ? metadata?.annotations?.[usual] === "true" : metadata?.name === storageClass,
+      storageClass === undefined ? metadata?.annotations?.[defaultClassAnnotation] === "true" : metadata?.name === storageClass,
     );
     const problem = wanted === undefined ? undefined : problemOf(wanted);
     return check(name, problem === undefined, problem?.found ?? "volumes are file systems", needed, problem?.fix ?? "");
@@ -55,30 +55,30 @@ export async function powerCheck(config: KubeConfig, { namespace, storageClass }
 
 /** Returns true if a volume is known to be a folder. The fault agents verify other volumes before they act on them. */
 function isFolder({ metadata, spec }: V1PersistentVolume): boolean {
-  const { [provisionedBy]: by = "", [ownFileSystem]: own } = metadata?.annotations ?? {};
+  const { [provisionedBy]: by = "", [dedicatedFileSystemKey]: annotation } = metadata?.annotations ?? {};
   return (
     spec?.hostPath !== undefined ||
     spec?.nfs !== undefined ||
-    folders.test(by) ||
-    (by === volumeProvisioner && own !== "true")
+    folderProvisioners.test(by) ||
+    (by === volumeProvisioner && annotation !== "true")
   );
 }
 
 function problemOf({ metadata, provisioner }: V1StorageClass): { found: string; fix: string } | undefined {
-  const own = metadata?.annotations?.[ownFileSystem];
+  const annotation = metadata?.annotations?.[dedicatedFileSystemKey];
   if (provisioner !== volumeProvisioner) {
-    return folders.test(provisioner)
+    return folderProvisioners.test(provisioner)
       ? { found: `volumes of ${provisioner} are folders`, fix: blockVolumesFix }
       : undefined;
   }
-  if (own === "true") return undefined;
-  return own === undefined
+  if (annotation === "true") return undefined;
+  return annotation === undefined
     ? {
         found: "the cluster was started by an earlier version",
         fix: "Run `npx orrery local down` and then the same command again; all data is kept.",
       }
     : {
-        found: own,
+        found: annotation,
         fix: "Install e2fsprogs and util-linux, or load the kernel module loop; then run `npx orrery local down` and the same command again.",
       };
 }

@@ -1,7 +1,7 @@
 import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { accountsFrom } from "../../nodes/racecourse/accounts.ts";
-import { Course, type Snapshot } from "../../nodes/racecourse/course.ts";
+import { deriveAccounts } from "../../nodes/racecourse/accounts.ts";
+import { RaceController, type Snapshot } from "../../nodes/racecourse/course.ts";
 import { type RunningServer, startServer } from "../../nodes/racecourse/server.ts";
 import { browser, seriousFindings } from "../support/browser.ts";
 import { type Chain, startChain } from "../support/chains/anvil.ts";
@@ -10,13 +10,13 @@ import { betAs, openRacecourse, outcomeOf, readyAs } from "../support/chains/rac
 describe.skipIf(!browser.available)("in a browser, the racecourse", () => {
   let running: Browser;
   let chain: Chain;
-  let course: Course;
+  let course: RaceController;
   let server: RunningServer;
   let url: string;
 
   beforeAll(async () => {
     chain = await startChain();
-    course = new Course({ nodes: [chain.url], accounts: accountsFrom("ef".repeat(32), 3), pollMs: 100 });
+    course = new RaceController({ nodes: [chain.url], accounts: deriveAccounts("ef".repeat(32), 3), pollMs: 100 });
     course.start();
     server = await startServer(course, 0);
     url = `http://127.0.0.1:${server.port}/`;

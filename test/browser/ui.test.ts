@@ -7,7 +7,7 @@ import { writeReports } from "../../analysis/report/write-reports.ts";
 import { studyFolder, writeStudy } from "../../analysis/study/folders.ts";
 import { writeStudyReports } from "../../analysis/study/reports.ts";
 import { analyse } from "../../analysis/summary.ts";
-import { type RunningPage, servePage } from "../../cli/ui/server.ts";
+import { type UiServer, serveUi } from "../../cli/ui/server.ts";
 import { browser, seriousFindings } from "../support/browser.ts";
 import { linesUntil, writeJournal } from "../support/results/journals.ts";
 import { makeRunFolder } from "../support/results/results.ts";
@@ -17,7 +17,7 @@ import { openServed } from "../support/served-page.ts";
 describe.skipIf(!browser.available)("in a browser, the pages of `orrery ui`", () => {
   let running: Browser;
   let results: string;
-  let served: RunningPage;
+  let served: UiServer;
 
   beforeAll(async () => {
     results = await mkdtemp(join(tmpdir(), "orrery-ui-test-"));
@@ -35,7 +35,7 @@ describe.skipIf(!browser.available)("in a browser, the pages of `orrery ui`", ()
     await writeStudy(studyFolder(results, record), record);
     await writeStudyReports(studyFolder(results, record), record);
     await writeJournal(results, "20260118-120000", linesUntil(18));
-    served = await servePage({ results, warn: (text) => process.stderr.write(`${text}\n`) });
+    served = await serveUi({ results, warn: (text) => process.stderr.write(`${text}\n`) });
     running = await browser.start();
   });
   afterAll(async () => {

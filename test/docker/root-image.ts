@@ -2,7 +2,7 @@ import { chmod, lstat, mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { run } from "../../toolchain/exec.ts";
 import type { OrreryHome } from "../../toolchain/home.ts";
-import { mergeFolders, unpackPackages } from "../../toolchain/install/packages.ts";
+import { createMergedUsrLayout, unpackPackages } from "../../toolchain/install/packages.ts";
 
 /** The folders and settings for making images of a private engine. */
 export interface Workshop {
@@ -22,7 +22,7 @@ export async function makeRoot({ home, folder }: Workshop, name: string, package
   const to = join(folder, name);
   const unpacked = await unpackPackages(home, packages, { complete: true });
   await run("cp", ["-a", unpacked, to]);
-  if (!(await lstat(join(to, "bin"))).isSymbolicLink()) await mergeFolders(to);
+  if (!(await lstat(join(to, "bin"))).isSymbolicLink()) await createMergedUsrLayout(to);
   const own = `${join(import.meta.dirname, "images", name)}/.`;
   await run("cp", ["-dR", "--preserve=mode", "--remove-destination", own, to]);
   await mkdir(join(to, "tmp"), { recursive: true });

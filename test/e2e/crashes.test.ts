@@ -8,7 +8,7 @@ import { CoreV1Api } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { analyseRun } from "../../analysis/summary.ts";
 import { agentNamespaceOf } from "../../components/names.ts";
-import { signal } from "../../local/cluster/processes.ts";
+import { sendSignal } from "../../local/cluster/processes.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { seededRandom } from "../../workloads/core/random.ts";
 import { execute, orrery, removeStack } from "../support/cli.ts";
@@ -116,7 +116,7 @@ describe.skipIf(!cluster.available)("crashes", () => {
       for (let pids: number[] = []; pids.length === 0; await delay(100)) {
         pids = await processesOf(victim, child.pid ?? 0).catch(() => []);
         if (hasEnded() && (pids.length === 0 || victim === "the command")) break;
-        for (const pid of pids) signal(pid, "SIGKILL");
+        for (const pid of pids) sendSignal(pid, "SIGKILL");
         if (pids.length > 0) killed.push(victim);
       }
     }
@@ -189,7 +189,7 @@ describe.skipIf(!cluster.available)("crashes", () => {
       expect((await orrery(["kv", name, "put", "kept", "yes"], own)).code).toBe(0);
       const processes = await clusterProcesses(new OrreryHome({ root: home })); // nobody can tell once the files are gone
       await must("perl", "-e", shutDown, mounted);
-      for (const { pid } of processes) signal(pid, "SIGKILL");
+      for (const { pid } of processes) sendSignal(pid, "SIGKILL");
       const left = () => processes.filter(({ pid }) => existsSync(`/proc/${pid}`)); // they hold the file system
       await expect.poll(left, { timeout: 60_000, interval: 500 }).toEqual([]);
       await must("umount", mounted);

@@ -2,7 +2,7 @@ import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { askProxied } from "../../cli/cluster/cluster-client.ts";
+import { sendProxiedRequest } from "../../cli/cluster/cluster-client.ts";
 import { coreApi } from "../../targets/kube-client.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
@@ -18,7 +18,7 @@ const set = (...values: string[]) => [`name=${name}`, ...values].flatMap((value)
 /** The files that a member's program sees, as `<mode> <content>`, and the numbers of the UDP packets that it has received. */
 async function stateOf(ordinal: number): Promise<{ files: Record<string, string>; heard: number[] }> {
   const pod = { namespace, kind: "pods", name: `member-${ordinal}`, port: 8080 } as const;
-  return JSON.parse((await askProxied(cluster.config(), pod, { path: "/state" })).body.toString());
+  return JSON.parse((await sendProxiedRequest(cluster.config(), pod, { path: "/state" })).body.toString());
 }
 const filesOfMembers = () => Promise.all([0, 1].map(async (ordinal) => (await stateOf(ordinal)).files));
 

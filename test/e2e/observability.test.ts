@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { KubeConfig, RbacAuthorizationV1Api } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { askThrough } from "../../cli/stages/collect/telemetry.ts";
+import { createTelemetryClient } from "../../cli/stages/collect/telemetry.ts";
 import { metricsFileSchema, tracesFileSchema } from "../../schema/results/telemetry-files.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
@@ -53,7 +53,7 @@ describe.skipIf(!cluster.available)("an observed run on the local cluster", () =
   async function series(query: string): Promise<Vector["data"]["result"]> {
     for (let attempt = 0; ; attempt += 1) {
       const path = `api/v1/query?${new URLSearchParams({ query })}`;
-      const { result } = ((await askThrough(config(), namespace)("prometheus", path)) as Vector).data;
+      const { result } = ((await createTelemetryClient(config(), namespace)("prometheus", path)) as Vector).data;
       if (result.length > 0 || attempt === 20) return result;
       await delay(3_000);
     }

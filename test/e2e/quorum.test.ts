@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { CoreV1Api, type KubeConfig } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { memberKey } from "../../components/kubernetes/identity.ts";
-import { purposeOf } from "../../components/quorum/keys.ts";
+import { keyPurposeOf } from "../../components/quorum/keys.ts";
 import { type Block, eventually, QuorumNodes } from "../support/chains/quorum-nodes.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
@@ -42,7 +42,7 @@ objectives:
 function derivedFrom(groupKey: string): string[] {
   const ordinals = Array.from({ length: 8 }, (_, ordinal) => ordinal);
   return ["node", "bootnode", "account"].flatMap((group) =>
-    ordinals.map((ordinal) => memberKey(groupKey, group, ordinal, purposeOf(groupKey, group, ordinal))),
+    ordinals.map((ordinal) => memberKey(groupKey, group, ordinal, keyPurposeOf(groupKey, group, ordinal))),
   );
 }
 

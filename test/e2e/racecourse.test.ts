@@ -6,7 +6,7 @@ import type { Browser } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
 import { forwardPort } from "../../cli/cluster/forward.ts";
-import { nodeAt, readStanding } from "../../nodes/racecourse/contract.ts";
+import { createRpcProvider, readRaceState } from "../../nodes/racecourse/contract.ts";
 import { browser } from "../support/browser.ts";
 import { QuorumNodes } from "../support/chains/quorum-nodes.ts";
 import { betAs, openRacecourse, outcomeOf, readyAs } from "../support/chains/racecourse.ts";
@@ -151,7 +151,7 @@ describe.skipIf(!cluster.available || !browser.available)("the example of a quor
     for (const pod of ["quorum-0", "quorum-4"]) {
       const forwarding = await forwardPort(config, { namespace, pod, port: 8545 }, 0, () => {});
       try {
-        const standing = await readStanding(nodeAt(forwarding.url, 20_000), contract);
+        const standing = await readRaceState(createRpcProvider(forwarding.url, 20_000), contract);
         expect(standing).toMatchObject({ race: 1, finished: true, bets: [{ amount: 120 }, { amount: 250 }] });
         expect(said).toContain(`${horses[standing.winner]} wins race 1`);
       } finally {

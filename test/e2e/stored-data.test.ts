@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CoreV1Api, type KubeConfig, PatchStrategy, StorageV1Api, setHeaderOptions } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { knownRecord } from "../../components/kubernetes/stored-data.ts";
+import { deployedDataRecord } from "../../components/kubernetes/stored-data.ts";
 import { storedData } from "../../components/systems.ts";
 import { loadExperiment } from "../../schema/load.ts";
-import { changesOfData, deployedIn } from "../../targets/volumes.ts";
+import { dataChangesOnCluster, readDeployedObjects } from "../../targets/volumes.ts";
 import { eventually } from "../support/chains/quorum-nodes.ts";
 import { type CommandOutcome, execute, orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
@@ -153,11 +153,11 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
     await writeFile(file, experiment(kv({ storage: "256Mi" })));
     const wanted = storedData((await loadExperiment(file)).experiment, { pullsImages: false });
     const place = { config, namespace };
-    const known = knownRecord(await deployedIn(place), wanted);
+    const known = deployedDataRecord(await readDeployedObjects(place), wanted);
     await allow(false);
     try {
       const reason = "volumes of StorageClass standard cannot grow from 128Mi to 256Mi here.";
-      expect(await changesOfData(place, known, wanted)).toMatchObject([{ outcome: "lost", reason }]);
+      expect(await dataChangesOnCluster(place, known, wanted)).toMatchObject([{ outcome: "lost", reason }]);
     } finally {
       await allow(true);
     }

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { Browser } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
-import { servePage } from "../../cli/ui/server.ts";
+import { serveUi } from "../../cli/ui/server.ts";
 import { browser } from "../support/browser.ts";
 import { execute, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
@@ -32,7 +32,7 @@ async function watchedRun(running: Browser): Promise<RunOutcome> {
   const file = join(folder, "experiment.yaml");
   const results = join(folder, "results");
   await writeFile(file, experiment);
-  const served = await servePage({ results, warn: (text) => process.stderr.write(`${text}\n`) });
+  const served = await serveUi({ results, warn: (text) => process.stderr.write(`${text}\n`) });
   const { page, errors, foreign } = await openServed(running, served.url, served.links.now());
   try {
     page.setDefaultTimeout(600_000); // images may have to be built first

@@ -6,16 +6,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { analyseRun } from "../../analysis/summary.ts";
 import { cargoBuild } from "../../images/cargo.ts";
-import { Queue } from "../../nodes/cas/queue.ts";
-import { application } from "../../nodes/cas/server.ts";
-import { apiOf } from "../../nodes/dht-js/api.ts";
+import { AnchorQueue } from "../../nodes/cas/queue.ts";
+import { createAnchorApp } from "../../nodes/cas/server.ts";
+import { createDhtApi } from "../../nodes/dht-js/api.ts";
 import { createClientApi, createNodeApi, createPeerApi } from "../../nodes/ptm/api.ts";
 import { memberKeys, toBase64 } from "../../nodes/ptm/keys.ts";
 import { Manager } from "../../nodes/ptm/manager.ts";
 import { Metrics } from "../../nodes/ptm/metrics.ts";
 import { Peers } from "../../nodes/ptm/peers.ts";
 import { PayloadStore } from "../../nodes/ptm/store.ts";
-import type { Course } from "../../nodes/racecourse/course.ts";
+import type { RaceController } from "../../nodes/racecourse/course.ts";
 import { startServer } from "../../nodes/racecourse/server.ts";
 import { runToken } from "../../schema/derived-keys.ts";
 import { InputError } from "../../schema/errors.ts";
@@ -23,7 +23,7 @@ import { loadExperiment, parseExperiment } from "../../schema/load.ts";
 import { runTokenHeader } from "../../schema/run/spec.ts";
 import { loadStudy } from "../../schema/study/load.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
-import { Refused } from "../../workloads/conductor/request-error.ts";
+import { RequestError } from "../../workloads/conductor/request-error.ts";
 import { Runs } from "../../workloads/conductor/runs.ts";
 import type { RunDependencies } from "../../workloads/conductor/scheduled-faults.ts";
 import { createServer as createConductor } from "../../workloads/conductor/server.ts";
@@ -199,7 +199,7 @@ export const readers = {
 
   racecourse: async (): Promise<Reader> => {
     const course = { ready: true, text: "{}", act: async () => ({}), listen: () => () => {} };
-    const server = await startServer(course as unknown as Course, 0);
+    const server = await startServer(course as unknown as RaceController, 0);
     const written = ['POST api/bets\n{"player":1,"horse":2,"amount":10}', 'POST api/ready\n{"player":1}'];
     return requests(written, over(server.port), {}, () => server.close());
   },
@@ -238,8 +238,8 @@ export const readers = {
 
   "anchor-service": async (): Promise<Reader> => {
     const folder = await temporary();
-    const queue = await Queue.open(folder);
-    const app = application(queue, { id: async () => "eip155:1337" } as never);
+    const queue = await AnchorQueue.open(folder);
+    const app = createAnchorApp(queue, { id: async () => "eip155:1337" } as never);
     const cid = "bagcqcerakszw2vsovxznyp5gfnpdj4cqm2xiv76yd24wkjewhhykovorwo6a";
     const streamId = "kjzl6cwe1jw145cjbeko9kil8g9bxszjhyde21ob8epxuxkaon1izyqsu8wgcic";
     return requests(
@@ -256,7 +256,7 @@ export const readers = {
   "dht-member": async (): Promise<Reader> => {
     const outcome = async () => ({ durationMs: 1, failure: "", peersAsked: 1, hops: 1, records: 0 });
     const lookups = { provide: outcome, find: outcome, tableSize: 1, description: {} };
-    const server = createServer(apiOf(lookups, () => undefined));
+    const server = createServer(createDhtApi(lookups, () => undefined));
     await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
     const cid = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
     return requests(
@@ -286,5 +286,5 @@ export const readers = {
 export type ReaderName = keyof typeof readers;
 
 function refuse(refusal: string): never {
-  throw new Refused(400, refusal);
+  throw new RequestError(400, refusal);
 }

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { ApiException, CustomObjectsApi } from "@kubernetes/client-node";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { parse } from "yaml";
-import { customResourceDefinitions, type Spelling } from "../../schema/keramik/crd.ts";
+import { customResourceDefinitions, type KeramikFormat } from "../../schema/keramik/crd.ts";
 import { cluster } from "../support/cluster.ts";
 
 const folder = "test/fixtures/keramik";
@@ -23,7 +23,7 @@ interface Definition {
   readonly spec: unknown;
 }
 
-const definitionsOf = (spelling: Spelling): Definition[] =>
+const definitionsOf = (spelling: KeramikFormat): Definition[] =>
   customResourceDefinitions(spelling) as unknown as Definition[];
 
 /** CRDs as plain objects: the client's own type of them would drop the extensions of a schema. */
@@ -94,7 +94,7 @@ describe.skipIf(!cluster.available)("Keramik's resources at an API server", () =
     expect(await refusal({ kind, spec })).toMatch(message);
   });
 
-  test.each<Spelling>(["today", "seed"])("the CRDs of the spelling %s are accepted as well", async (spelling) => {
+  test.each<KeramikFormat>(["today", "seed"])("the CRDs of the spelling %s are accepted as well", async (spelling) => {
     for (const body of definitionsOf(spelling)) {
       const { name } = body.metadata;
       const current = (await objects.getClusterCustomObject({ ...crds, name })) as object;

@@ -11,7 +11,7 @@ import type { BuiltImage } from "../../images/archives.ts";
 import { buildImages } from "../../images/build.ts";
 import { dockerfileCheck } from "../../images/dockerfile.ts";
 import { pullImage, pushImages, verifyImages } from "../../images/registry.ts";
-import { imagesIn, importImages } from "../../local/cluster/index.ts";
+import { listClusterImages, importImages } from "../../local/cluster/index.ts";
 import { EnvironmentError } from "../../schema/errors.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { imageTools, resolveTools, type Tools } from "../../toolchain/toolchain.ts";
@@ -113,7 +113,7 @@ describe.skipIf(!cluster.available)("images and a registry", () => {
     const [pushed] = await pushImages(home, buildah, images.slice(1), registry());
     const image = pushed?.reference ?? "";
     await pullImage(home, buildah, image, {}, (archive) => importImages(home, [archive]));
-    expect([...(await imagesIn(home))]).toContain(image);
+    expect([...(await listClusterImages(home))]).toContain(image);
     const core = cluster.config().makeApiClient(CoreV1Api);
     const pod = { namespace: "default", name: "pulled" };
     const containers = [{ name: "shell", image, command: ["/bin/true"] }];

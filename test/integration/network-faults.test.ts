@@ -8,7 +8,7 @@ import { agentObjects } from "../../components/workload/fault-agents.ts";
 import { faultSchema } from "../../schema/faults/faults.ts";
 import { shapeOf } from "../../schema/faults/link-faults.ts";
 import type { PlannedFault } from "../../schema/run/spec.ts";
-import { agentCheck } from "../../targets/preflight/link-access.ts";
+import { linkAgentCheck } from "../../targets/preflight/link-access.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { Kubernetes } from "../../workloads/conductor/kubernetes.ts";
 import { ChaosMesh } from "../../workloads/conductor/network/chaos-mesh.ts";
@@ -46,7 +46,7 @@ const made = async (path: string, body: object): Promise<void> => {
 
 describe("whether agents may change links", () => {
   const check = () =>
-    agentCheck(
+    linkAgentCheck(
       config,
       agentObjects("orrery-kv", (name) => `example.org/${name}:1`),
     );

@@ -2,7 +2,7 @@ import { cp, mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { verbNames } from "../../cli/command-list.ts";
+import { cliCommandNames } from "../../cli/command-list.ts";
 import { run } from "../../toolchain/exec.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { execute } from "../support/cli.ts";
@@ -53,7 +53,7 @@ test("every module that a command or the Pulumi program can import loads", async
     .split("\n");
   const entryPoints = /\/main\.ts$|^eks\/program\.ts$/; // Importing one would run it.
   const modules = files.filter((file) => !entryPoints.test(file) && !file.endsWith(".d.ts"));
-  expect(modules).toEqual(expect.arrayContaining(verbNames.map((name) => `cli/commands/${name}.ts`)));
+  expect(modules).toEqual(expect.arrayContaining(cliCommandNames.map((name) => `cli/commands/${name}.ts`)));
   const script = `for (const file of process.argv.slice(1)) {
     await import("./" + file).catch((error) => console.log(file, String(error)));
   }

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { z } from "zod";
 import { groupKey } from "../../components/kubernetes/identity.ts";
-import { identityOf, keysBy } from "../../components/quorum/keys.ts";
-import { documentsOf } from "../../components/quorum/quorum-plan.ts";
+import { identityOf, buildGroupKeys } from "../../components/quorum/keys.ts";
+import { buildNetworkFiles } from "../../components/quorum/quorum-plan.ts";
 import { quorum } from "../../schema/systems/quorum.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { resolveTools } from "../../toolchain/toolchain.ts";
@@ -15,7 +15,7 @@ import { eventually } from "../support/chains/quorum-nodes.ts";
 
 /** The agent with real clients, one node each: first blocks are accepted, blocks are made, mistakes are named. */
 const key = (group: string): string => groupKey("01".repeat(32), "quorum", group);
-const keys = keysBy(key);
+const keys = buildGroupKeys(key);
 type Written = Omit<z.input<typeof quorum.network>, "system">;
 
 let folder: string;
@@ -92,7 +92,7 @@ class Node {
 /** A network of one node in a folder; `change` may alter its files before the agent starts. */
 async function start(name: string, network: Written, change?: (place: string) => Promise<void>): Promise<Node> {
   const section = quorum.network.parse({ system: "quorum", nodes: 1, accounts: 1, bootnode: false, ...network });
-  const documents = documentsOf(section, "ns", keys);
+  const documents = buildNetworkFiles(section, "ns", keys);
   const [rpc = 0, ws = 0, p2p = 0, raft = 0, metrics = 0, health = 0] = await freePorts(6);
   const document = { ...JSON.parse(documents.network), ports: { rpc, ws, p2p, raft, metrics } };
   const place = join(folder, name);

@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { Wallet } from "ethers";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { groupKey, memberKey } from "../../components/kubernetes/identity.ts";
-import { keysBy } from "../../components/quorum/keys.ts";
-import { documentsOf } from "../../components/quorum/quorum-plan.ts";
+import { buildGroupKeys } from "../../components/quorum/keys.ts";
+import { buildNetworkFiles } from "../../components/quorum/quorum-plan.ts";
 import { quorum } from "../../schema/systems/quorum.ts";
 import type { QuorumSection } from "../../schema/systems/quorum-network.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
@@ -22,7 +22,7 @@ import { cluster } from "../support/cluster.ts";
  * on one bridge, without Kubernetes. The document is what `up` changes in a cluster.
  */
 const key = (group: string): string => groupKey("01".repeat(32), "quorum", group);
-const keys = keysBy(key);
+const keys = buildGroupKeys(key);
 /** Comes from iproute2, as the local cluster needs it too. */
 const iproute = "ip";
 const hub = `oq${process.pid}`;
@@ -55,7 +55,7 @@ async function addSpace(ordinal: number): Promise<void> {
 async function publish(nodes: number, validators: number, first = false): Promise<void> {
   const written = { consensus, accounts: 1, bootnode: false, nodes, validators };
   const section = quorum.network.parse({ system: "quorum", ...written });
-  const documents = documentsOf(section, "ns", keys);
+  const documents = buildNetworkFiles(section, "ns", keys);
   const network = JSON.parse(documents.network) as { readonly members: { readonly ordinal: number; host: string }[] };
   for (const member of network.members) member.host = addressOf(member.ordinal);
   await writeFile(join(folder, "network.json"), JSON.stringify(network));

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
-import { deployedOf } from "../../components/kubernetes/deployed.ts";
+import { parseDeployedObjects } from "../../components/kubernetes/deployed.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { resolveTools } from "../../toolchain/toolchain.ts";
 import { eventually } from "../support/chains/quorum-nodes.ts";
@@ -51,7 +51,7 @@ describe.each(withChain)("the chain of a network that %s deployed", (release) =>
 
   test("today's GoQuorum goes on with it, and its blocks are all there", async () => {
     const { deployment } = await recorded(release, `stacks/${name}/state.json.gz`, stateSchema);
-    const { configMaps } = deployedOf(deployment.resources.map(({ inputs }) => inputs));
+    const { configMaps } = parseDeployedObjects(deployment.resources.map(({ inputs }) => inputs));
     const blocks = Object.values(configMaps).flatMap((files) => files["genesis.json"] ?? []);
     expect(blocks).toHaveLength(1);
     await writeFile(join(folder, "genesis.json"), blocks[0] ?? "");

@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { z } from "zod";
-import { deployedOf } from "../../components/kubernetes/deployed.ts";
-import { placeProject } from "../../images/npm-project.ts";
+import { parseDeployedObjects } from "../../components/kubernetes/deployed.ts";
+import { copyNpmProject } from "../../images/npm-project.ts";
 import { images } from "../../images/table.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { resolveTools } from "../../toolchain/toolchain.ts";
@@ -60,9 +60,9 @@ describe.each(releasesToOpen.filter((release) => existsSync(recordedPath(release
 
       const [project] = images.ceramic.parts.filter((part) => part.kind === "npm-project");
       if (project === undefined) throw new Error("the image of js-ceramic has no npm project");
-      await placeProject(project, join(folder, "node_modules"), { home });
+      await copyNpmProject(project, join(folder, "node_modules"), { home });
       const { deployment } = await recorded(release, `stacks/${name}/state.json.gz`, stateSchema);
-      const { configMaps } = deployedOf(deployment.resources.map(({ inputs }) => inputs));
+      const { configMaps } = parseDeployedObjects(deployment.resources.map(({ inputs }) => inputs));
       const [text = ""] = Object.values(configMaps).flatMap((files) => files["daemon-config.json"] ?? []);
       const settings = JSON.parse(text.replaceAll("/ceramic-data", volume("ceramic-data")));
       Object.assign(settings["http-api"], { hostname: "127.0.0.1", port: api });

@@ -1,6 +1,6 @@
 import type { V1PersistentVolume, V1PersistentVolumeClaimSpec, V1StatefulSet } from "@kubernetes/client-node";
 import type { RenderedResource } from "../../stacks/render.ts";
-import { amount } from "../../targets/preflight/needs.ts";
+import { quantityToNumber } from "../../targets/preflight/needs.ts";
 
 /**
  * Effects of a change of graphs on data, read from the Kubernetes objects alone: claims by name, and whatever must stay
@@ -38,7 +38,7 @@ export function graphData(graph: readonly RenderedResource[]): GraphData {
   });
   const keys = graph.filter(({ name }) => /^network-(.*-)?identity$/.test(name));
   return {
-    sizes: new Map(claims.map(([name, spec]) => [name, amount(spec.resources?.requests?.storage)])),
+    sizes: new Map(claims.map(([name, spec]) => [name, quantityToNumber(spec.resources?.requests?.storage)])),
     fixed: new Map([
       ...places,
       ...keys.map(({ name, inputs }) => [name, JSON.stringify(inputs.stringData)] as const),

@@ -1,7 +1,7 @@
 import { copyFile, mkdir, readdir, rm, stat, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { EnvironmentError } from "../../schema/errors.ts";
-import { freshFolder } from "../cache.ts";
+import { recreateFolder } from "../cache.ts";
 import { exec, run } from "../exec.ts";
 import { ifMissing } from "../files.ts";
 import type { OrreryHome } from "../home.ts";
@@ -67,7 +67,7 @@ export function aptConfiguration(root: string, indexTargets: readonly string[]):
  * Selects the dependencies to download with packages: none (`alone`), those that this system lacks (`missing`), or all
  * of them (`complete`).
  */
-type Company = "alone" | "missing" | "complete";
+type DependencyMode = "alone" | "missing" | "complete";
 
 /**
  * Downloads packages and the selected dependencies without installing them.
@@ -78,13 +78,13 @@ type Company = "alone" | "missing" | "complete";
 export async function downloadPackages<Result>(
   context: PackageContext,
   names: readonly string[],
-  company: Company,
+  dependencies: DependencyMode,
   use: (archives: readonly string[]) => Promise<Result>,
 ): Promise<Result> {
   const { home, progress, signal } = context;
   const onWait = (holder: string) => progress.note(`waiting for ${holder}, which is unpacking packages`);
   const fetchAndUse = async () => {
-    const result = await use(await downloadAlone(context, names, company));
+    const result = await use(await downloadWhileLocked(context, names, dependencies));
     await rm(join(home.apt, "cache/archives"), { recursive: true });
     return result;
   };
@@ -98,14 +98,14 @@ export async function downloadPackages<Result>(
 const fetchedLists = new Map<string, string>();
 
 /** Implements {@link downloadPackages}. The caller must hold the apt lock. */
-async function downloadAlone(context: PackageContext, names: readonly string[], company: Company): Promise<string[]> {
+async function downloadWhileLocked(context: PackageContext, names: readonly string[], dependencies: DependencyMode): Promise<string[]> {
   const { home, signal } = context;
   const config = await prepareApt(home);
   const problem = fetchedLists.get(home.apt) ?? (await updateLists(context, config));
   fetchedLists.set(home.apt, problem);
-  return await fetchArchives(context, config, names, company).catch((error: unknown) => {
+  return await fetchArchives(context, config, names, dependencies).catch((error: unknown) => {
     signal?.throwIfAborted();
-    throw unavailable(names, error, problem);
+    throw packagesUnavailableError(names, error, problem);
   });
 }
 
@@ -123,7 +123,7 @@ export async function unpackArchives(
 }
 
 /** The path of an empty dpkg status file, which makes apt assume that no packages are installed. */
-const noPackages = "state/no-packages";
+const emptyStatusFile = "state/no-packages";
 
 async function prepareApt(home: OrreryHome): Promise<string> {
   for (const folder of ["state/lists/partial", "cache", "log"]) {
@@ -140,7 +140,7 @@ async function prepareApt(home: OrreryHome): Promise<string> {
     if (target !== undefined && target !== "" && target !== "Packages" && target !== "Translations")
       targets.add(target);
   }
-  await writeFile(join(home.apt, noPackages), "");
+  await writeFile(join(home.apt, emptyStatusFile), "");
   const config = join(home.apt, "apt.conf");
   await writeFile(config, aptConfiguration(home.apt, [...targets]));
   return config;
@@ -165,10 +165,10 @@ async function fetchArchives(
   { home, progress, signal }: PackageContext,
   config: string,
   names: readonly string[],
-  company: Company,
+  dependencies: DependencyMode,
 ): Promise<string[]> {
   const archives = join(home.apt, "cache/archives");
-  await freshFolder(archives); // After the download, the folder contains exactly the archives that apt selected.
+  await recreateFolder(archives); // After the download, the folder contains exactly the archives that apt selected.
   await mkdir(join(archives, "partial"));
   const task = `packages ${names.join(", ")}`;
   let done = 0;
@@ -179,8 +179,8 @@ async function fetchArchives(
   };
   const options = { env: aptEnvironment(), signal, cwd: archives, onLine };
   const fetch = async () => {
-    if (company !== "alone") {
-      const bare = company === "complete" ? ["-o", `Dir::State::status=${join(home.apt, noPackages)}`] : [];
+    if (dependencies !== "alone") {
+      const bare = dependencies === "complete" ? ["-o", `Dir::State::status=${join(home.apt, emptyStatusFile)}`] : [];
       const install = ["-q", "-y", "--no-install-recommends", "--download-only", ...bare, "install", ...names];
       const { code, stderr } = await exec("apt-get", ["-c", config, ...install], options);
       if (code !== 0 && hasPlan) throw new Error(`apt-get exited with ${code}: ${stderr.trim()}`);
@@ -210,7 +210,7 @@ function aptEnvironment(): NodeJS.ProcessEnv {
  *
  * @param problem apt's error output from updating the package lists
  */
-function unavailable(names: readonly string[], cause: unknown, problem: string): EnvironmentError {
+function packagesUnavailableError(names: readonly string[], cause: unknown, problem: string): EnvironmentError {
   const what = `The packages ${names.join(", ")} cannot be downloaded: ${(cause as Error).message}`;
   const offered = `Check that the distribution offers them (apt-cache policy ${names.join(" ")}), or install them yourself.`;
   const updated = "Check that `apt-get update` works on this machine (network, proxy, sources), then try again.";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { type ProgressStep, startEta } from "../progress.ts";
 
 /** The `go list` template that prints each package to be compiled, with its dependency count, folder and files. */
-export const staleFormat = '{{if .Stale}}{{.ImportPath}}\t{{len .Deps}}\t{{.Dir}}\t{{join .GoFiles "\t"}}{{end}}';
+export const stalePackagesFormat = '{{if .Stale}}{{.ImportPath}}\t{{len .Deps}}\t{{.Dir}}\t{{join .GoFiles "\t"}}{{end}}';
 
 /**
  * The compile cost of starting the compiler for a package and of reading each dependency, as equivalent bytes of
@@ -14,13 +14,13 @@ const bytesPerPackage = 7_000;
 const bytesPerDependency = 200;
 
 /** Tracks the progress of a Go build through the packages that it must compile. */
-export interface CompileWork {
+export interface CompileTracker {
   readonly size: number;
   /**
    * Records that a package has started compiling, and returns the build's progress. Returns undefined for untracked
    * packages.
    */
-  readonly begins: (path: string, now?: number) => ProgressStep | undefined;
+  readonly startPackage: (path: string, now?: number) => ProgressStep | undefined;
 }
 
 /**
@@ -28,23 +28,23 @@ export interface CompileWork {
  *
  * @param costs The relative compile time of each package. The times vary by a factor of a thousand.
  */
-export function followCompiler(costs: ReadonlyMap<string, number>, startedAt = Date.now()): CompileWork {
+export function createCompileTracker(costs: ReadonlyMap<string, number>, startedAt = Date.now()): CompileTracker {
   const eta = startEta(0, startedAt);
   const allCosts = [...costs.values()].reduce((sum, cost) => sum + cost, 0);
-  let begun = 0;
+  let started = 0;
   let spent = 0;
   const begins = (path: string, now = Date.now()): ProgressStep | undefined => {
     const cost = costs.get(path);
     if (cost === undefined) return undefined;
     const etaMs = eta(spent, allCosts, now);
     spent += cost;
-    return { done: begun++, total: costs.size, unit: "packages", etaMs, detail: path };
+    return { done: started++, total: costs.size, unit: "packages", etaMs, detail: path };
   };
-  return { size: costs.size, begins };
+  return { size: costs.size, startPackage: begins };
 }
 
-/** Creates a progress tracker from `go list` output in {@link staleFormat}. */
-export async function compileWork(listed: string): Promise<CompileWork> {
+/** Creates a progress tracker from `go list` output in {@link stalePackagesFormat}. */
+export async function compileTrackerFromList(listed: string): Promise<CompileTracker> {
   const packages = listed.split("\n").filter((line) => line.includes("\t"));
   const costs = packages.map(async (line): Promise<[string, number]> => {
     const [path = "", dependencies = "", folder = "", ...files] = line.split("\t");
@@ -52,5 +52,5 @@ export async function compileWork(listed: string): Promise<CompileWork> {
     const fixed = bytesPerPackage + Number(dependencies) * bytesPerDependency;
     return [path, sizes.reduce((sum, size) => sum + size, fixed)];
   });
-  return followCompiler(new Map(await Promise.all(costs)));
+  return createCompileTracker(new Map(await Promise.all(costs)));
 }

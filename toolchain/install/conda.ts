@@ -1,10 +1,10 @@
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { type Manifest, makeFolder } from "../cache.ts";
+import { type Manifest, createToolFolder } from "../cache.ts";
 import { run } from "../exec.ts";
 import { ifMissing } from "../files.ts";
 import { findProgram } from "../find-program.ts";
-import { offline } from "../network.ts";
+import { offlineReason } from "../network.ts";
 import { runTask } from "../progress.ts";
 import type { Platform, ToolContext, ToolSpec } from "../tool-spec.ts";
 import { requireDigest } from "./download.ts";
@@ -18,7 +18,7 @@ const clients = ["micromamba", "mamba", "conda"];
  * are disabled.
  */
 export async function condaClient(platform: Platform, environment: NodeJS.ProcessEnv): Promise<string | undefined> {
-  if (platform !== "linux-x64" || offline() !== undefined) return undefined;
+  if (platform !== "linux-x64" || offlineReason() !== undefined) return undefined;
   for (const program of clients) {
     const { programs } = await findProgram({ command: [program, "--version"], pattern: /(\d+\.\d+)/ }, environment);
     if (programs !== undefined) return programs[program];
@@ -32,7 +32,7 @@ export async function condaClient(platform: Platform, environment: NodeJS.Proces
  * @throws ReleaseUnavailable if the packages cannot be downloaded
  * @throws EnvironmentError if a package does not match its pinned digest
  */
-export async function makeFromConda(
+export async function installFromConda(
   { home, platform, environment, progress, signal }: ToolContext,
   name: string,
   spec: ToolSpec,
@@ -41,7 +41,7 @@ export async function makeFromConda(
   const { version = "", packages = {} } = spec.condaForge ?? {};
   const client = await condaClient(platform, environment);
   if (client === undefined) {
-    throw new ReleaseUnavailable(offline() ?? `it needs Linux on x64, and one of ${clients.join(", ")} on PATH`);
+    throw new ReleaseUnavailable(offlineReason() ?? `it needs Linux on x64, and one of ${clients.join(", ")} on PATH`);
   }
   const work = join(home.downloads, `${name}-conda`);
   await rm(work, { recursive: true, force: true });
@@ -60,7 +60,7 @@ export async function makeFromConda(
   });
   const files = await readdir(archives, { recursive: true });
   const origin = { name, version, source: "conda-forge", verified: "sha256 pinned" } as const;
-  const manifest = await makeFolder(folder, spec, origin, async (bin) => {
+  const manifest = await createToolFolder(folder, spec, origin, async (bin) => {
     for (const [id, sha256] of Object.entries(packages)) {
       const archive = join(archives, files.find((file) => basename(file) === `${id}.conda`) ?? `${id}.conda`);
       await requireDigest(archive, sha256);

@@ -5,10 +5,10 @@ import type { Response } from "undici";
 import { EnvironmentError } from "../../schema/errors.ts";
 import { sha256Of } from "../../schema/files/file-digest.ts";
 import { ifMissing } from "../files.ts";
-import { get, NetworkError } from "../network.ts";
+import { httpGet, NetworkError } from "../network.ts";
 import { type Progress, runTask, startEta } from "../progress.ts";
 
-const attempts = 4;
+const maxAttempts = 4;
 
 /** A file to download. */
 export interface Download {
@@ -29,7 +29,7 @@ export interface Download {
 export async function download(request: Download): Promise<void> {
   const task = `download ${basename(new URL(request.url).pathname)}`;
   await mkdir(dirname(request.path), { recursive: true });
-  const fetchWhole = async () => {
+  const fetchAndVerify = async () => {
     const resumed = await sizeOf(request.path);
     await transfer(request, task);
     if ((await sha256Of(request.path)) !== request.sha256 && resumed > 0) {
@@ -39,7 +39,7 @@ export async function download(request: Download): Promise<void> {
     }
     await requireDigest(request.path, request.sha256, request.url);
   };
-  await runTask(request.progress, task, fetchWhole, { unit: "bytes" });
+  await runTask(request.progress, task, fetchAndVerify, { unit: "bytes" });
 }
 
 /**
@@ -65,16 +65,16 @@ async function transfer(request: Download, task: string): Promise<void> {
       return;
     } catch (error) {
       request.signal?.throwIfAborted();
-      if (!(error instanceof NetworkError) || !error.isPassing || attempt === attempts) throw error;
+      if (!(error instanceof NetworkError) || !error.isPassing || attempt === maxAttempts) throw error;
       await sleep(250 * attempt, undefined, request.signal === undefined ? {} : { signal: request.signal });
     }
   }
 }
 
 async function continueTransfer(request: Download, task: string): Promise<void> {
-  const have = await sizeOf(request.path);
-  const headers: Record<string, string> = have > 0 ? { range: `bytes=${have}-` } : {};
-  const response = await get(request.url, headers, request.signal);
+  const existingBytes = await sizeOf(request.path);
+  const headers: Record<string, string> = existingBytes > 0 ? { range: `bytes=${existingBytes}-` } : {};
+  const response = await httpGet(request.url, headers, request.signal);
   if (response.status === 416) {
     // Either the download is already complete or the remote file became shorter. The digest check detects which.
     await response.body?.cancel();
@@ -82,10 +82,10 @@ async function continueTransfer(request: Download, task: string): Promise<void> 
   }
   if (response.status !== 200 && response.status !== 206) {
     await response.body?.cancel();
-    const isPassing = response.status >= 500 || response.status === 429;
-    throw new NetworkError(`${request.url} answers ${response.status} ${response.statusText}`, { isPassing });
+    const isTransient = response.status >= 500 || response.status === 429;
+    throw new NetworkError(`${request.url} answers ${response.status} ${response.statusText}`, { isPassing: isTransient });
   }
-  const offset = response.status === 206 ? have : 0;
+  const offset = response.status === 206 ? existingBytes : 0;
   const file = await open(request.path, offset > 0 ? "a" : "w");
   try {
     await copyBody(response, file, offset, request, task);

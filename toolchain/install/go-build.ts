@@ -3,7 +3,7 @@ import { mkdir, rename, rm, stat, symlink } from "node:fs/promises";
 import { availableParallelism, homedir } from "node:os";
 import { join } from "node:path";
 import { EnvironmentError } from "../../schema/errors.ts";
-import { type Manifest, makeFolder } from "../cache.ts";
+import { type Manifest, createToolFolder } from "../cache.ts";
 import { type ExecOptions, run } from "../exec.ts";
 import { ifMissing } from "../files.ts";
 import { findProgram } from "../find-program.ts";
@@ -12,15 +12,15 @@ import { minimumFreeBytes, requireDiskSpace } from "../home.ts";
 import { withLock } from "../lock.ts";
 import { runTask } from "../progress.ts";
 import { type GoBuild, linkerFlags, type ToolContext, type ToolSpec, type VersionProbe } from "../tool-spec.ts";
-import { type CompileWork, compileWork, staleFormat } from "./compile-work.ts";
-import { placeStandIns } from "./go-substitutes.ts";
+import { type CompileTracker, compileTrackerFromList, stalePackagesFormat } from "./compile-work.ts";
+import { applySubstitutes } from "./go-substitutes.ts";
 
 /**
  * The oldest supported Go version. From this version on, the go command downloads the toolchain that a module requires.
  */
 export const oldestGo = "1.21";
 
-const installGo = `Install Go ${oldestGo} or later (https://go.dev/dl, or the package golang-go where it is new enough) and put it on PATH.`;
+const installGoFix = `Install Go ${oldestGo} or later (https://go.dev/dl, or the package golang-go where it is new enough) and put it on PATH.`;
 
 /** The approximate growth of Go's caches per CPU second of compilation, in bytes. */
 const bytesPerCpuSecond = 7_000_000;
@@ -45,7 +45,7 @@ export async function buildWithGo(
     join(context.home.locks, "go-build"),
     async () => {
       const origin = { name, version: spec.version, source: "build", verified: "go.sum" } as const;
-      return await makeFolder(folder, spec, origin, async (bin) => {
+      return await createToolFolder(folder, spec, origin, async (bin) => {
         for (const build of spec.build ?? []) await buildOne(context, build, bin);
       });
     },
@@ -86,7 +86,7 @@ export async function runGoInstall(
 export async function requireGo(home: OrreryHome, program: string): Promise<void> {
   const found = await findProgram(goProbe, goEnvironment(home, process.env), {});
   if (found.programs !== undefined) return;
-  throw new EnvironmentError(`${program} cannot be built, because ${found.reason}.`, `${installGo} Or start Docker.`);
+  throw new EnvironmentError(`${program} cannot be built, because ${found.reason}.`, `${installGoFix} Or start Docker.`);
 }
 
 /**
@@ -136,7 +136,7 @@ export function goEnvironment(home: OrreryHome, environment: NodeJS.ProcessEnv):
     GOCACHE: environment.GOCACHE || join(home.go, "build"),
     GOMODCACHE: environment.GOMODCACHE || join(home.go, "mod"),
     GOTMPDIR: join(home.go, "tmp"),
-    ...collectorSettings(environment),
+    ...garbageCollectorSettings(environment),
     // Go writes telemetry to the configuration folder, so that folder is redirected. GOENV still points to the user's
     // settings.
     GOENV: environment.GOENV || join(config, "go", "env"),
@@ -149,7 +149,7 @@ export function goEnvironment(home: OrreryHome, environment: NodeJS.ProcessEnv):
  * fifth of their time on garbage collection. If each concurrent process can have 1 GiB, collection is replaced with a
  * memory limit.
  */
-function collectorSettings(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+function garbageCollectorSettings(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   const share = process.availableMemory() / 2 / availableParallelism();
   if (environment.GOGC || environment.GOMEMLIMIT || share < 1024 ** 3) return {};
   return { GOGC: "off", GOMEMLIMIT: `${Math.floor(share)}` };
@@ -164,7 +164,7 @@ async function buildOne(context: ToolContext, build: GoBuild, bin: string): Prom
   const task = `build ${build.output}`;
   const args = ["build", "-v", ...flags, "-ldflags", linkerFlags(build).join(" "), "-o", join(bin, build.output)];
   const onLine = (line: string, stream: string) => {
-    const step = stream === "stderr" ? work.begins(line) : undefined;
+    const step = stream === "stderr" ? work.startPackage(line) : undefined;
     if (step !== undefined) context.progress.update(task, step);
   };
   const compile = () => run("go", [...args, build.package], { ...options, onLine });
@@ -186,7 +186,7 @@ async function prepareBuild(
   context: ToolContext,
   build: GoBuild,
   options: ExecOptions & { readonly cwd: string },
-): Promise<{ flags: readonly string[]; work: CompileWork }> {
+): Promise<{ flags: readonly string[]; work: CompileTracker }> {
   const task = `Go modules of ${build.output}`;
   const flags = compilerFlags(build);
   let done = 0;
@@ -197,10 +197,10 @@ async function prepareBuild(
   const prepare = async () => {
     if (build.standIns !== undefined) {
       const folders = { from: join(context.sources, "toolchain/stand-ins"), to: join(context.home.go, "stand-ins") };
-      flags.push(await placeStandIns(build.standIns, folders, options));
+      flags.push(await applySubstitutes(build.standIns, folders, options));
     }
-    const command = ["list", "-deps", ...flags, "-f", staleFormat, build.package];
-    return { flags, work: await compileWork(await run("go", command, { ...options, onLine })) };
+    const command = ["list", "-deps", ...flags, "-f", stalePackagesFormat, build.package];
+    return { flags, work: await compileTrackerFromList(await run("go", command, { ...options, onLine })) };
   };
   const detail = () => (done === 0 ? "all present" : `${done} downloaded`);
   return await runTask(context.progress, task, prepare, { unit: "modules", detail }).catch((error: Error) =>
@@ -239,7 +239,7 @@ async function requireCompilers(context: ToolContext, name: string, spec: ToolSp
     const why = `${name} is unavailable: ${tried.join("; ")}; and it cannot be built, because ${found.reason}.`;
     throw new EnvironmentError(why, fix);
   };
-  await require(goProbe, installGo);
+  await require(goProbe, installGoFix);
   if (!spec.build?.some(({ cgo }) => cgo)) return;
   await require({
     command: [context.environment.CC || "gcc", "--version"],

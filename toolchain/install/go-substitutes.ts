@@ -4,7 +4,7 @@ import { dirname, join, relative } from "node:path";
 import { type ExecOptions, run } from "../exec.ts";
 
 /** The folders for the substitute packages and the patched module copies. */
-export interface StandInFolders {
+export interface SubstituteFolders {
   /** The source folder, which has a subfolder for each replaced import path. */
   readonly from: string;
   /** The destination folder for the module copies. It is emptied first. */
@@ -28,9 +28,9 @@ const testHelpers = [
  * @param options The environment of the go command, and the folder of the module to build
  * @returns the flag that makes Go build with the copies
  */
-export async function placeStandIns(
+export async function applySubstitutes(
   modules: readonly string[],
-  { from, to }: StandInFolders,
+  { from, to }: SubstituteFolders,
   options: ExecOptions & { readonly cwd: string },
 ): Promise<string> {
   await rm(to, { recursive: true, force: true });
@@ -49,7 +49,7 @@ export async function placeStandIns(
     replaced.push(`-replace=${module}=${copy}`);
   }
   for (const path of testHelpers) await rm(join(to, path), { force: true });
-  if (modules.includes(kubernetesClient)) await leaveOutGroups(join(to, kubernetesClient));
+  if (modules.includes(kubernetesClient)) await removeUnusedApiGroups(join(to, kubernetesClient));
   const goMod = join(to, "go.mod");
   await cp(join(options.cwd, "go.mod"), goMod);
   await cp(join(options.cwd, "go.sum"), join(to, "go.sum"));
@@ -61,18 +61,18 @@ export async function placeStandIns(
 export const kubernetesClient = "k8s.io/client-go";
 
 /** The API groups that Orrery's programs and the Kubernetes plugin use. A missing group causes a compile error. */
-const watched = ["coordination", "core", "networking", "storage"];
-const groupsIn = {
-  "kubernetes/clientset.go": [...watched, "apiserverinternal", "apps", "batch", "discovery"],
-  "informers/factory.go": watched,
+const watchedApiGroups = ["coordination", "core", "networking", "storage"];
+const apiGroupsByFile = {
+  "kubernetes/clientset.go": [...watchedApiGroups, "apiserverinternal", "apps", "batch", "discovery"],
+  "informers/factory.go": watchedApiGroups,
 };
 
 /**
  * Removes the unused API groups from a copy of client-go, so that they are not compiled. The affected files are
  * generated and have predictable lines for each group.
  */
-export async function leaveOutGroups(client: string): Promise<void> {
-  for (const [file, groups] of Object.entries(groupsIn)) {
+export async function removeUnusedApiGroups(client: string): Promise<void> {
+  for (const [file, groups] of Object.entries(apiGroupsByFile)) {
     let text = await readFile(join(client, file), "utf8");
     const imports = /^\t(\w+) "k8s\.io\/client-go\/(?:kubernetes\/typed|informers)\/(\w+).*\n/gm;
     for (const [line, name, group = ""] of text.matchAll(imports)) {

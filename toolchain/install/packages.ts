@@ -5,7 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { z } from "zod";
 import { EnvironmentError } from "../../schema/errors.ts";
 import { hostArchitecture } from "../architecture.ts";
-import { freshFolder, lookUp, type Manifest, seal } from "../cache.ts";
+import { recreateFolder, lookUpCacheFolder, type Manifest, sealCacheFolder } from "../cache.ts";
 import { exec, run } from "../exec.ts";
 import { type OrreryHome, requireDiskSpace } from "../home.ts";
 import { withLock } from "../lock.ts";
@@ -17,7 +17,7 @@ import { aliasesFor, wrapperFor } from "./wrappers.ts";
 
 const programFolders = ["usr/bin", "usr/sbin", "bin", "sbin"];
 const verified = "signed package lists of the distribution";
-const unneeded = ["usr/share/doc", "usr/share/man", "usr/share/locale", "usr/share/info", "usr/share/lintian"];
+const unneededFolders = ["usr/share/doc", "usr/share/man", "usr/share/locale", "usr/share/info", "usr/share/lintian"];
 
 /**
  * Installs a tool into the cache from distribution packages, without modifying the system. The packages are downloaded
@@ -26,7 +26,7 @@ const unneeded = ["usr/share/doc", "usr/share/man", "usr/share/locale", "usr/sha
  *
  * @throws EnvironmentError if apt is missing or a program does not run
  */
-export async function makeFromPackages(
+export async function installFromPackages(
   context: PackageContext,
   name: string,
   spec: ToolSpec,
@@ -34,16 +34,16 @@ export async function makeFromPackages(
 ): Promise<Manifest> {
   const set = spec.packages;
   if (set === undefined) throw new Error(`no distribution package provides ${name}`);
-  if (!(await hasApt())) throw spec.neverFromPath === true ? withoutDebian(name) : withoutApt(name, set);
+  if (!(await hasApt())) throw spec.neverFromPath === true ? debianRequiredError(name) : aptMissingError(name, set);
   const unpack = async (archives: readonly string[]) => {
-    await freshFolder(folder);
+    await recreateFolder(folder);
     const root = join(folder, "root");
     await mkdir(root);
     await unpackArchives(archives, root, { signal: context.signal });
-    for (const path of unneeded) await rm(join(root, path), { recursive: true, force: true });
+    for (const path of unneededFolders) await rm(join(root, path), { recursive: true, force: true });
     const programs = await linkPrograms(context, name, spec, folder);
     const version = (await describeArchives(archives)).find((one) => one.name === set.debian)?.version ?? "";
-    return await seal(folder, { name, version, source: "package", verified, programs });
+    return await sealCacheFolder(folder, { name, version, source: "package", verified, programs });
   };
   const detail = ({ version }: Manifest) => version;
   return await downloadPackages(context, [set.debian], "missing", (archives) =>
@@ -77,18 +77,18 @@ export async function unpackPackages(
   return await withLock(
     join(home.locks, place),
     async () => {
-      if ((await lookUp(folder)).state === "intact") return root;
-      if (!(await hasApt())) throw withoutDebian("Images");
+      if ((await lookUpCacheFolder(folder)).state === "intact") return root;
+      if (!(await hasApt())) throw debianRequiredError("Images");
       await requireDiskSpace(home.cache);
       return await downloadPackages(context, sorted, complete ? "complete" : "alone", async (archives) => {
-        await freshFolder(folder);
+        await recreateFolder(folder);
         await mkdir(root);
         await unpackArchives(archives, root, { signal: context.signal, withCLibrary: true });
-        if (await isMergedSystem()) await mergeFolders(root);
+        if (await hasMergedUsr()) await createMergedUsrLayout(root);
         if (complete) await run("sh", [join(sourceRoot, alternativesScript), root, ...archives], { signal });
         await writeFile(join(folder, packageList), `${JSON.stringify(await describeArchives(archives), null, 2)}\n`);
         const origin = { name: sorted.join(" "), version: distribution(), source: "package", verified } as const;
-        await seal(folder, { ...origin, programs: {} });
+        await sealCacheFolder(folder, { ...origin, programs: {} });
         return root;
       });
     },
@@ -109,13 +109,13 @@ export function unpackedName(names: readonly string[], complete = false): string
  * Returns true on merged-/usr distributions (from Debian 13 and Ubuntu 24.04). Their packages put all files below /usr,
  * and do not contain the /lib, /lib64 and /bin symlinks that programs need to start.
  */
-async function isMergedSystem(): Promise<boolean> {
+async function hasMergedUsr(): Promise<boolean> {
   const library = `libc6:${hostArchitecture()}`; // The C library of another architecture may also be installed.
   return /^\/usr\/lib\/.*\/libc\.so\.6$/m.test(await run("dpkg-query", ["--listfiles", library]));
 }
 
 /** Creates the merged-/usr layout in a folder of unpacked packages, with /bin, /sbin, /lib and /lib64 as symlinks. */
-export async function mergeFolders(root: string): Promise<void> {
+export async function createMergedUsrLayout(root: string): Promise<void> {
   for (const name of ["bin", "sbin", "lib", "lib64"]) {
     const old = join(root, name);
     const merged = join(root, "usr", name);
@@ -158,8 +158,8 @@ export function distribution(): string {
 }
 
 /** Returns the first 12 hexadecimal digits of the SHA-256 hash of some strings. */
-export function shortHash(words: readonly string[]): string {
-  return createHash("sha256").update(words.join("\0")).digest("hex").slice(0, 12);
+export function shortHash(parts: readonly string[]): string {
+  return createHash("sha256").update(parts.join("\0")).digest("hex").slice(0, 12);
 }
 
 /** Creates a symlink or wrapper script in `<folder>/bin` for each program of a tool. */
@@ -176,7 +176,7 @@ async function linkPrograms(
   const aliases = await aliasesFor({ tool: name, root, libraries, signal });
   const folders = spec.programFolder === undefined ? programFolders : [spec.programFolder];
   for (const program of spec.programs) {
-    const path = await firstInside(
+    const path = await firstPathInsideRoot(
       root,
       folders.map((place) => join(place, program)),
     );
@@ -198,7 +198,7 @@ async function linkPrograms(
  * Returns the first path that resolves to a file inside `root`. A package's symlinks may point outside it, to files
  * that only a real installation creates.
  */
-async function firstInside(root: string, paths: readonly string[]): Promise<string | undefined> {
+async function firstPathInsideRoot(root: string, paths: readonly string[]): Promise<string | undefined> {
   const inside = `${await realpath(root)}/`;
   for (const path of paths) {
     const target = await realpath(join(root, path)).catch(() => "");
@@ -251,14 +251,14 @@ export const withoutAptFix =
   "Run it on Debian or Ubuntu, which may be a privileged container, or on a cluster that pulls images pushed from " +
   "there: --context <name> --image kv=<reference> --image driver=<reference>";
 
-function withoutDebian(what: string): EnvironmentError {
+function debianRequiredError(what: string): EnvironmentError {
   return new EnvironmentError(
     `${what} cannot be built: it needs Debian or Ubuntu packages, and this system has no apt-get and dpkg-deb.`,
     withoutAptFix,
   );
 }
 
-function withoutApt(name: string, set: PackageNames): EnvironmentError {
+function aptMissingError(name: string, set: PackageNames): EnvironmentError {
   return new EnvironmentError(
     `${name} is not on PATH, and this system has no apt-get and dpkg-deb to unpack it from packages.`,
     `Install it: ${installHint(set)}`,

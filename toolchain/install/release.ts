@@ -2,9 +2,9 @@ import { createHash } from "node:crypto";
 import { chmod, copyFile, mkdir, mkdtemp, rename, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { Response } from "undici";
-import { type Manifest, makeFolder } from "../cache.ts";
+import { type Manifest, createToolFolder } from "../cache.ts";
 import { run } from "../exec.ts";
-import { get, NetworkError, unreachable } from "../network.ts";
+import { httpGet, NetworkError, unreachableReason } from "../network.ts";
 import { forPlatform, type ReleaseFile, type ToolContext, type ToolSpec } from "../tool-spec.ts";
 import { download } from "./download.ts";
 
@@ -23,7 +23,7 @@ export class ReleaseUnavailable extends Error {
  * @throws ReleaseUnavailable if there is no release for this platform or the download fails
  * @throws EnvironmentError if a file does not match its digest
  */
-export async function makeFromRelease(
+export async function installFromRelease(
   context: ToolContext,
   name: string,
   spec: ToolSpec,
@@ -38,8 +38,8 @@ export async function makeFromRelease(
     for (const file of files) fetched.push(await fetchFile(context, file, work));
     const verified = [...new Set(fetched.map(({ how }) => how))].join(", ");
     const origin = { name, version: spec.version, source: "release", verified } as const;
-    const manifest = await makeFolder(folder, spec, origin, async (bin) => {
-      for (const { file, path } of fetched) await place(file, path, bin, context);
+    const manifest = await createToolFolder(folder, spec, origin, async (bin) => {
+      for (const { file, path } of fetched) await extractPrograms(file, path, bin, context);
     });
     await rm(work, { recursive: true });
     return manifest;
@@ -69,7 +69,7 @@ async function requireReachable({ platform }: ToolContext, files: readonly Relea
   if (platform === "win32-x64") throw new ReleaseUnavailable(`there is none for ${platform}`);
   for (const { url, checksums, sha256 } of files) {
     for (const address of sha256?.[platform] === undefined ? [url, checksums] : [url]) {
-      const reason = await unreachable(new URL(address).origin);
+      const reason = await unreachableReason(new URL(address).origin);
       if (reason !== undefined) throw new ReleaseUnavailable(reason);
     }
   }
@@ -100,9 +100,9 @@ async function fetchDigest(context: ToolContext, file: ReleaseFile, url: string)
 }
 
 async function digestAt(address: string, url: string, context: ToolContext): Promise<string> {
-  const response = await get(address, headersFor(address), context.signal);
+  const response = await httpGet(address, headersFor(address), context.signal);
   const text = await response.text();
-  if (response.status !== 200) throw new NetworkError(refusal(address, response));
+  if (response.status !== 200) throw new NetworkError(describeHttpFailure(address, response));
   const digest = publishedDigest(text, basename(new URL(url).pathname));
   if (digest === undefined) throw new NetworkError(`${address} contains no SHA-256 for ${basename(url)}`);
   return digest;
@@ -118,13 +118,13 @@ export function headersFor(address: string, { GITHUB_TOKEN }: NodeJS.ProcessEnv 
   return { accept: "*/*", "user-agent": "orrery", ...authorization };
 }
 
-function refusal(address: string, { status, statusText, headers }: Response): string {
+function describeHttpFailure(address: string, { status, statusText, headers }: Response): string {
   const isLimited = headers.get("x-ratelimit-remaining") === "0";
   const remedy = isLimited ? "; set GITHUB_TOKEN to raise GitHub's rate limit" : "";
   return `${address} answers ${status} ${statusText}${remedy}`;
 }
 
-async function place(
+async function extractPrograms(
   { programs }: ReleaseFile,
   path: string,
   bin: string,

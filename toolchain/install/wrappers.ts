@@ -4,7 +4,7 @@ import { EnvironmentError } from "../../schema/errors.ts";
 import { exec } from "../exec.ts";
 
 /** A program inside an unpacked package. */
-export interface Unpacked {
+export interface UnpackedProgram {
   readonly tool: string;
   /** The folder that the packages were unpacked into. */
   readonly root: string;
@@ -18,7 +18,7 @@ export interface Unpacked {
  * Returns a wrapper script that sets the environment a program needs, or `undefined` if a symlink is enough. The
  * library path is set only if the system lacks a library, because child processes inherit it.
  */
-export async function wrapperFor(unpacked: Unpacked): Promise<string | undefined> {
+export async function wrapperFor(unpacked: UnpackedProgram): Promise<string | undefined> {
   if (unpacked.tool === "chromium") return await chromiumScript(unpacked);
   const target = join(unpacked.root, unpacked.path);
   const environment = await libraryEnvironment(target, unpacked.libraries);
@@ -36,7 +36,7 @@ export async function setsLibraryPath(program: string): Promise<boolean> {
 }
 
 /** A test script that adds the same kinds of iptables rules as kube-proxy and the portmap plugin. */
-const tryRules =
+const iptablesProbeScript =
   '"$1" -w -t nat -A POSTROUTING -m comment --comment probe -m statistic --mode random --probability 0.5 ' +
   "-m mark ! --mark 0x4000/0x4000 -j MASQUERADE && " +
   '"$1" -w -t filter -A FORWARD -m conntrack --ctstate INVALID -j DROP';
@@ -60,7 +60,7 @@ export async function aliasesFor(options: {
     const program = (family: string, suffix = "") => join(root, "usr/sbin", `${family}-${variant}${suffix}`);
     const environment = await libraryEnvironment(program("iptables"), libraries);
     environment.XTABLES_LIBDIR = xtablesFolder(libraries);
-    const args = ["--net", "sh", "-c", tryRules, "sh", program("iptables")];
+    const args = ["--net", "sh", "-c", iptablesProbeScript, "sh", program("iptables")];
     const isRoot = process.getuid?.() === 0;
     const tried = isRoot && (await exec("unshare", args, { env: { ...process.env, ...environment }, signal }));
     if (!tried || tried.code === 0) {
@@ -104,7 +104,7 @@ function xtablesFolder(libraries: readonly string[]): string {
  * Returns the wrapper script for Chromium. It bypasses the package's launcher, which expects the browser below /usr. If
  * the system has no fontconfig, the unpacked one is used, and finds the unpacked fonts through XDG_DATA_HOME.
  */
-async function chromiumScript({ root, libraries }: Unpacked): Promise<string> {
+async function chromiumScript({ root, libraries }: UnpackedProgram): Promise<string> {
   const target = join(root, "usr/lib/chromium/chromium");
   const environment = await libraryEnvironment(
     target,

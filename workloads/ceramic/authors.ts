@@ -42,7 +42,7 @@ export class AuthorPool {
    *
    * @returns undefined if no author became free within the time limit
    */
-  async asOne<T>(random: Random, limitMs: number, work: (author: Author) => Promise<T>): Promise<T | undefined> {
+  async withAuthor<T>(random: Random, limitMs: number, work: (author: Author) => Promise<T>): Promise<T | undefined> {
     const first = random.below(this.authors.length);
     const isFree = (author: Author) => !this.#busy.has(author);
     const free = this.authors.slice(first).find(isFree) ?? this.authors.find(isFree);

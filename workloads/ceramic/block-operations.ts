@@ -1,10 +1,10 @@
-import { carOf } from "../../nodes/shared/car.ts";
+import { encodeCar } from "../../nodes/shared/car.ts";
 import type { Connector, OperationContext, Outcome } from "../core/connector.ts";
 import { derivedSeed, Signer } from "./did.ts";
 import { modelDefinition, newContent } from "./documents.ts";
-import { type Block, blockOf, IpfsPeer } from "./ipfs.ts";
+import { type IpfsBlock, createBlock, IpfsPeer } from "./ipfs.ts";
 import { outcomeOf } from "./peer.ts";
-import { mapLimited, peerOf, retryUntil, type SetupPlace } from "./setup.ts";
+import { mapLimited, peerOf, retryUntil, type SetupContext } from "./setup.ts";
 import { documentGenesis, modelGenesis, streamId, streamTypes } from "./streams.ts";
 
 const readBackLimitMs = 15_000;
@@ -12,16 +12,16 @@ const readBackLimitMs = 15_000;
 /** The operations that one worker sends directly to IPFS, bypassing js-ceramic. */
 export class BlockOperations {
   readonly operations: Connector["operations"];
-  readonly #place: SetupPlace;
+  readonly #setup: SetupContext;
   readonly #peers: readonly IpfsPeer[];
   readonly #signer: Signer;
   /** The blocks stored during the load, by CID, each with the peer that stored it. */
-  readonly #stored = new Map<string, { readonly block: Block; readonly peer: IpfsPeer }>();
+  readonly #stored = new Map<string, { readonly block: IpfsBlock; readonly peer: IpfsPeer }>();
 
-  private constructor(place: SetupPlace, peers: readonly IpfsPeer[]) {
-    this.#place = place;
+  private constructor(setup: SetupContext, peers: readonly IpfsPeer[]) {
+    this.#setup = setup;
     this.#peers = peers;
-    this.#signer = new Signer(derivedSeed(place.secret, `orrery/ceramic/${place.spec.run}/${place.worker}/events`));
+    this.#signer = new Signer(derivedSeed(setup.secret, `orrery/ceramic/${setup.spec.run}/${setup.worker}/events`));
     this.operations = {
       ipfs_put: (context) => this.#put(context),
       ipfs_get: (context) => this.#get(context),
@@ -33,22 +33,22 @@ export class BlockOperations {
    * Prepares what the workload's operations need: stores one block per author for `ipfs_get`, and registers every
    * ceramic-one peer's interest in the run's model for `recon_event`.
    */
-  static async prepare(place: SetupPlace): Promise<BlockOperations> {
-    const peers = place.peers.map(({ endpoint }) => new IpfsPeer(endpoint));
-    const self = new BlockOperations(place, peers);
-    const { operations } = place.spec;
-    if (operations.ipfs_get !== undefined && place.worker === 0) {
-      await mapLimited(Array.from({ length: place.parameters.authors }), async (_, author) => {
+  static async prepare(setup: SetupContext): Promise<BlockOperations> {
+    const peers = setup.peers.map(({ endpoint }) => new IpfsPeer(endpoint));
+    const self = new BlockOperations(setup, peers);
+    const { operations } = setup.spec;
+    if (operations.ipfs_get !== undefined && setup.worker === 0) {
+      await mapLimited(Array.from({ length: setup.parameters.authors }), async (_, author) => {
         const peer = self.#peerOf(author, 0);
-        await retryUntil(place, `a block could not be stored at ${peer.endpoint.pod}`, (limitMs) =>
+        await retryUntil(setup, `a block could not be stored at ${peer.endpoint.pod}`, (limitMs) =>
           peer.put(self.#blockOf(author), { limitMs }),
         );
       });
     }
     if (operations.recon_event !== undefined) {
       await mapLimited(peers, (peer) =>
-        retryUntil(place, `${peer.endpoint.pod} did not accept an interest`, (limitMs) =>
-          peer.interest(self.#model(), { limitMs }),
+        retryUntil(setup, `${peer.endpoint.pod} did not accept an interest`, (limitMs) =>
+          peer.registerInterest(self.#model(), { limitMs }),
         ),
       );
     }
@@ -76,10 +76,10 @@ export class BlockOperations {
   }
 
   async #put({ sequence, random, headers, remainingMs }: OperationContext): Promise<Outcome> {
-    const { spec, worker, parameters } = this.#place;
+    const { spec, worker, parameters } = this.#setup;
     const author = random.below(parameters.authors);
     const peer = this.#peerOf(author, worker);
-    const block = blockOf(`${spec.run}/${worker}/${sequence}`, author);
+    const block = createBlock(`${spec.run}/${worker}/${sequence}`, author);
     const key = block.cid.toString();
     this.#stored.set(key, { block, peer });
     const reply = await peer.put(block, { headers, limitMs: remainingMs() });
@@ -88,28 +88,28 @@ export class BlockOperations {
 
   /** Reads a block that the first worker stored during setup. Any other peer has to fetch it over the network. */
   async #get({ random, headers, remainingMs }: OperationContext): Promise<Outcome> {
-    const { worker, parameters } = this.#place;
+    const { worker, parameters } = this.#setup;
     const author = random.below(parameters.authors);
     const peer = this.#peerOf(author, worker);
     return outcomeOf(peer, await peer.get(this.#blockOf(author), { headers, limitMs: remainingMs() }));
   }
 
   async #event({ sequence, random, headers, remainingMs }: OperationContext): Promise<Outcome> {
-    const { spec, worker } = this.#place;
-    const peer = this.#peerOf(random.below(this.#place.parameters.authors), worker);
+    const { spec, worker } = this.#setup;
+    const peer = this.#peerOf(random.below(this.#setup.parameters.authors), worker);
     const content = newContent("kilobyte", this.#signer.did, sequence, random);
     const unique = new TextEncoder().encode(`${spec.run}/${worker}/${sequence}`);
     const { blocks } = documentGenesis(this.#signer, this.#model(), content, unique);
-    return outcomeOf(peer, await peer.event(carOf(blocks), { headers, limitMs: remainingMs() }));
+    return outcomeOf(peer, await peer.submitEvent(encodeCar(blocks), { headers, limitMs: remainingMs() }));
   }
 
-  #blockOf(author: number): Block {
-    return blockOf(this.#place.spec.run, author);
+  #blockOf(author: number): IpfsBlock {
+    return createBlock(this.#setup.spec.run, author);
   }
 
   /** Returns the ID of the run's model, which is shared by all workers and unique to the run. */
   #model(): string {
-    const { admin, spec } = this.#place;
+    const { admin, spec } = this.#setup;
     return streamId(
       streamTypes.model,
       modelGenesis(admin, modelDefinition(`orrery-events-${spec.run}`, "kilobyte")).cid,
@@ -117,6 +117,6 @@ export class BlockOperations {
   }
 
   #peerOf(author: number, worker: number): IpfsPeer {
-    return peerOf(this.#place, this.#peers, worker, author);
+    return peerOf(this.#setup, this.#peers, worker, author);
   }
 }

@@ -11,11 +11,11 @@ import { firstToken, followDocuments, isAlive } from "./feed.ts";
 import { measureMemberRate } from "./member-rate.ts";
 import { CeramicPeer } from "./peer.ts";
 import { storedEvents } from "./recon.ts";
-import { prepareAuthors, readSecret, type SetupPlace } from "./setup.ts";
+import { prepareAuthors, readSecret, type SetupContext } from "./setup.ts";
 import { WriteOrder } from "./write-order.ts";
 
 /** The operations that are sent to IPFS. All others are sent to js-ceramic. */
-const blockOperations = ["ipfs_put", "ipfs_get", "recon_event"];
+const ipfsOperationNames = ["ipfs_put", "ipfs_get", "recon_event"];
 
 /**
  * Connects one worker to a Ceramic network. It creates the worker's authors, their models and initial documents, and
@@ -32,13 +32,13 @@ export async function connect(spec: RunSpec, { worker, credentials }: ConnectOpt
   const secret = await readSecret(credentials);
   const peers = spec.endpoints.map((endpoint) => new CeramicPeer(endpoint));
   const first = firstToken(Date.now());
-  const documented = names.some((name) => !blockOperations.includes(name));
-  const place = { spec, worker, parameters, peers, admin: new Signer(secret), secret, untilMs };
+  const usesDocuments = names.some((name) => !ipfsOperationNames.includes(name));
+  const setup = { spec, worker, parameters, peers, admin: new Signer(secret), secret, untilMs };
   const order = new WriteOrder();
-  const pool = documented ? new AuthorPool(await prepareAuthors(place)) : undefined;
-  const documents = pool === undefined ? undefined : new DocumentOperations(place, pool, order);
-  const blocks = names.some((name) => blockOperations.includes(name))
-    ? await BlockOperations.prepare(place)
+  const pool = usesDocuments ? new AuthorPool(await prepareAuthors(setup)) : undefined;
+  const documents = pool === undefined ? undefined : new DocumentOperations(setup, pool, order);
+  const blocks = names.some((name) => ipfsOperationNames.includes(name))
+    ? await BlockOperations.prepare(setup)
     : undefined;
   return {
     operations: { ...documents?.operations, ...blocks?.operations },
@@ -57,7 +57,7 @@ export async function connect(spec: RunSpec, { worker, credentials }: ConnectOpt
       return block === undefined ? ((await documents?.readBack(key)) ?? null) : block;
     },
     observe: (feed, signal) => followDocuments(feed, order, first, signal),
-    ...memberRateOf(place, documents),
+    ...memberRateOf(setup, documents),
     ...(documents !== undefined &&
       anchors !== undefined && {
         measureAfter: (stop: AbortSignal) =>
@@ -75,7 +75,7 @@ export async function connect(spec: RunSpec, { worker, credentials }: ConnectOpt
  * documents.
  */
 function memberRateOf(
-  { spec, worker, parameters }: SetupPlace & { readonly spec: RunSpec },
+  { spec, worker, parameters }: SetupContext & { readonly spec: RunSpec },
   documents: DocumentOperations | undefined,
 ): Pick<Connector, "measureDuring"> {
   const { create, recon_event } = spec.operations;
@@ -83,7 +83,7 @@ function memberRateOf(
   if ((created ?? recon_event) === undefined) return {}; // Updates add nothing that can be counted.
   // The first worker does the counting.
   if (worker > 0 && (created === undefined || parameters.model === "shared")) return {};
-  const count = created === undefined ? storedEvents : ({ ordinal }: Endpoint) => created.held(ordinal);
+  const count = created === undefined ? storedEvents : ({ ordinal }: Endpoint) => created.countDocuments(ordinal);
   return { measureDuring: (phase) => measureMemberRate(count, spec.endpoints, phase) };
 }
 

@@ -4,13 +4,13 @@ import type { Random } from "../core/random.ts";
 /** The content of a document, by field name. */
 export type Content = Readonly<Record<string, unknown>>;
 
-const text = (length: number) => ({ type: "string", maxLength: length });
-const whole = (maximum: number) => ({ type: "integer", minimum: 0, maximum });
+const stringField = (length: number) => ({ type: "string", maxLength: length });
+const integerField = (maximum: number) => ({ type: "integer", minimum: 0, maximum });
 
-const small = { creator: text(80), radius: whole(99), red: whole(254), green: whole(254), blue: whole(254) };
-const large = { creator: text(80), name: text(100), description: text(250), tpe: whole(1_000_000) };
+const small = { creator: stringField(80), radius: integerField(99), red: integerField(254), green: integerField(254), blue: integerField(254) };
+const large = { creator: stringField(80), name: stringField(100), description: stringField(250), tpe: integerField(1_000_000) };
 /** The JSON Schema properties of each document shape. They match Keramik's models. */
-const properties = { small, large, kilobyte: { ...large, name: text(600), description: text(600) } };
+const properties = { small, large, kilobyte: { ...large, name: stringField(600), description: stringField(600) } };
 
 /**
  * Returns the definition of a model (stream-model 5.4, version 1.0).
@@ -46,16 +46,16 @@ export function indexedFields(shape: DocumentShape): object[] {
 export function newContent(shape: DocumentShape, creator: string, index: number, random: Random): Content {
   switch (shape) {
     case "small":
-      return { creator, radius: random.below(100), ...colours(random) };
+      return { creator, radius: random.below(100), ...randomColors(random) };
     case "large":
-      return { creator, name: letters(random, 20), description: String(index), tpe: 10 * (index + 1) };
+      return { creator, name: randomString(random, 20), description: String(index), tpe: 10 * (index + 1) };
     case "kilobyte":
-      return { creator, name: letters(random, 500), description: letters(random, 500), tpe: 10 * (index + 1) };
+      return { creator, name: randomString(random, 500), description: randomString(random, 500), tpe: 10 * (index + 1) };
   }
 }
 
 /** Returns a random update, with field values that differ from the current ones. */
-export function change(shape: DocumentShape, content: Content, random: Random): Content {
+export function randomChange(shape: DocumentShape, content: Content, random: Random): Content {
   if (shape === "small") {
     return { red: (Number(content.red) + 1 + random.below(253)) % 255 };
   }
@@ -68,12 +68,12 @@ export function patchOf(fields: Content): object[] {
   return Object.entries(fields).map(([name, value]) => ({ op: "replace", path: `/${name}`, value }));
 }
 
-function colours(random: Random): Content {
+function randomColors(random: Random): Content {
   return { red: random.below(255), green: random.below(255), blue: random.below(255) };
 }
 
 const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
-function letters(random: Random, length: number): string {
+function randomString(random: Random, length: number): string {
   return Array.from({ length }, () => alphabet[random.below(alphabet.length)]).join("");
 }

@@ -12,10 +12,10 @@ import type { WriteOrder } from "./write-order.ts";
  * The feed has no heartbeat, so a separate health check detects whether the peer is alive. A peer that misses
  * `maxFailedProbes` checks in a row is treated as down.
  */
-const probeEveryMs = 1_000;
+const probeIntervalMs = 1_000;
 const probeLimitMs = 2_000;
-const mostUnanswered = 3;
-const openAfter = 2;
+const maxFailedProbes = 3;
+const probesUntilOpen = 2;
 /**
  * Works around a race in js-ceramic 6.11, which reads new events and then waits for a notification. An event that
  * arrives between these steps is delivered only with the next event, which never comes after the last write of a run.
@@ -27,7 +27,7 @@ const catchUpMs = 1_500;
 /** The first stream starts this long before the driver did, to tolerate clock skew. */
 const lookBackMs = 60_000;
 /** The resolution of a peer's `Date` header. */
-const dateStepMs = 1_000;
+const dateResolutionMs = 1_000;
 
 /**
  * A document event in the feed. `commitId` identifies the document's latest state, and `resumeToken` is the position in
@@ -63,32 +63,32 @@ export async function followDocuments(
   const ended = new AbortController();
   const either = AbortSignal.any([signal, ended.signal]);
   let isOpen = false;
-  let heardMs = performance.now();
+  let lastEventMs = performance.now();
   const open = (): void => {
     if (!isOpen) feed.delivered((delivery) => delivery.opened(true));
     isOpen = true;
   };
   const catchUp = async (): Promise<void> => {
-    if (performance.now() - heardMs > quietMs && order.isBehind(feed.endpoint.ordinal)) {
-      await lookForMore(feed, order, first, either);
-      heardMs = performance.now();
+    if (performance.now() - lastEventMs > quietMs && order.isBehind(feed.endpoint.ordinal)) {
+      await readCatchUpStream(feed, order, first, either);
+      lastEventMs = performance.now();
     }
   };
-  const alive = watchLife(feed.endpoint.url, { open, catchUp, end: (why) => ended.abort(why) }, either);
+  const alive = monitorHealth(feed.endpoint.url, { open, catchUp, end: (why) => ended.abort(why) }, either);
   try {
     const path = `/api/v0/feed/aggregation/documents?after=${feed.cursor ?? first}`;
-    const answer = await client.request({ method: "GET", path, signal: either });
-    if (answer.statusCode !== 200) {
-      throw new Error(`GET ${path} returned ${answer.statusCode} ${(await answer.body.text()).slice(0, 200)}`);
+    const response = await client.request({ method: "GET", path, signal: either });
+    if (response.statusCode !== 200) {
+      throw new Error(`GET ${path} returned ${response.statusCode} ${(await response.body.text()).slice(0, 200)}`);
     }
-    const reader = new DocumentReader(feed, order, openedUs(answer.headers.date));
-    for await (const chunk of answer.body) {
+    const reader = new DocumentReader(feed, order, openedUs(response.headers.date));
+    for await (const chunk of response.body) {
       open();
-      const overtaken = reader.read(chunk);
-      heardMs = performance.now();
-      for (const state of overtaken) {
+      const foreignCommits = reader.read(chunk);
+      lastEventMs = performance.now();
+      for (const state of foreignCommits) {
         // Reading the stream continues while the log is fetched.
-        void showLog(feed, order, state, either).catch((error: unknown) => ended.abort(error));
+        void reportWritesFromLog(feed, order, state, either).catch((error: unknown) => ended.abort(error));
       }
     }
     throw new Error("the feed was interrupted");
@@ -104,19 +104,19 @@ export async function followDocuments(
 /** Returns the end of the second in which the peer responded, on the peer's clock. Earlier events may be replays. */
 function openedUs(date: string | string[] | undefined): number {
   const ms = Date.parse(String(date));
-  return Number.isNaN(ms) ? Number.POSITIVE_INFINITY : (ms + dateStepMs) * 1000;
+  return Number.isNaN(ms) ? Number.POSITIVE_INFINITY : (ms + dateResolutionMs) * 1000;
 }
 
 /** Opens a second stream briefly and processes the events that it delivers. */
-async function lookForMore(feed: MemberFeed, order: WriteOrder, first: string, signal: AbortSignal): Promise<void> {
+async function readCatchUpStream(feed: MemberFeed, order: WriteOrder, first: string, signal: AbortSignal): Promise<void> {
   const path = `/api/v0/feed/aggregation/documents?after=${feed.cursor ?? first}`;
   try {
-    const answer = await fetch(new URL(path, feed.endpoint.url), {
+    const response = await fetch(new URL(path, feed.endpoint.url), {
       signal: AbortSignal.any([signal, AbortSignal.timeout(catchUpMs)]),
     });
-    const reader = new DocumentReader(feed, order, openedUs(answer.headers.get("date") ?? undefined));
-    for await (const chunk of answer.body ?? []) {
-      for (const state of reader.read(chunk)) await showLog(feed, order, state, signal);
+    const reader = new DocumentReader(feed, order, openedUs(response.headers.get("date") ?? undefined));
+    for await (const chunk of response.body ?? []) {
+      for (const state of reader.read(chunk)) await reportWritesFromLog(feed, order, state, signal);
     }
   } catch {
     // Either the time limit expired or the peer is down, which the main stream detects.
@@ -126,7 +126,7 @@ async function lookForMore(feed: MemberFeed, order: WriteOrder, first: string, s
 /**
  * A feed event for one of this worker's documents whose latest commit was not made by the worker, such as an anchor.
  */
-interface Overtaken {
+interface ForeignCommit {
   readonly commit: string;
   readonly memberUs: number;
 }
@@ -135,28 +135,28 @@ interface Overtaken {
  * Reports this worker's writes that precede a foreign commit, because they are visible on the peer too. The peer's log
  * of the document lists them.
  */
-async function showLog(
+async function reportWritesFromLog(
   feed: MemberFeed,
   order: WriteOrder,
-  { commit, memberUs }: Overtaken,
+  { commit, memberUs }: ForeignCommit,
   signal: AbortSignal,
 ): Promise<void> {
   const { id, genesis } = documentOf(commit);
-  const answer = await fetch(new URL(`/api/v0/streams/${id}?sync=${neverSync}`, feed.endpoint.url), {
+  const response = await fetch(new URL(`/api/v0/streams/${id}?sync=${neverSync}`, feed.endpoint.url), {
     signal: AbortSignal.any([signal, AbortSignal.timeout(logLimitMs)]),
   });
-  const { state } = logSchema.parse(await answer.json());
+  const { state } = logSchema.parse(await response.json());
   const events = state.log.map(({ cid }) => commitId(streamTypes.document, genesis, CID.parse(cid)));
   const below = events.slice(0, events.indexOf(commit) + 1); // Later commits are reported with their own timestamps.
   feed.delivered((delivery) => {
-    for (const event of below.flatMap((one) => order.shownBy(feed.endpoint.ordinal, one))) {
+    for (const event of below.flatMap((one) => order.markVisible(feed.endpoint.ordinal, one))) {
       delivery.seen(event, memberUs, true);
     }
   });
 }
 
 /** The callbacks through which the health check controls the stream. */
-interface Life {
+interface HealthCallbacks {
   open(): void;
   catchUp(): Promise<void>;
   end(why: Error): void;
@@ -167,38 +167,38 @@ interface Life {
  * headers, until it has an event. A pending feed request therefore counts as open once the peer has passed two health
  * checks.
  */
-async function watchLife(url: string, { open, catchUp, end }: Life, signal: AbortSignal): Promise<void> {
-  let answered = 0;
-  let unanswered = 0;
+async function monitorHealth(url: string, { open, catchUp, end }: HealthCallbacks, signal: AbortSignal): Promise<void> {
+  let passedProbes = 0;
+  let failedProbes = 0;
   while (!signal.aborted) {
     const alive = await isAlive(url, signal);
     if (signal.aborted) {
       return;
     }
-    answered += alive ? 1 : 0;
-    unanswered = alive ? 0 : unanswered + 1;
-    if (answered === openAfter) {
+    passedProbes += alive ? 1 : 0;
+    failedProbes = alive ? 0 : failedProbes + 1;
+    if (passedProbes === probesUntilOpen) {
       open();
     }
     if (alive) {
       await catchUp();
     }
-    if (unanswered === mostUnanswered) {
-      end(new Error(`the peer did not answer ${mostUnanswered} times in a row`));
+    if (failedProbes === maxFailedProbes) {
+      end(new Error(`the peer did not answer ${maxFailedProbes} times in a row`));
       return;
     }
-    await sleep(probeEveryMs, undefined, { signal }).catch(() => undefined); // An abort ends the loop.
+    await sleep(probeIntervalMs, undefined, { signal }).catch(() => undefined); // An abort ends the loop.
   }
 }
 
 /** Returns true if a peer responds to a health check, regardless of the state of its IPFS node. */
 export async function isAlive(url: string, signal: AbortSignal, limitMs = probeLimitMs): Promise<boolean> {
   try {
-    const answer = await fetch(new URL("/api/v0/node/healthcheck?checkIpfs=false", url), {
+    const response = await fetch(new URL("/api/v0/node/healthcheck?checkIpfs=false", url), {
       signal: AbortSignal.any([signal, AbortSignal.timeout(limitMs)]),
     });
-    await answer.arrayBuffer();
-    return answer.ok;
+    await response.arrayBuffer();
+    return response.ok;
   } catch {
     return false; // Any error means that the peer is not responding.
   }
@@ -219,8 +219,8 @@ class DocumentReader {
   }
 
   /** Processes a chunk of the stream. Returns the foreign commits that may hide unreported writes. */
-  read(chunk: Uint8Array): readonly Overtaken[] {
-    const overtaken: Overtaken[] = [];
+  read(chunk: Uint8Array): readonly ForeignCommit[] {
+    const foreignCommits: ForeignCommit[] = [];
     const { ordinal } = this.#feed.endpoint;
     this.#feed.delivered((delivery) => {
       const lines = (this.#rest + this.#decoder.decode(chunk, { stream: true })).split(/\r?\n/);
@@ -229,13 +229,13 @@ class DocumentReader {
         if (!line.startsWith("data:")) continue;
         const { commitId: commit, resumeToken } = documentSchema.parse(JSON.parse(line.slice(5)));
         const memberUs = tokenUs(resumeToken);
-        for (const event of this.#order.shownBy(ordinal, commit)) {
+        for (const event of this.#order.markVisible(ordinal, commit)) {
           delivery.seen(event, memberUs, memberUs < this.#openedUs);
         }
-        if (this.#order.isOvertaken(ordinal, documentOf(commit).id, commit)) overtaken.push({ commit, memberUs });
+        if (this.#order.isOvertaken(ordinal, documentOf(commit).id, commit)) foreignCommits.push({ commit, memberUs });
         delivery.reached(resumeToken);
       }
     });
-    return overtaken;
+    return foreignCommits;
   }
 }

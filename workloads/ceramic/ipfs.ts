@@ -3,20 +3,20 @@ import type { CID } from "multiformats/cid";
 import { z } from "zod";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { MemberClient } from "../core/member-client.ts";
-import { type Call, type Reply, replyOf } from "./peer.ts";
+import { type CallOptions, type Reply, parseReply } from "./peer.ts";
 import { cborCid } from "./streams.ts";
 
 const keySchema = z.object({ Key: z.string() });
 const boundary = "orrery-block";
 
 /** An IPFS block whose content identifies the user that created it. */
-export interface Block {
+export interface IpfsBlock {
   readonly cid: CID;
   readonly bytes: Uint8Array;
   readonly fields: { readonly nonce: string; readonly user: number };
 }
 
-export function blockOf(nonce: string, user: number): Block {
+export function createBlock(nonce: string, user: number): IpfsBlock {
   const fields = { nonce, user };
   const bytes = dagCbor.encode(fields);
   return { cid: cborCid(bytes), bytes, fields };
@@ -40,12 +40,12 @@ export class IpfsPeer {
   }
 
   /** Stores a block and verifies that the peer returns the expected CID. */
-  async put(block: Block, call: Call): Promise<Reply<string>> {
+  async put(block: IpfsBlock, call: CallOptions): Promise<Reply<string>> {
     const head = `--${boundary}\r\ncontent-disposition: form-data; name="file"; filename="block"\r\ncontent-type: application/octet-stream\r\n\r\n`;
     const body = Buffer.concat([Buffer.from(head), block.bytes, Buffer.from(`\r\n--${boundary}--\r\n`)]);
     const type = `multipart/form-data; boundary=${boundary}`;
     const path = "/api/v0/block/put?cid-codec=dag-cbor&mhtype=sha2-256";
-    const reply = replyOf(await this.#post(path, body, type, call), keySchema);
+    const reply = parseReply(await this.#post(path, body, type, call), keySchema);
     if (!reply.ok) {
       return reply;
     }
@@ -56,31 +56,31 @@ export class IpfsPeer {
   }
 
   /** Fetches a block, from the network if necessary, and verifies its content. */
-  async get(block: Block, call: Call): Promise<Reply<unknown>> {
+  async get(block: IpfsBlock, call: CallOptions): Promise<Reply<unknown>> {
     const path = `/api/v0/dag/get?arg=${block.cid}&output-codec=dag-json`;
     const schema = z.object({ nonce: z.literal(block.fields.nonce), user: z.literal(block.fields.user) });
-    return replyOf(await this.#post(path, new Uint8Array(0), undefined, call), schema);
+    return parseReply(await this.#post(path, new Uint8Array(0), undefined, call), schema);
   }
 
   /** Registers the peer's interest in a model's events (ceramic-one only). */
-  async interest(model: string, call: Call): Promise<Reply<unknown>> {
-    return replyOf(
+  async registerInterest(model: string, call: CallOptions): Promise<Reply<unknown>> {
+    return parseReply(
       await this.#post(`/ceramic/interests/model/${model}`, new Uint8Array(0), undefined, call),
       z.unknown(),
     );
   }
 
   /** Submits an event as a CAR file, encoded in multibase base64 (ceramic-one only). */
-  async event(car: Uint8Array, call: Call): Promise<Reply<unknown>> {
+  async submitEvent(car: Uint8Array, call: CallOptions): Promise<Reply<unknown>> {
     const body = JSON.stringify({ data: `m${Buffer.from(car).toString("base64").replace(/=+$/, "")}` });
-    return replyOf(await this.#post("/ceramic/events", Buffer.from(body), "application/json", call), z.unknown());
+    return parseReply(await this.#post("/ceramic/events", Buffer.from(body), "application/json", call), z.unknown());
   }
 
   async close(): Promise<void> {
     await this.#client.close();
   }
 
-  async #post(path: string, body: Uint8Array, type: string | undefined, { headers, limitMs }: Call) {
+  async #post(path: string, body: Uint8Array, type: string | undefined, { headers, limitMs }: CallOptions) {
     const all = { ...headers, ...(type === undefined ? {} : { "content-type": type }) };
     return await this.#client.attempt({ method: "POST", path, body, headers: all }, limitMs);
   }

@@ -13,7 +13,7 @@ export async function measureMemberRate(
   endpoints: readonly Endpoint[],
   { begun, ended }: MeasurePhase,
 ): Promise<Measurements> {
-  const ask = () =>
+  const countAll = () =>
     Promise.all(
       endpoints.map(async (endpoint) => {
         const events = await count(endpoint).catch(() => undefined); // A missing count is reported as a problem below.
@@ -21,9 +21,9 @@ export async function measureMemberRate(
       }),
     );
   await begun;
-  const before = await ask();
+  const before = await countAll();
   await ended;
-  const after = await ask();
+  const after = await countAll();
   const members: Record<string, number> = {};
   for (const [index, { ordinal, pod }] of endpoints.entries()) {
     const first = before[index];

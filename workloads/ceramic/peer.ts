@@ -2,7 +2,7 @@ import { CID } from "multiformats/cid";
 import { z } from "zod";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Outcome } from "../core/connector.ts";
-import { type Attempt, jsonOf } from "../core/exchange.ts";
+import { type Attempt, parseJsonOrText } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
 import type { Signer } from "./did.ts";
 import type { Content } from "./documents.ts";
@@ -38,7 +38,7 @@ const countSchema = z.object({ count: z.int().min(0) }).transform(({ count }) =>
 const codeSchema = z.object({ code: z.string() });
 
 /** The headers and the timeout of a request. */
-export interface Call {
+export interface CallOptions {
   readonly headers?: Readonly<Record<string, string>>;
   readonly limitMs: number;
 }
@@ -60,49 +60,49 @@ export class CeramicPeer {
   }
 
   /** Creates a stream, or loads it if it already exists. */
-  async create(type: number, genesis: Commit, call: Call): Promise<Reply<StreamState>> {
+  async create(type: number, genesis: Commit, call: CallOptions): Promise<Reply<StreamState>> {
     const anchor = this.#anchor && type === streamTypes.document;
     const opts = { anchor, publish: true, sync: neverSync, syncTimeoutSeconds: 0 };
-    return await this.#ask("POST", "/streams", { type, genesis: genesis.container, opts }, call, streamSchema);
+    return await this.#request("POST", "/streams", { type, genesis: genesis.container, opts }, call, streamSchema);
   }
 
-  async change(streamId: string, commit: Commit, call: Call): Promise<Reply<StreamState>> {
+  async change(streamId: string, commit: Commit, call: CallOptions): Promise<Reply<StreamState>> {
     const opts = { anchor: this.#anchor, publish: true };
-    return await this.#ask("POST", "/commits", { streamId, commit: commit.container, opts }, call, streamSchema);
+    return await this.#request("POST", "/commits", { streamId, commit: commit.container, opts }, call, streamSchema);
   }
 
-  async read(streamId: string, call: Call): Promise<Reply<StreamState>> {
-    return await this.#ask("GET", `/streams/${streamId}?sync=0`, undefined, call, streamSchema);
+  async read(streamId: string, call: CallOptions): Promise<Reply<StreamState>> {
+    return await this.#request("GET", `/streams/${streamId}?sync=0`, undefined, call, streamSchema);
   }
 
   /** Returns the contents of up to 20 documents of a model whose fields equal the values in `where`. */
-  async query(model: string, where: Content, call: Call): Promise<Reply<Content[]>> {
+  async query(model: string, where: Content, call: CallOptions): Promise<Reply<Content[]>> {
     const filter = Object.fromEntries(Object.entries(where).map(([field, value]) => [field, { equalTo: value }]));
     const body = { model, queryFilters: { where: filter }, first: 20 };
-    return await this.#ask("POST", "/collection", body, call, contentsSchema);
+    return await this.#request("POST", "/collection", body, call, contentsSchema);
   }
 
   /** Returns the number of documents of a model in the peer's index. */
-  async count(model: string, call: Call): Promise<Reply<number>> {
-    return await this.#ask("POST", "/collection/count", { model }, call, countSchema);
+  async count(model: string, call: CallOptions): Promise<Reply<number>> {
+    return await this.#request("POST", "/collection/count", { model }, call, countSchema);
   }
 
   /** Makes the peer index the given models, and thus sync their documents. `admin` must be one of the peer's admins. */
-  async index(models: readonly { streamID: string; indices: object[] }[], admin: Signer, call: Call) {
-    const code = await this.#ask("GET", "/admin/getCode", undefined, call, codeSchema);
+  async index(models: readonly { streamID: string; indices: object[] }[], admin: Signer, call: CallOptions) {
+    const code = await this.#request("GET", "/admin/getCode", undefined, call, codeSchema);
     if (!code.ok) {
       return code;
     }
     const path = "/api/v0/admin/modelData";
     const jws = admin.compactJws({ code: code.value.code, requestPath: path, requestBody: { modelData: models } });
-    return await this.#ask("POST", "/admin/modelData", { jws }, call, z.unknown());
+    return await this.#request("POST", "/admin/modelData", { jws }, call, z.unknown());
   }
 
   async close(): Promise<void> {
     await this.#client.close();
   }
 
-  async #ask<T>(method: "GET" | "POST", path: string, body: unknown, call: Call, schema: z.ZodType<T>) {
+  async #request<T>(method: "GET" | "POST", path: string, body: unknown, call: CallOptions, schema: z.ZodType<T>) {
     const request = {
       method,
       path: `/api/v0${path}`,
@@ -110,12 +110,12 @@ export class CeramicPeer {
       ...(body === undefined ? {} : { body: JSON.stringify(body) }),
     };
     const attempt = await this.#client.attempt(request, call.limitMs);
-    return replyOf(attempt, schema);
+    return parseReply(attempt, schema);
   }
 }
 
 /** Parses a peer's response with `schema`. A response that does not match is a failure with the code `malformed`. */
-export function replyOf<T>(attempt: Attempt, schema: z.ZodType<T>): Reply<T> {
+export function parseReply<T>(attempt: Attempt, schema: z.ZodType<T>): Reply<T> {
   if (attempt.kind === "failure") {
     return { ok: false, code: attempt.code, why: attempt.code };
   }
@@ -123,7 +123,7 @@ export function replyOf<T>(attempt: Attempt, schema: z.ZodType<T>): Reply<T> {
   if (status >= 300) {
     return { ok: false, code: `http_${status}`, status, why: body.slice(0, 300) };
   }
-  const parsed = schema.safeParse(jsonOf(body));
+  const parsed = schema.safeParse(parseJsonOrText(body));
   return parsed.success
     ? { ok: true, value: parsed.data }
     : { ok: false, code: "malformed", status, why: body.slice(0, 300) };

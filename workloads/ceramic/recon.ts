@@ -1,7 +1,7 @@
 import type { Endpoint } from "../../schema/run/spec.ts";
 
 /** The current and the former name of ceramic-one's counter of inserted events. */
-const counters = ["ceramic_one_store_key_value_insert_count_total", "ceramic_store_key_value_insert_count_total"];
+const counterNames = ["ceramic_one_store_key_value_insert_count_total", "ceramic_store_key_value_insert_count_total"];
 const limitMs = 5_000;
 
 /**
@@ -13,8 +13,8 @@ export async function storedEvents({ pod, attributes }: Endpoint): Promise<numbe
   if (attributes?.metrics === undefined) {
     throw new Error(`the network exposes no metrics endpoint for ${pod}`);
   }
-  const answer = await fetch(attributes.metrics, { signal: AbortSignal.timeout(limitMs) });
-  return countIn(await answer.text());
+  const response = await fetch(attributes.metrics, { signal: AbortSignal.timeout(limitMs) });
+  return parseEventCount(await response.text());
 }
 
 /**
@@ -22,8 +22,8 @@ export async function storedEvents({ pod, attributes }: Endpoint): Promise<numbe
  *
  * @throws Error if the counter is missing
  */
-export function countIn(text: string): number {
-  for (const name of counters) {
+export function parseEventCount(text: string): number {
+  for (const name of counterNames) {
     const values = [...text.matchAll(new RegExp(`^${name}(?:\\{[^}]*\\})? ([0-9.e+]+)`, "gm"))].map(([, value]) =>
       Number(value),
     );
@@ -31,5 +31,5 @@ export function countIn(text: string): number {
       return values.reduce((sum, value) => sum + value, 0);
     }
   }
-  throw new Error(`there is no ${counters.join(" or ")} among the metrics`);
+  throw new Error(`there is no ${counterNames.join(" or ")} among the metrics`);
 }

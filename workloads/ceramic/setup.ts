@@ -13,13 +13,13 @@ import { indexedFields, modelDefinition, newContent } from "./documents.ts";
 import type { CeramicPeer, Reply } from "./peer.ts";
 import { documentGenesis, modelGenesis, streamId, streamTypes } from "./streams.ts";
 
-export type Parameters = z.output<typeof ceramicParameters>;
+export type CeramicParameters = z.output<typeof ceramicParameters>;
 
 /** The inputs for one worker's setup before the load. */
-export interface SetupPlace {
+export interface SetupContext {
   readonly spec: Pick<RunSpec, "run" | "seed" | "operations">;
   readonly worker: number;
-  readonly parameters: Parameters;
+  readonly parameters: CeramicParameters;
   readonly peers: readonly CeramicPeer[];
   /** An identity that is an admin on every peer. */
   readonly admin: Signer;
@@ -30,7 +30,7 @@ export interface SetupPlace {
 }
 
 const requestLimitMs = 30_000;
-const pauseMs = 500;
+const retryDelayMs = 500;
 
 /**
  * Reads the admin's 32-byte private key.
@@ -49,37 +49,37 @@ export async function readSecret(credentials: string | undefined): Promise<Uint8
 }
 
 /** Creates one worker's authors with their models and initial documents, and makes every peer index the models. */
-export async function prepareAuthors(place: SetupPlace): Promise<Author[]> {
+export async function prepareAuthors(place: SetupContext): Promise<Author[]> {
   const { parameters, worker, peers } = place;
   const signers = Array.from({ length: parameters.authors }, (_, index) => signerOf(place, index));
-  const own = parameters.model === "author";
-  const modellers = own ? signers : [place.admin];
-  const models = await mapLimited(modellers, (signer, index) =>
-    makeModels(place, signer, own ? `${worker}-${index}` : "shared"),
+  const hasModelPerAuthor = parameters.model === "author";
+  const modelOwners = hasModelPerAuthor ? signers : [place.admin];
+  const models = await mapLimited(modelOwners, (signer, index) =>
+    createModels(place, signer, hasModelPerAuthor ? `${worker}-${index}` : "shared"),
   );
   const authors = signers.map((signer, index) => ({
     index,
     signer,
     peer: peerOf(place, peers, worker, index),
-    models: models[own ? index : 0] ?? {},
+    models: models[hasModelPerAuthor ? index : 0] ?? {},
     documents: [] as AuthoredDocument[],
   }));
   await indexEverywhere(place, models);
-  await mapLimited(authors, (author) => makeDocuments(place, author));
+  await mapLimited(authors, (author) => createDocuments(place, author));
   return authors;
 }
 
 /** The stream ID of the model for each document shape. */
 type Models = Partial<Record<DocumentShape, string>>;
 
-function signerOf({ spec, parameters, admin, secret, worker }: SetupPlace, index: number): Signer {
+function signerOf({ spec, parameters, admin, secret, worker }: SetupContext, index: number): Signer {
   return parameters.did === "shared"
     ? admin
     : new Signer(derivedSeed(secret, `orrery/ceramic/${spec.run}/${spec.seed}/${worker}/${index}`));
 }
 
 /** Returns the peer that an author of a worker always uses. */
-export function peerOf<Peer>({ parameters }: SetupPlace, peers: readonly Peer[], worker: number, author: number): Peer {
+export function peerOf<Peer>({ parameters }: SetupContext, peers: readonly Peer[], worker: number, author: number): Peer {
   const place = { first: 0, worker, spread: worker + author }[parameters.peers];
   return peers[place % peers.length] as Peer;
 }
@@ -88,7 +88,7 @@ export function peerOf<Peer>({ parameters }: SetupPlace, peers: readonly Peer[],
  * Creates one model per document shape. The names are unique to the run, so that documents of other runs are never
  * counted.
  */
-async function makeModels(place: SetupPlace, signer: Signer, owner: string): Promise<Models> {
+async function createModels(place: SetupContext, signer: Signer, owner: string): Promise<Models> {
   const { parameters, peers, worker, spec } = place;
   const peer = peerOf(place, peers, worker, 0);
   const models: Models = {};
@@ -102,7 +102,7 @@ async function makeModels(place: SetupPlace, signer: Signer, owner: string): Pro
   return models;
 }
 
-async function indexEverywhere(place: SetupPlace, models: readonly Models[]): Promise<void> {
+async function indexEverywhere(place: SetupContext, models: readonly Models[]): Promise<void> {
   const wanted = models.flatMap((byShape) =>
     Object.entries(byShape).map(([shape, streamID]) => ({
       streamID,
@@ -116,7 +116,7 @@ async function indexEverywhere(place: SetupPlace, models: readonly Models[]): Pr
   );
 }
 
-async function makeDocuments(place: SetupPlace, author: Author): Promise<void> {
+async function createDocuments(place: SetupContext, author: Author): Promise<void> {
   const { parameters, spec, worker } = place;
   const random = seededRandom(spec.seed, worker, author.index, hashText("documents"));
   for (const shape of parameters.shapes) {
@@ -160,20 +160,20 @@ export function newDocument(
  * @throws Error that states what failed, with the last error
  */
 export async function retryUntil<T>(
-  { untilMs }: SetupPlace,
+  { untilMs }: SetupContext,
   what: string,
-  ask: (limitMs: number) => Promise<Reply<T>>,
+  request: (limitMs: number) => Promise<Reply<T>>,
 ): Promise<T> {
   for (;;) {
     const leftMs = untilMs - performance.now();
-    const reply = await ask(Math.min(requestLimitMs, Math.max(1, leftMs)));
+    const reply = await request(Math.min(requestLimitMs, Math.max(1, leftMs)));
     if (reply.ok) {
       return reply.value;
     }
-    if (leftMs <= pauseMs) {
+    if (leftMs <= retryDelayMs) {
       throw new Error(`${what} within ${setUpLimitMs / 1000} s; the last answer was ${reply.code}: ${reply.why}`);
     }
-    await sleep(pauseMs);
+    await sleep(retryDelayMs);
   }
 }
 
@@ -185,11 +185,11 @@ export async function mapLimited<A, B>(
 ): Promise<B[]> {
   const results: B[] = [];
   const entries = list.entries();
-  const turn = async (): Promise<void> => {
+  const processEntries = async (): Promise<void> => {
     for (const [index, item] of entries) {
       results[index] = await work(item, index);
     }
   };
-  await Promise.all(Array.from({ length: limit }, turn));
+  await Promise.all(Array.from({ length: limit }, processEntries));
   return results;
 }

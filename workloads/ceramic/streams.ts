@@ -75,7 +75,7 @@ export function documentOf(commit: string): { readonly id: string; readonly gene
 }
 
 /** Returns the CID of a dag-cbor block. */
-export const cborCid = (bytes: Uint8Array): CID => hashed(dagCbor.code, bytes);
+export const cborCid = (bytes: Uint8Array): CID => computeCid(dagCbor.code, bytes);
 
 function signedCommit(signer: Signer, payload: object): Commit {
   const linked = dagCbor.encode(payload);
@@ -88,7 +88,7 @@ function signedCommit(signer: Signer, payload: object): Commit {
       signature: Buffer.from(signature, "base64url"),
     })),
   });
-  const cid = hashed(dagJoseCode, envelope);
+  const cid = computeCid(dagJoseCode, envelope);
   return {
     cid,
     container: {
@@ -102,7 +102,7 @@ function signedCommit(signer: Signer, payload: object): Commit {
   };
 }
 
-function hashed(code: number, bytes: Uint8Array): CID {
+function computeCid(code: number, bytes: Uint8Array): CID {
   const hash = createHash("sha256").update(bytes).digest();
   return CID.createV1(code, digest.create(sha256Code, new Uint8Array(hash)));
 }

@@ -10,27 +10,27 @@ export interface KubernetesAccess {
   readonly ca?: string;
 }
 
-const accountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
+const serviceAccountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 /** Returns the API server URL and the credentials of the pod's service account. */
-export async function inCluster(environment: NodeJS.ProcessEnv): Promise<KubernetesAccess> {
+export async function inClusterAccess(environment: NodeJS.ProcessEnv): Promise<KubernetesAccess> {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = environment;
   if (host === undefined || port === undefined) {
     throw new Error("KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT are not set; the conductor must run in a pod");
   }
   const address = host.includes(":") ? `[${host}]` : host;
-  const ca = await readFile(`${accountFolder}/ca.crt`, "utf8");
-  return { url: `https://${address}:${port}`, tokenFile: `${accountFolder}/token`, ca };
+  const ca = await readFile(`${serviceAccountFolder}/ca.crt`, "utf8");
+  return { url: `https://${address}:${port}`, tokenFile: `${serviceAccountFolder}/token`, ca };
 }
 
-export interface Answer {
+export interface ApiResponse {
   readonly status: number;
   readonly text: string;
 }
 
-const requestLimitMs = 10_000;
+const requestTimeoutMs = 10_000;
 /** How long to retry a request that API Priority and Fairness rejects. */
-const throttledLimitMs = 30_000;
+const throttleRetryLimitMs = 30_000;
 
 type Request = Omit<NonNullable<Parameters<typeof request>[1]>, "headers" | "signal"> & {
   readonly headers?: Readonly<Record<string, string>>;
@@ -53,10 +53,10 @@ export class ApiServer {
     this.#access = access;
     const tls = access.ca === undefined ? {} : { ca: access.ca };
     this.#calls = new Agent({ connections: 8, connect: { timeout: 2_000, ...tls } });
-    this.#streams = new Agent({ connect: { timeout: requestLimitMs, ...tls } });
+    this.#streams = new Agent({ connect: { timeout: requestTimeoutMs, ...tls } });
   }
 
-  async call(method: Dispatcher.HttpMethod, path: string, body?: unknown, type = "application/json"): Promise<Answer> {
+  async call(method: Dispatcher.HttpMethod, path: string, body?: unknown, type = "application/json"): Promise<ApiResponse> {
     const content = body === undefined ? {} : { headers: { "content-type": type }, body: JSON.stringify(body) };
     const answer = await this.#send(path, { method, dispatcher: this.#calls, ...content });
     return { status: answer.statusCode, text: await answer.body.text() };
@@ -68,9 +68,9 @@ export class ApiServer {
    * @param idleTimeoutMs The longest time without data, or 0 for no limit
    * @throws Error if the server rejects the request
    */
-  async stream(path: string, what: string, signal: AbortSignal, quietMs: number) {
-    const { statusCode, body } = await this.#send(path, { dispatcher: this.#streams, bodyTimeout: quietMs }, signal);
-    if (statusCode >= 300) json({ status: statusCode, text: await body.text() }, what);
+  async stream(path: string, what: string, signal: AbortSignal, idleTimeoutMs: number) {
+    const { statusCode, body } = await this.#send(path, { dispatcher: this.#streams, bodyTimeout: idleTimeoutMs }, signal);
+    if (statusCode >= 300) parseApiResponse({ status: statusCode, text: await body.text() }, what);
     return body.setEncoding("utf8");
   }
 
@@ -94,17 +94,17 @@ export class ApiServer {
    * was sent.
    */
   async #send(path: string, options: Request, signal?: AbortSignal): Promise<Dispatcher.ResponseData<unknown>> {
-    const endMs = performance.now() + throttledLimitMs;
+    const endMs = performance.now() + throttleRetryLimitMs;
     for (;;) {
       const authorization = await this.#authorization();
       const answer = await request(new URL(path, this.#access.url), {
         ...options,
-        signal: signal ?? AbortSignal.timeout(requestLimitMs),
+        signal: signal ?? AbortSignal.timeout(requestTimeoutMs),
         headers: { authorization, accept: "application/json", ...options.headers },
       });
       const pauseMs = answer.statusCode === 429 ? 1000 * (Number(answer.headers["retry-after"]) || 1) : 0;
-      const isRepeated = pauseMs > 0 || (answer.statusCode === 401 && authorization !== (await this.#authorization()));
-      if (!isRepeated || performance.now() + pauseMs > endMs) return answer;
+      const shouldRetry = pauseMs > 0 || (answer.statusCode === 401 && authorization !== (await this.#authorization()));
+      if (!shouldRetry || performance.now() + pauseMs > endMs) return answer;
       await answer.body.dump();
       await sleep(pauseMs, undefined, { signal });
     }
@@ -120,7 +120,7 @@ export class ApiServer {
  *
  * @throws Error if the status is 300 or higher
  */
-export function json({ status, text }: Answer, what: string): unknown {
+export function parseApiResponse({ status, text }: ApiResponse, what: string): unknown {
   if (status >= 300) {
     throw new Error(`the API server returned ${status} for ${what}: ${text.slice(0, 300)}`);
   }

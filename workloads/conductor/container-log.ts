@@ -7,7 +7,7 @@ import type { LoggedLine, LogRequest } from "./kubernetes-objects.ts";
 import { LogCursor } from "./log-cursor.ts";
 
 /** Time limit and number of attempts for a request that does not follow the log. */
-const readLimitMs = 10_000;
+const readTimeoutMs = 10_000;
 const finalAttempts = 3;
 
 export interface LogSource {
@@ -27,7 +27,7 @@ export class ContainerLog {
   readonly #container: string;
   readonly #fromMs: number;
   readonly #source: LogSource;
-  readonly #keep: (line: LogLine) => void;
+  readonly #onLine: (line: LogLine) => void;
   readonly #cursor = new LogCursor();
   /** A line without a newline. The next response may contain more of it. */
   #unterminated: LoggedLine | undefined;
@@ -43,12 +43,12 @@ export class ContainerLog {
   #hasGap = false;
 
   /** @param fromMs The time before which lines are ignored, in ms since the Unix epoch */
-  constructor(record: PodRecord, container: string, fromMs: number, source: LogSource, keep: (line: LogLine) => void) {
+  constructor(record: PodRecord, container: string, fromMs: number, source: LogSource, onLine: (line: LogLine) => void) {
     this.#record = record;
     this.#container = container;
     this.#fromMs = fromMs;
     this.#source = source;
-    this.#keep = keep;
+    this.#onLine = onLine;
   }
 
   /**
@@ -94,8 +94,8 @@ export class ContainerLog {
       const attempt = { isContinuous: this.#cursor.isAtStart };
       // This request fails if the container has not restarted. Any other failure is detected later, because the current
       // log then does not continue at the cursor.
-      await this.#read("previous", attempt, AbortSignal.timeout(readLimitMs)).catch(() => undefined);
-      await this.#read(following ? "follow" : "current", attempt, following ?? AbortSignal.timeout(readLimitMs));
+      await this.#read("previous", attempt, AbortSignal.timeout(readTimeoutMs)).catch(() => undefined);
+      await this.#read(following ? "follow" : "current", attempt, following ?? AbortSignal.timeout(readTimeoutMs));
       this.#failure = undefined;
       if (following === undefined || following.aborted) return false;
       this.#interruption ??= "ended";
@@ -138,7 +138,7 @@ export class ContainerLog {
     this.#unterminated = undefined;
     this.#cursor.advance(line);
     const atMs = Date.parse(line.at);
-    if (atMs >= this.#fromMs) this.#keep({ atMs, pod: this.#record.pod, container: this.#container, text: line.text });
+    if (atMs >= this.#fromMs) this.#onLine({ atMs, pod: this.#record.pod, container: this.#container, text: line.text });
   }
 
   #noteFileChange(): void {

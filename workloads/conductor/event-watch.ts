@@ -18,15 +18,15 @@ export interface EventSources {
 }
 
 /** Checks whether an event has happened. Returns undefined if it has, and otherwise the reason why it has not. */
-type Look = () => Promise<string | undefined>;
+type EventCheck = () => Promise<string | undefined>;
 
 /** The polling intervals for in-process sources and for Prometheus, which has new values only every few seconds. */
-const pausesMs = { inside: 20, prometheus: 1_000 };
+const pollIntervalsMs = { inside: 20, prometheus: 1_000 };
 /**
  * The time limit for matching a pattern against one batch of log lines, and the batch size. Matching blocks the event
  * loop.
  */
-const matching = { limitMs: 2_000, lines: 200 };
+const logMatchLimits = { limitMs: 2_000, lines: 200 };
 
 /** Waits for the events that trigger faults: a log line, a number of successful operations or a PromQL threshold. */
 export class EventWatch {
@@ -49,13 +49,13 @@ export class EventWatch {
   async until(event: AwaitedEvent, fromMs: number, limitMs: number, over: AbortSignal): Promise<string | undefined> {
     const { now } = this.#sources;
     const pause = (ms: number) => sleep(ms, undefined, { signal: over }).catch(() => undefined); // The run has ended.
-    const [look, end] = this.#lookFor(event, fromMs);
+    const [check, end] = this.#createCheck(event, fromMs);
     try {
       await pause(Math.max(0, fromMs - now()));
-      let why = await look();
+      let why = await check();
       while (why !== undefined && now() < limitMs && !over.aborted) {
-        await pause("promql" in event ? pausesMs.prometheus : pausesMs.inside);
-        why = await look();
+        await pause("promql" in event ? pollIntervalsMs.prometheus : pollIntervalsMs.inside);
+        why = await check();
       }
       return why;
     } finally {
@@ -63,13 +63,13 @@ export class EventWatch {
     }
   }
 
-  #lookFor(event: AwaitedEvent, fromMs: number): [look: Look, end: () => void] {
-    if ("log" in event) return this.#line(event.log, fromMs);
-    const look = "promql" in event ? () => this.#expression(event) : async () => this.#succeeded(event);
-    return [look, () => undefined];
+  #createCheck(event: AwaitedEvent, fromMs: number): [look: EventCheck, end: () => void] {
+    if ("log" in event) return this.#watchLogLine(event.log, fromMs);
+    const check = "promql" in event ? () => this.#checkPromql(event) : async () => this.#checkSucceeded(event);
+    return [check, () => undefined];
   }
 
-  #line(pattern: string, fromMs: number): [look: Look, end: () => void] {
+  #watchLogLine(pattern: string, fromMs: number): [look: EventCheck, end: () => void] {
     const matches = lineMatcher(pattern);
     const waiting: string[] = [];
     let isWritten = false;
@@ -77,7 +77,7 @@ export class EventWatch {
     const match = () => {
       const lines = waiting.splice(0);
       try {
-        if (lines.length > 0) isWritten = withTimeLimit(matching.limitMs, () => lines.some((line) => matches(line)));
+        if (lines.length > 0) isWritten = withTimeLimit(logMatchLimits.limitMs, () => lines.some((line) => matches(line)));
       } catch (error) {
         // The line may have matched, so a later match would start the fault at the wrong time.
         failure = `it is unknown whether a member wrote a line with /${pattern}/: ${messageOf(error)}; simplify the pattern`;
@@ -85,23 +85,23 @@ export class EventWatch {
     };
     const listener = ({ atMs, text }: LogLine) => {
       if (isWritten || failure !== undefined || atMs < fromMs) return;
-      if (waiting.push(text) >= matching.lines) match();
+      if (waiting.push(text) >= logMatchLimits.lines) match();
     };
     this.#listeners.add(listener);
-    const look = async () => {
+    const check = async () => {
       match();
       return isWritten ? undefined : (failure ?? "no member logged the line that it waited for");
     };
-    return [look, () => this.#listeners.delete(listener)];
+    return [check, () => this.#listeners.delete(listener)];
   }
 
-  #succeeded({ operations, succeeded }: Extract<AwaitedEvent, { operations: unknown }>): string | undefined {
+  #checkSucceeded({ operations, succeeded }: Extract<AwaitedEvent, { operations: unknown }>): string | undefined {
     const counts = this.#sources.progress().flatMap((one) => operations.map((name) => one.succeeded?.[name] ?? 0));
     const count = counts.reduce((sum, one) => sum + one, 0);
     return count >= succeeded ? undefined : `it waited for ${succeeded} writes, and ${count} had succeeded`;
   }
 
-  async #expression({ promql, above }: Extract<AwaitedEvent, { promql: unknown }>): Promise<string | undefined> {
+  async #checkPromql({ promql, above }: Extract<AwaitedEvent, { promql: unknown }>): Promise<string | undefined> {
     try {
       const values = await instantValues(this.#sources.prometheusUrl, promql);
       if (values.some((value) => value > above)) return undefined;

@@ -2,7 +2,7 @@ import type { WebSocket } from "undici";
 import { z } from "zod";
 
 /** The result of running a command in a container. */
-export interface CommandEnd {
+export interface ExecResult {
   readonly output: string;
   /** Why the command failed. Undefined if it succeeded, or if the connection closed after the command had started. */
   readonly failure?: string;
@@ -19,10 +19,10 @@ const statusChannel = 3;
 const statusSchema = z.object({ status: z.string(), message: z.string().optional() });
 
 /** Reads the output of an exec session from its WebSocket until the command ends, as `kubectl exec` does. */
-export function commandEnd(
+export function readExecResult(
   socket: WebSocket,
   { limitMs = 10_000, onOutput = () => undefined }: ExecOptions,
-): Promise<CommandEnd> {
+): Promise<ExecResult> {
   return new Promise((resolve) => {
     let opened = false;
     let output = "";

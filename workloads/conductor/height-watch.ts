@@ -23,7 +23,7 @@ const checkMs = 10;
  */
 const largeFirstHeight = 1_000;
 
-type Save = FaultContext["save"];
+type SaveEvidence = FaultContext["save"];
 
 /** Tracks the highest block height of any member, for faults and actions that start at a block. */
 export class HeightWatch {
@@ -59,30 +59,30 @@ export class HeightWatch {
    * @param stored The stored evidence. After a conductor restart, it contains the height that the fault was waiting
    * for.
    */
-  trigger(event: BlockEvent, limitMs: number, kept: FaultEvidence, save: Save) {
-    let wanted = kept.height?.wanted;
+  trigger(event: BlockEvent, limitMs: number, stored: FaultEvidence, save: SaveEvidence) {
+    let wanted = stored.height?.wanted;
     const refusal = (async () => {
       const found = wanted ?? (await this.#resolve(event, limitMs));
       if (typeof found === "string") return found;
       wanted = found;
-      await save({ ...kept, plannedAtMs: limitMs, height: { wanted, seen: null } });
+      await save({ ...stored, plannedAtMs: limitMs, height: { wanted, seen: null } });
       return undefined;
     })().catch(messageOf);
-    const missing = () => (wanted ?? 0) - (this.#at(this.#now()) ?? Number.NEGATIVE_INFINITY);
+    const missing = () => (wanted ?? 0) - (this.#heightAt(this.#now()) ?? Number.NEGATIVE_INFINITY);
     const recent = () =>
-      (this.#at(this.#now()) ?? 0) - (this.#at(this.#now() - leadMs) ?? this.#heights[0]?.height ?? 0);
+      (this.#heightAt(this.#now()) ?? 0) - (this.#heightAt(this.#now() - leadMs) ?? this.#heights[0]?.height ?? 0);
     const waitFor = async (isDone: () => boolean) => {
       const refused = await refusal;
       if (refused !== undefined || (await this.#until(isDone, limitMs))) return refused;
-      return `the chain did not reach height ${wanted} by the deadline; it was at ${this.#at(this.#now()) ?? "an unknown height"}`;
+      return `the chain did not reach height ${wanted} by the deadline; it was at ${this.#heightAt(this.#now()) ?? "an unknown height"}`;
     };
     const awaited: FaultTimes["event"] = {
       fromMs: this.#fromMs,
       near: () => waitFor(() => missing() <= 2 + recent()),
       come: () => waitFor(() => missing() <= 0),
     };
-    const withHeight: Save = (evidence) => {
-      const seen = evidence.actedAtMs === null ? null : (this.#at(evidence.actedAtMs) ?? null);
+    const withHeight: SaveEvidence = (evidence) => {
+      const seen = evidence.actedAtMs === null ? null : (this.#heightAt(evidence.actedAtMs) ?? null);
       return save({ ...evidence, ...(wanted !== undefined && { height: { wanted, seen } }) });
     };
     return { event: awaited, save: withHeight };
@@ -98,7 +98,7 @@ export class HeightWatch {
     const [first] = this.#heights;
     const unknown = `the height at the start of the measure phase could not be read (${this.#lastError})`;
     if (first === undefined) return unknown;
-    const height = this.#at(this.#fromMs) ?? first.height;
+    const height = this.#heightAt(this.#fromMs) ?? first.height;
     if ("height" in event && height < event.height) return event.height;
     if (first.atMs > this.#fromMs + lateStartMs) return unknown;
     if ("blocks" in event) return (height > 0 ? height : await this.#heightBeforeFirstBlock(limitMs)) + event.blocks;
@@ -128,7 +128,7 @@ export class HeightWatch {
     }
   }
 
-  #at(atMs: number): number | undefined {
+  #heightAt(atMs: number): number | undefined {
     return this.#heights.findLast((one) => one.atMs <= atMs)?.height;
   }
 

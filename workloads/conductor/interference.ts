@@ -1,19 +1,19 @@
-import { nameSome } from "../../schema/errors.ts";
+import { formatNameList } from "../../schema/errors.ts";
 import { podChanges } from "../../schema/results/pod-changes.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import type { RunState } from "./store.ts";
 
 /** Groups pods with the same message into one line, because a failed node affects many pods at once. */
-const grouped = (all: readonly { readonly pod: string; readonly what: string }[]): string[] =>
+const groupByMessage = (all: readonly { readonly pod: string; readonly what: string }[]): string[] =>
   [...Map.groupBy(all, ({ what }) => what)].map(
-    ([what, same]) => `pod ${nameSome(same.map(({ pod }) => pod))}: ${what}`,
+    ([what, same]) => `pod ${formatNameList(same.map(({ pod }) => pod))}: ${what}`,
   );
 
 /**
  * Returns a notice for each eviction so far and for each pod that cannot be scheduled, with the reason from Kubernetes.
  */
-export const noticesOf = ({ pods }: Pick<RunState, "pods">): string[] =>
-  grouped(
+export const podNoticesOf = ({ pods }: Pick<RunState, "pods">): string[] =>
+  groupByMessage(
     pods.flatMap(({ pod, node, goneBecause, unschedulable }) => [
       ...(goneBecause === null ? [] : [{ pod, what: `removed from node ${node} (${goneBecause})` }]),
       ...(unschedulable?.untilMs === null ? [{ pod, what: `cannot be scheduled (${unschedulable.reason})` }] : []),
@@ -24,8 +24,8 @@ export const noticesOf = ({ pods }: Pick<RunState, "pods">): string[] =>
  * Describes the first pod change from outside the experiment that makes the run invalid. The verdict applies the same
  * rules.
  */
-export function outsideChange(spec: RunSpec, { pods, faults, startAtMs }: RunState): string | undefined {
+export function findExternalChange(spec: RunSpec, { pods, faults, startAtMs }: RunState): string | undefined {
   if (pods.length === 0) return undefined; // The pods have not been listed yet.
   const changes = podChanges({ spec, conductor: { members: { pods }, faults, startAtMs } });
-  return grouped(changes.filter(({ by }) => by === "others"))[0];
+  return groupByMessage(changes.filter(({ by }) => by === "others"))[0];
 }

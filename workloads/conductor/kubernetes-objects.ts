@@ -18,7 +18,7 @@ export interface PodChange {
 }
 
 /** A label selector. An undefined value matches any value of that label. */
-export type Labels = Readonly<Record<string, string | undefined>>;
+export type LabelSelector = Readonly<Record<string, string | undefined>>;
 
 /** The parts of a Chaos Mesh NetworkChaos status that the conductor reads. */
 export interface NetworkChaosState {

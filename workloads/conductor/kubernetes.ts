@@ -1,13 +1,13 @@
 import { zoneLabel } from "../../schema/placement/zones.ts";
 import type { PodCommand } from "../../schema/run/spec.ts";
 import { formatCpu } from "../../schema/units.ts";
-import { type Answer, ApiServer, json, type KubernetesAccess } from "./api-server.ts";
-import { type CommandEnd, commandEnd, type ExecOptions } from "./exec-result.ts";
+import { type ApiResponse, ApiServer, parseApiResponse, type KubernetesAccess } from "./api-server.ts";
+import { type ExecResult, readExecResult, type ExecOptions } from "./exec-result.ts";
 import {
   claimSchema,
   configMapSchema,
   type Kubelet,
-  type Labels,
+  type LabelSelector,
   type LoggedLine,
   type LogRequest,
   type NetworkChaosState,
@@ -28,7 +28,7 @@ import { linesOf, loggedLines } from "./response-lines.ts";
 
 const networkChaosApi = "chaos-mesh.org/v1alpha1";
 /** A watch that has no events for this long is restarted, in case its connection is dead. */
-const quietWatchMs = 300_000;
+const watchIdleTimeoutMs = 300_000;
 
 /**
  * A minimal Kubernetes API client for the conductor. The official client would more than double the image size and the
@@ -43,11 +43,11 @@ export class Kubernetes {
 
   /** Returns a pod, or undefined if it does not exist. */
   async pod(namespace: string, name: string): Promise<Pod | undefined> {
-    const answer = await this.#call("GET", `/api/v1/namespaces/${namespace}/pods/${name}`);
-    if (answer.status === 404) {
+    const response = await this.#call("GET", `/api/v1/namespaces/${namespace}/pods/${name}`);
+    if (response.status === 404) {
       return undefined;
     }
-    return podOf(podSchema.parse(json(answer, `pod ${name}`)));
+    return podOf(podSchema.parse(parseApiResponse(response, `pod ${name}`)));
   }
 
   /**
@@ -76,8 +76,8 @@ export class Kubernetes {
    * Lists all pods of a namespace. Pass the returned resource version to {@link podChanges} to watch from this state.
    */
   async pods(namespace: string): Promise<{ readonly pods: readonly PodObject[]; readonly version: string }> {
-    const answer = await this.#call("GET", `/api/v1/namespaces/${namespace}/pods`);
-    const { metadata, items } = podListSchema.and(versionedSchema).parse(json(answer, `the pods of ${namespace}`));
+    const response = await this.#call("GET", `/api/v1/namespaces/${namespace}/pods`);
+    const { metadata, items } = podListSchema.and(versionedSchema).parse(parseApiResponse(response, `the pods of ${namespace}`));
     return { pods: items, version: metadata.resourceVersion };
   }
 
@@ -119,7 +119,7 @@ export class Kubernetes {
     signal: AbortSignal,
   ): AsyncGenerator<WatchEvent> {
     const path = `/api/v1/namespaces/${namespace}/pods?${new URLSearchParams({ watch: "true", ...which })}`;
-    const body = await this.#server.stream(path, `watching pods of ${namespace}`, signal, quietWatchMs);
+    const body = await this.#server.stream(path, `watching pods of ${namespace}`, signal, watchIdleTimeoutMs);
     for await (const { text, isUnterminated } of linesOf(body)) {
       if (!isUnterminated) yield watchEventSchema.parse(JSON.parse(text));
     }
@@ -133,16 +133,16 @@ export class Kubernetes {
    * @returns false if the pod no longer exists, or a different pod has its name
    */
   async delete(namespace: string, { name, uid }: Pod): Promise<boolean> {
-    const answer = await this.#call("DELETE", `/api/v1/namespaces/${namespace}/pods/${name}`, {
+    const response = await this.#call("DELETE", `/api/v1/namespaces/${namespace}/pods/${name}`, {
       kind: "DeleteOptions",
       apiVersion: "v1",
       gracePeriodSeconds: 1,
       preconditions: { uid },
     });
-    if (answer.status === 404 || answer.status === 409) {
+    if (response.status === 404 || response.status === 409) {
       return false;
     }
-    json(answer, `deleting pod ${name}`);
+    parseApiResponse(response, `deleting pod ${name}`);
     return true;
   }
 
@@ -151,13 +151,13 @@ export class Kubernetes {
     const answers = await Promise.all(names.map((name) => this.#call("GET", claimPath(namespace, name))));
     const found = answers.filter(({ status }) => status !== 404);
     return new Map(
-      found.map((answer) => claimSchema.parse(json(answer, "a claim")).metadata).map(({ name, uid }) => [name, uid]),
+      found.map((response) => claimSchema.parse(parseApiResponse(response, "a claim")).metadata).map(({ name, uid }) => [name, uid]),
     );
   }
 
   /** Deletes a PersistentVolumeClaim. Kubernetes removes the claim and its data once no pod uses it. */
   async deleteClaim(namespace: string, name: string): Promise<void> {
-    json(await this.#call("DELETE", claimPath(namespace, name)), `deleting the claim ${name}`);
+    parseApiResponse(await this.#call("DELETE", claimPath(namespace, name)), `deleting the claim ${name}`);
   }
 
   /**
@@ -172,7 +172,7 @@ export class Kubernetes {
       resources: { requests: bounds(request), limits: bounds(limit) },
     }));
     const path = `/api/v1/namespaces/${namespace}/pods/${pod}/resize`;
-    json(await this.#call("PATCH", path, { spec: { containers } }, strategicMerge), `resizing pod ${pod}`);
+    parseApiResponse(await this.#call("PATCH", path, { spec: { containers } }, strategicMerge), `resizing pod ${pod}`);
   }
 
   /**
@@ -186,28 +186,28 @@ export class Kubernetes {
     pod: string,
     { container, command }: PodCommand,
     options: ExecOptions = {},
-  ): Promise<CommandEnd> {
+  ): Promise<ExecResult> {
     const query = new URLSearchParams({ container, stdout: "true", stderr: "true" });
     for (const word of command) query.append("command", word);
     const socket = await this.#server.socket(`/api/v1/namespaces/${namespace}/pods/${pod}/exec?${query}`);
-    return await commandEnd(socket, options);
+    return await readExecResult(socket, options);
   }
 
   /** Returns one value of a ConfigMap, or undefined if the ConfigMap or the key does not exist. */
   async configMapValue(namespace: string, name: string, key: string): Promise<string | undefined> {
-    const answer = await this.#call("GET", `/api/v1/namespaces/${namespace}/configmaps/${name}`);
-    return answer.status === 404 ? undefined : configMapSchema.parse(json(answer, `ConfigMap ${name}`)).data?.[key];
+    const response = await this.#call("GET", `/api/v1/namespaces/${namespace}/configmaps/${name}`);
+    return response.status === 404 ? undefined : configMapSchema.parse(parseApiResponse(response, `ConfigMap ${name}`)).data?.[key];
   }
 
   /** Updates values of a ConfigMap. A null value removes its key. */
   async changeConfigMap(namespace: string, name: string, data: Readonly<Record<string, string | null>>): Promise<void> {
     const path = `/api/v1/namespaces/${namespace}/configmaps/${name}`;
-    json(await this.#call("PATCH", path, { data }, mergePatch), `changing ConfigMap ${name}`);
+    parseApiResponse(await this.#call("PATCH", path, { data }, mergePatch), `changing ConfigMap ${name}`);
   }
 
   async hasSecret(namespace: string, name: string): Promise<boolean> {
-    const answer = await this.#call("GET", `/api/v1/namespaces/${namespace}/secrets/${name}`);
-    return answer.status !== 404 && json(answer, `Secret ${name}`) !== undefined;
+    const response = await this.#call("GET", `/api/v1/namespaces/${namespace}/secrets/${name}`);
+    return response.status !== 404 && parseApiResponse(response, `Secret ${name}`) !== undefined;
   }
 
   /**
@@ -217,13 +217,13 @@ export class Kubernetes {
   async applySecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void> {
     const path = `/api/v1/namespaces/${namespace}/secrets/${name}?fieldManager=orrery&force=true`;
     const body = { apiVersion: "v1", kind: "Secret", metadata: { name }, data };
-    json(await this.#call("PATCH", path, body, "application/apply-patch+yaml"), `writing Secret ${name}`);
+    parseApiResponse(await this.#call("PATCH", path, body, "application/apply-patch+yaml"), `writing Secret ${name}`);
   }
 
   /** Returns a StatefulSet. Its template applies to the pods at or above its partition. */
   async statefulSet(namespace: string, name: string): Promise<StatefulSet> {
-    const answer = await this.#call("GET", setPath(namespace, name));
-    return statefulSetSchema.parse(json(answer, `StatefulSet ${name}`));
+    const response = await this.#call("GET", statefulSetPath(namespace, name));
+    return statefulSetSchema.parse(parseApiResponse(response, `StatefulSet ${name}`));
   }
 
   /**
@@ -231,15 +231,15 @@ export class Kubernetes {
    * updates the object.
    */
   async changeStatefulSet(namespace: string, name: string, changes: object): Promise<void> {
-    const path = `${setPath(namespace, name)}?fieldManager=pulumi-kubernetes`;
-    json(await this.#call("PATCH", path, changes, strategicMerge), `changing StatefulSet ${name}`);
+    const path = `${statefulSetPath(namespace, name)}?fieldManager=pulumi-kubernetes`;
+    parseApiResponse(await this.#call("PATCH", path, changes, strategicMerge), `changing StatefulSet ${name}`);
   }
 
   /** Returns the scale of a StatefulSet, or undefined if the StatefulSet does not exist. */
   async scale(namespace: string, set: string): Promise<Scale | undefined> {
-    const answer = await this.#call("GET", scalePath(namespace, set));
-    if (answer.status === 404) return undefined;
-    const { metadata, spec } = scaleSchema.parse(json(answer, `the scale of StatefulSet ${set}`));
+    const response = await this.#call("GET", scalePath(namespace, set));
+    if (response.status === 404) return undefined;
+    const { metadata, spec } = scaleSchema.parse(parseApiResponse(response, `the scale of StatefulSet ${set}`));
     return { replicas: spec.replicas, version: metadata.resourceVersion };
   }
 
@@ -250,7 +250,7 @@ export class Kubernetes {
    */
   async setScale(namespace: string, set: string, { replicas, version }: Scale): Promise<void> {
     const body = { metadata: { resourceVersion: version }, spec: { replicas } };
-    json(await this.#call("PATCH", scalePath(namespace, set), body, mergePatch), `scaling StatefulSet ${set}`);
+    parseApiResponse(await this.#call("PATCH", scalePath(namespace, set), body, mergePatch), `scaling StatefulSet ${set}`);
   }
 
   /**
@@ -261,13 +261,13 @@ export class Kubernetes {
   async createNetworkChaos(namespace: string, { metadata, spec }: Readonly<Record<"metadata" | "spec", object>>) {
     const body = { apiVersion: networkChaosApi, kind: "NetworkChaos", metadata, spec };
     const path = `/apis/${networkChaosApi}/namespaces/${namespace}/networkchaos?fieldValidation=Strict`;
-    json(await this.#call("POST", path, body), "making a NetworkChaos");
+    parseApiResponse(await this.#call("POST", path, body), "making a NetworkChaos");
   }
 
   /** Lists the NetworkChaos resources with these labels, including deleted ones that Chaos Mesh is still reverting. */
-  async networkChaos(namespace: string, labels: Labels): Promise<NetworkChaosState[]> {
-    const path = `/apis/${networkChaosApi}/namespaces/${namespace}/networkchaos?${selecting(labels)}`;
-    const { items } = networkChaosListSchema.parse(json(await this.#call("GET", path), "the list of NetworkChaos"));
+  async networkChaos(namespace: string, labels: LabelSelector): Promise<NetworkChaosState[]> {
+    const path = `/apis/${networkChaosApi}/namespaces/${namespace}/networkchaos?${labelSelectorQuery(labels)}`;
+    const { items } = networkChaosListSchema.parse(parseApiResponse(await this.#call("GET", path), "the list of NetworkChaos"));
     return items.map(({ status }) => ({
       isInjected: status?.conditions?.some(({ type, status: is }) => type === "AllInjected" && is === "True") === true,
       failure: status?.experiment?.containerRecords
@@ -279,15 +279,15 @@ export class Kubernetes {
   /**
    * Deletes the NetworkChaos resources with these labels. They disappear once Chaos Mesh has reverted their effects.
    */
-  async deleteNetworkChaos(namespace: string, labels: Labels): Promise<void> {
-    const path = `/apis/${networkChaosApi}/namespaces/${namespace}/networkchaos?${selecting(labels)}`;
-    json(await this.#call("DELETE", path), "deleting NetworkChaos");
+  async deleteNetworkChaos(namespace: string, labels: LabelSelector): Promise<void> {
+    const path = `/apis/${networkChaosApi}/namespaces/${namespace}/networkchaos?${labelSelectorQuery(labels)}`;
+    parseApiResponse(await this.#call("DELETE", path), "deleting NetworkChaos");
   }
 
   /** Returns the kubelet address of every node. Nodes without an internal IP address are omitted. */
   async kubelets(): Promise<Kubelet[]> {
-    const answer = await this.#call("GET", "/api/v1/nodes");
-    return nodeListSchema.parse(json(answer, "the list of nodes")).items.flatMap(({ metadata, status }) => {
+    const response = await this.#call("GET", "/api/v1/nodes");
+    return nodeListSchema.parse(parseApiResponse(response, "the list of nodes")).items.flatMap(({ metadata, status }) => {
       const host = status.addresses?.find(({ type }) => type === "InternalIP")?.address;
       const port = status.daemonEndpoints?.kubeletEndpoint?.Port ?? 10_250;
       if (host === undefined) return [];
@@ -297,7 +297,7 @@ export class Kubernetes {
 
   /** Returns the zone of each node that has a zone label. */
   async zones(): Promise<ReadonlyMap<string, string>> {
-    const { items } = nodeListSchema.parse(json(await this.#call("GET", "/api/v1/nodes"), "the list of nodes"));
+    const { items } = nodeListSchema.parse(parseApiResponse(await this.#call("GET", "/api/v1/nodes"), "the list of nodes"));
     const zones = items.map(({ metadata: { name, labels } }) => [name, labels?.[zoneLabel]] as const);
     return new Map(zones.flatMap(([name, zone]) => (zone === undefined ? [] : [[name, zone]])));
   }
@@ -306,13 +306,13 @@ export class Kubernetes {
     await this.#server.close();
   }
 
-  #call(...request: Parameters<ApiServer["call"]>): Promise<Answer> {
+  #call(...request: Parameters<ApiServer["call"]>): Promise<ApiResponse> {
     return this.#server.call(...request);
   }
 }
 
 /** Returns the `labelSelector` query parameter for these labels. */
-function selecting(labels: Labels): URLSearchParams {
+function labelSelectorQuery(labels: LabelSelector): URLSearchParams {
   const terms = Object.entries(labels).map(([name, value]) => (value === undefined ? name : `${name}=${value}`));
   return new URLSearchParams({ labelSelector: terms.join(",") });
 }
@@ -320,8 +320,8 @@ function selecting(labels: Labels): URLSearchParams {
 const claimPath = (namespace: string, name: string): string =>
   `/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`;
 
-const setPath = (namespace: string, set: string): string => `/apis/apps/v1/namespaces/${namespace}/statefulsets/${set}`;
-const scalePath = (namespace: string, set: string): string => `${setPath(namespace, set)}/scale`;
+const statefulSetPath = (namespace: string, set: string): string => `/apis/apps/v1/namespaces/${namespace}/statefulsets/${set}`;
+const scalePath = (namespace: string, set: string): string => `${statefulSetPath(namespace, set)}/scale`;
 
 const mergePatch = "application/merge-patch+json";
 /** A strategic merge patch merges container lists by name. */

@@ -1,12 +1,12 @@
 import type { LoggedLine } from "./kubernetes-objects.ts";
 
 /** Stdout and stderr are timestamped separately, so a line can be up to this much older than the line before it. */
-const disorderMs = 5_000;
+const maxOutOfOrderMs = 5_000;
 /** Lines with the same timestamp are close together in a log, so only the latest timestamps are counted. */
 const countedTimestamps = 256;
 
 /** Tracks one log response of the API server, which starts with lines that earlier responses already delivered. */
-export interface Replay {
+export interface LogReplay {
   /** Returns false for a line that an earlier response delivered. */
   isNew(line: LoggedLine): boolean;
   /** Whether the response contains the last delivered line, and so continues the log without a gap. */
@@ -35,7 +35,7 @@ export class LogCursor {
    * Unix epoch.
    */
   get resumeAtMs(): number {
-    return this.#last === undefined ? 0 : Date.parse(this.#last.at) - disorderMs;
+    return this.#last === undefined ? 0 : Date.parse(this.#last.at) - maxOutOfOrderMs;
   }
 
   advance({ at }: LoggedLine): void {
@@ -45,7 +45,7 @@ export class LogCursor {
     if (at > this.#newest) this.#newest = at;
   }
 
-  replay(): Replay {
+  replay(): LogReplay {
     const last = this.#last;
     const newest = this.#newest;
     let remaining = last?.nth ?? 0;

@@ -15,7 +15,7 @@ const pauseMs = 500;
  * The number of poll intervals for which lines are still collected after the load, because a member may log its last
  * operations late.
  */
-const finalPauses = 4;
+const finalPollIntervals = 4;
 
 export interface MemberLogsDependencies extends LogSource {
   /** The records of the network's pods. The array grows during the run. */
@@ -26,7 +26,7 @@ export interface MemberLogsDependencies extends LogSource {
   readonly notice: (line: LogLine) => void;
 }
 
-interface Following {
+interface LogCollectionOptions {
   readonly kubernetes: Pick<Kubernetes, "logLines" | "pod">;
   readonly now: () => number;
   /** Called with each log line. */
@@ -38,15 +38,15 @@ interface Following {
  *
  * @returns a function that stops the collection and returns its result, or undefined if the run stores no logs
  */
-export function followMembers(
+export function collectMemberLogs(
   { logs, pods: { namespace } }: RunSpec,
   pods: readonly PodRecord[],
   store: Pick<RunStore, "growing" | "finish">,
-  { kubernetes, now, notice }: Following,
+  { kubernetes, now, notice }: LogCollectionOptions,
 ): () => Promise<ConductorResult["logs"]> {
   if (logs === undefined) return async () => undefined;
   const fromMs = now();
-  const following = store.growing(logFile).then((file) => {
+  const following = store.partialPath(logFile).then((file) => {
     const lines: MemberLogsDependencies["lines"] = (which, signal) => kubernetes.logLines(namespace, which, signal);
     const uidOf = async (name: string) => (await kubernetes.pod(namespace, name))?.uid;
     return new MemberLogs(fromMs, { file, limitBytes: logs.limitBytes, pods, lines, uidOf, pauseMs, notice });
@@ -79,9 +79,9 @@ export class MemberLogs {
     const earlier = statSync(dependencies.file, { throwIfNoEntry: false });
     this.#bytes = earlier?.size ?? 0;
     // Even if the file is empty, members may have written lines while no conductor was running.
-    if (earlier !== undefined) this.#miss("the conductor restarted during the run");
+    if (earlier !== undefined) this.#markIncomplete("the conductor restarted during the run");
     this.#output = createWriteStream(dependencies.file, { flags: "a", flush: true });
-    this.#output.on("error", (error) => this.#miss(`they could not be stored: ${messageOf(error)}`));
+    this.#output.on("error", (error) => this.#markIncomplete(`they could not be stored: ${messageOf(error)}`));
     this.#watching = this.#watch(fromMs);
   }
 
@@ -91,7 +91,7 @@ export class MemberLogs {
    * @returns the reason why lines may be missing, or undefined if the logs are complete
    */
   async end(): Promise<string | undefined> {
-    await sleep(finalPauses * this.#dependencies.pauseMs);
+    await sleep(finalPollIntervals * this.#dependencies.pauseMs);
     this.#over.abort();
     await this.#watching;
     await Promise.all(this.#followed.values());
@@ -114,21 +114,21 @@ export class MemberLogs {
   }
 
   async #follow(record: PodRecord, container: string, fromMs: number): Promise<void> {
-    const log = new ContainerLog(record, container, fromMs, this.#dependencies, (line) => this.#keep(line));
+    const log = new ContainerLog(record, container, fromMs, this.#dependencies, (line) => this.#store(line));
     const problem = await log.follow(this.#over.signal);
-    if (problem !== undefined) this.#miss(problem);
+    if (problem !== undefined) this.#markIncomplete(problem);
   }
 
-  #keep(line: LogLine): void {
+  #store(line: LogLine): void {
     this.#dependencies.notice(line);
     const text = `${JSON.stringify(line)}\n`;
     this.#bytes += Buffer.byteLength(text);
     const { limitBytes } = this.#dependencies;
-    if (this.#bytes > limitBytes) this.#miss(`members wrote more than ${limitBytes / 2 ** 20} MiB`);
+    if (this.#bytes > limitBytes) this.#markIncomplete(`members wrote more than ${limitBytes / 2 ** 20} MiB`);
     else this.#output.write(text);
   }
 
-  #miss(problem: string): void {
+  #markIncomplete(problem: string): void {
     this.#problem ??= problem;
   }
 }

@@ -6,8 +6,8 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import type { ConnectorModule, Group } from "../core/connector.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { Scale } from "./kubernetes-objects.ts";
-import { Refused } from "./request-error.ts";
-import { lacksPods, nextStep } from "./resize-step.ts";
+import { RequestError } from "./request-error.ts";
+import { lacksPods, nextResizeStep } from "./resize-step.ts";
 
 /** The intervals for polling the scale when the membership is stable and while it changes. */
 const idlePollMs = 1_000;
@@ -16,22 +16,22 @@ const busyPollMs = 200;
  * The time allowed for the remaining members to agree to continue without those that lost their pods, including an
  * election.
  */
-const agreementMs = 5_000;
+const agreementTimeoutMs = 5_000;
 
-export interface MembersDependencies {
+export interface MembershipDependencies {
   readonly namespace: string;
   readonly kubernetes: Pick<Kubernetes, "scale" | "setScale" | "configMapValue" | "changeConfigMap">;
   readonly connector: (system: string) => Promise<Pick<ConnectorModule, "group" | "resize">>;
 }
 
 /** A pending resize: the desired number of members while it differs from the number of pods. */
-interface Note {
+interface PendingResize {
   readonly pods: number;
   readonly desired: number;
 }
 
 /** The ConfigMap key that stores the pending resize, in the form `5 to 3`. */
-const noteKey = "WISHED";
+const pendingResizeKey = "WISHED";
 
 /**
  * Reconciles the membership of a network, and its pods, with the desired number of members.
@@ -40,22 +40,22 @@ const noteKey = "WISHED";
  * up`. While members leave, there are more pods than desired, so a ConfigMap stores the desired number in case the
  * conductor restarts.
  */
-export class Members {
+export class MembershipController {
   readonly #network: Resizable;
-  readonly #dependencies: MembersDependencies;
+  readonly #dependencies: MembershipDependencies;
   /** The scale at which reconciliation last had nothing to do. */
   #settledAt: number | undefined;
   #recorded: Group["record"] = {};
   /** The cached pending resize, undefined until first read. Only this class writes it, so the cache stays valid. */
-  #note: Note | null | undefined;
+  #pendingResize: PendingResize | null | undefined;
   /** Why the current desired number is not possible, and why the last reconciliation step failed. */
   #refused: string | null = null;
-  #trouble: string | null = null;
+  #lastError: string | null = null;
   /** The time since which some members have had no pod. */
-  #lacksSinceMs: number | undefined;
-  #poke = Promise.withResolvers<void>();
+  #podsMissingSinceMs: number | undefined;
+  #wakeUp = Promise.withResolvers<void>();
 
-  constructor(network: Resizable, dependencies: MembersDependencies) {
+  constructor(network: Resizable, dependencies: MembershipDependencies) {
     this.#network = network;
     this.#dependencies = dependencies;
   }
@@ -66,21 +66,21 @@ export class Members {
       let isBusy = true;
       try {
         isBusy = await this.#step();
-        this.#trouble = null;
+        this.#lastError = null;
       } catch (error) {
-        if (this.#trouble !== messageOf(error))
+        if (this.#lastError !== messageOf(error))
           log("warn", "the membership change is delayed", { reason: messageOf(error) });
-        this.#trouble = messageOf(error);
+        this.#lastError = messageOf(error);
       }
-      await Promise.race([this.#poke.promise, sleep(isBusy ? busyPollMs : idlePollMs, undefined, { ref: false })]);
-      this.#poke = Promise.withResolvers();
+      await Promise.race([this.#wakeUp.promise, sleep(isBusy ? busyPollMs : idlePollMs, undefined, { ref: false })]);
+      this.#wakeUp = Promise.withResolvers();
     }
   }
 
   async state(): Promise<MembersState> {
-    const [{ desired }, group] = await Promise.all([this.#pods(), this.#group()]);
+    const [{ desired }, group] = await Promise.all([this.#readScale(), this.#group()]);
     const { members = [], change = null } = group ?? {};
-    const problem = this.#refused ?? this.#trouble ?? (group?.isAgreed ? null : unserved(group));
+    const problem = this.#refused ?? this.#lastError ?? (group?.isAgreed ? null : describeUnavailability(group));
     return { members: [...members], wished: desired, change: changeOf(change), problem };
   }
 
@@ -91,29 +91,29 @@ export class Members {
    */
   async resize(replicas: number): Promise<void> {
     this.#check(replicas);
-    const [{ scale, desired }, group] = await Promise.all([this.#pods(), this.#group()]);
+    const [{ scale, desired }, group] = await Promise.all([this.#readScale(), this.#group()]);
     const { members = [], change = null, isAgreed = false } = group ?? {};
     if (!isAgreed) {
-      const text = `${unserved(group)}, and a majority has to agree to a change; see why their pods are not ready`;
-      throw new Refused(503, text);
+      const text = `${describeUnavailability(group)}, and a majority has to agree to a change; see why their pods are not ready`;
+      throw new RequestError(503, text);
     }
     const isSettled = change === null && desired === members.length;
     if (isSettled && replicas === members.length) {
-      throw new Refused(409, `there are ${replicas} members already: ${members.join(", ")}`);
+      throw new RequestError(409, `there are ${replicas} members already: ${members.join(", ")}`);
     }
     if (!isSettled && replicas !== desired && replicas !== members.length) {
       const text = `a change from ${members.length} to ${desired} members is in progress; wait for it, or request ${members.length} to cancel it`;
-      throw new Refused(409, text);
+      throw new RequestError(409, text);
     }
     this.#refused = null;
     await this.#setScale(scale, Math.max(replicas, scale.replicas), replicas);
-    this.#poke.resolve();
+    this.#wakeUp.resolve();
   }
 
   /** Performs one reconciliation step. Returns whether a change is still in progress. */
   async #step(): Promise<boolean> {
     const scale = await this.#dependencies.kubernetes.scale(this.#dependencies.namespace, this.#network.set);
-    if (scale === undefined || (scale.replicas === this.#settledAt && this.#note === null)) return false;
+    if (scale === undefined || (scale.replicas === this.#settledAt && this.#pendingResize === null)) return false;
     if (scale.replicas === 0) {
       this.#settledAt = 0;
       this.#refuse(
@@ -123,13 +123,13 @@ export class Members {
     }
     const group = await this.#group();
     if (group === undefined) return true;
-    const note = await this.#noted();
-    if (note !== null && note.pods !== scale.replicas) await this.#keep(null); // The scale was changed externally.
-    const desired = this.#possible(this.#note?.desired ?? scale.replicas, group);
+    const pending = await this.#loadPendingResize();
+    if (pending !== null && pending.pods !== scale.replicas) await this.#savePendingResize(null); // The scale was changed externally.
+    const desired = this.#allowedSize(this.#pendingResize?.desired ?? scale.replicas, group);
     const nowMs = performance.now();
-    this.#lacksSinceMs = lacksPods(group, scale.replicas) ? (this.#lacksSinceMs ?? nowMs) : undefined;
-    const isStuck = nowMs - (this.#lacksSinceMs ?? nowMs) > agreementMs;
-    const step = nextStep({ scale: scale.replicas, desired, group, isStuck });
+    this.#podsMissingSinceMs = lacksPods(group, scale.replicas) ? (this.#podsMissingSinceMs ?? nowMs) : undefined;
+    const isStuck = nowMs - (this.#podsMissingSinceMs ?? nowMs) > agreementTimeoutMs;
+    const step = nextResizeStep({ scale: scale.replicas, desired, group, isStuck });
     switch (step.do) {
       case "scale":
         log("info", "scaling the pods to match the membership", { from: scale.replicas, to: step.to, desired });
@@ -150,7 +150,7 @@ export class Members {
   }
 
   /** Returns the desired number if it is allowed. Otherwise logs the reason and returns the current number. */
-  #possible(desired: number, group: Group): number {
+  #allowedSize(desired: number, group: Group): number {
     try {
       this.#check(desired);
       this.#settledAt = undefined; // If the request was reverted, its earlier steps must be undone.
@@ -174,43 +174,43 @@ export class Members {
    */
   async #setScale(scale: Scale, replicas: number, desired: number): Promise<void> {
     const { namespace, kubernetes } = this.#dependencies;
-    const note = replicas === desired ? null : { pods: replicas, desired };
-    if (replicas >= scale.replicas) await this.#keep(note);
+    const pending = replicas === desired ? null : { pods: replicas, desired };
+    if (replicas >= scale.replicas) await this.#savePendingResize(pending);
     if (replicas !== scale.replicas) {
       await kubernetes.setScale(namespace, this.#network.set, { ...scale, replicas });
     }
-    if (replicas < scale.replicas) await this.#keep(note);
+    if (replicas < scale.replicas) await this.#savePendingResize(pending);
   }
 
-  async #keep(note: Note | null): Promise<void> {
+  async #savePendingResize(pending: PendingResize | null): Promise<void> {
     const { namespace, kubernetes } = this.#dependencies;
-    const text = note && `${note.pods} to ${note.desired}`;
-    await kubernetes.changeConfigMap(namespace, this.#network.record, { [noteKey]: text });
-    this.#note = note;
+    const text = pending && `${pending.pods} to ${pending.desired}`;
+    await kubernetes.changeConfigMap(namespace, this.#network.record, { [pendingResizeKey]: text });
+    this.#pendingResize = pending;
   }
 
-  async #noted(): Promise<Note | null> {
-    if (this.#note === undefined) {
+  async #loadPendingResize(): Promise<PendingResize | null> {
+    if (this.#pendingResize === undefined) {
       const { namespace, kubernetes } = this.#dependencies;
-      const text = await kubernetes.configMapValue(namespace, this.#network.record, noteKey);
+      const text = await kubernetes.configMapValue(namespace, this.#network.record, pendingResizeKey);
       const [pods, desired] = text?.split(" to ").map(Number) ?? [];
-      this.#note ??= pods === undefined || desired === undefined ? null : { pods, desired };
+      this.#pendingResize ??= pods === undefined || desired === undefined ? null : { pods, desired };
     }
-    return this.#note;
+    return this.#pendingResize;
   }
 
   /**
    * Returns the scale and the desired number of members. The pending resize may change while the scale is being read.
    */
-  async #pods(): Promise<{ readonly scale: Scale; readonly desired: number }> {
+  async #readScale(): Promise<{ readonly scale: Scale; readonly desired: number }> {
     const { namespace, kubernetes } = this.#dependencies;
-    const before = await this.#noted();
+    const before = await this.#loadPendingResize();
     const scale = await kubernetes.scale(namespace, this.#network.set);
     if (scale === undefined) {
-      throw new Refused(503, `there is no StatefulSet ${this.#network.set} in ${namespace}`);
+      throw new RequestError(503, `there is no StatefulSet ${this.#network.set} in ${namespace}`);
     }
-    const note = [before, this.#note].find((one) => one?.pods === scale.replicas);
-    return { scale, desired: note?.desired ?? scale.replicas };
+    const pending = [before, this.#pendingResize].find((one) => one?.pods === scale.replicas);
+    return { scale, desired: pending?.desired ?? scale.replicas };
   }
 
   async #record({ record }: Group): Promise<void> {
@@ -223,7 +223,7 @@ export class Members {
   #check(replicas: number): void {
     const { least, most } = this.#network;
     if (replicas < least || replicas > most) {
-      throw new Refused(400, `there cannot be ${replicas} members; a network of this kind has ${least} to ${most}`);
+      throw new RequestError(400, `there cannot be ${replicas} members; a network of this kind has ${least} to ${most}`);
     }
   }
 
@@ -242,7 +242,7 @@ export class Members {
   }
 }
 
-const unserved = (group: Group | undefined): string =>
+const describeUnavailability = (group: Group | undefined): string =>
   group === undefined ? "no member answers" : `no majority of the members ${group.members.join(", ")} is serving`;
 
 const changeOf = (change: Group["change"]): MembersState["change"] =>

@@ -5,7 +5,7 @@ type Progress = NonNullable<RunStatus["workers"][number]["progress"]>;
 type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: number];
 
 const seconds = (ms: number | null): number | null => (ms === null ? null : ms / 1000);
-const ofWorkers: readonly [name: string, type: string, help: string, of: (progress: Progress) => number | null][] = [
+const workerMetrics: readonly [name: string, type: string, help: string, of: (progress: Progress) => number | null][] = [
   ["offered_total", "counter", "Operations due.", ({ offered }) => offered],
   ["completed_total", "counter", "Operations completed.", ({ completed }) => completed],
   ["failed_total", "counter", "Operations that failed.", ({ failed }) => failed],
@@ -28,24 +28,24 @@ export function metricsText(runs: readonly Run[]): string {
     faults.map((fault): Sample => [{ run, fault: fault.index }, Number(fault.applied)]),
   );
   return [
-    section(
+    formatMetric(
       "orrery_runs",
       "gauge",
       "Runs by state.",
       states.map(([state, found]): Sample => [{ state }, found.length]),
     ),
-    section("orrery_fault_applied", "gauge", "Whether a fault is verified as applied.", applied),
-    ...ofWorkers.map(([name, type, help, of]) => {
+    formatMetric("orrery_fault_applied", "gauge", "Whether a fault is verified as applied.", applied),
+    ...workerMetrics.map(([name, type, help, of]) => {
       const samples = reports.flatMap(({ labels, progress }): Sample[] => {
         const value = of(progress);
         return value === null ? [] : [[labels, value]];
       });
-      return section(`orrery_worker_${name}`, type, help, samples);
+      return formatMetric(`orrery_worker_${name}`, type, help, samples);
     }),
   ].join("");
 }
 
-function section(name: string, type: string, help: string, samples: readonly Sample[]): string {
+function formatMetric(name: string, type: string, help: string, samples: readonly Sample[]): string {
   const lines = samples.map(([labels, value]) => {
     const written = Object.entries(labels).map(([label, text]) => `${label}="${text}"`);
     return `${name}{${written.join(",")}} ${value}`;

@@ -6,10 +6,10 @@ import type { RunSpec } from "../../schema/run/spec.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { PlacedPod } from "./kubernetes-objects.ts";
 import {
-  isMember,
+  isMemberContainer,
   isReady,
-  lastingContainers,
-  lastingStatuses,
+  longRunningContainers,
+  longRunningStatuses,
   type Pod,
   type PodObject,
   podOf,
@@ -19,11 +19,11 @@ import {
 /** The delay before a failed API request is retried. */
 const retryMs = 1_000;
 /** The number of attempts for the final pod listing. */
-const lastLooks = 5;
+const finalListAttempts = 5;
 /** Changes are saved together at this interval, because each save writes the records of all pods. */
 const saveEveryMs = 250;
 /** It is normal for a new pod to have no node for a moment, for example until its volume is bound. */
-const schedulingPatienceMs = 5_000;
+const schedulingGraceMs = 5_000;
 
 export interface PodWatchDependencies {
   readonly kubernetes: Pick<Kubernetes, "pods" | "podChanges">;
@@ -92,10 +92,10 @@ export class PodWatch {
     this.#over.abort();
     await this.#watching;
     let problem = "";
-    for (let look = 0; look < lastLooks; look += 1) {
+    for (let attempt = 0; attempt < finalListAttempts; attempt += 1) {
       try {
-        await this.#lookAtAll();
-        this.#noteUnschedulable();
+        await this.#listAll();
+        this.#recordUnschedulable();
         return { pods: this.#records };
       } catch (error) {
         problem = messageOf(error);
@@ -109,9 +109,9 @@ export class PodWatch {
     const { signal } = this.#over;
     while (!signal.aborted) {
       try {
-        const version = await this.#lookAtAll();
+        const version = await this.#listAll();
         const changes = this.#dependencies.kubernetes.podChanges(this.#members.namespace, version, signal);
-        for await (const { pod, isDeleted } of changes) this.#note([pod], isDeleted);
+        for await (const { pod, isDeleted } of changes) this.#record([pod], isDeleted);
       } catch (error) {
         this.#listed.resolve();
         if (signal.aborted) return;
@@ -123,7 +123,7 @@ export class PodWatch {
   }
 
   /** Lists all pods and updates the records. Returns the resource version of the list. */
-  async #lookAtAll(): Promise<string> {
+  async #listAll(): Promise<string> {
     const { pods, version } = await this.#dependencies.kubernetes.pods(this.#members.namespace);
     const uids = new Set(pods.map(({ metadata }) => metadata.uid));
     const nowMs = this.#dependencies.now();
@@ -131,17 +131,17 @@ export class PodWatch {
       if (!uids.has(record.uid)) record.goneAtMs ??= nowMs;
     }
     this.#current.clear();
-    this.#note(pods, false);
+    this.#record(pods, false);
     this.#isSaved = false;
     this.#failure = undefined;
     this.#listed.resolve();
     return version;
   }
 
-  #note(pods: readonly PodObject[], isDeleted: boolean): void {
+  #record(pods: readonly PodObject[], isDeleted: boolean): void {
     const isFirst = this.#records.length === 0;
     const nowMs = this.#dependencies.now();
-    for (const pod of pods.filter((one) => isOfNetwork(one, this.#members))) {
+    for (const pod of pods.filter((one) => isNetworkPod(one, this.#members))) {
       const { name, uid } = pod.metadata;
       const known = this.#byUid.get(uid);
       const before = JSON.stringify(known);
@@ -150,7 +150,7 @@ export class PodWatch {
       this.#byUid.set(uid, record);
       if (isDeleted) this.#current.delete(name);
       else this.#current.set(name, pod);
-      notePod(record, pod, isDeleted, nowMs);
+      updatePodRecord(record, pod, isDeleted, nowMs);
       this.#isSaved &&= JSON.stringify(record) === before;
     }
   }
@@ -159,12 +159,12 @@ export class PodWatch {
    * Records the pods that have been unschedulable for too long. It is called periodically, because no event marks that
    * moment.
    */
-  #noteUnschedulable(): void {
+  #recordUnschedulable(): void {
     for (const { metadata, status } of this.#current.values()) {
       const scheduled = status?.conditions?.find(({ type }) => type === "PodScheduled");
       const record = this.#byUid.get(metadata.uid);
       if (record === undefined || scheduled?.status !== "False") continue;
-      if (this.#dependencies.now() - record.seenAtMs < schedulingPatienceMs) continue;
+      if (this.#dependencies.now() - record.seenAtMs < schedulingGraceMs) continue;
       this.#isSaved &&= record.unschedulable !== undefined;
       const reason = (scheduled.message ?? scheduled.reason ?? "no reason").replace(/\.? preemption: .*|\.$/, "");
       record.unschedulable = { reason, untilMs: null };
@@ -176,7 +176,7 @@ export class PodWatch {
     while (!signal.aborted) {
       // The sleep rejects only when the run ends.
       await sleep(saveEveryMs, undefined, { signal }).catch(() => undefined);
-      this.#noteUnschedulable();
+      this.#recordUnschedulable();
       if (this.#isSaved) continue;
       this.#isSaved = true;
       await this.#dependencies.save().catch((error: unknown) => {
@@ -188,7 +188,7 @@ export class PodWatch {
 }
 
 /** Returns whether a pod belongs to the network. Job pods are excluded, because they exit when their work is done. */
-const isOfNetwork = (
+const isNetworkPod = (
   { metadata: { labels = {}, ownerReferences = [] } }: PodObject,
   { selector }: RunSpec["pods"],
 ): boolean =>
@@ -198,14 +198,14 @@ const isOfNetwork = (
 
 /** @param isFirst Whether the pod already existed when the watch started */
 function newRecord(pod: PodObject, isFirst: boolean, nowMs: number): PodRecord {
-  const restarts = new Map(lastingStatuses(pod).map(({ name, restartCount = 0 }) => [name, restartCount]));
+  const restarts = new Map(longRunningStatuses(pod).map(({ name, restartCount = 0 }) => [name, restartCount]));
   return {
     pod: pod.metadata.name,
     uid: pod.metadata.uid,
     node: null,
     revision: revisionOf(pod),
-    containers: lastingContainers(pod.spec)
-      .filter(isMember)
+    containers: longRunningContainers(pod.spec)
+      .filter(isMemberContainer)
       .map(({ name, image = "" }) => {
         return { name, image, digest: null, endedBefore: isFirst ? (restarts.get(name) ?? 0) : 0 };
       }),
@@ -218,15 +218,15 @@ function newRecord(pod: PodObject, isFirst: boolean, nowMs: number): PodRecord {
 }
 
 /** Updates the record of a pod from its current state. */
-function notePod(record: PodRecord, pod: PodObject, isDeleted: boolean, nowMs: number): void {
+function updatePodRecord(record: PodRecord, pod: PodObject, isDeleted: boolean, nowMs: number): void {
   const { metadata, spec, status = {} } = pod;
-  const statuses = lastingStatuses(pod).filter(isMember);
+  const statuses = longRunningStatuses(pod).filter(isMemberContainer);
   record.node ??= spec.nodeName ?? null;
   if (record.unschedulable !== undefined && record.node !== null) record.unschedulable.untilMs ??= nowMs;
   if (isReady(pod)) record.readyAtMs ??= nowMs;
   if (isDeleted || metadata.deletionTimestamp !== undefined || status.phase === "Failed") {
     record.goneAtMs ??= nowMs;
-    record.goneBecause ??= whyGone(pod);
+    record.goneBecause ??= removalReasonOf(pod);
     return; // Containers that exit with their pod do not count as crashes.
   }
   for (const { name, imageID = "", restartCount = 0, state, lastState } of statuses) {
@@ -247,7 +247,7 @@ function notePod(record: PodRecord, pod: PodObject, isDeleted: boolean, nowMs: n
  * Returns why a pod was removed. Evictions and node drains appear in a condition, and kubelet evictions also in the
  * status itself.
  */
-function whyGone({ status }: PodObject): string | null {
+function removalReasonOf({ status }: PodObject): string | null {
   const disruption = status?.conditions?.find(({ type }) => type === "DisruptionTarget");
   const words = [status?.reason ?? disruption?.reason, status?.message ?? disruption?.message];
   return words.filter((word) => word !== undefined && word !== "").join(": ") || null;

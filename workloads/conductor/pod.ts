@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type FaultEvidence, holdName, linkProbes, podShell } from "../../schema/run/spec.ts";
+import { type FaultEvidence, holdName, linkProbesContainer, podShell } from "../../schema/run/spec.ts";
 
 /** The parts of a pod's state that the conductor uses. */
 export interface Pod {
@@ -17,7 +17,7 @@ export interface Pod {
   /** The name of the owning StatefulSet, or null if there is none. */
   readonly set: string | null;
   /** Why one of the pod's containers cannot start without intervention, or null if there is no such problem. */
-  readonly trouble: string | null;
+  readonly startFailure: string | null;
   /** The kubelet's reason for the last container termination, such as `OOMKilled`. */
   readonly ended?: string | undefined;
   readonly exitCode?: number | undefined;
@@ -107,7 +107,7 @@ export const podSchema = z.object({
 export type PodObject = z.output<typeof podSchema>;
 
 /** Returns false for the helper containers that exist only to inject or measure faults. */
-export const isMember = ({ name }: { readonly name: string }) => name !== podShell.container && name !== linkProbes;
+export const isMemberContainer = ({ name }: { readonly name: string }) => name !== podShell.container && name !== linkProbesContainer;
 
 interface Named {
   readonly name: string;
@@ -116,17 +116,17 @@ interface Named {
 type Lists<Key extends string, Item> = { readonly [key in Key]?: readonly Item[] | undefined } | undefined;
 
 /** Returns the containers that run as long as their pod: the regular ones, then the sidecars, which are init containers. */
-export const lastingContainers = <Container extends Named>(spec: Lists<"containers" | "initContainers", Container>) => [
+export const longRunningContainers = <Container extends Named>(spec: Lists<"containers" | "initContainers", Container>) => [
   ...(spec?.containers ?? []),
   ...(spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === "Always"),
 ];
 
-/** Returns the statuses of {@link lastingContainers}. */
-export function lastingStatuses<Status extends Named>(pod: {
+/** Returns the statuses of {@link longRunningContainers}. */
+export function longRunningStatuses<Status extends Named>(pod: {
   readonly spec?: Lists<"containers" | "initContainers", Named>;
   readonly status?: Lists<"containerStatuses" | "initContainerStatuses", Status>;
 }): Status[] {
-  const names = new Set(lastingContainers(pod.spec).map(({ name }) => name));
+  const names = new Set(longRunningContainers(pod.spec).map(({ name }) => name));
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
   return [...containerStatuses, ...initContainerStatuses.filter(({ name }) => names.has(name))];
 }
@@ -139,7 +139,7 @@ export const revisionOf = ({ metadata: { labels = {} } }: PodObject): string | n
   labels["controller-revision-hash"] ?? labels["pod-template-hash"] ?? null;
 
 /** The container waiting reasons that need intervention. The kubelet has already retried when it reports them. */
-const lastingReasons = [
+const permanentWaitingReasons = [
   "CrashLoopBackOff",
   "ImagePullBackOff",
   "ErrImageNeverPull",
@@ -149,9 +149,9 @@ const lastingReasons = [
   "RunContainerError",
 ];
 
-function troubleOf({ name, state, lastState }: z.output<typeof containerStatus>): string | null {
+function startFailureOf({ name, state, lastState }: z.output<typeof containerStatus>): string | null {
   const { reason = "", message } = state?.waiting ?? {};
-  if (!lastingReasons.includes(reason)) return null;
+  if (!permanentWaitingReasons.includes(reason)) return null;
   const end = lastState?.terminated;
   const ended = end && `it exited with code ${end.exitCode}`;
   return `container ${name} does not start: ${[reason, ended ?? message].filter(Boolean).join(", ")}`;
@@ -159,7 +159,7 @@ function troubleOf({ name, state, lastState }: z.output<typeof containerStatus>)
 
 export function podOf(pod: PodObject): Pod {
   const { metadata, spec, status } = pod;
-  const containers = (status?.containerStatuses ?? []).filter(isMember);
+  const containers = (status?.containerStatuses ?? []).filter(isMemberContainer);
   const ends = containers.flatMap(({ state, lastState }) => state?.terminated ?? lastState?.terminated ?? []);
   const held = status?.initContainerStatuses?.find(({ name }) => name === holdName)?.state;
   const hold = held?.running ? "running" : held?.terminated ? "ended" : "pending";
@@ -177,24 +177,24 @@ export function podOf(pod: PodObject): Pod {
     ready: isReady(pod) && metadata.deletionTimestamp === undefined,
     revision: revisionOf(pod),
     set: metadata.ownerReferences?.find(({ kind }) => kind === "StatefulSet")?.name ?? null,
-    trouble:
-      [...(status?.initContainerStatuses ?? []), ...containers].map(troubleOf).find((one) => one !== null) ?? null,
+    startFailure:
+      [...(status?.initContainerStatuses ?? []), ...containers].map(startFailureOf).find((one) => one !== null) ?? null,
     restarts: containers.reduce((sum, { restartCount = 0 }) => sum + restartCount, 0),
     ended: ends.find(({ reason }) => reason)?.reason,
     exitCode: ends[0]?.exitCode,
     killed: containers.some(({ state }) => state?.terminated?.exitCode === killedExitCode),
     claims: (spec.volumes ?? []).flatMap(({ persistentVolumeClaim: claim }) => claim?.claimName ?? []),
-    cpu: spec.containers.filter(isMember).map(({ name: container, resources }) => ({
+    cpu: spec.containers.filter(isMemberContainer).map(({ name: container, resources }) => ({
       container,
-      request: cores(resources?.requests?.cpu),
-      limit: cores(resources?.limits?.cpu),
+      request: parseCores(resources?.requests?.cpu),
+      limit: parseCores(resources?.limits?.cpu),
     })),
-    appliedCpu: new Map(containers.map(({ name: one, resources }) => [one, cores(resources?.limits?.cpu) ?? Infinity])),
+    appliedCpu: new Map(containers.map(({ name: one, resources }) => [one, parseCores(resources?.limits?.cpu) ?? Infinity])),
   };
 }
 
 /** Converts a Kubernetes CPU quantity to cores. Returns null for undefined. */
-function cores(quantity: string | undefined): number | null {
+function parseCores(quantity: string | undefined): number | null {
   if (quantity === undefined) return null;
   return quantity.endsWith("m") ? Number(quantity.slice(0, -1)) / 1000 : Number(quantity);
 }

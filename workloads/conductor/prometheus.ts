@@ -2,10 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { memberJobs } from "../../schema/results/telemetry-files.ts";
+import { memberJobPattern } from "../../schema/results/telemetry-files.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 
-const answerLimitMs = 5_000;
+const responseTimeoutMs = 5_000;
 /** A new Prometheus needs up to 10 s to discover a target, and up to 5 s more to scrape it. */
 const firstScrapeLimitMs = 20_000;
 const pollMs = 250;
@@ -13,7 +13,7 @@ const kubeletsScraped = 'count(min by (job) (up{job=~"containers|container-memor
 
 const sample = z.tuple([z.number(), z.string()]);
 /** The response to an instant query. See "Expression query result formats" in the Prometheus documentation. */
-const instantAnswer = z.object({
+const instantResponseSchema = z.object({
   data: z.discriminatedUnion("resultType", [
     z.object({ resultType: z.literal("vector"), result: z.array(z.object({ value: sample })) }),
     z.object({ resultType: z.literal("scalar"), result: sample }),
@@ -21,13 +21,13 @@ const instantAnswer = z.object({
 });
 
 const get = (url: string | undefined, path: string, parameters: Record<string, string>) =>
-  fetch(`${url}/api/v1/${path}?${new URLSearchParams(parameters)}`, { signal: AbortSignal.timeout(answerLimitMs) });
+  fetch(`${url}/api/v1/${path}?${new URLSearchParams(parameters)}`, { signal: AbortSignal.timeout(responseTimeoutMs) });
 
 /** Returns the current values of an expression. */
 export async function instantValues(url: string | undefined, query: string): Promise<number[]> {
   const response = await get(url, "query", { query });
   if (!response.ok) throw new Error(`it returned ${response.status}: ${(await response.text()).slice(0, 300)}`);
-  const { data } = instantAnswer.parse(await response.json());
+  const { data } = instantResponseSchema.parse(await response.json());
   const samples = data.resultType === "scalar" ? [data.result] : data.result.map(({ value }) => value);
   return samples.map(([, value]) => Number(value.replace("Inf", "Infinity")));
 }
@@ -46,13 +46,13 @@ export async function checkPrometheus(
 ): Promise<string | undefined> {
   const { run, system, endpoints, members = endpoints.length, prometheusUrl: url, expressions } = spec;
   if (expressions === undefined) return undefined;
-  const scraped = `max by (pod) (up{job=~"${memberJobs(system)}"}) == 1`;
+  const scraped = `max by (pod) (up{job=~"${memberJobPattern(system)}"}) == 1`;
   const readsKubelets = expressions.some((expression) => /\b(container|node)_/.test(expression));
   const timeout = AbortSignal.timeout(limitMs);
   let problem = "";
   while (!timeout.aborted && !over.aborted) {
     try {
-      const refusals = await Promise.all(expressions.map((expression) => refusalOf(url, expression)));
+      const refusals = await Promise.all(expressions.map((expression) => validateExpression(url, expression)));
       if (refusals.some(Boolean)) return refusals.filter(Boolean).join(" ");
       const { length } = await instantValues(url, scraped);
       const lacksKubelets = readsKubelets && (await instantValues(url, kubeletsScraped)).length === 0;
@@ -71,7 +71,7 @@ export async function checkPrometheus(
  * Returns an error message if Prometheus rejects an expression. It uses a range query, which also checks the result
  * type, at time 0, which reads no data.
  */
-async function refusalOf(url: string | undefined, query: string): Promise<string | undefined> {
+async function validateExpression(url: string | undefined, query: string): Promise<string | undefined> {
   const response = await get(url, "query_range", { query, start: "0", end: "0", step: "1" });
   const body = await response.text();
   if (response.status !== 400) return undefined;

@@ -8,14 +8,14 @@ import { type Progress, type RunSpec, type RunStatus, runSpecSchema } from "../.
 import { barrierLimitMs } from "../../schema/run/time-limits.ts";
 import { EventWatch } from "./event-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
-import { noticesOf, outsideChange } from "./interference.ts";
-import { followMembers } from "./member-logs.ts";
+import { podNoticesOf, findExternalChange } from "./interference.ts";
+import { collectMemberLogs } from "./member-logs.ts";
 import { awaitAgents } from "./network/await-agents.ts";
 import { checkPrometheus } from "./prometheus.ts";
-import { Refused } from "./request-error.ts";
-import { closesAtMs, lengthMs } from "./run-times.ts";
+import { RequestError } from "./request-error.ts";
+import { runDeadlineMs, runDurationMs } from "./run-times.ts";
 import { prepareFaults, type RunDependencies, ScheduledFaults } from "./scheduled-faults.ts";
-import { firstState, type RunState, type RunStore } from "./store.ts";
+import { initialRunState, type RunState, type RunStore } from "./store.ts";
 
 /**
  * The delay between the last worker joining and the start. Each worker needs it to learn the start time and measure its
@@ -27,9 +27,9 @@ const startLeadWithLinksMs = 5_000;
 /** How long unfinished faults may continue after all workers are done. */
 const faultGraceMs = 5_000;
 
-const brokenOff = "it was aborted";
+const abortedReason = "it was aborted";
 
-interface Seen {
+interface WorkerActivity {
   lastSeenAtMs: number | null;
   progress: Progress | null;
 }
@@ -45,7 +45,7 @@ export class Run {
   readonly store: RunStore;
   readonly #state: RunState;
   readonly #dependencies: RunDependencies;
-  readonly #seen: Seen[];
+  readonly #activity: WorkerActivity[];
   readonly #started = Promise.withResolvers<number | undefined>();
   readonly #allDone = Promise.withResolvers<void>();
   readonly #over = new AbortController();
@@ -63,8 +63,8 @@ export class Run {
     this.spec = runSpecSchema.parse(JSON.parse(specText));
     this.store = store;
     this.#dependencies = dependencies;
-    this.#state = state ?? firstState(this.spec);
-    this.#seen = this.#state.workers.map(() => ({ lastSeenAtMs: null, progress: null }));
+    this.#state = state ?? initialRunState(this.spec);
+    this.#activity = this.#state.workers.map(() => ({ lastSeenAtMs: null, progress: null }));
     this.#started.promise.catch(() => undefined);
     this.#resume();
   }
@@ -81,25 +81,25 @@ export class Run {
   async join(index: number, who: { readonly pod: string; readonly node: string }, limitMs: number) {
     const worker = this.#worker(index);
     if (worker.pod !== null && worker.pod !== who.pod) {
-      throw new Refused(409, `worker ${index} is already ${worker.pod}; ${who.pod} cannot replace it`);
+      throw new RequestError(409, `worker ${index} is already ${worker.pod}; ${who.pod} cannot replace it`);
     }
-    this.#assertWanted();
+    this.#assertActive();
     let started = this.#started.promise;
     if (worker.joinedAtMs === null) {
       const nowMs = this.#dependencies.now();
       Object.assign(worker, { ...who, joinedAtMs: nowMs });
       if (this.#state.firstJoinAtMs === null) {
         this.#state.firstJoinAtMs = nowMs;
-        void this.#giveUpAtBarrier(nowMs + barrierLimitMs);
+        void this.#abandonAtBarrier(nowMs + barrierLimitMs);
       }
-      const isLast = this.#isEverybodyThere();
+      const isLast = this.#haveAllJoined();
       await this.#save();
       if (isLast) started = this.#start().then(() => this.#started.promise);
     }
-    this.#notice(index);
+    this.#markSeen(index);
     const startAtMs = await Promise.race([started, sleep(limitMs)]);
     if (startAtMs === undefined && this.complete) {
-      throw new Refused(410, `run ${this.spec.run} was abandoned: ${this.#problem ?? "not every worker joined"}`);
+      throw new RequestError(410, `run ${this.spec.run} was abandoned: ${this.#problem ?? "not every worker joined"}`);
     }
     return startAtMs;
   }
@@ -111,12 +111,12 @@ export class Run {
    */
   progress(index: number, progress: Progress): void {
     this.#worker(index);
-    this.#assertWanted();
-    this.#notice(index).progress = progress;
+    this.#assertActive();
+    this.#markSeen(index).progress = progress;
     if (this.spec.stopOnViolation === true && progress.violation === true) this.#endsEarly ??= "a violation";
-    const change = index === 0 && this.#isWarmingUp() ? outsideChange(this.spec, this.#state) : undefined;
+    const change = index === 0 && this.#isWarmingUp() ? findExternalChange(this.spec, this.#state) : undefined;
     if (change !== undefined) this.endInWarmUp(change);
-    if (this.#endsEarly) throw new Refused(410, `run ${this.spec.run} ends early because of ${this.#endsEarly}`);
+    if (this.#endsEarly) throw new RequestError(410, `run ${this.spec.run} ends early because of ${this.#endsEarly}`);
   }
 
   /**
@@ -138,21 +138,21 @@ export class Run {
   /** @throws RequestError if the run is complete and the file is not already stored */
   assertOpenFor(path: string, kept: boolean): void {
     if (this.complete && !kept) {
-      throw new Refused(409, `run ${this.spec.run} was completed without ${path}; the file arrived too late`);
+      throw new RequestError(409, `run ${this.spec.run} was completed without ${path}; the file arrived too late`);
     }
   }
 
   async done(index: number): Promise<void> {
     const worker = this.#worker(index);
-    this.#notice(index);
+    this.#markSeen(index);
     if (worker.doneAtMs !== null) {
       return;
     }
     if (this.complete) {
-      throw new Refused(409, `run ${this.spec.run} was completed without worker ${index}`);
+      throw new RequestError(409, `run ${this.spec.run} was completed without worker ${index}`);
     }
     if ((await this.store.locate(`workers/${index}/worker.json`)) === undefined) {
-      throw new Refused(409, `worker ${index} has not delivered worker.json`);
+      throw new RequestError(409, `worker ${index} has not delivered worker.json`);
     }
     worker.doneAtMs = this.#dependencies.now();
     await this.#save();
@@ -172,7 +172,7 @@ export class Run {
    */
   async stop(): Promise<void> {
     if (this.complete) return;
-    this.fail(brokenOff);
+    this.fail(abortedReason);
     this.#state.stopped = true;
     this.#over.abort();
     await this.#save().catch((error: unknown) =>
@@ -181,15 +181,15 @@ export class Run {
         error: messageOf(error),
       }),
     );
-    if (this.#faults === undefined) await this.#giveUp();
+    if (this.#faults === undefined) await this.#abandon();
     else await this.#faults.endLinks();
   }
 
   status(): RunStatus {
     const nowMs = this.#dependencies.now();
     const { startAtMs } = this.#state;
-    const notices = [...(this.#waitsFor === undefined ? [] : [this.#waitsFor]), ...noticesOf(this.#state)];
-    const running = startAtMs !== null && nowMs < startAtMs + lengthMs(this.spec);
+    const notices = [...(this.#waitsFor === undefined ? [] : [this.#waitsFor]), ...podNoticesOf(this.#state)];
+    const running = startAtMs !== null && nowMs < startAtMs + runDurationMs(this.spec);
     return {
       run: this.spec.run,
       state: this.complete ? "complete" : startAtMs === null ? "waiting" : running ? "running" : "collecting",
@@ -199,8 +199,8 @@ export class Run {
         index,
         joinedAtMs,
         doneAtMs,
-        lastSeenAtMs: this.#seen[index]?.lastSeenAtMs ?? null,
-        progress: this.#seen[index]?.progress ?? null,
+        lastSeenAtMs: this.#activity[index]?.lastSeenAtMs ?? null,
+        progress: this.#activity[index]?.progress ?? null,
       })),
       faults: this.#state.faults,
       ...(this.#problem === undefined ? {} : { problem: this.#problem }),
@@ -217,37 +217,37 @@ export class Run {
     this.#endsEarly = this.#state.endedInWarmUp;
     if (this.#endsEarly !== undefined) this.#noFaults.abort();
     if (this.#state.stopped) {
-      this.fail(brokenOff);
+      this.fail(abortedReason);
       this.#over.abort();
     }
     if (this.#state.workers.every(({ doneAtMs }) => doneAtMs !== null)) {
       this.#allDone.resolve();
     }
     if (this.#state.startAtMs !== null) {
-      this.#begin(this.#state.startAtMs);
+      this.#launch(this.#state.startAtMs);
     } else if (this.#state.stopped) {
-      void this.#giveUp();
-    } else if (this.#isEverybodyThere()) {
+      void this.#abandon();
+    } else if (this.#haveAllJoined()) {
       void this.#start();
     } else if (this.#state.firstJoinAtMs !== null) {
-      void this.#giveUpAtBarrier(this.#state.firstJoinAtMs + barrierLimitMs);
+      void this.#abandonAtBarrier(this.#state.firstJoinAtMs + barrierLimitMs);
     }
   }
 
-  #isEverybodyThere(): boolean {
+  #haveAllJoined(): boolean {
     return this.#state.workers.every(({ joinedAtMs }) => joinedAtMs !== null);
   }
 
   /** Runs the preflight checks and prepares the faults, then sets the start time and launches the run. */
   async #start(): Promise<void> {
-    const course = { over: this.#over.signal, save: () => this.#save() };
+    const hooks = { over: this.#over.signal, save: () => this.#save() };
     const notice = (text: string) => {
       this.#waitsFor = text;
     };
     const refusal =
-      (await checkPrometheus(this.spec, course.over)) ??
-      (await awaitAgents(this.spec, this.#dependencies, { over: course.over, notice })) ??
-      (await prepareFaults(this.spec, this.#state, this.#dependencies, course));
+      (await checkPrometheus(this.spec, hooks.over)) ??
+      (await awaitAgents(this.spec, this.#dependencies, { over: hooks.over, notice })) ??
+      (await prepareFaults(this.spec, this.#state, this.#dependencies, hooks));
     this.#waitsFor = undefined;
     if (refusal !== undefined) {
       this.fail(refusal);
@@ -259,16 +259,16 @@ export class Run {
     await this.#save();
     if (this.#over.signal.aborted) return;
     log("info", "all workers have joined", { run: this.spec.run, startAtMs });
-    this.#begin(startAtMs);
+    this.#launch(startAtMs);
   }
 
-  #begin(startAtMs: number): void {
+  #launch(startAtMs: number): void {
     this.#started.resolve(startAtMs);
     const over = AbortSignal.any([this.#over.signal, this.#noFaults.signal]);
     setMaxListeners(0, over); // Each member of a fault may add a listener.
     const events = new EventWatch({
       now: this.#dependencies.now,
-      progress: () => this.#seen.flatMap(({ progress }) => progress ?? []),
+      progress: () => this.#activity.flatMap(({ progress }) => progress ?? []),
       prometheusUrl: this.spec.prometheusUrl,
     });
     this.#faults = new ScheduledFaults(this.spec, this.#state, startAtMs, this.#dependencies, {
@@ -281,15 +281,15 @@ export class Run {
     void this.#end(
       startAtMs,
       this.#faults,
-      followMembers(this.spec, pods, this.store, { ...this.#dependencies, notice: events.notice }),
+      collectMemberLogs(this.spec, pods, this.store, { ...this.#dependencies, notice: events.notice }),
     );
   }
 
   /** Completes the run when all workers are done, the run is stopped, or its deadline passes. */
-  async #end(startAtMs: number, faults: ScheduledFaults, endLogs: ReturnType<typeof followMembers>): Promise<void> {
+  async #end(startAtMs: number, faults: ScheduledFaults, endLogs: ReturnType<typeof collectMemberLogs>): Promise<void> {
     const timer = new AbortController();
     const signal = AbortSignal.any([timer.signal, this.#over.signal]);
-    const limitMs = closesAtMs(this.spec, startAtMs) - this.#dependencies.now();
+    const limitMs = runDeadlineMs(this.spec, startAtMs) - this.#dependencies.now();
     const late = sleep(Math.max(0, limitMs), undefined, { signal }).catch(() => undefined);
     await Promise.race([this.#allDone.promise, late]);
     timer.abort();
@@ -299,7 +299,7 @@ export class Run {
     await this.#complete({ ...(await faults.end()), ...(logs && { logs }) });
   }
 
-  async #giveUpAtBarrier(atMs: number): Promise<void> {
+  async #abandonAtBarrier(atMs: number): Promise<void> {
     await Promise.race([
       this.#started.promise,
       sleep(Math.max(0, atMs - this.#dependencies.now()), undefined, { ref: false }),
@@ -307,12 +307,12 @@ export class Run {
     if (this.#faults === undefined && !this.complete) {
       const missing = this.#state.workers.flatMap(({ joinedAtMs }, index) => (joinedAtMs === null ? index : []));
       log("error", "workers are missing at the barrier; the run is abandoned", { run: this.spec.run, missing });
-      await this.#giveUp();
+      await this.#abandon();
     }
   }
 
   /** Completes a run that never started. */
-  async #giveUp(): Promise<void> {
+  async #abandon(): Promise<void> {
     this.#state.startAtMs = null;
     void releaseUnstarted({ ...this.#dependencies, spec: this.spec, over: this.#over.signal }, this.#state.faults);
     for (const fault of this.#state.faults) {
@@ -334,7 +334,7 @@ export class Run {
       ...(endedInWarmUp !== undefined && { endedInWarmUp }),
     });
     try {
-      await this.store.keepText("conductor.json", `${JSON.stringify(result, null, 2)}\n`);
+      await this.store.saveText("conductor.json", `${JSON.stringify(result, null, 2)}\n`);
       this.#state.complete = true;
       await this.#save();
       log("info", "the run is complete", { run: this.spec.run });
@@ -345,16 +345,16 @@ export class Run {
   }
 
   /** @throws RequestError if the run has ended or was aborted */
-  #assertWanted(): void {
+  #assertActive(): void {
     if (this.complete || this.#over.signal.aborted) {
-      throw new Refused(410, `run ${this.spec.run} is over`);
+      throw new RequestError(410, `run ${this.spec.run} is over`);
     }
   }
 
   #worker(index: number): WorkerState {
     const worker = this.#state.workers[index];
     if (worker === undefined) {
-      throw new Refused(
+      throw new RequestError(
         404,
         `run ${this.spec.run} has ${this.spec.workers} workers, numbered from 0; there is no worker ${index}`,
       );
@@ -362,8 +362,8 @@ export class Run {
     return worker;
   }
 
-  #notice(index: number): Seen {
-    const seen = this.#seen[index] ?? { lastSeenAtMs: null, progress: null };
+  #markSeen(index: number): WorkerActivity {
+    const seen = this.#activity[index] ?? { lastSeenAtMs: null, progress: null };
     seen.lastSeenAtMs = this.#dependencies.now();
     return seen;
   }

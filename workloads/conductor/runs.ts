@@ -67,8 +67,8 @@ export class Runs {
   }
 
   /** Removes the oldest completed runs, whose results were collected long ago, to free space for a new run. */
-  async #makeRoom(newRun: string): Promise<void> {
-    for (const name of await RunStore.expendable(this.#dataFolder, retention, newRun)) {
+  async #pruneOldRuns(newRun: string): Promise<void> {
+    for (const name of await RunStore.findExpired(this.#dataFolder, retention, newRun)) {
       await new RunStore(this.#dataFolder, name).remove();
       this.#runs.delete(name);
       log("info", "an old run is removed from the volume", { run: name });
@@ -77,15 +77,15 @@ export class Runs {
 
   async #open(name: string): Promise<Run | undefined> {
     const store = new RunStore(this.#dataFolder, name);
-    const kept = (await store.readFile(specFile))?.toString();
-    const spec = kept ?? (await this.#dependencies.kubernetes.configMapValue(this.#namespace, `run-${name}`, specFile));
+    const storedSpec = (await store.readFile(specFile))?.toString();
+    const spec = storedSpec ?? (await this.#dependencies.kubernetes.configMapValue(this.#namespace, `run-${name}`, specFile));
     if (spec === undefined) {
       return undefined;
     }
     const run = new Run(spec, await store.readState(), store, this.#dependencies);
-    if (kept === undefined) {
-      await this.#makeRoom(name);
-      await store.keepText(specFile, spec);
+    if (storedSpec === undefined) {
+      await this.#pruneOldRuns(name);
+      await store.saveText(specFile, spec);
     }
     return run;
   }

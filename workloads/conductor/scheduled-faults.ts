@@ -8,44 +8,44 @@ import type { WatchedPods } from "../../schema/network/member-pods.ts";
 import type { FaultEvidence, PlannedFault, RunSpec } from "../../schema/run/spec.ts";
 import type { ConnectorModule } from "../core/connector.ts";
 import type { EventWatch } from "./event-watch.ts";
-import { agentsOf } from "./faults/agent-faults.ts";
-import { carryOut, noEvidence } from "./faults/execute-fault.ts";
-import { carryOutOnLinks } from "./faults/link-faults.ts";
-import { locateBy } from "./faults/locate.ts";
-import { faultPrograms } from "./faults/programs.ts";
+import { createAgentFaultInjector } from "./faults/agent-faults.ts";
+import { executeFault, initialEvidence } from "./faults/execute-fault.ts";
+import { executeLinkFault } from "./faults/link-faults.ts";
+import { createPlacementResolver } from "./faults/locate.ts";
+import { faultHandlers } from "./faults/programs.ts";
 import { reconfigure, resizeTo } from "./faults/reconfigure.ts";
-import { askBy } from "./faults/role-watch.ts";
+import { createRoleQuery } from "./faults/role-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
-import { upgrade } from "./faults/upgrade.ts";
+import { executeUpgrade } from "./faults/upgrade.ts";
 import { HeightWatch } from "./height-watch.ts";
-import { Outgrown } from "./incompatible-versions.ts";
+import { IncompatibleVersions } from "./incompatible-versions.ts";
 import type { Kubernetes } from "./kubernetes.ts";
-import type { Members } from "./membership.ts";
+import type { MembershipController } from "./membership.ts";
 import { ChaosMesh } from "./network/chaos-mesh.ts";
 import { LinkControl } from "./network/control.ts";
 import { canReleaseLinks } from "./network/release.ts";
 import { PodWatch } from "./pod-watch.ts";
-import { OneAfterTheOther } from "./serial-queue.ts";
+import { SerialQueue } from "./serial-queue.ts";
 import type { RunState } from "./store.ts";
 
 /** How long before the start the link profile is applied. */
-const shapingMs = 1_000;
+const profileLeadMs = 1_000;
 /** The timeout for restoring the original membership after a run. */
-const restoreLimitMs = 30_000;
+const restoreTimeoutMs = 30_000;
 
 export interface RunDependencies {
   /** The key that tokens are derived from, as 32 bytes in hex. */
   readonly runKey: string;
   readonly kubernetes: Kubernetes;
   /** Undefined if the network cannot be resized while it runs. */
-  readonly members?: Members | undefined;
+  readonly members?: MembershipController | undefined;
   readonly connector: (system: string) => Promise<Pick<ConnectorModule, "role" | "rewire" | "dataFormat" | "blocks">>;
   /** Returns the current time in ms since the Unix epoch. It is monotonic. */
   readonly now: () => number;
 }
 
 /** The signals and callbacks that a run provides to its faults. */
-interface Course {
+interface RunHooks {
   /** Aborts when the run ends. */
   readonly over: AbortSignal;
   /** Detects the events that trigger faults. */
@@ -64,22 +64,22 @@ export class ScheduledFaults {
   readonly #spec: RunSpec;
   readonly #state: RunState;
   readonly #dependencies: RunDependencies;
-  readonly #course: Course;
+  readonly #hooks: RunHooks;
   readonly #links: LinkControl | undefined;
   readonly #pods: PodWatch;
   /** Resolves when all faults have ended. */
   readonly done: Promise<void>;
 
-  constructor(spec: RunSpec, state: RunState, startAtMs: number, dependencies: RunDependencies, course: Course) {
+  constructor(spec: RunSpec, state: RunState, startAtMs: number, dependencies: RunDependencies, hooks: RunHooks) {
     this.#spec = spec;
     this.#state = state;
     this.#dependencies = dependencies;
-    this.#course = course;
-    this.#pods = new PodWatch(spec.pods, state.pods, { ...dependencies, save: course.save });
-    this.#links = linkControl(spec, this.#pods, dependencies);
+    this.#hooks = hooks;
+    this.#pods = new PodWatch(spec.pods, state.pods, { ...dependencies, save: hooks.save });
+    this.#links = createLinkControl(spec, this.#pods, dependencies);
     void this.#shapeLinks(startAtMs);
-    this.done = this.#carryOut(startAtMs).catch((error: unknown) => {
-      course.fail(`its faults could not be injected or recorded: ${messageOf(error)}`);
+    this.done = this.#executeAll(startAtMs).catch((error: unknown) => {
+      hooks.fail(`its faults could not be injected or recorded: ${messageOf(error)}`);
       log("error", "faults failed", { run: spec.run, error: messageOf(error) });
     });
   }
@@ -90,7 +90,7 @@ export class ScheduledFaults {
    */
   async end(): Promise<{ readonly members: WatchedPods; readonly network: NetworkEvidence | undefined }> {
     await this.done;
-    await releaseUnstarted({ ...this.#dependencies, spec: this.#spec, over: this.#course.over }, this.#state.faults);
+    await releaseUnstarted({ ...this.#dependencies, spec: this.#spec, over: this.#hooks.over }, this.#state.faults);
     const members = await this.#pods.end();
     await this.#restoreMembers();
     return { members, network: await this.endLinks() };
@@ -100,17 +100,17 @@ export class ScheduledFaults {
     try {
       return await this.#links?.end();
     } catch (error) {
-      this.#course.fail(`the links between members could not be restored: ${messageOf(error)}`);
+      this.#hooks.fail(`the links between members could not be restored: ${messageOf(error)}`);
       return undefined;
     }
   }
 
-  async #carryOut(startAtMs: number): Promise<void> {
+  async #executeAll(startAtMs: number): Promise<void> {
     const { phases, faults, system, parameters, endpoints } = this.#spec;
     const { kubernetes, now, members, connector } = this.#dependencies;
-    const { events, over } = this.#course;
+    const { events, over } = this.#hooks;
     const { role, rewire, dataFormat, blocks } = await connector(system);
-    const outgrown = new Outgrown(this.#spec, kubernetes, dataFormat);
+    const outgrown = new IncompatibleVersions(this.#spec, kubernetes, dataFormat);
     const shared = {
       spec: this.#spec,
       kubernetes,
@@ -120,44 +120,44 @@ export class ScheduledFaults {
       hit: new Set<string>(),
       lasting: new Map(),
       watchedPod: (name: string) => this.#pods.pod(name),
-      locate: locateBy(endpoints, this.#state.pods, kubernetes),
-      role: askBy(role, parameters, this.#links),
-      byAgent: agentsOf(this.#spec, linkAgentToken(this.#dependencies.runKey)),
+      locate: createPlacementResolver(endpoints, this.#state.pods, kubernetes),
+      role: createRoleQuery(role, parameters, this.#links),
+      byAgent: createAgentFaultInjector(this.#spec, linkAgentToken(this.#dependencies.runKey)),
     };
     const measureAtMs = startAtMs + phases.warmupMs;
     const reader = faults.some(({ when }) => isBlockEvent(when)) ? blocks?.(parameters) : undefined;
     const heights = reader && new HeightWatch((member) => reader.head(member), endpoints, measureAtMs, shared);
-    const triggerOf = (when: PlannedFault["when"], limitMs: number, kept: FaultEvidence) => {
-      const save = this.#keepEvidence;
+    const triggerOf = (when: PlannedFault["when"], limitMs: number, stored: FaultEvidence) => {
+      const save = this.#saveEvidence;
       if (isBlockEvent(when)) {
         if (heights === undefined) throw new Error(`the connector of ${system} cannot read blocks`);
-        return heights.trigger(when, limitMs, kept, save);
+        return heights.trigger(when, limitMs, stored, save);
       }
       return {
         save,
         event: when && { fromMs: measureAtMs, come: () => events.until(when, measureAtMs, limitMs, over) },
       };
     };
-    const changes = new OneAfterTheOther(); // Membership changes and upgrades run one at a time.
+    const changes = new SerialQueue(); // Membership changes and upgrades run one at a time.
     const running = faults.map(async (fault) => {
-      const kept = this.#state.faults.find(({ index }) => index === fault.index) ?? noEvidence(fault, 0);
-      const earlier = kept.actedAtMs === null ? undefined : kept;
+      const stored = this.#state.faults.find(({ index }) => index === fault.index) ?? initialEvidence(fault, 0);
+      const earlier = stored.actedAtMs === null ? undefined : stored;
       // After a restart, a fault whose event has occurred must not wait for the deadline of that event.
       const plannedAtMs = (fault.when && earlier?.plannedAtMs) ?? measureAtMs + fault.atMs;
-      const { event, save } = triggerOf(earlier === undefined ? fault.when : undefined, plannedAtMs, kept);
+      const { event, save } = triggerOf(earlier === undefined ? fault.when : undefined, plannedAtMs, stored);
       const times = { plannedAtMs, latestAtMs: measureAtMs + phases.measureMs, event };
       const context = { ...shared, save };
-      if ("replicas" in fault) await changes.do(() => reconfigure(fault, times, { ...context, members }, earlier));
+      if ("replicas" in fault) await changes.run(() => reconfigure(fault, times, { ...context, members }, earlier));
       else if ("program" in fault) {
-        await changes.do(() => upgrade(fault, times, { ...context, kubernetes, outgrown }, earlier));
+        await changes.run(() => executeUpgrade(fault, times, { ...context, kubernetes, outgrown }, earlier));
       } else if ("request" in fault) {
         // The import is lazy because it loads the expression library.
         const { sendRequest } = await import("./faults/request.ts");
         await sendRequest(fault, times, context, earlier);
-      } else if ("links" in fault) await carryOutOnLinks(fault, times, { ...context, links: this.#links }, earlier);
+      } else if ("links" in fault) await executeLinkFault(fault, times, { ...context, links: this.#links }, earlier);
       else {
-        const program = faultPrograms[fault.kind];
-        await carryOut(program, fault, times, context, program.holdBack ? kept : earlier);
+        const handler = faultHandlers[fault.kind];
+        await executeFault(handler, fault, times, context, handler.holdBack ? stored : earlier);
       }
     });
     const atBlocks = Promise.allSettled(running.filter((_, place) => isBlockEvent(faults[place]?.when)));
@@ -167,8 +167,8 @@ export class ScheduledFaults {
 
   /** Applies the link profile just before the load starts, so that the unmodified links are measured first. */
   async #shapeLinks(startAtMs: number): Promise<void> {
-    const { over } = this.#course;
-    const leftMs = startAtMs - shapingMs - this.#dependencies.now();
+    const { over } = this.#hooks;
+    const leftMs = startAtMs - profileLeadMs - this.#dependencies.now();
     await sleep(Math.max(0, leftMs), undefined, { signal: over }).catch(() => undefined);
     if (over.aborted) return;
     await this.#links
@@ -178,9 +178,9 @@ export class ScheduledFaults {
       );
   }
 
-  readonly #keepEvidence = async (evidence: FaultEvidence): Promise<void> => {
-    keep(this.#state, evidence);
-    await this.#course.save();
+  readonly #saveEvidence = async (evidence: FaultEvidence): Promise<void> => {
+    storeEvidence(this.#state, evidence);
+    await this.#hooks.save();
   };
 
   /**
@@ -191,14 +191,14 @@ export class ScheduledFaults {
     const { members } = this.#dependencies;
     if (members === undefined || this.#spec.members === undefined) return;
     try {
-      await resizeTo(this.#spec.members, members, AbortSignal.timeout(restoreLimitMs));
+      await resizeTo(this.#spec.members, members, AbortSignal.timeout(restoreTimeoutMs));
     } catch (error) {
       log("error", "the membership differs from that before the run", { run: this.#spec.run, error: messageOf(error) });
     }
   }
 }
 
-function keep({ faults }: RunState, evidence: FaultEvidence): void {
+function storeEvidence({ faults }: RunState, evidence: FaultEvidence): void {
   faults[faults.findIndex(({ index }) => index === evidence.index)] = structuredClone(evidence);
 }
 
@@ -211,25 +211,25 @@ export async function prepareFaults(
   spec: RunSpec,
   state: RunState,
   { kubernetes, runKey, now }: RunDependencies,
-  { over, save: saveState }: Pick<Course, "over" | "save">,
+  { over, save: saveState }: Pick<RunHooks, "over" | "save">,
 ): Promise<string | undefined> {
   const faults = spec.faults.flatMap((fault) => ("target" in fault && !("request" in fault) ? fault : []));
   const kinds = new Set(faults.map(({ kind }) => kind));
   const save = async (evidence: FaultEvidence) => {
-    keep(state, evidence);
+    storeEvidence(state, evidence);
     await saveState();
   };
-  const context = { spec, kubernetes, now, over, save, byAgent: agentsOf(spec, linkAgentToken(runKey)) };
-  await Promise.all([...kinds].map((kind) => faultPrograms[kind].prepare?.(context)));
+  const context = { spec, kubernetes, now, over, save, byAgent: createAgentFaultInjector(spec, linkAgentToken(runKey)) };
+  await Promise.all([...kinds].map((kind) => faultHandlers[kind].prepare?.(context)));
   const results = await Promise.allSettled(
-    faults.map((fault) => faultPrograms[fault.kind].holdBack?.(context, noEvidence(fault, 0), fault)),
+    faults.map((fault) => faultHandlers[fault.kind].holdBack?.(context, initialEvidence(fault, 0), fault)),
   );
   const failed = results.find((result) => result.status === "rejected");
   if (failed !== undefined || over.aborted) await releaseUnstarted(context, state.faults);
   return failed && `a member that starts late could not be held back: ${messageOf(failed.reason)}`;
 }
 
-function linkControl(
+function createLinkControl(
   spec: RunSpec,
   pods: PodWatch,
   { kubernetes, runKey, now }: RunDependencies,

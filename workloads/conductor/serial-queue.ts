@@ -1,10 +1,10 @@
 /** Runs tasks one at a time in the order of submission. A failed task rejects only its own promise. */
-export class OneAfterTheOther {
+export class SerialQueue {
   #last: Promise<unknown> = Promise.resolve();
 
-  do<Result>(act: () => Promise<Result>): Promise<Result> {
-    const mine = this.#last.then(act);
-    this.#last = mine.catch(() => undefined);
-    return mine;
+  run<Result>(task: () => Promise<Result>): Promise<Result> {
+    const result = this.#last.then(task);
+    this.#last = result.catch(() => undefined);
+    return result;
   }
 }

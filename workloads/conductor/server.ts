@@ -9,18 +9,18 @@ import { messageOf } from "../../schema/errors.ts";
 import { withLinkList } from "../../schema/links/link-set.ts";
 import { endRequestSchema, joinRequestSchema, progressSchema, runTokenHeader } from "../../schema/run/spec.ts";
 import type { Kubernetes } from "./kubernetes.ts";
-import type { Members } from "./membership.ts";
+import type { MembershipController } from "./membership.ts";
 import { metricsText } from "./metrics.ts";
-import { Refused } from "./request-error.ts";
+import { RequestError } from "./request-error.ts";
 import type { Run } from "./run.ts";
 import type { Runs } from "./runs.ts";
-import { isFull } from "./store.ts";
+import { isDiskFullError } from "./store.ts";
 import { isRunToken } from "./token.ts";
 
 export interface ServerOptions {
   readonly runs: Runs;
   /** Undefined if the network cannot be resized while it runs. */
-  readonly members: Members | undefined;
+  readonly members: MembershipController | undefined;
   readonly runKey: string;
   readonly kubernetes: Pick<Kubernetes, "kubelets">;
   readonly now: () => number;
@@ -57,17 +57,17 @@ export function createServer({
     return context.json(kubelets.map(({ node, address }) => ({ targets: [address], labels: { node } })));
   });
 
-  const changing = (): Members => {
+  const requireMembership = (): MembershipController => {
     if (members !== undefined) return members;
-    throw new Refused(
+    throw new RequestError(
       400,
       "this network does not support membership changes while it is serving; redeploy it with the desired members",
     );
   };
-  app.get("/members", async (context) => context.json(await changing().state()));
+  app.get("/members", async (context) => context.json(await requireMembership().state()));
   app.post("/members", async (context) => {
-    await changing().resize(membersRequestSchema.parse(await context.req.json()).replicas);
-    return context.json(await changing().state(), 202);
+    await requireMembership().resize(membersRequestSchema.parse(await context.req.json()).replicas);
+    return context.json(await requireMembership().state(), 202);
   });
 
   app.use(`${runPath}/*`, async (context, next) => {
@@ -93,7 +93,7 @@ export function createServer({
     context.var.run.progress(workerOf(context), progressSchema.parse(await context.req.json()));
     return context.body(null, 204);
   });
-  app.put(`${runPath}/workers/:worker{[0-9]{1,4}}/files/:name`, takeFile);
+  app.put(`${runPath}/workers/:worker{[0-9]{1,4}}/files/:name`, handleUpload);
   app.post(`${runPath}/workers/:worker{[0-9]{1,4}}/done`, async (context) => {
     await context.var.run.done(workerOf(context));
     return context.body(null, 204);
@@ -112,17 +112,17 @@ export function createServer({
     return context.json(isBrief ? status : { ...status, faults: status.faults.map(withLinkList) });
   });
   app.get(`${runPath}/files`, async (context) => context.json({ files: await context.var.run.store.list() }));
-  app.get(`${runPath}/files/:path{.+}`, sendFile);
+  app.get(`${runPath}/files/:path{.+}`, handleDownload);
   app.notFound((context) => context.json({ error: `there is no ${context.req.method} ${context.req.path}` }, 404));
   app.onError((error, context) => {
-    if (error instanceof Refused) {
+    if (error instanceof RequestError) {
       return context.json({ error: error.message }, error.status);
     }
     if (error instanceof z.ZodError || error instanceof SyntaxError) {
       const problem = error instanceof z.ZodError ? z.prettifyError(error) : error.message;
       return context.json({ error: `the body of ${context.req.path} is invalid: ${problem}` }, 400);
     }
-    if (isFull(error)) {
+    if (isDiskFullError(error)) {
       const problem = `the conductor's volume is full: ${messageOf(error)}. Free some space or enlarge the volume (\`kubectl get pvc\`), then run again`;
       log("error", problem, { path: context.req.path });
       (context.var.run as Run | undefined)?.fail(problem);
@@ -136,24 +136,24 @@ export function createServer({
 
 const workerOf = (context: RunContext): number => Number(context.req.param("worker"));
 
-async function takeFile(context: RunContext): Promise<Response> {
+async function handleUpload(context: RunContext): Promise<Response> {
   const { run } = context.var;
   const worker = workerOf(context);
   if (worker >= run.spec.workers) {
-    throw new Refused(404, `run ${run.spec.run} has no worker ${worker}`);
+    throw new RequestError(404, `run ${run.spec.run} has no worker ${worker}`);
   }
   const path = `workers/${worker}/${context.req.param("name") ?? ""}`;
   const sha256 = context.req.header("x-orrery-sha256") ?? "";
   if (!digestPattern.test(sha256)) {
-    throw new Refused(400, `${path}: the header x-orrery-sha256 must contain the body's SHA-256, 64 hex digits`);
+    throw new RequestError(400, `${path}: the header x-orrery-sha256 must contain the body's SHA-256, 64 hex digits`);
   }
   run.assertOpenFor(path, (await run.store.locate(path)) !== undefined);
   const body = context.req.raw.body as ReadableStream | null;
-  await run.store.keep(path, body ?? (Readable.toWeb(Readable.from([])) as ReadableStream), sha256);
+  await run.store.saveFile(path, body ?? (Readable.toWeb(Readable.from([])) as ReadableStream), sha256);
   return context.body(null, 201);
 }
 
-async function sendFile(context: RunContext): Promise<Response> {
+async function handleDownload(context: RunContext): Promise<Response> {
   const path = context.req.param("path") ?? "";
   const found = await context.var.run.store.locate(path);
   if (found === undefined) {

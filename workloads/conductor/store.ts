@@ -9,9 +9,9 @@ import { z } from "zod";
 import { sha256Of } from "../../schema/files/file-digest.ts";
 import { podRecordSchema } from "../../schema/network/member-pods.ts";
 import { faultEvidenceSchema, type RunSpec } from "../../schema/run/spec.ts";
-import { noEvidence } from "./faults/execute-fault.ts";
-import { Refused } from "./request-error.ts";
-import { OneAfterTheOther } from "./serial-queue.ts";
+import { initialEvidence } from "./faults/execute-fault.ts";
+import { RequestError } from "./request-error.ts";
+import { SerialQueue } from "./serial-queue.ts";
 
 const workerStateSchema = z.strictObject({
   pod: z.string().nullable(),
@@ -36,19 +36,19 @@ export const runStateSchema = z.strictObject({
 });
 export type RunState = z.output<typeof runStateSchema>;
 
-export function firstState(spec: RunSpec): RunState {
+export function initialRunState(spec: RunSpec): RunState {
   return {
     firstJoinAtMs: null,
     startAtMs: null,
     workers: Array.from({ length: spec.workers }, () => ({ pod: null, node: null, joinedAtMs: null, doneAtMs: null })),
-    faults: spec.faults.map((fault) => noEvidence(fault, 0)),
+    faults: spec.faults.map((fault) => initialEvidence(fault, 0)),
     pods: [],
     stopped: false,
     complete: false,
   };
 }
 
-export interface KeptFile {
+export interface StoredFile {
   readonly path: string;
   readonly bytes: number;
   readonly sha256: string;
@@ -56,7 +56,7 @@ export interface KeptFile {
 
 /** How many completed runs a volume keeps. */
 export interface Retention {
-  readonly keep: number;
+  readonly saveFile: number;
   /** The number to keep while less than `scarceShare` of the volume is free. */
   readonly keepWhenScarce: number;
   readonly scarceShare: number;
@@ -70,7 +70,7 @@ const partSuffix = ".part";
  */
 export class RunStore {
   readonly #folder: string;
-  readonly #writes = new OneAfterTheOther();
+  readonly #writes = new SerialQueue();
   /** The next state write, which has not started yet. */
   #queued: { state: RunState; readonly written: Promise<void> } | undefined;
   #parts = 0;
@@ -91,16 +91,16 @@ export class RunStore {
    *
    * @param excluded A run that is not counted
    */
-  static async expendable(dataFolder: string, retention: Retention, besides: string): Promise<string[]> {
+  static async findExpired(dataFolder: string, retention: Retention, excluded: string): Promise<string[]> {
     const complete: { name: string; startAtMs: number }[] = [];
     for (const name of await RunStore.runs(dataFolder)) {
-      const state = name === besides ? undefined : await new RunStore(dataFolder, name).readState().catch(ifUnreadable);
+      const state = name === excluded ? undefined : await new RunStore(dataFolder, name).readState().catch(ignoreParseError);
       if (state?.complete === true) {
         complete.push({ name, startAtMs: state.startAtMs ?? state.firstJoinAtMs ?? 0 });
       }
     }
     const { bavail, blocks } = await statfs(dataFolder);
-    const keep = bavail < blocks * retention.scarceShare ? retention.keepWhenScarce : retention.keep;
+    const keep = bavail < blocks * retention.scarceShare ? retention.keepWhenScarce : retention.saveFile;
     return complete
       .sort((a, b) => a.startAtMs - b.startAtMs)
       .slice(0, Math.max(0, complete.length - keep))
@@ -113,7 +113,7 @@ export class RunStore {
   }
 
   async readState(): Promise<RunState | undefined> {
-    const text = await readIfThere(join(this.#folder, "state.json"));
+    const text = await readIfExists(join(this.#folder, "state.json"));
     return text === undefined ? undefined : runStateSchema.parse(JSON.parse(text.toString()));
   }
 
@@ -124,25 +124,25 @@ export class RunStore {
       this.#queued = undefined;
       return this.#replace(join(this.#folder, "state.json"), text);
     };
-    this.#queued = { state, written: this.#queued?.written ?? this.#writes.do(write) };
+    this.#queued = { state, written: this.#queued?.written ?? this.#writes.run(write) };
     return this.#queued.written;
   }
 
   async readFile(path: string): Promise<Buffer | undefined> {
-    return await readIfThere(this.#pathOf(path));
+    return await readIfExists(this.#pathOf(path));
   }
 
   /** Returns the location and size of a stored file, or undefined if it does not exist. */
   async locate(path: string): Promise<{ file: string; bytes: number } | undefined> {
     const file = this.#pathOf(path);
-    const found = await stat(file).catch(ifMissing);
+    const found = await stat(file).catch(ignoreNotFound);
     return found === undefined || !found.isFile() ? undefined : { file, bytes: found.size };
   }
 
   /** Stores text under a path. Storing the same text again succeeds, and different text is rejected. */
-  async keepText(path: string, text: string): Promise<void> {
+  async saveText(path: string, text: string): Promise<void> {
     const sha256 = createHash("sha256").update(text).digest("hex");
-    await this.keep(path, Readable.toWeb(Readable.from([Buffer.from(text)])) as ReadableStream, sha256);
+    await this.saveFile(path, Readable.toWeb(Readable.from([Buffer.from(text)])) as ReadableStream, sha256);
   }
 
   /**
@@ -150,19 +150,19 @@ export class RunStore {
    *
    * @throws RequestError if the checksum does not match, or the path already has different content
    */
-  async keep(path: string, body: ReadableStream, sha256: string): Promise<void> {
+  async saveFile(path: string, body: ReadableStream, sha256: string): Promise<void> {
     const target = this.#pathOf(path);
     this.#parts += 1;
     const part = `${target}.${this.#parts}${partSuffix}`;
     await mkdir(dirname(target), { recursive: true });
     try {
-      const found = await receive(body, part);
+      const found = await writeAndHash(body, part);
       if (found !== sha256) {
-        throw new Refused(400, `${path} arrived damaged: sha256 ${found}, expected ${sha256}; send it again`);
+        throw new RequestError(400, `${path} arrived damaged: sha256 ${found}, expected ${sha256}; send it again`);
       }
-      const kept = await sha256Of(target).catch(ifMissing);
+      const kept = await sha256Of(target).catch(ignoreNotFound);
       if (kept !== undefined && kept !== found) {
-        throw new Refused(409, `${path} is already stored with different content (sha256 ${kept})`);
+        throw new RequestError(409, `${path} is already stored with different content (sha256 ${kept})`);
       }
       await rename(part, target);
       await syncFolder(dirname(target));
@@ -172,7 +172,7 @@ export class RunStore {
   }
 
   /** Returns the path of a temporary file to append to. {@link finish} moves the file to its final path. */
-  async growing(path: string): Promise<string> {
+  async partialPath(path: string): Promise<string> {
     const target = this.#pathOf(path);
     await mkdir(dirname(target), { recursive: true });
     return `${target}${partSuffix}`;
@@ -185,14 +185,14 @@ export class RunStore {
   }
 
   /** Returns all stored files, sorted by path. */
-  async list(): Promise<KeptFile[]> {
+  async list(): Promise<StoredFile[]> {
     const root = join(this.#folder, "files");
-    const entries = (await readdir(root, { recursive: true, withFileTypes: true }).catch(ifMissing)) ?? [];
+    const entries = (await readdir(root, { recursive: true, withFileTypes: true }).catch(ignoreNotFound)) ?? [];
     const paths = entries
       .filter((entry) => entry.isFile() && !entry.name.endsWith(partSuffix))
       .map((entry) => join(entry.parentPath, entry.name).slice(root.length + 1))
       .sort();
-    const files: KeptFile[] = [];
+    const files: StoredFile[] = [];
     for (const path of paths) {
       const { size } = await stat(join(root, path));
       files.push({ path, bytes: size, sha256: await sha256Of(join(root, path)) });
@@ -202,7 +202,7 @@ export class RunStore {
 
   #pathOf(path: string): string {
     if (path.split("/").some((step) => !/^[a-z0-9][a-z0-9._-]{0,63}$/.test(step)) || path.endsWith(partSuffix)) {
-      throw new Refused(
+      throw new RequestError(
         400,
         `"${path}" is not a valid path for a run file: use lower-case letters, digits, dots and dashes`,
       );
@@ -220,7 +220,7 @@ export class RunStore {
 }
 
 /** Writes a body to a file, flushes it to disk and returns its SHA-256 digest. */
-async function receive(body: ReadableStream, file: string): Promise<string> {
+async function writeAndHash(body: ReadableStream, file: string): Promise<string> {
   const hash = createHash("sha256");
   const hashing = new Transform({
     transform: (chunk: Buffer, _encoding, next) => {
@@ -242,23 +242,23 @@ async function syncFolder(folder: string): Promise<void> {
   }
 }
 
-async function readIfThere(file: string): Promise<Buffer | undefined> {
-  return await readFile(file).catch(ifMissing);
+async function readIfExists(file: string): Promise<Buffer | undefined> {
+  return await readFile(file).catch(ignoreNotFound);
 }
 
 /** Returns whether a write failed because the volume or the quota is full. */
-export function isFull(error: unknown): boolean {
+export function isDiskFullError(error: unknown): boolean {
   return error instanceof Error && "code" in error && (error.code === "ENOSPC" || error.code === "EDQUOT");
 }
 
-function ifUnreadable(error: unknown): undefined {
+function ignoreParseError(error: unknown): undefined {
   if (error instanceof SyntaxError || error instanceof z.ZodError) {
     return undefined;
   }
   throw error;
 }
 
-function ifMissing(error: unknown): undefined {
+function ignoreNotFound(error: unknown): undefined {
   if (error instanceof Error && "code" in error && (error.code === "ENOENT" || error.code === "ENOTDIR")) {
     return undefined;
   }

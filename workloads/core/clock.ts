@@ -20,7 +20,7 @@ export const systemClock: Clock = {
  * Returns the wall clock minus the monotonic clock, in ms. It is constant unless the system time is set or the machine
  * sleeps.
  */
-export function wallLeadMs(): number {
+export function wallClockOffsetMs(): number {
   return Date.now() - systemClock.nowUs() / 1000;
 }
 

@@ -23,7 +23,7 @@ export class ConductorError extends Error {
   }
 }
 
-export interface ConductorPlace {
+export interface ConductorClientOptions {
   readonly url: string;
   readonly run: string;
   readonly token: string;
@@ -36,8 +36,8 @@ export interface ClockOffset {
   readonly roundTripMs: number;
 }
 
-const exchanges = 12;
-const answerLimitMs = 30_000;
+const clockExchanges = 12;
+const responseTimeoutMs = 30_000;
 const retryPauseMs = 300;
 /**
  * How long to retry a clock exchange. On a busy machine the conductor can fail its readiness probe, which leaves its
@@ -45,9 +45,9 @@ const retryPauseMs = 300;
  */
 const exchangeLimitMs = 60_000;
 /** The status for a full conductor volume. It is not retried, because no space is freed during a run. */
-const insufficientStorage = 507;
+const statusInsufficientStorage = 507;
 /** The status for a run that has ended. */
-const gone = 410;
+const statusGone = 410;
 
 type Options = Pick<Dispatcher.RequestOptions, "method"> & {
   /** Creates the body. Called again for each attempt. */
@@ -62,11 +62,11 @@ interface Reply {
 
 /** A worker's client for the conductor's HTTP API (schema/run/spec.ts). */
 export class ConductorClient {
-  readonly #place: ConductorPlace;
-  readonly #agent = new Agent({ connections: 4, headersTimeout: answerLimitMs, bodyTimeout: answerLimitMs });
+  readonly #options: ConductorClientOptions;
+  readonly #agent = new Agent({ connections: 4, headersTimeout: responseTimeoutMs, bodyTimeout: responseTimeoutMs });
 
-  constructor(place: ConductorPlace) {
-    this.#place = place;
+  constructor(place: ConductorClientOptions) {
+    this.#options = place;
   }
 
   /**
@@ -82,7 +82,7 @@ export class ConductorClient {
   ): Promise<number> {
     const endMs = performance.now() + limitMs;
     for (;;) {
-      const reply = await this.#ask("join", endMs - performance.now(), signal, {
+      const reply = await this.#request("join", endMs - performance.now(), signal, {
         method: "POST",
         body: () => JSON.stringify(who),
         headers: { "content-type": "application/json" },
@@ -99,7 +99,7 @@ export class ConductorClient {
   /** Measures the offset to the conductor's clock. Returns the reading with the shortest round trip out of twelve. */
   async clockOffset(signal: AbortSignal): Promise<ClockOffset> {
     let best: ClockOffset | undefined;
-    for (let exchange = 0; exchange < exchanges; exchange += 1) {
+    for (let exchange = 0; exchange < clockExchanges; exchange += 1) {
       const reading = await this.#exchangeTime(signal);
       if (best === undefined || reading.roundTripMs < best.roundTripMs) {
         best = reading;
@@ -120,8 +120,8 @@ export class ConductorClient {
   async #exchangeTime(signal: AbortSignal): Promise<ClockOffset> {
     return await this.#retry("time", exchangeLimitMs, signal, async () => {
       const sentMs = systemClock.nowUs() / 1000;
-      const answer = await request(new URL("/v1/time", this.#place.url), { dispatcher: this.#agent, signal });
-      const body = await answer.body.json();
+      const response = await request(new URL("/v1/time", this.#options.url), { dispatcher: this.#agent, signal });
+      const body = await response.body.json();
       const arrivedMs = systemClock.nowUs() / 1000;
       const { receivedAtMs, sentAtMs } = timeReplySchema.parse(body);
       return {
@@ -138,7 +138,7 @@ export class ConductorClient {
    */
   async progress(progress: Progress): Promise<boolean> {
     try {
-      const reply = await this.#once("progress", AbortSignal.timeout(2_000), {
+      const reply = await this.#requestOnce("progress", AbortSignal.timeout(2_000), {
         method: "POST",
         body: () => JSON.stringify(progress),
         headers: { "content-type": "application/json" },
@@ -146,7 +146,7 @@ export class ConductorClient {
       if (reply.status >= 300) {
         log("warn", "progress was refused", { status: reply.status, body: reply.body.slice(0, 200) });
       }
-      return reply.status !== gone;
+      return reply.status !== statusGone;
     } catch (error) {
       log("warn", "progress could not be reported", { error: messageOf(error) });
       return true;
@@ -156,7 +156,7 @@ export class ConductorClient {
   /** Uploads a file. When this returns, the file is stored on the conductor's volume and its checksum is verified. */
   async deliver(name: string, file: string, limitMs: number): Promise<void> {
     const { size } = await stat(file);
-    await this.#ask(`files/${name}`, limitMs, undefined, {
+    await this.#request(`files/${name}`, limitMs, undefined, {
       method: "PUT",
       body: () => createReadStream(file),
       headers: { "x-orrery-sha256": await sha256Of(file), "content-length": String(size) },
@@ -165,12 +165,12 @@ export class ConductorClient {
 
   /** Returns the evidence collected so far for the run's faults. */
   async faults(limitMs: number): Promise<readonly FaultEvidence[]> {
-    const reply = await this.#ask("status", limitMs, undefined, { method: "GET" });
+    const reply = await this.#request("status", limitMs, undefined, { method: "GET" });
     return runStatusSchema.parse(JSON.parse(reply.body)).faults;
   }
 
   async done(limitMs: number): Promise<void> {
-    await this.#ask("done", limitMs, undefined, { method: "POST" });
+    await this.#request("done", limitMs, undefined, { method: "POST" });
   }
 
   async close(): Promise<void> {
@@ -181,15 +181,15 @@ export class ConductorClient {
    * Sends a request. Retries if the conductor is unreachable or returns a 5xx status other than 507. Any other error
    * status throws.
    */
-  async #ask(what: string, limitMs: number, signal: AbortSignal | undefined, options: Options): Promise<Reply> {
+  async #request(what: string, limitMs: number, signal: AbortSignal | undefined, options: Options): Promise<Reply> {
     return await this.#retry(what, limitMs, signal, async () => {
-      const limit = AbortSignal.timeout(answerLimitMs);
-      const reply = await this.#once(what, signal === undefined ? limit : AbortSignal.any([limit, signal]), options);
+      const limit = AbortSignal.timeout(responseTimeoutMs);
+      const reply = await this.#requestOnce(what, signal === undefined ? limit : AbortSignal.any([limit, signal]), options);
       if (reply.status < 300) {
         return reply;
       }
       const text = `${reply.status}: ${reply.body.slice(0, 300)}`;
-      if (reply.status < 500 || reply.status === insufficientStorage) {
+      if (reply.status < 500 || reply.status === statusInsufficientStorage) {
         throw new ConductorError(`${what}: the conductor returned ${text}`);
       }
       throw new Error(`it returned ${text}`);
@@ -213,7 +213,7 @@ export class ConductorClient {
         }
         if (performance.now() >= endMs || signal?.aborted === true) {
           throw new ConductorError(
-            `${what}: the conductor at ${this.#place.url} could not be reached in ${attempt} attempts over ${Math.round(limitMs / 1000)} s: ${messageOf(error)}`,
+            `${what}: the conductor at ${this.#options.url} could not be reached in ${attempt} attempts over ${Math.round(limitMs / 1000)} s: ${messageOf(error)}`,
             { cause: error },
           );
         }
@@ -223,16 +223,16 @@ export class ConductorClient {
     }
   }
 
-  async #once(what: string, signal: AbortSignal, { method, body, headers }: Options): Promise<Reply> {
-    const { url, run, token, worker } = this.#place;
+  async #requestOnce(what: string, signal: AbortSignal, { method, body, headers }: Options): Promise<Reply> {
+    const { url, run, token, worker } = this.#options;
     const place = what === "status" ? what : `workers/${worker}/${what}`;
-    const answer = await request(new URL(`/v1/runs/${run}/${place}`, url), {
+    const response = await request(new URL(`/v1/runs/${run}/${place}`, url), {
       method,
       signal,
       dispatcher: this.#agent,
       headers: { ...headers, [runTokenHeader]: token },
       ...(body === undefined ? {} : { body: body() as string }),
     });
-    return { status: answer.statusCode, body: await answer.body.text() };
+    return { status: response.statusCode, body: await response.body.text() };
   }
 }

@@ -4,7 +4,7 @@ import { InputError, messageOf } from "../../schema/errors.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 
 /** The result of checking a server against one rule of a system's interface. */
-export interface Finding {
+export interface ConformanceResult {
   readonly rule: string;
   /** How the server violates the rule. Undefined if it conforms. */
   readonly problem?: string;
@@ -19,15 +19,15 @@ export type CheckServer = (
   url: string,
   progress?: (rule: string) => void,
   parameters?: RunSpec["parameters"],
-) => Promise<readonly Finding[]>;
+) => Promise<readonly ConformanceResult[]>;
 
 /** Runs each rule against a server or a client for it. A rule that throws is reported as violated. */
 export async function checkRules<Server>(
   rules: Readonly<Record<string, (server: Server) => Promise<void>>>,
   server: Server,
   progress: (rule: string) => void = () => undefined,
-): Promise<readonly Finding[]> {
-  const findings: Finding[] = [];
+): Promise<readonly ConformanceResult[]> {
+  const findings: ConformanceResult[] = [];
   for (const [rule, check] of Object.entries(rules)) {
     progress(rule);
     const problem = await check(server).then(() => undefined, messageOf);

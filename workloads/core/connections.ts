@@ -5,16 +5,16 @@ import { Connection } from "./http-connection.ts";
  * The maximum number of connections being opened at a time, so that connecting does not add load to a CPU-starved
  * member.
  */
-const mostOpening = 8;
+const maxOpeningConnections = 8;
 
 /**
  * A bounded pool of connections to one member, each carrying one request at a time. A request uses the first connection
  * that becomes available, existing or new. A late response does not close its connection, because reconnecting would
  * add load to an overloaded network.
  */
-export class Connections {
+export class ConnectionPool {
   readonly #url: URL;
-  readonly #most: number;
+  readonly #maxConnections: number;
   readonly #free: Connection[] = [];
   readonly #busy = new Map<Exchange, Connection>();
   readonly #waiting: Exchange[] = [];
@@ -24,21 +24,21 @@ export class Connections {
   #unreachable = false;
   #closed = false;
 
-  constructor(url: string, most: number) {
+  constructor(url: string, maxConnections: number) {
     this.#url = new URL(url);
-    this.#most = most;
+    this.#maxConnections = maxConnections;
   }
 
   send(exchange: Exchange): void {
     this.#waiting.push(exchange);
-    this.#serve();
+    this.#dispatch();
   }
 
   /**
    * Sends a request ahead of the queue on a new connection. Idle and abandoned connections are closed, because their
    * peer may be dead.
    */
-  sendAnew(exchange: Exchange): void {
+  sendOnNewConnection(exchange: Exchange): void {
     const unwanted = [...this.#busy].flatMap(([{ givenUp }, connection]) => (givenUp ? [connection] : []));
     for (const connection of [...this.#free.splice(0), ...unwanted]) {
       void connection.end();
@@ -59,7 +59,7 @@ export class Connections {
     } else {
       void connection?.end();
     }
-    this.#serve();
+    this.#dispatch();
   }
 
   async close(): Promise<void> {
@@ -67,7 +67,7 @@ export class Connections {
     await Promise.all([...this.#free, ...this.#busy.values()].map((connection) => connection.end()));
   }
 
-  #serve(): void {
+  #dispatch(): void {
     while (this.#free.length > 0 && this.#waiting.length > 0) {
       const exchange = this.#waiting.shift();
       const connection = exchange?.givenUp === false ? this.#free.pop() : undefined;
@@ -76,7 +76,7 @@ export class Connections {
         exchange.sendOver(connection);
       }
     }
-    const wanted = Math.min(this.#waiting.length, mostOpening, this.#most - this.#busy.size);
+    const wanted = Math.min(this.#waiting.length, maxOpeningConnections, this.#maxConnections - this.#busy.size);
     while (this.#opening < wanted && !this.#unreachable && !this.#closed) {
       void this.#open();
     }
@@ -92,7 +92,7 @@ export class Connections {
       if (this.#closed) {
         await this.close();
       }
-      this.#serve();
+      this.#dispatch();
     } catch (error) {
       this.#opening -= 1;
       if (this.#answeredMs < beganMs && this.#waiting.length > 0) {

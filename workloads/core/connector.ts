@@ -1,7 +1,7 @@
 import { extname } from "node:path";
 import type { Measurements } from "../../schema/results/run-files.ts";
 import type { Endpoint, FaultEvidence, RunSpec } from "../../schema/run/spec.ts";
-import type { Answer, MemberRequest } from "./exchange.ts";
+import type { MemberResponse, MemberRequest } from "./exchange.ts";
 import type { Random } from "./random.ts";
 import type { Tables } from "./tables.ts";
 
@@ -115,7 +115,7 @@ export interface FeedDelivery {
    * Called when the stream is open. `isComplete` is true if the stream will deliver every event since the previous
    * stream ended, or all earlier events if it is the first stream. Otherwise events may have been missed.
    */
-  opened(whole: boolean): void;
+  opened(isComplete: boolean): void;
   /**
    * Reports that an event is visible on the member.
    *
@@ -251,14 +251,14 @@ export interface Trial {
    *
    * @throws Error if the response counts as a failure
    */
-  readonly meaning: (answer: Answer) => string;
+  readonly meaning: (answer: MemberResponse) => string;
 }
 
 /** A member responded, but not with the requested data. For example, it rejected the request. */
-export class UnreadableAnswer extends Error {}
+export class UnreadableResponseError extends Error {}
 
 /** A member reported that it has no block at a height. The height may be empty, pruned, or not yet indexed. */
-export class NoBlock extends UnreadableAnswer {}
+export class NoBlockError extends UnreadableResponseError {}
 
 /** A block as a member returned it. */
 export interface Block {
@@ -269,7 +269,7 @@ export interface Block {
 }
 
 /**
- * Reads the chain from one member at a time. Each function throws {@link UnreadableAnswer}, or another error if there
+ * Reads the chain from one member at a time. Each function throws {@link UnreadableResponseError}, or another error if there
  * is no response.
  */
 export interface BlockReader {

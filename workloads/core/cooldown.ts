@@ -6,7 +6,7 @@ import { type Clock, sleepUntil } from "./clock.ts";
 
 const pollEveryUs = 1_000_000;
 
-export interface Cooldown {
+export interface CooldownOptions {
   readonly spec: Pick<RunSpec, "faults" | "checkers">;
   readonly clock: Clock;
   readonly stop: AbortSignal;
@@ -25,15 +25,15 @@ export interface Cooldown {
  *
  * @returns the milliseconds of the cool-down that were not used
  */
-export async function coolDown(cooldown: Cooldown): Promise<number> {
+export async function coolDown(cooldown: CooldownOptions): Promise<number> {
   const { spec, clock, stop, limitUs } = cooldown;
-  const isWhole = cooldown.hasOwnMeasurements || (spec.checkers ?? []).length > 0;
-  const untilUs = isWhole ? limitUs : Math.min(limitUs, await recoveredAtUs(cooldown));
+  const needsFullCooldown = cooldown.hasOwnMeasurements || (spec.checkers ?? []).length > 0;
+  const untilUs = needsFullCooldown ? limitUs : Math.min(limitUs, await recoveredAtUs(cooldown));
   await sleepUntil(clock, untilUs, stop);
   return stop.aborted ? 0 : Math.max(0, limitUs - clock.nowUs()) / 1000;
 }
 
-async function recoveredAtUs({ spec, clock, stop, limitUs, faults }: Cooldown): Promise<number> {
+async function recoveredAtUs({ spec, clock, stop, limitUs, faults }: CooldownOptions): Promise<number> {
   if (spec.faults.length === 0) return 0;
   while (!stop.aborted && clock.nowUs() + pollEveryUs < limitUs) {
     try {

@@ -2,9 +2,9 @@ import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import type { WorkerResult } from "../../schema/results/run-files.ts";
 import { type Clock, sleepUntil } from "./clock.ts";
-import { readCpu, readText } from "./health.ts";
+import { readCpu, tryReadText } from "./health.ts";
 
-type Supply = NonNullable<WorkerResult["health"]["supply"]>;
+type CpuSupplySamples = NonNullable<WorkerResult["health"]["supply"]>;
 
 const secondUs = 1_000_000;
 
@@ -20,8 +20,8 @@ export interface CpuTimes {
 
 /** @param root The folder that contains /proc and /sys */
 export function readCpuTimes(root = "/"): CpuTimes {
-  const [, waitedNs] = readText(join(root, "proc/self/schedstat"))?.split(" ") ?? [];
-  const line = /^cpu +(.+)$/m.exec(readText(join(root, "proc/stat")) ?? "")?.[1];
+  const [, waitedNs] = tryReadText(join(root, "proc/self/schedstat"))?.split(" ") ?? [];
+  const line = /^cpu +(.+)$/m.exec(tryReadText(join(root, "proc/stat")) ?? "")?.[1];
   // The remaining columns (guest time) are already included in the first two.
   const ticks = line?.split(" ").slice(0, 8).map(Number);
   const [idle = 0, iowait = 0, , , stolen = 0] = ticks?.slice(3) ?? [];
@@ -36,21 +36,21 @@ export function readCpuTimes(root = "/"): CpuTimes {
 /**
  * Returns the waiting, throttled, busy and stolen fractions of the time between two readings that are `forMs` apart.
  */
-export function sharesBetween(
+export function cpuSharesBetween(
   before: CpuTimes,
   after: CpuTimes,
   forMs: number,
-): Pick<Supply[number], "waited" | "throttled" | "nodeBusy" | "nodeStolen"> {
+): Pick<CpuSupplySamples[number], "waited" | "throttled" | "nodeBusy" | "nodeStolen"> {
   const share = (from: number | null, to: number | null, of: number): number | null =>
     from === null || to === null || of <= 0 ? null : Math.min(1, Math.max(0, (to - from) / of));
   const all = (after.node?.all ?? 0) - (before.node?.all ?? 0);
   const idle = share(before.node?.idle ?? null, after.node?.idle ?? null, all);
-  const wanted = idle === null ? 0 : all * (1 - idle);
+  const busyTicks = idle === null ? 0 : all * (1 - idle);
   return {
     waited: share(before.waitedMs, after.waitedMs, forMs),
     throttled: share(before.throttledMs, after.throttledMs, forMs),
     nodeBusy: idle === null ? null : 1 - idle,
-    nodeStolen: share(before.node?.stolen ?? null, after.node?.stolen ?? null, wanted),
+    nodeStolen: share(before.node?.stolen ?? null, after.node?.stolen ?? null, busyTicks),
   };
 }
 
@@ -59,8 +59,8 @@ export async function watchCpuSupply(
   clock: Clock,
   { startUs, fromUs, toUs }: { readonly startUs: number; readonly fromUs: number; readonly toUs: number },
   stop: AbortSignal,
-): Promise<Supply> {
-  const supply: Supply = [];
+): Promise<CpuSupplySamples> {
+  const supply: CpuSupplySamples = [];
   let beganUs = clock.nowUs();
   let times = readCpuTimes();
   let loop = performance.eventLoopUtilization();
@@ -74,7 +74,7 @@ export async function watchCpuSupply(
       fromMs: (beganUs - startUs) / 1000,
       toMs: (nowUs - startUs) / 1000,
       loopBusy: performance.eventLoopUtilization(nowLoop, loop).utilization,
-      ...sharesBetween(times, nowTimes, (nowUs - beganUs) / 1000),
+      ...cpuSharesBetween(times, nowTimes, (nowUs - beganUs) / 1000),
     });
     [beganUs, times, loop] = [nowUs, nowTimes, nowLoop];
   }

@@ -2,7 +2,7 @@ import { eventColumns } from "../../schema/results/run-files.ts";
 import type { Outcome } from "./connector.ts";
 import type { Completed } from "./load.ts";
 import { writeParquet } from "./tables.ts";
-import { isOfEarlierRun } from "./values.ts";
+import { isFromEarlierRun } from "./values.ts";
 
 const chunkRows = 65_536;
 
@@ -11,7 +11,7 @@ type ColumnData = Int32Array | BigInt64Array | (string | bigint | null)[];
 type Effect = "once" | "repeated" | "unknown" | "none";
 
 /** The columns for key reads and writes, 14 bytes per row. */
-class Accesses {
+class KeyAccessColumns {
   /** The index in the key list plus 1, or 0 if there is no key. */
   readonly key = new Uint32Array(chunkRows);
   /** The hash of the value, or NaN if there is no value. */
@@ -33,7 +33,7 @@ class Chunk {
   readonly sentAfterUs = new Uint32Array(chunkRows);
   readonly completedAfterUs = new Uint32Array(chunkRows);
   /** Allocated when the first operation in this chunk reports a key. */
-  accesses: Accesses | undefined;
+  accesses: KeyAccessColumns | undefined;
 }
 
 /**
@@ -47,7 +47,7 @@ export class EventLog {
   readonly #texts: string[] = [];
   readonly #codes = new Map<string, number>();
   readonly #keys: string[] = [];
-  readonly #placesOfKeys = new Map<string, number>();
+  readonly #keyIndexes = new Map<string, number>();
 
   /** @param run The run ID, used to distinguish this run's values from values left by an earlier run */
   constructor(worker: number, run?: string) {
@@ -73,8 +73,8 @@ export class EventLog {
     const access = done.outcome.write ?? done.outcome.read;
     if (access !== undefined) {
       const effect = effectOf(done.outcome);
-      chunk.accesses ??= new Accesses();
-      chunk.accesses.key[row] = this.#placeOfKey(access.key) + 1;
+      chunk.accesses ??= new KeyAccessColumns();
+      chunk.accesses.key[row] = this.#indexOfKey(access.key) + 1;
       chunk.accesses.value[row] = access.value === null ? Number.NaN : this.#numberOf(access.value);
       chunk.accesses.effect[row] = effect === undefined ? 0 : this.#codeOf(effect) + 1;
     }
@@ -87,10 +87,10 @@ export class EventLog {
 
   /** Writes `events.parquet` and discards the rows. */
   async write(file: string): Promise<void> {
-    await writeParquet(file, eventColumns, this.#takeOut());
+    await writeParquet(file, eventColumns, this.#drainChunks());
   }
 
-  *#takeOut(): Generator<(name: ColumnName) => ColumnData> {
+  *#drainChunks(): Generator<(name: ColumnName) => ColumnData> {
     for (let chunk = this.#chunks.shift(); chunk !== undefined; chunk = this.#chunks.shift()) {
       const rows = chunk;
       yield (name) => this.#column(rows, name);
@@ -98,15 +98,15 @@ export class EventLog {
   }
 
   #numberOf(value: string): number {
-    const isEarlier = this.#run !== undefined && isOfEarlierRun(value, this.#run);
-    return isEarlier ? -valueNumber(value) : valueNumber(value);
+    const isEarlier = this.#run !== undefined && isFromEarlierRun(value, this.#run);
+    return isEarlier ? -hashValue(value) : hashValue(value);
   }
 
-  #placeOfKey(key: string): number {
-    const known = this.#placesOfKeys.get(key) ?? this.#keys.length;
+  #indexOfKey(key: string): number {
+    const known = this.#keyIndexes.get(key) ?? this.#keys.length;
     if (known === this.#keys.length) {
       this.#keys.push(key);
-      this.#placesOfKeys.set(key, known);
+      this.#keyIndexes.set(key, known);
     }
     return known;
   }
@@ -129,7 +129,7 @@ export class EventLog {
       Array.from(codes.subarray(0, chunk.rows), (code) => this.#texts[code] ?? "");
     const times = (afterUs: (row: number) => number): BigInt64Array =>
       BigInt64Array.from({ length: chunk.rows }, (_, row) => BigInt((chunk.intendedUs[row] ?? 0) + afterUs(row)));
-    const ofAccess = <T>(of: (accesses: Accesses, row: number) => T | undefined): (T | null)[] =>
+    const ofAccess = <T>(of: (accesses: KeyAccessColumns, row: number) => T | undefined): (T | null)[] =>
       Array.from({ length: chunk.rows }, (_, row) => (chunk.accesses && of(chunk.accesses, row)) ?? null);
     switch (name) {
       case "worker":
@@ -170,13 +170,13 @@ function effectOf({ ok, write }: Outcome): Effect | undefined {
 }
 
 /** Only this many leading characters are hashed. Values with the same prefix and length get the same hash. */
-const comparedCharacters = 128;
+const hashedCharacters = 128;
 
 /** Returns a 53-bit hash of a value, combined from two FNV-1a-style hashes. */
-function valueNumber(value: string): number {
+function hashValue(value: string): number {
   let first = 0x811c9dc5 ^ value.length;
   let second = value.length;
-  for (let place = 0; place < value.length && place < comparedCharacters; place += 1) {
+  for (let place = 0; place < value.length && place < hashedCharacters; place += 1) {
     const character = value.charCodeAt(place);
     first = Math.imul(first ^ character, 0x01000193);
     second = Math.imul(second ^ character, 0x9e3779b1);

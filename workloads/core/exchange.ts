@@ -28,12 +28,12 @@ export interface MemberRequest {
    * Used to choose between the responses to a request and its copy. By default, 404 and statuses below 300 are
    * successes.
    */
-  readonly isSuccess?: (answer: Answer) => boolean;
+  readonly isSuccess?: (answer: MemberResponse) => boolean;
   /**
    * Decides whether to retry on another member. By default, 503 is `refused`, 504 is `undecided` and any other status
    * is `final`.
    */
-  readonly bearing?: (answer: Answer) => Bearing;
+  readonly bearing?: (answer: MemberResponse) => RetryDecision;
 }
 
 /**
@@ -43,9 +43,9 @@ export interface MemberRequest {
  * - `refused`: the member certainly did nothing, and another member may succeed.
  * - `undecided`: another member may succeed, but the request may already have taken effect.
  */
-export type Bearing = "final" | "refused" | "undecided";
+export type RetryDecision = "final" | "refused" | "undecided";
 
-export interface Answer {
+export interface MemberResponse {
   readonly kind: "answer";
   readonly status: number;
   readonly body: string;
@@ -54,7 +54,7 @@ export interface Answer {
 }
 
 /** A request that got no response. `sent` is false if the request certainly never reached the member. */
-export interface Failure {
+export interface RequestFailure {
   readonly kind: "failure";
   readonly code: string;
   readonly sent: boolean;
@@ -63,7 +63,7 @@ export interface Failure {
 }
 
 /** The result of one request to one member. */
-export type Attempt = Answer | Failure;
+export type Attempt = MemberResponse | RequestFailure;
 
 /**
  * One request to a member and its response. A late response does not end the exchange: the caller can keep waiting or
@@ -72,7 +72,7 @@ export type Attempt = Answer | Failure;
 export class Exchange implements Dispatcher.DispatchHandler {
   readonly request: MemberRequest;
   readonly beganMs = performance.now();
-  readonly #ended: (exchange: Exchange) => void;
+  readonly #onEnd: (exchange: Exchange) => void;
   readonly #chunks: Buffer[] = [];
   #status = 0;
   #closes = false;
@@ -83,9 +83,9 @@ export class Exchange implements Dispatcher.DispatchHandler {
   givenUp = false;
 
   /** @param onEnd Called when there is a result, before the waiting caller is woken */
-  constructor(request: MemberRequest, ended: (exchange: Exchange) => void) {
+  constructor(request: MemberRequest, onEnd: (exchange: Exchange) => void) {
     this.request = request;
-    this.#ended = ended;
+    this.#onEnd = onEnd;
   }
 
   get result(): Attempt | undefined {
@@ -134,7 +134,7 @@ export class Exchange implements Dispatcher.DispatchHandler {
 
   /** Ends the exchange with a transport error. */
   fail(error: unknown): void {
-    this.#end({ kind: "failure", code: codeOf(error), sent: this.#sent });
+    this.#end({ kind: "failure", code: failureCodeOf(error), sent: this.#sent });
   }
 
   onRequestStart(): void {
@@ -151,7 +151,7 @@ export class Exchange implements Dispatcher.DispatchHandler {
   }
 
   onResponseEnd(): void {
-    this.#end(new ReceivedAnswer(this.#status, this.#chunks));
+    this.#end(new LazyResponse(this.#status, this.#chunks));
   }
 
   onResponseError(_controller: Dispatcher.DispatchController, error: Error): void {
@@ -161,14 +161,14 @@ export class Exchange implements Dispatcher.DispatchHandler {
   #end(result: Attempt): void {
     if (this.#result === undefined) {
       this.#result = result;
-      this.#ended(this);
+      this.#onEnd(this);
       this.#wake?.();
     }
   }
 }
 
 /** A response whose body is decoded only when it is read. */
-class ReceivedAnswer implements Answer {
+class LazyResponse implements MemberResponse {
   readonly kind = "answer";
   readonly status: number;
   readonly #chunks: readonly Buffer[];
@@ -188,7 +188,7 @@ class ReceivedAnswer implements Answer {
  * Parses a response body as JSON. Returns the text itself if it is not JSON, so that schema validation reports the
  * problem.
  */
-export function jsonOf(body: string, parse: (text: string) => unknown = JSON.parse): unknown {
+export function parseJsonOrText(body: string, parse: (text: string) => unknown = JSON.parse): unknown {
   try {
     return body === "" ? undefined : parse(body);
   } catch {
@@ -196,12 +196,12 @@ export function jsonOf(body: string, parse: (text: string) => unknown = JSON.par
   }
 }
 
-const unreachable = new Set(["ENOTFOUND", "EAI_AGAIN", "EHOSTUNREACH", "ENETUNREACH"]);
+const unreachableCodes = new Set(["ENOTFOUND", "EAI_AGAIN", "EHOSTUNREACH", "ENETUNREACH"]);
 
-function codeOf(error: unknown): string {
+function failureCodeOf(error: unknown): string {
   const code = error instanceof Error && "code" in error ? String(error.code) : "";
   if (code === "ECONNREFUSED") {
     return "refused";
   }
-  return error instanceof errors.ConnectTimeoutError || unreachable.has(code) ? "unreachable" : "reset";
+  return error instanceof errors.ConnectTimeoutError || unreachableCodes.has(code) ? "unreachable" : "reset";
 }

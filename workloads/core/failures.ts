@@ -3,19 +3,19 @@ import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { type FailureGroup, failureKey, mergeFailures } from "../../schema/results/failures.ts";
 import type { Outcome } from "./connector.ts";
-import { jsonOf } from "./exchange.ts";
+import { parseJsonOrText } from "./exchange.ts";
 
 /**
  * The maximum number of distinct messages that a worker keeps per operation. Further messages are counted only by their
  * code.
  */
-const mostGroups = 50;
-const mostMessageLength = 300;
-const mostExampleLength = 400;
+const maxMessageGroups = 50;
+const maxMessageLength = 300;
+const maxExampleLength = 400;
 /** Only this many leading characters are examined, so that large responses are cheap to process. */
 const examinedLength = 2_000;
 /** Shorter secrets are not redacted, because values such as `1` or `true` occur in any response by chance. */
-const leastSecretLength = 6;
+const minSecretLength = 6;
 
 const redacted = "[redacted]";
 /** The first group of each pattern is kept; the rest of the match is a credential. */
@@ -29,16 +29,16 @@ const credentialPatterns = [
  * Returns a function that makes a response safe to store and print: one short line without secrets and control
  * characters.
  */
-export function compileExcerpt(secrets: readonly string[]): (text: string, mostLength: number) => string {
+export function compileExcerpt(secrets: readonly string[]): (text: string, maxLength: number) => string {
   const spellings = secrets
-    .filter(({ length }) => length >= leastSecretLength)
+    .filter(({ length }) => length >= minSecretLength)
     .flatMap((secret) => [secret, JSON.stringify(secret).slice(1, -1), encodeURIComponent(secret.toWellFormed())])
     .sort((one, other) => other.length - one.length);
-  return (text, mostLength) => {
+  return (text, maxLength) => {
     const start = spellings.reduce((rest, secret) => rest.replaceAll(secret, redacted), text).slice(0, examinedLength);
     const plain = stripVTControlCharacters(start).replace(/[\s\p{C}]+/gu, " ");
     const safe = credentialPatterns.reduce((rest, pattern) => rest.replace(pattern, `$1${redacted}`), plain).trim();
-    const short = safe.length > mostLength ? `${safe.slice(0, mostLength - 1)}…` : safe;
+    const short = safe.length > maxLength ? `${safe.slice(0, maxLength - 1)}…` : safe;
     return Buffer.from(short).toString(); // Copy the string, because a slice would keep the entire response in memory.
   };
 }
@@ -54,15 +54,15 @@ export class FailureTally {
   }
 
   add(code: string, { message, answer = "" }: Pick<Outcome, "message" | "answer">): void {
-    const group = { code, message: this.#excerpt(message ?? errorMessageIn(answer), mostMessageLength) };
-    const isKept = this.#groups.size < mostGroups || this.#groups.has(failureKey(group));
+    const group = { code, message: this.#excerpt(message ?? errorMessageIn(answer), maxMessageLength) };
+    const isKept = this.#groups.size < maxMessageGroups || this.#groups.has(failureKey(group));
     const counted = isKept ? group : { code, message: "other messages" };
     const known = this.#groups.get(failureKey(counted));
     if (known !== undefined) {
       known.count += 1;
       return;
     }
-    const example = this.#excerpt(answer, mostExampleLength);
+    const example = this.#excerpt(answer, maxExampleLength);
     this.#groups.set(failureKey(counted), { ...counted, count: 1, ...(example !== "" && { example }) });
   }
 
@@ -75,7 +75,7 @@ export class FailureTally {
 const messageFields = ["error", "errors", "message", "Message", "msg", "reason", "detail", "data"];
 
 /** Returns the error message in a response body: from the common JSON fields, or the text itself if it is not JSON. */
-const errorMessageIn = (body: string): string => errorMessageOf(jsonOf(body));
+const errorMessageIn = (body: string): string => errorMessageOf(parseJsonOrText(body));
 
 /** Returns the error message in a parsed body. For an HTML page, it returns the text without tags. */
 export function errorMessageOf(json: unknown): string {
@@ -95,7 +95,7 @@ export function errorMessageOf(json: unknown): string {
 }
 
 /** Returns the values of a mounted Secret, which has a file for each key. */
-export async function secretsIn(folder: string | undefined): Promise<string[]> {
+export async function readSecretValues(folder: string | undefined): Promise<string[]> {
   if (folder === undefined) return [];
   const values: string[] = [];
   for (const name of await readdir(folder)) {

@@ -42,38 +42,38 @@ export interface CpuReading {
  * @param root The folder that contains /proc and /sys
  */
 export function readCpu(root = "/"): CpuReading | null {
-  const membership = readText(join(root, "proc/self/cgroup"));
+  const membership = tryReadText(join(root, "proc/self/cgroup"));
   if (membership === undefined) {
     return null;
   }
   const lines = [...membership.matchAll(/^\d+:([^:]*):(.*)$/gm)];
   const groups = new Map(lines.map(([, controllers = "", path = "/"]): [string, string] => [controllers, path]));
-  return readVersion2(root, groups) ?? readVersion1(root, groups);
+  return readCgroupV2(root, groups) ?? readCgroupV1(root, groups);
 }
 
-function readVersion2(root: string, groups: ReadonlyMap<string, string>): CpuReading | null {
+function readCgroupV2(root: string, groups: ReadonlyMap<string, string>): CpuReading | null {
   const mount = join(root, "sys/fs/cgroup");
-  const folder = folderOf(mount, groups.get(""), "cpu.stat");
-  const stat = folder === undefined ? undefined : readText(join(folder, "cpu.stat"));
-  const used = numberIn(stat, "usage_usec");
+  const folder = findCgroupFolder(mount, groups.get(""), "cpu.stat");
+  const stat = folder === undefined ? undefined : tryReadText(join(folder, "cpu.stat"));
+  const used = readStatField(stat, "usage_usec");
   if (folder === undefined || used === undefined) {
     return null;
   }
-  const [quota = "max", period = "100000"] = (readText(join(folder, "cpu.max")) ?? "max").trim().split(" ");
+  const [quota = "max", period = "100000"] = (tryReadText(join(folder, "cpu.max")) ?? "max").trim().split(" ");
   return {
     usedSeconds: used / 1e6,
-    throttledSeconds: (numberIn(stat, "throttled_usec") ?? 0) / 1e6,
+    throttledSeconds: (readStatField(stat, "throttled_usec") ?? 0) / 1e6,
     limitCores: quota === "max" ? null : Number(quota) / Number(period),
   };
 }
 
-function readVersion1(root: string, groups: ReadonlyMap<string, string>): CpuReading | null {
+function readCgroupV1(root: string, groups: ReadonlyMap<string, string>): CpuReading | null {
   const own = (controller: string, file: string): string | undefined => {
     for (const [controllers, path] of groups) {
       if (controllers.split(",").includes(controller)) {
         const mounts = [controllers, controller].map((name) => join(root, "sys/fs/cgroup", name));
-        const folder = mounts.map((mount) => folderOf(mount, path, file)).find((found) => found !== undefined);
-        return folder === undefined ? undefined : readText(join(folder, file));
+        const folder = mounts.map((mount) => findCgroupFolder(mount, path, file)).find((found) => found !== undefined);
+        return folder === undefined ? undefined : tryReadText(join(folder, file));
       }
     }
     return undefined;
@@ -86,7 +86,7 @@ function readVersion1(root: string, groups: ReadonlyMap<string, string>): CpuRea
   const period = Number(own("cpu", "cpu.cfs_period_us") ?? "100000");
   return {
     usedSeconds: Number(usedNs) / 1e9,
-    throttledSeconds: (numberIn(own("cpu", "cpu.stat"), "throttled_time") ?? 0) / 1e9,
+    throttledSeconds: (readStatField(own("cpu", "cpu.stat"), "throttled_time") ?? 0) / 1e9,
     limitCores: quota > 0 ? quota / period : null,
   };
 }
@@ -95,11 +95,11 @@ function readVersion1(root: string, groups: ReadonlyMap<string, string>): CpuRea
  * Finds the cgroup folder that has a file. In a container, the cgroup is at the mount root regardless of
  * /proc/self/cgroup.
  */
-function folderOf(mount: string, path: string | undefined, file: string): string | undefined {
+function findCgroupFolder(mount: string, path: string | undefined, file: string): string | undefined {
   return path === undefined ? undefined : [join(mount, path), mount].find((folder) => existsSync(join(folder, file)));
 }
 
-export function readText(file: string): string | undefined {
+export function tryReadText(file: string): string | undefined {
   try {
     return readFileSync(file, "utf8");
   } catch {
@@ -107,7 +107,7 @@ export function readText(file: string): string | undefined {
   }
 }
 
-function numberIn(text: string | undefined, name: string): number | undefined {
+function readStatField(text: string | undefined, name: string): number | undefined {
   const found = new RegExp(`^${name} (\\d+)$`, "m").exec(text ?? "")?.[1];
   return found === undefined ? undefined : Number(found);
 }

@@ -1,7 +1,7 @@
 import { build, encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
 
 /** The longest duration that can be recorded. Longer durations are clamped to it. */
-export const longestUs = 600_000_000;
+export const maxTrackableUs = 600_000_000;
 
 /** Creates a histogram for durations from 1 µs to 10 minutes with 3 significant digits. */
 export function emptyHistogram(): Histogram {
@@ -9,14 +9,14 @@ export function emptyHistogram(): Histogram {
     bitBucketSize: 32,
     autoResize: false,
     lowestDiscernibleValue: 1,
-    highestTrackableValue: longestUs,
+    highestTrackableValue: maxTrackableUs,
     numberOfSignificantValueDigits: 3,
     useWebAssembly: false,
   });
 }
 
 export function recordUs(histogram: Histogram, us: number): void {
-  histogram.recordValue(Math.min(longestUs, us));
+  histogram.recordValue(Math.min(maxTrackableUs, us));
 }
 
 /** Encodes a histogram in the format used in results: HdrHistogram V2, compressed, in base64. */

@@ -1,19 +1,19 @@
 import type { Socket } from "node:net";
 import { buildConnector, Client, type Dispatcher } from "undici";
-import { sharedLookup } from "./dns-cache.ts";
+import { createCachedLookup } from "./dns-cache.ts";
 
 /** A response that takes longer than this is considered lost. */
-const lostAfterMs = 120_000;
+const responseTimeoutMs = 120_000;
 const idleLimitMs = 60_000;
 
-const lookup = sharedLookup();
+const lookup = createCachedLookup();
 
 /** Returns a connector that opens HTTP/1.1 connections to members with the given connect timeout. */
-export const connectWithin = (limitMs: number): buildConnector.connector =>
+export const createSocketConnector = (limitMs: number): buildConnector.connector =>
   buildConnector({ timeout: limitMs, lookup, allowH2: false });
 
 /** The default connector. Its timeout allows for one lost SYN packet, which the kernel retransmits after a second. */
-export const connectMember = connectWithin(2_000);
+export const connectMember = createSocketConnector(2_000);
 
 /** One open connection to a member. It does not reconnect, so requests fail once it has closed. */
 export class Connection {
@@ -21,23 +21,23 @@ export class Connection {
   readonly #client: Client;
   #attached = false;
 
-  private constructor(url: URL, socket: Socket, broke: (connection: Connection) => void) {
-    this.#socket = socket.once("close", () => broke(this));
+  private constructor(url: URL, socket: Socket, onClose: (connection: Connection) => void) {
+    this.#socket = socket.once("close", () => onClose(this));
     this.#client = new Client(url.origin, {
       // The client's callback must not be called synchronously.
       connect: (_, connected) => setImmediate(() => this.#attach(connected)),
-      headersTimeout: lostAfterMs,
-      bodyTimeout: lostAfterMs,
+      headersTimeout: responseTimeoutMs,
+      bodyTimeout: responseTimeoutMs,
       keepAliveTimeout: idleLimitMs,
     });
   }
 
   /** @param onClose Called when the connection closes */
-  static open(url: URL, broke: (connection: Connection) => void): Promise<Connection> {
+  static open(url: URL, onClose: (connection: Connection) => void): Promise<Connection> {
     const { hostname, host, protocol, port } = url;
     return new Promise((resolve, reject) => {
       connectMember({ hostname: hostname.replace(/^\[|\]$/g, ""), host, protocol, port }, (error, socket) =>
-        error === null ? resolve(new Connection(url, socket, broke)) : reject(error),
+        error === null ? resolve(new Connection(url, socket, onClose)) : reject(error),
       );
     });
   }

@@ -10,13 +10,13 @@ const pauseUs = 10_000;
 /** The measurement ends this long before the load starts, so that the event loop is free by then. */
 const marginUs = 50_000;
 /** The shortest window that gives a meaningful measurement. */
-const leastUs = 200_000;
+const minWindowUs = 200_000;
 
 /**
  * Measures the baseline noise of the idle machine until shortly before the load starts: the event loop delay and the
  * round trip to the conductor. Returns undefined if too little time is left.
  */
-export async function watchIdle(
+export async function measureIdleNoise(
   clock: Clock,
   startUs: number,
   conductor: Pick<ConductorClient, "roundTripMs">,
@@ -24,7 +24,7 @@ export async function watchIdle(
 ): Promise<WorkerResult["health"]["idle"]> {
   const fromUs = clock.nowUs();
   const endUs = startUs - marginUs;
-  if (endUs - fromUs < leastUs) {
+  if (endUs - fromUs < minWindowUs) {
     return undefined;
   }
   const limit = AbortSignal.any([stop, AbortSignal.timeout(Math.ceil((endUs - fromUs) / 1000))]);

@@ -1,5 +1,5 @@
 import type { RunSpec } from "../../schema/run/spec.ts";
-import { nextAbove, scheduleOf } from "../../schema/workload/schedule.ts";
+import { nextTimeAbove, scheduleOf } from "../../schema/workload/schedule.ts";
 import { intendedTimes, type OpenArrival, usersOf } from "./arrival.ts";
 import { type Clock, sleepUntil } from "./clock.ts";
 import type { Connector, FollowUp, OperationContext, Outcome } from "./connector.ts";
@@ -25,7 +25,7 @@ export interface LoadObserver {
 }
 
 /** An operation at the moment it is sent. */
-export interface Departure {
+export interface SentOperation {
   readonly operation: string;
   readonly sequence: number;
   /** `user` and `turn` are the position in the schedule. They depend on the seed and not on the responses. */
@@ -45,7 +45,7 @@ export interface OperationSpan {
 }
 
 /** Starts the trace span of an operation. Returns undefined if the operation is not traced. */
-export type BeginSpan = (departure: Departure) => OperationSpan | undefined;
+export type StartSpan = (departure: SentOperation) => OperationSpan | undefined;
 
 const noHeaders: Readonly<Record<string, string>> = Object.freeze({});
 
@@ -70,7 +70,7 @@ const stopsWithinUs = 100_000;
 type ClosedArrival = Extract<RunSpec["arrival"], { kind: "closed" }>;
 
 /** A position in the schedule, with the random source for its choices. */
-interface Place {
+interface SchedulePosition {
   readonly user: number;
   readonly turn: number;
   readonly random: Random;
@@ -79,13 +79,13 @@ interface Place {
 }
 
 /** The end time of an operation, and the follow-up operations that its outcome requests. */
-interface End {
+interface OperationEnd {
   readonly endedUs: number;
   readonly next: FollowUp | undefined;
 }
 
 /** An operation in flight: its send time and a function to abandon it. */
-interface Flight {
+interface InFlightOperation {
   readonly sentUs: number;
   readonly giveUp: () => void;
 }
@@ -102,11 +102,11 @@ export class Load {
   readonly #connector: OperationSource;
   readonly #clock: Clock;
   readonly #observer: LoadObserver;
-  readonly #beginSpan: BeginSpan;
+  readonly #startSpan: StartSpan;
   readonly #choose: (random: Random) => string;
-  readonly #flights = new Set<Flight>();
+  readonly #inFlight = new Set<InFlightOperation>();
   /** The number of sent operations that have not completed, or whose follow-ups have not. */
-  #underWay = 0;
+  #pending = 0;
   /**
    * The longest delay so far between an operation and its follow-ups. A user starts no operation if less time than this
    * remains.
@@ -120,7 +120,7 @@ export class Load {
   #followUpSequence = 2 ** 31;
   #hung = 0;
   readonly #stopped = new AbortController();
-  #defect: unknown;
+  #connectorError: unknown;
   readonly maxInFlight: number;
 
   constructor(
@@ -128,14 +128,14 @@ export class Load {
     connector: OperationSource,
     clock: Clock,
     observer: LoadObserver,
-    beginSpan: BeginSpan = () => undefined,
+    startSpan: StartSpan = () => undefined,
   ) {
     const { spec, worker } = plan;
     this.#plan = plan;
     this.#connector = connector;
     this.#clock = clock;
     this.#observer = observer;
-    this.#beginSpan = beginSpan;
+    this.#startSpan = startSpan;
     const { operations, followUps = [] } = connector;
     const drawn = Object.entries(spec.operations).filter(([name]) => !followUps.includes(name));
     this.#choose = weightedChoice(Object.fromEntries(drawn));
@@ -162,7 +162,7 @@ export class Load {
   /** Ends the load immediately. Operations in flight count as timed out. */
   abandon(): void {
     this.stop();
-    for (const flight of this.#flights) flight.giveUp();
+    for (const flight of this.#inFlight) flight.giveUp();
   }
 
   /**
@@ -173,9 +173,9 @@ export class Load {
   async run(): Promise<void> {
     const { arrival } = this.#plan.spec;
     await (arrival.kind === "open" ? this.#runOpen(arrival) : this.#runClosed(arrival));
-    await this.#sweepUntil(() => this.#underWay === 0);
-    if (this.#defect !== undefined) {
-      throw this.#defect;
+    await this.#sweepUntil(() => this.#pending === 0);
+    if (this.#connectorError !== undefined) {
+      throw this.#connectorError;
     }
   }
 
@@ -197,58 +197,58 @@ export class Load {
   }
 
   #arrive(intendedUs: number): void {
-    const place = this.#placeOf(0, this.#sequence);
-    const operation = this.#choose(place.random);
+    const position = this.#positionOf(0, this.#sequence);
+    const operation = this.#choose(position.random);
     this.#observer.offered(operation, intendedUs);
-    if (this.#flights.size >= this.maxInFlight) {
+    if (this.#inFlight.size >= this.maxInFlight) {
       this.#sequence += 1;
       this.#observer.dropped(operation, intendedUs);
       return;
     }
-    void this.#sendWithFollowUps(operation, intendedUs, place);
+    void this.#sendWithFollowUps(operation, intendedUs, position);
   }
 
   async #runClosed({ users, thinkTimeMs, ...changing }: ClosedArrival): Promise<void> {
     const levels = changing.levels ?? users;
     const { spec, worker, startUs, endUs } = this.#plan;
     const { signal } = this.#stopped;
-    const live = async (user: number): Promise<void> => {
+    const runUser = async (user: number): Promise<void> => {
       let freeUs = startUs;
       for (let turn = 0; freeUs + this.#untilFollowUpsUs < endUs && !signal.aborted; turn += 1) {
         // Users are numbered across all workers. Users above the current user count pause until it rises again.
-        const wantedMs = nextAbove(levels, user * spec.workers + worker, (freeUs - startUs) / 1000);
+        const wantedMs = nextTimeAbove(levels, user * spec.workers + worker, (freeUs - startUs) / 1000);
         if (wantedMs === undefined || startUs + wantedMs * 1000 >= endUs) return;
         freeUs = Math.max(freeUs, startUs + Math.round(wantedMs * 1000));
         await this.#until(freeUs, signal);
         if (signal.aborted) return;
-        const place = this.#placeOf(user + 1, turn);
-        const operation = this.#choose(place.random);
+        const position = this.#positionOf(user + 1, turn);
+        const operation = this.#choose(position.random);
         const dueUs = this.#dueBy(freeUs);
         this.#observer.offered(operation, dueUs);
-        const endedUs = await this.#sendWithFollowUps(operation, dueUs, place);
+        const endedUs = await this.#sendWithFollowUps(operation, dueUs, position);
         freeUs = endedUs + Math.round(thinkTimeMs * 1000);
       }
     };
-    let over = false;
-    const lives = Array.from({ length: usersOf(users, worker, spec.workers) }, (_, user) => live(user));
-    const all = Promise.all(lives).finally(() => {
-      over = true;
+    let isDone = false;
+    const userLoops = Array.from({ length: usersOf(users, worker, spec.workers) }, (_, user) => runUser(user));
+    const all = Promise.all(userLoops).finally(() => {
+      isDone = true;
     });
-    await Promise.all([all, this.#sweepUntil(() => over)]);
+    await Promise.all([all, this.#sweepUntil(() => isDone)]);
   }
 
   /** Sends one operation and then its follow-ups. Returns the time at which the last of them ended. */
-  async #sendWithFollowUps(operation: string, intendedUs: number, place: Place): Promise<number> {
-    this.#underWay += 1;
+  async #sendWithFollowUps(operation: string, intendedUs: number, position: SchedulePosition): Promise<number> {
+    this.#pending += 1;
     try {
-      const { endedUs, next } = await this.#send(operation, this.#sequence++, intendedUs, place);
-      return next === undefined ? endedUs : await this.#follow(next, intendedUs, endedUs, place);
+      const { endedUs, next } = await this.#send(operation, this.#sequence++, intendedUs, position);
+      return next === undefined ? endedUs : await this.#follow(next, intendedUs, endedUs, position);
     } finally {
-      this.#underWay -= 1;
+      this.#pending -= 1;
     }
   }
 
-  async #follow(next: FollowUp, intendedUs: number, endedUs: number, place: Place): Promise<number> {
+  async #follow(next: FollowUp, intendedUs: number, endedUs: number, position: SchedulePosition): Promise<number> {
     const dueUs = endedUs + Math.round(next.afterMs * 1000);
     await this.#until(dueUs);
     this.#untilFollowUpsUs = Math.max(this.#untilFollowUpsUs, dueUs - intendedUs);
@@ -258,17 +258,17 @@ export class Load {
     const intendedNowUs = this.#dueBy(dueUs);
     const ends = next.subjects.map((subject) => {
       this.#observer.offered(next.operation, intendedNowUs);
-      return this.#send(next.operation, this.#followUpSequence++, intendedNowUs, { ...place, subject });
+      return this.#send(next.operation, this.#followUpSequence++, intendedNowUs, { ...position, subject });
     });
     return Math.max(...(await Promise.all(ends)).map((end) => end.endedUs), dueUs);
   }
 
   /** Sends one operation and reports its completion to the observer. */
-  #send(operation: string, sequence: number, intendedUs: number, place: Place): Promise<End> {
-    const { user, turn, random, subject } = place;
+  #send(operation: string, sequence: number, intendedUs: number, position: SchedulePosition): Promise<OperationEnd> {
+    const { user, turn, random, subject } = position;
     const sentUs = Math.max(intendedUs, this.#now());
     const deadlineUs = sentUs + this.#plan.spec.timeoutMs * 1000;
-    const span = this.#beginSpan({ operation, sequence, user, turn, intendedUs, sentUs });
+    const span = this.#startSpan({ operation, sequence, user, turn, intendedUs, sentUs });
     const context: OperationContext = {
       sequence,
       random,
@@ -280,7 +280,7 @@ export class Load {
     this.#observer.sent(operation, intendedUs);
     return new Promise((resolve) => {
       const end = (outcome: Outcome): void => {
-        if (!this.#flights.delete(flight)) {
+        if (!this.#inFlight.delete(flight)) {
           return;
         }
         const completedUs = Math.max(sentUs, this.#now());
@@ -289,16 +289,16 @@ export class Load {
         span?.end(done);
         resolve({ endedUs: completedUs, next: outcome.next });
       };
-      const flight: Flight = {
+      const flight: InFlightOperation = {
         sentUs,
         giveUp: () => {
           this.#hung += 1;
           end({ ok: false, code: "timeout", endpoint: -1, attempts: 0 });
         },
       };
-      this.#flights.add(flight);
+      this.#inFlight.add(flight);
       this.#perform(operation, context).then(end, (error: unknown) => {
-        this.#defect ??= error;
+        this.#connectorError ??= error;
         end({ ok: false, code: "defect", endpoint: -1, attempts: 0 });
         this.stop();
       });
@@ -315,7 +315,7 @@ export class Load {
 
   #giveUpOverdue(): void {
     const beforeUs = this.#now() - (this.#plan.spec.timeoutMs + overdueMs) * 1000;
-    for (const flight of this.#flights) {
+    for (const flight of this.#inFlight) {
       if (flight.sentUs > beforeUs) {
         return; // A Set iterates in insertion order, so all remaining operations are newer.
       }
@@ -324,8 +324,8 @@ export class Load {
   }
 
   /** Periodically abandons overdue operations until `isDone` returns true. */
-  async #sweepUntil(over: () => boolean): Promise<void> {
-    while (!over()) {
+  async #sweepUntil(isDone: () => boolean): Promise<void> {
+    while (!isDone()) {
       this.#giveUpOverdue();
       await this.#until(this.#clock.nowUs() + sweepUs);
     }
@@ -343,7 +343,7 @@ export class Load {
     return this.#clock.nowUs() >= atUs ? Promise.resolve() : sleepUntil(this.#clock, atUs, signal);
   }
 
-  #placeOf(user: number, turn: number): Place {
+  #positionOf(user: number, turn: number): SchedulePosition {
     return { user, turn, random: seededRandom(this.#plan.spec.seed, this.#plan.worker, user, turn) };
   }
 

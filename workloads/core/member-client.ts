@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Endpoint } from "../../schema/run/spec.ts";
-import { Connections } from "./connections.ts";
+import { ConnectionPool } from "./connections.ts";
 import { type Attempt, Exchange, type MemberRequest } from "./exchange.ts";
 
 /** A member is considered down if a request times out after the member has sent no response at all for this long. */
-const goneAfterMs = 500;
+const downAfterMs = 500;
 /** The delay between two health probes. It doubles from the initial value up to the maximum. */
-const firstPauseMs = 25;
-const longestPauseMs = 250;
-const probeLimitMs = 1_000;
+const initialBackoffMs = 25;
+const maxBackoffMs = 250;
+const probeTimeoutMs = 1_000;
 /** If a member fails again within this time after recovering, the probe delay keeps growing instead of being reset. */
-const steadyMs = 1_000;
+const backoffResetMs = 1_000;
 
 export interface MemberClientOptions {
   /** The base URL to use instead of the member's main URL, for a secondary API. */
@@ -30,21 +30,21 @@ export interface MemberClientOptions {
  */
 export class MemberClient {
   readonly endpoint: Endpoint;
-  readonly #connections: Connections;
+  readonly #connections: ConnectionPool;
   readonly #probe: string;
   #problem: Attempt | undefined;
-  #backMs = Number.NEGATIVE_INFINITY;
+  #recoveredAtMs = Number.NEGATIVE_INFINITY;
   #pauseMs = 0;
   /** The number of requests that a caller is waiting for, and the time since which that number has been above zero. */
   #awaited = 0;
   #awaitedSinceMs = 0;
-  #heardMs = Number.NEGATIVE_INFINITY;
+  #lastResponseAtMs = Number.NEGATIVE_INFINITY;
   #tookMs = 0;
   #closed = false;
 
   constructor(endpoint: Endpoint, { url = endpoint.url, probe = "/", connections = 128 }: MemberClientOptions = {}) {
     this.endpoint = endpoint;
-    this.#connections = new Connections(url, connections);
+    this.#connections = new ConnectionPool(url, connections);
     this.#probe = probe;
   }
 
@@ -55,7 +55,7 @@ export class MemberClient {
 
   /** How long the member has sent no response while requests were waiting, in ms. */
   get silentMs(): number {
-    return this.#awaited === 0 ? 0 : performance.now() - Math.max(this.#heardMs, this.#awaitedSinceMs);
+    return this.#awaited === 0 ? 0 : performance.now() - Math.max(this.#lastResponseAtMs, this.#awaitedSinceMs);
   }
 
   /** The latency of the last response, in ms. */
@@ -64,7 +64,7 @@ export class MemberClient {
   }
 
   send(request: MemberRequest): Exchange {
-    const exchange = this.#begin(request);
+    const exchange = this.#createExchange(request);
     this.#connections.send(exchange);
     return exchange;
   }
@@ -85,14 +85,14 @@ export class MemberClient {
 
   /** Marks the member as down if it has not responded to any request for a while. */
   leaveIfSilent(problem: Attempt): void {
-    if (this.silentMs >= goneAfterMs) this.leave(problem);
+    if (this.silentMs >= downAfterMs) this.leave(problem);
   }
 
   /** Marks the member as down until it responds to a health probe. */
   leave(problem: Attempt): void {
     if (this.#problem === undefined && !this.#closed) {
       this.#problem = problem;
-      void this.#probeUntilBack();
+      void this.#probeUntilHealthy();
     }
   }
 
@@ -101,7 +101,7 @@ export class MemberClient {
     await this.#connections.close();
   }
 
-  #begin(request: MemberRequest): Exchange {
+  #createExchange(request: MemberRequest): Exchange {
     const exchange = new Exchange(request, (ended) => this.#ended(ended));
     if (this.#awaited === 0) {
       this.#awaitedSinceMs = exchange.beganMs;
@@ -114,27 +114,27 @@ export class MemberClient {
     const { result, givenUp, beganMs } = exchange;
     this.#awaited -= givenUp ? 0 : 1;
     if (result?.kind === "answer") {
-      this.#heardMs = performance.now();
-      this.#tookMs = this.#heardMs - beganMs;
+      this.#lastResponseAtMs = performance.now();
+      this.#tookMs = this.#lastResponseAtMs - beganMs;
     } else if (result !== undefined && !(givenUp && result.sent)) {
       this.leave(result);
     }
     this.#connections.release(exchange);
   }
 
-  async #probeUntilBack(): Promise<void> {
-    const steady = performance.now() - this.#backMs > steadyMs;
-    this.#pauseMs = steady ? 0 : longer(this.#pauseMs);
+  async #probeUntilHealthy(): Promise<void> {
+    const steady = performance.now() - this.#recoveredAtMs > backoffResetMs;
+    this.#pauseMs = steady ? 0 : nextBackoffMs(this.#pauseMs);
     while (this.#problem !== undefined && !this.#closed) {
       await sleep(this.#pauseMs * (0.5 + Math.random() / 2)); // The jitter keeps workers from probing at the same time.
-      const probe = this.#begin({ method: "GET", path: this.#probe });
-      this.#connections.sendAnew(probe);
-      const answer = (await probe.within(probeLimitMs)) ?? this.giveUp(probe);
+      const probe = this.#createExchange({ method: "GET", path: this.#probe });
+      this.#connections.sendOnNewConnection(probe);
+      const answer = (await probe.within(probeTimeoutMs)) ?? this.giveUp(probe);
       this.#problem = answer.kind === "answer" && answer.status < 500 ? undefined : answer;
-      this.#pauseMs = longer(this.#pauseMs);
+      this.#pauseMs = nextBackoffMs(this.#pauseMs);
     }
-    this.#backMs = performance.now();
+    this.#recoveredAtMs = performance.now();
   }
 }
 
-const longer = (pauseMs: number): number => Math.min(longestPauseMs, Math.max(firstPauseMs, 2 * pauseMs));
+const nextBackoffMs = (pauseMs: number): number => Math.min(maxBackoffMs, Math.max(initialBackoffMs, 2 * pauseMs));

@@ -1,17 +1,17 @@
-import type { Answer, Attempt, Bearing, Exchange, MemberRequest } from "./exchange.ts";
+import type { MemberResponse, Attempt, RetryDecision, Exchange, MemberRequest } from "./exchange.ts";
 import type { MemberClient } from "./member-client.ts";
 
 /**
  * By default, a request that has waited this long is also sent to another member, if that member responds much faster.
  */
-const patienceMs = 1_000;
-const lookAgainMs = 250;
+const defaultResendAfterMs = 1_000;
+const resendCheckIntervalMs = 250;
 /** A member counts as fast if its last response took less than this and it has not been silent for longer. */
 const quickMs = 250;
 /** A request is not retried if less time than this remains. */
-const leastAttemptMs = 20;
+const minAttemptMs = 20;
 /** The capacity of the retry budget. Each new operation adds one retry to the budget. */
-const burst = 32;
+const maxRetryBudget = 32;
 /**
  * While requests wait, one retry is also added at this interval, because no new operations arrive if all users are
  * waiting.
@@ -19,8 +19,8 @@ const burst = 32;
 const sweepMs = 20;
 
 /** A member returns 503 if it certainly did nothing, and 504 if it does not know whether the request took effect. */
-const unavailable = 503;
-const undecided = 504;
+const statusUnavailable = 503;
+const statusUndecided = 504;
 
 /** The result of a request that may have been sent to several members. */
 export interface Asked {
@@ -37,21 +37,21 @@ export interface Asked {
    * The first earlier response after which the request may have taken effect. Later members may merely reject it as a
    * duplicate.
    */
-  readonly earlier?: Answer | undefined;
+  readonly earlier?: MemberResponse | undefined;
 }
 
 /** The state that all attempts of one request share. */
-interface Progress {
+interface RequestState {
   readonly request: MemberRequest;
   /** The members that have declined the request or are still processing it. */
   readonly declined: Set<MemberClient>;
   attempts: number;
   lingering: boolean;
-  earlier?: Answer;
+  earlier?: MemberResponse;
 }
 
 /** A request that is queued until a member and a retry from the budget are available. */
-interface Waiting {
+interface QueuedRequest {
   readonly remainingMs: () => number;
   readonly go: (member: MemberClient | undefined) => void;
 }
@@ -63,9 +63,9 @@ interface Waiting {
  */
 export class Members {
   readonly #clients: readonly MemberClient[];
-  readonly #waiting = new Set<Waiting>();
+  readonly #waiting = new Set<QueuedRequest>();
   #sweep: NodeJS.Timeout | undefined;
-  #allowance = burst;
+  #retryBudget = maxRetryBudget;
   #turn: number;
 
   /** @param first The index of the member that receives the first request */
@@ -96,12 +96,12 @@ export class Members {
   }
 
   async #request(request: MemberRequest, remainingMs: () => number): Promise<Asked> {
-    this.#allow();
+    this.#refillBudget();
     const member = this.#next() ?? (await this.#wait(remainingMs));
     if (member === undefined) {
       return this.#unserved();
     }
-    return await this.#askInTurn(member, { request, declined: new Set(), attempts: 0, lingering: false }, remainingMs);
+    return await this.#sendWithRetries(member, { request, declined: new Set(), attempts: 0, lingering: false }, remainingMs);
   }
 
   async #requestMember(ordinal: number, request: MemberRequest, limitMs: number): Promise<Attempt> {
@@ -115,30 +115,30 @@ export class Members {
     await Promise.all(this.#clients.map((client) => client.close()));
   }
 
-  async #askInTurn(first: MemberClient, progress: Progress, remainingMs: () => number): Promise<Asked> {
+  async #sendWithRetries(first: MemberClient, progress: RequestState, remainingMs: () => number): Promise<Asked> {
     const { request, declined } = progress;
     for (let member = first; ; ) {
       progress.attempts += 1;
       const exchange = member.send(request);
       const result = await this.#resultBeforeResend(member, exchange, declined, remainingMs);
-      if (result === undefined && exchange.isSent && remainingMs() >= leastAttemptMs) {
+      if (result === undefined && exchange.isSent && remainingMs() >= minAttemptMs) {
         return await this.#raceWithCopy(member, exchange, progress, remainingMs);
       }
-      if (result?.kind === "answer" && result.status === unavailable) member.leave(result);
+      if (result?.kind === "answer" && result.status === statusUnavailable) member.leave(result);
       const attempt = result ?? member.giveUp(exchange);
-      const asked = askedOf(attempt, member, exchange, progress);
-      const bearing = bearingOf(attempt, request);
+      const asked = createResult(attempt, member, exchange, progress);
+      const bearing = retryDecisionOf(attempt, request);
       const isUsedUp = request.once === true && bearing !== "refused";
-      if (bearing === "final" || isUsedUp || remainingMs() < leastAttemptMs) {
+      if (bearing === "final" || isUsedUp || remainingMs() < minAttemptMs) {
         return asked;
       }
-      if (!isAway(attempt)) {
+      if (!isUnavailable(attempt)) {
         declined.add(member);
         if (declined.size === this.#clients.length) return asked;
       }
       progress.lingering ||= bearing === "undecided";
       if (bearing === "undecided" && attempt.kind === "answer") progress.earlier ??= attempt;
-      const next = await this.#another(member, declined, remainingMs);
+      const next = await this.#memberForRetry(member, declined, remainingMs);
       if (next === undefined || remainingMs() <= 0) {
         return asked;
       }
@@ -161,11 +161,11 @@ export class Members {
     const wasQuick = isNormallyQuick();
     const resends = (): boolean =>
       resendAfterMs === undefined
-        ? (wasQuick || isNormallyQuick()) && this.#answersSooner(member)
+        ? (wasQuick || isNormallyQuick()) && this.#hasFasterMember(member)
         : this.#clients.some((client) => client !== member && client.problem === undefined && !declined.has(client));
-    let result = await exchange.within(Math.min(resendAfterMs ?? patienceMs, remainingMs()));
+    let result = await exchange.within(Math.min(resendAfterMs ?? defaultResendAfterMs, remainingMs()));
     while (result === undefined && remainingMs() > 0 && (once === true || !resends())) {
-      result = await exchange.within(Math.min(lookAgainMs, remainingMs()));
+      result = await exchange.within(Math.min(resendCheckIntervalMs, remainingMs()));
     }
     return result;
   }
@@ -174,9 +174,9 @@ export class Members {
    * Sends a copy of a slow request to other members and keeps waiting for the original. The first success wins. If both
    * fail, the original's failure is returned, because the copy may have been rejected only as a duplicate.
    */
-  async #raceWithCopy(member: MemberClient, exchange: Exchange, progress: Progress, remainingMs: () => number) {
+  async #raceWithCopy(member: MemberClient, exchange: Exchange, progress: RequestState, remainingMs: () => number) {
     const { request, declined, attempts } = progress;
-    const { isSuccess = usualSuccess } = request;
+    const { isSuccess = defaultIsSuccess } = request;
     const succeeded = ({ attempt }: Asked): boolean => attempt.kind === "answer" && isSuccess(attempt);
     const timeout: Attempt = { kind: "failure", code: "timeout", sent: true };
     const { lingering } = progress;
@@ -186,13 +186,13 @@ export class Members {
     member.leaveIfSilent(timeout);
     progress.lingering = true;
     const original = exchange.within(remainingMs()).then((result) => ({
-      ...askedOf(result ?? timeout, member, exchange, progress),
+      ...createResult(result ?? timeout, member, exchange, progress),
       lingering,
       earlier: undefined,
     }));
-    const copy = Promise.resolve(this.#another(member, declined, copyRemainingMs)).then((next) => {
+    const copy = Promise.resolve(this.#memberForRetry(member, declined, copyRemainingMs)).then((next) => {
       declined.add(member);
-      return next === undefined || isOver ? original : this.#askInTurn(next, progress, copyRemainingMs);
+      return next === undefined || isOver ? original : this.#sendWithRetries(next, progress, copyRemainingMs);
     });
     const first = await Promise.race([original, copy]);
     const winner = succeeded(first)
@@ -204,7 +204,7 @@ export class Members {
   }
 
   /** Returns whether another member responds much faster. If all members are equally slow, resending only adds load. */
-  #answersSooner(than: MemberClient): boolean {
+  #hasFasterMember(than: MemberClient): boolean {
     return this.#clients.some(
       (client) =>
         client !== than && client.problem === undefined && client.silentMs < quickMs && client.tookMs < quickMs,
@@ -237,38 +237,38 @@ export class Members {
    * Returns a member for a retry as soon as the retry budget allows. If the last member declined and an untried member
    * exists, the retry is immediate and does not use the budget.
    */
-  #another(
+  #memberForRetry(
     asked: MemberClient,
     declined: ReadonlySet<MemberClient>,
     remainingMs: () => number,
   ): Promise<MemberClient | undefined> | MemberClient {
     const isFree = declined.has(asked);
     const member =
-      isFree || (this.#allowance >= 1 && this.#waiting.size === 0) ? this.#next(asked, declined) : undefined;
+      isFree || (this.#retryBudget >= 1 && this.#waiting.size === 0) ? this.#next(asked, declined) : undefined;
     if (member === undefined || (isFree && declined.has(member))) {
       return this.#wait(remainingMs);
     }
-    this.#allowance -= isFree ? 0 : 1;
+    this.#retryBudget -= isFree ? 0 : 1;
     return member;
   }
 
   #wait(remainingMs: () => number): Promise<MemberClient | undefined> {
     this.#sweep ??= setInterval(() => {
-      this.#allow();
+      this.#refillBudget();
       this.#expire();
     }, sweepMs);
     return new Promise((go) => this.#waiting.add({ remainingMs, go }));
   }
 
   /** Adds one retry to the budget and releases as many queued requests as the budget allows. */
-  #allow(): void {
-    this.#allowance = Math.min(burst, this.#allowance + 1);
+  #refillBudget(): void {
+    this.#retryBudget = Math.min(maxRetryBudget, this.#retryBudget + 1);
     for (const waiting of this.#waiting) {
-      const member = this.#allowance >= 1 ? this.#next() : undefined;
+      const member = this.#retryBudget >= 1 ? this.#next() : undefined;
       if (member === undefined) {
         return;
       }
-      this.#allowance -= 1;
+      this.#retryBudget -= 1;
       this.#waiting.delete(waiting);
       waiting.go(member);
     }
@@ -276,7 +276,7 @@ export class Members {
 
   #expire(): void {
     for (const waiting of this.#waiting) {
-      if (waiting.remainingMs() < leastAttemptMs) {
+      if (waiting.remainingMs() < minAttemptMs) {
         this.#waiting.delete(waiting);
         waiting.go(undefined);
       }
@@ -298,20 +298,20 @@ export class Members {
   }
 }
 
-function askedOf(attempt: Attempt, member: MemberClient, { beganMs }: Exchange, progress: Progress): Asked {
+function createResult(attempt: Attempt, member: MemberClient, { beganMs }: Exchange, progress: RequestState): Asked {
   const { attempts, lingering, earlier } = progress;
   return { attempt, member, attempts, lingering, earlier, tookMs: performance.now() - beganMs };
 }
 
-const usualSuccess = ({ status }: Answer): boolean => status < 300 || status === 404;
+const defaultIsSuccess = ({ status }: MemberResponse): boolean => status < 300 || status === 404;
 
 /** Returns whether a member is temporarily unavailable: starting, stopping, without a leader or unreachable. */
-const isAway = (attempt: Attempt): boolean =>
-  attempt.kind === "failure" || attempt.status === unavailable || attempt.status === undecided;
+const isUnavailable = (attempt: Attempt): boolean =>
+  attempt.kind === "failure" || attempt.status === statusUnavailable || attempt.status === statusUndecided;
 
-function bearingOf(attempt: Attempt, { bearing = usualBearing }: MemberRequest): Bearing {
+function retryDecisionOf(attempt: Attempt, { bearing = defaultRetryDecision }: MemberRequest): RetryDecision {
   return attempt.kind === "answer" ? bearing(attempt) : attempt.sent ? "undecided" : "refused";
 }
 
-const usualBearing = ({ status }: Answer): Bearing =>
-  status === unavailable ? "refused" : status === undecided ? "undecided" : "final";
+const defaultRetryDecision = ({ status }: MemberResponse): RetryDecision =>
+  status === statusUnavailable ? "refused" : status === statusUndecided ? "undecided" : "final";

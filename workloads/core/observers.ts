@@ -1,15 +1,15 @@
 import type { LoadObserver } from "./load.ts";
 
 /** Returns an observer that forwards each event to all given observers in order. */
-export const all = (...observers: readonly LoadObserver[]): LoadObserver => ({
-  offered: (...told) => {
-    for (const one of observers) one.offered(...told);
+export const combineObservers = (...observers: readonly LoadObserver[]): LoadObserver => ({
+  offered: (...args) => {
+    for (const one of observers) one.offered(...args);
   },
-  sent: (...told) => {
-    for (const one of observers) one.sent(...told);
+  sent: (...args) => {
+    for (const one of observers) one.sent(...args);
   },
-  dropped: (...told) => {
-    for (const one of observers) one.dropped(...told);
+  dropped: (...args) => {
+    for (const one of observers) one.dropped(...args);
   },
   completed: (done) => {
     for (const one of observers) one.completed(done);

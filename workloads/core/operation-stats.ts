@@ -86,7 +86,7 @@ class OperationRecord {
  * Records the statistics of a load: totals and histograms for operations scheduled in the measure phase, per-second
  * intervals for the whole run, and every operation in the event log.
  */
-export class Recorder implements LoadObserver {
+export class OperationStats implements LoadObserver {
   readonly #records: ReadonlyMap<string, OperationRecord>;
   readonly #startUs: number;
   readonly #measureUs: number;
@@ -100,7 +100,7 @@ export class Recorder implements LoadObserver {
   #completed = 0;
   #failed = 0;
   #inFlight = 0;
-  #mostInFlight = 0;
+  #peakInFlight = 0;
 
   /**
    * @param startUs The shared start, in µs since the Unix epoch
@@ -120,29 +120,29 @@ export class Recorder implements LoadObserver {
     this.#events = events;
   }
 
-  get mostInFlight(): number {
-    return this.#mostInFlight;
+  get peakInFlight(): number {
+    return this.#peakInFlight;
   }
 
   offered(operation: string, intendedUs: number): void {
-    const record = this.#of(operation);
+    const record = this.#recordOf(operation);
     this.#offered += 1;
     record.interval(this.#secondOf(intendedUs)).offered += 1;
     record.offered += this.#measured(intendedUs) ? 1 : 0;
   }
 
   dropped(operation: string, intendedUs: number): void {
-    this.#of(operation).dropped += this.#measured(intendedUs) ? 1 : 0;
+    this.#recordOf(operation).dropped += this.#measured(intendedUs) ? 1 : 0;
   }
 
   sent(operation: string, intendedUs: number): void {
     this.#inFlight += 1;
-    this.#mostInFlight = Math.max(this.#mostInFlight, this.#inFlight);
-    this.#of(operation).sent += this.#measured(intendedUs) ? 1 : 0;
+    this.#peakInFlight = Math.max(this.#peakInFlight, this.#inFlight);
+    this.#recordOf(operation).sent += this.#measured(intendedUs) ? 1 : 0;
   }
 
   completed(done: Completed): void {
-    const record = this.#of(done.operation);
+    const record = this.#recordOf(done.operation);
     const code = done.outcome.ok ? "ok" : (done.outcome.code ?? "error");
     const latencyUs = done.completedUs - done.intendedUs;
     this.#inFlight -= 1;
@@ -207,7 +207,7 @@ export class Recorder implements LoadObserver {
     return Object.fromEntries([...this.#records].map(([name, record]) => [name, record.result()]));
   }
 
-  #of(operation: string): OperationRecord {
+  #recordOf(operation: string): OperationRecord {
     const record = this.#records.get(operation);
     if (record === undefined) {
       throw new Error(`operation "${operation}" is not part of this run`);

@@ -1,8 +1,8 @@
-import { sizeAt, type ValueSizes } from "../../schema/workload/value-sizes.ts";
+import { sizeAtQuantile, type ValueSizes } from "../../schema/workload/value-sizes.ts";
 import { hashText, seededRandom } from "./random.ts";
 
 /** The minimum number of characters of the run's hash that a value contains. */
-const leastOfRun = 4;
+const minRunHashLength = 4;
 
 const hashOf = (text: string): string => hashText(text).toString(36);
 
@@ -11,22 +11,22 @@ const hashOf = (text: string): string => hashText(text).toString(36);
  * run's hash, padded to one of the requested sizes. If the size is too small for that, the value is a hash of all
  * three. Values from an earlier run therefore differ from this run's values.
  */
-export function valueMaker(worker: number, run: string, sizes: ValueSizes): (sequence: number) => string {
-  const padding = `.${hashOf(run)}.`.padEnd(sizeAt(sizes, 1), "0123456789abcdefghijklmnopqrstuvwxyz");
+export function createValueGenerator(worker: number, run: string, sizes: ValueSizes): (sequence: number) => string {
+  const padding = `.${hashOf(run)}.`.padEnd(sizeAtQuantile(sizes, 1), "0123456789abcdefghijklmnopqrstuvwxyz");
   return (sequence) => {
-    const size = typeof sizes === "number" ? sizes : sizeAt(sizes, seededRandom(worker, sequence).next());
-    const own = `${worker.toString(36)}-${sequence.toString(36)}`;
-    return own.length + 1 + leastOfRun <= size
-      ? own + padding.slice(0, size - own.length)
-      : (hashOf(`${own}.${run}`) + hashOf(`${run}.${own}`)).padEnd(size, "0").slice(0, size);
+    const size = typeof sizes === "number" ? sizes : sizeAtQuantile(sizes, seededRandom(worker, sequence).next());
+    const writeId = `${worker.toString(36)}-${sequence.toString(36)}`;
+    return writeId.length + 1 + minRunHashLength <= size
+      ? writeId + padding.slice(0, size - writeId.length)
+      : (hashOf(`${writeId}.${run}`) + hashOf(`${run}.${writeId}`)).padEnd(size, "0").slice(0, size);
   };
 }
 
 /**
- * Returns whether {@link valueMaker} generated a value in a different run. Returns false if the value is too short to
+ * Returns whether {@link createValueGenerator} generated a value in a different run. Returns false if the value is too short to
  * decide.
  */
-export function isOfEarlierRun(value: string | null, run: string): boolean {
+export function isFromEarlierRun(value: string | null, run: string): boolean {
   const [, hash] = /^[0-9a-z]+-[0-9a-z]+\.([0-9a-z]+)\./.exec(value?.slice(0, 64) ?? "") ?? [];
   return hash !== undefined && hash !== hashOf(run);
 }

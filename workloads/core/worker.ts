@@ -12,23 +12,23 @@ import {
 } from "../../schema/results/run-files.ts";
 import type { PhaseName, Progress, RunSpec } from "../../schema/run/spec.ts";
 import { deliveryLimitMs, joinLimitMs } from "../../schema/run/time-limits.ts";
-import { type Clock, shiftedClock, sleepUntil, systemClock, wallLeadMs } from "./clock.ts";
+import { type Clock, shiftedClock, sleepUntil, systemClock, wallClockOffsetMs } from "./clock.ts";
 import { type ClockOffset, ConductorClient } from "./conductor-client.ts";
 import { type Connector, loadConnector } from "./connector.ts";
 import { coolDown } from "./cooldown.ts";
 import { watchCpuSupply } from "./cpu-supply.ts";
 import { EventLog } from "./event-log.ts";
-import { secretsIn } from "./failures.ts";
+import { readSecretValues } from "./failures.ts";
 import { cpuBetween, EventLoopWatch, readCpu } from "./health.ts";
 import { summaryMs } from "./histogram.ts";
-import { watchIdle } from "./idle.ts";
+import { measureIdleNoise } from "./idle.ts";
 import { type Completed, Load, type LoadObserver } from "./load.ts";
-import { all } from "./observers.ts";
-import { Recorder } from "./operation-stats.ts";
+import { combineObservers } from "./observers.ts";
+import { OperationStats } from "./operation-stats.ts";
 import type { BuiltInRecording, RecordingChecker } from "./recorder.ts";
 import { loadCheckers, startRecorders } from "./recorders.ts";
 import { type Tables, writeTable } from "./tables.ts";
-import { type BeginTelemetry, loadTelemetry } from "./telemetry/load.ts";
+import { type StartTelemetry, loadTelemetry } from "./telemetry/load.ts";
 
 /** The input of one worker. */
 export interface WorkerTask {
@@ -43,7 +43,7 @@ export interface WorkerTask {
   readonly credentials?: string | undefined;
 }
 
-const clockLimitMs = 5_000;
+const clockTimeoutMs = 5_000;
 
 /**
  * Runs one worker, from joining the start barrier to uploading its results.
@@ -55,7 +55,7 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
   const { spec, worker } = task;
   const loaded = { ...spec, endpoints: honestMembers(spec.endpoints) };
   const connector = await (await loadConnector(spec.system)).connect(loaded, { worker, credentials: task.credentials });
-  const secrets = [...(connector.secrets ?? []), ...(await secretsIn(task.credentials))];
+  const secrets = [...(connector.secrets ?? []), ...(await readSecretValues(task.credentials))];
   const checkers = await loadCheckers(spec, task.specFolder);
   const conductor = new ConductorClient({ url: spec.conductorUrl, run: spec.run, token: task.token, worker });
   const beginTelemetry = await loadTelemetry(spec, task, connector);
@@ -65,7 +65,7 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
   const stop = AbortSignal.any([stopped, unwanted.signal]);
   try {
     const before = await connector.measureBefore?.(stop);
-    const wallLead = wallLeadMs();
+    const wallLead = wallClockOffsetMs();
     const startAtMs = await conductor.join({ pod: task.pod, node: task.node }, joinLimitMs, stop);
     const offset = await conductor.clockOffset(stop);
     log("info", "every worker is there", { worker, startAtMs, ...offset });
@@ -77,13 +77,13 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
       offset,
       wallLead,
       stop,
-      unwanted,
+      runEnded: unwanted,
       beginTelemetry,
       over: over.signal,
       before,
       secrets,
     });
-    await deliver(conductor, folder, measured);
+    await uploadResults(conductor, folder, measured);
     const { user, system } = process.cpuUsage();
     log("info", "results are delivered", { worker, cpuSeconds: (user + system) / 1e6 });
   } finally {
@@ -94,7 +94,7 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
   }
 }
 
-interface Session {
+interface WorkerSession {
   readonly checkers: readonly RecordingChecker[];
   readonly connector: Connector;
   /** Values that are removed from failure messages. */
@@ -102,32 +102,32 @@ interface Session {
   readonly conductor: ConductorClient;
   readonly startAtMs: number;
   readonly offset: ClockOffset;
-  /** The value of {@link wallLeadMs} before the start. */
+  /** The value of {@link wallClockOffsetMs} before the start. */
   readonly wallLead: number;
   readonly stop: AbortSignal;
   /** Aborted when the conductor reports that the run has ended. This also aborts `stop`. */
-  readonly unwanted: AbortController;
-  readonly beginTelemetry: BeginTelemetry;
+  readonly runEnded: AbortController;
+  readonly beginTelemetry: StartTelemetry;
   /** Aborts when the worker has finished, whether it succeeded or failed. */
   readonly over: AbortSignal;
   readonly before: Measurements | undefined;
 }
 
-interface Measured {
+interface WorkerOutput {
   readonly result: WorkerResult;
   readonly events: EventLog;
   readonly files: NonNullable<BuiltInRecording["files"]>;
   readonly tables: Tables;
 }
 
-async function measure(task: WorkerTask, session: Session): Promise<Measured> {
+async function measure(task: WorkerTask, session: WorkerSession): Promise<WorkerOutput> {
   const { spec, worker } = task;
   const clock = shiftedClock(systemClock, session.offset.offsetMs * 1000);
   const startUs = Math.round(session.startAtMs * 1000);
   const measureUs = startUs + Math.round(spec.phases.warmupMs * 1000);
   const endUs = measureUs + Math.round(spec.phases.measureMs * 1000);
   const events = new EventLog(worker, spec.run);
-  const recorder = new Recorder(Object.keys(spec.operations), startUs, measureUs, events, session.secrets);
+  const recorder = new OperationStats(Object.keys(spec.operations), startUs, measureUs, events, session.secrets);
   const { connector, stop, over } = session;
   const recorders = await startRecorders(session.checkers, {
     spec,
@@ -148,12 +148,12 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
       recorders.completed(done, done.intendedUs >= measureUs);
     },
   };
-  const observers = telemetry === undefined ? observer : all(observer, telemetry.observer);
+  const observers = telemetry === undefined ? observer : combineObservers(observer, telemetry.observer);
   const plan = { spec, worker, startUs, endUs };
   const load = new Load(plan, session.connector, clock, observers, telemetry?.beginSpan);
   const stopLoad = (): void => load.stop();
   session.stop.addEventListener("abort", stopLoad, { once: true });
-  if (spec.stopOnViolation) session.unwanted.signal.addEventListener("abort", () => load.abandon(), { once: true });
+  if (spec.stopOnViolation) session.runEnded.signal.addEventListener("abort", () => load.abandon(), { once: true });
 
   const ended = new AbortController();
   session.over.addEventListener("abort", () => ended.abort(), { once: true });
@@ -172,7 +172,7 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
     begun: sleepUntil(clock, measureUs, session.stop),
     ended: sleepUntil(clock, endUs, session.stop),
   });
-  const idle = await watchIdle(clock, startUs, session.conductor, session.stop);
+  const idle = await measureIdleNoise(clock, startUs, session.conductor, session.stop);
   await sleepUntil(clock, startUs, session.stop);
   if (session.stop.aborted) {
     load.stop();
@@ -188,7 +188,7 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
     stop,
     limitUs: endUs + spec.phases.cooldownMs * 1000,
     hasOwnMeasurements: connector.measureAfter !== undefined,
-    faults: () => session.conductor.faults(clockLimitMs),
+    faults: () => session.conductor.faults(clockTimeoutMs),
   });
   await recorders.afterLoad(unusedMs);
   const faults = () => session.conductor.faults(deliveryLimitMs);
@@ -211,7 +211,7 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
     health: {
       ...ownHealth,
       latenessMs: summaryMs(recorder.lateness),
-      maxInFlight: recorder.mostInFlight,
+      maxInFlight: recorder.peakInFlight,
       inFlightLimit: load.maxInFlight,
       ...(idle === undefined ? {} : { idle }),
     },
@@ -223,13 +223,13 @@ async function measure(task: WorkerTask, session: Session): Promise<Measured> {
 }
 
 /** Measures the clock offset again after the load. If the conductor is unreachable, only this reading is lost. */
-async function readClockAgain({ conductor, offset, wallLead, stop }: Session): Promise<WorkerResult["clock"]> {
-  const limit = AbortSignal.any([stop, AbortSignal.timeout(clockLimitMs)]);
+async function readClockAgain({ conductor, offset, wallLead, stop }: WorkerSession): Promise<WorkerResult["clock"]> {
+  const limit = AbortSignal.any([stop, AbortSignal.timeout(clockTimeoutMs)]);
   const end = await conductor.clockOffset(limit).catch((error: unknown) => {
     log("warn", "the clocks could not be compared again", { error: messageOf(error) });
     return null;
   });
-  return { ...offset, end, wallStepMs: wallLeadMs() - wallLead };
+  return { ...offset, end, wallStepMs: wallClockOffsetMs() - wallLead };
 }
 
 /** Returns the planned phases, truncated at the time the worker was stopped. */
@@ -257,9 +257,9 @@ async function watchHealth(clock: Clock, span: Parameters<typeof watchCpuSupply>
 
 async function reportProgress(
   clock: Clock,
-  recorder: Recorder,
-  ofCheckers: () => Partial<Progress>,
-  { conductor, unwanted }: Session,
+  recorder: OperationStats,
+  checkerProgress: () => Partial<Progress>,
+  { conductor, runEnded: unwanted }: WorkerSession,
   bounds: { readonly startUs: number; readonly measureUs: number; readonly endUs: number },
   ended: AbortSignal,
 ): Promise<void> {
@@ -268,16 +268,16 @@ async function reportProgress(
     const nowUs = clock.nowUs();
     recorder.roll(nowUs);
     const phase = nowUs < bounds.measureUs ? "warmup" : nowUs < bounds.endUs ? "measure" : "cooldown";
-    if (!(await conductor.progress({ phase, ...recorder.progress(), ...ofCheckers() }))) unwanted.abort();
+    if (!(await conductor.progress({ phase, ...recorder.progress(), ...checkerProgress() }))) unwanted.abort();
   }
 }
 
-async function deliver(
+async function uploadResults(
   conductor: ConductorClient,
   folder: string,
-  { result, events, files, tables }: Measured,
+  { result, events, files, tables }: WorkerOutput,
 ): Promise<void> {
-  const writers: Measured["files"] = {
+  const writers: WorkerOutput["files"] = {
     "events.parquet": (path) => events.write(path),
     ...files,
     ...Object.fromEntries(

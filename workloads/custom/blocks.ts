@@ -1,11 +1,11 @@
 import { hash as digest } from "node:crypto";
 import { messageOf } from "../../schema/errors.ts";
-import type { Language, Variables } from "../../schema/expressions/templates.ts";
+import type { ExpressionLanguage, Variables } from "../../schema/expressions/templates.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import { blockLanguage, type ChainRequests, headLanguage } from "../../schema/systems/custom-chain.ts";
 import type { Request } from "../../schema/systems/custom-requests.ts";
-import { type Block, type BlockReader, NoBlock, UnreadableAnswer } from "../core/connector.ts";
-import type { Answer } from "../core/exchange.ts";
+import { type Block, type BlockReader, NoBlockError, UnreadableResponseError } from "../core/connector.ts";
+import type { MemberResponse } from "../core/exchange.ts";
 import { compileExcerpt } from "../core/failures.ts";
 import { clientSchema } from "./parameters.ts";
 import {
@@ -14,37 +14,37 @@ import {
   compileList,
   compileValue,
   statusText,
-  variablesOf,
+  responseVariablesOf,
 } from "./parse-response.ts";
 import { secretHeaderValues } from "./requests.ts";
-import { rpcErrorIn } from "./rpc-errors.ts";
-import { compileAskOnce } from "./single-request.ts";
+import { findRpcError } from "./rpc-errors.ts";
+import { compileSingleRequest } from "./single-request.ts";
 
-const limitMs = 5_000;
+const requestTimeoutMs = 5_000;
 
 /** Returns the reader for the `chain` section of an experiment, if it has one. */
 export function blocks(parameters: RunSpec["parameters"]): BlockReader | undefined {
   const { chain, ...client } = clientSchema.parse(parameters);
-  return chain && describedBlocks(chain, client);
+  return chain && compileBlockReader(chain, client);
 }
 
 /** Compiles the requests that read a chain. */
-export function describedBlocks(
+export function compileBlockReader(
   { head, block, final }: ChainRequests,
-  client: Parameters<typeof compileAskOnce>[1],
+  client: Parameters<typeof compileSingleRequest>[1],
 ): BlockReader {
-  const compile = <Value>(request: Request, language: Language, read: Read<Value>) => {
-    const ask = compileAskOnce(request, client, limitMs, language);
+  const compile = <Value>(request: Request, language: ExpressionLanguage, read: ResponseReader<Value>) => {
+    const ask = compileSingleRequest(request, client, requestTimeoutMs, language);
     const excerpt = compileExcerpt(secretHeaderValues(request));
     return async (endpoint: Endpoint, height?: number): Promise<Value> => {
       const answer = await ask(endpoint, { key: "", value: "", ...(height !== undefined && { height }) });
-      const variables = variablesOf(answer);
+      const variables = responseVariablesOf(answer);
       try {
         return read(answer, variables, height ?? 0);
       } catch (error) {
-        const reason = rpcErrorIn(variables.json)?.message ?? messageOf(error);
+        const reason = findRpcError(variables.json)?.message ?? messageOf(error);
         const text = excerpt(answer.body.length > 100 ? reason : `${reason}; the response is ${answer.body}`, 300);
-        throw error instanceof NoBlock ? new NoBlock(text) : new UnreadableAnswer(text);
+        throw error instanceof NoBlockError ? new NoBlockError(text) : new UnreadableResponseError(text);
       }
     };
   };
@@ -56,13 +56,13 @@ export function describedBlocks(
   };
 }
 
-type Read<Value> = (answer: Answer, variables: Variables, height: number) => Value;
+type ResponseReader<Value> = (answer: MemberResponse, variables: Variables, height: number) => Value;
 
-function requireSuccess(answer: Answer): void {
+function requireSuccess(answer: MemberResponse): void {
   if (answer.status >= 300) throw new Error(statusText(answer));
 }
 
-function readHeight(expression: string): Read<number> {
+function readHeight(expression: string): ResponseReader<number> {
   const heightIn = compileHeight(expression);
   return (answer, variables) => {
     requireSuccess(answer);
@@ -70,17 +70,17 @@ function readHeight(expression: string): Read<number> {
   };
 }
 
-function readBlock(request: ChainRequests["block"]): Read<Block> {
+function readBlock(request: ChainRequests["block"]): ResponseReader<Block> {
   const isAbsent = request.absent === undefined ? undefined : compileCondition(request.absent);
   const heightIn = request.height === undefined ? undefined : compileHeight(request.height);
   const contentIn = request.entry === undefined ? compileBlock(request) : compileEntry(request.entry);
   return (answer, variables, height) => {
-    if (answer.status === 404) throw new NoBlock(statusText(answer));
+    if (answer.status === 404) throw new NoBlockError(statusText(answer));
     if (isAbsent?.(variables) || (answer.status < 300 && isNullResult(variables.json)))
-      throw new NoBlock("the member has nothing at this height");
+      throw new NoBlockError("the member has nothing at this height");
     requireSuccess(answer);
     const returned = heightIn?.(variables) ?? height;
-    if (returned !== height) throw new NoBlock(`the response is for height ${returned}`);
+    if (returned !== height) throw new NoBlockError(`the response is for height ${returned}`);
     return contentIn(variables, height);
   };
 }
@@ -89,9 +89,9 @@ function readBlock(request: ChainRequests["block"]): Read<Block> {
 const isNullResult = (json: unknown): boolean =>
   Object(json).result === null && "id" in Object(json) && !Object(json).error;
 
-type ContentIn = (variables: Variables, height: number) => Block;
+type BlockParser = (variables: Variables, height: number) => Block;
 
-function compileBlock({ hash: expression = "", parent, transactions }: ChainRequests["block"]): ContentIn {
+function compileBlock({ hash: expression = "", parent, transactions }: ChainRequests["block"]): BlockParser {
   const hashIn = compileValue(expression);
   const parentIn = parent === undefined ? undefined : compileValue(parent);
   const transactionsIn = transactions === undefined ? () => [] : compileList(transactions);
@@ -108,7 +108,7 @@ function compileBlock({ hash: expression = "", parent, transactions }: ChainRequ
  * Treats a log entry as a block with one transaction. The hash includes the position, so a duplicate differs from its
  * original.
  */
-function compileEntry(expression: string): ContentIn {
+function compileEntry(expression: string): BlockParser {
   const entryIn = compileValue(expression);
   return (variables, position) => {
     const entry = entryIn(variables);

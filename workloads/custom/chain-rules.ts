@@ -1,14 +1,14 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { z } from "zod";
-import { normalized } from "../../checkers/chain/transaction-watch.ts";
+import { normalizeHex } from "../../checkers/chain/transaction-watch.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Operation } from "../../schema/systems/custom-requests.ts";
-import { type Block, type BlockReader, NoBlock, UnreadableAnswer } from "../core/connector.ts";
-import type { Answer } from "../core/exchange.ts";
-import { describedBlocks } from "./blocks.ts";
+import { type Block, type BlockReader, NoBlockError, UnreadableResponseError } from "../core/connector.ts";
+import type { MemberResponse } from "../core/exchange.ts";
+import { compileBlockReader } from "./blocks.ts";
 import type { clientSchema } from "./parameters.ts";
-import { compileMeaning, compileTransaction } from "./parse-response.ts";
+import { compileResponseParser, compileTransaction } from "./parse-response.ts";
 
 /** The longest wait for a new block or for a transaction. */
 const waitLimitMs = 30_000;
@@ -18,7 +18,7 @@ const lookUpLimit = { blocks: 20, ms: 3_000 };
 const recentHeights = 64;
 const pollMs = 100;
 
-type Send = (operation: Operation, values: { readonly key: string; readonly value: string }) => Promise<Answer>;
+type Send = (operation: Operation, values: { readonly key: string; readonly value: string }) => Promise<MemberResponse>;
 type FoundBlock = Block & { readonly height: number };
 
 /** Returns the conformance rules for a `chain` section, to be checked against one node. */
@@ -28,7 +28,7 @@ export function chainRules(
   send: Send,
 ): Record<string, () => Promise<void>> {
   if (client.chain === undefined) return {};
-  const reader = describedBlocks(client.chain, client);
+  const reader = compileBlockReader(client.chain, client);
   const { head, final } = reader;
   const chain = new NodeChain(reader, node);
   const submitters = Object.entries(client.operations).flatMap(([name, operation]) => {
@@ -49,7 +49,7 @@ export function chainRules(
     ...(client.chain.block.parent !== undefined && {
       "chain.block.parent gives the hash of the previous block": async () => {
         const [latest, earlier] = await chain.latestTwo(grow);
-        if (normalized(latest.parent ?? "") !== normalized(earlier.hash))
+        if (normalizeHex(latest.parent ?? "") !== normalizeHex(earlier.hash))
           throw new Error(
             `it gives ${latest.parent} at height ${latest.height}, but block ${earlier.height} is ${earlier.hash}`,
           );
@@ -69,7 +69,7 @@ export function chainRules(
 async function submit(operation: Operation, transaction: string, send: Send): Promise<string> {
   const values = { key: randomUUID(), value: randomUUID() };
   const answer = await send(operation, values);
-  if ("code" in compileMeaning(operation)(answer)) throw new Error("the operation failed");
+  if ("code" in compileResponseParser(operation)(answer)) throw new Error("the operation failed");
   return compileTransaction(transaction)(values, answer);
 }
 
@@ -110,7 +110,7 @@ class NodeChain {
       for (const height of unread) {
         if (performance.now() - beganMs > waitLimitMs) break;
         const block = await this.#block(height);
-        if (block?.transactions.some((one) => normalized(one) === normalized(id))) return;
+        if (block?.transactions.some((one) => normalizeHex(one) === normalizeHex(id))) return;
         if (block === undefined) continue;
         for (const lower of unread) if (lower <= height) unread.delete(lower);
         blocks += 1;
@@ -157,8 +157,8 @@ class NodeChain {
     try {
       return await this.#reader.block(this.#node, height);
     } catch (error) {
-      if (!(error instanceof UnreadableAnswer)) throw error;
-      const isEmpty = error instanceof NoBlock;
+      if (!(error instanceof UnreadableResponseError)) throw error;
+      const isEmpty = error instanceof NoBlockError;
       if (isEmpty ? this.#problem === undefined : height >= this.#problemHeight) {
         this.#problem = new Error(`height ${height}: ${error.message}`);
         if (!isEmpty) this.#problemHeight = height;

@@ -4,24 +4,24 @@ import { InputError, messageOf } from "../../schema/errors.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Operation, Request } from "../../schema/systems/custom-requests.ts";
 import { type CheckServer, checkRules } from "../core/conformance.ts";
-import type { Answer } from "../core/exchange.ts";
+import type { MemberResponse } from "../core/exchange.ts";
 import { compileExcerpt } from "../core/failures.ts";
 import { chainRules } from "./chain-rules.ts";
 import { clientSchema } from "./parameters.ts";
-import { compileMeaning, isRedirect, statusText } from "./parse-response.ts";
+import { compileResponseParser, isRedirect, statusText } from "./parse-response.ts";
 import { prepareNetwork } from "./prepare.ts";
 import { secretHeaderValues } from "./requests.ts";
-import { roleLimitMs } from "./role.ts";
-import { type AskOnce, compileAskOnce } from "./single-request.ts";
-import { leaderIn } from "./trial-requests.ts";
+import { roleTimeoutMs } from "./role.ts";
+import { type SingleRequestSender, compileSingleRequest } from "./single-request.ts";
+import { compileRoleDescription } from "./trial-requests.ts";
 
 /** The minimum request timeout. A member that has just started may need longer than the experiment's timeout. */
-const leastLimitMs = 5_000;
-const mostProblemLength = 500;
+const minTimeoutMs = 5_000;
+const maxProblemLength = 500;
 const parametersSchema = clientSchema.extend({ timeoutMs: z.number().default(0) });
 
 /** Sends an operation once and returns the value read, if any. Throws an Error if the operation fails. */
-type Try = (key: string, value?: string) => Promise<string | null | undefined>;
+type OperationAttempt = (key: string, value?: string) => Promise<string | null | undefined>;
 
 /** Checks that a member behaves as the experiment describes, by sending each operation and verifying its effect. */
 export const checkServer: CheckServer = async (address, progress, parameters) => {
@@ -30,23 +30,23 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
     throw new InputError([{ path: "system", rule, fix: "Pass the experiment file instead of the system name." }]);
   }
   const client = parametersSchema.parse(parameters);
-  const limitMs = Math.max(leastLimitMs, Math.ceil(client.timeoutMs));
+  const limitMs = Math.max(minTimeoutMs, Math.ceil(client.timeoutMs));
   const { hostname, port } = new URL(address.includes("://") ? address : `http://${address}`);
   const endpoint: Endpoint = { group: "member", ordinal: 0, pod: "member-0", url: `http://${hostname}:${port}` };
   const [first = ""] = Object.keys(client.ports);
-  const here = { ...client, ports: { ...client.ports, ...(port === "" ? {} : { [first]: Number(port) }) } };
+  const localClient = { ...client, ports: { ...client.ports, ...(port === "" ? {} : { [first]: Number(port) }) } };
 
-  const withLimit = (request: Request, ms: number): AskOnce => {
-    const ask = compileAskOnce(request, here, ms);
+  const withLimit = (request: Request, ms: number): SingleRequestSender => {
+    const ask = compileSingleRequest(request, localClient, ms);
     return (...args) =>
       ask(...args).catch((error: unknown) => {
         throw error instanceof Error && error.name === "TimeoutError" ? new Error(`no answer within ${ms} ms`) : error;
       });
   };
-  const tries = Object.entries(here.operations).map(([name, operation]) => ({
+  const tries = Object.entries(localClient.operations).map(([name, operation]) => ({
     name,
     operation,
-    attempt: compileTry(operation, withLimit(operation, limitMs), endpoint),
+    attempt: compileAttempt(operation, withLimit(operation, limitMs), endpoint),
   }));
   const readers = tries.filter(({ operation }) => operation.reads !== undefined);
   /** Asserts that every read operation returns `value` for `key`. */
@@ -58,31 +58,31 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
   };
 
   const rules: Record<string, () => Promise<void>> = {};
-  const { prepare, role } = here;
+  const { prepare, role } = localClient;
   if (prepare !== undefined) {
     rules["prepare succeeds, also when it is repeated"] = async () => {
-      await prepareNetwork(here, endpoint, limitMs);
-      await prepareNetwork(here, endpoint, limitMs);
+      await prepareNetwork(localClient, endpoint, limitMs);
+      await prepareNetwork(localClient, endpoint, limitMs);
     };
   }
   if (role !== undefined) {
     rules["it reports the leader"] = async () => {
-      const answer = await withLimit(role, roleLimitMs)(endpoint, { key: "", value: "" });
+      const answer = await withLimit(role, roleTimeoutMs)(endpoint, { key: "", value: "" });
       try {
-        leaderIn(role)(answer);
+        compileRoleDescription(role)(answer);
       } catch (error) {
         const status = answer.status < 300 ? "" : `${statusText(answer)}: `;
         const advice = isRedirect(answer)
           ? ". Redirects are not followed: every member must answer this request itself"
           : "";
         throw new Error(
-          compileExcerpt(secretHeaderValues(role))(status + messageOf(error), mostProblemLength) + advice,
+          compileExcerpt(secretHeaderValues(role))(status + messageOf(error), maxProblemLength) + advice,
         );
       }
     };
   }
   if (readers.length > 0) rules["a key that was never written has no value"] = () => expectRead(randomUUID(), null);
-  const sendOnce = (operation: Operation, values: Parameters<AskOnce>[1]) =>
+  const sendOnce = (operation: Operation, values: Parameters<SingleRequestSender>[1]) =>
     withLimit(operation, limitMs)(endpoint, values);
   for (const { name, operation, attempt } of tries) {
     const key = randomUUID();
@@ -103,23 +103,23 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
       rules[`${name} succeeds`] = async () => void (await attempt(key, "tried"));
     }
   }
-  Object.assign(rules, chainRules(here, endpoint, sendOnce));
+  Object.assign(rules, chainRules(localClient, endpoint, sendOnce));
   return checkRules(rules, endpoint, progress);
 };
 
-function compileTry(operation: Operation, ask: AskOnce, endpoint: Endpoint): Try {
-  const meaningOf = compileMeaning(operation);
+function compileAttempt(operation: Operation, ask: SingleRequestSender, endpoint: Endpoint): OperationAttempt {
+  const parse = compileResponseParser(operation);
   const excerpt = compileExcerpt(secretHeaderValues(operation));
   return async (key, value = "") => {
     const answer = await ask(endpoint, { key, value });
-    const meaning = meaningOf(answer);
-    if ("code" in meaning)
-      throw new Error(excerpt(meaning.problem, mostProblemLength) + adviceOn(answer, meaning.code));
-    return meaning.found;
+    const parsed = parse(answer);
+    if ("code" in parsed)
+      throw new Error(excerpt(parsed.problem, maxProblemLength) + adviceOn(answer, parsed.code));
+    return parsed.found;
   };
 }
 
-function adviceOn(answer: Answer, code: string): string {
+function adviceOn(answer: MemberResponse, code: string): string {
   if (isRedirect(answer)) {
     const inRuns = [307, 308].includes(answer.status)
       ? "A run asks the next member instead, but conformance asks only this one. "

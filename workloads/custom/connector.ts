@@ -8,25 +8,25 @@ import { methodOf, type Operation } from "../../schema/systems/custom-requests.t
 import { keyDistribution } from "../../schema/systems/system.ts";
 import { plannedValueSizes } from "../../schema/workload/value-sizes.ts";
 import type { ConnectOptions, Connector, OperationContext, Outcome } from "../core/connector.ts";
-import type { Answer, Attempt } from "../core/exchange.ts";
+import type { MemberResponse, Attempt } from "../core/exchange.ts";
 import { keyChoice } from "../core/key-distributions.ts";
 import { MemberClient } from "../core/member-client.ts";
 import { Members } from "../core/members.ts";
 import { seededRandom } from "../core/random.ts";
-import { valueMaker } from "../core/values.ts";
-import { Pace } from "./pace.ts";
+import { createValueGenerator } from "../core/values.ts";
+import { LatencyTracker } from "./pace.ts";
 import { clientSchema } from "./parameters.ts";
-import { compileMeaning, compileTransaction, type Meaning } from "./parse-response.ts";
+import { compileResponseParser, compileTransaction, type ParsedResponse } from "./parse-response.ts";
 import { prepareNetwork } from "./prepare.ts";
-import { atPort, compileRequest, secretHeaderValues } from "./requests.ts";
-import { compileBearing } from "./retry-decision.ts";
-import { CalledMember, loadOwnConnector } from "./user-connector.ts";
+import { urlWithPort, compileRequest, secretHeaderValues } from "./requests.ts";
+import { compileRetryDecision } from "./retry-decision.ts";
+import { UserConnectorClient, loadUserConnector } from "./user-connector.ts";
 
 export { blocks } from "./blocks.ts";
 export { role } from "./role.ts";
 export { trials } from "./trial-requests.ts";
 
-const readBackLimitMs = 5_000;
+const readBackTimeoutMs = 5_000;
 
 const parametersSchema = clientSchema.extend({
   keys: z.int().min(1),
@@ -41,7 +41,7 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
   const choose = keyChoice(parameters);
   const first = seededRandom(spec.seed, worker).below(spec.endpoints.length);
   const prefix = `w${worker}-`;
-  const makeValue = valueMaker(worker, spec.run, parameters.valueSize);
+  const makeValue = createValueGenerator(worker, spec.run, parameters.valueSize);
   const { operations, ports, ready } = parameters;
   const deletes = Object.keys(spec.operations).some((name) => operations[name]?.deletes);
   const written = new SampledKeys(spec, (place) => `${prefix}sampled-${place}`, deletes);
@@ -61,29 +61,29 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
     const members =
       groups.get(id) ??
       new Members(
-        spec.endpoints.map((endpoint) => new MemberClient(endpoint, { url: atPort(endpoint, port), probe })),
+        spec.endpoints.map((endpoint) => new MemberClient(endpoint, { url: urlWithPort(endpoint, port), probe })),
         first,
       );
     groups.set(id, members);
     return members;
   };
-  const own = parameters.connector === undefined ? undefined : await loadOwnConnector(parameters.connector);
-  const askFor = (operation: Operation, meaningOf: MeaningOf): Ask => {
+  const userConnector = parameters.connector === undefined ? undefined : await loadUserConnector(parameters.connector);
+  const senderFor = (operation: Operation, parse: ResponseParser): OperationSender => {
     const port = portOf(ports, operation.port);
-    if (operation.call !== undefined && own !== undefined) {
-      const members = spec.endpoints.map((endpoint) => new CalledMember(endpoint, port, own));
-      return byCall(operation.call, members, first);
+    if (operation.call !== undefined && userConnector !== undefined) {
+      const members = spec.endpoints.map((endpoint) => new UserConnectorClient(endpoint, port, userConnector));
+      return createConnectorSender(operation.call, members, first);
     }
-    return overHttp(operation, meaningOf, membersAt(port, isJudged(operation) ? "/" : (ready?.get ?? "/")));
+    return createHttpSender(operation, parse, membersAt(port, isLinearizableRead(operation) ? "/" : (ready?.get ?? "/")));
   };
   const compiled = Object.entries(operations).map(([name, operation]) => {
-    const meaningOf = compileMeaning(operation);
-    return [name, new CompiledOperation(operation, meaningOf, askFor(operation, meaningOf))] as const;
+    const parse = compileResponseParser(operation);
+    return [name, new CompiledOperation(operation, parse, senderFor(operation, parse))] as const;
   });
   // Prefer a linearizable read. A possibly stale read also works, because read-back repeats it until it shows the
   // write.
   const [, reader] =
-    compiled.find(([name]) => isJudged(operations[name])) ??
+    compiled.find(([name]) => isLinearizableRead(operations[name])) ??
     compiled.find(([name]) => operations[name]?.reads !== undefined) ??
     [];
 
@@ -92,7 +92,7 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
       compiled.map(([name, operation]) => [
         name,
         (context: OperationContext) =>
-          operation.carryOut(context, keyFor(operation.described, context), makeValue(context.sequence)),
+          operation.execute(context, keyFor(operation.described, context), makeValue(context.sequence)),
       ]),
     ),
     requests: Object.fromEntries(Object.entries(operations).map(([name, operation]) => [name, methodOf(operation)])),
@@ -105,7 +105,7 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
 }
 
 /** Returns whether an operation is a read that must return the latest value. */
-const isJudged = (operation: Operation | undefined): boolean =>
+const isLinearizableRead = (operation: Operation | undefined): boolean =>
   operation?.reads !== undefined && operation.mayBeStale === undefined;
 
 /** The result of sending an operation, over HTTP or through a user-defined connector. */
@@ -117,13 +117,13 @@ interface Reply {
   /** Whether an attempt before the last one may still take effect. */
   readonly lingering: boolean;
   /** See `Asked.earlier`. */
-  readonly earlier?: Answer | undefined;
+  readonly earlier?: MemberResponse | undefined;
 }
 
-type MeaningOf = (answer: Answer) => Meaning;
+type ResponseParser = (answer: MemberResponse) => ParsedResponse;
 
-type Ask = (values: { readonly key: string; readonly value: string }, context: AskContext) => Promise<Reply>;
-interface AskContext extends Pick<OperationContext, "remainingMs">, Partial<Pick<OperationContext, "headers">> {
+type OperationSender = (values: { readonly key: string; readonly value: string }, context: SendContext) => Promise<Reply>;
+interface SendContext extends Pick<OperationContext, "remainingMs">, Partial<Pick<OperationContext, "headers">> {
   /** The ordinal of the only member to try. By default, any member may serve the request. */
   readonly member?: number;
 }
@@ -132,18 +132,18 @@ interface AskContext extends Pick<OperationContext, "remainingMs">, Partial<Pick
  * Returns a sender that uses HTTP. POST and PATCH are not idempotent, so they are resent only if the experiment
  * describes their effect or sets `resendAfter`.
  */
-function overHttp(operation: Operation, meaningOf: MeaningOf, members: Members): Ask {
+function createHttpSender(operation: Operation, parse: ResponseParser, members: Members): OperationSender {
   const makeRequest = compileRequest(operation);
   const { writes, deletes, reads, post, patch, resendAfter, transaction } = operation;
-  const pace = new Pace();
-  const isSuccess = (answer: Answer): boolean => !("code" in meaningOf(answer));
+  const pace = new LatencyTracker();
+  const isSuccess = (answer: MemberResponse): boolean => !("code" in parse(answer));
   const isRepeatable = (post ?? patch) === undefined || (writes ?? deletes ?? reads ?? resendAfter) !== undefined;
   const retries = {
     once: !isRepeatable || resendAfter === "never" || transaction !== undefined,
     ...(typeof resendAfter === "number" && { resendAfterMs: resendAfter }),
     isNormallyQuick: () => pace.isQuick,
     isSuccess,
-    bearing: compileBearing(meaningOf),
+    bearing: compileRetryDecision(parse),
   };
   return async (values, { headers, remainingMs, member: only }) => {
     const request = makeRequest(values);
@@ -161,12 +161,12 @@ function overHttp(operation: Operation, meaningOf: MeaningOf, members: Members):
 /**
  * Returns a sender that calls a user-defined connector round-robin, and tries the next member if a connection fails.
  */
-function byCall(name: string, members: readonly CalledMember[], first: number): Ask {
+function createConnectorSender(name: string, members: readonly UserConnectorClient[], first: number): OperationSender {
   let turn = first;
   return async (values, { remainingMs, member: only }) => {
     const asked = only === undefined ? members : members.filter(({ endpoint }) => endpoint.ordinal === only);
     for (let attempts = 1; ; attempts += 1) {
-      const member = asked[turn++ % asked.length] as CalledMember;
+      const member = asked[turn++ % asked.length] as UserConnectorClient;
       const attempt = await member.call(name, values, remainingMs());
       const isOver = attempt.kind === "answer" || attempt.sent || attempts === asked.length || remainingMs() <= 0;
       if (isOver) return { attempt, endpoint: member.endpoint.ordinal, attempts, lingering: false };
@@ -177,25 +177,25 @@ function byCall(name: string, members: readonly CalledMember[], first: number): 
 /** One operation of the experiment, ready to be sent. */
 class CompiledOperation {
   readonly described: Operation;
-  readonly #ask: Ask;
-  readonly #meaningOf: MeaningOf;
+  readonly #send: OperationSender;
+  readonly #parse: ResponseParser;
   readonly #transactionOf: ReturnType<typeof compileTransaction> | undefined;
 
-  constructor(operation: Operation, meaningOf: MeaningOf, ask: Ask) {
+  constructor(operation: Operation, parse: ResponseParser, ask: OperationSender) {
     this.described = operation;
-    this.#ask = ask;
-    this.#meaningOf = meaningOf;
+    this.#send = ask;
+    this.#parse = parse;
     this.#transactionOf = operation.transaction === undefined ? undefined : compileTransaction(operation.transaction);
   }
 
-  async carryOut(context: OperationContext, chosen: ChosenKey, value: string): Promise<Outcome> {
+  async execute(context: OperationContext, chosen: ChosenKey, value: string): Promise<Outcome> {
     const { key } = chosen;
     const { writes, deletes } = this.described;
-    const reply = await this.#ask({ key, value }, context);
-    const { outcome: answered, found } = this.#judge(reply);
+    const reply = await this.#send({ key, value }, context);
+    const { outcome: answered, found } = this.#interpret(reply);
     const outcome = this.#withTransaction(answered, { key, value }, reply);
     if (writes === undefined && deletes === undefined) {
-      return outcome.ok && isJudged(this.described) ? { ...outcome, read: { key, value: found ?? null } } : outcome;
+      return outcome.ok && isLinearizableRead(this.described) ? { ...outcome, read: { key, value: found ?? null } } : outcome;
     }
     const { attempt, attempts, lingering } = reply;
     const refused = attempts === 0 || (attempts === 1 && attempt.kind === "failure" && !attempt.sent);
@@ -208,7 +208,7 @@ class CompiledOperation {
    * Adds the transaction ID to an outcome. An acknowledged transaction without an ID cannot be looked up, so its
    * operation fails.
    */
-  #withTransaction(outcome: Outcome, values: Parameters<Ask>[0], { attempt }: Reply): Outcome {
+  #withTransaction(outcome: Outcome, values: Parameters<OperationSender>[0], { attempt }: Reply): Outcome {
     if (this.#transactionOf === undefined) return outcome;
     try {
       return { ...outcome, transaction: this.#transactionOf(values, attempt.kind === "answer" ? attempt : undefined) };
@@ -218,28 +218,28 @@ class CompiledOperation {
   }
 
   async readBackAt(key: string, member: number): Promise<string | null> {
-    const endMs = performance.now() + readBackLimitMs;
-    const reply = await this.#ask({ key, value: "" }, { member, remainingMs: () => endMs - performance.now() });
-    const { outcome, found } = this.#judge(reply);
+    const endMs = performance.now() + readBackTimeoutMs;
+    const reply = await this.#send({ key, value: "" }, { member, remainingMs: () => endMs - performance.now() });
+    const { outcome, found } = this.#interpret(reply);
     if (outcome.ok) return found ?? null;
     throw new Error(`${outcome.code} at member ${member}`);
   }
 
-  #judge({ attempt, endpoint, attempts, earlier }: Reply): {
+  #interpret({ attempt, endpoint, attempts, earlier }: Reply): {
     readonly outcome: Outcome;
     readonly found?: string | null;
   } {
-    const meaning =
-      attempt.kind === "failure" ? { code: attempt.code, problem: attempt.message ?? "" } : this.#meaningOf(attempt);
-    if (!("code" in meaning)) return { outcome: { ok: true, endpoint, attempts }, ...meaning };
-    const before = earlier && this.#meaningOf(earlier);
+    const parsed =
+      attempt.kind === "failure" ? { code: attempt.code, problem: attempt.message ?? "" } : this.#parse(attempt);
+    if (!("code" in parsed)) return { outcome: { ok: true, endpoint, attempts }, ...parsed };
+    const before = earlier && this.#parse(earlier);
     const message =
-      before === undefined || !("code" in before) || before.problem === meaning.problem
-        ? meaning.problem
-        : `${before.problem}; after resending: ${meaning.problem || meaning.code}`;
+      before === undefined || !("code" in before) || before.problem === parsed.problem
+        ? parsed.problem
+        : `${before.problem}; after resending: ${parsed.problem || parsed.code}`;
     const answer = attempt.kind === "answer" ? attempt : earlier;
     return {
-      outcome: { ok: false, code: meaning.code, message, ...(answer && { answer: answer.body }), endpoint, attempts },
+      outcome: { ok: false, code: parsed.code, message, ...(answer && { answer: answer.body }), endpoint, attempts },
     };
   }
 }

@@ -4,20 +4,20 @@ const quickMs = 500;
  * The minimum count and time span of consecutive quick responses. Both are needed, because a blockchain acknowledges
  * many writes quickly at the end of each block, but not for a full second.
  */
-const leastAnswers = 10;
-const leastSpanMs = 1_000;
+const minQuickResponses = 10;
+const minQuickSpanMs = 1_000;
 
 /**
  * Learns from successful responses whether an operation is normally quick. Only then does a long wait indicate a stuck
  * member.
  */
-export class Pace {
+export class LatencyTracker {
   #answers = 0;
   #firstMs = 0;
   #lastMs = 0;
 
   get isQuick(): boolean {
-    return this.#answers >= leastAnswers && this.#lastMs - this.#firstMs >= leastSpanMs;
+    return this.#answers >= minQuickResponses && this.#lastMs - this.#firstMs >= minQuickSpanMs;
   }
 
   succeeded(tookMs: number, nowMs = performance.now()): void {

@@ -4,11 +4,11 @@ import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { compileExcerpt } from "../core/failures.ts";
 import type { clientSchema } from "./parameters.ts";
-import { compileMeaning } from "./parse-response.ts";
+import { compileResponseParser } from "./parse-response.ts";
 import { secretHeaderValues } from "./requests.ts";
-import { compileAskOnce } from "./single-request.ts";
+import { compileSingleRequest } from "./single-request.ts";
 
-const attemptLimitMs = 10_000;
+const attemptTimeoutMs = 10_000;
 const pauseMs = 250;
 
 /**
@@ -23,16 +23,16 @@ export async function prepareNetwork(
 ): Promise<void> {
   const { prepare } = client;
   if (prepare === undefined || member === undefined) return;
-  const ask = compileAskOnce(prepare, client, attemptLimitMs);
-  const meaningOf = compileMeaning(prepare);
+  const ask = compileSingleRequest(prepare, client, attemptTimeoutMs);
+  const parse = compileResponseParser(prepare);
   const endMs = performance.now() + limitMs;
   for (;;) {
-    const meaning = await ask(member, { key: "", value: "" }).then(meaningOf, (error: unknown) => ({
+    const parsed = await ask(member, { key: "", value: "" }).then(parse, (error: unknown) => ({
       problem: messageOf(error),
     }));
-    if (!("problem" in meaning)) return;
+    if (!("problem" in parsed)) return;
     if (performance.now() + pauseMs > endMs) {
-      const problem = compileExcerpt(secretHeaderValues(prepare))(meaning.problem, 300);
+      const problem = compileExcerpt(secretHeaderValues(prepare))(parsed.problem, 300);
       throw new Error(
         `network.prepare did not succeed at ${member.pod} within ${limitMs / 1000} s: ${problem}. It runs before every run, so it must also succeed on a network that is already prepared.`,
       );

@@ -56,7 +56,7 @@ function compileJson(value: unknown, compile: (text: string) => Template): (vari
 }
 
 /** Returns a member's base URL with a different port, or with its default port if `port` is undefined. */
-export function atPort({ url }: Endpoint, port: number | undefined): string {
+export function urlWithPort({ url }: Endpoint, port: number | undefined): string {
   const changed = new URL(url);
   if (port !== undefined) changed.port = String(port);
   return changed.href;

@@ -2,26 +2,26 @@ import type { z } from "zod";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { Member } from "../core/connector.ts";
 import { clientSchema } from "./parameters.ts";
-import { compileCondition, compileId, variablesOf } from "./parse-response.ts";
-import { type AskOnce, compileAskOnce } from "./single-request.ts";
+import { compileCondition, compileId, responseVariablesOf } from "./parse-response.ts";
+import { type SingleRequestSender, compileSingleRequest } from "./single-request.ts";
 
 /** The timeout of a role query. A healthy member responds in time, and a hung member counts as down. */
-export const roleLimitMs = 500;
+export const roleTimeoutMs = 500;
 
 /** A member's latest role report: its ID, and either the leader's ID or whether the member itself is the leader. */
-interface View {
+interface RoleReport {
   readonly pod: string;
   readonly id?: string | null;
   readonly leader: string | boolean;
 }
 
 type Client = z.output<typeof clientSchema>;
-type Question = (endpoint: Endpoint) => Promise<View | undefined>;
+type RoleReportQuery = (endpoint: Endpoint) => Promise<RoleReport | undefined>;
 
 /**
  * The compiled role query and each member's latest report, cached per experiment. A conductor has only one experiment.
  */
-const questions = new WeakMap<RunSpec["parameters"], { readonly ask: Question; readonly views: Map<string, View> }>();
+const roleQueries = new WeakMap<RunSpec["parameters"], { readonly ask: RoleReportQuery; readonly views: Map<string, RoleReport> }>();
 
 /**
  * Queries one member for its leader with the experiment's `role` request. Returns undefined if it does not respond in
@@ -33,11 +33,11 @@ export async function role(
   parameters: RunSpec["parameters"],
   reaches: (pod: string) => boolean = () => true,
 ): Promise<Member | undefined> {
-  const known = questions.get(parameters) ?? {
-    ask: compileQuestion(clientSchema.parse(parameters)),
-    views: new Map<string, View>(),
+  const known = roleQueries.get(parameters) ?? {
+    ask: compileRoleQuery(clientSchema.parse(parameters)),
+    views: new Map<string, RoleReport>(),
   };
-  questions.set(parameters, known);
+  roleQueries.set(parameters, known);
   const { pod, ordinal } = endpoint;
   const view = await known.ask(endpoint);
   if (view === undefined) {
@@ -56,23 +56,23 @@ export async function role(
  *
  * @param isReached Returns whether the member can reach another. A partitioned leader may keep claiming that it leads.
  */
-function leaderOf({ leader }: View, views: readonly View[], isReached: (view: View) => boolean): string | null {
+function leaderOf({ leader }: RoleReport, views: readonly RoleReport[], isReached: (view: RoleReport) => boolean): string | null {
   const leading = views
     .filter((view) => (typeof leader === "string" ? view.id === leader : view.leader === true))
     .filter(isReached);
   return leading.length === 1 ? (leading[0]?.pod ?? null) : null;
 }
 
-function compileQuestion(client: Client): Question {
+function compileRoleQuery(client: Client): RoleReportQuery {
   const { role: question } = client;
-  const ask = compileAsk(client);
+  const ask = compileRoleRequest(client);
   const [id, leader] =
     question?.id === undefined
       ? [undefined, question && compileCondition(question.leader)]
       : [compileId(question.id), compileId(question.leader)];
   return async (endpoint) => {
     try {
-      const answer = variablesOf(await ask(endpoint, { key: "", value: "" }));
+      const answer = responseVariablesOf(await ask(endpoint, { key: "", value: "" }));
       const { pod } = endpoint;
       return { pod, ...(id === undefined ? {} : { id: id(answer) }), leader: leader?.(answer) ?? false };
     } catch {
@@ -84,11 +84,11 @@ function compileQuestion(client: Client): Question {
 /**
  * Compiles the `role` request. If the experiment has none, it falls back to a request that any live member responds to.
  */
-function compileAsk(client: Client): AskOnce {
+function compileRoleRequest(client: Client): SingleRequestSender {
   const { role: question, ready, operations, chain } = client;
   const reads = Object.values(operations).find(({ reads }) => reads !== undefined);
   // The members may not support HTTP.
   const called = [reads, chain?.head].find((request) => request?.call !== undefined);
   const asked = question ?? called ?? { get: ready?.get ?? "/", port: ready?.port, headers: {} };
-  return compileAskOnce(asked, client, roleLimitMs);
+  return compileSingleRequest(asked, client, roleTimeoutMs);
 }

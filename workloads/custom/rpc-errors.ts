@@ -17,7 +17,7 @@ const objectsIn = (json: unknown): Readonly<Record<string, unknown>>[] =>
   [json].flat().filter((one): one is Record<string, unknown> => typeof one === "object" && one !== null);
 
 /** Returns the first error in a JSON-RPC or GraphQL response, or in a batch of responses. */
-export function rpcErrorIn(json: unknown): RpcError | undefined {
+export function findRpcError(json: unknown): RpcError | undefined {
   for (const answer of objectsIn(json)) {
     const { error, errors } = answer;
     // JSON-RPC 1.0 has no `jsonrpc` field. Its error responses have a null `result`.
@@ -35,9 +35,9 @@ export function rpcErrorIn(json: unknown): RpcError | undefined {
 }
 
 /** Counts the JSON-RPC calls in a request that require a response. Notifications have no ID and require none. */
-export const rpcCallsIn = (json: unknown): number =>
+export const countRpcCalls = (json: unknown): number =>
   objectsIn(json).filter((call) => "jsonrpc" in call && "method" in call && call.id != null).length;
 
 /** Counts the JSON-RPC responses in a response body. */
-export const rpcResponsesIn = (json: unknown): number =>
+export const countRpcResponses = (json: unknown): number =>
   objectsIn(json).filter((response) => "result" in response || "jsonrpc" in response).length;

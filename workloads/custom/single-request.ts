@@ -1,41 +1,41 @@
 import { Agent, request } from "undici";
 import type { z } from "zod";
-import type { Language } from "../../schema/expressions/templates.ts";
+import type { ExpressionLanguage } from "../../schema/expressions/templates.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { CustomRequest } from "../../schema/systems/custom-connector.ts";
 import { portOf } from "../../schema/systems/custom-pods.ts";
 import type { Request } from "../../schema/systems/custom-requests.ts";
-import type { Answer } from "../core/exchange.ts";
-import { connectWithin } from "../core/http-connection.ts";
+import type { MemberResponse } from "../core/exchange.ts";
+import { createSocketConnector } from "../core/http-connection.ts";
 import type { clientSchema } from "./parameters.ts";
-import { atPort, compileRequest } from "./requests.ts";
-import { CalledMember, loadOwnConnector } from "./user-connector.ts";
+import { urlWithPort, compileRequest } from "./requests.ts";
+import { UserConnectorClient, loadUserConnector } from "./user-connector.ts";
 
 /**
  * Sends one request to a member, over HTTP or through a user-defined connector. Throws an Error if there is no response
  * in time.
  */
-export type AskOnce = (endpoint: Endpoint, values: Omit<CustomRequest, "signal">) => Promise<Answer>;
+export type SingleRequestSender = (endpoint: Endpoint, values: Omit<CustomRequest, "signal">) => Promise<MemberResponse>;
 
 /** Compiles a request that is sent to one member once, outside the load. */
-export function compileAskOnce(
-  asked: Request,
+export function compileSingleRequest(
+  definition: Request,
   { ports, connector }: Pick<z.output<typeof clientSchema>, "ports" | "connector">,
   limitMs: number,
-  language?: Language,
-): AskOnce {
-  const port = portOf(ports, asked.port);
-  const { call } = asked;
+  language?: ExpressionLanguage,
+): SingleRequestSender {
+  const port = portOf(ports, definition.port);
+  const { call } = definition;
   if (call !== undefined && connector !== undefined) {
-    const members = new Map<string, CalledMember>();
+    const members = new Map<string, UserConnectorClient>();
     return async (endpoint, values) => {
-      const member = members.get(endpoint.pod) ?? new CalledMember(endpoint, port, await loadOwnConnector(connector));
+      const member = members.get(endpoint.pod) ?? new UserConnectorClient(endpoint, port, await loadUserConnector(connector));
       members.set(endpoint.pod, member);
-      return await member.ask(call, values, AbortSignal.timeout(limitMs));
+      return await member.invoke(call, values, AbortSignal.timeout(limitMs));
     };
   }
-  const makeRequest = compileRequest(asked, language);
-  const dispatcher = new Agent({ connections: 4, pipelining: 1, connect: connectWithin(limitMs) });
+  const makeRequest = compileRequest(definition, language);
+  const dispatcher = new Agent({ connections: 4, pipelining: 1, connect: createSocketConnector(limitMs) });
   return async (endpoint, values) => {
     const { method, path, headers = {}, body } = makeRequest({ ...values, height: BigInt(values.height ?? 0) });
     // `AbortSignal.timeout` would create an error for every request, even after its response has arrived.
@@ -45,7 +45,7 @@ export function compileAskOnce(
       limitMs,
     );
     try {
-      const answer = await request(new URL(path, atPort(endpoint, port)), {
+      const answer = await request(new URL(path, urlWithPort(endpoint, port)), {
         method,
         headers,
         ...(typeof body === "function" ? { body: body() } : {}),

@@ -1,14 +1,14 @@
 import { portOf } from "../../schema/systems/custom-pods.ts";
-import type { Operation, Request, RoleQuestion } from "../../schema/systems/custom-requests.ts";
+import type { Operation, Request, RoleRequest } from "../../schema/systems/custom-requests.ts";
 import type { Trial } from "../core/connector.ts";
 import type { MemberRequest } from "../core/exchange.ts";
 import { clientSchema } from "./parameters.ts";
-import { compileCondition, compileId, compileMeaning, variablesOf } from "./parse-response.ts";
+import { compileCondition, compileId, compileResponseParser, responseVariablesOf } from "./parse-response.ts";
 import { compileRequest } from "./requests.ts";
-import { compileBearing } from "./retry-decision.ts";
+import { compileRetryDecision } from "./retry-decision.ts";
 
 /** The only key and value that trial requests write. */
-const values = { key: "orrery-doctor", value: "tried" };
+const trialValues = { key: "orrery-doctor", value: "tried" };
 
 /**
  * Returns one trial for each HTTP request of an experiment, writes before reads. Calls to a user-defined connector are
@@ -16,17 +16,17 @@ const values = { key: "orrery-doctor", value: "tried" };
  */
 export function trials(parameters: unknown): Trial[] {
   const { operations, role, ports } = clientSchema.parse(parameters);
-  const trial = (name: string, asked: Request, meaning: Trial["meaning"], bearing?: MemberRequest["bearing"]) => {
-    const port = portOf(ports, asked.port) ?? 0;
-    const request = { ...compileRequest(asked)(values), ...(bearing && { bearing }) };
-    return asked.call === undefined ? [{ name, port, request, meaning }] : [];
+  const trial = (name: string, definition: Request, meaning: Trial["meaning"], bearing?: MemberRequest["bearing"]) => {
+    const port = portOf(ports, definition.port) ?? 0;
+    const request = { ...compileRequest(definition)(trialValues), ...(bearing && { bearing }) };
+    return definition.call === undefined ? [{ name, port, request, meaning }] : [];
   };
   return [
-    ...(role === undefined ? [] : trial("role", role, leaderIn(role))),
+    ...(role === undefined ? [] : trial("role", role, compileRoleDescription(role))),
     ...Object.entries(operations)
       .toSorted(([, one], [, other]) => Number(other.writes === true) - Number(one.writes === true))
       .flatMap(([name, operation]) =>
-        trial(name, operation, valueIn(operation), compileBearing(compileMeaning(operation))),
+        trial(name, operation, compileResultDescription(operation), compileRetryDecision(compileResponseParser(operation))),
       ),
   ];
 }
@@ -35,22 +35,22 @@ export function trials(parameters: unknown): Trial[] {
  * Returns a function that describes the response to the `role` request. The function throws if the expressions do not
  * match it.
  */
-export function leaderIn({ id, leader }: RoleQuestion): Trial["meaning"] {
+export function compileRoleDescription({ id, leader }: RoleRequest): Trial["meaning"] {
   if (id === undefined) {
     const leads = compileCondition(leader);
-    return (answer) => (leads(variablesOf(answer)) ? "it is the leader" : "it is not the leader");
+    return (answer) => (leads(responseVariablesOf(answer)) ? "it is the leader" : "it is not the leader");
   }
   const [own, leading] = [id, leader].map(compileId);
   return (answer) => {
-    const variables = variablesOf(answer);
+    const variables = responseVariablesOf(answer);
     return `its id is ${own?.(variables)}, and the leader's is ${leading?.(variables)}`;
   };
 }
 
-const valueIn =
+const compileResultDescription =
   (operation: Operation): Trial["meaning"] =>
   (answer) => {
-    const meaning = compileMeaning(operation)(answer);
+    const meaning = compileResponseParser(operation)(answer);
     if ("code" in meaning) throw new Error(meaning.problem);
     return meaning.found === undefined ? "success" : meaning.found === null ? "no value" : `the value ${meaning.found}`;
   };

@@ -12,9 +12,9 @@ import type {
   CustomMember,
   CustomRequest,
 } from "../../schema/systems/custom-connector.ts";
-import type { Answer, Attempt } from "../core/exchange.ts";
+import type { MemberResponse, Attempt } from "../core/exchange.ts";
 
-const connectLimitMs = 2_000; // The same timeout as for HTTP connections.
+const connectTimeoutMs = 2_000; // The same timeout as for HTTP connections.
 
 const modules = new Map<string, Promise<CustomConnector>>();
 
@@ -23,7 +23,7 @@ const modules = new Map<string, Promise<CustomConnector>>();
  *
  * @throws Error if the module cannot be loaded or does not export `connect`
  */
-export function loadOwnConnector(text: string): Promise<CustomConnector> {
+export function loadUserConnector(text: string): Promise<CustomConnector> {
   const known = modules.get(text) ?? load(text);
   modules.set(text, known);
   return known;
@@ -51,7 +51,7 @@ function withoutTypes(text: string): string {
 }
 
 /** The client for one member that calls the functions of a user-defined connector. */
-export class CalledMember {
+export class UserConnectorClient {
   readonly endpoint: Endpoint;
   readonly #connector: CustomConnector;
   readonly #member: CustomMember;
@@ -72,7 +72,7 @@ export class CalledMember {
   async #connect(): Promise<CustomClient> {
     const connecting = (async () => await this.#connector.connect(this.#member))();
     const late = new AbortController();
-    const timer = setTimeout(() => late.abort(new Error("unreachable")), connectLimitMs);
+    const timer = setTimeout(() => late.abort(new Error("unreachable")), connectTimeoutMs);
     return await unlessAborted(connecting, late.signal).finally(() => clearTimeout(timer));
   }
 
@@ -81,7 +81,7 @@ export class CalledMember {
     const signal = AbortSignal.timeout(Math.max(1, Math.round(limitMs)));
     const progress = { sent: false };
     try {
-      return await this.ask(name, values, signal, progress);
+      return await this.invoke(name, values, signal, progress);
     } catch (error) {
       const reason = signal.aborted ? { code: "timeout" } : { code: codeOf(error), message: messageOf(error) };
       return { kind: "failure", ...reason, sent: progress.sent };
@@ -94,12 +94,12 @@ export class CalledMember {
    * @param progress Its `sent` flag is set when the function is called, after which the call may have taken effect
    * @throws the function's error, or the signal's reason
    */
-  async ask(
+  async invoke(
     name: string,
     values: Omit<CustomRequest, "signal">,
     signal: AbortSignal,
     progress = { sent: false },
-  ): Promise<Answer> {
+  ): Promise<MemberResponse> {
     const connected = this.#client ?? this.#connect();
     this.#client = connected;
     const answer = async () => {
@@ -138,6 +138,6 @@ async function unlessAborted<Result>(work: Promise<Result>, signal: AbortSignal)
  * `readonly`.
  */
 function codeOf(error: unknown): string {
-  const said = String((error instanceof Error && "code" in error ? error.code : undefined) ?? messageOf(error));
-  return /^\w{1,32}/.exec(said.toLowerCase())?.[0] ?? "failed";
+  const text = String((error instanceof Error && "code" in error ? error.code : undefined) ?? messageOf(error));
+  return /^\w{1,32}/.exec(text.toLowerCase())?.[0] ?? "failed";
 }

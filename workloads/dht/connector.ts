@@ -7,17 +7,17 @@ import type { ConnectOptions, Connector, Member, OperationContext, Outcome } fro
 import type { Attempt } from "../core/exchange.ts";
 import { hashText, seededRandom } from "../core/random.ts";
 import type { Tables } from "../core/tables.ts";
-import { Ledger } from "./ledger.ts";
-import { type Answer, DhtMember, peerIdOf } from "./member.ts";
-import { Samples } from "./samples.ts";
+import { MeasurementStore } from "./ledger.ts";
+import { type DhtResponse, DhtMember, peerIdOf } from "./member.ts";
+import { DhtSamples } from "./samples.ts";
 
 /** The workload parameters of schema/systems/dht.ts, resolved to bytes and milliseconds. */
 const parametersSchema = z.strictObject({ valueSize: z.int().min(1), settle: z.number().min(0) });
 
 const peerIdLimitMs = 30_000;
 const ledgerLimitMs = 60_000;
-const mostExplained = 50;
-const explainLimitMs = 10_000;
+const maxDiagnosedLookups = 50;
+const diagnosisLimitMs = 10_000;
 
 /** A published record, the member that published it (`from`), and the member that must look it up (`by`). */
 interface Lookup {
@@ -36,8 +36,8 @@ export async function connect(spec: RunSpec, { credentials }: ConnectOptions): P
   const members = spec.endpoints.map((endpoint) => new DhtMember(endpoint, fleets.join(",")));
   const peerIds = await Promise.all(spec.endpoints.map((endpoint) => peerIdOf(endpoint, peerIdLimitMs)));
   const url = credentials === undefined ? undefined : (await readFile(join(credentials, "url"), "utf8")).trim();
-  const ledger = url === undefined ? undefined : Ledger.at(url, fleets);
-  const samples = new Samples();
+  const ledger = url === undefined ? undefined : MeasurementStore.connect(url, fleets);
+  const samples = new DhtSamples();
   let missed: Lookup[] = [];
   let tables: Tables = {};
   let turn = seededRandom(spec.seed).below(members.length);
@@ -49,10 +49,10 @@ export async function connect(spec: RunSpec, { credentials }: ConnectOptions): P
     }
     return undefined;
   };
-  const note = (member: DhtMember, asked: Date, answer: Answer | Attempt, cid: string, step?: string) => {
+  const note = (member: DhtMember, requestedAt: Date, answer: DhtResponse | Attempt, cid: string, step?: string) => {
     const peer = peerIds[member.endpoint.ordinal] ?? "";
     if ("kind" in answer) {
-      if (answer.kind === "failure") ledger?.offline(peer, asked);
+      if (answer.kind === "failure") ledger?.markOffline(peer, requestedAt);
       return undefined;
     }
     samples.routingTable(member.endpoint.ordinal, member.client, answer.routingTableSize);
@@ -71,10 +71,10 @@ export async function connect(spec: RunSpec, { credentials }: ConnectOptions): P
   const provide = async (context: OperationContext): Promise<Outcome> => {
     const member = next();
     if (member === undefined) return { ok: false, code: "unreachable", endpoint: -1, attempts: 0 };
-    const asked = new Date();
-    const said = await member.provide(contentOf(context, spec.run, valueSize), context);
-    const answer = note(member, asked, said, "cid" in said ? said.cid : "", "provide");
-    const outcome = outcomeOf(member, said);
+    const requestedAt = new Date();
+    const response = await member.provide(randomContent(context, spec.run, valueSize), context);
+    const answer = note(member, requestedAt, response, "cid" in response ? response.cid : "", "provide");
+    const outcome = outcomeOf(member, response);
     if (answer === undefined || !outcome.ok) return outcome;
     samples.provided(member.client, answer);
     const others = members.filter((other) => other !== member && other.isOnline);
@@ -83,11 +83,11 @@ export async function connect(spec: RunSpec, { credentials }: ConnectOptions): P
   };
   const find = async (context: OperationContext): Promise<Outcome> => {
     const { cid, from, by } = context.subject as Lookup;
-    const asked = new Date();
-    const said = await by.find(cid, context);
-    const outcome = outcomeOf(by, said);
+    const requestedAt = new Date();
+    const response = await by.find(cid, context);
+    const outcome = outcomeOf(by, response);
     if (outcome.code === "not_found") missed.push({ cid, from, by });
-    samples.found({ from: from.client, by: by.client, answer: note(by, asked, said, cid) });
+    samples.found({ from: from.client, by: by.client, answer: note(by, requestedAt, response, cid) });
     return outcome;
   };
 
@@ -111,7 +111,7 @@ export async function connect(spec: RunSpec, { credentials }: ConnectOptions): P
       if (ended?.missing !== undefined)
         log("error", "the database was unavailable at the end", { missing: ended.missing });
       const measured = samples.measurements([...new Set(members.map(({ client }) => client))]);
-      const note = [await explain(missed), ended?.missing].filter((text) => text !== undefined).join("; ");
+      const note = [await diagnoseMissedLookups(missed), ended?.missing].filter((text) => text !== undefined).join("; ");
       const { found_ratio: found } = measured;
       return note === "" || found === undefined ? measured : { ...measured, found_ratio: { ...found, note } };
     },
@@ -126,10 +126,10 @@ export async function connect(spec: RunSpec, { credentials }: ConnectOptions): P
  * Diagnoses failed lookups by retrying them. A record that was still propagating is found on retry, whereas a record
  * that never reached the closest members is not.
  */
-async function explain(missed: readonly Lookup[]): Promise<string | undefined> {
+async function diagnoseMissedLookups(missed: readonly Lookup[]): Promise<string | undefined> {
   if (missed.length === 0) return undefined;
-  const again = missed.slice(0, mostExplained).map(async ({ cid, by }) => {
-    const endMs = performance.now() + explainLimitMs;
+  const again = missed.slice(0, maxDiagnosedLookups).map(async ({ cid, by }) => {
+    const endMs = performance.now() + diagnosisLimitMs;
     const context = { sequence: 0, random: seededRandom(0), headers: {}, remainingMs: () => endMs - performance.now() };
     return outcomeOf(by, await by.find(cid, context)).ok;
   });
@@ -146,7 +146,7 @@ async function explain(missed: readonly Lookup[]): Promise<string | undefined> {
  * Generates random content that is unique to the operation and the run, because a network keeps the records of earlier
  * runs.
  */
-function contentOf({ random, sequence }: OperationContext, run: string, size: number): Uint8Array {
+function randomContent({ random, sequence }: OperationContext, run: string, size: number): Uint8Array {
   const content = Uint8Array.from({ length: size }, () => random.below(256));
   const view = new DataView(content.buffer);
   view.setUint32(0, sequence);
@@ -154,13 +154,13 @@ function contentOf({ random, sequence }: OperationContext, run: string, size: nu
   return content;
 }
 
-function outcomeOf({ endpoint: { ordinal: endpoint } }: DhtMember, said: Answer | Attempt): Outcome {
+function outcomeOf({ endpoint: { ordinal: endpoint } }: DhtMember, response: DhtResponse | Attempt): Outcome {
   const failed = (code: string): Outcome => ({ ok: false, code, endpoint, attempts: 1 });
-  if ("kind" in said) {
-    return said.kind === "failure" ? failed(said.code) : { ...failed(`http_${said.status}`), answer: said.body };
+  if ("kind" in response) {
+    return response.kind === "failure" ? failed(response.code) : { ...failed(`http_${response.status}`), answer: response.body };
   }
-  if (said.error === undefined) return { ok: true, endpoint, attempts: 1 };
-  return { ...failed(said.error === "not found" ? "not_found" : "error"), message: said.error };
+  if (response.error === undefined) return { ok: true, endpoint, attempts: 1 };
+  return { ...failed(response.error === "not found" ? "not_found" : "error"), message: response.error };
 }
 
 /** The timeout for a role query. It is enough for a healthy member, and a hung member is treated as down. */

@@ -6,7 +6,7 @@ import { dhtTables } from "../../schema/systems/dht-tables.ts";
 import type { Tables } from "../core/tables.ts";
 
 /** A measurement, as stored in the provides_ecs and retrievals_ecs tables. */
-export interface Row {
+export interface MeasurementRow {
   /** The peer ID of the member that made the measurement. */
   readonly peer: string;
   readonly routingTableSize: number;
@@ -26,11 +26,11 @@ const writingShare = 0.8;
  * Writes measurements to the network's database. They are buffered in memory while the database is down, so a restart
  * loses none.
  */
-export class Ledger {
+export class MeasurementStore {
   readonly #sql: postgres.Sql;
   readonly #fleets: readonly string[];
   #scheduler: number | undefined;
-  readonly #waiting: Row[] = [];
+  readonly #waiting: MeasurementRow[] = [];
   readonly #offline: { readonly peer: string; readonly asked: Date }[] = [];
   readonly #written: Promise<void>;
   #ending = false;
@@ -46,11 +46,11 @@ export class Ledger {
     this.#written = this.#write();
   }
 
-  static at(url: string, fleets: readonly string[]): Ledger {
-    return new Ledger(postgres(url, { max: 1, connect_timeout: 5, onnotice: () => undefined }), fleets);
+  static connect(url: string, fleets: readonly string[]): MeasurementStore {
+    return new MeasurementStore(postgres(url, { max: 1, connect_timeout: 5, onnotice: () => undefined }), fleets);
   }
 
-  add(row: Row): void {
+  add(row: MeasurementRow): void {
     this.#waiting.push(row);
   }
 
@@ -58,7 +58,7 @@ export class Ledger {
    * Marks a member as offline because it did not respond to a request sent at the given time, unless it has sent a
    * heartbeat since.
    */
-  offline(peer: string, asked: Date): void {
+  markOffline(peer: string, asked: Date): void {
     this.#offline.push({ peer, asked });
   }
 
@@ -146,7 +146,7 @@ export class Ledger {
     if (rows.length === 0) return;
     const scheduler = await this.#schedulerId();
     const nodes = await this.#nodeIds([...new Set(rows.map(({ peer }) => peer))]);
-    const columnsOf = ({ peer, routingTableSize, seconds, cid, error, createdAt }: Row) => ({
+    const columnsOf = ({ peer, routingTableSize, seconds, cid, error, createdAt }: MeasurementRow) => ({
       scheduler_id: scheduler,
       node_id: nodes.get(peer),
       rt_size: routingTableSize,

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { OperationContext } from "../core/connector.ts";
-import { type Attempt, jsonOf } from "../core/exchange.ts";
+import { type Attempt, parseJsonOrText } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
 
 /** A measurement that a member reports. `Duration` is in nanoseconds. */
@@ -11,7 +11,7 @@ const steps = z
   .object({ Measurements: z.array(measurement).min(1) })
   .transform(({ Measurements }) => Measurements.at(-1) as z.output<typeof measurement>);
 /** The response to /provide and /retrieve: the result of the operation, as the member reports it. */
-const answerSchema = z
+const responseSchema = z
   .object({
     /** The CID of the published content. Empty for lookups. */
     CID: z.string().default(""),
@@ -30,7 +30,7 @@ const answerSchema = z
     /** Undefined if the operation succeeded. */
     error: error || undefined,
   }));
-export type Answer = z.output<typeof answerSchema>;
+export type DhtResponse = z.output<typeof responseSchema>;
 
 /** A client for one DHT member, which publishes and looks up records on request. */
 export class DhtMember {
@@ -53,12 +53,12 @@ export class DhtMember {
     return this.#http.problem === undefined;
   }
 
-  provide(content: Uint8Array, context: OperationContext): Promise<Answer | Attempt> {
-    return this.#ask("/provide", { Content: Buffer.from(content).toString("base64") }, context);
+  provide(content: Uint8Array, context: OperationContext): Promise<DhtResponse | Attempt> {
+    return this.#request("/provide", { Content: Buffer.from(content).toString("base64") }, context);
   }
 
-  find(cid: string, context: OperationContext): Promise<Answer | Attempt> {
-    return this.#ask(`/retrieve/${encodeURIComponent(cid)}`, {}, context);
+  find(cid: string, context: OperationContext): Promise<DhtResponse | Attempt> {
+    return this.#request(`/retrieve/${encodeURIComponent(cid)}`, {}, context);
   }
 
   close(): Promise<void> {
@@ -66,7 +66,7 @@ export class DhtMember {
   }
 
   /** Sends a request. Returns the parsed response, or the raw attempt if the request failed. */
-  async #ask(path: string, body: object, { headers, remainingMs }: OperationContext): Promise<Answer | Attempt> {
+  async #request(path: string, body: object, { headers, remainingMs }: OperationContext): Promise<DhtResponse | Attempt> {
     const json = { "content-type": "application/json", "x-scheduler-id": this.#scheduler };
     const request = { method: "POST", path, headers: { ...headers, ...json }, body: JSON.stringify(body) } as const;
     const attempt = await this.#http.attempt(request, remainingMs());
@@ -74,12 +74,12 @@ export class DhtMember {
       this.#http.leave(attempt);
       return attempt;
     }
-    return attempt.status === 200 ? answerSchema.parse(jsonOf(attempt.body)) : attempt;
+    return attempt.status === 200 ? responseSchema.parse(parseJsonOrText(attempt.body)) : attempt;
   }
 }
 
 /** Peer id of a member, by which the database knows it. */
 export async function peerIdOf({ url }: Endpoint, limitMs: number): Promise<string> {
-  const answer = await fetch(new URL("/peer", url), { signal: AbortSignal.timeout(limitMs) });
-  return z.object({ id: z.string() }).parse(await answer.json()).id;
+  const response = await fetch(new URL("/peer", url), { signal: AbortSignal.timeout(limitMs) });
+  return z.object({ id: z.string() }).parse(await response.json()).id;
 }

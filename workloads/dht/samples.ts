@@ -1,8 +1,8 @@
 import type { Measurements } from "../../schema/results/run-files.ts";
 import { median } from "../core/median.ts";
-import type { Answer } from "./member.ts";
+import type { DhtResponse } from "./member.ts";
 
-interface Found {
+interface LookupSample {
   /**
    * The client configurations of the member that published the record (`from`) and of the member that looked it up
    * (`by`).
@@ -10,13 +10,13 @@ interface Found {
   readonly from: string;
   readonly by: string;
   /** Undefined if the member did not respond. */
-  readonly answer: Answer | undefined;
+  readonly answer: DhtResponse | undefined;
 }
 
 /** Collects the members' responses for the DHT-specific metrics. See schema/systems/dht.ts. */
-export class Samples {
-  #provided: { readonly by: string; readonly answer: Answer }[] = [];
-  #found: Found[] = [];
+export class DhtSamples {
+  #provided: { readonly by: string; readonly answer: DhtResponse }[] = [];
+  #found: LookupSample[] = [];
   readonly #tables = new Map<number, { readonly client: string; readonly size: number }>();
 
   /** Discards all samples except the routing table sizes. */
@@ -25,11 +25,11 @@ export class Samples {
     this.#found = [];
   }
 
-  provided(by: string, answer: Answer): void {
+  provided(by: string, answer: DhtResponse): void {
     this.#provided.push({ by, answer });
   }
 
-  found(found: Found): void {
+  found(found: LookupSample): void {
     this.#found.push(found);
   }
 
@@ -52,20 +52,20 @@ export class Samples {
     );
   }
 
-  #members(scope: string, isOf: (client: string) => boolean): Measurements {
-    const times = this.#provided.filter(({ by }) => isOf(by)).map(({ answer }) => answer.durationMs);
-    const tables = [...this.#tables.values()].filter(({ client }) => isOf(client)).map(({ size }) => size);
+  #members(scope: string, matches: (client: string) => boolean): Measurements {
+    const times = this.#provided.filter(({ by }) => matches(by)).map(({ answer }) => answer.durationMs);
+    const tables = [...this.#tables.values()].filter(({ client }) => matches(client)).map(({ size }) => size);
     return {
       ...(times.length === 0 ? {} : { [`provide_time${scope}`]: { value: median(times) } }),
       ...(tables.length === 0 ? {} : { [`routing_table_size${scope}`]: { value: Math.min(...tables) } }),
     };
   }
 
-  #lookups(scope: string, isOf: (found: Found) => boolean): Measurements {
-    const lookups = this.#found.filter(isOf);
+  #lookups(scope: string, matches: (found: LookupSample) => boolean): Measurements {
+    const lookups = this.#found.filter(matches);
     if (lookups.length === 0) return {};
     const successes = lookups.flatMap(({ answer }) => (answer?.error === undefined && answer ? [answer] : []));
-    const share = (pick: (answer: Answer) => number | undefined) => {
+    const share = (pick: (answer: DhtResponse) => number | undefined) => {
       const values = successes.flatMap((answer) => pick(answer) ?? []);
       return { part: values.reduce((sum, value) => sum + value, 0), of: values.length };
     };

@@ -4,23 +4,23 @@ import { GuardedKeys } from "../../checkers/durability/guarded-keys.ts";
 import { type ChosenKey, SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import { keyDistribution } from "../../schema/systems/system.ts";
-import { plannedValueSizes, sizeAt } from "../../schema/workload/value-sizes.ts";
+import { plannedValueSizes, sizeAtQuantile } from "../../schema/workload/value-sizes.ts";
 import type { ConnectOptions, Connector, Member, OperationContext, Outcome } from "../core/connector.ts";
-import type { Answer, Attempt, MemberRequest } from "../core/exchange.ts";
-import { connectWithin } from "../core/http-connection.ts";
+import type { MemberResponse, Attempt, MemberRequest } from "../core/exchange.ts";
+import { createSocketConnector } from "../core/http-connection.ts";
 import { keyChoice } from "../core/key-distributions.ts";
 import { MemberClient } from "../core/member-client.ts";
 import { type Asked, Members } from "../core/members.ts";
 import { seededRandom } from "../core/random.ts";
-import { valueMaker } from "../core/values.ts";
+import { createValueGenerator } from "../core/values.ts";
 import { followFeed } from "./feed.ts";
-import { statusOf } from "./status.ts";
+import { fetchStatus } from "./status.ts";
 
 export { dataFormat, group, resize } from "./group.ts";
 
-const readBackLimitMs = 5_000;
+const readBackTimeoutMs = 5_000;
 /** The maximum total size of values in flight, so that an outage does not exhaust the driver's memory. */
-const mostBytesUnderWay = 48 * 2 ** 20;
+const maxBytesInFlight = 48 * 2 ** 20;
 
 /** The resolved load parameters from schema/systems/kv.ts. Sizes are in bytes. */
 const parametersSchema = z.strictObject({
@@ -32,14 +32,14 @@ const parametersSchema = z.strictObject({
 /** Connects one worker to a replicated key-value network, in which every member accepts every request. */
 export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promise<Connector> {
   const parameters = parametersSchema.parse(spec.parameters);
-  const members = membersOf(spec, worker, sizeAt(parameters.valueSize, 1));
+  const members = createMemberPool(spec, worker, sizeAtQuantile(parameters.valueSize, 1));
   const choose = keyChoice(parameters);
   const keyPrefix = `w${worker}-`;
   const keyOf = (context: OperationContext): string => keyPrefix + choose(context.random);
   const deletes = spec.operations.delete !== undefined;
   const written = new SampledKeys(spec, (place) => `${keyPrefix}sampled-${place}`, deletes);
   const guarded = new GuardedKeys(spec);
-  const makeValue = valueMaker(worker, spec.run, parameters.valueSize);
+  const makeValue = createValueGenerator(worker, spec.run, parameters.valueSize);
 
   return {
     operations: {
@@ -47,23 +47,23 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
         const chosen = guarded.forWrite(written.forWrite(keyOf(context), context), context);
         // The body is created lazily, so that queued requests hold no value in memory.
         const body = () => makeValue(context.sequence);
-        const asked = await ask(members, { method: "PUT", path: pathOf(chosen.key), body }, context);
+        const asked = await sendOperation(members, { method: "PUT", path: pathOf(chosen.key), body }, context);
         return writeOutcome(chosen, body(), asked);
       },
       delete: async (context) => {
         const chosen = guarded.forWrite(written.forDelete(keyOf(context), context), context);
-        return writeOutcome(chosen, null, await ask(members, { method: "DELETE", path: pathOf(chosen.key) }, context));
+        return writeOutcome(chosen, null, await sendOperation(members, { method: "DELETE", path: pathOf(chosen.key) }, context));
       },
       get: async (context) => {
         const key = guarded.forRead(keyOf(context));
-        const asked = await ask(members, { method: "GET", path: pathOf(key) }, context);
+        const asked = await sendOperation(members, { method: "GET", path: pathOf(key) }, context);
         const outcome = outcomeOf(asked);
-        return outcome.ok ? { ...outcome, read: { key, value: foundIn(asked.attempt) } } : outcome;
+        return outcome.ok ? { ...outcome, read: { key, value: readValueOf(asked.attempt) } } : outcome;
       },
       /** Reads one member's local value, which may be stale. */
       get_local: async (context) =>
         outcomeOf(
-          await ask(members, { method: "GET", path: `${pathOf(guarded.forRead(keyOf(context)))}?local=true` }, context),
+          await sendOperation(members, { method: "GET", path: `${pathOf(guarded.forRead(keyOf(context)))}?local=true` }, context),
         ),
     },
     requests: {
@@ -73,8 +73,8 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
       get_local: { method: "GET", path: "/kv/{key}?local=true" },
     },
     readBackAt: async (key, member) => {
-      const attempt = await members.requestMember(member, { method: "GET", path: pathOf(key) }, readBackLimitMs);
-      if (attempt.kind === "answer" && (attempt.status === 200 || attempt.status === 404)) return foundIn(attempt);
+      const attempt = await members.requestMember(member, { method: "GET", path: pathOf(key) }, readBackTimeoutMs);
+      if (attempt.kind === "answer" && (attempt.status === 200 || attempt.status === 404)) return readValueOf(attempt);
       throw new Error(`${attempt.kind === "failure" ? attempt.code : errorCodeOf(attempt)} at member ${member}`);
     },
     observe: (feed, signal) => followFeed(feed, keyPrefix, signal),
@@ -83,14 +83,14 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
 }
 
 /** Creates the round-robin member pool. The seed determines the first member. */
-function membersOf({ endpoints, seed }: RunSpec, worker: number, valueBytes: number): Members {
-  const share = Math.floor(mostBytesUnderWay / endpoints.length / valueBytes);
+function createMemberPool({ endpoints, seed }: RunSpec, worker: number, valueBytes: number): Members {
+  const share = Math.floor(maxBytesInFlight / endpoints.length / valueBytes);
   const connections = Math.min(128, Math.max(4, share));
   const clients = endpoints.map((endpoint) => new MemberClient(endpoint, { probe: "/readyz", connections }));
   return new Members(clients, seededRandom(seed, worker).below(endpoints.length));
 }
 
-const ask = (members: Members, request: MemberRequest, { headers, remainingMs }: OperationContext): Promise<Asked> =>
+const sendOperation = (members: Members, request: MemberRequest, { headers, remainingMs }: OperationContext): Promise<Asked> =>
   members.request({ ...request, headers }, remainingMs);
 
 /** @param value The value written, or null for a delete */
@@ -116,14 +116,14 @@ function outcomeOf({ attempt, member, attempts }: Asked, mayBeAbsent = true): Ou
 }
 
 /** Returns the value in a GET response, or null if the key does not exist. */
-const foundIn = (attempt: Attempt): string | null =>
+const readValueOf = (attempt: Attempt): string | null =>
   attempt.kind === "answer" && attempt.status === 200 ? attempt.body : null;
 
 /** The statuses of writes that were certainly not applied. See nodes/kv/README.md. */
-const refusals = [400, 413, 503, 507];
+const refusedStatuses = [400, 413, 503, 507];
 
 function isRefused({ attempt, attempts, lingering }: Asked): boolean {
-  const never = attempt.kind === "failure" ? !attempt.sent : refusals.includes(attempt.status);
+  const never = attempt.kind === "failure" ? !attempt.sent : refusedStatuses.includes(attempt.status);
   return attempts === 0 || (never && !lingering);
 }
 
@@ -140,7 +140,7 @@ function eventOf(attempt: Attempt): string | undefined {
 const errorSchema = z.object({ code: z.string().regex(/^[a-z][a-z0-9_]{0,31}$/) });
 
 /** Returns the error code from the response body, or a code based on the HTTP status if the body has none. */
-function errorCodeOf({ status, body }: Answer): string {
+function errorCodeOf({ status, body }: MemberResponse): string {
   try {
     return errorSchema.parse(JSON.parse(body)).code;
   } catch {
@@ -155,8 +155,8 @@ const statusSchema = z.object({
 });
 
 /** The timeout of a role query. A healthy member responds in time, and a hung member counts as down. */
-const limitMs = 250;
-const prompt = { limitMs, dispatcher: new Agent({ connections: 4, pipelining: 1, connect: connectWithin(limitMs) }) };
+const roleTimeoutMs = 250;
+const roleQueryOptions = { limitMs: roleTimeoutMs, dispatcher: new Agent({ connections: 4, pipelining: 1, connect: createSocketConnector(roleTimeoutMs) }) };
 
 /**
  * Returns a member's role and leader from `GET /status`. Returns undefined if it does not respond within 250 ms or has
@@ -164,7 +164,7 @@ const prompt = { limitMs, dispatcher: new Agent({ connections: 4, pipelining: 1,
  */
 export async function role(endpoint: Endpoint): Promise<Member | undefined> {
   const { pod, ordinal } = endpoint;
-  const status = await statusOf(endpoint, statusSchema, prompt);
+  const status = await fetchStatus(endpoint, statusSchema, roleQueryOptions);
   if (!status?.members.includes(ordinal)) return undefined;
   const { leader, role, members } = status;
   return { pod, ordinal, role, members: members.length, leader: leader === null ? null : podOfPid(endpoint, leader) };

@@ -4,7 +4,7 @@ import type { FeedDelivery, MemberFeed } from "../core/connector.ts";
 import { connectMember } from "../core/http-connection.ts";
 
 /** A member sends a line every second. It is considered down if it is silent for this long. */
-const silenceMs = 5_000;
+const idleTimeoutMs = 5_000;
 
 /** One line of `GET /feed`. See nodes/kv/src/feed.rs. */
 const lineSchema = z.object({
@@ -29,8 +29,8 @@ const lineSchema = z.object({
 export async function followFeed(feed: MemberFeed, prefix: string, signal: AbortSignal): Promise<void> {
   const client = new Client(feed.endpoint.url, {
     connect: connectMember,
-    headersTimeout: silenceMs,
-    bodyTimeout: silenceMs,
+    headersTimeout: idleTimeoutMs,
+    bodyTimeout: idleTimeoutMs,
   });
   try {
     const query = new URLSearchParams({ prefix, ...(feed.cursor === null ? {} : { after: feed.cursor }) });
@@ -61,11 +61,11 @@ class LineReader {
     const lines = (this.#rest + this.#decoder.decode(chunk, { stream: true })).split("\n");
     this.#rest = lines.pop() ?? "";
     for (const line of lines) {
-      this.#take(lineSchema.parse(JSON.parse(line)), delivery);
+      this.#handleLine(lineSchema.parse(JSON.parse(line)), delivery);
     }
   }
 
-  #take({ index, at, state, applied, end, error }: z.output<typeof lineSchema>, delivery: FeedDelivery): void {
+  #handleLine({ index, at, state, applied, end, error }: z.output<typeof lineSchema>, delivery: FeedDelivery): void {
     if (state !== undefined) {
       const first = this.#replayedTo === undefined;
       this.#replayedTo ??= applied ?? state;

@@ -2,8 +2,8 @@ import { Agent, request } from "undici";
 import { z } from "zod";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Group } from "../core/connector.ts";
-import { connectWithin } from "../core/http-connection.ts";
-import { statusOf } from "./status.ts";
+import { createSocketConnector } from "../core/http-connection.ts";
+import { fetchStatus } from "./status.ts";
 
 const memberSchema = z.int().min(0);
 const statusSchema = z.object({
@@ -14,14 +14,14 @@ const statusSchema = z.object({
 });
 const refusalSchema = z.object({ error: z.string(), code: z.string() });
 
-const limitMs = 1_000;
+const statusTimeoutMs = 1_000;
 /** A member responds to a membership change once it is in the log, and waits at most five seconds for that. */
-const changeLimitMs = 7_000;
-const dispatcher = new Agent({ connections: 2, connect: connectWithin(limitMs) });
+const changeTimeoutMs = 7_000;
+const dispatcher = new Agent({ connections: 2, connect: createSocketConnector(statusTimeoutMs) });
 
 /** Returns the newest membership configuration that any member knows, preferring the leader's report. */
 export async function group(network: readonly Endpoint[]): Promise<Group | undefined> {
-  const asked = network.map((endpoint) => statusOf(endpoint, statusSchema, { dispatcher, limitMs }));
+  const asked = network.map((endpoint) => fetchStatus(endpoint, statusSchema, { dispatcher, limitMs: statusTimeoutMs }));
   const answers = (await Promise.all(asked)).filter((status) => status !== undefined);
   const newest = Math.max(...answers.map(({ configurationId }) => configurationId));
   const present = answers.filter(({ configurationId }) => configurationId === newest);
@@ -42,9 +42,9 @@ export async function group(network: readonly Endpoint[]): Promise<Group | undef
  * nodes/kv/src/store.
  */
 export async function dataFormat(endpoint: Endpoint): Promise<number | undefined> {
-  const status = await statusOf(endpoint, statusSchema.pick({ role: true, members: true }).partial({ members: true }), {
+  const status = await fetchStatus(endpoint, statusSchema.pick({ role: true, members: true }).partial({ members: true }), {
     dispatcher,
-    limitMs,
+    limitMs: statusTimeoutMs,
   });
   return status && (status.members === undefined ? 1 : 3);
 }
@@ -53,16 +53,16 @@ export async function dataFormat(endpoint: Endpoint): Promise<number | undefined
 export async function resize(network: readonly Endpoint[], replicas: number): Promise<void> {
   let reason = "no member answers";
   for (const endpoint of network) {
-    const refusal = await change(endpoint, "POST", `?replicas=${replicas}`);
+    const refusal = await requestReconfigure(endpoint, "POST", `?replicas=${replicas}`);
     if (refusal === undefined || refusal.code === "settled") return;
-    if (refusal.code === "reconfiguring") await change(endpoint, "DELETE");
+    if (refusal.code === "reconfiguring") await requestReconfigure(endpoint, "DELETE");
     if (refusal.code !== "silent") reason = refusal.error;
   }
   throw new Error(reason);
 }
 
 /** Sends a request to `/reconfigure`. Returns the member's error, or undefined if it accepts the request. */
-async function change(
+async function requestReconfigure(
   endpoint: Endpoint,
   method: "POST" | "DELETE",
   query = "",
@@ -71,7 +71,7 @@ async function change(
     const { statusCode, body } = await request(new URL(`/reconfigure${query}`, endpoint.url), {
       method,
       dispatcher,
-      signal: AbortSignal.timeout(changeLimitMs),
+      signal: AbortSignal.timeout(changeTimeoutMs),
     });
     const answer: unknown = await body.json();
     return statusCode === 202 ? undefined : refusalSchema.parse(answer);

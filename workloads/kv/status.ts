@@ -3,7 +3,7 @@ import type { z } from "zod";
 import type { Endpoint } from "../../schema/run/spec.ts";
 
 /** Fetches a member's status. Returns undefined on a timeout or any other error. */
-export async function statusOf<Status>(
+export async function fetchStatus<Status>(
   { url }: Endpoint,
   schema: z.ZodType<Status>,
   { dispatcher, limitMs }: { readonly dispatcher: Dispatcher; readonly limitMs: number },

@@ -2,15 +2,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { delivery } from "../../checkers/delivery/checker.ts";
-import { followedWriters, type Report, Reports, reportSchema } from "../../checkers/delivery/reports.ts";
+import { trackedWriters, type PeerReport, PeerReports, peerReportSchema } from "../../checkers/delivery/reports.ts";
 import { SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { ConnectOptions, Connector, Member, OperationContext, Outcome } from "../core/connector.ts";
-import { jsonOf, type MemberRequest } from "../core/exchange.ts";
+import { parseJsonOrText, type MemberRequest } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
-import { valueMaker } from "../core/values.ts";
+import { createValueGenerator } from "../core/values.ts";
 
 /** The resolved load parameters from schema/systems/mesh.ts, in ms and bytes. */
 const parametersSchema = z.strictObject({
@@ -20,8 +20,8 @@ const parametersSchema = z.strictObject({
 });
 
 /** The timeouts for a plan to reach all peers, and for all peers to report their measurements. */
-const agreeLimitMs = 45_000;
-const reportLimitMs = 45_000;
+const distributeTimeoutMs = 45_000;
+const reportTimeoutMs = 45_000;
 /**
  * The initial delay between sending the plan and its start. It doubles if the peers need longer to receive the plan.
  */
@@ -30,15 +30,15 @@ const firstLeadMs = 2_000;
  * The time added to the plan's duration, because the workers still have to join the start barrier after the plan
  * starts.
  */
-const meetingMs = 300_000;
-const mostReportsAtOnce = 200;
+const joinAllowanceMs = 300_000;
+const maxConcurrentReports = 200;
 const pauseMs = 100;
-const requestLimitMs = 5_000;
+const requestTimeoutMs = 5_000;
 /** The size of the values that operations write, regardless of the plan's value size. */
 const probeBytes = 24;
 
 /** The write schedule that is sent to a peer with `PUT /plan`. See nodes/mesh/README.md. */
-interface Plan {
+interface WritePlan {
   readonly id: string;
   readonly startAtMs: number;
   readonly untilMs: number;
@@ -61,12 +61,12 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
     fault.kind === "start" && "ordinals" in fault.target ? fault.target.ordinals : [],
   );
   let turn = 0;
-  let plan: Plan | undefined;
+  let plan: WritePlan | undefined;
   let problem: string | undefined;
-  let reports: Reports | undefined;
+  let reports: PeerReports | undefined;
 
   const written = new SampledKeys(spec, (place) => `w${worker}-sampled-${place}`);
-  const makeValue = valueMaker(worker, spec.run, probeBytes);
+  const makeValue = createValueGenerator(worker, spec.run, probeBytes);
   const next = (): MemberClient => peers[turn++ % peers.length] as MemberClient;
   const keyAt = (peer: MemberClient): string => `w${worker}-${peer.endpoint.ordinal}`;
   const ask = async (
@@ -89,10 +89,10 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
   const write = async (context: OperationContext): Promise<Outcome> => {
     const peer = next();
     const { key, ...chosen } = written.forWrite(keyAt(peer), context);
-    const own = chosen.sampled ? `${key}-${peer.endpoint.ordinal}` : key;
+    const peerKey = chosen.sampled ? `${key}-${peer.endpoint.ordinal}` : key;
     const value = makeValue(context.sequence);
-    const outcome = await ask(peer, { method: "PUT", path: pathOf(own), body: value }, context);
-    return { ...outcome, write: { key: own, ...chosen, value, lingering: false } };
+    const outcome = await ask(peer, { method: "PUT", path: pathOf(peerKey), body: value }, context);
+    return { ...outcome, write: { key: peerKey, ...chosen, value, lingering: false } };
   };
   return {
     operations: {
@@ -109,18 +109,18 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
       : {
           measureBefore: async (stop) => {
             const { warmupMs, measureMs } = spec.phases;
-            const limit = AbortSignal.any([stop, AbortSignal.timeout(agreeLimitMs)]);
+            const limit = AbortSignal.any([stop, AbortSignal.timeout(distributeTimeoutMs)]);
             for (let leadMs = firstLeadMs; plan === undefined || plan.startAtMs < Date.now(); leadMs *= 2) {
               const startAtMs = Date.now() + leadMs;
               plan = {
                 id: spec.run,
                 startAtMs,
-                untilMs: startAtMs + meetingMs + warmupMs + measureMs,
+                untilMs: startAtMs + joinAllowanceMs + warmupMs + measureMs,
                 intervalMs: interval,
                 peers: peers.length,
                 valueBytes: valueSize,
               };
-              await agree(peers, plan, Array(entries).fill(valueSize), limit);
+              await distributePlan(peers, plan, Array(entries).fill(valueSize), limit);
             }
             return {};
           },
@@ -131,7 +131,7 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
             plan = { ...plan, untilMs: to, measure: { fromMs: from, toMs: to } };
             const limit = AbortSignal.timeout(Math.max(1, Math.round(fromMs - Date.now())));
             const running = peers.filter(({ endpoint }) => !late.includes(endpoint.ordinal));
-            problem = await agree(running, plan, [], limit).then(() => undefined, messageOf);
+            problem = await distributePlan(running, plan, [], limit).then(() => undefined, messageOf);
             return {};
           },
           measureAfter: async (stop, faults) => {
@@ -139,8 +139,8 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
               const nothing = { problem };
               return Object.fromEntries(Object.keys(delivery.metrics).map((metric) => [metric, nothing]));
             }
-            const all = await collect(peers, AbortSignal.any([stop, AbortSignal.timeout(reportLimitMs)]));
-            reports = new Reports(spec, all, spec.faults.length === 0 ? [] : await faults());
+            const all = await collectReports(peers, AbortSignal.any([stop, AbortSignal.timeout(reportTimeoutMs)]));
+            reports = new PeerReports(spec, all, spec.faults.length === 0 ? [] : await faults());
             return reports.measurements();
           },
           tables: async () => reports?.tables() ?? {},
@@ -159,9 +159,9 @@ const failure = (code: string, endpoint: number): Outcome => ({ ok: false, code,
  *
  * @throws Error naming the peers that do not have the plan in time
  */
-async function agree(
+async function distributePlan(
   peers: readonly MemberClient[],
-  plan: Plan,
+  plan: WritePlan,
   still: readonly number[],
   limit: AbortSignal,
 ): Promise<void> {
@@ -176,36 +176,36 @@ async function agree(
         `${without.length} of ${peers.length} peers do not have the plan, such as ${names.join(", ")}${reason}; their logs may say why`,
       );
     }
-    if (refusal !== undefined) refusal = await tellAny(peers, body);
-    const found = await Promise.all(without.map((peer) => get(peer, "/plan")));
+    if (refusal !== undefined) refusal = await sendPlanToAny(peers, body);
+    const found = await Promise.all(without.map((peer) => getJson(peer, "/plan")));
     without = without.filter((_, index) => !isDeepStrictEqual(found[index], plan));
     if (without.length > 0) await sleep(pauseMs);
   }
 }
 
 /** Sends a plan to the first peer that accepts it. Returns the last error if no peer accepts it. */
-async function tellAny(peers: readonly MemberClient[], body: string): Promise<string | undefined> {
+async function sendPlanToAny(peers: readonly MemberClient[], body: string): Promise<string | undefined> {
   const headers = { "content-type": "application/json" };
   let reason = "";
   for (const peer of peers) {
-    const told = await peer.attempt({ method: "PUT", path: "/plan", headers, body }, requestLimitMs);
-    if (told.kind === "answer" && told.status < 300) return undefined;
-    const answer = told.kind === "answer" ? `answers ${told.status}: ${told.body}` : `cannot be reached: ${told.code}`;
+    const result = await peer.attempt({ method: "PUT", path: "/plan", headers, body }, requestTimeoutMs);
+    if (result.kind === "answer" && result.status < 300) return undefined;
+    const answer = result.kind === "answer" ? `answers ${result.status}: ${result.body}` : `cannot be reached: ${result.code}`;
     reason = `${peer.endpoint.pod} ${answer}`;
   }
   return reason;
 }
 
 /** Fetches the reports of all peers, by ordinal. Peers that do not respond in time are omitted. */
-async function collect(peers: readonly MemberClient[], limit: AbortSignal): Promise<ReadonlyMap<number, Report>> {
-  const reports = new Map<number, Report>();
-  const writers = new Set(followedWriters(peers).map(({ endpoint }) => endpoint.pod));
+async function collectReports(peers: readonly MemberClient[], limit: AbortSignal): Promise<ReadonlyMap<number, PeerReport>> {
+  const reports = new Map<number, PeerReport>();
+  const writers = new Set(trackedWriters(peers).map(({ endpoint }) => endpoint.pod));
   const path = writers.size < peers.length ? `/report?writers=${[...writers].join(",")}` : "/report";
-  const askUntilItAnswers = async (peer: MemberClient): Promise<void> => {
+  const fetchReport = async (peer: MemberClient): Promise<void> => {
     while (!limit.aborted) {
-      const answer = await get(peer, path);
+      const answer = await getJson(peer, path);
       if (answer !== undefined) {
-        const report = reportSchema.parse(answer);
+        const report = peerReportSchema.parse(answer);
         reports.set(peer.endpoint.ordinal, {
           ...report,
           received: report.received.filter(({ writer }) => writers.has(writer)),
@@ -220,23 +220,23 @@ async function collect(peers: readonly MemberClient[], limit: AbortSignal): Prom
   // writer.
   const left = peers.values();
   const work = async (): Promise<void> => {
-    for (const peer of left) await askUntilItAnswers(peer);
+    for (const peer of left) await fetchReport(peer);
   };
-  await Promise.all(Array.from({ length: mostReportsAtOnce }, work));
+  await Promise.all(Array.from({ length: maxConcurrentReports }, work));
   return reports;
 }
 
 /** Sends a GET request and returns the parsed body, or undefined unless the peer responds with 200. */
-async function get(peer: MemberClient, path: string): Promise<unknown> {
-  const attempt = await peer.attempt({ method: "GET", path }, requestLimitMs);
-  return attempt.kind === "answer" && attempt.status === 200 ? jsonOf(attempt.body) : undefined;
+async function getJson(peer: MemberClient, path: string): Promise<unknown> {
+  const attempt = await peer.attempt({ method: "GET", path }, requestTimeoutMs);
+  return attempt.kind === "answer" && attempt.status === 200 ? parseJsonOrText(attempt.body) : undefined;
 }
 
 /** Reads an entry from one peer's copy of the document. */
 async function readBackAt(peers: readonly MemberClient[], key: string, member: number): Promise<string | null> {
   const peer = peers.find(({ endpoint }) => endpoint.ordinal === member);
   if (peer === undefined) throw new RangeError(`there is no peer ${member}`);
-  const attempt = peer.problem ?? (await peer.attempt({ method: "GET", path: pathOf(key) }, requestLimitMs));
+  const attempt = peer.problem ?? (await peer.attempt({ method: "GET", path: pathOf(key) }, requestTimeoutMs));
   if (attempt.kind === "failure") throw new Error(`${attempt.code} at ${peer.endpoint.pod}`);
   if (attempt.status === 200) return attempt.body;
   if (attempt.status === 404) return null;
@@ -244,21 +244,21 @@ async function readBackAt(peers: readonly MemberClient[], key: string, member: n
 }
 
 /** The timeout of a role query. It is enough for a hundred peers that share two cores. A hung peer counts as down. */
-const roleLimitMs = 1_000;
+const roleTimeoutMs = 1_000;
 
 /** Returns the role `peer` if the member responds within a second, and otherwise undefined. */
 export async function role({ url, pod, ordinal }: Endpoint): Promise<Member | undefined> {
-  return await fetch(new URL("/healthz", url), { signal: AbortSignal.timeout(roleLimitMs) }).then(
+  return await fetch(new URL("/healthz", url), { signal: AbortSignal.timeout(roleTimeoutMs) }).then(
     () => ({ pod, ordinal, role: "peer" }),
     () => undefined,
   );
 }
 
-const moveLimitMs = 10_000;
+const moveTimeoutMs = 10_000;
 
 /** Swaps a peer's position with another peer's and returns its new neighbors. */
 export async function rewire({ url, pod }: Endpoint, over: AbortSignal): Promise<readonly string[]> {
-  const signal = AbortSignal.any([over, AbortSignal.timeout(moveLimitMs)]);
+  const signal = AbortSignal.any([over, AbortSignal.timeout(moveTimeoutMs)]);
   const answer = await fetch(new URL("/move", url), { method: "POST", signal });
   if (!answer.ok) throw new Error(`${pod} answers POST /move with ${answer.status}: ${await answer.text()}`);
   return z.object({ neighbours: z.array(z.string()) }).parse(await answer.json()).neighbours;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import { deriveKey } from "../../schema/derived-keys.ts";
 import type { NodeRpc } from "./rpc.ts";
-import { addressOf, type Signed } from "./transaction.ts";
+import { addressOf, type SignedTransaction } from "./transaction.ts";
 
 const setUpLimitMs = 10_000;
 const rebroadcastLimitMs = 2_000;
@@ -25,7 +25,7 @@ export function accountKey(accountsKey: string, ordinal: number): Uint8Array {
  *
  * @throws Error if no account is left for this worker.
  */
-export async function ownAccounts(
+export async function loadWorkerAccounts(
   folder: string | undefined,
   node: NodeRpc,
   { worker, workers }: { readonly worker: number; readonly workers: number },
@@ -45,9 +45,9 @@ export async function ownAccounts(
     const fix = "set network.accounts to at least the number of workers";
     throw new Error(`${accounts} accounts leave none for worker ${worker} of ${workers}; ${fix}`);
   }
-  const own = ordinals.map((ordinal) => new Account(accountKey(accountsKey, ordinal)));
-  await Promise.all(own.map((account) => account.recover(node)));
-  return own;
+  const workerAccounts = ordinals.map((ordinal) => new Account(accountKey(accountsKey, ordinal)));
+  await Promise.all(workerAccounts.map((account) => account.recover(node)));
+  return workerAccounts;
 }
 
 /**
@@ -59,10 +59,10 @@ export class Account {
   readonly key: Uint8Array;
   /** The address, as 0x-prefixed hex. */
   readonly address: string;
-  readonly #unsettled = new Map<number, Signed>();
+  readonly #unsettled = new Map<number, SignedTransaction>();
   readonly #free: number[] = [];
   #next = 0;
-  #doubtful = false;
+  #needsRecovery = false;
   #recovery: Promise<void> | undefined;
 
   constructor(key: Uint8Array) {
@@ -71,7 +71,7 @@ export class Account {
   }
 
   /** Reserves and returns the lowest unused nonce. */
-  take(): number {
+  takeNonce(): number {
     const free = this.#free.shift();
     if (free !== undefined) {
       return free;
@@ -81,7 +81,7 @@ export class Account {
   }
 
   /** Records that a transaction with this nonce is about to be sent. */
-  sending(nonce: number, signed: Signed): void {
+  sending(nonce: number, signed: SignedTransaction): void {
     this.#unsettled.set(nonce, signed);
   }
 
@@ -91,20 +91,20 @@ export class Account {
   }
 
   /** Releases a nonce for reuse. Call this only if no node received the transaction. */
-  giveBack(nonce: number): void {
+  releaseNonce(nonce: number): void {
     this.#unsettled.delete(nonce);
     this.#free.push(nonce);
     this.#free.sort((a, b) => a - b);
   }
 
   /** Marks the account for recovery, because a transaction's outcome is unknown or the local nonce count is wrong. */
-  doubt(): void {
-    this.#doubtful = true;
+  markForRecovery(): void {
+    this.#needsRecovery = true;
   }
 
   /** Recovers the account if it is marked for recovery. Concurrent callers share one recovery. */
   async ready(node: NodeRpc): Promise<void> {
-    if (this.#doubtful) {
+    if (this.#needsRecovery) {
       this.#recovery ??= this.recover(node).finally(() => {
         this.#recovery = undefined;
       });
@@ -128,7 +128,7 @@ export class Account {
     this.#free.splice(0, this.#free.length, ...usable);
     const above = this.#unsettled.size + usable.length === 0 ? pending : Math.max(this.#next, pending);
     this.#next = Math.max(above, mined);
-    this.#doubtful = false;
+    this.#needsRecovery = false;
     const raws = [...this.#unsettled.values()].map(({ raw }) => raw);
     await Promise.allSettled(raws.map((raw) => node.call("eth_sendRawTransaction", [raw], rebroadcastLimitMs)));
   }

@@ -22,14 +22,14 @@ const messageSchema = z.union([
 ]);
 
 /** The maximum number of missed blocks that a new stream replays. */
-const mostMissed = 2_000;
+const maxReplayedBlocks = 2_000;
 const connectLimitMs = 2_000;
 
 export interface BlockSink {
   /**
    * Called once subscribed. The stream delivers every block after `base`. `isComplete` is false if blocks were skipped.
    */
-  opened(whole: boolean, base: number): void;
+  opened(isComplete: boolean, base: number): void;
   /**
    * Called for each block. `replayed` is true if the block existed before the stream opened. After a reorg, blocks are
    * delivered again from the fork point.
@@ -74,7 +74,7 @@ class BlockStream {
   /** The hashes of the new heads that have not been processed yet. */
   readonly #heads: string[] = [];
   /** The hashes of the recently delivered blocks, by block number. */
-  readonly #told = new Map<number, string>();
+  readonly #delivered = new Map<number, string>();
   /** Blocks up to this number are not delivered. */
   #base = 0;
 
@@ -89,27 +89,27 @@ class BlockStream {
     await this.#call("eth_subscribe", ["newHeads"]);
     const latest = await this.#block("eth_getBlockByNumber", "latest");
     const missed = after === null ? 0 : latest.number - after;
-    const whole = missed <= mostMissed;
-    this.#base = whole && after !== null ? after : latest.number;
-    this.#sink.opened(whole, this.#base);
-    await this.#tellUpTo(latest, true);
+    const isComplete = missed <= maxReplayedBlocks;
+    this.#base = isComplete && after !== null ? after : latest.number;
+    this.#sink.opened(isComplete, this.#base);
+    await this.#deliverUpTo(latest, true);
     for (;;) {
       const hash = this.#heads.shift();
-      if (hash === undefined) await this.#take();
-      else await this.#tellUpTo(await this.#block("eth_getBlockByHash", hash), false);
+      if (hash === undefined) await this.#nextMessage();
+      else await this.#deliverUpTo(await this.#block("eth_getBlockByHash", hash), false);
     }
   }
 
   /** Delivers a block, preceded by any of its ancestors that have not been delivered yet. */
-  async #tellUpTo(head: Block, replayed: boolean): Promise<void> {
+  async #deliverUpTo(head: Block, replayed: boolean): Promise<void> {
     const chain: Block[] = [];
-    for (let block = head; block.number > this.#base && this.#told.get(block.number) !== block.hash; ) {
+    for (let block = head; block.number > this.#base && this.#delivered.get(block.number) !== block.hash; ) {
       chain.unshift(block);
       block = await this.#block("eth_getBlockByHash", block.parentHash);
     }
     for (const block of chain) {
-      this.#told.set(block.number, block.hash);
-      this.#told.delete(block.number - mostMissed);
+      this.#delivered.set(block.number, block.hash);
+      this.#delivered.delete(block.number - maxReplayedBlocks);
       this.#sink.block(block, replayed);
     }
   }
@@ -121,14 +121,14 @@ class BlockStream {
   async #call(method: string, params: readonly unknown[]): Promise<unknown> {
     this.#socket.send(JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }));
     for (;;) {
-      const answer = await this.#take();
-      if (answer?.error !== undefined) throw new Error(`${method}: ${answer.error.message}`);
-      if (answer !== undefined) return answer.result;
+      const response = await this.#nextMessage();
+      if (response?.error !== undefined) throw new Error(`${method}: ${response.error.message}`);
+      if (response !== undefined) return response.result;
     }
   }
 
   /** Reads the next message. A response to a call is returned, and a new head is queued. */
-  async #take() {
+  async #nextMessage() {
     const { value, done } = await this.#messages.next();
     if (done === true) throw new Error("the node ended the stream");
     const message = messageSchema.parse(JSON.parse(String(value[0])));

@@ -1,11 +1,11 @@
 import type { Endpoint } from "../../schema/run/spec.ts";
-import { type BlockReader, UnreadableAnswer } from "../core/connector.ts";
-import { describedBlocks } from "../custom/blocks.ts";
+import { type BlockReader, UnreadableResponseError } from "../core/connector.ts";
+import { compileBlockReader } from "../custom/blocks.ts";
 import { NodeRpc } from "./rpc.ts";
 
 const limitMs = 5_000;
 
-const call = (method: string, ...params: readonly unknown[]) => ({
+const rpcRequest = (method: string, ...params: readonly unknown[]) => ({
   post: "/",
   headers: {},
   json: { jsonrpc: "2.0", id: 1, method, params },
@@ -13,11 +13,11 @@ const call = (method: string, ...params: readonly unknown[]) => ({
 
 /** Reads the chain through Ethereum's JSON-RPC API. The finality depth comes from the run specification. */
 export function blocks(): BlockReader {
-  const reader = describedBlocks(
+  const reader = compileBlockReader(
     {
-      head: { ...call("eth_blockNumber"), height: "json.result" },
+      head: { ...rpcRequest("eth_blockNumber"), height: "json.result" },
       block: {
-        ...call("eth_getBlockByNumber", "{height.hex()}", false),
+        ...rpcRequest("eth_getBlockByNumber", "{height.hex()}", false),
         hash: "json.result.hash",
         parent: "json.result.parentHash",
         height: "json.result.number",
@@ -42,14 +42,14 @@ export function blocks(): BlockReader {
  */
 async function requireSigning(member: Endpoint): Promise<void> {
   const { address = "", consensus } = member.attributes ?? {};
-  const isOwn = (other: unknown): boolean => String(other).toLowerCase() === address.toLowerCase();
+  const isValidatorAddress = (other: unknown): boolean => String(other).toLowerCase() === address.toLowerCase();
   const node = new NodeRpc(member);
   const [isMining, signer, validators] = await Promise.all([
     node.call("eth_mining", [], limitMs),
     node.call("eth_coinbase", [], limitMs),
     node.call(consensus === "clique" ? "clique_getSigners" : "istanbul_getValidators", [null], limitMs),
   ]).finally(() => node.close());
-  if (isMining !== true) throw new UnreadableAnswer("it does not sign blocks (eth_mining is false)");
-  if (!isOwn(signer)) throw new UnreadableAnswer(`it signs as ${signer}, not as ${address}`);
-  if (![validators].flat().some(isOwn)) throw new UnreadableAnswer(`${address} is not a validator`);
+  if (isMining !== true) throw new UnreadableResponseError("it does not sign blocks (eth_mining is false)");
+  if (!isValidatorAddress(signer)) throw new UnreadableResponseError(`it signs as ${signer}, not as ${address}`);
+  if (![validators].flat().some(isValidatorAddress)) throw new UnreadableResponseError(`${address} is not a validator`);
 }

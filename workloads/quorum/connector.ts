@@ -7,15 +7,15 @@ import { deployGas, putGas, transferGas } from "../../schema/systems/quorum-gas-
 import { contractLimitMs } from "../../schema/systems/quorum-network.ts";
 import type { ConnectOptions, Connector, OperationContext, Outcome } from "../core/connector.ts";
 import { seededRandom } from "../core/random.ts";
-import { valueMaker } from "../core/values.ts";
-import { type Account, ownAccounts } from "./accounts.ts";
+import { createValueGenerator } from "../core/values.ts";
+import { type Account, loadWorkerAccounts } from "./accounts.ts";
 import { followFeed } from "./feed.ts";
-import { Inclusions } from "./inclusions.ts";
-import { openPrivateNode, PayloadRefusal, type PrivateNode } from "./privacy.ts";
+import { InclusionTracker } from "./inclusions.ts";
+import { openPrivateNode, PayloadRejectedError, type PrivateNode } from "./privacy.ts";
 import { measureReference } from "./reference.ts";
 import { NodeRpc } from "./rpc.ts";
-import { type Content, codeOf, endsIn, publicWay, Sender, type Way } from "./sender.ts";
-import { decodeGet, deployCode, encodeGet, encodePut, NoContract } from "./storage-contract.ts";
+import { type TransactionContent, rpcErrorCode, deadlineIn, publicRoute, Sender, type TransactionRoute } from "./sender.ts";
+import { decodeGet, deployCode, encodeGet, encodePut, MissingContractError } from "./storage-contract.ts";
 import { fromHex } from "./transaction.ts";
 
 export { blocks } from "./chain.ts";
@@ -42,18 +42,18 @@ export async function connect(spec: RunSpec, { worker, credentials }: ConnectOpt
   const nodes = spec.endpoints.map((endpoint) => new NodeRpc(endpoint));
   const first = seededRandom(spec.seed, worker).below(nodes.length);
   const node = nodes[first] as NodeRpc;
-  const inclusions = new Inclusions(nodes, first);
+  const inclusions = new InclusionTracker(nodes, first);
   const open: { close(): Promise<void> }[] = [...nodes];
   const close = async (): Promise<void> => {
     await inclusions.close(); // Close this first, so that pending operations end and stop querying the nodes.
     await Promise.all(open.map((one) => one.close()));
   };
   try {
-    const accounts = await ownAccounts(credentials, node, { worker, workers: spec.workers });
-    const ask = async (method: string) => quantity.parse(await node.call(method, [], setUpLimitMs));
-    const chain = { id: Number(await ask("eth_chainId")), gasPrice: await ask("eth_gasPrice") };
+    const accounts = await loadWorkerAccounts(credentials, node, { worker, workers: spec.workers });
+    const queryQuantity = async (method: string) => quantity.parse(await node.call(method, [], setUpLimitMs));
+    const chain = { id: Number(await queryQuantity("eth_chainId")), gasPrice: await queryQuantity("eth_gasPrice") };
     const sender = new Sender(chain, nodes, accounts, inclusions);
-    const client = new QuorumClient({ spec, worker, nodes, sender, way: publicWay(chain) }, parameters);
+    const client = new QuorumClient({ spec, worker, nodes, sender, route: publicRoute(chain) }, parameters);
     open.push(client);
     await client.prepare();
     // Only the first worker runs the comparison with a raw sender, because two at once would compete for the nodes.
@@ -91,7 +91,7 @@ interface Session {
   readonly nodes: readonly NodeRpc[];
   readonly sender: Sender;
   /** The route for public transactions. */
-  readonly way: Way;
+  readonly route: TransactionRoute;
 }
 
 /** A private contract that two nodes share. */
@@ -103,7 +103,7 @@ interface PrivatePair {
 class QuorumClient {
   readonly #session: Session;
   readonly #keys: number;
-  readonly #makeValue: (sequence: number) => string;
+  readonly #createValue: (sequence: number) => string;
   readonly #written: SampledKeys;
   /**
    * The address of this worker's contract, which no other worker writes to. It is deployed only if an operation needs
@@ -116,7 +116,7 @@ class QuorumClient {
     this.#session = session;
     this.#keys = keys;
     this.#written = new SampledKeys(session.spec, (place) => String(keys + place));
-    this.#makeValue = valueMaker(session.worker, session.spec.run, valueSize);
+    this.#createValue = createValueGenerator(session.worker, session.spec.run, valueSize);
   }
 
   /** Deploys the contracts that the operations need. */
@@ -124,7 +124,7 @@ class QuorumClient {
     const { nodes, spec } = this.#session;
     const { contract_call, contract_read, private_transfer } = spec.operations;
     if ((contract_call ?? contract_read) !== undefined) {
-      this.#contract = await this.#make(deployment(deployCode), this.#session.way, "the contract");
+      this.#contract = await this.#deployContract(deployment(deployCode), this.#session.route, "the contract");
     }
     if (private_transfer !== undefined) {
       const pairs = nodes.map(async (node, index) => {
@@ -145,14 +145,14 @@ class QuorumClient {
     // Low addresses are reserved for precompiled contracts.
     new DataView(to.buffer).setUint32(0, 1 + context.random.below(0xffff_fffe));
     const content = { to, value: 1n, data: new Uint8Array(), gas: transferGas };
-    return await this.#session.sender.send(content, this.#session.way, context);
+    return await this.#session.sender.send(content, this.#session.route, context);
   }
 
   async call(context: OperationContext): Promise<Outcome> {
     const chosen = this.#written.forWrite(String(context.random.below(this.#keys)), context);
-    const value = this.#makeValue(context.sequence);
+    const value = this.#createValue(context.sequence);
     const content = putContent(fromHex(this.#contract), Number(chosen.key), value);
-    const sent = await this.#session.sender.send(content, this.#session.way, context);
+    const sent = await this.#session.sender.send(content, this.#session.route, context);
     return { ...sent, write: { ...chosen, value, lingering: false } };
   }
 
@@ -163,24 +163,24 @@ class QuorumClient {
       await this.#get(node, context.random.below(this.#keys), context.remainingMs());
       return { ok: true, endpoint, attempts: 1 };
     } catch (error) {
-      const code = error instanceof NoContract ? "no_contract" : codeOf(error);
+      const code = error instanceof MissingContractError ? "no_contract" : rpcErrorCode(error);
       return { ok: false, code, message: messageOf(error), endpoint, attempts: 1 };
     }
   }
 
   async deploy(context: OperationContext): Promise<Outcome> {
-    return await this.#session.sender.send(deployment(deployCode), this.#session.way, context);
+    return await this.#session.sender.send(deployment(deployCode), this.#session.route, context);
   }
 
   /** Writes a value to a private contract that only two nodes share. */
   async privateCall(context: OperationContext): Promise<Outcome> {
     const { node, contract } = this.#pairs[context.sequence % this.#pairs.length] as PrivatePair;
-    const content = putContent(contract, context.random.below(this.#keys), this.#makeValue(context.sequence));
+    const content = putContent(contract, context.random.below(this.#keys), this.#createValue(context.sequence));
     try {
       const data = await node.store(content.data, context.remainingMs());
-      return await this.#session.sender.send({ ...content, data }, node.way, context);
+      return await this.#session.sender.send({ ...content, data }, node.route, context);
     } catch (error) {
-      if (!(error instanceof PayloadRefusal)) throw error;
+      if (!(error instanceof PayloadRejectedError)) throw error;
       return { ok: false, code: error.code, message: error.message, endpoint: node.node.endpoint.ordinal, attempts: 1 };
     }
   }
@@ -200,7 +200,7 @@ class QuorumClient {
 
   async #openPair(node: PrivateNode): Promise<PrivatePair> {
     const content = deployment(await node.store(deployCode, setUpLimitMs));
-    const contract = await this.#make(content, node.way, `the private contract of ${node.node.endpoint.pod}`);
+    const contract = await this.#deployContract(content, node.route, `the private contract of ${node.node.endpoint.pod}`);
     return { node, contract: fromHex(contract) };
   }
 
@@ -208,10 +208,10 @@ class QuorumClient {
    * Deploys a contract and returns the address from its receipt. The receipt is polled because the node may get the
    * block slightly later than the node that reported it, and with clique may temporarily lose it in a reorg.
    */
-  async #make(content: Content, way: Way, what: string): Promise<string> {
-    const sent = await this.#session.sender.send(content, way, endsIn(contractLimitMs));
+  async #deployContract(content: TransactionContent, route: TransactionRoute, what: string): Promise<string> {
+    const sent = await this.#session.sender.send(content, route, deadlineIn(contractLimitMs));
     const node = this.#session.nodes.find(({ endpoint }) => endpoint.ordinal === sent.endpoint);
-    const { remainingMs } = endsIn(setUpLimitMs);
+    const { remainingMs } = deadlineIn(setUpLimitMs);
     while (sent.ok && remainingMs() > 0) {
       const receipt = await node?.call("eth_getTransactionReceipt", [sent.event], remainingMs());
       if (receipt !== null) return contractSchema.parse(receipt).contractAddress;
@@ -222,9 +222,9 @@ class QuorumClient {
   }
 }
 
-const deployment = (data: Uint8Array): Content => ({ to: new Uint8Array(), value: 0n, data, gas: deployGas });
+const deployment = (data: Uint8Array): TransactionContent => ({ to: new Uint8Array(), value: 0n, data, gas: deployGas });
 
-const putContent = (to: Uint8Array, key: number, value: string): Content => {
+const putContent = (to: Uint8Array, key: number, value: string): TransactionContent => {
   return { to, value: 0n, data: encodePut(BigInt(key), Buffer.from(value)), gas: putGas(value.length) };
 };
 

@@ -14,9 +14,9 @@ export async function followFeed(feed: MemberFeed, signal: AbortSignal): Promise
     feed.endpoint.attributes?.ws ?? "",
     after,
     {
-      opened: (whole, base) =>
+      opened: (isComplete, base) =>
         feed.delivered((delivery) => {
-          delivery.opened(whole);
+          delivery.opened(isComplete);
           delivery.reached(String(base));
         }),
       block: ({ number, transactions }, replayed) =>

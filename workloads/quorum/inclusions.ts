@@ -15,7 +15,7 @@ export interface Receipt {
   readonly includedAtMs: number;
 }
 
-interface Waiting {
+interface PendingTransaction {
   /** The only node to query for the receipt, if any. Only the parties to a private transaction know its result. */
   readonly node: NodeRpc | undefined;
   readonly resolve: (receipt: Receipt | undefined) => void;
@@ -29,29 +29,29 @@ interface Waiting {
  * pending and another node is ahead. The timeout doubles with each failover until a block arrives, because all nodes
  * may be slow on a busy machine.
  */
-const leastSilenceMs = 2_000;
-const longestSilenceMs = 16_000;
+const minSilenceMs = 2_000;
+const maxSilenceMs = 16_000;
 /** The time allowed for a block to propagate between nodes. */
-const spreadMs = 250;
+const propagationMs = 250;
 const reopenPauseMs = 200;
 const receiptLimitMs = 5_000;
 const statusesAttempts = 6;
 /** The initial delay between receipt requests. One node may report a block slightly before another has it. */
 const receiptPauseMs = 50;
-const longestReceiptPauseMs = 1_000;
+const maxReceiptPauseMs = 1_000;
 
 /**
  * Detects when transactions are included in a block. It follows a single block stream, from one node at a time, and
  * fetches the status of the awaited transactions once they appear. Pending transactions are not polled individually.
  */
-export class Inclusions {
+export class InclusionTracker {
   readonly #nodes: readonly NodeRpc[];
-  readonly #waiting = new Map<string, Waiting>();
+  readonly #waiting = new Map<string, PendingTransaction>();
   readonly #closed = new AbortController();
   readonly #ended: Promise<void>;
   #stream: AbortController | undefined;
-  #heardMs = performance.now();
-  #silenceMs = leastSilenceMs;
+  #lastBlockMs = performance.now();
+  #silenceMs = minSilenceMs;
   #last: number | null = null;
 
   /** @param first The index of the node to follow first. */
@@ -69,7 +69,7 @@ export class Inclusions {
    */
   expect(hash: string, limitMs: number, node?: NodeRpc): Promise<Receipt | undefined> {
     if (this.#waiting.size === 0) {
-      this.#heardMs = performance.now(); // The silence timeout starts only once a transaction is pending.
+      this.#lastBlockMs = performance.now(); // The silence timeout starts only once a transaction is pending.
     }
     return new Promise((resolve) => {
       const timer = setTimeout(() => this.forget(hash), Math.max(0, limitMs));
@@ -100,19 +100,19 @@ export class Inclusions {
   }
 
   async #follow(first: number): Promise<void> {
-    const watch = setInterval(() => this.#leaveSilent(), leastSilenceMs / 4);
+    const watch = setInterval(() => this.#failOverIfSilent(), minSilenceMs / 4);
     for (let turn = first; !this.#closed.signal.aborted; turn += 1) {
-      await this.#stay(this.#nodes[turn % this.#nodes.length] as NodeRpc);
+      await this.#followNode(this.#nodes[turn % this.#nodes.length] as NodeRpc);
       await sleep(reopenPauseMs);
     }
     clearInterval(watch);
   }
 
-  async #stay(node: NodeRpc): Promise<void> {
+  async #followNode(node: NodeRpc): Promise<void> {
     this.#stream = new AbortController();
-    this.#heardMs = performance.now();
+    this.#lastBlockMs = performance.now();
     const sink: BlockSink = {
-      opened: (_whole, base) => {
+      opened: (_isComplete, base) => {
         this.#last = base;
       },
       block: (block) => this.#block(block, node),
@@ -133,18 +133,18 @@ export class Inclusions {
    * Fails over if the current node is silent while another node is ahead. If no node advances, the chain itself has
    * halted.
    */
-  #leaveSilent(): void {
-    if (this.#waiting.size === 0 || performance.now() - this.#heardMs < this.#silenceMs) {
+  #failOverIfSilent(): void {
+    if (this.#waiting.size === 0 || performance.now() - this.#lastBlockMs < this.#silenceMs) {
       return;
     }
-    this.#heardMs = performance.now(); // The next check happens after another full timeout.
+    this.#lastBlockMs = performance.now(); // The next check happens after another full timeout.
     const stream = this.#stream;
     const silenceMs = this.#silenceMs;
     for (const node of this.#nodes) {
       void heightOf(node).then(async (height) => {
-        await sleep(spreadMs);
+        await sleep(propagationMs);
         if (height <= (this.#last ?? -1) || stream?.signal.aborted !== false) return;
-        this.#silenceMs = Math.min(2 * silenceMs, longestSilenceMs);
+        this.#silenceMs = Math.min(2 * silenceMs, maxSilenceMs);
         stream.abort(
           new Error(`it has reported no block for ${silenceMs} ms, and ${node.endpoint.pod} is ahead of it`),
         );
@@ -152,31 +152,31 @@ export class Inclusions {
     }
   }
 
-  #block({ number, hash: block, transactions }: Block, teller: NodeRpc): void {
-    this.#heardMs = performance.now();
-    this.#silenceMs = leastSilenceMs;
+  #block({ number, hash: block, transactions }: Block, sourceNode: NodeRpc): void {
+    this.#lastBlockMs = performance.now();
+    this.#silenceMs = minSilenceMs;
     this.#last = number;
-    const anybodys: string[] = [];
+    const publicHashes: string[] = [];
     for (const hash of transactions) {
       const waiting = this.#waiting.get(hash);
       if (waiting === undefined || waiting.includedAtMs !== undefined) continue;
-      waiting.includedAtMs = this.#heardMs;
-      if (waiting.node === undefined) anybodys.push(hash);
+      waiting.includedAtMs = this.#lastBlockMs;
+      if (waiting.node === undefined) publicHashes.push(hash);
       // Other nodes do not know the result of a private transaction.
-      else void this.#settleOne(hash, waiting.node, teller);
+      else void this.#settleOne(hash, waiting.node, sourceNode);
     }
-    if (anybodys.length > 0) void this.#settle(block, anybodys, teller);
+    if (publicHashes.length > 0) void this.#settle(block, publicHashes, sourceNode);
   }
 
   /**
    * Fetches the statuses of one block's transactions: in a single request if possible, and individually for any that
    * remain.
    */
-  async #settle(block: string, hashes: readonly string[], teller: NodeRpc): Promise<void> {
-    const statuses = await this.#statuses(block, teller);
+  async #settle(block: string, hashes: readonly string[], sourceNode: NodeRpc): Promise<void> {
+    const statuses = await this.#statuses(block, sourceNode);
     for (const hash of hashes) {
       const status = statuses?.get(hash);
-      if (status === undefined) void this.#settleOne(hash, undefined, teller);
+      if (status === undefined) void this.#settleOne(hash, undefined, sourceNode);
       else this.#end(hash, status);
     }
   }
@@ -185,9 +185,9 @@ export class Inclusions {
    * Fetches all statuses of a block, retrying on other nodes. Falling back to individual receipts would put far more
    * load on the nodes.
    */
-  async #statuses(block: string, teller: NodeRpc): Promise<ReadonlyMap<string, number> | undefined> {
+  async #statuses(block: string, sourceNode: NodeRpc): Promise<ReadonlyMap<string, number> | undefined> {
     for (let turn = 0; turn < statusesAttempts && !this.#closed.signal.aborted; turn += 1) {
-      const node = turn === 0 ? teller : (this.#nodes[turn % this.#nodes.length] ?? teller);
+      const node = turn === 0 ? sourceNode : (this.#nodes[turn % this.#nodes.length] ?? sourceNode);
       const statuses = await node.statuses(block, receiptLimitMs);
       if (statuses !== undefined) return statuses;
       await sleep(receiptPauseMs);
@@ -195,24 +195,24 @@ export class Inclusions {
     return undefined;
   }
 
-  async #settleOne(hash: string, only: NodeRpc | undefined, teller: NodeRpc): Promise<void> {
+  async #settleOne(hash: string, only: NodeRpc | undefined, sourceNode: NodeRpc): Promise<void> {
     let pauseMs = receiptPauseMs;
     for (let attempt = 0; this.#waiting.has(hash); attempt += 1) {
-      const node = only ?? (attempt % 2 === 0 ? teller : this.#nodes[attempt % this.#nodes.length]) ?? teller;
+      const node = only ?? (attempt % 2 === 0 ? sourceNode : this.#nodes[attempt % this.#nodes.length]) ?? sourceNode;
       // A failed request is retried.
-      const answer = await node.call("eth_getTransactionReceipt", [hash], receiptLimitMs).catch(() => null);
-      if (answer !== null) {
-        this.#end(hash, receiptSchema.parse(answer).status);
+      const response = await node.call("eth_getTransactionReceipt", [hash], receiptLimitMs).catch(() => null);
+      if (response !== null) {
+        this.#end(hash, receiptSchema.parse(response).status);
         return;
       }
       await sleep(pauseMs);
-      pauseMs = Math.min(2 * pauseMs, longestReceiptPauseMs);
+      pauseMs = Math.min(2 * pauseMs, maxReceiptPauseMs);
     }
   }
 }
 
 /** Returns a node's latest block number, or -1 if the node does not respond. */
 async function heightOf(node: NodeRpc): Promise<number> {
-  const answer = await node.call("eth_blockNumber", [], receiptLimitMs).catch(() => "-1");
-  return Number(answer);
+  const response = await node.call("eth_blockNumber", [], receiptLimitMs).catch(() => "-1");
+  return Number(response);
 }

@@ -2,11 +2,11 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import type { MemberRequest } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
 import type { NodeRpc } from "./rpc.ts";
-import type { Way } from "./sender.ts";
+import type { TransactionRoute } from "./sender.ts";
 import { signPrivateTransaction } from "./transaction.ts";
 
 /** Thrown if a private transaction manager does not accept a payload. */
-export class PayloadRefusal extends Error {
+export class PayloadRejectedError extends Error {
   readonly code: string;
 
   constructor(code: string, message: string) {
@@ -19,7 +19,7 @@ export class PayloadRefusal extends Error {
 export interface PrivateNode {
   readonly node: NodeRpc;
   /** The route for a transaction whose data is a digest returned by {@link store}. */
-  readonly way: Way;
+  readonly route: TransactionRoute;
   /**
    * Stores a payload in the manager.
    *
@@ -53,22 +53,22 @@ export async function openPrivateNode(node: NodeRpc, partner: Endpoint): Promise
     await close();
     throw new Error(`the private-transaction manager of ${node.endpoint.pod} does not answer: ${version.code}`);
   }
-  const sign: Way["sign"] = (transaction, account) => signPrivateTransaction(transaction, account.key);
+  const sign: TransactionRoute["sign"] = (transaction, account) => signPrivateTransaction(transaction, account.key);
   const store = async (request: Pick<MemberRequest, "path" | "headers" | "body">, limitMs: number) => {
     const attempt = await manager.attempt({ method: "POST", ...request }, limitMs);
     if (attempt.kind === "failure") {
       const code = attempt.code === "timeout" ? "timeout" : "ptm_unreachable";
-      throw new PayloadRefusal(code, `the manager did not answer: ${attempt.code}`);
+      throw new PayloadRejectedError(code, `the manager did not answer: ${attempt.code}`);
     }
-    if (attempt.status !== 200) throw new PayloadRefusal(`ptm_${attempt.status}`, attempt.body);
+    if (attempt.status !== 200) throw new PayloadRejectedError(`ptm_${attempt.status}`, attempt.body);
     return attempt.body;
   };
   if (version.status === 200) {
-    const parameters: Way["parameters"] = ({ raw }) => [raw, { privateFor: [party] }];
+    const parameters: TransactionRoute["parameters"] = ({ raw }) => [raw, { privateFor: [party] }];
     return {
       node,
       close,
-      way: { sign, method: "eth_sendRawPrivateTransaction", parameters, node },
+      route: { sign, method: "eth_sendRawPrivateTransaction", parameters, node },
       store: async (payload, limitMs) => {
         const body = JSON.stringify({ payload: Buffer.from(payload).toString("base64") });
         const headers = { "content-type": "application/json" };
@@ -80,7 +80,7 @@ export async function openPrivateNode(node: NodeRpc, partner: Endpoint): Promise
   return {
     node,
     close,
-    way: { sign, method: "eth_sendRawTransaction", parameters: ({ raw }) => [raw], node },
+    route: { sign, method: "eth_sendRawTransaction", parameters: ({ raw }) => [raw], node },
     store: async (payload, limitMs) => {
       const request = { path: "/sendraw", headers: { "c11n-to": party }, body: Buffer.from(payload) };
       return new Uint8Array(Buffer.from(await store(request, limitMs), "base64"));

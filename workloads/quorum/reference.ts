@@ -6,10 +6,10 @@ import { transferGas as gas } from "../../schema/systems/quorum-gas-costs.ts";
 import { median } from "../core/median.ts";
 import type { Account } from "./accounts.ts";
 import type { NodeRpc } from "./rpc.ts";
-import { type Chain, endsIn, publicWay, type Sender } from "./sender.ts";
+import { type Chain, deadlineIn, publicRoute, type Sender } from "./sender.ts";
 import { signTransaction } from "./transaction.ts";
 
-interface Window {
+interface MeasurementWindow {
   readonly sender: "raw" | "connector";
   /** The time until the last transfer completed. */
   readonly seconds: number;
@@ -32,9 +32,9 @@ export interface ReferenceSetup {
   readonly node: NodeRpc;
 }
 
-const callsOfBatch = 100;
+const callsPerBatch = 100;
 const pollMs = 20;
-const askLimitMs = 5_000;
+const requestLimitMs = 5_000;
 /** The number of transfers that each sender needs for JIT compilation and opening connections. */
 const warmUpTransfers = 200;
 const windowLimitMs = 40_000;
@@ -53,18 +53,18 @@ export async function measureReference(
   { transfers, pairs }: ReferencePlan,
   stop: AbortSignal,
 ): Promise<Measurements> {
-  const { remainingMs } = endsIn(referenceLimitMs);
-  const measure = async (sender: Window["sender"], count: number): Promise<Window> => {
+  const { remainingMs } = deadlineIn(referenceLimitMs);
+  const measure = async (sender: MeasurementWindow["sender"], count: number): Promise<MeasurementWindow> => {
     const limitMs = Math.max(1, Math.ceil(Math.min(windowLimitMs, remainingMs())));
     const limit = AbortSignal.any([stop, AbortSignal.timeout(limitMs)]);
-    const send = sender === "raw" ? await prepareRaw(setup, count, limit) : () => sendConnected(setup, count, limitMs);
+    const send = sender === "raw" ? await prepareRaw(setup, count, limit) : () => sendWithConnector(setup, count, limitMs);
     const cpuBefore = process.cpuUsage();
-    const begunMs = performance.now();
+    const startMs = performance.now();
     await send();
     const { user, system } = process.cpuUsage(cpuBefore);
-    return { sender, seconds: (performance.now() - begunMs) / 1000, cpuSeconds: (user + system) / 1e6 };
+    return { sender, seconds: (performance.now() - startMs) / 1000, cpuSeconds: (user + system) / 1e6 };
   };
-  const windows: Window[] = [];
+  const windows: MeasurementWindow[] = [];
   try {
     await measure("connector", Math.min(transfers, warmUpTransfers));
     await measure("raw", Math.min(transfers, warmUpTransfers));
@@ -75,31 +75,31 @@ export async function measureReference(
     }
     return compareWindows(windows, transfers);
   } catch (error) {
-    setup.account.doubt();
+    setup.account.markForRecovery();
     const problem = `the connector and a raw sender could not be compared: ${messageOf(error)}`;
     return { reference_rate: { problem }, reference_ratio: { problem } };
   }
 }
 
 /** Compares the median windows of the two senders, so that a single slow window does not affect the result. */
-export function compareWindows(windows: readonly Window[], transfers: number): Measurements {
-  const side = (name: Window["sender"]) => {
-    const own = windows.filter(({ sender }) => sender === name);
+export function compareWindows(windows: readonly MeasurementWindow[], transfers: number): Measurements {
+  const side = (name: MeasurementWindow["sender"]) => {
+    const senderWindows = windows.filter(({ sender }) => sender === name);
     return {
-      rate: transfers / median(own.map(({ seconds }) => seconds)),
-      cpu_ms: (1000 * median(own.map(({ cpuSeconds }) => cpuSeconds))) / transfers,
+      rate: transfers / median(senderWindows.map(({ seconds }) => seconds)),
+      cpu_ms: (1000 * median(senderWindows.map(({ cpuSeconds }) => cpuSeconds))) / transfers,
     };
   };
   const raw = side("raw");
   const connector = side("connector");
   const reference = { windows: windows.length / 2, transfers, raw, connector, ratio: connector.rate / raw.rate };
-  const words = ({ rate, cpu_ms }: typeof raw) => `${rate.toFixed(0)}/s with ${cpu_ms.toFixed(2)} ms of CPU each`;
-  const note = `the driver achieved ${words(connector)}, a raw sender ${words(raw)}, in ${reference.windows} windows of ${transfers} transfers.`;
+  const describe = ({ rate, cpu_ms }: typeof raw) => `${rate.toFixed(0)}/s with ${cpu_ms.toFixed(2)} ms of CPU each`;
+  const note = `the driver achieved ${describe(connector)}, a raw sender ${describe(raw)}, in ${reference.windows} windows of ${transfers} transfers.`;
   return { reference_rate: { value: raw.rate }, reference_ratio: { value: reference.ratio, note, reference } };
 }
 
 /** Returns an unowned address. Low addresses are avoided because they are precompiled contracts. */
-function receiver(index: number): Uint8Array {
+function receiverAddress(index: number): Uint8Array {
   const to = new Uint8Array(20).fill(0xfe);
   new DataView(to.buffer).setUint32(16, index);
   return to;
@@ -108,16 +108,16 @@ function receiver(index: number): Uint8Array {
 /** Signs all transfers, and returns a function that sends them and waits until the last one is in a block. */
 async function prepareRaw({ chain, account, node }: ReferenceSetup, transfers: number, limit: AbortSignal) {
   await account.ready(node);
-  const nonces = Array.from({ length: transfers }, () => account.take());
+  const nonces = Array.from({ length: transfers }, () => account.takeNonce());
   const raws = nonces.map((nonce, index) => {
-    const content = { to: receiver(index), value: 1n, data: new Uint8Array(), gas };
+    const content = { to: receiverAddress(index), value: 1n, data: new Uint8Array(), gas };
     return signTransaction({ ...content, nonce, gasPrice: chain.gasPrice }, account.key, chain.id).raw;
   });
   const all = Math.max(...nonces) + 1;
-  const mined = async () => Number(await node.call("eth_getTransactionCount", [account.address, "latest"], askLimitMs));
+  const mined = async () => Number(await node.call("eth_getTransactionCount", [account.address, "latest"], requestLimitMs));
   return async (): Promise<void> => {
-    for (let start = 0; start < raws.length; start += callsOfBatch) {
-      await sendBatch(node.endpoint.url, raws.slice(start, start + callsOfBatch), limit);
+    for (let start = 0; start < raws.length; start += callsPerBatch) {
+      await sendBatch(node.endpoint.url, raws.slice(start, start + callsPerBatch), limit);
     }
     while ((await mined()) < all) {
       await sleep(pollMs, undefined, { signal: limit });
@@ -128,20 +128,20 @@ async function prepareRaw({ chain, account, node }: ReferenceSetup, transfers: n
 async function sendBatch(url: string, raws: readonly string[], signal: AbortSignal): Promise<void> {
   const calls = raws.map((raw, id) => ({ jsonrpc: "2.0", id, method: "eth_sendRawTransaction", params: [raw] }));
   const headers = { "content-type": "application/json" };
-  const answer = await fetch(url, { method: "POST", headers, body: JSON.stringify(calls), signal });
-  const text = await answer.text();
-  if (!answer.ok || text.includes('"error"')) {
-    throw new Error(`the raw sender was refused: HTTP ${answer.status} ${text.slice(0, 300)}`);
+  const response = await fetch(url, { method: "POST", headers, body: JSON.stringify(calls), signal });
+  const text = await response.text();
+  if (!response.ok || text.includes('"error"')) {
+    throw new Error(`the raw sender was refused: HTTP ${response.status} ${text.slice(0, 300)}`);
   }
 }
 
-async function sendConnected({ chain, sender }: ReferenceSetup, transfers: number, limitMs: number): Promise<void> {
-  const context = endsIn(limitMs);
-  const way = publicWay(chain);
+async function sendWithConnector({ chain, sender }: ReferenceSetup, transfers: number, limitMs: number): Promise<void> {
+  const context = deadlineIn(limitMs);
+  const route = publicRoute(chain);
   const sent = [];
   for (let index = 0; index < transfers; index += 1) {
-    sent.push(sender.send({ to: receiver(index), value: 1n, data: new Uint8Array(), gas }, way, context));
-    if (index % callsOfBatch === 0) {
+    sent.push(sender.send({ to: receiverAddress(index), value: 1n, data: new Uint8Array(), gas }, route, context));
+    if (index % callsPerBatch === 0) {
       await turn(); // Yield to the event loop so that signed transfers are sent while the rest are being signed.
     }
   }

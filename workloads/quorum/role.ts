@@ -14,23 +14,23 @@ const addresses = z.array(z.string());
  */
 export async function role(endpoint: Endpoint, network: readonly Endpoint[]): Promise<Member | undefined> {
   const node = new NodeRpc(endpoint);
-  const ask = async (method: string, ...params: unknown[]) =>
+  const tryCall = async (method: string, ...params: unknown[]) =>
     // The call fails if the node uses a different consensus protocol or does not respond.
     await node.call(method, params, roleLimitMs).catch(() => undefined);
   try {
     const [istanbul, clique, raft, leader] = await Promise.all([
-      ask("istanbul_getValidators", null),
-      ask("clique_getSigners", null),
-      ask("raft_role"),
-      ask("raft_leader"),
+      tryCall("istanbul_getValidators", null),
+      tryCall("clique_getSigners", null),
+      tryCall("raft_role"),
+      tryCall("raft_leader"),
     ]);
     const { pod, ordinal } = endpoint;
     if (typeof raft === "string") {
       return { pod, ordinal, role: raft, leader: podOfNode(leader, network) };
     }
     const sealers = addresses.safeParse(istanbul ?? clique);
-    const own = endpoint.attributes?.address?.toLowerCase();
-    const seals = sealers.data?.some((address) => address.toLowerCase() === own);
+    const memberAddress = endpoint.attributes?.address?.toLowerCase();
+    const seals = sealers.data?.some((address) => address.toLowerCase() === memberAddress);
     return seals === undefined ? undefined : { pod, ordinal, role: seals ? "validator" : "observer" };
   } finally {
     await node.close();

@@ -1,10 +1,10 @@
 import { z } from "zod";
 import type { Endpoint } from "../../schema/run/spec.ts";
-import { type Attempt, type Exchange, jsonOf } from "../core/exchange.ts";
+import { type Attempt, type Exchange, parseJsonOrText } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
 
 /** A JSON-RPC error that a node returned instead of a result. */
-export class RpcRefusal extends Error {
+export class RpcError extends Error {
   readonly code: number;
 
   constructor(code: number, message: string) {
@@ -14,19 +14,19 @@ export class RpcRefusal extends Error {
 }
 
 /** Thrown if a call received no valid response. */
-export class RpcSilence extends Error {
+export class RpcTransportError extends Error {
   /** False if the request definitely never reached the node. */
   readonly sent: boolean;
   readonly timedOut: boolean;
 
-  constructor(message: string, how: { readonly sent: boolean; readonly timedOut: boolean }) {
+  constructor(message: string, details: { readonly sent: boolean; readonly timedOut: boolean }) {
     super(message);
-    this.sent = how.sent;
-    this.timedOut = how.timedOut;
+    this.sent = details.sent;
+    this.timedOut = details.timedOut;
   }
 }
 
-const answersSchema = z.array(
+const responsesSchema = z.array(
   z.object({
     id: z.int(),
     result: z.unknown().optional(),
@@ -61,9 +61,9 @@ interface Call {
  * The maximum number of in-flight batches per node. Further calls accumulate in the next batch, so batches grow with
  * the load.
  */
-const batchesAtOnce = 4;
-const callsOfBatch = 100;
-const bytesOfBatch = 1_000_000;
+const maxConcurrentBatches = 4;
+const maxBatchCalls = 100;
+const maxBatchBytes = 1_000_000;
 
 /**
  * A batching JSON-RPC client for one node over HTTP. It reconnects after a pod restart, which changes the pod's
@@ -73,15 +73,15 @@ export class NodeRpc {
   readonly endpoint: Endpoint;
   readonly #client: MemberClient;
   readonly #waiting: Call[] = [];
-  #underWay = 0;
+  #batchesInFlight = 0;
   #lastId = 0;
   #closed = false;
-  #heardMs = Number.NEGATIVE_INFINITY;
+  #lastResponseMs = Number.NEGATIVE_INFINITY;
 
   constructor(endpoint: Endpoint) {
     this.endpoint = endpoint;
     // The extra connection is for GraphQL status queries.
-    this.#client = new MemberClient(endpoint, { connections: batchesAtOnce + 1 });
+    this.#client = new MemberClient(endpoint, { connections: maxConcurrentBatches + 1 });
   }
 
   /**
@@ -93,7 +93,7 @@ export class NodeRpc {
    */
   async call(method: string, params: readonly unknown[], limitMs: number, patienceMs = limitMs): Promise<unknown> {
     if (this.#closed) {
-      throw new RpcSilence("the client was closed", { sent: false, timedOut: false });
+      throw new RpcTransportError("the client was closed", { sent: false, timedOut: false });
     }
     this.#lastId += 1;
     const id = this.#lastId;
@@ -108,7 +108,7 @@ export class NodeRpc {
   }
 
   /** False while the node appears to be down. */
-  get serves(): boolean {
+  get isAvailable(): boolean {
     return this.#client.problem === undefined;
   }
 
@@ -125,7 +125,7 @@ export class NodeRpc {
     const request = { method: "POST", path: "/graphql", headers, body: JSON.stringify({ query }) } as const;
     const attempt = await this.#client.attempt(request, limitMs);
     if (attempt.kind === "failure" || attempt.status !== 200) return undefined;
-    const found = statusesSchema.safeParse(jsonOf(attempt.body)).data?.data.block?.transactions;
+    const found = statusesSchema.safeParse(parseJsonOrText(attempt.body)).data?.data.block?.transactions;
     return found && new Map(found.map(({ hash, status }) => [hash, status]));
   }
 
@@ -135,13 +135,13 @@ export class NodeRpc {
   }
 
   #send(): void {
-    while (this.#underWay < batchesAtOnce && this.#waiting.length > 0) {
+    while (this.#batchesInFlight < maxConcurrentBatches && this.#waiting.length > 0) {
       const batch = this.#takeBatch();
-      this.#underWay += 1;
+      this.#batchesInFlight += 1;
       this.#exchange(batch)
         .catch((error: Error) => batch.map(({ reject }) => reject(error)))
         .finally(() => {
-          this.#underWay -= 1;
+          this.#batchesInFlight -= 1;
           this.#send();
         });
     }
@@ -151,14 +151,14 @@ export class NodeRpc {
     let bytes = 0;
     const end = this.#waiting.findIndex(({ text }, index) => {
       bytes += text.length;
-      return index > 0 && (index === callsOfBatch || bytes > bytesOfBatch);
+      return index > 0 && (index === maxBatchCalls || bytes > maxBatchBytes);
     });
     return this.#waiting.splice(0, end === -1 ? this.#waiting.length : end);
   }
 
   async #exchange(batch: readonly Call[]): Promise<void> {
-    if (batch.every((call) => this.#leftMs(call) <= 0)) {
-      throw new RpcSilence("no time was left to send the request", { sent: false, timedOut: true });
+    if (batch.every((call) => this.#remainingMs(call) <= 0)) {
+      throw new RpcTransportError("no time was left to send the request", { sent: false, timedOut: true });
     }
     const exchange = this.#client.send({
       method: "POST",
@@ -168,33 +168,33 @@ export class NodeRpc {
     });
     const attempt = (await this.#await(exchange, batch)) ?? this.#client.giveUp(exchange);
     if (attempt.kind === "failure") {
-      throw new RpcSilence(attempt.code, { sent: attempt.sent, timedOut: attempt.code === "timeout" });
+      throw new RpcTransportError(attempt.code, { sent: attempt.sent, timedOut: attempt.code === "timeout" });
     }
     const { status, body } = attempt;
-    const answers = answersSchema.safeParse(jsonOf(body)).data;
-    if (status !== 200 || answers === undefined) {
-      throw new RpcSilence(`HTTP ${status} ${body.slice(0, 200)}`, { sent: true, timedOut: false });
+    const responses = responsesSchema.safeParse(parseJsonOrText(body)).data;
+    if (status !== 200 || responses === undefined) {
+      throw new RpcTransportError(`HTTP ${status} ${body.slice(0, 200)}`, { sent: true, timedOut: false });
     }
-    this.#heardMs = performance.now();
-    settle(batch, answers);
+    this.#lastResponseMs = performance.now();
+    settle(batch, responses);
   }
 
-  #leftMs({ sinceMs, silenceMs, untilMs }: Call): number {
-    return Math.min(untilMs, Math.max(sinceMs, this.#heardMs) + silenceMs) - performance.now();
+  #remainingMs({ sinceMs, silenceMs, untilMs }: Call): number {
+    return Math.min(untilMs, Math.max(sinceMs, this.#lastResponseMs) + silenceMs) - performance.now();
   }
 
   /** Waits for a batch's response until its last call times out. Calls with shorter timeouts are rejected earlier. */
   async #await(exchange: Exchange, batch: readonly Call[]): Promise<Attempt | undefined> {
     const open = new Set(batch);
     while (open.size > 0) {
-      const attempt = await exchange.within(Math.min(...[...open].map((call) => this.#leftMs(call))));
+      const attempt = await exchange.within(Math.min(...[...open].map((call) => this.#remainingMs(call))));
       if (attempt !== undefined) {
         return attempt;
       }
       for (const call of open) {
-        if (this.#leftMs(call) <= 0) {
+        if (this.#remainingMs(call) <= 0) {
           open.delete(call);
-          call.reject(new RpcSilence("no answer in time", { sent: true, timedOut: true }));
+          call.reject(new RpcTransportError("no answer in time", { sent: true, timedOut: true }));
           if (this.#client.silentMs >= call.silenceMs) {
             this.#client.leave({ kind: "failure", code: "timeout", sent: true });
           }
@@ -205,16 +205,16 @@ export class NodeRpc {
   }
 }
 
-function settle(batch: readonly Call[], answers: z.output<typeof answersSchema>): void {
-  const byId = new Map(answers.map((answer) => [answer.id, answer]));
+function settle(batch: readonly Call[], responses: z.output<typeof responsesSchema>): void {
+  const byId = new Map(responses.map((response) => [response.id, response]));
   for (const { id, resolve, reject } of batch) {
-    const answer = byId.get(id);
-    if (answer === undefined) {
-      reject(new RpcSilence("the node left the call unanswered", { sent: true, timedOut: false }));
-    } else if (answer.error !== undefined) {
-      reject(new RpcRefusal(answer.error.code, answer.error.message));
+    const response = byId.get(id);
+    if (response === undefined) {
+      reject(new RpcTransportError("the node left the call unanswered", { sent: true, timedOut: false }));
+    } else if (response.error !== undefined) {
+      reject(new RpcError(response.error.code, response.error.message));
     } else {
-      resolve(answer.result);
+      resolve(response.result);
     }
   }
 }

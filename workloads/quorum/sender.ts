@@ -2,12 +2,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../schema/errors.ts";
 import type { OperationContext, Outcome } from "../core/connector.ts";
 import type { Account } from "./accounts.ts";
-import type { Inclusions, Receipt } from "./inclusions.ts";
-import { type NodeRpc, RpcRefusal, RpcSilence } from "./rpc.ts";
-import { type Signed, signTransaction, type Transaction } from "./transaction.ts";
+import type { InclusionTracker, Receipt } from "./inclusions.ts";
+import { type NodeRpc, RpcError, RpcTransportError } from "./rpc.ts";
+import { type SignedTransaction, signTransaction, type Transaction } from "./transaction.ts";
 
 /** The minimum remaining time for a retry. */
-const leastAttemptMs = 20;
+const minAttemptMs = 20;
 /**
  * The sender fails over to another node if a node has responded to nothing for this long. A merely slow node is kept.
  */
@@ -17,26 +17,26 @@ const attemptLimitMs = 2_000;
  * distributed the payload.
  */
 const privateAttemptLimitMs = 10_000;
-const pauseMs = 20;
+const retryDelayMs = 20;
 /** A transaction that is not in a block after this time is also sent to another node. */
-const firstInsistenceMs = 4_000;
+const firstRebroadcastMs = 4_000;
 
 /** The content of a transaction, without the nonce and the gas price. */
-export type Content = Pick<Transaction, "to" | "value" | "data" | "gas">;
+export type TransactionContent = Pick<Transaction, "to" | "value" | "data" | "gas">;
 
 /** Defines how a transaction is signed and submitted to a node. */
-export interface Way {
-  readonly sign: (transaction: Transaction, account: Account) => Signed;
+export interface TransactionRoute {
+  readonly sign: (transaction: Transaction, account: Account) => SignedTransaction;
   readonly method: string;
-  readonly parameters: (signed: Signed) => readonly unknown[];
+  readonly parameters: (signed: SignedTransaction) => readonly unknown[];
   /** The only node that can accept the transaction and report its result. By default, any node is used. */
   readonly node?: NodeRpc;
 }
 
-type Time = Pick<OperationContext, "remainingMs">;
+type Deadline = Pick<OperationContext, "remainingMs">;
 
 /** Returns a deadline that expires `limitMs` from now. */
-export function endsIn(limitMs: number): Time {
+export function deadlineIn(limitMs: number): Deadline {
   const endMs = performance.now() + limitMs;
   return { remainingMs: () => endMs - performance.now() };
 }
@@ -47,7 +47,7 @@ export interface Chain {
 }
 
 /** Returns the route for public transactions. */
-export function publicWay({ id }: Pick<Chain, "id">): Way {
+export function publicRoute({ id }: Pick<Chain, "id">): TransactionRoute {
   return {
     sign: (transaction, account) => signTransaction(transaction, account.key, id),
     method: "eth_sendRawTransaction",
@@ -56,7 +56,7 @@ export function publicWay({ id }: Pick<Chain, "id">): Way {
 }
 
 /** Maps the error messages of geth's transaction pool (core/error.go, core/tx_pool.go) to codes. */
-const refusals: readonly (readonly [RegExp, "known" | "low" | "taken" | string])[] = [
+const rejectionPatterns: readonly (readonly [RegExp, "known" | "low" | "taken" | string])[] = [
   [/already known|known transaction/, "known"],
   [/nonce too low/, "low"],
   [/replacement transaction underpriced/, "taken"],
@@ -67,18 +67,18 @@ const refusals: readonly (readonly [RegExp, "known" | "low" | "taken" | string])
   [/transaction underpriced|gas price/i, "underpriced"],
 ];
 
-const meaningOf = (refusal: RpcRefusal): string =>
-  refusals.find(([pattern]) => pattern.test(refusal.message))?.[1] ?? "refused";
+const classifyRejection = (refusal: RpcError): string =>
+  rejectionPatterns.find(([pattern]) => pattern.test(refusal.message))?.[1] ?? "refused";
 
 /** Sends transactions from a worker's accounts and waits for their receipts. */
 export class Sender {
   readonly #chain: Chain;
   readonly #nodes: readonly NodeRpc[];
   readonly #accounts: readonly Account[];
-  readonly #inclusions: Inclusions;
+  readonly #inclusions: InclusionTracker;
   #turn = 0;
 
-  constructor(chain: Chain, nodes: readonly NodeRpc[], accounts: readonly Account[], inclusions: Inclusions) {
+  constructor(chain: Chain, nodes: readonly NodeRpc[], accounts: readonly Account[], inclusions: InclusionTracker) {
     this.#chain = chain;
     this.#nodes = nodes;
     this.#accounts = accounts;
@@ -89,18 +89,18 @@ export class Sender {
    * Sends one transaction, trying one node after another until one accepts it. Resolves when the transaction is in a
    * block or the time is up. The outcome is a success if the transaction was included and did not revert.
    */
-  async send(content: Content, way: Way, context: Time): Promise<Outcome> {
+  async send(content: TransactionContent, route: TransactionRoute, context: Deadline): Promise<Outcome> {
     // Using one node per account keeps the account's transactions in order.
-    const home = this.#turn++ % this.#accounts.length;
-    const account = this.#accounts[home] as Account;
+    const accountIndex = this.#turn++ % this.#accounts.length;
+    const account = this.#accounts[accountIndex] as Account;
     for (let attempts = 1; ; attempts += 1) {
-      const node = way.node ?? this.node(home);
-      const attempt = await this.#attempt(account, content, way, node, context);
+      const node = route.node ?? this.node(accountIndex);
+      const attempt = await this.#attempt(account, content, route, node, context);
       const sent = { ...attempt, attempts: attempts + attempt.attempts - 1 };
-      if (sent.code !== "nonce" || context.remainingMs() < leastAttemptMs) {
+      if (sent.code !== "nonce" || context.remainingMs() < minAttemptMs) {
         return sent;
       }
-      await sleep(pauseMs);
+      await sleep(retryDelayMs);
     }
   }
 
@@ -108,55 +108,55 @@ export class Sender {
   node(number: number): NodeRpc {
     const first = number % this.#nodes.length;
     const inTurn = [...this.#nodes.slice(first), ...this.#nodes.slice(0, first)];
-    return (inTurn.find(({ serves }) => serves) ?? inTurn[0]) as NodeRpc;
+    return (inTurn.find(({ isAvailable: serves }) => serves) ?? inTurn[0]) as NodeRpc;
   }
 
   /** Sends a transaction with one nonce. The outcome's `code` is `nonce` if a retry with another nonce may succeed. */
-  async #attempt(account: Account, content: Content, way: Way, first: NodeRpc, context: Time): Promise<Outcome> {
+  async #attempt(account: Account, content: TransactionContent, route: TransactionRoute, first: NodeRpc, context: Deadline): Promise<Outcome> {
     try {
       await account.ready(first);
     } catch (error) {
       return {
         ok: false,
-        code: codeOf(error),
+        code: rpcErrorCode(error),
         message: messageOf(error),
         endpoint: first.endpoint.ordinal,
         attempts: 1,
       };
     }
-    const nonce = account.take();
-    const signed = way.sign({ ...content, nonce, gasPrice: this.#chain.gasPrice }, account);
+    const nonce = account.takeNonce();
+    const signed = route.sign({ ...content, nonce, gasPrice: this.#chain.gasPrice }, account);
     account.sending(nonce, signed);
-    const receipt = this.#inclusions.expect(signed.hash, context.remainingMs(), way.node);
-    const handed = await this.#hand(signed, way, first, context);
-    const { endpoint, attempts } = handed;
-    if (handed.code !== undefined) {
+    const receipt = this.#inclusions.expect(signed.hash, context.remainingMs(), route.node);
+    const submitted = await this.#submit(signed, route, first, context);
+    const { endpoint, attempts } = submitted;
+    if (submitted.code !== undefined) {
       this.#inclusions.forget(signed.hash);
-      if (handed.code === "nonce") account.settled(nonce); // Another transaction has used this nonce.
-      if (handed.code !== "nonce" && handed.surelyNot) account.giveBack(nonce);
-      else account.doubt();
-      return { ok: false, code: handed.code, message: handed.message, endpoint, attempts };
+      if (submitted.code === "nonce") account.settled(nonce); // Another transaction has used this nonce.
+      if (submitted.code !== "nonce" && submitted.surelyNot) account.releaseNonce(nonce);
+      else account.markForRecovery();
+      return { ok: false, code: submitted.code, message: submitted.message, endpoint, attempts };
     }
-    const found = await this.#insist(receipt, signed, way, endpoint, context);
+    const found = await this.#awaitWithRebroadcast(receipt, signed, route, endpoint, context);
     if (found === undefined) {
-      account.doubt();
+      account.markForRecovery();
       return { ok: false, code: "timeout", endpoint, attempts, transaction: signed.hash };
     }
     account.settled(nonce);
     const earlierMs = { inclusion: performance.now() - found.includedAtMs };
-    const how = { endpoint, attempts, earlierMs, transaction: signed.hash };
-    return found.status === 1 ? { ok: true, event: signed.hash, ...how } : { ok: false, code: "reverted", ...how };
+    const details = { endpoint, attempts, earlierMs, transaction: signed.hash };
+    return found.status === 1 ? { ok: true, event: signed.hash, ...details } : { ok: false, code: "reverted", ...details };
   }
 
   /**
    * Waits for a receipt, rebroadcasting the transaction to further nodes with exponential backoff. The node that
    * accepted the transaction may crash before it gossips it.
    */
-  async #insist(receipt: Promise<Receipt | undefined>, signed: Signed, way: Way, taker: number, { remainingMs }: Time) {
-    let pauseMs = firstInsistenceMs;
-    for (let turn = taker + 1; way.node === undefined && remainingMs() > pauseMs; turn += 1) {
-      if (await endsWithin(receipt, pauseMs)) break;
-      const again = this.node(turn).call(way.method, way.parameters(signed), attemptLimitMs);
+  async #awaitWithRebroadcast(receipt: Promise<Receipt | undefined>, signed: SignedTransaction, route: TransactionRoute, acceptingNode: number, { remainingMs }: Deadline) {
+    let pauseMs = firstRebroadcastMs;
+    for (let turn = acceptingNode + 1; route.node === undefined && remainingMs() > pauseMs; turn += 1) {
+      if (await resolvesWithin(receipt, pauseMs)) break;
+      const again = this.node(turn).call(route.method, route.parameters(signed), attemptLimitMs);
       // A rebroadcast usually fails because the transaction is already known. The receipt determines the outcome.
       await again.catch(() => undefined);
       pauseMs *= 2;
@@ -170,33 +170,33 @@ export class Sender {
    *
    * @returns `code` if no node accepted the transaction, and `surelyNot`, which is true if no node can have it
    */
-  async #hand(signed: Signed, way: Way, first: NodeRpc, { remainingMs }: Time) {
+  async #submit(signed: SignedTransaction, route: TransactionRoute, first: NodeRpc, { remainingMs }: Deadline) {
     let surelyNot = true;
     let node = first;
     for (let attempts = 1; ; attempts += 1) {
       const { ordinal: endpoint } = node.endpoint;
       try {
         const patienceMs = remainingMs();
-        const limitMs = way.node === undefined ? attemptLimitMs : privateAttemptLimitMs;
-        await node.call(way.method, way.parameters(signed), Math.min(limitMs, patienceMs), patienceMs);
+        const limitMs = route.node === undefined ? attemptLimitMs : privateAttemptLimitMs;
+        await node.call(route.method, route.parameters(signed), Math.min(limitMs, patienceMs), patienceMs);
         return { endpoint, attempts, code: undefined, surelyNot: false };
       } catch (error) {
-        if (error instanceof RpcRefusal) {
-          const meaning = meaningOf(error);
-          const distributed = meaning === "refused" && way.node !== undefined; // Tessera accepts a payload only once.
-          if (meaning === "known" || ((meaning === "low" || distributed) && !surelyNot)) {
+        if (error instanceof RpcError) {
+          const reason = classifyRejection(error);
+          const distributed = reason === "refused" && route.node !== undefined; // Tessera accepts a payload only once.
+          if (reason === "known" || ((reason === "low" || distributed) && !surelyNot)) {
             // An earlier attempt already delivered the transaction.
             return { endpoint, attempts, code: undefined, surelyNot: false };
           }
-          const code = meaning === "low" || meaning === "taken" ? "nonce" : meaning;
+          const code = reason === "low" || reason === "taken" ? "nonce" : reason;
           return { endpoint, attempts, code, message: error.message, surelyNot };
         }
-        surelyNot &&= error instanceof RpcSilence && !error.sent;
-        if (remainingMs() < leastAttemptMs) {
-          return { endpoint, attempts, code: codeOf(error), message: messageOf(error), surelyNot };
+        surelyNot &&= error instanceof RpcTransportError && !error.sent;
+        if (remainingMs() < minAttemptMs) {
+          return { endpoint, attempts, code: rpcErrorCode(error), message: messageOf(error), surelyNot };
         }
-        await sleep(pauseMs);
-        node = way.node ?? this.node(endpoint + 1);
+        await sleep(retryDelayMs);
+        node = route.node ?? this.node(endpoint + 1);
       }
     }
   }
@@ -206,7 +206,7 @@ export class Sender {
  * Returns true if a promise resolves within the time limit. It avoids an abort signal, because creating an abort error
  * for every transaction costs a tenth of the driver's CPU time.
  */
-async function endsWithin(promise: Promise<unknown>, limitMs: number): Promise<boolean> {
+async function resolvesWithin(promise: Promise<unknown>, limitMs: number): Promise<boolean> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<boolean>((resolve) => {
     timer = setTimeout(() => resolve(false), limitMs);
@@ -217,11 +217,11 @@ async function endsWithin(promise: Promise<unknown>, limitMs: number): Promise<b
 }
 
 /** Returns a short, stable code for an RPC error. Other errors are rethrown. */
-export function codeOf(error: unknown): string {
-  if (error instanceof RpcRefusal) {
-    return meaningOf(error);
+export function rpcErrorCode(error: unknown): string {
+  if (error instanceof RpcError) {
+    return classifyRejection(error);
   }
-  if (error instanceof RpcSilence) {
+  if (error instanceof RpcTransportError) {
     return error.timedOut ? "timeout" : error.sent ? "reset" : "unreachable";
   }
   throw error;

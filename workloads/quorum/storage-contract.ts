@@ -11,17 +11,17 @@ const wordBytes = 32;
 /** ABI-encodes a call to `put`: the selector, the key, the value's offset and length, and the padded value. */
 export function encodePut(key: bigint, value: Uint8Array): Uint8Array {
   const padding = new Uint8Array((wordBytes - (value.length % wordBytes)) % wordBytes);
-  const words = [word(key), word(BigInt(2 * wordBytes)), word(BigInt(value.length))];
+  const words = [encodeWord(key), encodeWord(BigInt(2 * wordBytes)), encodeWord(BigInt(value.length))];
   return new Uint8Array(Buffer.concat([putSelector, ...words, value, padding]));
 }
 
 /** ABI-encodes a call to `get`, as 0x-prefixed hex. */
 export function encodeGet(key: bigint): string {
-  return toHex(new Uint8Array(Buffer.concat([getSelector, word(key)])));
+  return toHex(new Uint8Array(Buffer.concat([getSelector, encodeWord(key)])));
 }
 
 /** Thrown if the contract does not exist at the address, which can be temporary on a node that is catching up. */
-export class NoContract extends Error {}
+export class MissingContractError extends Error {}
 
 /**
  * Decodes the result of `get`. Returns null if the key was never written.
@@ -34,13 +34,13 @@ export function decodeGet(result: string): Uint8Array | null {
   const length =
     bytes.length < 2 * wordBytes ? undefined : Number(BigInt(toHex(bytes.subarray(wordBytes, 2 * wordBytes))));
   if (length === undefined || bytes.length < 2 * wordBytes + length) {
-    throw new NoContract(
+    throw new MissingContractError(
       `get returned ${bytes.length} bytes, which is not a value: there is no such contract at this address`,
     );
   }
   return length === 0 ? null : bytes.subarray(2 * wordBytes, 2 * wordBytes + length);
 }
 
-function word(value: bigint): Uint8Array {
+function encodeWord(value: bigint): Uint8Array {
   return new Uint8Array(Buffer.from(value.toString(16).padStart(2 * wordBytes, "0"), "hex"));
 }

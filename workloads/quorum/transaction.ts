@@ -18,7 +18,7 @@ export interface Transaction {
   readonly data: Uint8Array;
 }
 
-export interface Signed {
+export interface SignedTransaction {
   /** The encoded transaction for `eth_sendRawTransaction`, as 0x-prefixed hex. */
   readonly raw: string;
   /** The transaction hash, as 0x-prefixed hex. */
@@ -31,16 +31,16 @@ export interface Signed {
  * @param key The 32-byte private key.
  * @param chainId Must not be 1 on a GoQuorum network, which treats a `v` of 37 or 38 as private.
  */
-export function signTransaction(transaction: Transaction, key: Uint8Array, chainId: number): Signed {
+export function signTransaction(transaction: Transaction, key: Uint8Array, chainId: number): SignedTransaction {
   const fields = fieldsOf(transaction);
-  const unsigned = encodeList([...fields, numberBytes(BigInt(chainId)), none, none]);
-  return signed(fields, unsigned, key, 2 * chainId + 35);
+  const unsigned = encodeList([...fields, numberBytes(BigInt(chainId)), emptyBytes, emptyBytes]);
+  return signAndEncode(fields, unsigned, key, 2 * chainId + 35);
 }
 
 /** Signs a GoQuorum private transaction. Its data is the hash of a payload, and its signature includes no chain ID. */
-export function signPrivateTransaction(transaction: Transaction, key: Uint8Array): Signed {
+export function signPrivateTransaction(transaction: Transaction, key: Uint8Array): SignedTransaction {
   const fields = fieldsOf(transaction);
-  return signed(fields, encodeList(fields), key, 37);
+  return signAndEncode(fields, encodeList(fields), key, 37);
 }
 
 /** Returns the address of a private key: the last 20 bytes of its public key's hash, as lowercase 0x-prefixed hex. */
@@ -56,17 +56,17 @@ export function selectorOf(signature: string): Uint8Array {
 export const toHex = (bytes: Uint8Array): string => `0x${Buffer.from(bytes).toString("hex")}`;
 export const fromHex = (text: string): Uint8Array => new Uint8Array(Buffer.from(text.replace(/^0x/, ""), "hex"));
 
-const none = new Uint8Array();
+const emptyBytes = new Uint8Array();
 
 function fieldsOf({ nonce, gasPrice, gas, to, value, data }: Transaction): Uint8Array[] {
   return [numberBytes(BigInt(nonce)), numberBytes(gasPrice), numberBytes(BigInt(gas)), to, numberBytes(value), data];
 }
 
-function signed(fields: readonly Uint8Array[], unsigned: Uint8Array, key: Uint8Array, firstV: number): Signed {
+function signAndEncode(fields: readonly Uint8Array[], unsigned: Uint8Array, key: Uint8Array, firstV: number): SignedTransaction {
   const signature = sign(keccak_256(unsigned), key, { prehash: false, format: "recovered" });
   const v = firstV + (signature[0] ?? 0);
   const [r, s] = [signature.subarray(1, 33), signature.subarray(33, 65)].map(withoutLeadingZeros);
-  const encoded = encodeList([...fields, numberBytes(BigInt(v)), r ?? none, s ?? none]);
+  const encoded = encodeList([...fields, numberBytes(BigInt(v)), r ?? emptyBytes, s ?? emptyBytes]);
   return { raw: toHex(encoded), hash: toHex(keccak_256(encoded)) };
 }
 
@@ -92,7 +92,7 @@ function header(offset: number, length: number): Uint8Array {
 /** Encodes a number as big-endian bytes without leading zeros. Zero is encoded as no bytes. */
 function numberBytes(value: bigint): Uint8Array {
   if (value === 0n) {
-    return none;
+    return emptyBytes;
   }
   const hex = value.toString(16);
   return new Uint8Array(Buffer.from(hex.length % 2 === 0 ? hex : `0${hex}`, "hex"));
@@ -100,5 +100,5 @@ function numberBytes(value: bigint): Uint8Array {
 
 function withoutLeadingZeros(bytes: Uint8Array): Uint8Array {
   const start = bytes.findIndex((byte) => byte !== 0);
-  return start === -1 ? none : bytes.subarray(start);
+  return start === -1 ? emptyBytes : bytes.subarray(start);
 }

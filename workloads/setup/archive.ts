@@ -34,7 +34,7 @@ interface StoredFile {
 
 const megabytes = (bytes: number): string => `${Number((bytes / 1e6).toFixed(2))} MB`;
 
-function tooLarge(limit: number, state: string, files: readonly StoredFile[]): Error {
+function createTooLargeError(limit: number, state: string, files: readonly StoredFile[]): Error {
   const largest = files
     .toSorted((one, other) => other.size - one.size)
     .slice(0, 5)
@@ -51,7 +51,7 @@ function tooLarge(limit: number, state: string, files: readonly StoredFile[]): E
  * @returns one part for each Secret. The last parts can be empty.
  * @throws Error if the result is empty, too large, or has files that no member would receive
  */
-export function pack(root: string, members: number, twins?: Twins): Buffer[] {
+export function packArchive(root: string, members: number, twins?: Twins): Buffer[] {
   const folders = ["shared", ...Array.from({ length: members }, (_, ordinal) => String(ordinal))];
   const entries: Entry<string>[] = [];
   const files = new Map<string, StoredFile>();
@@ -83,7 +83,7 @@ export function pack(root: string, members: number, twins?: Twins): Buffer[] {
     throw new Error(`setup wrote ${join(root, stray)}, which no member would receive. ${advice}`);
   folders.forEach(add);
   if (entries.length === folders.length) throw new Error(`setup wrote no files. ${advice}`);
-  if (bytes > setupLimits.files) throw tooLarge(setupLimits.files, "before compression", [...files.values()]);
+  if (bytes > setupLimits.files) throw createTooLargeError(setupLimits.files, "before compression", [...files.values()]);
 
   const contents = Object.fromEntries([...files].map(([key, { source }]) => [key, fs.readFileSync(source)]));
   const compressed = gzipSync(
@@ -94,7 +94,7 @@ export function pack(root: string, members: number, twins?: Twins): Buffer[] {
   const capacity = part * setupSecrets.length;
   if (archive.length > capacity) {
     const sizes = [...files.values()].map(({ source }) => ({ source, size: gzipSync(fs.readFileSync(source)).length }));
-    throw tooLarge(capacity, "after compression", sizes);
+    throw createTooLargeError(capacity, "after compression", sizes);
   }
   return setupSecrets.map((_, index) => archive.subarray(index * part, (index + 1) * part));
 }
@@ -125,7 +125,7 @@ function withTwins(entries: Entry<string>[], members: number, { of, share }: Twi
  *
  * @throws Error if the checksum does not match the parts
  */
-export function unpack(parts: readonly Buffer[]): Entry[] {
+export function unpackArchive(parts: readonly Buffer[]): Entry[] {
   const archive = Buffer.concat(parts);
   const compressed = archive.subarray(checksumBytes);
   if (!checksum(compressed).equals(archive.subarray(0, checksumBytes))) {

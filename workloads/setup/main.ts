@@ -8,16 +8,16 @@ import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { messageOf } from "../../schema/errors.ts";
 import { type StartStep, type StoreStep, setupPath, setupSecrets } from "../../schema/network/setup.ts";
-import { extractOnce, pack, unpack } from "./archive.ts";
+import { extractOnce, packArchive, unpackArchive } from "./archive.ts";
 import { waitForNames } from "./names.ts";
 
 /** A restarting pod waits only this long for DNS names, because other pods may be down once the network has started. */
 const restartWaitMs = 3_000;
 
 async function storeResult({ namespace, members, inputs, twins }: StoreStep): Promise<void> {
-  const parts = pack(setupPath, members, twins);
+  const parts = packArchive(setupPath, members, twins);
   // Import lazily, because these modules would slow down every member start.
-  const { inCluster } = await import("../conductor/api-server.ts");
+  const { inClusterAccess: inCluster } = await import("../conductor/api-server.ts");
   const { Kubernetes } = await import("../conductor/kubernetes.ts");
   const { store } = await import("./store.ts");
   await store(new Kubernetes(await inCluster(process.env)), namespace, inputs, parts);
@@ -26,7 +26,7 @@ async function storeResult({ namespace, members, inputs, twins }: StoreStep): Pr
 async function start({ services, startedFile, setup }: StartStep): Promise<void> {
   if (setup !== undefined) {
     const { archive, ordinal, copyTo } = setup;
-    const entries = unpack(setupSecrets.map((name) => readFileSync(join(archive, name))));
+    const entries = unpackArchive(setupSecrets.map((name) => readFileSync(join(archive, name))));
     extractOnce(entries, "shared", join(setupPath, "shared"), join(setupPath, ".shared"));
     if (ordinal !== undefined) {
       extractOnce(entries, ordinal, join(setupPath, "member"), join(setupPath, ".member"));

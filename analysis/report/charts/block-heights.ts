@@ -1,7 +1,7 @@
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import { median } from "../../metrics/numbers.ts";
 import { type Chart, type Series, timeAxis } from "./line-chart.ts";
-import { type Course, type Happened, timeLayer } from "./time-series.ts";
+import { type RunTimeline, type RunEvents, timeAnnotations } from "./time-series.ts";
 
 /**
  * The block height of each member at a time after the start of the measure phase. A height is null if the member did
@@ -16,13 +16,13 @@ export interface HeightSample {
  * The maximum number of members to draw individually. A larger network is drawn as its highest, median and lowest
  * height.
  */
-const mostLines = 8;
+const maxLines = 8;
 
 /** Returns the chart of the members' heights over time, with the faults marked. */
 export function heightsChart(
   samples: readonly HeightSample[],
-  run: Course & { readonly spec: Pick<RunSpec, "endpoints"> },
-  happened: Happened,
+  run: RunTimeline & { readonly spec: Pick<RunSpec, "endpoints"> },
+  events: RunEvents,
   toMs: number,
 ): Chart {
   const { endpoints, phases } = run.spec;
@@ -32,7 +32,7 @@ export function heightsChart(
     (heights) => (heights.some((one) => one !== null) ? combine(heights.filter((one) => one !== null)) : null),
   ];
   const lines: Line[] =
-    endpoints.length <= mostLines
+    endpoints.length <= maxLines
       ? endpoints.map(({ pod, twin }, place) => [
           twin === undefined ? pod : `${pod} (twin)`,
           (heights) => heights[place] ?? null,
@@ -53,7 +53,7 @@ export function heightsChart(
     }),
   );
   const lowest = Math.min(...series.flatMap(({ points }) => points.flatMap(([, height]) => height ?? [])));
-  const { keys = [], ...layer } = timeLayer(happened, run, toMs);
+  const { keys = [], ...layer } = timeAnnotations(events, run, toMs);
   return {
     id: "heights",
     title: "Block height of each member",

@@ -1,5 +1,5 @@
-import { escapeHtml, type Html, html, nothing } from "../html/markup.ts";
-import { type Caption, drawing, type Key, legend } from "./svg.ts";
+import { escapeHtml, type Html, html, emptyHtml } from "../html/markup.ts";
+import { type Caption, accessibleSvg, type LegendEntry, legend } from "./svg.ts";
 
 /** A bar in a row. Its ends are fractions of the chart width. */
 export interface Bar {
@@ -23,8 +23,8 @@ export interface Lane {
  * Rows of bars on a shared axis. Names and values are HTML text outside the SVG, so that one drawing fits every screen
  * size.
  */
-export interface Lanes extends Caption {
-  readonly keys?: readonly Key[];
+export interface LaneChart extends Caption {
+  readonly keys?: readonly LegendEntry[];
   readonly rows: readonly Lane[];
   /** The axis labels below the bars. `at` is a fraction of the width. */
   readonly ticks?: readonly { readonly at: number; readonly text: string }[];
@@ -38,17 +38,17 @@ export interface Lanes extends Caption {
 
 const width = 1_000;
 const rowHeight = 100; // These sizes are in SVG units. The drawing is stretched to fit its container.
-const narrowest = 3;
+const minBarWidth = 3;
 
-export function lanes({ rows, keys = [], ticks = [], thickness = 0.5, ...caption }: Lanes): Html {
+export function renderLanes({ rows, keys = [], ticks = [], thickness = 0.5, ...caption }: LaneChart): Html {
   const shownHeight = Math.min(24, Math.max(5, 420 / rows.length));
-  const named = Math.ceil(14 / shownHeight); // If the rows are thin, only every nth row has space for a label.
+  const labelStep = Math.ceil(14 / shownHeight); // If the rows are thin, only every nth row has space for a label.
   const texts = rows.flatMap(({ name, value }, row) =>
-    row % named === 0
-      ? html`<span style="grid-row:${row + 1}/span ${named}">${name}</span>${value === undefined ? nothing : html`<b style="grid-row:${row + 1}/span ${named}">${value}</b>`}`
+    row % labelStep === 0
+      ? html`<span style="grid-row:${row + 1}/span ${labelStep}">${name}</span>${value === undefined ? emptyHtml : html`<b style="grid-row:${row + 1}/span ${labelStep}">${value}</b>`}`
       : [],
   );
-  const look = `viewBox="0 0 ${width} ${rows.length * rowHeight}" preserveAspectRatio="none" style="grid-row:1/span ${rows.length}"`;
+  const attributes = `viewBox="0 0 ${width} ${rows.length * rowHeight}" preserveAspectRatio="none" style="grid-row:1/span ${rows.length}"`;
   const hints = rows.map(
     ({ hint }, row) =>
       `<path d="M0 ${row * rowHeight}h${width}v${rowHeight}H0z" fill="transparent"><title>${escapeHtml(hint)}</title></path>`,
@@ -56,8 +56,8 @@ export function lanes({ rows, keys = [], ticks = [], thickness = 0.5, ...caption
   return html`<figure>
 <figcaption><h3>${caption.title}</h3>${legend(keys)}</figcaption>
 <div class="lanes" style="grid-template-rows:repeat(${rows.length},${Math.round(shownHeight)}px)">
-${drawing(caption, look, [...pathsOf(rows, thickness), ...hints].join(""))}
-${texts}${ticks.length === 0 ? nothing : html`<div class="ticks">${ticks.map(({ at, text }) => html`<span style="left:${Math.round(1000 * at) / 10}%">${text}</span>`)}</div>`}</div>
+${accessibleSvg(caption, attributes, [...pathsOf(rows, thickness), ...hints].join(""))}
+${texts}${ticks.length === 0 ? emptyHtml : html`<div class="ticks">${ticks.map(({ at, text }) => html`<span style="left:${Math.round(1000 * at) / 10}%">${text}</span>`)}</div>`}</div>
 </figure>
 `;
 }
@@ -68,21 +68,21 @@ function pathsOf(rows: readonly Lane[], thickness: number): string[] {
   const height = Math.round(rowHeight * thickness);
   for (const [row, { bars }] of rows.entries()) {
     for (const { from, to, color, isFrame } of bars) {
-      const left = Math.min(width - narrowest, Math.round(width * Math.max(0, from)));
-      const right = Math.max(left + narrowest, Math.round(width * Math.min(1, to)));
-      const look = isFrame ? `class="frame" stroke="${color}"` : `fill="${color}"`;
+      const left = Math.min(width - minBarWidth, Math.round(width * Math.max(0, from)));
+      const right = Math.max(left + minBarWidth, Math.round(width * Math.min(1, to)));
+      const attributes = isFrame ? `class="frame" stroke="${color}"` : `fill="${color}"`;
       const bar = `M${left} ${row * rowHeight + Math.floor((rowHeight - height) / 2)}H${right}v${height}H${left}z`;
-      paths.set(look, (paths.get(look) ?? "") + bar);
+      paths.set(attributes, (paths.get(attributes) ?? "") + bar);
     }
   }
-  return [...paths].sort(([a], [b]) => (a < b ? 1 : -1)).map(([look, path]) => `<path ${look} d="${path}"/>`);
+  return [...paths].sort(([a], [b]) => (a < b ? 1 : -1)).map(([attributes, path]) => `<path ${attributes} d="${path}"/>`);
 }
 
 /** The number of colors in a scale. They are defined in html/style.ts. */
-const shades = 6;
+const shadeCount = 6;
 
 /** A grid of cells in which higher values are darker. */
-export interface HeatMap extends Omit<Lanes, "rows" | "thickness"> {
+export interface HeatMap extends Omit<LaneChart, "rows" | "thickness"> {
   /** The color scale. */
   readonly family: "rate" | "heat";
   readonly format: (value: number) => string;
@@ -97,11 +97,11 @@ export interface HeatMap extends Omit<Lanes, "rows" | "thickness"> {
  * The maximum number of rows and columns. More would be thinner than a line, and the cell count grows quadratically
  * with the member count.
  */
-const mostCells = 120;
+const maxCells = 120;
 
-/** Splits a list into at most {@link mostCells} parts of adjacent items. */
+/** Splits a list into at most {@link maxCells} parts of adjacent items. */
 function bands<Item>(items: readonly Item[]): Item[][] {
-  const size = Math.ceil(items.length / mostCells);
+  const size = Math.ceil(items.length / maxCells);
   return Array.from({ length: Math.ceil(items.length / size) }, (_, band) =>
     items.slice(band * size, (band + 1) * size),
   );
@@ -112,8 +112,8 @@ const highest = (values: readonly (number | null | undefined)[]): number | null 
   values.reduce<number | null>((most, value) => (value == null ? most : Math.max(most ?? value, value)), null);
 
 /** Merges adjacent rows and columns of a large map. */
-function condensed(rows: HeatMap["rows"]): HeatMap["rows"] {
-  if (rows.length <= mostCells && rows.every(({ values }) => values.length <= mostCells)) return rows;
+function condenseRows(rows: HeatMap["rows"]): HeatMap["rows"] {
+  if (rows.length <= maxCells && rows.every(({ values }) => values.length <= maxCells)) return rows;
   return bands(rows).map((band) => {
     const first = band[0]?.name ?? "";
     const last = band.at(-1)?.name;
@@ -128,14 +128,14 @@ function condensed(rows: HeatMap["rows"]): HeatMap["rows"] {
 }
 
 export function heatMap({ family, format, rows: all, keys = [], ...rest }: HeatMap): Html {
-  const rows = condensed(all);
+  const rows = condenseRows(all);
   const bounds = boundsOf(rows.flatMap(({ values }) => values.flatMap((value) => value ?? [])));
   // Spread the shades over the entire scale, unless there are only two or three, which would exaggerate their
   // differences.
   const colorOf = (place: number): string =>
-    `var(--${family}-${1 + Math.round((place * (shades - 1)) / Math.max(3, bounds.length))})`;
+    `var(--${family}-${1 + Math.round((place * (shadeCount - 1)) / Math.max(3, bounds.length))})`;
   const names = [...bounds.map((bound) => `under ${format(bound)}`), bounds.length === 0 ? "any" : "more"];
-  return lanes({
+  return renderLanes({
     ...rest,
     ...(rows !== all && { title: `${rest.title} (each cell shows the highest of adjacent values)` }),
     thickness: 0.94,
@@ -158,6 +158,6 @@ function boundsOf(values: readonly number[]): number[] {
   const round = Array.from({ length: 16 }, (_, decade) => [1, 2, 5].map((factor) => factor * 10 ** (decade - 4)))
     .flat()
     .filter((bound) => bound > low && bound < high);
-  const every = Math.ceil(round.length / (shades - 1));
+  const every = Math.ceil(round.length / (shadeCount - 1));
   return round.filter((_, index) => index % every === every - 1);
 }

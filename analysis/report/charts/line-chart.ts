@@ -3,8 +3,8 @@ import { GridComponent, MarkAreaComponent, MarkLineComponent } from "echarts/com
 import { init, use } from "echarts/core";
 import { SVGRenderer } from "echarts/renderers";
 import { type Html, html } from "../html/markup.ts";
-import type { Lanes } from "./lanes.ts";
-import { type Caption, drawing, type Key, legend } from "./svg.ts";
+import type { LaneChart } from "./lanes.ts";
+import { type Caption, accessibleSvg, type LegendEntry, legend } from "./svg.ts";
 
 use([GraphChart, LineChart, GridComponent, MarkAreaComponent, MarkLineComponent, SVGRenderer]);
 
@@ -57,7 +57,7 @@ export interface Chart extends Caption {
   readonly marks?: readonly Mark[];
   readonly bands?: readonly Band[];
   /** Legend entries in addition to those of the series. */
-  readonly keys?: readonly Key[];
+  readonly keys?: readonly LegendEntry[];
 }
 
 type Options = Readonly<Record<string, unknown>>;
@@ -71,35 +71,35 @@ type Size = keyof typeof sizes;
 const fontSize = 12;
 
 /** Renders a chart as a figure with a legend. The style sheet displays the size that fits the screen. */
-export const figure = (chart: Chart): Html => html`<figure>
-<figcaption><h3>${chart.title}</h3>${legend(keysOf(chart))}</figcaption>
-${sized(chart, "wide")}
-${sized(chart, "narrow")}
+export const chartFigure = (chart: Chart): Html => html`<figure>
+<figcaption><h3>${chart.title}</h3>${legend(legendEntriesOf(chart))}</figcaption>
+${renderAtSize(chart, "wide")}
+${renderAtSize(chart, "narrow")}
 </figure>
 `;
 
-export const keysOf = ({ series, keys = [] }: Chart): Key[] => [
+export const legendEntriesOf = ({ series, keys = [] }: Chart): LegendEntry[] => [
   ...series.map(
-    ({ name, color, dash, dots }): Key => ({ name, color, shape: dots === true ? "swatch" : (dash ?? "solid") }),
+    ({ name, color, dash, dots }): LegendEntry => ({ name, color, shape: dots === true ? "swatch" : (dash ?? "solid") }),
   ),
   ...keys,
 ];
 
 /** Renders a small chart without a legend, for groups of charts that share one. */
-export const panel = (chart: Chart): Html =>
+export const chartPanel = (chart: Chart): Html =>
   html`<figure><figcaption><h4>${chart.title}</h4></figcaption>
-${sized(chart, "narrow")}</figure>
+${renderAtSize(chart, "narrow")}</figure>
 `;
 
-function sized(chart: Chart, size: Size): Html {
+function renderAtSize(chart: Chart, size: Size): Html {
   const { width, height } = sizes[size];
   const id = `${chart.id}-${size}`;
-  const look = `class="${size}" viewBox="0 0 ${width} ${height}"`;
-  return drawing({ ...chart, id }, look, draw(optionsOf(chart, size), sizes[size], id));
+  const attributes = `class="${size}" viewBox="0 0 ${width} ${height}"`;
+  return accessibleSvg({ ...chart, id }, attributes, renderEchartsSvg(optionsOf(chart, size), sizes[size], id));
 }
 
 /** Renders ECharts options to SVG. IDs are made unique in the page, and markup for interactivity is removed. */
-export function draw(options: Options, size: { readonly width: number; readonly height: number }, id: string): string {
+export function renderEchartsSvg(options: Options, size: { readonly width: number; readonly height: number }, id: string): string {
   const instance = init(null, null, { renderer: "svg", ssr: true, ...size });
   try {
     instance.setOption({ animation: false, textStyle: { fontFamily: "inherit", fontSize }, ...options });
@@ -116,7 +116,7 @@ export function draw(options: Options, size: { readonly width: number; readonly 
 }
 
 /** Wraps long labels onto several lines. */
-const wrapped = { width: 120, overflow: "break" } as const;
+const labelWrapping = { width: 120, overflow: "break" } as const;
 
 function optionsOf({ x, y, series, marks = [], bands = [] }: Chart, size: Size): Options {
   const axis = (which: Axis, grid: boolean): Options => ({
@@ -130,7 +130,7 @@ function optionsOf({ x, y, series, marks = [], bands = [] }: Chart, size: Size):
       fontSize,
       formatter: which.format,
       hideOverlap: true,
-      ...wrapped,
+      ...labelWrapping,
       ...ticksOf(which),
     },
     splitLine: { show: grid, lineStyle: { color: "var(--rule)" } },
@@ -186,30 +186,30 @@ function markArea(bands: readonly Band[]): Options {
   };
 }
 
-const steps = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_800, 3_600, 7_200, 14_400];
+const tickStepsSeconds = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_800, 3_600, 7_200, 14_400];
 
 /**
  * Returns about `maxTicks` or fewer round tick positions in a time range, in seconds. All times are relative to the
  * start of the measure phase.
  */
-function secondsBetween(fromMs: number, toMs: number, most: number): number[] {
+function tickSeconds(fromMs: number, toMs: number, maxTicks: number): number[] {
   const length = (toMs - fromMs) / 1000;
-  const step = steps.find((candidate) => length / candidate <= most) ?? Math.ceil(length);
+  const step = tickStepsSeconds.find((candidate) => length / candidate <= maxTicks) ?? Math.ceil(length);
   const first = Math.ceil(fromMs / 1000 / step);
   const last = Math.floor(toMs / 1000 / step);
   return Array.from({ length: last - first + 1 }, (_, index) => (first + index) * step);
 }
 
-const format = (seconds: number): string => `${seconds} s`;
+const formatTickSeconds = (seconds: number): string => `${seconds} s`;
 
 /** Returns the time axis of a chart. */
 export const timeAxis = (fromMs: number, toMs: number): Axis => {
-  return { min: fromMs / 1000, max: toMs / 1000, ticks: secondsBetween(fromMs, toMs, 10), format };
+  return { min: fromMs / 1000, max: toMs / 1000, ticks: tickSeconds(fromMs, toMs, 10), format: formatTickSeconds };
 };
 
 /** Returns the time axis labels of a lane chart. */
-export const timeTicks = (fromMs: number, toMs: number): NonNullable<Lanes["ticks"]> =>
-  secondsBetween(fromMs, toMs, 6).map((seconds) => ({
+export const timeTicks = (fromMs: number, toMs: number): NonNullable<LaneChart["ticks"]> =>
+  tickSeconds(fromMs, toMs, 6).map((seconds) => ({
     at: (seconds * 1000 - fromMs) / (toMs - fromMs),
-    text: format(seconds),
+    text: formatTickSeconds(seconds),
   }));

@@ -1,31 +1,31 @@
-import type { WholeRun } from "../../measured-run.ts";
-import { timeline } from "../../metrics/merge-workers.ts";
+import type { CompleteRun } from "../../measured-run.ts";
+import { mergeTimeline } from "../../metrics/merge-workers.ts";
 import { formatRate } from "../format.ts";
 import { type Html, html } from "../html/markup.ts";
-import { figure, type LineStyle, type Series, timeAxis } from "./line-chart.ts";
-import { curveOf, decades, endOf, levels, looks, middle, percentileFigure } from "./time-series.ts";
+import { chartFigure, type LineStyle, type Series, timeAxis } from "./line-chart.ts";
+import { curveOf, logLatencyAxis, timelineEndMs, stepPoints, lineStyles, midpointSeconds, percentileFigure } from "./time-series.ts";
 
 const dashes = ["solid", "dashed", "dotted"] as const;
 
 /** Returns the line style of a run. When the colors repeat, the dash pattern changes. */
-const lookOf = (index: number): LineStyle => ({
-  color: (looks[index % looks.length] ?? looks[0]).color,
-  dash: dashes[Math.floor(index / looks.length) % dashes.length] ?? "solid",
+const runLineStyle = (index: number): LineStyle => ({
+  color: (lineStyles[index % lineStyles.length] ?? lineStyles[0]).color,
+  dash: dashes[Math.floor(index / lineStyles.length) % dashes.length] ?? "solid",
   width: 2,
 });
 
 /** Renders charts that overlay several runs, with their time axes aligned at the start of the measure phase. */
-export function overlaidFigures(runs: readonly { readonly name: string; readonly run: WholeRun }[]): Html {
+export function overlaidFigures(runs: readonly { readonly name: string; readonly run: CompleteRun }[]): Html {
   const all = runs.map(({ name, run }, index) => {
-    return { name, run, look: lookOf(index), points: timeline(run.workers, run.spec.phases.warmupMs) };
+    return { name, run, look: runLineStyle(index), points: mergeTimeline(run.workers, run.spec.phases.warmupMs) };
   });
   const x = timeAxis(
     Math.min(...all.map(({ points }) => points[0]?.startMs ?? 0)),
-    Math.max(...all.map(({ points }) => endOf(points))),
+    Math.max(...all.map(({ points }) => timelineEndMs(points))),
   );
   const description = `One line each for ${all.map(({ name }) => name).join(", ")}.`;
   const operations = [...new Set(all.flatMap(({ run }) => [...run.totals.keys()]))];
-  return html`${figure({
+  return html`${chartFigure({
     id: "rates",
     title: "Successful operations per second",
     description,
@@ -35,18 +35,18 @@ export function overlaidFigures(runs: readonly { readonly name: string; readonly
       name,
       ...look,
       level: true,
-      points: levels(points, ({ achievedRate }) => achievedRate),
+      points: stepPoints(points, ({ achievedRate }) => achievedRate),
     })),
-  })}${figure({
+  })}${chartFigure({
     id: "latencies",
     title: "Latency, p99 of each second",
     description,
     x,
-    y: decades(all.flatMap(({ points }) => points.flatMap(({ p99Ms }) => p99Ms ?? []))),
+    y: logLatencyAxis(all.flatMap(({ points }) => points.flatMap(({ p99Ms }) => p99Ms ?? []))),
     series: all.map(({ name, look, points }) => ({
       name,
       ...look,
-      points: points.map((point) => [middle(point), point.p99Ms] as const),
+      points: points.map((point) => [midpointSeconds(point), point.p99Ms] as const),
     })),
   })}${operations.map((operation, index) => {
     const series = all.flatMap(({ name, run, look }): Series[] => {

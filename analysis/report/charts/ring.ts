@@ -1,6 +1,6 @@
 import type { Html } from "../html/markup.ts";
-import { draw } from "./line-chart.ts";
-import { type Caption, drawing } from "./svg.ts";
+import { renderEchartsSvg } from "./line-chart.ts";
+import { type Caption, accessibleSvg } from "./svg.ts";
 
 /** A member on the ring. */
 interface RingMember {
@@ -24,12 +24,12 @@ export interface RingLine {
 const width = 260;
 const height = 224;
 /** The maximum number of lines to draw. With more, individual lines cannot be distinguished. */
-const mostLines = 600;
+const maxLines = 600;
 
 /** Draws members on a ring, with lines between them. */
-export function ring(caption: Caption, members: readonly RingMember[], lines: readonly RingLine[]): Html {
+export function renderRing(caption: Caption, members: readonly RingMember[], lines: readonly RingLine[]): Html {
   const dot = Math.min(28, Math.max(5, 440 / members.length));
-  const every = Math.ceil(lines.length / mostLines);
+  const every = Math.ceil(lines.length / maxLines);
   const series = {
     type: "graph",
     layout: "circular",
@@ -54,5 +54,5 @@ export function ring(caption: Caption, members: readonly RingMember[], lines: re
         lineStyle: { color, width: lineWidth, type: isDashed ? "dashed" : "solid", opacity: 0.8 },
       })),
   };
-  return drawing(caption, `viewBox="0 0 ${width} ${height}"`, draw({ series }, { width, height }, caption.id));
+  return accessibleSvg(caption, `viewBox="0 0 ${width} ${height}"`, renderEchartsSvg({ series }, { width, height }, caption.id));
 }

@@ -11,16 +11,16 @@ export interface Caption {
 
 /** The dash pattern of a line. Legend symbols are horizontal or vertical lines, shaded boxes or outlines. */
 type Dash = "solid" | "dashed" | "dotted";
-export type KeyShape = Dash | `upright ${Dash}` | "band" | "swatch" | "ring";
+export type LegendShape = Dash | `upright ${Dash}` | "band" | "swatch" | "ring";
 
 /** One entry of a figure's legend. */
-export interface Key {
+export interface LegendEntry {
   readonly name: string;
   readonly color: string;
-  readonly shape: KeyShape;
+  readonly shape: LegendShape;
 }
 
-export function legend(keys: readonly Key[]): Html {
+export function legend(keys: readonly LegendEntry[]): Html {
   const entries = keys.map(
     ({ name, color, shape }) => html`<li><span class="key ${shape}" style="color:${color}"></span>${name}</li>`,
   );
@@ -28,7 +28,7 @@ export function legend(keys: readonly Key[]): Html {
 }
 
 /** Wraps markup in an SVG element that is labeled for screen readers. `attributes` and `body` are not escaped. */
-export function drawing({ id, title, description }: Caption, look: string, body: string): Html {
+export function accessibleSvg({ id, title, description }: Caption, attributes: string, body: string): Html {
   const names = html`<title id="${id}-title">${title}</title><desc id="${id}-desc">${description}</desc>`;
-  return new Html(`<svg ${look} role="img" aria-labelledby="${id}-title ${id}-desc">${names.text}${body}</svg>`);
+  return new Html(`<svg ${attributes} role="img" aria-labelledby="${id}-title ${id}-desc">${names.text}${body}</svg>`);
 }

@@ -1,27 +1,27 @@
-import { isOnLinks } from "../../../schema/links/link-set.ts";
+import { hasAffectedLinks } from "../../../schema/links/link-set.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
-import type { Overlay } from "../../compare/baseline.ts";
-import type { WholeRun } from "../../measured-run.ts";
+import type { BaselineOverlay } from "../../compare/baseline.ts";
+import type { CompleteRun } from "../../measured-run.ts";
 import { type CurvePoint, percentileCurve } from "../../metrics/histogram.ts";
-import { byLevel, type OperationTotals, type TimePoint } from "../../metrics/merge-workers.ts";
+import { aggregateByStage, type OperationTotals, type TimePoint } from "../../metrics/merge-workers.ts";
 import { hasNewLeader } from "../fault-text.ts";
 import { formatMs, formatRate, plural } from "../format.ts";
-import { type Html, html, nothing, table } from "../html/markup.ts";
-import { type Axis, type Band, type Chart, figure, type Mark, type Series, timeAxis } from "./line-chart.ts";
-import type { Caption, Key } from "./svg.ts";
+import { type Html, html, emptyHtml, htmlTable } from "../html/markup.ts";
+import { type Axis, type Band, type Chart, chartFigure, type Mark, type Series, timeAxis } from "./line-chart.ts";
+import type { Caption, LegendEntry } from "./svg.ts";
 
 /** A named baseline that is drawn in the background of a run's charts. */
-export interface NamedOverlay extends Overlay {
+export interface NamedOverlay extends BaselineOverlay {
   readonly name: string;
 }
 
 /** The phase timing of a run, which time charts need. It is also available while the run is in progress. */
-export interface Course {
+export interface RunTimeline {
   readonly measureFromMs: number;
-  readonly spec: Pick<WholeRun["spec"], "phases">;
+  readonly spec: Pick<CompleteRun["spec"], "phases">;
 }
 /** The faults and member changes of a run. */
-export interface Happened extends Pick<Summary, "members"> {
+export interface RunEvents extends Pick<Summary, "members"> {
   readonly faults: readonly Pick<
     Summary["faults"][number],
     | "actedAtMs"
@@ -38,20 +38,20 @@ export interface Happened extends Pick<Summary, "members"> {
 
 /** Renders the throughput and latency charts, and a table of their data. */
 export function timeFigures(
-  run: WholeRun,
+  run: CompleteRun,
   summary: Summary,
   points: readonly TimePoint[],
   overlay: NamedOverlay | null = null,
 ): Html {
   const charts = timeCharts(points, run, summary);
   const behind = overlay === null ? [null, null] : overlaySeries(overlay, points);
-  return html`${charts.map((chart, index) => figure(withSeries(chart, behind[index] ?? null)))}
-${levelsTable(run)}
+  return html`${charts.map((chart, index) => chartFigure(withSeries(chart, behind[index] ?? null)))}
+${stagesTable(run)}
 <details><summary>Data as a table</summary>
-${table(
+${htmlTable(
   "Rates and latency over time; the measure phase starts at 0 s, and latency covers the operations answered in each second",
   ["from:", "offered:", "achieved:", "failed:", "p50:", "p99:"],
-  points.map((point) => [`${point.startMs / 1000} s`, ...numbersOf(point)]),
+  points.map((point) => [`${point.startMs / 1000} s`, ...formatPointCells(point)]),
 )}</details>
 `;
 }
@@ -59,70 +59,70 @@ ${table(
 /** @param toMs The end of the time axis, in milliseconds since the start of the measure phase */
 export const timeCharts = (
   points: readonly TimePoint[],
-  run: Course,
-  happened: Happened,
-  toMs = endOf(points),
-): readonly [Chart, Chart] => [throughput(points, run, happened, toMs), latencyOverTime(points, run, happened, toMs)];
+  run: RunTimeline,
+  events: RunEvents,
+  toMs = timelineEndMs(points),
+): readonly [Chart, Chart] => [throughputChart(points, run, events, toMs), latencyOverTime(points, run, events, toMs)];
 
-const numbersOf = ({ offeredRate, achievedRate, failedRate, p50Ms, p99Ms }: TimePoint): string[] => [
+const formatPointCells = ({ offeredRate, achievedRate, failedRate, p50Ms, p99Ms }: TimePoint): string[] => [
   ...[offeredRate, achievedRate, failedRate].map(formatRate),
   ...[p50Ms, p99Ms].map((ms) => (ms === null ? "none" : formatMs(ms))),
 ];
 
 /** The maximum number of stages in the table. More stages are usually recurring peaks, which the charts show better. */
-const mostStages = 20;
+const maxStageRows = 20;
 
 /** Renders a table of the load stages, which shows at which stage the network fell behind. */
-function levelsTable(run: WholeRun): Html {
-  const stages = byLevel(run.spec, run.workers);
-  if (stages.length === 0 || stages.length > mostStages) return nothing;
+function stagesTable(run: CompleteRun): Html {
+  const stages = aggregateByStage(run.spec, run.workers);
+  if (stages.length === 0 || stages.length > maxStageRows) return emptyHtml;
   const levelText = (level: number) =>
     run.spec.arrival.kind === "open" ? formatRate(level) : plural(Math.round(level), "user");
-  return table(
+  return htmlTable(
     "Stages of the load",
     ["from:", "load", "offered:", "achieved:", "failed:", "p50:", "p99:"],
     stages.map(([{ from, to, name }, point]) => [
       `${point.startMs / 1000} s`,
       `${name === undefined ? "" : `${name}: `}${from === to ? "" : `${levelText(from)} to `}${levelText(to)}`,
-      ...numbersOf(point),
+      ...formatPointCells(point),
     ]),
   );
 }
 
 /** Returns the throughput and p99 series of a baseline, truncated to the duration of the run. */
 function overlaySeries({ name, timeline: other }: NamedOverlay, points: readonly TimePoint[]): Series[] {
-  const shown = other.filter((point) => point.startMs < endOf(points));
-  const look = { color: "var(--line-4)", dash: "dotted", width: 1.75 } as const;
-  const rate = { name: `achieved, ${name}`, points: levels(shown, (point) => point.achievedRate), level: true };
-  const p99 = { name: `p99, ${name}`, points: shown.map((point) => [middle(point), point.p99Ms] as const) };
+  const shown = other.filter((point) => point.startMs < timelineEndMs(points));
+  const style = { color: "var(--line-4)", dash: "dotted", width: 1.75 } as const;
+  const rate = { name: `achieved, ${name}`, points: stepPoints(shown, (point) => point.achievedRate), level: true };
+  const p99 = { name: `p99, ${name}`, points: shown.map((point) => [midpointSeconds(point), point.p99Ms] as const) };
   return [
-    { ...rate, ...look },
-    { ...p99, ...look },
+    { ...rate, ...style },
+    { ...p99, ...style },
   ];
 }
 
 const withSeries = (chart: Chart, series: Series | null): Chart =>
   series === null ? chart : { ...chart, series: [...chart.series, series] };
 
-export const middle = (point: TimePoint): number => (point.startMs + point.widthMs / 2) / 1000;
+export const midpointSeconds = (point: TimePoint): number => (point.startMs + point.widthMs / 2) / 1000;
 
 /** Returns the end of the last interval, in milliseconds since the start of the measure phase. */
-export function endOf(points: readonly TimePoint[]): number {
+export function timelineEndMs(points: readonly TimePoint[]): number {
   const last = points.at(-1);
   return last === undefined ? 1_000 : last.startMs + last.widthMs;
 }
 
-function throughput(points: readonly TimePoint[], run: Course, happened: Happened, toMs: number): Chart {
-  const line = (name: string, rate: (point: TimePoint) => number, look: Omit<Series, "name" | "points">): Series => ({
+function throughputChart(points: readonly TimePoint[], run: RunTimeline, events: RunEvents, toMs: number): Chart {
+  const line = (name: string, rate: (point: TimePoint) => number, style: Omit<Series, "name" | "points">): Series => ({
     name,
-    points: levels(points, rate),
+    points: stepPoints(points, rate),
     level: true,
-    ...look,
+    ...style,
   });
   return {
     id: "throughput",
     title: "Operations per second",
-    description: `Operations that were due, succeeded and failed. ${faultSentence(happened, run)}`,
+    description: `Operations that were due, succeeded and failed. ${faultSentence(events, run)}`,
     x: timeAxis(points[0]?.startMs ?? 0, toMs),
     y: { min: 0, format: (value) => value.toLocaleString("en-GB") },
     series: [
@@ -130,56 +130,56 @@ function throughput(points: readonly TimePoint[], run: Course, happened: Happene
       line("achieved", (point) => point.achievedRate, { color: "var(--line-1)", width: 2 }),
       line("failed", (point) => point.failedRate, { color: "var(--bad)" }),
     ],
-    ...timeLayer(happened, run, toMs),
+    ...timeAnnotations(events, run, toMs),
   };
 }
 
 /**
  * Returns the midpoint of each interval, plus the two outer edges so that the first and last steps are drawn in full.
  */
-export function levels(points: readonly TimePoint[], rate: (point: TimePoint) => number): [number, number][] {
+export function stepPoints(points: readonly TimePoint[], rate: (point: TimePoint) => number): [number, number][] {
   const [first] = points;
   const last = points.at(-1);
   return first === undefined || last === undefined
     ? []
     : [
         [first.startMs / 1000, rate(first)],
-        ...points.map((point): [number, number] => [middle(point), rate(point)]),
+        ...points.map((point): [number, number] => [midpointSeconds(point), rate(point)]),
         [(last.startMs + last.widthMs) / 1000, rate(last)],
       ];
 }
 
-function latencyOverTime(points: readonly TimePoint[], run: Course, happened: Happened, toMs: number): Chart {
+function latencyOverTime(points: readonly TimePoint[], run: RunTimeline, events: RunEvents, toMs: number): Chart {
   const p50: Series = {
     name: "p50",
     color: "var(--line-3)",
-    points: points.map((point) => [middle(point), point.p50Ms]),
+    points: points.map((point) => [midpointSeconds(point), point.p50Ms]),
   };
   // The p50 is not available while a run is in progress.
   const hasP50 = points.length === 0 || points.some(({ p50Ms }) => p50Ms !== null);
   return {
     id: "latency",
     title: `Latency, ${hasP50 ? "p50 and " : ""}p99 of each second`,
-    description: `Latency of the operations answered in each second. ${faultSentence(happened, run)}`,
+    description: `Latency of the operations answered in each second. ${faultSentence(events, run)}`,
     x: timeAxis(points[0]?.startMs ?? 0, toMs),
-    y: decades(points.flatMap((point) => [point.p50Ms ?? [], point.p99Ms ?? []].flat())),
+    y: logLatencyAxis(points.flatMap((point) => [point.p50Ms ?? [], point.p99Ms ?? []].flat())),
     series: [
       ...(hasP50 ? [p50] : []),
-      { name: "p99", color: "var(--line-1)", width: 2, points: points.map((point) => [middle(point), point.p99Ms]) },
+      { name: "p99", color: "var(--line-1)", width: 2, points: points.map((point) => [midpointSeconds(point), point.p99Ms]) },
     ],
-    ...timeLayer(happened, run, toMs),
+    ...timeAnnotations(events, run, toMs),
   };
 }
 
 /** Returns a logarithmic axis in milliseconds that starts and ends at powers of ten. */
-export function decades(values: readonly number[]): Axis {
+export function logLatencyAxis(values: readonly number[]): Axis {
   const positive = values.filter((value) => value > 0);
   const low = Math.floor(Math.log10(positive.reduce((least, value) => Math.min(least, value), 1_000_000)));
   const high = Math.ceil(Math.log10(positive.reduce((most, value) => Math.max(most, value), 0.001)));
   return { log: true, min: 10 ** low, max: 10 ** Math.max(high, low + 1), format: formatMs };
 }
 
-function faultSentence({ faults }: Happened, run: Course): string {
+function faultSentence({ faults }: RunEvents, run: RunTimeline): string {
   const acts = faults.flatMap((fault) => fault.actedAtMs ?? []);
   return acts.length === 0
     ? "No fault was injected."
@@ -187,7 +187,7 @@ function faultSentence({ faults }: Happened, run: Course): string {
 }
 
 /** Returns the shading and vertical lines that mark the warm-up, the cool-down, failovers and fault events. */
-export function timeLayer(happened: Happened, run: Course, endMs: number): Pick<Chart, "marks" | "bands" | "keys"> {
+export function timeAnnotations(events: RunEvents, run: RunTimeline, endMs: number): Pick<Chart, "marks" | "bands" | "keys"> {
   const at = (atMs: number): number => (atMs - run.measureFromMs) / 1000;
   const marks: Mark[] = [];
   const bands: Band[] = [];
@@ -198,7 +198,7 @@ export function timeLayer(happened: Happened, run: Course, endMs: number): Pick<
   if (endMs > measureMs) {
     bands.push({ from: measureMs / 1000, to: endMs / 1000, color: "var(--unmeasured)" });
   }
-  for (const [position, fault] of happened.faults.entries()) {
+  for (const [position, fault] of events.faults.entries()) {
     const { actedAtMs } = fault;
     if (actedAtMs === null) {
       continue;
@@ -210,48 +210,48 @@ export function timeLayer(happened: Happened, run: Course, endMs: number): Pick<
     if (fault.leaderAfterAtMs !== null && hasNewLeader(fault)) {
       marks.push({ at: at(fault.leaderAfterAtMs), color: "var(--ink)", dash: "dashed", width: 1 });
     }
-    for (const backAtMs of [...returnTimes(fault.members), fault.healedAtMs ?? null]) {
+    for (const backAtMs of [...recoveryTimes(fault.members), fault.healedAtMs ?? null]) {
       if (backAtMs !== null) {
         marks.push({ at: at(backAtMs), color: "var(--good)", dash: "dotted", width: 1.5 });
       }
     }
   }
-  const unplanned = (happened.members?.changes ?? []).filter(({ by }) => by !== "fault");
+  const unplanned = (events.members?.changes ?? []).filter(({ by }) => by !== "fault");
   marks.push(...unplanned.map(({ atMs }) => ({ at: at(atMs), color: "var(--doubt)" })));
   const hasDash = (dash: Mark["dash"]): boolean => marks.some((mark) => mark.dash === dash);
   const hasBand = (color: string): boolean => bands.some((band) => band.color === color);
-  const keys: readonly (readonly [isShown: boolean, key: Key])[] = [
+  const keys: readonly (readonly [isShown: boolean, key: LegendEntry])[] = [
     [unplanned.length > 0, { name: "member exited or replaced", color: "var(--doubt)", shape: "upright solid" }],
     [marks.length > unplanned.length, { name: "fault injected", color: "var(--bad)", shape: "upright solid" }],
     [hasDash("dashed"), { name: "new leader", color: "var(--ink)", shape: "upright dashed" }],
-    [hasDash("dotted"), { name: backName(happened), color: "var(--good)", shape: "upright dotted" }],
+    [hasDash("dotted"), { name: recoveryLegendLabel(events), color: "var(--good)", shape: "upright dotted" }],
     [hasBand("var(--failover)"), { name: "failover", color: "var(--failover)", shape: "band" }],
     [hasBand("var(--unmeasured)"), { name: "not judged", color: "var(--unmeasured)", shape: "band" }],
   ];
   return { marks, bands, keys: keys.flatMap(([isShown, key]) => (isShown ? key : [])) };
 }
 
-const mostReturnMarks = 10;
+const maxRecoveryMarks = 10;
 
 /**
  * Returns the times at which pods became ready again. Many marks would hide the curves, so a large fault shows only the
  * first pod and, once all are ready, the last.
  */
-function returnTimes(members: Happened["faults"][number]["members"]): number[] {
+function recoveryTimes(members: RunEvents["faults"][number]["members"]): number[] {
   const times = members.flatMap(({ readyAtMs }) => readyAtMs ?? []);
-  if (members.length <= mostReturnMarks || times.length === 0) return times;
+  if (members.length <= maxRecoveryMarks || times.length === 0) return times;
   return [Math.min(...times), ...(times.length === members.length ? [Math.max(...times)] : [])];
 }
 
-function backName({ faults }: Happened): string {
+function recoveryLegendLabel({ faults }: RunEvents): string {
   const hasMembers = faults.some(({ members }) => members.length > 0);
-  const hasLinks = faults.some(isOnLinks);
-  const isSummarised = faults.some(({ members }) => members.length > mostReturnMarks);
+  const hasLinks = faults.some(hasAffectedLinks);
+  const isSummarised = faults.some(({ members }) => members.length > maxRecoveryMarks);
   const back = isSummarised ? "first and last pod back" : "pod back";
   return [...(hasMembers ? [back] : []), ...(hasLinks ? ["links restored"] : [])].join(", ");
 }
 
-export const looks = [
+export const lineStyles = [
   { color: "var(--line-1)", dash: "solid" },
   { color: "var(--line-2)", dash: "dashed" },
   { color: "var(--line-3)", dash: "dotted" },
@@ -259,7 +259,7 @@ export const looks = [
 ] as const;
 
 /** Renders the percentile curve of each operation, on a logarithmic axis (p90, p99, p99.9 and so on). */
-export function distributionFigure(run: WholeRun, overlay: NamedOverlay | null = null): Html {
+export function distributionFigure(run: CompleteRun, overlay: NamedOverlay | null = null): Html {
   const curves = [...run.totals]
     .map(([name, totals]) => ({ name, points: curveOf(totals) }))
     .filter(({ points }) => points.length > 0);
@@ -286,20 +286,20 @@ export const curveOf = ({ succeeded, failed, successLatency }: OperationTotals):
 export function percentileFigure(caption: Caption, series: readonly Series[]): Html {
   const all = series.flatMap(({ points }) => points);
   const odds = all.reduce((most, [one]) => Math.max(most, one), 10);
-  return figure({
+  return chartFigure({
     ...caption,
     x: { log: true, min: 1, max: 10 ** Math.ceil(Math.log10(odds)), format: percentileName },
-    y: decades(all.flatMap(([, ms]) => ms ?? [])),
+    y: logLatencyAxis(all.flatMap(([, ms]) => ms ?? [])),
     series,
   });
 }
 
 function curveSeries(name: string, points: readonly CurvePoint[], index: number, behind: boolean): Series {
-  const look = looks[index % looks.length] ?? looks[0];
+  const style = lineStyles[index % lineStyles.length] ?? lineStyles[0];
   return {
     name,
     width: behind ? 1.25 : 2,
-    ...look,
+    ...style,
     ...(behind ? { color: "var(--line-4)" } : {}),
     points: points.map((point) => [point.odds, point.ms] as const),
   };

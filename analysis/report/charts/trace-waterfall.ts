@@ -1,31 +1,31 @@
 import type { Span, TracesFile } from "../../../schema/results/telemetry-files.ts";
 import { formatMs, plural } from "../format.ts";
 import { type Html, html } from "../html/markup.ts";
-import { type Bar, lanes } from "./lanes.ts";
-import { type Key, legend } from "./svg.ts";
+import { type Bar, renderLanes } from "./lanes.ts";
+import { type LegendEntry, legend } from "./svg.ts";
 
 type Trace = TracesFile["traces"][number];
 
 /** A trace that was selected for display, and the reason for selecting it. */
-interface Shown {
+interface SelectedTrace {
   readonly trace: Trace;
   readonly root: Span;
   readonly why: string;
 }
 
-const shownOperations = 3;
-const shownSpans = 12;
+const maxOperations = 3;
+const maxSpans = 12;
 
 /**
  * Draws waterfalls of sampled traces from the driver through the members: the median and the slowest trace of the most
  * frequent operations.
  */
 export function traceFigures({ traces }: TracesFile, measureFromMs: number): Html {
-  const shown = choose(traces);
+  const shown = selectTraces(traces);
   const services = [...new Set(shown.flatMap(({ trace }) => trace.spans.map(({ service }) => service)))];
-  const colors = new Map(services.map((service, index) => [service, looks[index % looks.length] ?? looks[0]]));
-  const keys: Key[] = [
-    ...[...colors].map(([name, color]): Key => ({ name, color, shape: "swatch" })),
+  const colors = new Map(services.map((service, index) => [service, serviceColors[index % serviceColors.length] ?? serviceColors[0]]));
+  const keys: LegendEntry[] = [
+    ...[...colors].map(([name, color]): LegendEntry => ({ name, color, shape: "swatch" })),
     { name: "failed", color: "var(--bad)", shape: "ring" },
   ];
   return html`<div class="head"><p>${shown.length} of ${plural(traces.length, "sampled operation")}, from driver to member</p>${legend(keys)}</div>
@@ -34,18 +34,18 @@ ${shown.map((one, index) => waterfall(one, `trace-${index + 1}`, colors, measure
 }
 
 function waterfall(
-  { trace: { spans }, root, why }: Shown,
+  { trace: { spans }, root, why }: SelectedTrace,
   id: string,
   colors: ReadonlyMap<string, string>,
   measureFromMs: number,
 ): Html {
   const startUs = Math.min(...spans.map((span) => span.startUs));
   const lengthUs = Math.max(1, ...spans.map((span) => span.startUs + span.durationUs - startUs));
-  const rows = spans.slice(0, shownSpans).map((span) => {
+  const rows = spans.slice(0, maxSpans).map((span) => {
     const name = `${"· ".repeat(depthOf(span, spans))}${span.service} ${span.operation}`;
     const value = `${formatMs(span.durationUs / 1000)}${span.failed ? ", failed" : ""}`;
     const from = (span.startUs - startUs) / lengthUs;
-    const bar: Bar = { from, to: from + span.durationUs / lengthUs, color: colors.get(span.service) ?? looks[0] };
+    const bar: Bar = { from, to: from + span.durationUs / lengthUs, color: colors.get(span.service) ?? serviceColors[0] };
     return {
       name,
       value,
@@ -55,7 +55,7 @@ function waterfall(
   });
   const more = spans.length > rows.length ? `, and ${plural(spans.length - rows.length, "span")} more` : "";
   const at = ((root.startUs / 1000 - measureFromMs) / 1000).toFixed(2);
-  return lanes({
+  return renderLanes({
     id,
     title: `${root.operation}, ${why}: ${formatMs(root.durationUs / 1000)}`,
     description: `Sent ${at} s after the measure phase began. ${rows.map(({ hint }) => hint).join("; ")}${more}.`,
@@ -63,17 +63,17 @@ function waterfall(
   });
 }
 
-const looks = ["var(--line-1)", "var(--line-2)", "var(--line-3)", "var(--line-4)"] as const;
+const serviceColors = ["var(--line-1)", "var(--line-2)", "var(--line-3)", "var(--line-4)"] as const;
 
 /** Selects the median and the slowest trace of each operation. Traces that are marked as warm-up are skipped. */
-function choose(traces: readonly Trace[]): Shown[] {
+function selectTraces(traces: readonly Trace[]): SelectedTrace[] {
   const rooted = traces.flatMap((trace) => {
     const root = trace.spans.find(({ parent }) => parent === null) ?? trace.spans[0];
     return root === undefined || root.attributes["orrery.phase"] === "warmup" ? [] : { trace, root };
   });
   return [...Map.groupBy(rooted, ({ root }) => root.operation).values()]
     .sort((a, b) => b.length - a.length)
-    .slice(0, shownOperations)
+    .slice(0, maxOperations)
     .flatMap((all) => {
       const ordered = [...all].sort((a, b) => a.root.durationUs - b.root.durationUs);
       const median = ordered[Math.ceil(ordered.length / 2) - 1];
@@ -88,8 +88,8 @@ function choose(traces: readonly Trace[]): Shown[] {
 }
 
 /** Returns the number of ancestors of a span. `maxDepth` stops the recursion if the parent links form a cycle. */
-function depthOf({ parent }: Span, spans: readonly Span[], most = spans.length): number {
+function depthOf({ parent }: Span, spans: readonly Span[], maxDepth = spans.length): number {
   const above = spans.find(({ id }) => id === parent);
-  if (parent === null || most === 0) return 0;
-  return 1 + (above === undefined ? 0 : depthOf(above, spans, most - 1));
+  if (parent === null || maxDepth === 0) return 0;
+  return 1 + (above === undefined ? 0 : depthOf(above, spans, maxDepth - 1));
 }

@@ -1,37 +1,37 @@
 import type { PodRecord } from "../../../schema/network/member-pods.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
 import { formatTenths } from "../format.ts";
-import { type Html, nothing } from "../html/markup.ts";
-import { lanes } from "./lanes.ts";
+import { type Html, emptyHtml } from "../html/markup.ts";
+import { renderLanes } from "./lanes.ts";
 import { timeTicks } from "./line-chart.ts";
-import { looks } from "./time-series.ts";
+import { lineStyles } from "./time-series.ts";
 
 /** The time range of a figure, in milliseconds since the start of the measure phase. */
-interface Shown {
+interface VisibleRange {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
 /** Draws the version of each member over time. Returns empty markup if no member changed its version. */
-export function versionFigure({ members }: Summary, measureFromMs: number, { fromMs, toMs }: Shown): Html {
+export function versionFigure({ members }: Summary, measureFromMs: number, { fromMs, toMs }: VisibleRange): Html {
   const pods = Map.groupBy(members?.pods ?? [], ({ pod }) => pod);
   const upgraded = [...pods].filter(([, records]) => new Set(records.map(({ revision }) => revision)).size > 1);
-  if (upgraded.length === 0) return nothing;
+  if (upgraded.length === 0) return emptyHtml;
   const versions = [...new Set(upgraded.flatMap(([, records]) => records.map((record) => versionOf(record, records))))];
-  const colorOf = (version: string): string => looks[versions.indexOf(version) % looks.length]?.color ?? "";
+  const colorOf = (version: string): string => lineStyles[versions.indexOf(version) % lineStyles.length]?.color ?? "";
   const after = (atMs: number | null): number => Math.min(toMs, atMs === null ? toMs : atMs - measureFromMs);
   const place = (ms: number): number => (ms - fromMs) / (toMs - fromMs);
-  const told = (record: PodRecord, records: readonly PodRecord[]): string =>
+  const describeVersion = (record: PodRecord, records: readonly PodRecord[]): string =>
     `${versionOf(record, records)} from ${formatTenths(Math.max(fromMs, after(record.readyAtMs)))}`;
-  return lanes({
+  return renderLanes({
     id: "versions",
     title: "Version of each member over time",
-    description: upgraded.map(([pod, all]) => `${pod}: ${all.map((one) => told(one, all)).join(", ")}.`).join(" "),
+    description: upgraded.map(([pod, all]) => `${pod}: ${all.map((one) => describeVersion(one, all)).join(", ")}.`).join(" "),
     keys: versions.map((name) => ({ name, color: colorOf(name), shape: "swatch" })),
     ticks: timeTicks(fromMs, toMs),
     rows: [...pods].map(([pod, records]) => ({
       name: pod,
-      hint: `${pod}: ${records.map((record) => told(record, records)).join(", ")}`,
+      hint: `${pod}: ${records.map((record) => describeVersion(record, records)).join(", ")}`,
       bars: records
         .filter(({ readyAtMs }) => readyAtMs !== null)
         .map((record) => ({

@@ -1,26 +1,26 @@
-import type { WholeRun } from "../../measured-run.ts";
+import type { CompleteRun } from "../../measured-run.ts";
 import { formatCount, formatMs, formatRate, formatRatio } from "../format.ts";
-import { document, type Section } from "./document.ts";
-import { html, table } from "./markup.ts";
+import { renderDocument, type Section } from "./document.ts";
+import { html, htmlTable } from "./markup.ts";
 
 /** The percentiles that Keramik reports. */
 const percentiles = [50, 75, 90, 95, 99, 99.9];
 
 /** Renders a page with the statistics of Keramik's analysis notebook, or a notice if the results are incomplete. */
-export function renderAnalysis(run: string, whole: WholeRun | null): string {
+export function renderAnalysis(run: string, completeRun: CompleteRun | null): string {
   const header = html`<header><h1>Analysis of ${run}</h1>
 <p>The numbers of Keramik's analysis notebook, of the measure phase; a request there (path and method) is an operation
 here. The same by SQL: <code>orrery sql ${run} --query keramik-summary</code>.</p></header>`;
-  return document({ title: `Analysis of ${run}`, header, sections: whole === null ? [damaged] : sectionsOf(whole) });
+  return renderDocument({ title: `Analysis of ${run}`, header, sections: completeRun === null ? [incompleteResultsSection] : sectionsOf(completeRun) });
 }
 
-const damaged: Section = {
+const incompleteResultsSection: Section = {
   id: "damaged",
   title: "No numbers",
   content: html`<p>The results are incomplete, so nothing is computed from them; the report says what is missing.</p>`,
 };
 
-function sectionsOf({ spec, totals }: WholeRun): Section[] {
+function sectionsOf({ spec, totals }: CompleteRun): Section[] {
   const { measureMs } = spec.phases;
   const requests = [...totals].map(([operation, { succeeded, failed }]) => {
     const counts = [succeeded + failed, succeeded, failed];
@@ -33,14 +33,14 @@ function sectionsOf({ spec, totals }: WholeRun): Section[] {
       ...[latency, serviceTime].map((times) => formatMs(times.getValueAtPercentile(percentile) / 1000)),
     ]);
     const heads = ["percentile", "from the due time:", "from the send time:"];
-    return latency.totalCount === 0 ? [] : table(`Durations of ${operation}`, heads, rows);
+    return latency.totalCount === 0 ? [] : htmlTable(`Durations of ${operation}`, heads, rows);
   });
   const heads = ["requests:", "succeeded:", "failed:", "success:", "requests/s:", "succeeded/s:", "failed/s:"];
   return [
     {
       id: "requests",
       title: "Requests",
-      content: html`<p>Duration ${formatMs(measureMs)}.</p>${table("Requests by operation", ["operation", ...heads], requests)}`,
+      content: html`<p>Duration ${formatMs(measureMs)}.</p>${htmlTable("Requests by operation", ["operation", ...heads], requests)}`,
     },
     {
       id: "durations",

@@ -1,12 +1,12 @@
 import type { Summary } from "../../../schema/results/summary.ts";
-import { type Chart, figure } from "../charts/line-chart.ts";
+import { type Chart, chartFigure } from "../charts/line-chart.ts";
 import { plural } from "../format.ts";
-import { figureText, headline, type KeyFigure, keyFigures } from "../headline.ts";
-import { document } from "./document.ts";
-import { type Html, html, nothing, table } from "./markup.ts";
+import { formatKeyFigure, verdictLabels, type KeyFigure, keyFigures } from "../headline.ts";
+import { renderDocument } from "./document.ts";
+import { type Html, html, emptyHtml, htmlTable } from "./markup.ts";
 
 /** The name of a run folder, and its summary if that is readable. */
-export interface KeptRun {
+export interface StoredRun {
   readonly folder: string;
   readonly summary: Summary | undefined;
 }
@@ -15,16 +15,16 @@ export interface KeptRun {
  * Renders the index page of an experiment, with the verdicts of its runs and the trends of their key figures. `runs` is
  * ordered oldest first, and the page lists the newest first.
  */
-export function renderIndex(experiment: string, runs: readonly KeptRun[]): string {
+export function renderIndex(experiment: string, runs: readonly StoredRun[]): string {
   const valid = runs.flatMap(({ summary }) => (summary?.valid === true ? summary : []));
   const last = runs.at(-1)?.summary;
   const header = html`<header class="verdict ${last?.verdict ?? ""}">
 <p class="origin">${plural(runs.length, "run")}, ${valid.length} of them valid</p>
 <h1>${experiment}</h1>
-<p class="lead">${last === undefined ? "There is no run with a summary yet." : `The newest run: ${headline[last.verdict].word.toLowerCase()}.`}</p>
+<p class="lead">${last === undefined ? "There is no run with a summary yet." : `The newest run: ${verdictLabels[last.verdict].word.toLowerCase()}.`}</p>
 </header>`;
   const names = [...new Set(valid.flatMap((summary) => figuresOf(summary).map(({ name }) => name)))];
-  return document({
+  return renderDocument({
     title: `${experiment}: ${plural(runs.length, "run")}`,
     header,
     sections: [
@@ -45,23 +45,23 @@ const figuresOf = (summary: Summary): KeyFigure[] => keyFigures(summary, 4);
 const figureOf = (summary: Summary, wanted: string): KeyFigure | undefined =>
   figuresOf(summary).find(({ name }) => name === wanted);
 
-function runTable(runs: readonly KeptRun[], names: readonly string[]): Html {
+function runTable(runs: readonly StoredRun[], names: readonly string[]): Html {
   const rows = [...runs].reverse().map(({ folder, summary }) => {
     const name = html`<a href="${encodeURIComponent(folder)}/report.html">${folder}</a>`;
     if (summary === undefined) {
       return [name, html`<span class="state open">no summary</span>`, ...names.map(() => "")];
     }
-    const { sign, word } = headline[summary.verdict];
+    const { sign, word } = verdictLabels[summary.verdict];
     return [
       name,
       html`<span class="state ${summary.verdict}">${sign} ${word.toLowerCase()}</span>`,
       ...names.map((one) => {
         const found = figureOf(summary, one);
-        return found === undefined ? "none" : figureText(found);
+        return found === undefined ? "none" : formatKeyFigure(found);
       }),
     ];
   });
-  return table("Newest first", ["run", "verdict", ...names.map((one) => `${one}:`)], rows);
+  return htmlTable("Newest first", ["run", "verdict", ...names.map((one) => `${one}:`)], rows);
 }
 
 function trendFigure(title: string, index: number, runs: readonly Summary[]): Html {
@@ -70,7 +70,7 @@ function trendFigure(title: string, index: number, runs: readonly Summary[]): Ht
   const points = found.map((one, place) => [place + 1, one?.value ?? null] as const);
   const values = points.flatMap(([, value]) => value ?? []);
   if (values.length < 2) {
-    return nothing;
+    return emptyHtml;
   }
   const low = Math.min(...values);
   const high = Math.max(...values);
@@ -84,5 +84,5 @@ function trendFigure(title: string, index: number, runs: readonly Summary[]): Ht
     y: { min: 0, format },
     series: [{ name: title, color: "var(--line-1)", width: 2, points }],
   };
-  return figure(chart);
+  return chartFigure(chart);
 }

@@ -1,15 +1,15 @@
-import { nameSome } from "../../../schema/errors.ts";
+import { formatNameList } from "../../../schema/errors.ts";
 import { type LinkSet, linksOf } from "../../../schema/links/link-set.ts";
 import type { LinkOutcome, Summary } from "../../../schema/results/summary.ts";
 import type { Endpoint, FaultEvidence } from "../../../schema/run/spec.ts";
-import type { WholeRun } from "../../measured-run.ts";
+import type { CompleteRun } from "../../measured-run.ts";
 import { linkTolerances } from "../../metrics/link-aspects.ts";
-import { type RingLine, ring } from "../charts/ring.ts";
-import { type Key, legend } from "../charts/svg.ts";
-import { askedText, faultText, measuredText, toleranceText } from "../fault-text.ts";
-import { choiceText, formatRange, formatTenths, meantText, mostListed, plural } from "../format.ts";
+import { type RingLine, renderRing } from "../charts/ring.ts";
+import { type LegendEntry, legend } from "../charts/svg.ts";
+import { formatConfiguredAspect, faultText, formatMeasuredAspect, toleranceText } from "../fault-text.ts";
+import { linkChoiceText, formatRange, formatTenths, faultTargetText, maxListedMembers, plural } from "../format.ts";
 import type { Section } from "./document.ts";
-import { type Html, html, matrix, nothing, table } from "./markup.ts";
+import { type Html, html, htmlMatrix, emptyHtml, htmlTable } from "./markup.ts";
 
 type Profile = NonNullable<NonNullable<Summary["links"]>["profile"]>;
 
@@ -17,26 +17,26 @@ type Profile = NonNullable<NonNullable<Summary["links"]>["profile"]>;
  * Returns the section that compares the configured and the measured links between members. Null if no links were
  * changed.
  */
-export function linksSection(summary: Summary, run: WholeRun): Section | null {
+export function linksSection(summary: Summary, run: CompleteRun): Section | null {
   const { links } = summary;
   if (links === undefined) return null;
-  const content = html`${links.probes === 0 ? unmeasured(links.problems) : nothing}
+  const content = html`${links.probes === 0 ? unmeasuredNotice(links.problems) : emptyHtml}
 ${linkRings(summary.faults, run.spec.endpoints, run.measureFromMs)}
-${outcomes(summary, run.measureFromMs)}
-${links.profile === undefined ? nothing : matrices(links.profile)}`;
+${outcomesTable(summary, run.measureFromMs)}
+${links.profile === undefined ? emptyHtml : delayMatrices(links.profile)}`;
   return { id: "links", title: "Links between members", content };
 }
 
-function unmeasured(problems: readonly string[]): Html {
+function unmeasuredNotice(problems: readonly string[]): Html {
   const noted = problems.slice(0, 5).map((what) => html`<li>${what}</li>\n`);
   return html`<p><span class="state bad">Nobody measured these links.</span> The fault agents, one on each node, send probes between members; none was sent in this run. What follows is what was asked for, and nothing shows that it was done.</p>
-${noted.length === 0 ? nothing : html`<p>The conductor noted:</p><ul>${noted}</ul>`}`;
+${noted.length === 0 ? emptyHtml : html`<p>The conductor noted:</p><ul>${noted}</ul>`}`;
 }
 
 const states = { "as asked": "good", off: "bad", unproven: "doubt" } as const;
 
 /** Renders a table of configured and measured values, with one row per configured aspect. */
-function outcomes({ faults, links }: Summary, measureFromMs: number): Html {
+function outcomesTable({ faults, links }: Summary, measureFromMs: number): Html {
   const at = (atMs: number): string => formatTenths(atMs - measureFromMs);
   const row = (name: string, where: string, when: string) => (outcome: LinkOutcome, index: number) => {
     const text = outcome.state === "unproven" ? "not proved" : outcome.state;
@@ -45,8 +45,8 @@ function outcomes({ faults, links }: Summary, measureFromMs: number): Html {
       name,
       index === 0 ? where : "",
       index === 0 ? when : "",
-      askedText(outcome),
-      measuredText(outcome),
+      formatConfiguredAspect(outcome),
+      formatMeasuredAspect(outcome),
       toleranceText(outcome),
       { state: states[outcome.state], text: `${text}${off}` },
     ];
@@ -61,13 +61,13 @@ function outcomes({ faults, links }: Summary, measureFromMs: number): Html {
           : healedAtMs == null
             ? `from ${at(actedAtMs)}, not seen healed`
             : formatRange(at(actedAtMs), at(healedAtMs));
-      const where = fault.choice === undefined ? "" : choiceText(fault.choice);
+      const where = fault.choice === undefined ? "" : linkChoiceText(fault.choice);
       return measured.map(row(`${position + 1}: ${fault.kind}`, where, when));
     }),
   ];
   return rows.length === 0
-    ? nothing
-    : html`${table(
+    ? emptyHtml
+    : html`${htmlTable(
         "Configured link behavior and probe measurements",
         ["fault", "links", "when", "asked for", "measured", "tolerance", "result"],
         rows,
@@ -75,25 +75,25 @@ function outcomes({ faults, links }: Summary, measureFromMs: number): Html {
 }
 
 /** Renders matrices of the configured and the measured delays between regions. */
-function matrices({ delays, regions }: Profile): Html {
+function delayMatrices({ delays, regions }: Profile): Html {
   const names = [...new Set(delays.flatMap(({ from, to }) => [from, to]))];
-  if (names.length < 2) return nothing;
+  if (names.length < 2) return emptyHtml;
   const most = Math.max(1, ...delays.map(({ asked_ms }) => asked_ms));
   const delayMatrix = (caption: string, value: (delay: Profile["delays"][number]) => number | null): Html =>
-    matrix(caption, "from", names, (from, to) => {
+    htmlMatrix(caption, "from", names, (from, to) => {
       const delay = delays.find((one) => one.from === from && one.to === to);
       const ms = delay === undefined ? null : value(delay);
       if (delay === undefined || ms === null) return delay && { text: "?" };
       const tolerance = Math.max(linkTolerances.delayMs, linkTolerances.delayShare * delay.asked_ms);
-      return { text: String(wholeMs(ms)), share: ms / most, isOff: Math.abs(ms - delay.asked_ms) > tolerance };
+      return { text: String(roundDelayMs(ms)), share: ms / most, isOff: Math.abs(ms - delay.asked_ms) > tolerance };
     });
   const members = names.map((name) => {
     const pods = Object.keys(regions).filter((pod) => regions[pod] === name);
-    return html`<dt>${name}</dt><dd>${pods.length > mostDrawn ? nameSome(pods) : pods.join(", ")}</dd>\n`;
+    return html`<dt>${name}</dt><dd>${pods.length > maxDrawnMembers ? formatNameList(pods) : pods.join(", ")}</dd>\n`;
   });
   return html`<div class="matrices">
 ${delayMatrix("Configured one-way delay, ms", ({ asked_ms }) => asked_ms)}${delayMatrix("Measured median delay, ms", ({ measured_ms }) => measured_ms)}</div>
-${delays.some(({ measured_ms }) => measured_ms === null) ? html`<p class="note">?: no link between them was measured.</p>` : nothing}
+${delays.some(({ measured_ms }) => measured_ms === null) ? html`<p class="note">?: no link between them was measured.</p>` : emptyHtml}
 <details><summary>Members by region</summary>
 <dl class="facts">${members}</dl></details>
 `;
@@ -103,7 +103,7 @@ ${delays.some(({ measured_ms }) => measured_ms === null) ? html`<p class="note">
  * Rounds a delay to whole milliseconds. Configured delays are multiples of 0.5 ms, so a half rounds down, as do
  * measurements close to it.
  */
-const wholeMs = (ms: number): number => Math.max(0, Math.round(ms - 0.25));
+const roundDelayMs = (ms: number): number => Math.max(0, Math.round(ms - 0.25));
 
 /** Faults that applied the same shape to the same links at different times. */
 interface FaultGroup {
@@ -113,31 +113,31 @@ interface FaultGroup {
   readonly times: readonly string[];
 }
 
-const mostGroups = 12;
-const mostDrawn = 24;
+const maxFaultGroups = 12;
+const maxDrawnMembers = 24;
 
 /**
  * Samples the members of a large network for drawing, in proportion to the size of each side and at least one per side.
  */
 function sampleOf(sides: readonly (readonly Endpoint[])[]): Endpoint[] {
   const all = sides.reduce((sum, side) => sum + side.length, 0);
-  return sides.flatMap((side) => side.slice(0, Math.ceil((mostDrawn * side.length) / all))).slice(0, mostListed);
+  return sides.flatMap((side) => side.slice(0, Math.ceil((maxDrawnMembers * side.length) / all))).slice(0, maxListedMembers);
 }
 
 /** Draws a ring of the members for each link fault, with the affected links highlighted. */
 export function linkRings(faults: readonly FaultEvidence[], members: readonly Endpoint[], measureFromMs: number): Html {
   const groups = groupsOf(faults, measureFromMs);
-  if (groups.length === 0) return nothing;
-  const keys: Key[] = [
+  if (groups.length === 0) return emptyHtml;
+  const keys: LegendEntry[] = [
     { name: "cut", color: "var(--bad)", shape: "dashed" },
     { name: "changed", color: "var(--line-2)", shape: "solid" },
     { name: "unchanged", color: "var(--quiet)", shape: "solid" },
     { name: "previous leader", color: "var(--line-1)", shape: "swatch" },
   ];
-  const rest = groups.length - mostGroups;
+  const rest = groups.length - maxFaultGroups;
   return html`<div class="head"><h3>The topology during each fault</h3>${legend(keys)}</div>
-<div class="rings">${groups.slice(0, mostGroups).map((group, index) => drawGroup(group, members, `ring-${index + 1}`))}</div>
-${rest <= 0 ? nothing : html`<p class="note">${plural(rest, "fault")} more had other links; the tables have them all.</p>`}`;
+<div class="rings">${groups.slice(0, maxFaultGroups).map((group, index) => drawGroup(group, members, `ring-${index + 1}`))}</div>
+${rest <= 0 ? emptyHtml : html`<p class="note">${plural(rest, "fault")} more had other links; the tables have them all.</p>`}`;
 }
 
 function groupsOf(faults: readonly FaultEvidence[], measureFromMs: number): FaultGroup[] {
@@ -158,7 +158,7 @@ function groupsOf(faults: readonly FaultEvidence[], measureFromMs: number): Faul
 function drawGroup({ fault, links, times }: FaultGroup, all: readonly Endpoint[], id: string): Html {
   // Members that lost or kept the same links are placed next to each other.
   const sides = [...Map.groupBy(all, ({ pod }) => links.sideOf(pod)).values()];
-  const members = all.length <= mostListed ? all : sampleOf(sides);
+  const members = all.length <= maxListedMembers ? all : sampleOf(sides);
   const isCut = fault.shape?.cut === true;
   const { size } = links;
   const lines = members.flatMap(({ pod: one }, index) =>
@@ -175,10 +175,10 @@ function drawGroup({ fault, links, times }: FaultGroup, all: readonly Endpoint[]
     .flat()
     .filter((one) => members.includes(one))
     .map((one) => ({ ...one, isFilled: one.pod === fault.leaderBefore }));
-  const description = `${faultText(fault)} ${meantText(fault)}; ${times.join("; ")}. ${plural(size, "link")}, one way each.`;
+  const description = `${faultText(fault)} ${faultTargetText(fault)}; ${times.join("; ")}. ${plural(size, "link")}, one way each.`;
   return html`<figure>
-${ring({ id, title: faultText(fault), description }, drawn, lines)}
-<figcaption><strong>${faultText(fault)}</strong> <span>${meantText(fault)}</span> <span>${times.join("; ")}</span>${members === all ? nothing : html` <span>${members.length} of ${plural(all.length, "member")} are drawn</span>`}</figcaption>
+${renderRing({ id, title: faultText(fault), description }, drawn, lines)}
+<figcaption><strong>${faultText(fault)}</strong> <span>${faultTargetText(fault)}</span> <span>${times.join("; ")}</span>${members === all ? emptyHtml : html` <span>${members.length} of ${plural(all.length, "member")} are drawn</span>`}</figcaption>
 </figure>
 `;
 }

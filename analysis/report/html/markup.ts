@@ -1,5 +1,5 @@
 /** Inserts a non-breaking space between each number and its unit. */
-const unbroken = (text: string): string => text.replaceAll(/(\d) (?=ms\b|s\b|min\b|%|[kM]bit)/g, "$1\u00a0");
+const withNonBreakingUnits = (text: string): string => text.replaceAll(/(\d) (?=ms\b|s\b|min\b|%|[kM]bit)/g, "$1\u00a0");
 
 /** Markup that is already escaped and safe to insert into a page. */
 export class Html {
@@ -10,15 +10,15 @@ export class Html {
 }
 
 /** A status badge. `good` is success, `bad` is failure, `doubt` is a warning and `open` is neutral. */
-export interface Result {
+export interface StatusBadge {
   readonly state: "good" | "bad" | "doubt" | "open";
   readonly text: string;
 }
 
-type Content = Html | Result | string | number | readonly Content[];
+type HtmlContent = Html | StatusBadge | string | number | readonly HtmlContent[];
 
 /** Symbols that distinguish the states without color. */
-export const signs: Readonly<Record<Result["state"], string>> = { good: "✓", bad: "✕", doubt: "!", open: "–" };
+export const statusSymbols: Readonly<Record<StatusBadge["state"], string>> = { good: "✓", bad: "✕", doubt: "!", open: "–" };
 
 const entities: Readonly<Record<string, string>> = {
   "&": "&amp;",
@@ -38,25 +38,25 @@ export const escapeHtml = (text: string): string =>
     .replace(/[^\t\n\r\u0020-\u007e\u00a0-\ufffd\u{10000}-\u{10ffff}]/gu, "\ufffd")
     .replace(/[&<>"']/g, (character) => entities[character] ?? "");
 
-function render(content: Content): string {
+function render(content: HtmlContent): string {
   if (content instanceof Html) {
     return content.text;
   }
   if (typeof content === "object" && "state" in content) {
-    return html`<span class="state ${content.state}">${signs[content.state]} ${content.text}</span>`.text;
+    return html`<span class="state ${content.state}">${statusSymbols[content.state]} ${content.text}</span>`.text;
   }
   return Array.isArray(content) ? content.map(render).join("") : escapeHtml(String(content));
 }
 
 /** A template tag that escapes every interpolated value, except `Html` instances. */
-export function html(parts: TemplateStringsArray, ...values: readonly Content[]): Html {
+export function html(parts: TemplateStringsArray, ...values: readonly HtmlContent[]): Html {
   return new Html(
     parts.map((part, index) => part + (index < values.length ? render(values[index] ?? "") : "")).join(""),
   );
 }
 
 /** Empty markup. */
-export const nothing = new Html("");
+export const emptyHtml = new Html("");
 
 /**
  * Renders a table with a caption, column headers, and row headers in the first column. On a phone, each row becomes a
@@ -64,11 +64,11 @@ export const nothing = new Html("");
  *
  * @param heads The column headers. A trailing colon marks a numeric column and is not displayed.
  */
-export function table(caption: string, heads: readonly string[], rows: readonly (readonly Content[])[]): Html {
+export function htmlTable(caption: string, heads: readonly string[], rows: readonly (readonly HtmlContent[])[]): Html {
   const titles = heads.map((head) => head.replace(/:$/, ""));
-  const style = (column: number): Html => (heads[column]?.endsWith(":") ? html` class="figures"` : nothing);
-  const cell = (content: Content, column: number): Html => {
-    const shown = typeof content === "string" ? unbroken(content) : content;
+  const style = (column: number): Html => (heads[column]?.endsWith(":") ? html` class="figures"` : emptyHtml);
+  const cell = (content: HtmlContent, column: number): Html => {
+    const shown = typeof content === "string" ? withNonBreakingUnits(content) : content;
     return column === 0
       ? html`<th scope="row"${style(column)}>${shown}</th>`
       : html`<td data-head="${titles[column] ?? ""}"${style(column)}>${shown}</td>`;
@@ -94,7 +94,7 @@ export interface MatrixCell {
 const shades = [1, 2, 3, 5, 6] as const;
 
 /** Renders a square table with the same names on both axes. Higher values have darker cells. */
-export function matrix(
+export function htmlMatrix(
   caption: string,
   corner: string,
   names: readonly string[],
@@ -116,5 +116,5 @@ ${names.map((row) => html`<tr><th scope="row">${row}</th>${names.map((column) =>
 }
 
 /** Collapses a table that has too many rows to scroll past. */
-export const folded = (rows: number, what: string, content: Html): Html =>
+export const collapseIfLong = (rows: number, what: string, content: Html): Html =>
   rows <= 40 ? content : html`<details><summary>${rows} ${what}</summary>\n${content}</details>\n`;

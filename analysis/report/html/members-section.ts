@@ -1,15 +1,15 @@
-import { nameSome } from "../../../schema/errors.ts";
+import { formatNameList } from "../../../schema/errors.ts";
 import type { PodChange, Summary } from "../../../schema/results/summary.ts";
 import { type Endpoint, type FaultEvidence, startOfFault } from "../../../schema/run/spec.ts";
 import { type AnySystem, systems } from "../../../schema/systems/index.ts";
-import type { WholeRun } from "../../measured-run.ts";
+import type { CompleteRun } from "../../measured-run.ts";
 import { type MemberHit, membersHit } from "../../metrics/links.ts";
-import { type MemberCell, type MemberGrid, type MemberRow, spanOf } from "../../metrics/members.ts";
+import { type MemberCell, type MemberGrid, type MemberRow, gridTimeRange } from "../../metrics/members.ts";
 import type { PlacedRecord } from "../../metrics/placement.ts";
 import { type HeatMap, heatMap } from "../charts/lanes.ts";
 import { timeTicks } from "../charts/line-chart.ts";
-import { ring } from "../charts/ring.ts";
-import { type Key, legend } from "../charts/svg.ts";
+import { renderRing } from "../charts/ring.ts";
+import { type LegendEntry, legend } from "../charts/svg.ts";
 import {
   formatCount,
   formatMetric,
@@ -17,32 +17,32 @@ import {
   formatRate,
   formatRatio,
   formatTenths,
-  mostListed,
+  maxListedMembers,
   plural,
 } from "../format.ts";
-import { outliers } from "../outliers.ts";
+import { renderOutliers } from "../outliers.ts";
 import { placementTable } from "../placement-table.ts";
-import { folded, type Html, html, matrix, nothing, table } from "./markup.ts";
+import { collapseIfLong, type Html, html, htmlMatrix, emptyHtml, htmlTable } from "./markup.ts";
 
 /** The leadership of a member in a run, and the faults that affected it. */
-interface Part {
+interface MemberHistory {
   /** The observed leadership: the current or final leader, a former leader, or empty. */
-  readonly role: Leading | "led before a fault" | "";
+  readonly role: LeaderLabel | "led before a fault" | "";
   readonly hits: readonly (MemberHit & {
     readonly kind: string;
     readonly actedAtMs: number;
     readonly fromMs: number;
   })[];
 }
-type Leading = "leader" | "leader at the end";
-type Named = Pick<MemberRow, "pod" | "group" | "ordinal">;
-type Member = MemberRow & Part;
+type LeaderLabel = "leader" | "leader at the end";
+type MemberIdentity = Pick<MemberRow, "pod" | "group" | "ordinal">;
+type Member = MemberRow & MemberHistory;
 
 /** Renders the topology, heat maps of each member's rate and latency over time, and a table of totals. */
-export function memberFigures(grid: MemberGrid, run: WholeRun, summary: Summary): Html {
-  const members = withParts(grid.rows, run.spec.endpoints, summary.faults, "leader at the end");
+export function memberFigures(grid: MemberGrid, run: CompleteRun, summary: Summary): Html {
+  const members = withMemberHistory(grid.rows, run.spec.endpoints, summary.faults, "leader at the end");
   const { measureFromMs } = run;
-  const { toMs } = spanOf(grid);
+  const { toMs } = gridTimeRange(grid);
   const place = (atMs: number | null): number =>
     atMs === null ? 1 : (atMs - measureFromMs - grid.fromMs) / (toMs - grid.fromMs);
   const isHit = members.some(({ hits }) => hits.length > 0);
@@ -54,14 +54,14 @@ export function memberFigures(grid: MemberGrid, run: WholeRun, summary: Summary)
       ticks: timeTicks(grid.fromMs, toMs),
       rows: members.map(({ pod, count, failed, p50Ms, p99Ms, cells, hits }) => ({
         name: pod,
-        hint: `${pod}: ${plural(count, "operation")} answered, ${formatCount(failed)} badly; p50 ${optional(p50Ms)}, p99 ${optional(p99Ms)}`,
+        hint: `${pod}: ${plural(count, "operation")} answered, ${formatCount(failed)} badly; p50 ${formatOptionalMs(p50Ms)}, p99 ${formatOptionalMs(p99Ms)}`,
         values: cells.map(measure),
         frames: hits.map(({ fromMs, backAtMs }) => {
           return { from: place(fromMs), to: place(backAtMs), color: "var(--bad)", isFrame: true };
         }),
       })),
     });
-  return html`${topology(members, measureFromMs)}${run.spec.endpoints.length > mostListed ? outliers(members) : nothing}
+  return html`${topologyFigure(members, measureFromMs)}${run.spec.endpoints.length > maxListedMembers ? renderOutliers(members) : emptyHtml}
 ${map(
   { id: "memberrate", title: "Operations per second by member", family: "rate", format: formatRate },
   ({ count }) => (count === 0 ? null : (count * 1000) / grid.widthMs),
@@ -72,12 +72,12 @@ ${memberTable(members, measureFromMs)}</details>
 }
 
 /** Adds to each member its leadership and the faults that affected it. */
-export function withParts<Row extends Named>(
+export function withMemberHistory<Row extends MemberIdentity>(
   rows: readonly Row[],
   endpoints: readonly Pick<Endpoint, "pod">[],
   faults: readonly FaultEvidence[],
-  leading: Leading,
-): (Row & Part)[] {
+  leading: LeaderLabel,
+): (Row & MemberHistory)[] {
   const leaders = faults
     .toSorted((a, b) => (a.actedAtMs ?? 0) - (b.actedAtMs ?? 0))
     .flatMap(({ leaderBefore, leaderAfter }) => [leaderBefore ?? [], leaderAfter ?? []].flat());
@@ -96,7 +96,7 @@ export function withParts<Row extends Named>(
 }
 
 /** Draws the members on a ring, highlighting the leader and the members that faults affected. */
-export function topology(all: readonly (Named & Part)[], measureFromMs: number): Html {
+export function topologyFigure(all: readonly (MemberIdentity & MemberHistory)[], measureFromMs: number): Html {
   const members = all.filter(({ ordinal }) => ordinal >= 0);
   const groups = [...Map.groupBy(members, ({ group }) => group)].map(([group, own]) => `${own.length} × ${group}`);
   const leader = members.find(({ role }) => role.startsWith("leader"));
@@ -108,12 +108,12 @@ export function topology(all: readonly (Named & Part)[], measureFromMs: number):
       : `${leader.pod} ${leader.role === "leader" ? "leads" : "led at the end"}.`,
     hit.length === 0
       ? "No member was hit by a fault."
-      : members.length > mostListed
-        ? `Faults hit ${nameSome(hit.map(({ pod }) => pod))}.`
-        : hit.map((one) => `${one.pod}: ${partOf(one, measureFromMs)}.`).join(" "),
+      : members.length > maxListedMembers
+        ? `Faults hit ${formatNameList(hit.map(({ pod }) => pod))}.`
+        : hit.map((one) => `${one.pod}: ${describeMemberHistory(one, measureFromMs)}.`).join(" "),
   ].join(" ");
-  if (members.length > mostListed) return html`<h3>Who took part</h3>\n<p>${description}</p>`;
-  const keys: Key[] = [
+  if (members.length > maxListedMembers) return html`<h3>Who took part</h3>\n<p>${description}</p>`;
+  const keys: LegendEntry[] = [
     ...(leader === undefined ? [] : [{ name: leader.role, color: "var(--line-1)", shape: "swatch" as const }]),
     ...(hit.length === 0 ? [] : [{ name: "hit by a fault", color: "var(--bad)", shape: "ring" as const }]),
   ];
@@ -127,13 +127,13 @@ export function topology(all: readonly (Named & Part)[], measureFromMs: number):
     return next === pod ? [] : { from: pod, to: next, color: "var(--rule-strong)", width: 1 };
   });
   return html`<div class="head"><h3>Who took part</h3>${legend(keys)}</div>
-<div class="rings"><figure>${ring({ id: "topology", title: "Topology", description }, drawn, outline)}</figure><p>${description}</p></div>`;
+<div class="rings"><figure>${renderRing({ id: "topology", title: "Topology", description }, drawn, outline)}</figure><p>${description}</p></div>`;
 }
 
-const optional = (ms: number | null): string => (ms === null ? "none" : formatMs(ms));
+const formatOptionalMs = (ms: number | null): string => (ms === null ? "none" : formatMs(ms));
 
 /** Describes the history of a member, such as `leader at the end; kill at 4 s, back 3.2 s later`. */
-export const partOf = ({ role, hits }: Part, measureFromMs: number): string =>
+export const describeMemberHistory = ({ role, hits }: MemberHistory, measureFromMs: number): string =>
   [
     ...(role === "" ? [] : [role]),
     ...hits.map(({ kind, actedAtMs, backAtMs }) => {
@@ -144,7 +144,7 @@ export const partOf = ({ role, hits }: Part, measureFromMs: number): string =>
 
 function memberTable(members: readonly Member[], measureFromMs: number): Html {
   const all = members.reduce((sum, { count }) => sum + count, 0);
-  return table(
+  return htmlTable(
     "Operations by the member that answered last, warm-up included",
     ["member", "group", "answered:", "share:", "failed:", "p50:", "p99:", "part"],
     members.map((member) => [
@@ -153,9 +153,9 @@ function memberTable(members: readonly Member[], measureFromMs: number): Html {
       formatCount(member.count),
       all === 0 ? "none" : formatRatio(member.count / all, 1),
       formatCount(member.failed),
-      optional(member.p50Ms),
-      optional(member.p99Ms),
-      partOf(member, measureFromMs),
+      formatOptionalMs(member.p50Ms),
+      formatOptionalMs(member.p99Ms),
+      describeMemberHistory(member, measureFromMs),
     ]),
   );
 }
@@ -168,16 +168,16 @@ const causes: Readonly<Record<PodChange["by"], string>> = {
 
 /** Renders tables of the pod changes and pod versions. Older results do not record them. */
 export function podTables({ members }: Summary, placed: readonly PlacedRecord[], measureFromMs: number): Html {
-  if (members === undefined) return nothing;
+  if (members === undefined) return emptyHtml;
   const { changes } = members;
   const at = (atMs: number): string => formatTenths(atMs - measureFromMs);
-  const events = table(
+  const events = htmlTable(
     "Members that exited or were replaced, timed from the start of the measure phase",
     ["when:", "pod", "what", "because of"],
     changes.map(({ pod, atMs, by, what }) => [at(atMs), pod, what, causes[by]]),
   );
   const hasZones = placed.some(({ zone }) => zone !== null);
-  const versions = table(
+  const versions = htmlTable(
     "Pods of the network; a replacement pod has its own row",
     ["pod", "node", ...(hasZones ? ["zone"] : []), "from:", "image", "digest"],
     placed.flatMap(({ pod, node, zone, seenAtMs, containers }) =>
@@ -191,14 +191,14 @@ export function podTables({ members }: Summary, placed: readonly PlacedRecord[],
       ]),
     ),
   );
-  return html`${placementTable(placed)}${changes.length === 0 ? nothing : folded(changes.length, "changes of pods", events)}
+  return html`${placementTable(placed)}${changes.length === 0 ? emptyHtml : collapseIfLong(changes.length, "changes of pods", events)}
 <details><summary>Versions of the members</summary>
 ${versions}</details>
 `;
 }
 
 /** Renders a matrix for each metric that is measured between pairs of network parts. */
-export function scopeFigures({ system, metrics }: Summary): Html {
+export function pairwiseMetricTables({ system, metrics }: Summary): Html {
   const definitions: Readonly<Record<string, Pick<AnySystem, "metrics"> | undefined>> = systems;
   const tables = Object.entries(definitions[system]?.metrics ?? {}).flatMap(
     ([metric, { kind, scopes = [], pairs }]) => {
@@ -209,7 +209,7 @@ export function scopeFigures({ system, metrics }: Summary): Html {
       const least = Math.min(...values);
       const most = Math.max(...values);
       const caption = `${metric.replaceAll("_", " ")}, by who ${pairs[0]} (rows) and who ${pairs[1]} (columns)`;
-      return matrix(caption, pairs[0], present, (row, column) => {
+      return htmlMatrix(caption, pairs[0], present, (row, column) => {
         const found = value(row, column);
         return found === undefined
           ? undefined
@@ -217,5 +217,5 @@ export function scopeFigures({ system, metrics }: Summary): Html {
       });
     },
   );
-  return tables.length === 0 ? nothing : html`<div class="matrices">${tables}</div>`;
+  return tables.length === 0 ? emptyHtml : html`<div class="matrices">${tables}</div>`;
 }

@@ -1,34 +1,34 @@
 import { faultTraits } from "../../../schema/faults/faults.ts";
 import type { CheckerResult, Reason, Summary } from "../../../schema/results/summary.ts";
 import type { TracesFile } from "../../../schema/results/telemetry-files.ts";
-import type { WholeRun } from "../../measured-run.ts";
-import { memberGrid, spanOf } from "../../metrics/members.ts";
-import { timeline } from "../../metrics/merge-workers.ts";
+import type { CompleteRun } from "../../measured-run.ts";
+import { memberGrid, gridTimeRange } from "../../metrics/members.ts";
+import { mergeTimeline } from "../../metrics/merge-workers.ts";
 import { placementOf } from "../../metrics/placement.ts";
-import type { Optional } from "../../results/optional-files.ts";
+import type { OptionalResult } from "../../results/optional-files.ts";
 import type { Analysis } from "../../summary.ts";
 import { failureAdvice, orderedReasons } from "../advice.ts";
-import { distributionFigure, endOf, type NamedOverlay, timeFigures } from "../charts/time-series.ts";
+import { distributionFigure, timelineEndMs, type NamedOverlay, timeFigures } from "../charts/time-series.ts";
 import { traceFigures } from "../charts/trace-waterfall.ts";
 import { versionFigure } from "../charts/versions.ts";
 import { conclusion } from "../conclusion.ts";
 import { failureRows } from "../failures.ts";
-import { faultStories } from "../fault-narrative.ts";
-import { formatCount, formatMs, formatRatio, plural, sentence } from "../format.ts";
-import { figureText, headline, keyFigures, originOf } from "../headline.ts";
+import { describeFaults } from "../fault-narrative.ts";
+import { formatCount, formatMs, formatRatio, plural, upperFirst } from "../format.ts";
+import { formatKeyFigure, verdictLabels, keyFigures, runOriginText } from "../headline.ts";
 import { firstViolation } from "../requirements.ts";
 import { faultsTable, operationsTable, requirementsTable, type SummaryTable } from "../tables.ts";
-import { document, renderSection, type Section } from "./document.ts";
+import { renderDocument, renderSection, type Section } from "./document.ts";
 import { linksSection } from "./links-section.ts";
-import { folded, type Html, html, nothing, type Result, table } from "./markup.ts";
-import { memberFigures, podTables, scopeFigures } from "./members-section.ts";
+import { collapseIfLong, type Html, html, emptyHtml, type StatusBadge, htmlTable } from "./markup.ts";
+import { memberFigures, podTables, pairwiseMetricTables } from "./members-section.ts";
 import { type Picture, pictureSection } from "./pictures.ts";
-import { ownSection } from "./system-metrics-section.ts";
+import { applicationMetricsSection } from "./system-metrics-section.ts";
 
 /** Optional report content in addition to the analysis. */
-export interface Extras {
+export interface ReportExtras {
   readonly overlay?: NamedOverlay | null;
-  readonly traces?: Optional<TracesFile>;
+  readonly traces?: OptionalResult<TracesFile>;
   readonly pictures?: readonly Picture[];
 }
 
@@ -37,47 +37,47 @@ export interface Extras {
  * phones, dark mode and print. The output is deterministic.
  */
 export function renderReport(
-  { data, whole, summary }: Pick<Analysis, "data" | "whole" | "summary">,
-  extras: Extras = {},
+  { data, completeRun: whole, summary }: Pick<Analysis, "data" | "whole" | "summary">,
+  extras: ReportExtras = {},
 ): string {
   const { overlay = null, traces = null, pictures = [] } = extras;
   const run = whole !== null && whole.totals.size > 0 ? whole : null;
   const grid = run === null ? null : memberGrid(run);
-  const points = run === null ? [] : timeline(run.workers, run.spec.phases.warmupMs);
+  const points = run === null ? [] : mergeTimeline(run.workers, run.spec.phases.warmupMs);
   const violated = firstViolation(summary)?.checker;
   const evidence = violated && (checkerSection(violated, summary, whole) ?? plainSection(violated, summary));
   const others = (summary.checkers ?? []).filter((result) => result !== violated);
   const sections: (Section | null)[] = [
-    failures(summary),
+    failuresSection(summary),
     run && { id: "time", title: "Over time", content: timeFigures(run, summary, points, overlay) },
     run && {
       id: "percentiles",
       title: "Latency",
-      content: html`${distributionFigure(run, overlay)}${operations(summary)}`,
+      content: html`${distributionFigure(run, overlay)}${operationTables(summary)}`,
     },
     run &&
       grid && {
         id: "members",
         title: "Members",
-        content: html`${memberFigures(grid, run, summary)}${versionFigure(summary, run.measureFromMs, spanOf(grid))}${scopeFigures(summary)}${podTables(summary, placementOf(data), run.measureFromMs)}`,
+        content: html`${memberFigures(grid, run, summary)}${versionFigure(summary, run.measureFromMs, gridTimeRange(grid))}${pairwiseMetricTables(summary)}${podTables(summary, placementOf(data), run.measureFromMs)}`,
       },
-    run && ownSection(run, summary, endOf(points)),
-    run && sampled(traces, run),
+    run && applicationMetricsSection(run, summary, timelineEndMs(points)),
+    run && tracesSection(traces, run),
     run && linksSection(summary, run),
-    faults(summary),
+    faultsSection(summary),
     ...others.map((result) => checkerSection(result, summary, whole)),
     pictureSection(pictures),
-    validity(summary),
-    circumstances(summary, data.experimentSource),
+    validitySection(summary),
+    environmentSection(summary, data.experimentSource),
   ];
-  return document({
+  return renderDocument({
     title: `${summary.experiment}: ${summary.verdict} (${summary.run})`,
-    header: html`${opening(summary)}${evidence ? renderSection(evidence) : nothing}${figureRow(summary)}`,
+    header: html`${verdictHeader(summary)}${evidence ? renderSection(evidence) : emptyHtml}${figureRow(summary)}`,
     sections: sections.filter((section) => section !== null),
   });
 }
 
-function sampled(traces: Optional<TracesFile>, run: WholeRun): Section | null {
+function tracesSection(traces: OptionalResult<TracesFile>, run: CompleteRun): Section | null {
   if (traces === null) {
     return null;
   }
@@ -86,17 +86,17 @@ function sampled(traces: Optional<TracesFile>, run: WholeRun): Section | null {
   return { id: "sampled", title: "Sampled operations", content };
 }
 
-function opening(summary: Summary): Html {
+function verdictHeader(summary: Summary): Html {
   const { verdict } = summary;
-  const { sign, word } = headline[verdict];
+  const { sign, word } = verdictLabels[verdict];
   const advice = failureAdvice(summary);
   return html`<header class="verdict ${verdict}">
-<p class="origin">${originOf(summary)}</p>
+<p class="origin">${runOriginText(summary)}</p>
 <h1><span class="sign" aria-hidden="true"><span>${sign}</span></span> ${word}</h1>
-<p class="lead">${sentence(conclusion(summary))}</p>
-<div id="objectives">${shown(requirementsTable(summary))}</div>
+<p class="lead">${upperFirst(conclusion(summary))}</p>
+<div id="objectives">${tableIfNotEmpty(requirementsTable(summary))}</div>
 ${reasonList(orderedReasons(summary))}
-${advice === "" ? nothing : html`<p class="advice">${withCode(advice)}</p>`}
+${advice === "" ? emptyHtml : html`<p class="advice">${withCode(advice)}</p>`}
 </header>`;
 }
 
@@ -105,21 +105,21 @@ const withCode = (text: string): Html =>
   html`${text.split("`").map((part, position) => (position % 2 === 0 ? part : html`<code>${part}</code>`))}`;
 
 function figureRow(summary: Summary): Html {
-  const figures = keyFigures(summary).map((one) => html`<div><dt>${one.name}</dt><dd>${figureText(one)}</dd></div>`);
-  return figures.length === 0 ? nothing : html`<dl class="figure-row">${figures}</dl>`;
+  const figures = keyFigures(summary).map((one) => html`<div><dt>${one.name}</dt><dd>${formatKeyFigure(one)}</dd></div>`);
+  return figures.length === 0 ? emptyHtml : html`<dl class="figure-row">${figures}</dl>`;
 }
 
 function reasonList(reasons: readonly Reason[]): Html {
   return reasons.length === 0
-    ? nothing
+    ? emptyHtml
     : html`<ul class="reasons">
 ${reasons.map(({ text, fix }) => html`<li>${text} <span class="fix">${fix}</span></li>\n`)}</ul>`;
 }
 
-const shown = ({ caption, heads, rows }: SummaryTable): Html =>
-  rows.length === 0 ? nothing : table(caption, heads, rows);
+const tableIfNotEmpty = ({ caption, heads, rows }: SummaryTable): Html =>
+  rows.length === 0 ? emptyHtml : htmlTable(caption, heads, rows);
 
-function operations(summary: Summary): Html {
+function operationTables(summary: Summary): Html {
   const rows = Object.entries(summary.operations).map(
     ([name, { dropped, errors_by_code: errors, service_ms: found }]) => [
       name,
@@ -130,14 +130,14 @@ function operations(summary: Summary): Html {
         .join(", ") || "none",
     ],
   );
-  return html`${shown(operationsTable(summary))}${table(
+  return html`${tableIfNotEmpty(operationsTable(summary))}${htmlTable(
     "Service time (from the actual send, as a closed-loop driver would report it) and errors",
     ["operation", "p50:", "p99:", "max:", "never sent:", "errors"],
     rows,
   )}`;
 }
 
-function failures(summary: Summary): Section | null {
+function failuresSection(summary: Summary): Section | null {
   const rows = failureRows(summary).map(({ operation, count, reason, example }) => [
     operation,
     count,
@@ -149,35 +149,35 @@ function failures(summary: Summary): Section | null {
   return {
     id: "failures",
     title: "Failures",
-    content: table("The most common failures in the measure phase", heads, rows),
+    content: htmlTable("The most common failures in the measure phase", heads, rows),
   };
 }
 
-type Seen = readonly [atMs: number | null, what: string];
+type FaultEvent = readonly [atMs: number | null, what: string];
 
-function faults(summary: Summary): Section | null {
+function faultsSection(summary: Summary): Section | null {
   if (summary.faults.length === 0) {
     return null;
   }
   const history = summary.faults.map((fault, position) => {
     const { actedAtMs } = fault;
-    const after = (ms: number | null | undefined, what: string): Seen[] =>
+    const after = (ms: number | null | undefined, what: string): FaultEvent[] =>
       ms == null || actedAtMs === null ? [] : [[actedAtMs + ms, what]];
-    const events: Seen[] = [
+    const events: FaultEvent[] = [
       [actedAtMs, fault.leaderBefore === null ? "injected" : `injected; leader was ${fault.leaderBefore}`],
-      ...fault.members.flatMap(({ pod, goneAtMs, readyAtMs, down, endedByCrash }): Seen[] => [
+      ...fault.members.flatMap(({ pod, goneAtMs, readyAtMs, down, endedByCrash }): FaultEvent[] => [
         [goneAtMs, `${pod} ${faultTraits[fault.kind].state}`],
-        ...(down === undefined ? [] : [[down.untilMs, `${pod} allowed to start`] satisfies Seen]),
+        ...(down === undefined ? [] : [[down.untilMs, `${pod} allowed to start`] satisfies FaultEvent]),
         [readyAtMs, `${pod} ${endedByCrash ? "crashed by another fault" : faultTraits[fault.kind].back}`],
       ]),
-      ...(fault.answers ?? []).map(({ atMs, pod, text }): Seen => [atMs, `${pod} ${text}`]),
+      ...(fault.answers ?? []).map(({ atMs, pod, text }): FaultEvent => [atMs, `${pod} ${text}`]),
       ...leaderEvents(fault),
-      ...fault.observations.map(({ atMs, what }): Seen => [atMs, what]),
+      ...fault.observations.map(({ atMs, what }): FaultEvent => [atMs, what]),
       ...after(fault.failover_ms, "writes back to normal"),
       ...after(fault.clients?.ms, "writes back to normal, including at members that were cut off"),
     ];
     const ordered = [...events].sort(([a], [b]) => (a ?? Infinity) - (b ?? Infinity));
-    const all = table(
+    const all = htmlTable(
       `Fault ${position + 1}, timed from its injection`,
       ["when", "event"],
       ordered.map(([atMs, what]) => [
@@ -187,10 +187,10 @@ function faults(summary: Summary): Section | null {
         what,
       ]),
     );
-    return folded(ordered.length, `events of fault ${position + 1}`, all);
+    return collapseIfLong(ordered.length, `events of fault ${position + 1}`, all);
   });
-  const content = html`${faultStories(summary).map((story) => html`<p>${story}</p>\n`)}${shown(faultsTable(summary))}
-${meanwhile(summary)}
+  const content = html`${describeFaults(summary).map((story) => html`<p>${story}</p>\n`)}${tableIfNotEmpty(faultsTable(summary))}
+${duringFaultsTable(summary)}
 ${history}
 <p class="note">Failover is the time from the injection to the first acknowledged write that started after the last failed or late write. Recovery is measured the same way from the end of the fault. Writes to members that a fault cut off from the majority do not count for failover; they do count as disturbed writes.</p>`;
   return { id: "faults", title: "Faults", content };
@@ -203,14 +203,14 @@ function leaderEvents({
   leaderBefore,
   leaderAfter,
   leaderAfterAtMs,
-}: Summary["faults"][number]): Seen[] {
+}: Summary["faults"][number]): FaultEvent[] {
   if (leaderAfter !== null) return [[leaderAfterAtMs, `${leaderAfter} is the leader`]];
   const isLeaderDown = faultTraits[kind].isAway && members.some(({ pod }) => pod === leaderBefore);
   return isLeaderDown ? [[null, "another leader"]] : [];
 }
 
 /** Renders a table of the operations during each fault. */
-function meanwhile({ faults: all }: Summary): Html {
+function duringFaultsTable({ faults: all }: Summary): Html {
   const rows = all.flatMap(({ kind, meanwhile: found, failover }, position) => {
     if (found == null) return [];
     const { lasted_ms, operations: due, failed } = found;
@@ -224,7 +224,7 @@ function meanwhile({ faults: all }: Summary): Html {
       ],
     ];
   });
-  return shown({
+  return tableIfNotEmpty({
     caption: "Operations during each fault, until links were restored or members were ready again",
     heads: ["fault", "lasted:", "operations due:", "failed:", "late threshold:"],
     rows,
@@ -232,7 +232,7 @@ function meanwhile({ faults: all }: Summary): Html {
 }
 
 /** Returns the checker's custom section, or a default one. */
-function checkerSection(result: CheckerResult, summary: Summary, whole: WholeRun | null): Section | null {
+function checkerSection(result: CheckerResult, summary: Summary, whole: CompleteRun | null): Section | null {
   const { name, title } = result;
   const { judgement } = whole?.checked.find(({ checker }) => checker.name === name) ?? {};
   if (judgement?.section === undefined) return plainSection(result, summary);
@@ -245,30 +245,30 @@ function plainSection({ name, title, text, violations, tables }: CheckerResult, 
   const texts = text === undefined ? violations.map((one) => one.text) : [text];
   const isUnproved = summary.properties?.some(({ checker, state }) => checker === name && state !== "held");
   const state = violations.length > 0 ? "bad" : isUnproved ? "open" : "good";
-  const lines = texts.map((line) => html`<p>${{ state, text: `${sentence(line)}.` }}</p>\n`);
-  const all = [...violations.flatMap(({ proof }) => proof ?? []), ...tables].map(shown);
+  const lines = texts.map((line) => html`<p>${{ state, text: `${upperFirst(line)}.` }}</p>\n`);
+  const all = [...violations.flatMap(({ proof }) => proof ?? []), ...tables].map(tableIfNotEmpty);
   return lines.length + all.length === 0 ? null : { id: name, title, content: html`${lines}${all}` };
 }
 
-const outcomes: Readonly<Record<Summary["checks"][number]["outcome"], Result>> = {
+const checkBadges: Readonly<Record<Summary["checks"][number]["outcome"], StatusBadge>> = {
   passed: { state: "good", text: "passed" },
   warned: { state: "doubt", text: "warning" },
   failed: { state: "bad", text: "failed" },
   skipped: { state: "open", text: "skipped" },
 };
 
-function validity(summary: Summary): Section {
+function validitySection(summary: Summary): Section {
   const answers = summary.checks.map(
-    (check) => html`<li>${outcomes[check.outcome]}
+    (check) => html`<li>${checkBadges[check.outcome]}
 <span class="question">${check.title}</span> <span class="measured">${check.text}</span></li>\n`,
   );
   const content = html`<ul class="checks">
 ${answers}</ul>
-${summary.warnings.length === 0 ? nothing : html`<h3 class="note">Warnings, which do not make the run invalid</h3>${reasonList(summary.warnings)}`}`;
+${summary.warnings.length === 0 ? emptyHtml : html`<h3 class="note">Warnings, which do not make the run invalid</h3>${reasonList(summary.warnings)}`}`;
   return { id: "validity", title: "Is this run valid?", content };
 }
 
-function circumstances(summary: Summary, source: string | null): Section {
+function environmentSection(summary: Summary, source: string | null): Section {
   const { environment, phases, run, system, target, workers, arrival } = summary;
   const versions = Object.entries(environment?.versions ?? {}).map(([name, version]) => `${name} ${version}`);
   const how: Readonly<Record<string, string | null>> = {
@@ -290,11 +290,11 @@ function circumstances(summary: Summary, source: string | null): Section {
 ${
   environment === null
     ? html`<p class="note">The environment was not recorded.</p>`
-    : html`${table(
+    : html`${htmlTable(
         "Nodes",
         ["node", "CPU", "memory", "kernel", "system", "runtime"],
         environment.nodes.map((node) => [node.name, node.cpu, node.memory, node.kernel, node.os, node.runtime]),
-      )}${table(
+      )}${htmlTable(
         "Images",
         ["image", "reference", "digest"],
         environment.images.map((image) => [image.name, image.image, html`<code>${image.digest ?? "unknown"}</code>`]),
@@ -302,7 +302,7 @@ ${
 }
 ${
   source === null
-    ? nothing
+    ? emptyHtml
     : html`<details><summary>The experiment as written</summary>
 <pre tabindex="0">${source}</pre></details>`
 }

@@ -33,16 +33,16 @@ const palette: Readonly<Record<string, readonly [light: string, dark: string]>> 
   "heat-6": ["#5f2c06", "#ffdfc0"],
 };
 
-const colors = (value: (light: string, dark: string) => string): string =>
+const colorVariables = (value: (light: string, dark: string) => string): string =>
   Object.entries(palette)
     .map(([name, [light, dark]]) => `--${name}: ${value(light, dark)};`)
     .join(" ");
 
 /** The style sheet of all pages. It references no external resources, so the pages make no network requests. */
-export const style = `
-:root { color-scheme: light dark; ${colors((light) => light)} }
+export const styleSheet = `
+:root { color-scheme: light dark; ${colorVariables((light) => light)} }
 @supports (color: light-dark(red, red)) {
-  :root { ${colors((light, dark) => `light-dark(${light}, ${dark})`)} }
+  :root { ${colorVariables((light, dark) => `light-dark(${light}, ${dark})`)} }
 }
 :root:has(#theme-light:checked) { color-scheme: light; }
 :root:has(#theme-dark:checked) { color-scheme: dark; }

@@ -1,22 +1,22 @@
 import type { LogLine } from "../../../schema/logs/member-logs.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
-import type { WholeRun } from "../../measured-run.ts";
-import { numberOf, seriesOf } from "../../metrics/promql.ts";
-import { type Chart, figure, timeAxis } from "../charts/line-chart.ts";
-import { looks, timeLayer } from "../charts/time-series.ts";
+import type { CompleteRun } from "../../measured-run.ts";
+import { parseSampleValue, seriesOf } from "../../metrics/promql.ts";
+import { type Chart, chartFigure, timeAxis } from "../charts/line-chart.ts";
+import { lineStyles, timeAnnotations } from "../charts/time-series.ts";
 import { formatMetric, plural } from "../format.ts";
 import type { Section } from "./document.ts";
-import { type Html, html, table } from "./markup.ts";
+import { type Html, html, htmlTable } from "./markup.ts";
 
 /** The maximum number of lines that remain distinguishable in one chart. */
-const mostLines = 12;
+const maxLines = 12;
 
 /**
  * Returns the section with charts of the application metrics, and the log lines that objectives count.
  *
  * @param toMs The end of the time axis, in milliseconds since the start of the measure phase
  */
-export function ownSection(run: WholeRun, summary: Summary, toMs: number): Section | null {
+export function applicationMetricsSection(run: CompleteRun, summary: Summary, toMs: number): Section | null {
   const { observe, objectives } = run.experiment;
   const charts = Object.entries(observe.charts ?? {});
   const drawn = new Set(charts.map(([, promql]) => promql));
@@ -27,50 +27,50 @@ export function ownSection(run: WholeRun, summary: Summary, toMs: number): Secti
   const lines = run.logged.filter(({ count }) => count > 0);
   if (figures.length + lines.length === 0) return null;
   const tables = lines.map(({ log, count, first }) =>
-    table(
+    htmlTable(
       `${plural(count, "line")} with /${log}/${count > first.length ? `, of which the first ${first.length}` : ""}`,
       ["when:", "member", "line", "fault before it"],
       first.map((line) => [
-        when(line.atMs, run),
+        formatRunTime(line.atMs, run),
         line.pod,
         html`<code>${line.text}</code>`,
         faultBefore(line, summary),
       ]),
     ),
   );
-  return { id: "own", title: "Application metrics and logs", content: html`${figures.map(figure)}${tables}` };
+  return { id: "own", title: "Application metrics and logs", content: html`${figures.map(chartFigure)}${tables}` };
 }
 
-interface Wanted {
+interface ChartRequest {
   readonly id: string;
   readonly title: string;
   readonly promql: string;
   readonly toMs: number;
 }
 
-function chartOf({ id, title, promql, toMs }: Wanted, run: WholeRun, summary: Summary): Chart | undefined {
+function chartOf({ id, title, promql, toMs }: ChartRequest, run: CompleteRun, summary: Summary): Chart | undefined {
   const { warmupMs } = run.spec.phases;
   const series = seriesOf(promql, run.observed).map(({ labels, points }, index) => ({
     name: Object.values(labels).join(" ") || "value",
-    ...(looks[index % looks.length] ?? looks[0]),
+    ...(lineStyles[index % lineStyles.length] ?? lineStyles[0]),
     points: points
-      .map(([atMs, value]) => [(atMs - run.measureFromMs) / 1000, numberOf(value)] as const)
+      .map(([atMs, value]) => [(atMs - run.measureFromMs) / 1000, parseSampleValue(value)] as const)
       .filter(([at, value]) => at <= toMs / 1000 && Number.isFinite(value)),
   }));
   if (series.every(({ points }) => points.length === 0)) return undefined;
-  const more = series.length > mostLines ? ` The first ${mostLines} of ${series.length} are drawn.` : "";
+  const more = series.length > maxLines ? ` The first ${maxLines} of ${series.length} are drawn.` : "";
   return {
     id,
     title,
     description: `${promql}, as Prometheus evaluated it every 5 s.${more}`,
     x: timeAxis(-warmupMs, toMs),
     y: { format: (value) => formatMetric("value", value) },
-    series: series.slice(0, mostLines),
-    ...timeLayer(summary, run, toMs),
+    series: series.slice(0, maxLines),
+    ...timeAnnotations(summary, run, toMs),
   };
 }
 
-const when = (atMs: number, { measureFromMs }: WholeRun): string => `${((atMs - measureFromMs) / 1000).toFixed(1)} s`;
+const formatRunTime = (atMs: number, { measureFromMs }: CompleteRun): string => `${((atMs - measureFromMs) / 1000).toFixed(1)} s`;
 
 function faultBefore({ atMs }: LogLine, { faults }: Summary): Html | string {
   const last = faults.findLastIndex(({ actedAtMs }) => actedAtMs !== null && actedAtMs <= atMs);

@@ -6,10 +6,10 @@ import { kindNeeds, type WrittenFaultKind } from "../../../schema/faults/faults.
 import { linkFaults } from "../../../schema/faults/link-faults.ts";
 import { tolerationsOf } from "../../../schema/placement/declared-zones.ts";
 import { findImages } from "../../../targets/images.ts";
-import { answered, coreApi, kubeConfigOf, serverVersion } from "../../../targets/kube-client.ts";
+import { withClusterErrors, coreApi, kubeConfigOf, serverVersion } from "../../../targets/kube-client.ts";
 import { usableNodes } from "../../../targets/preflight/free-capacity.ts";
 import { faultChecks, type NodeFacts } from "../../../targets/preflight/node-checks.ts";
-import { folderVolumesCheck, powerCheck } from "../../../targets/preflight/volume-file-systems.ts";
+import { folderVolumesCheck, powerFaultCheck } from "../../../targets/preflight/volume-file-systems.ts";
 import { targetProgram, targetTraits } from "../../../targets/registry.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
@@ -17,9 +17,9 @@ import type { ChosenTarget } from "../prepare/target.ts";
 import { type KernelChecks, kernelChecks } from "./kernel-checks.ts";
 
 /** Returns the cluster's Kubernetes version and the nodes that can run the experiment's pods. */
-async function openNodes(connection: TargetConnection, experiment: Experiment | undefined): Promise<NodeFacts> {
+async function fetchNodeFacts(connection: TargetConnection, experiment: Experiment | undefined): Promise<NodeFacts> {
   const config = kubeConfigOf(connection);
-  const { items } = await answered(config, () => coreApi(config).listNode());
+  const { items } = await withClusterErrors(config, () => coreApi(config).listNode());
   const tolerations = experiment === undefined ? [] : tolerationsOf(experiment);
   const nodes = usableNodes(items, tolerations);
   return { version: await serverVersion(config), nodes };
@@ -38,12 +38,12 @@ export async function earlyFaultChecks(
   const checks: Check[] = [];
   if (faultsNeed(experiment, "x86-64")) {
     const kinds = [...experiment.faults.map(({ kind }) => kind), ...(experiment.prepareFor ?? [])];
-    const facts = await openNodes(running, experiment);
+    const facts = await fetchNodeFacts(running, experiment);
     if (facts.nodes.length > 0) checks.push(...faultChecks([...new Set(kinds)], facts)); // Nodes may still be starting.
   }
   if (needsFileSystems && (await targetProgram(name)).hasFolderVolumes) {
     const { storageClass } = await targetTraits(name, settings.options);
-    checks.push(await powerCheck(kubeConfigOf(running), { namespace: namespaceOf(experiment.name), storageClass }));
+    checks.push(await powerFaultCheck(kubeConfigOf(running), { namespace: namespaceOf(experiment.name), storageClass }));
   }
   return checks;
 }
@@ -52,7 +52,7 @@ export async function earlyFaultChecks(
  * Tests link fault support on the cluster's nodes. Returns undefined if the target uses Chaos Mesh instead of the fault
  * agents.
  */
-async function tryKernels(
+async function testKernels(
   { name, module, settings }: ChosenTarget,
   connection: TargetConnection,
   { nodes }: NodeFacts,
@@ -76,8 +76,8 @@ export async function linkFaultChecks(
   experiment: Experiment,
 ): Promise<Check[]> {
   if (!changesLinks(experiment)) return [];
-  const facts = await openNodes(connection, experiment);
-  const kernels = await tryKernels(chosen, connection, facts, OrreryHome.fromEnvironment().linkTrials);
+  const facts = await fetchNodeFacts(connection, experiment);
+  const kernels = await testKernels(chosen, connection, facts, OrreryHome.fromEnvironment().linkTrials);
   if (kernels === undefined) return [];
   const needsDuplication = kernels.queue.status !== "fail" && faultsNeed(experiment, "packet-duplication");
   return needsDuplication ? [kernels.queue, kernels.duplication] : [kernels.queue];
@@ -87,18 +87,18 @@ export async function linkFaultChecks(
  * Tests link fault support for `orrery doctor`, ignoring cached results. A missing feature that the experiment does not
  * need is only a warning.
  */
-export async function possibleLinkFaultChecks(
+export async function doctorLinkFaultChecks(
   chosen: ChosenTarget,
   connection: TargetConnection,
   experiment: Experiment | undefined,
 ): Promise<Check[]> {
-  const kernels = await tryKernels(chosen, connection, await openNodes(connection, experiment));
+  const kernels = await testKernels(chosen, connection, await fetchNodeFacts(connection, experiment));
   if (kernels === undefined) return [];
-  const weigh = (check: Check, isNeeded: boolean): Check =>
+  const downgradeUnlessNeeded = (check: Check, isNeeded: boolean): Check =>
     check.status === "fail" && !isNeeded ? { ...check, status: "warn" } : check;
-  const queue = weigh(kernels.queue, experiment !== undefined && changesLinks(experiment));
+  const queue = downgradeUnlessNeeded(kernels.queue, experiment !== undefined && changesLinks(experiment));
   if (kernels.duplication.found === queue.found && queue.status !== "ok") return [queue];
-  return [queue, weigh(kernels.duplication, experiment !== undefined && faultsNeed(experiment, "packet-duplication"))];
+  return [queue, downgradeUnlessNeeded(kernels.duplication, experiment !== undefined && faultsNeed(experiment, "packet-duplication"))];
 }
 
 /** Returns the given fault kinds that the cluster does not support, each with the reason. */
@@ -108,9 +108,9 @@ export async function unsupportedFaults(
   experiment: Experiment,
   kinds: readonly WrittenFaultKind[],
 ): Promise<Map<WrittenFaultKind, string>> {
-  const facts = await openNodes(connection, experiment);
+  const facts = await fetchNodeFacts(connection, experiment);
   if (facts.nodes.length === 0) return new Map(); // The preflight checks report this.
-  const kernels = await tryKernels(chosen, connection, facts, OrreryHome.fromEnvironment().linkTrials);
+  const kernels = await testKernels(chosen, connection, facts, OrreryHome.fromEnvironment().linkTrials);
   const unsupported = new Map<WrittenFaultKind, string>();
   for (const kind of kinds) {
     const kernel = kindNeeds(kind, "packet-duplication") ? kernels?.duplication : kernels?.queue;

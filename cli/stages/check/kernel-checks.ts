@@ -35,7 +35,7 @@ export async function kernelChecks(
   { images, retry, successes }: KernelOptions,
 ): Promise<KernelChecks> {
   const samples = [...new Map(nodes.map((node) => [kernelOf(node), node])).values()];
-  const known = samples.filter((node) => successes !== undefined && existsSync(join(successes, bootOf(node))));
+  const known = samples.filter((node) => successes !== undefined && existsSync(join(successes, bootKeyOf(node))));
   const others = samples.filter((node) => !known.includes(node));
   const results = others.length === 0 ? [] : await tryLinkFaults(config, others.map(nameOf), images);
   const trials: NodeTrial[] = known.map((node) => ({ node, outcome: "supported" }));
@@ -44,7 +44,7 @@ export async function kernelChecks(
     trials.push({ node, ...result });
     if (successes === undefined || result.outcome !== "supported") continue;
     await mkdir(successes, { recursive: true });
-    await writeFile(join(successes, bootOf(node)), "");
+    await writeFile(join(successes, bootKeyOf(node)), "");
   }
   return {
     queue: checkOf(trials, ["no-queue"], retry, {
@@ -90,7 +90,7 @@ function kernelOf({ status }: V1Node): string {
 }
 
 /** Returns a key for a node that changes when the node reboots. */
-const bootOf = (node: V1Node): string =>
+const bootKeyOf = (node: V1Node): string =>
   createHash("sha256")
     .update(`${nameOf(node)} ${node.status?.nodeInfo?.bootID} ${kernelOf(node)}`)
     .digest("hex");

@@ -1,11 +1,11 @@
 import type { KubeConfig } from "@kubernetes/client-node";
 import type { ClusterTarget, TargetConnection, TargetTraits } from "../../../components/cluster-target.ts";
 import { agentNamespaceOf, namespaceOf } from "../../../components/names.ts";
-import type { Plan } from "../../../components/plan.ts";
+import type { DeploymentPlan } from "../../../components/plan.ts";
 import { chaosMeshRole } from "../../../components/workload/chaos-mesh.ts";
 import { agentObjects } from "../../../components/workload/fault-agents.ts";
-import { changesLinks, changesNodes, faultsNeed, hitsByAgent } from "../../../components/workload/run-spec.ts";
-import { mostMembers } from "../../../schema/actions/actions.ts";
+import { changesLinks, changesNodes, faultsNeed, hasAgentMemberFaults } from "../../../components/workload/run-spec.ts";
+import { peakMemberCount } from "../../../schema/actions/actions.ts";
 import { versionsOf } from "../../../schema/actions/upgrades.ts";
 import { EnvironmentError } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
@@ -13,15 +13,15 @@ import { tolerationsOf } from "../../../schema/placement/declared-zones.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { findImages } from "../../../targets/images.ts";
-import { answered, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
+import { withClusterErrors, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { capacityChecks } from "../../../targets/preflight/capacity-checks.ts";
 import { freeCapacityOf } from "../../../targets/preflight/free-capacity.ts";
-import { architectureCheck, imageArchitectureChecks } from "../../../targets/preflight/image-architectures.ts";
-import { agentCheck, chaosMeshCheck, memberAgentCheck } from "../../../targets/preflight/link-access.ts";
+import { architectureCheckName, imageArchitectureChecks } from "../../../targets/preflight/image-architectures.ts";
+import { linkAgentCheck, chaosMeshCheck, memberAgentCheck } from "../../../targets/preflight/link-access.ts";
 import { nameCheck } from "../../../targets/preflight/name-check.ts";
-import { needsOf } from "../../../targets/preflight/needs.ts";
+import { resourceRequirementsOf } from "../../../targets/preflight/needs.ts";
 import { nodeChecks } from "../../../targets/preflight/node-checks.ts";
-import { powerCheck } from "../../../targets/preflight/volume-file-systems.ts";
+import { powerFaultCheck } from "../../../targets/preflight/volume-file-systems.ts";
 import { targetTraits } from "../../../targets/registry.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
 import type { Console } from "../../terminal/console.ts";
@@ -35,29 +35,29 @@ import { earlyFaultChecks, linkFaultChecks } from "./fault-support.ts";
 export async function preflightChecks(
   chosen: ChosenTarget,
   connection: TargetConnection,
-  { experiment, traits, images: names }: Plan,
+  { experiment, traits, images: names }: DeploymentPlan,
 ): Promise<Check[]> {
   const { images, missing } = await findImages(chosen.module, chosen.settings, names);
-  const graph = await sampleGraph(atItsLargest(experiment), { run: "sample", target: { ...traits, images } });
+  const graph = await sampleGraph(withPeakMembers(experiment), { run: "sample", target: { ...traits, images } });
   const config = kubeConfigOf(connection);
   const namespace = namespaceOf(experiment.name);
   const free = await freeCapacityOf(config, [namespace, agentNamespaceOf(namespace)], tolerationsOf(experiment));
-  const { items: nodes } = await answered(config, () => coreApi(config).listNode());
-  const needs = needsOf(graph);
+  const { items: nodes } = await withClusterErrors(config, () => coreApi(config).listNode());
+  const needs = resourceRequirementsOf(graph);
   // Images for upgrades appear only in `names`.
   const allImages = [...new Set([...needs.images, ...names.map(images)])];
   const checks = [
-    ...capacityChecks(needs, free, whereOptions(chosen), chosen.settings.options.autoscaling === "true"),
+    ...capacityChecks(needs, free, clusterFlags(chosen), chosen.settings.options.autoscaling === "true"),
     await nameCheck(config, graph, experiment.name),
     ...(await secretChecks(config, experiment)),
     ...(changesLinks(experiment) ? [await linkCheck(traits, config, experiment.name, images)] : []),
     ...nodeChecks(experiment, { version: free.version, nodes }),
     ...(await imageArchitectureChecks(experiment, allImages, { nodes, isLocal: chosen.module.takesImages })),
-    ...(hitsByAgent(experiment)
+    ...(hasAgentMemberFaults(experiment)
       ? [await memberAgentCheck(config, agentObjects(namespace, images, changesNodes(experiment)))]
       : []),
     ...(faultsNeed(experiment, "own-file-system")
-      ? [await powerCheck(config, { namespace, storageClass: traits.storageClass })]
+      ? [await powerFaultCheck(config, { namespace, storageClass: traits.storageClass })]
       : []),
   ];
   if (missing === undefined) return checks;
@@ -65,7 +65,7 @@ export async function preflightChecks(
 }
 
 /** Returns the command-line options that select the same cluster in another command, each with a leading space. */
-function whereOptions({ name, settings: { context } }: ChosenTarget): string {
+function clusterFlags({ name, settings: { context } }: ChosenTarget): string {
   if (name === "context") return ` --context ${context}`;
   return name === defaultTarget().name ? "" : ` --target ${name}`;
 }
@@ -84,14 +84,14 @@ async function linkCheck(
   const namespace = namespaceOf(experiment);
   return networkFaults === "chaos-mesh"
     ? await chaosMeshCheck(config, chaosMeshRole(namespace))
-    : await agentCheck(config, agentObjects(namespace, images));
+    : await linkAgentCheck(config, agentObjects(namespace, images));
 }
 
 /**
  * Checks whether a cluster supports link faults and power failures, for `orrery doctor`. Failures become warnings,
  * because the user may not need these faults.
  */
-export async function possibleFaultChecks(
+export async function doctorFaultChecks(
   { name, settings }: ChosenTarget,
   connection: TargetConnection,
 ): Promise<Check[]> {
@@ -99,17 +99,17 @@ export async function possibleFaultChecks(
   const config = kubeConfigOf(connection);
   const checks = await Promise.all([
     linkCheck(traits, config, "doctor", (image) => `orrery.dev/${image}:sample`),
-    powerCheck(config, { namespace: namespaceOf("doctor"), storageClass: traits.storageClass }),
+    powerFaultCheck(config, { namespace: namespaceOf("doctor"), storageClass: traits.storageClass }),
   ]);
   return checks.map((check) => (check.status === "fail" ? { ...check, status: "warn" } : check));
 }
 
 /** Returns the experiment resized to the largest member count that it reaches during a run. */
-function atItsLargest(experiment: Experiment): Experiment {
+function withPeakMembers(experiment: Experiment): Experiment {
   const { network, actions } = experiment;
   const { members, resizable } = systemOf(network);
-  const most = mostMembers(members(network), actions);
-  return { ...experiment, network: resizable?.to(network, most) ?? network } as Experiment;
+  const peakMembers = peakMemberCount(members(network), actions);
+  return { ...experiment, network: resizable?.to(network, peakMembers) ?? network } as Experiment;
 }
 
 /** Checks that the Secrets which a network reads exist and have the expected contents. */
@@ -118,7 +118,7 @@ export async function secretChecks(config: KubeConfig, experiment: Experiment): 
   const needed = [...new Map(all.map((one) => [`${one.setting} ${one.path}`, one])).values()];
   const checks = needed.map(async ({ setting, path, holds, isUsable }): Promise<Check> => {
     const [namespace = "", name = ""] = path.split("/");
-    const { items } = await answered(config, () =>
+    const { items } = await withClusterErrors(config, () =>
       coreApi(config).listNamespacedSecret({ namespace, fieldSelector: `metadata.name=${name}` }),
     );
     const usable = isUsable(items[0]?.data ?? {});
@@ -141,12 +141,12 @@ export async function secretChecks(config: KubeConfig, experiment: Experiment): 
 export async function requirePreflight(
   chosen: ChosenTarget,
   connection: TargetConnection,
-  plan: Plan,
+  plan: DeploymentPlan,
   console: Pick<Console, "warn">,
 ): Promise<void> {
   const checks = await preflightChecks(chosen, connection, plan);
   for (const { name, status, found, needed } of checks) {
-    if (name === architectureCheck && status === "warn") console.warn(`${found}; needed: ${needed}`);
+    if (name === architectureCheckName && status === "warn") console.warn(`${found}; needed: ${needed}`);
   }
   const cluster = `context "${connection.context}"`;
   requirePassed(checks, plan.experiment, cluster);

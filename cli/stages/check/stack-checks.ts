@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { namespaceOf } from "../../../components/names.ts";
-import { InputError, refusal } from "../../../schema/errors.ts";
+import { InputError, fileInputError } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { endpointSchema } from "../../../schema/run/spec.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
@@ -25,12 +25,12 @@ export async function requireFreeNamespace(
     // For example, experiment `kv` in the context `kind` and experiment `kv-context` on the kind target both map to the
     // stack `kv-context-kind`.
     const rule = `its stack would be ${stack.name}, which belongs to another experiment in namespace ${held}.`;
-    throw refusal("name", rule, "Give the experiment another `name:`.");
+    throw fileInputError("name", rule, "Give the experiment another `name:`.");
   }
   if (!(await stack.isEmpty()) || (await namespaceUid(kubeConfigOf(cluster), namespace)) === undefined) return;
   const rule = `the cluster has a namespace ${namespace}, which stack ${stack.name} did not create.`;
   const fix = `Give the experiment another \`name:\`. If that namespace is no longer needed: \`kubectl delete namespace ${namespace}\`.`;
-  throw refusal("name", rule, fix);
+  throw fileInputError("name", rule, fix);
 }
 
 const deployedSchema = z.object({ members: z.array(endpointSchema).default([]) });

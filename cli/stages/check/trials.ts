@@ -8,17 +8,17 @@ import { importModule } from "../../../schema/load.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
 import { type ConnectorModule, loadConnector, type Trial } from "../../../workloads/core/connector.ts";
-import type { Answer } from "../../../workloads/core/exchange.ts";
-import { askProxied, type ProxiedAnswer, type ProxiedRequest } from "../../cluster/cluster-client.ts";
+import type { MemberResponse } from "../../../workloads/core/exchange.ts";
+import { sendProxiedRequest, type ProxiedResponse, type ProxiedRequest } from "../../cluster/cluster-client.ts";
 import { readyPodsOf } from "../../cluster/pods.ts";
 
-const shownCharacters = 200;
+const maxShownCharacters = 200;
 
 /**
  * Sends each request that an experiment defines to every ready member once, and reports the responses as checks.
  * Returns no checks if the network is not deployed or the experiment defines no requests.
  */
-export async function tryRequests(config: KubeConfig, { name, network }: Experiment): Promise<Check[]> {
+export async function checkRequests(config: KubeConfig, { name, network }: Experiment): Promise<Check[]> {
   const packaged = packageOf(network.system)?.connector;
   const { trials }: Pick<ConnectorModule, "trials"> =
     packaged === undefined ? await loadConnector(network.system) : await importModule(fileURLToPath(packaged));
@@ -30,33 +30,33 @@ export async function tryRequests(config: KubeConfig, { name, network }: Experim
   );
   const checks: Check[] = [];
   for (const trial of trials({ ...systemOf(network).client?.(network) })) {
-    const ask = (name: string, request: ProxiedRequest) =>
-      askProxied(config, { namespace, kind: "pods", name, port: trial.port }, request);
-    checks.push(...(await tryRequest(members, trial, ask)));
+    const send = (name: string, request: ProxiedRequest) =>
+      sendProxiedRequest(config, { namespace, kind: "pods", name, port: trial.port }, request);
+    checks.push(...(await checkRequest(members, trial, send)));
   }
   return checks;
 }
 
 /** Sends a request to each member in turn. Members with identical responses are reported in one check. */
-export async function tryRequest(
+export async function checkRequest(
   members: readonly string[],
   trial: Trial,
-  ask: (pod: string, request: ProxiedRequest) => Promise<ProxiedAnswer>,
+  send: (pod: string, request: ProxiedRequest) => Promise<ProxiedResponse>,
 ): Promise<Check[]> {
   const { name, request, meaning } = trial;
   const body = typeof request.body === "function" ? request.body() : request.body;
-  const asked = `${request.method} ${request.path}${body === undefined ? "" : ` ${body}`}`;
-  const answers = new Map<string, { readonly answer: Answer; readonly pods: string[] }>();
+  const requestText = `${request.method} ${request.path}${body === undefined ? "" : ` ${body}`}`;
+  const answers = new Map<string, { readonly answer: MemberResponse; readonly pods: string[] }>();
   for (const pod of members) {
-    const { status, body: answered } = await ask(pod, { ...request, body: body?.toString() });
-    const answer: Answer = { kind: "answer", status, body: answered.toString() };
+    const { status, body: responseBody } = await send(pod, { ...request, body: body?.toString() });
+    const answer: MemberResponse = { kind: "answer", status, body: responseBody.toString() };
     const known = answers.get(`${status} ${answer.body}`);
     if (known === undefined) answers.set(`${status} ${answer.body}`, { answer, pods: [pod] });
     else known.pods.push(pod);
   }
   const judged = [...answers.values()].map(({ answer, pods }) => {
-    const text = answer.body.length > shownCharacters ? `${answer.body.slice(0, shownCharacters)}…` : answer.body;
-    const found = `${pods.join(" and ")} ${pods.length === 1 ? "answers" : "answer"} ${asked} with ${`${answer.status} ${text}`.trimEnd()}`;
+    const text = answer.body.length > maxShownCharacters ? `${answer.body.slice(0, maxShownCharacters)}…` : answer.body;
+    const found = `${pods.join(" and ")} ${pods.length === 1 ? "answers" : "answer"} ${requestText} with ${`${answer.status} ${text}`.trimEnd()}`;
     try {
       return { found: `${found}: ${meaning(answer)}`, problem: undefined, isElsewhere: false };
     } catch (error) {

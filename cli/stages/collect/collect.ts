@@ -3,11 +3,11 @@ import { namespaceOf } from "../../../components/names.ts";
 import type { NodeObservations } from "../../../schema/results/node-incidents.ts";
 import type { RunStatus } from "../../../schema/run/spec.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
-import { askAgain } from "../../cluster/cluster-client.ts";
+import { retryClusterRequest } from "../../cluster/cluster-client.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";
 import { type RunRequest, retryOptions } from "../request.ts";
 import { describeEnvironment } from "./environment.ts";
-import { askThrough, observedFiles } from "./telemetry.ts";
+import { createTelemetryClient, collectTelemetryFiles } from "./telemetry.ts";
 
 /** Downloads the results, metrics and traces of a completed run, and returns the run folder. */
 export async function collect(
@@ -24,12 +24,12 @@ export async function collect(
   // Use the workers' finish times rather than the current time, because a run can be collected long after it ended.
   const endMs = Math.max(...completed.workers.map(({ doneAtMs }) => doneAtMs ?? completed.nowMs));
   const window = { fromMs: completed.startAtMs ?? completed.nowMs, toMs: endMs };
-  const environment = await askAgain(
+  const environment = await retryClusterRequest(
     () => describeEnvironment(kubeconfig, namespace, request.target, { ...window, ...nodes }),
     retry,
   );
-  const observed = await observedFiles(
-    askThrough(kubeconfig, namespace),
+  const observed = await collectTelemetryFiles(
+    createTelemetryClient(kubeconfig, namespace),
     loaded.experiment,
     { run, window },
     console.warn,

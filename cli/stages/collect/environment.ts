@@ -3,13 +3,13 @@ import { zoneLabel } from "../../../schema/placement/zones.ts";
 import type { NodeObservations } from "../../../schema/results/node-incidents.ts";
 import { type Environment, environmentSchema } from "../../../schema/results/run-files.ts";
 import { coreApi, serverVersion } from "../../../targets/kube-client.ts";
-import { lastingStatuses } from "../../../workloads/conductor/pod.ts";
-import { failureBetween } from "../../cluster/node-health.ts";
+import { longRunningStatuses } from "../../../workloads/conductor/pod.ts";
+import { nodeFailureBetween } from "../../cluster/node-health.ts";
 import { podsOn } from "../load/node-watch.ts";
 import type { PreparedTarget } from "../prepare/target.ts";
 
 /** The time window of a run and the node failures observed during it. */
-interface Watched extends NodeObservations {
+interface ObservedWindow extends NodeObservations {
   readonly fromMs: number;
   readonly toMs: number;
 }
@@ -21,7 +21,7 @@ export async function describeEnvironment(
   config: KubeConfig,
   namespace: string,
   target: PreparedTarget,
-  { fromMs, toMs, incidents, problem }: Watched,
+  { fromMs, toMs, incidents, problem }: ObservedWindow,
 ): Promise<Environment> {
   const api = coreApi(config);
   const [kubernetes, nodes, pods] = await Promise.all([
@@ -31,13 +31,13 @@ export async function describeEnvironment(
   ]);
   const images = new Map<string, Environment["images"][number]>();
   for (const pod of pods.items) {
-    for (const status of lastingStatuses(pod)) {
+    for (const status of longRunningStatuses(pod)) {
       const digest = /sha256:[0-9a-f]{64}/.exec(status.imageID)?.[0] ?? null;
       images.set(`${status.name} ${status.image}`, { name: status.name, image: status.image, digest });
     }
   }
   const unseen = nodes.items.flatMap((object) => {
-    const failure = failureBetween(object, fromMs, toMs);
+    const failure = nodeFailureBetween(object, fromMs, toMs);
     if (failure === undefined || incidents.some(({ node }) => node === failure.node)) return [];
     const own = podsOn(failure.node, pods.items);
     return own.length === 0 ? [] : { ...failure, pods: own };

@@ -1,20 +1,20 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { membersRead, usageSeries } from "../../../components/observability/queries.ts";
+import { membersScrapedQuery, usageSeries } from "../../../components/observability/queries.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
-import { expressionsOf } from "../../../schema/observe/observe.ts";
-import { traitsOf } from "../../../schema/observe/promql.ts";
+import { promqlExpressionsOf } from "../../../schema/observe/observe.ts";
+import { analyzePromql } from "../../../schema/observe/promql.ts";
 import {
   type Evaluation,
-  evaluationMs,
+  scrapeIntervalMs,
   type MetricsFile,
   metricsFileSchema,
   metricsVersion,
   scrapeTimeoutMs,
 } from "../../../schema/results/telemetry-files.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
-import type { Stretch } from "../../../schema/workload/schedule.ts";
-import { type Grid, inputOf, type Query, queryRange, sampleTimes } from "./prometheus.ts";
+import type { TimeWindow } from "../../../schema/workload/schedule.ts";
+import { type QueryRange, describeSelectorInput, type PrometheusQuery, queryRange, sampleTimes } from "./prometheus.ts";
 
 /** Identifies a run for Prometheus and Jaeger queries. */
 export interface ObservedRun {
@@ -22,7 +22,7 @@ export interface ObservedRun {
   /**
    * The period from the start of the run until its last driver finished, in Unix milliseconds on the cluster's clock.
    */
-  readonly window: Stretch;
+  readonly window: TimeWindow;
 }
 
 /**
@@ -39,22 +39,22 @@ const fineStepLimitMs = 3_600_000;
  * @throws if every query fails
  */
 export async function collectMetrics(
-  query: Query,
+  query: PrometheusQuery,
   experiment: Pick<Experiment, "observe" | "network" | "objectives" | "faults">,
   { run, window }: ObservedRun,
   warn: (text: string) => void,
   pollMs: number,
 ): Promise<MetricsFile> {
   const { network, objectives } = experiment;
-  const judged = [...new Set(objectives.flatMap(({ promql }) => promql ?? []))];
-  const toMs = judged.length === 0 ? window.toMs : await awaitScrapesAfter(query, window.toMs, pollMs);
+  const objectiveQueries = [...new Set(objectives.flatMap(({ promql }) => promql ?? []))];
+  const toMs = objectiveQueries.length === 0 ? window.toMs : await awaitScrapesAfter(query, window.toMs, pollMs);
   const wanted = [
     ...usageSeries,
     ...systemOf(network).series,
-    membersRead(network.system),
-    ...expressionsOf(experiment).map((text) => ({ name: text, query: text, keepsInfinite: true })),
+    membersScrapedQuery(network.system),
+    ...promqlExpressionsOf(experiment).map((text) => ({ name: text, query: text, keepsInfinite: true })),
   ];
-  const grid = { fromMs: window.fromMs, toMs, stepMs: evaluationMs };
+  const grid = { fromMs: window.fromMs, toMs, stepMs: scrapeIntervalMs };
   const answers = await Promise.allSettled(wanted.map((one) => seriesOf(query, one, grid)));
   const [first] = answers;
   if (first?.status === "rejected" && answers.every(({ status }) => status === "rejected")) throw first.reason;
@@ -63,10 +63,10 @@ export async function collectMetrics(
     warn(`metrics.json lacks ${wanted[index]?.name}: ${messageOf(answer.reason)}`);
     return [];
   });
-  const stepMs = toMs - window.fromMs <= fineStepLimitMs ? 1_000 : evaluationMs / 2;
+  const stepMs = toMs - window.fromMs <= fineStepLimitMs ? 1_000 : scrapeIntervalMs / 2;
   const fine = { ...grid, toMs: toMs + stepMs, stepMs };
-  const evaluations = await Promise.all(judged.map((text) => evaluate(query, text, network.system, fine)));
-  return metricsFileSchema.parse({ schema: metricsVersion, run, stepMs: evaluationMs, series, evaluations });
+  const evaluations = await Promise.all(objectiveQueries.map((text) => evaluate(query, text, network.system, fine)));
+  return metricsFileSchema.parse({ schema: metricsVersion, run, stepMs: scrapeIntervalMs, series, evaluations });
 }
 
 /**
@@ -75,15 +75,15 @@ export async function collectMetrics(
  *
  * @returns the time up to which expressions must be evaluated to include those scrapes
  */
-async function awaitScrapesAfter(query: Query, atMs: number, pollMs: number): Promise<number> {
-  const latestMs = atMs + evaluationMs + scrapeTimeoutMs + 1_000;
+async function awaitScrapesAfter(query: PrometheusQuery, atMs: number, pollMs: number): Promise<number> {
+  const latestMs = atMs + scrapeIntervalMs + scrapeTimeoutMs + 1_000;
   const isDone = `min(timestamp(up)) > ${atMs / 1000} or vector(time()) > ${latestMs / 1000}`;
   for (let attempt = 0; attempt < 40; attempt += 1) {
     const answer = await query(`api/v1/query?${new URLSearchParams({ query: isDone })}`);
     if ((answer as { data: { result: unknown[] } }).data.result.length > 0) break;
     await delay(pollMs);
   }
-  return atMs + evaluationMs;
+  return atMs + scrapeIntervalMs;
 }
 
 /**
@@ -91,13 +91,13 @@ async function awaitScrapesAfter(query: Query, atMs: number, pollMs: number): Pr
  * evaluation time.
  */
 async function seriesOf(
-  query: Query,
+  query: PrometheusQuery,
   { name, query: text, keepsInfinite }: { name: string; query: string; keepsInfinite?: boolean },
-  grid: Grid,
+  grid: QueryRange,
 ): Promise<MetricsFile["series"]> {
   const result = await queryRange(query, text, grid);
   if (result.length === 0) return [];
-  const sources = (await Promise.all(traitsOf(text).selectors.map((one) => sampleTimes(query, one, grid)))).flat();
+  const sources = (await Promise.all(analyzePromql(text).selectors.map((one) => sampleTimes(query, one, grid)))).flat();
   const byPod = Map.groupBy(sources, ({ labels }) => labels.pod ?? "");
   return result.map(({ labels, points }) => {
     const scrapedAt = new Map<number, number>();
@@ -120,11 +120,11 @@ async function seriesOf(
  * Evaluates an objective's PromQL expression. A failure is recorded instead of thrown, so that the verdict can report
  * it.
  */
-async function evaluate(query: Query, expression: string, system: string, grid: Grid): Promise<Evaluation> {
+async function evaluate(query: PrometheusQuery, expression: string, system: string, grid: QueryRange): Promise<Evaluation> {
   const { stepMs } = grid;
   try {
     const series = await queryRange(query, expression, grid);
-    const inputs = await Promise.all(traitsOf(expression).selectors.map((one) => inputOf(query, one, system, grid)));
+    const inputs = await Promise.all(analyzePromql(expression).selectors.map((one) => describeSelectorInput(query, one, system, grid)));
     return { expression, stepMs, series, inputs };
   } catch (error) {
     return { expression, stepMs, series: [], inputs: [], problem: messageOf(error) };

@@ -1,13 +1,13 @@
 import { z } from "zod";
 import type { Selector } from "../../../schema/observe/promql.ts";
-import { type Evaluation, memberJobs } from "../../../schema/results/telemetry-files.ts";
-import type { Stretch } from "../../../schema/workload/schedule.ts";
+import { type Evaluation, memberJobPattern } from "../../../schema/results/telemetry-files.ts";
+import type { TimeWindow } from "../../../schema/workload/schedule.ts";
 
 /** Sends a GET request to Prometheus and returns the parsed response. */
-export type Query = (path: string) => Promise<unknown>;
+export type PrometheusQuery = (path: string) => Promise<unknown>;
 
 /** The evaluation times of a range query. */
-export interface Grid extends Stretch {
+export interface QueryRange extends TimeWindow {
   readonly stepMs: number;
 }
 
@@ -18,7 +18,7 @@ type Input = Evaluation["inputs"][number];
 const pointsPerQuery = 10_000;
 
 /** The response to a range query. See "Range vectors" in the Prometheus HTTP API documentation. */
-const rangeAnswer = z.object({
+const rangeResponseSchema = z.object({
   data: z.object({
     result: z.array(
       z.object({
@@ -31,13 +31,13 @@ const rangeAnswer = z.object({
 });
 
 /** Evaluates an expression over a time range of any length, splitting it into several queries if necessary. */
-export async function queryRange(query: Query, expression: string, { fromMs, toMs, stepMs }: Grid): Promise<Series[]> {
+export async function queryRange(query: PrometheusQuery, expression: string, { fromMs, toMs, stepMs }: QueryRange): Promise<Series[]> {
   const found = new Map<string, Series>();
   for (let startMs = fromMs; startMs <= toMs; startMs += pointsPerQuery * stepMs) {
     const endMs = Math.min(toMs, startMs + (pointsPerQuery - 1) * stepMs);
     const range = { start: String(startMs / 1000), end: String(endMs / 1000), step: String(stepMs / 1000) };
-    const answer = await query(`api/v1/query_range?${new URLSearchParams({ query: expression, ...range })}`);
-    for (const { metric: labels, values, histograms } of rangeAnswer.parse(answer).data.result) {
+    const response = await query(`api/v1/query_range?${new URLSearchParams({ query: expression, ...range })}`);
+    for (const { metric: labels, values, histograms } of rangeResponseSchema.parse(response).data.result) {
       const key = JSON.stringify(Object.entries(labels).sort());
       const series = found.get(key) ?? { labels, points: [] };
       found.set(key, series);
@@ -60,7 +60,7 @@ const timesByPod = (series: readonly Series[]): Map<string, number[]> =>
   new Map([...Map.groupBy(series, ({ labels }) => labels.pod ?? "")].map(([pod, group]) => [pod, timesOf(group)]));
 
 /** Returns the series with the scrape times of a selector, by job and pod. */
-export async function sampleTimes(query: Query, { text, name }: Selector, grid: Grid): Promise<Series[]> {
+export async function sampleTimes(query: PrometheusQuery, { text, name }: Selector, grid: QueryRange): Promise<Series[]> {
   // A selector without a metric name can match several metrics, whose labels would collide in timestamp().
   if (name === undefined) return [];
   // NaN is not equal to itself, so it does not count as a sample; max() and min() would skip it silently.
@@ -70,8 +70,8 @@ export async function sampleTimes(query: Query, { text, name }: Selector, grid: 
 /**
  * Returns the scrape times of the samples that a selector matches, and the members that could have provided samples.
  */
-export async function inputOf(query: Query, selector: Selector, system: string, grid: Grid): Promise<Input> {
-  const jobs = memberJobs(system);
+export async function describeSelectorInput(query: PrometheusQuery, selector: Selector, system: string, grid: QueryRange): Promise<Input> {
+  const jobs = memberJobPattern(system);
   const up = `up{${[`job=~"${jobs}"`, ...selector.targetMatchers].join(",")}}`;
   const [sampled, failed, succeeded] = await Promise.all([
     sampleTimes(query, selector, grid),
@@ -98,9 +98,9 @@ export async function inputOf(query: Query, selector: Selector, system: string, 
   };
 }
 
-async function similarNames(query: Query, name: string, jobs: string): Promise<Pick<Input, "similarNames">> {
-  const answer = await query(`api/v1/label/__name__/values?${new URLSearchParams({ "match[]": `{job=~"${jobs}"}` })}`);
-  const names = z.object({ data: z.array(z.string()) }).parse(answer).data;
+async function similarNames(query: PrometheusQuery, name: string, jobs: string): Promise<Pick<Input, "similarNames">> {
+  const response = await query(`api/v1/label/__name__/values?${new URLSearchParams({ "match[]": `{job=~"${jobs}"}` })}`);
+  const names = z.object({ data: z.array(z.string()) }).parse(response).data;
   return names.includes(name) ? {} : { similarNames: names.filter((other) => isSimilar(name, other)).slice(0, 3) };
 }
 

@@ -8,25 +8,25 @@ import {
   type Span,
   type TracesFile,
   tracesFileSchema,
-  tracesKept,
+  maxStoredTraces,
   tracesVersion,
 } from "../../../schema/results/telemetry-files.ts";
-import { askProxied } from "../../cluster/cluster-client.ts";
+import { sendProxiedRequest } from "../../cluster/cluster-client.ts";
 import { collectMetrics, type ObservedRun } from "./metrics.ts";
 
 /** Sends a GET request to Prometheus or Jaeger and returns the parsed response. */
-export type Ask = (part: "prometheus" | "jaeger", path: string) => Promise<unknown>;
+export type TelemetryClient = (service: "prometheus" | "jaeger", path: string) => Promise<unknown>;
 
 /**
  * Returns a client that reaches Prometheus and Jaeger in a namespace through the API server. It throws a RunFailure for
  * any status other than 200.
  */
-export function askThrough(config: KubeConfig, namespace: string): Ask {
-  return async (part, path) => {
-    const place = { namespace, kind: "services", name: part, port: ports[part] } as const;
-    const { status, body } = await askProxied(config, place, { path: `/${path}` });
+export function createTelemetryClient(config: KubeConfig, namespace: string): TelemetryClient {
+  return async (service, path) => {
+    const place = { namespace, kind: "services", name: service, port: ports[service] } as const;
+    const { status, body } = await sendProxiedRequest(config, place, { path: `/${path}` });
     if (status !== 200) {
-      throw new RunFailure(`${part} answered ${status} for ${path}: ${body.toString().slice(0, 300)}`);
+      throw new RunFailure(`${service} answered ${status} for ${path}: ${body.toString().slice(0, 300)}`);
     }
     return JSON.parse(body.toString()) as unknown;
   };
@@ -39,8 +39,8 @@ export function askThrough(config: KubeConfig, namespace: string): Ask {
  * @param pauseMs The delay between trace queries. Traces take about three seconds to get from a driver to Jaeger's
  * store.
  */
-export async function observedFiles(
-  ask: Ask,
+export async function collectTelemetryFiles(
+  client: TelemetryClient,
   experiment: Pick<Experiment, "observe" | "network" | "objectives" | "faults">,
   run: ObservedRun,
   warn: (text: string) => void,
@@ -48,23 +48,23 @@ export async function observedFiles(
 ): Promise<Record<string, string>> {
   const { observe } = experiment;
   const files: Record<string, string> = {};
-  const keep = async (file: string, make: () => Promise<unknown>, indent = 1) => {
+  const keep = async (file: string, fetchContent: () => Promise<unknown>, indent = 1) => {
     try {
-      files[file] = `${JSON.stringify(await make(), null, indent)}\n`;
+      files[file] = `${JSON.stringify(await fetchContent(), null, indent)}\n`;
     } catch (error) {
       warn(`${file} was not saved: ${messageOf(error)}`);
     }
   };
-  if (observe.traces !== undefined) await keep("traces.json", () => tracesOf(ask, run, pauseMs));
+  if (observe.traces !== undefined) await keep("traces.json", () => fetchTraces(client, run, pauseMs));
   if (observe.prometheus) {
-    const query = (path: string) => ask("prometheus", path);
+    const query = (path: string) => client("prometheus", path);
     await keep("metrics.json", () => collectMetrics(query, experiment, run, warn, pauseMs / 3), 0);
   }
   return files;
 }
 
 /** The fields that Orrery reads from Jaeger's response. See `structuredResponse` in Jaeger's cmd/query/app. */
-const jaegerAnswer = z.object({
+const jaegerResponseSchema = z.object({
   data: z.array(
     z.object({
       traceID: z.string(),
@@ -83,20 +83,20 @@ const jaegerAnswer = z.object({
     }),
   ),
 });
-type JaegerTrace = z.output<typeof jaegerAnswer>["data"][number];
+type JaegerTrace = z.output<typeof jaegerResponseSchema>["data"][number];
 
 /** Fetches a run's traces, polling until two consecutive responses have the same number of spans. */
-async function tracesOf(ask: Ask, { run, window }: ObservedRun, pauseMs: number): Promise<TracesFile> {
+async function fetchTraces(client: TelemetryClient, { run, window }: ObservedRun, pauseMs: number): Promise<TracesFile> {
   const query = new URLSearchParams({
     service: "orrery-driver",
-    limit: String(tracesKept),
+    limit: String(maxStoredTraces),
     start: String(Math.floor(window.fromMs * 1000)),
     end: String(Math.ceil((window.toMs + 60_000) * 1000)),
   });
   let traces: JaegerTrace[] = [];
   for (let attempt = 0; attempt < 10; attempt += 1) {
     const before = spanCount(traces);
-    traces = jaegerAnswer.parse(await ask("jaeger", `api/traces?${query}`)).data;
+    traces = jaegerResponseSchema.parse(await client("jaeger", `api/traces?${query}`)).data;
     if (traces.length > 0 && spanCount(traces) === before) break;
     await delay(pauseMs);
   }
@@ -117,7 +117,7 @@ function spansOf({ spans, processes }: JaegerTrace): Span[] {
     .map((span) => {
       const parent = span.references.find(({ refType, spanID }) => refType === "CHILD_OF" && ids.has(spanID));
       const attributes = Object.fromEntries(
-        span.tags.flatMap(({ key, value }) => (isPlain(value) ? [[key, value]] : [])),
+        span.tags.flatMap(({ key, value }) => (isPrimitive(value) ? [[key, value]] : [])),
       );
       return {
         id: span.spanID,
@@ -133,5 +133,5 @@ function spansOf({ spans, processes }: JaegerTrace): Span[] {
     .sort((left, right) => left.startUs - right.startUs);
 }
 
-const isPlain = (value: unknown): value is string | number | boolean =>
+const isPrimitive = (value: unknown): value is string | number | boolean =>
   typeof value === "string" || typeof value === "number" || typeof value === "boolean";

@@ -8,7 +8,7 @@ import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { runInPod } from "../../cluster/pod-command.ts";
 import type { ExperimentStack } from "../../pulumi/stack.ts";
 import type { Session } from "../../terminal/session.ts";
-import { deploymentWatch } from "./deployment-watch.ts";
+import { createDeploymentPoller } from "./deployment-watch.ts";
 import { failedSetupText } from "./failed-setup.ts";
 import { failingProgramText, type ProgramAccess } from "./failing-program.ts";
 import { replaceOutdated } from "./outdated-members.ts";
@@ -35,24 +35,24 @@ export async function deploy(
   started: AbortSignal = new AbortController().signal,
 ): Promise<void> {
   const { stack, connection, loaded, signals } = deployment;
-  const beganAtMs = Date.now();
+  const startedAtMs = Date.now();
   const images = new Set<string>(); // Filled with the images being deployed as the update progresses.
   const ended = new AbortController();
-  const refusal = new AbortController();
+  const startupFailure = new AbortController();
   const watching = findFailure(deployment, images, AbortSignal.any([started, ended.signal])).then((failure) => {
     // A second interrupt would end pulumi before it has written its state.
-    if (failure !== undefined && !signals.command.aborted) refusal.abort(new RunFailure(failure));
+    if (failure !== undefined && !signals.command.aborted) startupFailure.abort(new RunFailure(failure));
   });
-  const children = AbortSignal.any([signals.children, refusal.signal]);
+  const children = AbortSignal.any([signals.children, startupFailure.signal]);
   try {
     await stack.up(connection, loaded, { ...signals, children }, images);
   } catch (error) {
-    const reason = refusal.signal.aborted ? refusal.signal.reason : error;
+    const reason = startupFailure.signal.aborted ? startupFailure.signal.reason : error;
     if (signals.command.aborted || !("setup" in loaded.experiment.network)) throw reason;
     const { core, namespace, access } = clusterOf(deployment);
     // Ignore this error, because `reason` already reports the cause.
     const { items } = await core.listNamespacedPod({ namespace }).catch(() => ({ items: [] }));
-    const failure = await failedSetupText(access, items, beganAtMs);
+    const failure = await failedSetupText(access, items, startedAtMs);
     throw failure === undefined ? reason : new RunFailure(failure);
   } finally {
     ended.abort();
@@ -79,21 +79,21 @@ async function findFailure(
   stop: AbortSignal,
 ): Promise<string | undefined> {
   const { core, apps, namespace, access } = clusterOf(deployment);
-  const look = deploymentWatch(core, namespace, deployment.console, access);
+  const poll = createDeploymentPoller(core, namespace, deployment.console, access);
   const failureNow = async () => {
-    const seen = await look();
-    const pods = await replaceOutdated(core, apps, namespace, seen.pods, seen.warnings);
+    const snapshot = await poll();
+    const pods = await replaceOutdated(core, apps, namespace, snapshot.pods, snapshot.warnings);
     return (
-      refusedImageText(pods, seen.warnings, images, deployment.connection.name) ??
-      (await failingProgramText(access, { ...seen, pods }, images))
+      refusedImageText(pods, snapshot.warnings, images, deployment.connection.name) ??
+      (await failingProgramText(access, { ...snapshot, pods }, images))
     );
   };
   while (!stop.aborted) {
-    const beganMs = performance.now();
+    const pollStartMs = performance.now();
     const failure = await failureNow().catch(() => undefined); // Pulumi reports an unreachable cluster
     if (failure !== undefined) return failure;
     // Back off after slow responses, because listing a large network is expensive.
-    const pauseMs = Math.max(pollMs, Math.min(10_000, 5 * (performance.now() - beganMs)));
+    const pauseMs = Math.max(pollMs, Math.min(10_000, 5 * (performance.now() - pollStartMs)));
     await delay(pauseMs, undefined, { signal: stop }).catch(() => undefined); // an abort ends the loop
   }
   return undefined;

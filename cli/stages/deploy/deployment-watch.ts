@@ -1,13 +1,13 @@
 import type { CoreV1Api, CoreV1Event, V1Pod } from "@kubernetes/client-node";
-import { mostListed, plural } from "../../../analysis/report/format.ts";
+import { maxListedMembers, plural } from "../../../analysis/report/format.ts";
 import { podShell } from "../../../schema/run/spec.ts";
 import { isReady } from "../../cluster/pods.ts";
 import type { Console } from "../../terminal/console.ts";
-import { explain, type ProgramAccess, type ProgramFailure, programFailures, type Seen } from "./failing-program.ts";
+import { describeProgramFailure, type ProgramAccess, type ProgramFailure, programFailures, type DeploymentSnapshot } from "./failing-program.ts";
 import { imageRemedy } from "./refused-image.ts";
 
 /** A pod that is blocked from starting, or a workload whose pods cannot be created. */
-interface Delay {
+interface StartupBlocker {
   readonly object: string;
   /**
    * The Kubernetes reason code, such as `Unschedulable` or `ImagePullBackOff`. It is stable while the cause persists.
@@ -19,14 +19,14 @@ interface Delay {
 }
 
 /** Waiting reasons that are part of a normal pod startup. */
-const usualStates = ["ContainerCreating", "PodInitializing"];
+const normalWaitingReasons = ["ContainerCreating", "PodInitializing"];
 /**
  * How long a blocker must last before it is reported. A new pod normally lacks a node or volume briefly, until its
  * claim is bound.
  */
-const patienceMs = 5_000;
+const reportAfterMs = 5_000;
 /** Controllers retry immediately, so a warning counts as transient unless it keeps recurring for this long. */
-const lastingMs = 2_000;
+const minWarningDurationMs = 2_000;
 
 /**
  * The minimum interval between progress lines for a large network, whose status changes at every poll and would flood a
@@ -35,21 +35,21 @@ const lastingMs = 2_000;
 const logEveryMs = 15_000;
 
 type Api = Pick<CoreV1Api, "listNamespacedPod" | "listNamespacedEvent">;
-type Speaker = Pick<Console, "info" | "live" | "terminal" | "warn">;
+type ProgressConsole = Pick<Console, "info" | "live" | "terminal" | "warn">;
 
 /**
  * Returns a function that polls a deployment once and reports what has changed: the number of ready pods and, once per
  * cause, why a pod cannot start.
  */
-export function deploymentWatch(
+export function createDeploymentPoller(
   api: Api,
   namespace: string,
-  console: Speaker,
+  console: ProgressConsole,
   access: ProgramAccess,
   now: () => number = Date.now,
-): () => Promise<Seen> {
+): () => Promise<DeploymentSnapshot> {
   const beganAtMs = now();
-  const newDelays = delayMemory();
+  const newBlockers = createBlockerFilter();
   let progress = "";
   let shownAtMs = Number.NEGATIVE_INFINITY;
   return async () => {
@@ -58,15 +58,15 @@ export function deploymentWatch(
       api.listNamespacedEvent({ namespace, fieldSelector: "type=Warning" }),
     ]);
     const warnings = items.filter((event) => seenAtMs(event) >= beganAtMs);
-    const delays = newDelays(delaysOf(pods, warnings, beganAtMs, now()), now());
-    for (const [message, same] of Object.entries(Object.groupBy(delays, (delay) => delay.message))) {
+    const blockers = newBlockers(findBlockers(pods, warnings, beganAtMs, now()), now());
+    for (const [message, same] of Object.entries(Object.groupBy(blockers, (blocker) => blocker.message))) {
       const [{ object, reason, program } = { object: "", reason: "" }, ...others] = same ?? [];
       const more = others.length === 0 ? "" : ` and ${plural(others.length, "other")}`;
-      const why = program === undefined ? `${reason}: ${message}` : await explain(access, program.pod, program.failure);
+      const why = program === undefined ? `${reason}: ${message}` : await describeProgramFailure(access, program.pod, program.failure);
       console.warn(`${object}${more} cannot start: ${why}`);
     }
     const current = `${pods.filter(isUp).length} of ${plural(pods.length, "pod")} ready`;
-    const isDue = console.terminal || pods.length <= mostListed || now() - shownAtMs >= logEveryMs;
+    const isDue = console.terminal || pods.length <= maxListedMembers || now() - shownAtMs >= logEveryMs;
     if (pods.length > 0 && current !== progress && isDue) {
       [progress, shownAtMs] = [current, now()];
       if (console.terminal) console.live(current);
@@ -77,28 +77,28 @@ export function deploymentWatch(
 }
 
 /** Returns a stateful filter that selects the blockers that have persisted and have not been reported yet. */
-function delayMemory(): (delays: readonly Delay[], nowMs: number) => Delay[] {
+function createBlockerFilter(): (blockers: readonly StartupBlocker[], nowMs: number) => StartupBlocker[] {
   const known = new Map<string, { readonly sinceMs: number; told: boolean }>();
-  return (delays, nowMs) => {
-    const current = new Map(delays.map((delay) => [`${delay.object} ${delay.reason}`, delay]));
+  return (blockers, nowMs) => {
+    const current = new Map(blockers.map((blocker) => [`${blocker.object} ${blocker.reason}`, blocker]));
     for (const [key, { told }] of known) {
       if (!current.has(key) && !told) known.delete(key);
     }
-    return [...current].flatMap(([key, delay]) => {
+    return [...current].flatMap(([key, blocker]) => {
       const one = known.get(key) ?? { sinceMs: nowMs, told: false };
       known.set(key, one);
-      if (one.told || nowMs - one.sinceMs < patienceMs) return [];
+      if (one.told || nowMs - one.sinceMs < reportAfterMs) return [];
       one.told = true;
-      return [delay];
+      return [blocker];
     });
   };
 }
 
 /** Finds the reasons why pods do not start, from pod statuses and from warning events about pods and workloads. */
-function delaysOf(pods: readonly V1Pod[], warnings: readonly CoreV1Event[], beganAtMs: number, nowMs: number): Delay[] {
+function findBlockers(pods: readonly V1Pod[], warnings: readonly CoreV1Event[], beganAtMs: number, nowMs: number): StartupBlocker[] {
   const waiting = pods.filter((pod) => !isUp(pod));
   const failures = warnings.filter(({ reason }) => reason?.startsWith("Failed") || reason === "ProvisioningFailed");
-  const ofPods = waiting.flatMap((pod): Delay[] => {
+  const ofPods = waiting.flatMap((pod): StartupBlocker[] => {
     const object = pod.metadata?.name ?? "";
     const event = failures.findLast(({ involvedObject }) => involvedObject.uid === pod.metadata?.uid);
     const [failure] = programFailures(pod, warnings, beganAtMs, nowMs);
@@ -109,7 +109,7 @@ function delaysOf(pods: readonly V1Pod[], warnings: readonly CoreV1Event[], bega
     return found === undefined ? [] : [{ object, reason: found.reason ?? "", message: found.message ?? "" }];
   });
   const ofOthers = failures
-    .filter((event) => event.involvedObject.kind !== "Pod" && seenAtMs(event) - firstSeenAtMs(event) >= lastingMs)
+    .filter((event) => event.involvedObject.kind !== "Pod" && seenAtMs(event) - firstSeenAtMs(event) >= minWarningDurationMs)
     .map(({ involvedObject: { kind, name }, reason = "", message = "" }) => ({
       object: `${kind} ${name}`,
       reason,
@@ -122,7 +122,7 @@ function reasonOf({ status }: V1Pod): { readonly reason?: string; readonly messa
   const scheduled = status?.conditions?.find(({ type }) => type === "PodScheduled");
   if (scheduled?.status === "False") return scheduled;
   const waiting = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].find(
-    ({ state }) => state?.waiting?.reason !== undefined && !usualStates.includes(state.waiting.reason),
+    ({ state }) => state?.waiting?.reason !== undefined && !normalWaitingReasons.includes(state.waiting.reason),
   );
   const { reason: current, message } = waiting?.state?.waiting ?? {};
   if (current === undefined) return undefined;

@@ -1,7 +1,7 @@
 import type { V1Pod } from "@kubernetes/client-node";
 import { nameLabel } from "../../../components/kubernetes/labels.ts";
 import { setupName } from "../../../schema/network/setup.ts";
-import { explain, type ProgramAccess, programFailures } from "./failing-program.ts";
+import { describeProgramFailure, type ProgramAccess, programFailures } from "./failing-program.ts";
 
 const shownLines = 40;
 
@@ -20,6 +20,6 @@ export async function failedSetupText(
   if (pod === undefined || failure === undefined || failure.reason === "Completed") return undefined;
   const log: ProgramAccess["log"] = (request) => access.log({ ...request, tailLines: shownLines });
   const remedy = `The image does not contain ${failure.missing}. Set \`setup.image\` to an image that has it, or correct \`setup.command\`.`;
-  const text = await explain({ ...access, log }, pod, failure.missing === undefined ? failure : { ...failure, remedy });
+  const text = await describeProgramFailure({ ...access, log }, pod, failure.missing === undefined ? failure : { ...failure, remedy });
   return `network.setup failed: ${text} Then run the command again.`;
 }

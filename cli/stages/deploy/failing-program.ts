@@ -1,13 +1,13 @@
 import type { CoreV1Api, CoreV1Event, V1Container, V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
 import type { PodCommand } from "../../../schema/run/spec.ts";
-import { killedExitCode, lastingStatuses } from "../../../workloads/conductor/pod.ts";
+import { killedExitCode, longRunningStatuses } from "../../../workloads/conductor/pod.ts";
 import { listeningProblem, listSockets } from "./listening.ts";
 
 /**
  * The restart count at which a crash loop is considered permanent. Programs that depend on each other may crash a few
  * times before all of them are running, and Kubernetes backs off longer each time.
  */
-const mostCrashes = 5;
+const maxCrashes = 5;
 const tailLines = 15;
 /**
  * A program that is still not ready after this long is reported, because its port, address or readiness path may be
@@ -18,10 +18,10 @@ const slowStartMs = 60_000;
  * A program that is still not ready after this long has failed. Some programs load their data first, and Pulumi's
  * overall timeout is ten minutes.
  */
-const unreadyMs = 480_000;
+const readinessTimeoutMs = 480_000;
 
 /** Error patterns in a program's log, each with the suggested fix. */
-const remedies: readonly (readonly [RegExp, string])[] = [
+const logErrorFixes: readonly (readonly [RegExp, string])[] = [
   [
     /read-only file ?system|EROFS/i,
     "It may write only to /tmp and its volume: set readOnlyRootFilesystem: false, or mount a volume at that path.",
@@ -58,7 +58,7 @@ export interface ProgramFailure {
 }
 
 /** The state of the cluster at one poll during a deployment. */
-export interface Seen {
+export interface DeploymentSnapshot {
   readonly pods: readonly V1Pod[];
   /** The warning events since the deployment started. */
   readonly warnings: readonly CoreV1Event[];
@@ -81,20 +81,20 @@ export interface ProgramAccess {
  */
 export async function failingProgramText(
   access: ProgramAccess,
-  { pods, warnings, beganAtMs }: Seen,
+  { pods, warnings, beganAtMs }: DeploymentSnapshot,
   wanted: ReadonlySet<string>,
   nowMs: number = Date.now(),
 ): Promise<string | undefined> {
   for (const pod of pods) {
     const failure = programFailures(pod, warnings, beganAtMs, nowMs).find(({ isFinal }) => isFinal);
     if (failure === undefined || !wanted.has(containerOf(pod, failure)?.image ?? "")) continue;
-    return `${pod.metadata?.name} does not start: ${await explain(access, pod, failure)} Then run the command again.`;
+    return `${pod.metadata?.name} does not start: ${await describeProgramFailure(access, pod, failure)} Then run the command again.`;
   }
   return undefined;
 }
 
 /** Describes a program's failure, with its last log lines and a suggested fix. */
-export async function explain(access: ProgramAccess, pod: V1Pod, failure: ProgramFailure): Promise<string> {
+export async function describeProgramFailure(access: ProgramAccess, pod: V1Pod, failure: ProgramFailure): Promise<string> {
   const { found, state, container, remedy } = failure;
   const { metadata: { name = "", namespace = "" } = {} } = pod;
   const previous = state === "ended" && container.state?.waiting !== undefined;
@@ -114,7 +114,7 @@ export async function explain(access: ProgramAccess, pod: V1Pod, failure: Progra
     remedy ??
     (state === "unready"
       ? await unreadyRemedy(access, name, spec)
-      : remedies.find(([reason]) => reason.test(log ?? ""))?.[1]) ??
+      : logErrorFixes.find(([reason]) => reason.test(log ?? ""))?.[1]) ??
     "Fix its settings.";
   return `its program (${spec?.image}) ${found}.${lines}\n  ${advice}`;
 }
@@ -140,22 +140,22 @@ export const programFailures = (
   sinceMs: number,
   nowMs: number = Date.now(),
 ): ProgramFailure[] =>
-  [...failedInitContainers(pod), ...lastingStatuses(pod)].flatMap(
-    (status) => endOf(status, sinceMs) ?? unreadinessOf(status, pod, warnings, sinceMs, nowMs) ?? [],
+  [...failedInitContainers(pod), ...longRunningStatuses(pod)].flatMap(
+    (status) => exitFailureOf(status, sinceMs) ?? readinessFailureOf(status, pod, warnings, sinceMs, nowMs) ?? [],
   );
 
 /** Returns the init containers, other than sidecars, that have not exited with code 0. */
 const failedInitContainers = (pod: V1Pod): V1ContainerStatus[] =>
   (pod.status?.initContainerStatuses ?? []).filter(
-    (status) => !lastingStatuses(pod).includes(status) && status.state?.terminated?.exitCode !== 0,
+    (status) => !longRunningStatuses(pod).includes(status) && status.state?.terminated?.exitCode !== 0,
   );
 
 /** Container runtime errors for a program that is missing from the image or is not executable. */
-const notThere =
+const notExecutablePattern =
   /executable file not found|no such file or directory|permission denied|exec format error|not a directory/i;
 
 /** Container runtime errors for a container or sandbox that timed out because the node was too slow. */
-const timedOut = /context (deadline exceeded|canceled)|namespace path: /;
+const runtimeTimeoutPattern = /context (deadline exceeded|canceled)|namespace path: /;
 
 function startRemedy(missing: string | undefined): string {
   const field = "`command` (in `args` if there is neither a command nor an entrypoint)";
@@ -166,14 +166,14 @@ function startRemedy(missing: string | undefined): string {
   return `The image does not contain ${missing}. Add the program to the image, or write its full path in ${field}.`;
 }
 
-function endOf(container: V1ContainerStatus, sinceMs: number): ProgramFailure | undefined {
+function exitFailureOf(container: V1ContainerStatus, sinceMs: number): ProgramFailure | undefined {
   const { state, lastState, restartCount } = container;
   const end = state?.running === undefined ? (state?.terminated ?? lastState?.terminated) : undefined;
   if (end === undefined || !(Number(end.finishedAt) >= sinceMs)) return undefined;
   const { reason = "Error", exitCode, message = "" } = end;
-  const isFinal = restartCount >= mostCrashes;
+  const isFinal = restartCount >= maxCrashes;
   if (reason === "StartError" || reason === "ContainerCannotRun") {
-    if (timedOut.test(message)) {
+    if (runtimeTimeoutPattern.test(message)) {
       const remedy =
         "The node is overloaded, and Kubernetes tries again. If this goes on, use fewer members or more nodes.";
       return { container, reason, state: "not started", isFinal, found: "timed out while starting", remedy };
@@ -184,7 +184,7 @@ function endOf(container: V1ContainerStatus, sinceMs: number): ProgramFailure | 
       container,
       reason,
       state: "not started",
-      isFinal: isFinal || notThere.test(message),
+      isFinal: isFinal || notExecutablePattern.test(message),
       found: `cannot be started: ${why.trim()}`,
       missing,
       remedy: startRemedy(missing),
@@ -210,7 +210,7 @@ function endOf(container: V1ContainerStatus, sinceMs: number): ProgramFailure | 
  * rather than event counts, because Kubernetes drops most events when there are many. A program that listens only on
  * 127.0.0.1 gets the same time, because some do so while they initialize their data.
  */
-function unreadinessOf(
+function readinessFailureOf(
   container: V1ContainerStatus,
   pod: V1Pod,
   warnings: readonly CoreV1Event[],
@@ -226,8 +226,8 @@ function unreadinessOf(
       reason === "Unhealthy" && uid === pod.metadata?.uid && fieldPath?.endsWith(`{${name}}`),
   );
   if (failure === undefined) return undefined;
-  const isFinal = lastedMs >= unreadyMs;
-  const minutes = (isFinal ? unreadyMs : slowStartMs) / 60_000;
+  const isFinal = lastedMs >= readinessTimeoutMs;
+  const minutes = (isFinal ? readinessTimeoutMs : slowStartMs) / 60_000;
   const found = `runs, but has not become ready in ${minutes === 1 ? "a minute" : `${minutes} minutes`}: ${failure.message?.trim()}`;
   return { container, reason: "Unhealthy", found, state: "unready", isFinal };
 }

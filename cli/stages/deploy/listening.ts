@@ -7,15 +7,15 @@ export const listSockets = {
 };
 
 /** Matches the sockets in /proc/net/tcp whose state is `0A` (LISTEN). */
-const listening = /^ *\d+: ([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4}) \S+ 0A /gm;
+const listeningSocketPattern = /^ *\d+: ([0-9A-F]{8}|[0-9A-F]{32}):([0-9A-F]{4}) \S+ 0A /gm;
 /** Matches 127.x.x.x and ::1. The kernel prints each four bytes of an address as a little-endian number. */
-const loopback = /^(.{6}7F|0{24}01000000|0{16}FFFF0000.{6}7F)$/;
+const loopbackPattern = /^(.{6}7F|0{24}01000000|0{16}FFFF0000.{6}7F)$/;
 
 /** Explains why the readiness probe on a port fails, based on the addresses that the pod's programs listen on. */
 export function listeningProblem(sockets: string, port: number): string {
-  const listeners = [...sockets.matchAll(listening)].map(([, address = "", number = ""]) => {
+  const listeners = [...sockets.matchAll(listeningSocketPattern)].map(([, address = "", number = ""]) => {
     // A loopback address is reachable only from the same pod.
-    return { port: Number.parseInt(number, 16), isLocal: loopback.test(address) };
+    return { port: Number.parseInt(number, 16), isLocal: loopbackPattern.test(address) };
   });
   const here = listeners.filter((listener) => listener.port === port);
   if (here.length > 0 && here.every(({ isLocal }) => isLocal)) {

@@ -5,10 +5,10 @@ import { podShell } from "../../../schema/run/spec.ts";
  * Permanent registry errors, as containerd, Docker and CRI-O report them. Other errors, such as timeouts, may be
  * transient.
  */
-const finalAnswers =
+const permanentPullErrors =
   /(: |^)(not found|manifest unknown|name unknown|pull access denied|denied|unauthorized|authentication required|no basic auth credentials|invalid reference format|40[134]\b)/i;
 /** Docker Hub's rate limit lasts for hours, unlike the HTTP 429 of other registries. */
-const hubLimit = /You have reached your (unauthenticated )?pull rate limit/;
+const dockerHubRateLimit = /You have reached your (unauthenticated )?pull rate limit/;
 
 const dockerTargets = ["kind", "minikube"];
 const dockerRemedy =
@@ -41,16 +41,16 @@ export function refusedImageText(
         reason === "Failed" &&
         uid === pod.metadata?.uid &&
         fieldPath?.endsWith(`{${container?.name}}`) === true &&
-        (finalAnswers.test(message) || hubLimit.test(message)),
+        (permanentPullErrors.test(message) || dockerHubRateLimit.test(message)),
     );
     const count = refusals.reduce((sum, event) => sum + (event.series?.count ?? event.count ?? 1), 0);
     if (container === undefined || count < 2) continue;
-    const answer = (refusals.at(-1)?.message ?? "")
+    const registryError = (refusals.at(-1)?.message ?? "")
       .replace(/^Failed to pull image ".*?": /, "")
       .replace(/^rpc error: code = \w+ desc = /, "");
     const remedy = target !== undefined && dockerTargets.includes(target) ? dockerRemedy : imageRemedy(container.name);
     const what = `${pod.metadata?.name} cannot start, because the cluster cannot pull the image ${container.image}`;
-    return `${what}: ${answer}\n  ${remedy}. Then run the command again.`;
+    return `${what}: ${registryError}\n  ${remedy}. Then run the command again.`;
   }
   return undefined;
 }

@@ -1,13 +1,13 @@
 import { relative } from "node:path";
 import type { NamedOverlay } from "../../../analysis/report/charts/time-series.ts";
-import { isBroken } from "../../../analysis/report/requirements.ts";
+import { isFailingProperty } from "../../../analysis/report/requirements.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
 import { writeReports } from "../../../analysis/report/write-reports.ts";
 import { analyse } from "../../../analysis/summary.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
 import type { Console } from "../../terminal/console.ts";
 
-export type RunOutcome = Awaited<ReturnType<typeof judge>>;
+export type RunOutcome = Awaited<ReturnType<typeof judgeRun>>;
 
 /**
  * Analyzes a run folder and writes its reports, and its summary if it has none.
@@ -15,16 +15,16 @@ export type RunOutcome = Awaited<ReturnType<typeof judge>>;
  * @returns the `summary` and, as `anew`, the summary that this version computes. They differ only if a previously
  * recorded verdict is kept.
  */
-export async function judge(folder: string, overlay: NamedOverlay | null = null) {
+export async function judgeRun(folder: string, overlay: NamedOverlay | null = null) {
   const analysis = await analyse(folder);
-  const { summary, anew } = analysis;
+  const { summary, recomputed: anew } = analysis;
   return { summary, anew, analysis, folder, reports: await writeReports(folder, analysis, overlay) };
 }
 
 /** Prints a run's verdict and the path of its report. */
-export function announce(outcome: RunOutcome, console: Console): void {
+export function printVerdict(outcome: RunOutcome, console: Console): void {
   const { summary, anew, reports } = outcome;
-  if (anew !== summary) console.warn(otherJudgement(summary, anew));
+  if (anew !== summary) console.warn(changedVerdictWarning(summary, anew));
   const text = renderSummary(summary, {
     color: process.stdout.isTTY === true && process.stdout.hasColors(), // `hasColors` respects NO_COLOR.
     width: process.stdout.columns ?? 100,
@@ -33,10 +33,10 @@ export function announce(outcome: RunOutcome, console: Console): void {
   console.result(text.trimEnd(), summary);
 }
 
-function otherJudgement({ verdict }: Summary, anew: Summary): string {
+function changedVerdictWarning({ verdict }: Summary, anew: Summary): string {
   const [reason] = [
     ...anew.reasons.map(({ text }) => text),
-    ...(anew.properties ?? []).filter(isBroken).map(({ text }) => text),
+    ...(anew.properties ?? []).filter(isFailingProperty).map(({ text }) => text),
     ...anew.objectives.flatMap(({ reason }) => reason ?? []),
   ];
   const why = reason === undefined ? "" : `: ${reason.replace(/\.$/, "")}`;

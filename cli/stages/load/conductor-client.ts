@@ -21,36 +21,36 @@ import {
 } from "../../../schema/run/spec.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import {
-  type AskAgainOptions,
-  askAgain,
-  askProxied,
-  conductorIn,
-  type ProxiedAnswer,
+  type ClusterRetryOptions,
+  retryClusterRequest,
+  sendProxiedRequest,
+  conductorServicePort,
+  type ProxiedResponse,
   type ProxiedPort,
   ServiceUnreachable,
 } from "../../cluster/cluster-client.ts";
 
 /** Returns a client for a run's conductor, authenticated with a token derived from the stack's root secret. */
-export function conductorOf(
+export function createConductorClient(
   connection: TargetConnection,
   experiment: string,
   run: string,
   rootSecret: string,
 ): ConductorClient {
   const token = runToken(conductorKey(rootSecret), run);
-  return new ConductorClient(kubeConfigOf(connection), conductorIn(namespaceOf(experiment)), { id: run, token });
+  return new ConductorClient(kubeConfigOf(connection), conductorServicePort(namespaceOf(experiment)), { id: run, token });
 }
 
 /** The CLI's client for the conductor's HTTP API. */
 export class ConductorClient {
   readonly #run: string;
-  readonly #ask: (path: string, method?: string, body?: string) => Promise<ProxiedAnswer>;
+  readonly #request: (path: string, method?: string, body?: string) => Promise<ProxiedResponse>;
 
   constructor(config: KubeConfig, place: ProxiedPort, { id, token }: { readonly id: string; readonly token: string }) {
     const headers = { [runTokenHeader]: token };
     this.#run = id;
-    this.#ask = (path, method = "GET", body) =>
-      askProxied(config, place, { method, path: `/v1/runs/${id}/${path}`, headers, body });
+    this.#request = (path, method = "GET", body) =>
+      sendProxiedRequest(config, place, { method, path: `/v1/runs/${id}/${path}`, headers, body });
   }
 
   /**
@@ -65,12 +65,12 @@ export class ConductorClient {
 
   /** Stops the run's faults immediately. Used when the run is abandoned. */
   async stop(): Promise<void> {
-    await this.#ask("stop", "POST");
+    await this.#request("stop", "POST");
   }
 
   /** Ends a run that is already invalid, if it is still warming up. Its results are kept. */
   async endInWarmUp(reason: string): Promise<void> {
-    await this.#ask("end", "POST", JSON.stringify({ reason }));
+    await this.#request("end", "POST", JSON.stringify({ reason }));
   }
 
   /** Returns the run's specification. Call this only after `status` has returned a value. */
@@ -84,25 +84,25 @@ export class ConductorClient {
    *
    * @throws RunFailure if a file cannot be downloaded or does not match its checksum
    */
-  async collect(folder: string, extra: Readonly<Record<string, string>>, patience: AskAgainOptions): Promise<void> {
-    const noteFolder = `${folder}${uncollectedSuffix}`;
-    const parts = join(noteFolder, randomUUID());
+  async collect(folder: string, extra: Readonly<Record<string, string>>, retry: ClusterRetryOptions): Promise<void> {
+    const markerFolder = `${folder}${uncollectedSuffix}`;
+    const stagingFolder = join(markerFolder, randomUUID());
     try {
-      await mkdir(parts, { recursive: true });
-      await this.#fetchInto(parts, patience);
+      await mkdir(stagingFolder, { recursive: true });
+      await this.#fetchInto(stagingFolder, retry);
       for (const [path, text] of Object.entries(extra)) {
-        await writeInto(parts, path, Buffer.from(text));
+        await writeInto(stagingFolder, path, Buffer.from(text));
       }
-      await rename(parts, folder);
+      await rename(stagingFolder, folder);
     } catch (error) {
-      await rm(parts, { recursive: true, force: true });
+      await rm(stagingFolder, { recursive: true, force: true });
       if (!existsSync(folder)) throw error; // If the folder exists, another command collected the run first.
     }
-    await rm(noteFolder, { recursive: true, force: true });
+    await rm(markerFolder, { recursive: true, force: true });
   }
 
-  async #fetchInto(folder: string, patience: AskAgainOptions): Promise<void> {
-    const get = (path: string) => askAgain(() => this.#get(path), patience);
+  async #fetchInto(folder: string, retry: ClusterRetryOptions): Promise<void> {
+    const get = (path: string) => retryClusterRequest(() => this.#get(path), retry);
     const list = parse(fileListSchema, await get("files"), "file list");
     for (const file of list.files) {
       const body = await get(`files/${file.path}`);
@@ -125,7 +125,7 @@ export class ConductorClient {
 
   /** Returns the response body for a path, or undefined for a 404. */
   async #find(path: string): Promise<Buffer | undefined> {
-    const { status, body } = await this.#ask(path);
+    const { status, body } = await this.#request(path);
     if (status === 404) return undefined;
     if (status !== 200) {
       // The API server responds in place of the conductor when it throttles requests or when a token has just expired.

@@ -6,7 +6,7 @@ import type { Session } from "../../terminal/session.ts";
 import type { ConductorClient } from "./conductor-client.ts";
 
 /** The time that the conductor may need to restore members and links to their state before the run. */
-const stopLimitMs = 90_000;
+const stopTimeoutMs = 90_000;
 
 interface FailedRun {
   readonly run: string;
@@ -21,28 +21,28 @@ interface FailedRun {
  * @returns the final status, if some drivers uploaded results that can be judged
  * @throws the original error, or the cause that the conductor reports, if there are no results to judge
  */
-export async function stopFailed(
+export async function stopFailedRun(
   error: unknown,
   { run, stack, signals, console }: FailedRun,
   conductor: Pick<ConductorClient, "status" | "stop">,
 ): Promise<RunStatus> {
   // If the conductor is unreachable, the original error is used.
-  const ask = () => conductor.status().catch(() => undefined);
-  const problem = (await ask())?.problem;
+  const fetchStatus = () => conductor.status().catch(() => undefined);
+  const problem = (await fetchStatus())?.problem;
   await conductor.stop().catch(() => undefined); // Without a conductor, there are no faults to stop.
   await stack.configure({ run: undefined }).catch(() => undefined); // the next `pulumi up` must not repeat the run
   const explained = problem === undefined ? error : new RunFailure(`run ${run}: ${problem}`, { cause: error });
   if (signals.command.aborted || problem !== undefined) throw explained;
 
-  const endMs = Date.now() + stopLimitMs;
-  let status = await ask();
+  const endMs = Date.now() + stopTimeoutMs;
+  let status = await fetchStatus();
   while (status?.workers.some(({ doneAtMs }) => doneAtMs !== null) === true && Date.now() < endMs) {
     if (status.state === "complete") {
       console.warn(`run ${run} failed; judging the partial results of its drivers: ${messageOf(error)}`);
       return status;
     }
     await delay(250);
-    status = await ask();
+    status = await fetchStatus();
   }
   throw explained;
 }

@@ -23,7 +23,7 @@ export async function followRun(
   let spec: RunSpec | undefined;
   let lastLineMs = 0;
   const shown = new Set<string>();
-  const steady = smoothRates();
+  const smooth = smoothRates();
   for (;;) {
     // The conductor may be starting or restarting, so the next iteration retries.
     const status = await conductor.status().catch(() => undefined);
@@ -42,7 +42,7 @@ export async function followRun(
         );
       }
       spec ??= await conductor.spec().catch(() => undefined); // If this request fails, the next iteration retries.
-      const line = spec === undefined ? "starting the load" : describeLive(steady(liveView(status, spec)));
+      const line = spec === undefined ? "starting the load" : describeLive(smooth(liveView(status, spec)));
       if (console.terminal) {
         console.live(line);
       } else if (Date.now() - lastLineMs > 5_000) {

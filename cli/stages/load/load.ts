@@ -5,19 +5,19 @@ import { messageOf, RunFailure } from "../../../schema/errors.ts";
 import { incidentText } from "../../../schema/results/node-incidents.ts";
 import type { RunStatus } from "../../../schema/run/spec.ts";
 import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
-import { askAgain } from "../../cluster/cluster-client.ts";
-import { notedConductor, type RunJournal } from "../../journal/journal.ts";
-import { forgetUncollected } from "../../journal/uncollected.ts";
+import { retryClusterRequest } from "../../cluster/cluster-client.ts";
+import { journaledConductor, type RunJournal } from "../../journal/journal.ts";
+import { unmarkUncollected } from "../../journal/uncollected.ts";
 import { type RunRequest, retryOptions, warnWhereResultsAre } from "../request.ts";
-import { type ConductorClient, conductorOf } from "./conductor-client.ts";
+import { type ConductorClient, createConductorClient } from "./conductor-client.ts";
 import { driverError } from "./driver-error.ts";
-import { mayHaveResults, stopFailed } from "./failed-run.ts";
+import { mayHaveResults, stopFailedRun } from "./failed-run.ts";
 import { followRun } from "./follow.ts";
 import { NodeWatch, nodeApi } from "./node-watch.ts";
 
 /** @throws RunFailure if the stack has no root secret, from which the run's token is derived */
 export const conductorFor = async ({ stack, target, loaded, run }: RunRequest): Promise<ConductorClient> =>
-  conductorOf(target.connection, loaded.experiment.name, run, await stack.rootSecret());
+  createConductorClient(target.connection, loaded.experiment.name, run, await stack.rootSecret());
 
 interface ActiveRun {
   readonly conductor: ConductorClient;
@@ -35,13 +35,13 @@ interface ActiveRun {
  */
 export async function superviseLoad(request: RunRequest, { conductor, journal, deployed, loadStarted }: ActiveRun) {
   const { console, signals } = request;
-  const over = new AbortController();
+  const finished = new AbortController();
   // Without a conductor, there are no faults to stop.
   const stopLoad = () => void conductor.stop().catch(() => undefined);
   signals.command.addEventListener("abort", stopLoad, { once: true });
   const api = nodeApi(kubeConfigOf(request.target.connection));
   const nodes = new NodeWatch(api, namespaceOf(request.loaded.experiment.name), journal.console.warn);
-  void nodes.run(over.signal);
+  void nodes.run(finished.signal);
   const onStart = () => {
     loadStarted.abort();
     // The request can fail, because the failed node may be the conductor's.
@@ -49,22 +49,22 @@ export async function superviseLoad(request: RunRequest, { conductor, journal, d
   };
   try {
     const completed = await Promise.race([
-      followRun(notedConductor(conductor, journal), { ...console, warn: journal.console.warn }, onStart, over.signal),
-      deployed.then(() => untilComplete(request, conductor)),
+      followRun(journaledConductor(conductor, journal), { ...console, warn: journal.console.warn }, onStart, finished.signal),
+      deployed.then(() => waitForCompletion(request, conductor)),
     ]);
     signals.command.throwIfAborted(); // an interrupted run also reports "complete"
     await nodes.settle(signals.command);
     return { completed, nodes: nodes.observations, failure: undefined };
   } catch (failure) {
     await deployed.catch(() => undefined); // Wait for Pulumi to write its state first.
-    const completed = await endFailed(failure, request, conductor, loadStarted.signal.aborted).catch((error) => {
+    const completed = await handleFailedRun(failure, request, conductor, loadStarted.signal.aborted).catch((error) => {
       const [incident] = nodes.incidents;
       if (incident === undefined || signals.command.aborted) throw error;
       throw new RunFailure(`run ${request.run} failed after ${incidentText(incident)}: ${messageOf(error)}`);
     });
     return { completed, nodes: nodes.observations, failure };
   } finally {
-    over.abort();
+    finished.abort();
     signals.command.removeEventListener("abort", stopLoad);
     console.settle();
   }
@@ -76,7 +76,7 @@ export async function superviseLoad(request: RunRequest, { conductor, journal, d
  * @returns the final status if some drivers uploaded results that can be judged
  * @throws the error, with its cause from a driver's log or from the conductor
  */
-async function endFailed(
+async function handleFailedRun(
   error: unknown,
   request: RunRequest,
   conductor: ConductorClient,
@@ -86,20 +86,20 @@ async function endFailed(
   const cluster = coreApi(kubeConfigOf(target.connection));
   const why = await driverError(cluster, namespaceOf(loaded.experiment.name), run).catch(() => undefined);
   try {
-    return await stopFailed(why === undefined ? error : new RunFailure(why, { cause: error }), request, conductor);
+    return await stopFailedRun(why === undefined ? error : new RunFailure(why, { cause: error }), request, conductor);
   } catch (failure) {
-    if (!(await mayHaveResults(conductor))) await forgetUncollected(results, loaded, run);
+    if (!(await mayHaveResults(conductor))) await unmarkUncollected(results, loaded, run);
     else if (hasStarted) warnWhereResultsAre(request);
     throw failure;
   }
 }
 
 /** Waits for the run to end and returns its final status. */
-export async function untilComplete(request: RunRequest, conductor: ConductorClient): Promise<RunStatus> {
+export async function waitForCompletion(request: RunRequest, conductor: ConductorClient): Promise<RunStatus> {
   const deadline = Date.now() + runDeadlineSeconds(request.loaded.experiment) * 1000;
   while (Date.now() < deadline) {
     request.signals.command.throwIfAborted();
-    const status = await askAgain(() => conductor.status(), retryOptions(request));
+    const status = await retryClusterRequest(() => conductor.status(), retryOptions(request));
     if (status?.state === "complete") {
       return status;
     }

@@ -5,7 +5,7 @@ import { incidentText, type NodeIncident, type NodeObservations } from "../../..
 import { coreApi } from "../../../targets/kube-client.ts";
 import { NodeHealth } from "../../cluster/node-health.ts";
 
-const pauseMs = 2_000;
+const pollIntervalMs = 2_000;
 /** Lists come from the API server's cache, which is cheap on a large cluster. */
 const cached = { resourceVersion: "0" };
 
@@ -69,9 +69,9 @@ export class NodeWatch {
 
   async run(stop: AbortSignal): Promise<void> {
     while (!stop.aborted) {
-      const beganMs = performance.now();
-      await this.look();
-      await delay(pauseMs + Math.min(pauseMs, 5 * (performance.now() - beganMs)), undefined, { signal: stop }).catch(
+      const startedMs = performance.now();
+      await this.poll();
+      await delay(pollIntervalMs + Math.min(pollIntervalMs, 5 * (performance.now() - startedMs)), undefined, { signal: stop }).catch(
         () => undefined, // an abort ends the loop
       );
     }
@@ -83,12 +83,12 @@ export class NodeWatch {
       this.#health.overdue.map(async (node) => ((await this.#podsOn(node).catch(() => [])).length > 0 ? [node] : [])),
     );
     while (occupied.flat().some((node) => this.#health.overdue.includes(node))) {
-      await delay(pauseMs / 2, undefined, { signal: stop });
-      await this.look();
+      await delay(pollIntervalMs / 2, undefined, { signal: stop });
+      await this.poll();
     }
   }
 
-  async look(): Promise<void> {
+  async poll(): Promise<void> {
     try {
       const [{ items: nodes }, leases] = await Promise.all([this.#api.listNode(cached), this.#leases()]);
       for (const problem of this.#health.problems(nodes, leases, this.#now())) {

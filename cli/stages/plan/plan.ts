@@ -1,14 +1,14 @@
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import type { Deployed } from "../../../components/kubernetes/deployed.ts";
-import { asDeployed } from "../../../components/kubernetes/stored-data.ts";
+import { withDeployedClaimNames } from "../../../components/kubernetes/stored-data.ts";
 import { namespaceOf } from "../../../components/names.ts";
-import { type Plan, planDeployment } from "../../../components/plan.ts";
+import { type DeploymentPlan, planDeployment } from "../../../components/plan.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import type { DataChange } from "../../../schema/results/preview.ts";
 import { refuseDataLoss } from "../../../stacks/data-loss.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { targetTraits } from "../../../targets/registry.ts";
-import { changesOfData, deployedIn } from "../../../targets/volumes.ts";
+import { dataChangesOnCluster, readDeployedObjects } from "../../../targets/volumes.ts";
 import type { ChosenTarget } from "../prepare/target.ts";
 
 /** Plans a deployment to the chosen target, by default a first deployment. Contacts no cluster. */
@@ -16,7 +16,7 @@ export const planFor = async (
   { name, settings }: Pick<ChosenTarget, "name" | "settings">,
   loaded: Pick<LoadedExperiment, "experiment" | "assumed">,
   deployed?: Deployed,
-): Promise<Plan> => planDeployment(loaded, await targetTraits(name, settings.options), deployed);
+): Promise<DeploymentPlan> => planDeployment(loaded, await targetTraits(name, settings.options), deployed);
 
 /**
  * Plans a deployment to a running cluster and determines its effect on stored data. Changes nothing.
@@ -32,9 +32,9 @@ export async function planOnCluster(
   discard = false,
 ) {
   const place = { config: kubeConfigOf(connection), namespace: namespaceOf(loaded.experiment.name) };
-  const deployed = await deployedIn(place);
+  const deployed = await readDeployedObjects(place);
   const plan = await planFor(chosen, loaded, deployed);
-  const changes = await changesOfData(place, plan.known, asDeployed(deployed, plan.wanted));
+  const changes = await dataChangesOnCluster(place, plan.known, withDeployedClaimNames(deployed, plan.wanted));
   const at = loaded.files[0] ?? "";
   const losesData = refuseDataLoss(changes, { override: "--discard-data", isAllowed: discard, at });
   const outcome = Object.keys(plan.known).length === 0 ? "none" : losesData ? "discarded" : "kept";

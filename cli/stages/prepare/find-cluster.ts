@@ -16,10 +16,10 @@ export async function findCluster(loaded: LoadedExperiment, given: CommonOptions
     console.info(`deploying to ${defaultTarget().reason}; use --target or --context to change this`);
   }
   const running = await chosen.module.find(chosen.settings).catch(async (error: unknown) => {
-    await requireMachine(chosen); // This reports all missing prerequisites, not only the first.
+    await requirePrerequisites(chosen); // This reports all missing prerequisites, not only the first.
     throw error;
   });
-  if (running === undefined) await requireMachine(chosen);
+  if (running === undefined) await requirePrerequisites(chosen);
   return { chosen, name, running };
 }
 
@@ -28,7 +28,7 @@ export async function findCluster(loaded: LoadedExperiment, given: CommonOptions
  *
  * @throws EnvironmentError that lists every missing prerequisite
  */
-async function requireMachine({ name, module, settings }: ChosenTarget): Promise<void> {
+async function requirePrerequisites({ name, module, settings }: ChosenTarget): Promise<void> {
   if (!module.takesImages) return; // The target's cluster does not run on this machine.
   const failed = (await module.preflight(settings)).filter(({ status }) => status === "fail");
   if (failed.length === 0) return;

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { TargetConnection } from "../../../components/cluster-target.ts";
-import { refusal } from "../../../schema/errors.ts";
+import { fileInputError } from "../../../schema/errors.ts";
 import { standardInput } from "../../../schema/files/text-file.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
@@ -21,7 +21,7 @@ export async function attachToCluster(
   await stack.select(cluster);
   if ((await stack.presence(cluster)) === "lost elsewhere") {
     console.info(`the resources of stack ${stack.name} on another cluster no longer exist; deploying from scratch`);
-    await stack.forgetDeployed(signals);
+    await stack.clearState(signals);
   }
 }
 
@@ -43,7 +43,7 @@ export async function openOrCreateStack(
   const existing = await ExperimentStack.open(name, pulumi, session.console);
   const stack = existing ?? (await ExperimentStack.create(name, pulumi, session.console));
   await stack.select(cluster);
-  return { stack, config: { ...(await programFiles(loaded)), ...config } };
+  return { stack, config: { ...(await programConfig(loaded)), ...config } };
 }
 
 /**
@@ -63,11 +63,11 @@ export async function startDeployedStack(
   const name = stackName(experiment, options);
   const stack = await ExperimentStack.open(name, target.pulumi, session.console);
   if (stack !== undefined) return { stack, target };
-  throw refusal(experiment, `there is no stack ${name}.`, "Specify where it was deployed with --target or --context.");
+  throw fileInputError(experiment, `there is no stack ${name}.`, "Specify where it was deployed with --target or --context.");
 }
 
 /** Returns the configuration that points the Pulumi program to an experiment. Standard input is saved to a file first. */
-export async function programFiles(loaded: LoadedExperiment): Promise<StackConfig> {
+export async function programConfig(loaded: LoadedExperiment): Promise<StackConfig> {
   if (!loaded.files.includes(standardInput)) return fileConfig(loaded);
   const folder = join(OrreryHome.fromEnvironment().root, "experiments");
   const file = join(folder, `${loaded.experiment.name}.yaml`);

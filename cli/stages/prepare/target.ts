@@ -1,5 +1,5 @@
-import type { Plan } from "../../../components/plan.ts";
-import { InputError, refusal } from "../../../schema/errors.ts";
+import type { DeploymentPlan } from "../../../components/plan.ts";
+import { InputError, fileInputError } from "../../../schema/errors.ts";
 import type { TargetSettings } from "../../../targets/module.ts";
 import { settingsProblems } from "../../../targets/options.ts";
 import { isTargetName, type TargetName, targetModule, targetNames } from "../../../targets/registry.ts";
@@ -27,7 +27,7 @@ export function defaultTarget(): { readonly name: TargetName; readonly reason: s
 export function targetName(options: CommonOptions): TargetName {
   const name = options.target ?? (options.context === undefined ? defaultTarget().name : "context");
   if (!isTargetName(name)) {
-    throw refusal("--target", `there is no target "${name}".`, `Use one of ${targetNames.join(", ")}.`);
+    throw fileInputError("--target", `there is no target "${name}".`, `Use one of ${targetNames.join(", ")}.`);
   }
   return name;
 }
@@ -68,7 +68,7 @@ function configOf(target: TargetName, { context, images, options }: TargetSettin
 /** Installs tools, starts the cluster and builds the images that a plan needs. */
 export async function startClusterAndBuildImages(
   { module, settings, config }: ChosenTarget,
-  plan: Plan,
+  plan: DeploymentPlan,
   session: Session,
 ) {
   const loadsFromDocker = module.takesImages && plan.traits.pullsImages;

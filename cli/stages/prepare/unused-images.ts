@@ -1,7 +1,7 @@
 import { hasPages, imagesOf } from "../../../components/images.ts";
 import { images, pulledImages } from "../../../images/table.ts";
 import { InputError, type Problem } from "../../../schema/errors.ts";
-import { formerName } from "../../../schema/images/folder-image.ts";
+import { legacyImageName } from "../../../schema/images/folder-image.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
 
 /**
@@ -16,15 +16,15 @@ export function unusedImages(
 ): Problem[] {
   const used = new Set([true, false].flatMap((pulls) => imagesOf(experiment, pulls)));
   if (hasPages(experiment)) used.add("ingress");
-  const former = new Set([...used].map(formerName));
-  const idle = Object.keys(named).filter((name) => !used.has(name) && !former.has(name));
+  const former = new Set([...used].map(legacyImageName));
+  const unused = Object.keys(named).filter((name) => !used.has(name) && !former.has(name));
   const known = [...Object.keys(images), ...Object.keys(pulledImages), ...used];
-  const unknown = idle.filter((name) => !known.includes(name));
+  const unknown = unused.filter((name) => !known.includes(name));
   const fix = `${experiment.name} runs ${[...used].join(", ")}.`;
   if (unknown.length > 0) {
     throw new InputError(unknown.map((name) => ({ path: "--image", rule: `there is no image "${name}".`, fix })));
   }
-  return idle.map((name) => ({
+  return unused.map((name) => ({
     path: "--image",
     rule: `${experiment.name} does not run ${name}, so the override has no effect.`,
     fix,

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { clusterDown, clusterReset, clusterStatus, clusterUp } from "../../../local/cluster/index.ts";
 import { leftoversOf } from "../../../local/cluster/leftovers.ts";
 import { clusterPaths } from "../../../local/cluster/paths.ts";
-import { signal } from "../../../local/cluster/processes.ts";
+import { sendSignal } from "../../../local/cluster/processes.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
 import { silentProgress } from "../../../toolchain/progress.ts";
 import { cluster as shared } from "../../support/cluster.ts";
@@ -48,16 +48,16 @@ describe.skipIf(!shared.available)("life of a local cluster", () => {
     const server = processes.find(({ what }) => what.includes("kube-apiserver"));
     const pid = Number(server?.what.split(" ")[0]);
     expect(pid).toBeGreaterThan(0);
-    signal(pid, "SIGSTOP"); // it is there and says nothing, as under load
+    sendSignal(pid, "SIGSTOP"); // it is there and says nothing, as under load
     const notes: string[] = [];
     try {
       const up = clusterUp(home, { progress: { ...silentProgress, note: (text) => notes.push(text) } });
       await until("the note that it is waited for", async () => notes.length > 0);
       await sleep(20_000); // longer than a dead service is given
-      signal(pid, "SIGCONT");
+      sendSignal(pid, "SIGCONT");
       expect((await up).state).toBe("running");
     } finally {
-      signal(pid, "SIGCONT");
+      sendSignal(pid, "SIGCONT");
     }
     expect(notes).toEqual([expect.stringContaining("responds slowly")]);
     expect((await leftovers(home)).map(({ what }) => what)).toContain(server?.what);
@@ -94,7 +94,7 @@ describe.skipIf(!shared.available)("life of a local cluster", () => {
     });
     const write = 'require("node:fs").writeFileSync("/data/kept", "before")';
     await runScript(before, { name: "writer", namespace: "kept", script: write, claim: "data" });
-    for (const { pid } of await clusterProcesses(home)) signal(pid, "SIGKILL");
+    for (const { pid } of await clusterProcesses(home)) sendSignal(pid, "SIGKILL");
     await until("all processes are gone", async () => (await clusterProcesses(home)).length === 0);
     expect((await clusterStatus(home)).state).toBe("stopped");
 

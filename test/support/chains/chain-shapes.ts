@@ -1,5 +1,5 @@
 import { sleepUntil } from "../../../workloads/core/clock.ts";
-import { type BlockReader, NoBlock, UnreadableAnswer } from "../../../workloads/core/connector.ts";
+import { type BlockReader, NoBlockError, UnreadableResponseError } from "../../../workloads/core/connector.ts";
 import { VirtualClock } from "../../unit/workloads/support/virtual-clock.ts";
 import {
   judgeObserved,
@@ -270,8 +270,8 @@ function readerOf(
     const disturbance = disturb?.(member, ms, height);
     const seen = view(member, ms);
     if (seen === undefined || disturbance === "silent") throw new Error("connection refused");
-    if (disturbance === "refused") throw new UnreadableAnswer("status 429");
-    if (disturbance === "absent") throw new NoBlock("status 404");
+    if (disturbance === "refused") throw new UnreadableResponseError("status 429");
+    if (disturbance === "absent") throw new NoBlockError("status 404");
     return seen;
   };
   const heightOf = (branch: Branch, count: number) => branch[count - 1]?.height ?? 0;
@@ -297,7 +297,7 @@ function readerOf(
       const isPruned = shape.prunes && ordinal > 0 && place < indexed - shape.depth - keptMs / shape.slotMs;
       const isRepeated = emptyHeights === "previous" && place < indexed - 1;
       if (block === undefined || isPruned || (block.height !== height && !isRepeated))
-        throw emptyHeights === "error" ? new UnreadableAnswer("error -32007") : new NoBlock("status 404");
+        throw emptyHeights === "error" ? new UnreadableResponseError("error -32007") : new NoBlockError("status 404");
       return { hash: block.hash, transactions: block.transactions, ...(shape.hasParents && { parent: block.parent }) };
     },
   };

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { memberPublicKey } from "../../../components/kubernetes/identity.ts";
-import type { Mode } from "../../../nodes/ptm/api.ts";
+import type { ManagerMode } from "../../../nodes/ptm/api.ts";
 import { freePorts } from "../ports.ts";
 
 export const groupKey = "07".repeat(32);
@@ -18,18 +18,18 @@ export const keyOf = (ordinal: number): string =>
 /** Some private-transaction managers as processes on loopback, each with a folder that outlives it. */
 export class PtmNetwork {
   readonly folder: string;
-  readonly mode: Mode;
+  readonly mode: ManagerMode;
   readonly peerPorts: readonly number[];
   readonly members: PtmProcess[] = [];
 
-  private constructor(folder: string, mode: Mode, peerPorts: readonly number[]) {
+  private constructor(folder: string, mode: ManagerMode, peerPorts: readonly number[]) {
     this.folder = folder;
     this.mode = mode;
     this.peerPorts = peerPorts;
   }
 
   /** @param start False leaves the members to be started by the test. */
-  static async create(count: number, mode: Mode, start = true): Promise<PtmNetwork> {
+  static async create(count: number, mode: ManagerMode, start = true): Promise<PtmNetwork> {
     const folder = await mkdtemp(join(tmpdir(), "orrery-ptm-"));
     const network = new PtmNetwork(folder, mode, await freePorts(count));
     await writeFile(join(folder, "group-key"), `${groupKey}\n`);

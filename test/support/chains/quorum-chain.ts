@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { memberKey } from "../../../components/kubernetes/identity.ts";
 import { type GenesisArgs, genesisDocument } from "../../../components/quorum/genesis.ts";
-import { identitiesOf, purposeOf } from "../../../components/quorum/keys.ts";
-import type { Mode } from "../../../nodes/ptm/api.ts";
+import { identitiesOf, keyPurposeOf } from "../../../components/quorum/keys.ts";
+import type { ManagerMode } from "../../../nodes/ptm/api.ts";
 import type { Endpoint } from "../../../schema/run/spec.ts";
 import { execute } from "../cli.ts";
 import { freePorts } from "../ports.ts";
@@ -22,7 +22,7 @@ export interface ChainOptions {
   readonly geth: string;
   readonly nodes: number;
   readonly accounts?: number;
-  readonly privacy?: Mode;
+  readonly privacy?: ManagerMode;
 }
 
 /** GoQuorum nodes as processes on loopback, QBFT with a block every second, beside private-transaction managers. */
@@ -142,7 +142,7 @@ export class QuorumChain {
       await writeFile(join(data, "static-nodes.json"), peers);
       await writeFile(
         join(data, "geth", "nodekey"),
-        memberKey(nodeKey, "node", ordinal, purposeOf(nodeKey, "node", ordinal)),
+        memberKey(nodeKey, "node", ordinal, keyPurposeOf(nodeKey, "node", ordinal)),
       );
     }
   }

@@ -1,19 +1,19 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { outcomeOf } from "../../../analysis/checkers/properties.ts";
+import { evaluateChecker } from "../../../analysis/checkers/properties.ts";
 import type { WorkerFiles } from "../../../analysis/checkers/stored-observations.ts";
 import { verdictOf } from "../../../analysis/summary.ts";
 import { chain as chainChecker } from "../../../checkers/chain/checker.ts";
 import { judge } from "../../../checkers/chain/judge.ts";
-import { type Observed, readObserved } from "../../../checkers/chain/read.ts";
+import { type ChainObservations, readChainObservations } from "../../../checkers/chain/read.ts";
 import { record } from "../../../checkers/chain/record.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { validatorFields } from "../../../schema/network/validators.ts";
 import type { Objective } from "../../../schema/objectives/objectives.ts";
 import type { FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
 import { sleepUntil } from "../../../workloads/core/clock.ts";
-import { type BlockReader, NoBlock, UnreadableAnswer } from "../../../workloads/core/connector.ts";
+import { type BlockReader, NoBlockError, UnreadableResponseError } from "../../../workloads/core/connector.ts";
 import type { BuiltInRecording } from "../../../workloads/core/recorder.ts";
 import { VirtualClock } from "../../unit/workloads/support/virtual-clock.ts";
 import { uniformRandom } from "../random.ts";
@@ -160,16 +160,16 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
     ...(chain.reportsFinal && {
       final: async ({ ordinal }) => {
         const final = (await look(ordinal)).head - chain.depth;
-        if (final < 0) throw new UnreadableAnswer("finalized block not found");
+        if (final < 0) throw new UnreadableResponseError("finalized block not found");
         return Math.min(final, chain.finalAtMost ?? final);
       },
     }),
     block: async ({ ordinal }, height) => {
       const { head, branch, hasOnlyHeaders, lacks, changes, keeps = Number.POSITIVE_INFINITY } = await look(ordinal);
-      if (chain.isLog && (height > head || height === lacks)) throw new NoBlock("there is no entry");
+      if (chain.isLog && (height > head || height === lacks)) throw new NoBlockError("there is no entry");
       if (height === changes) return { hash: `changed-${height}`, transactions: [] };
       if (height > head || height <= head - keeps || random() < chain.errors)
-        throw new UnreadableAnswer("no such block");
+        throw new UnreadableResponseError("no such block");
       const name = branch !== undefined && height >= branch.from ? branch.name : "main";
       const planned = (one: number) => contents.get(one) ?? [];
       const transactions = chain.contentsOf?.(height, name, planned) ?? planned(height);
@@ -237,7 +237,7 @@ export const specOf = (members: number, depth: number, twins: readonly number[] 
   }) as RunSpec & { readonly chain: NonNullable<RunSpec["chain"]> };
 
 /** Writes the files of each worker, and reads them as the analysis does. */
-export async function readRecordings(spec: RunSpec, recordings: BuiltInRecording[]): Promise<Observed[]> {
+export async function readRecordings(spec: RunSpec, recordings: BuiltInRecording[]): Promise<ChainObservations[]> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-chain-"));
   try {
     const observations = [];
@@ -247,7 +247,7 @@ export async function readRecordings(spec: RunSpec, recordings: BuiltInRecording
         worker,
         observations: { chain: JSON.parse(JSON.stringify(own)) },
       } as unknown as WorkerFiles["result"];
-      observations.push(await readObserved({ spec, result, read: (name, read) => read(join(folder, name)) }));
+      observations.push(await readChainObservations({ spec, result, read: (name, read) => read(join(folder, name)) }));
     }
     return observations.filter((one) => one !== null);
   } finally {
@@ -258,7 +258,7 @@ export async function readRecordings(spec: RunSpec, recordings: BuiltInRecording
 type Conditions = Pick<SimulatedChain, "faults" | "objectives" | "recover" | "waive">;
 
 /** Judges observations, and adds the state of each property as the verdict has it. */
-export function judgeObserved(spec: ReturnType<typeof specOf>, observations: Observed[], conditions: Conditions) {
+export function judgeObserved(spec: ReturnType<typeof specOf>, observations: ChainObservations[], conditions: Conditions) {
   const { recover, waive } = conditions;
   const objectives = conditions.objectives as Objective[];
   const experiment = { network: { system: "custom" }, objectives, recover, waive } as Experiment;
@@ -274,7 +274,7 @@ export function judgeObserved(spec: ReturnType<typeof specOf>, observations: Obs
     workers: [],
   };
   const judgement = judge(run, spec.chain);
-  const { properties } = outcomeOf(chainChecker, judgement, experiment);
+  const { properties } = evaluateChecker(chainChecker, judgement, experiment);
   return {
     ...judgement,
     verdict: verdictOf([], [], properties),

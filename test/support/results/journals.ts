@@ -1,6 +1,6 @@
 import { appendFile, mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { journalOf } from "../../../cli/journal/journal.ts";
+import { journalPath } from "../../../cli/journal/journal.ts";
 import { type JournalLine, journalVersion } from "../../../schema/results/journal.ts";
 import type { FaultEvidence, RunSpec, RunStatus } from "../../../schema/run/spec.ts";
 
@@ -105,7 +105,7 @@ export async function writeJournal(
   run: string,
   lines: readonly Omit<JournalLine, "atMs">[],
 ): Promise<string> {
-  const file = journalOf(results, "kv", run);
+  const file = journalPath(results, "kv", run);
   await mkdir(dirname(file), { recursive: true });
   await writeFile(join(dirname(file), "experiment.yaml"), "name: kv\n");
   await appendFile(file, lines.map((line) => `${JSON.stringify({ atMs: Date.now(), ...line })}\n`).join(""));

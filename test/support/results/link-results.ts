@@ -1,21 +1,21 @@
-import type { Protocol } from "../../../analysis/measured-run.ts";
+import type { RunExecution } from "../../../analysis/measured-run.ts";
 import { faultSchema } from "../../../schema/faults/faults.ts";
 import { shapeOf } from "../../../schema/faults/link-faults.ts";
 import { linksOf } from "../../../schema/links/link-set.ts";
 import {
-  isPlain,
+  isUnshaped,
   type Link,
   type LinkShape,
   type MeasuredLink,
   type NetworkEvidence,
-  plainLink,
+  unshapedLink,
 } from "../../../schema/links/links.ts";
 import { planProfile } from "../../../schema/links/profiles.ts";
 import type { ConductorResult } from "../../../schema/results/run-files.ts";
 import type { FaultEvidence, PlannedLinkFault, RunSpec } from "../../../schema/run/spec.ts";
 import { chooseLinks } from "../../../workloads/conductor/network/choose-links.ts";
-import { WantedLinks } from "../../../workloads/conductor/network/desired-links.ts";
-import { Period, probeRate } from "../../../workloads/conductor/network/period.ts";
+import { DesiredLinks } from "../../../workloads/conductor/network/desired-links.ts";
+import { ProbePeriod, probeRate } from "../../../workloads/conductor/network/period.ts";
 import { ProbeSample } from "../../../workloads/conductor/network/probe-sample.ts";
 import { LinkTally } from "../../../workloads/conductor/network/tally.ts";
 import { type Random, seededRandom } from "../../../workloads/core/random.ts";
@@ -115,7 +115,7 @@ export function measuredNetwork(
   const shaped = startAtMs - 1_000;
   const on = (fault: FaultEvidence, atMs: number): boolean =>
     fault.links !== undefined && (fault.actedAtMs ?? endMs) <= atMs && atMs < (fault.healedAtMs ?? endMs);
-  const wanted = new WantedLinks(profile);
+  const wanted = new DesiredLinks(profile);
   const sample = new ProbeSample(wanted);
   const changes = faults.flatMap((fault) =>
     fault.links === undefined ? [] : [fault.actedAtMs ?? 0, fault.healedAtMs ?? endMs],
@@ -131,12 +131,12 @@ export function measuredNetwork(
     if (fromAtMs >= shaped) wanted.applyProfile();
     for (const fault of faults) {
       const links = linksOf(fault);
-      if (links !== undefined && on(fault, fromAtMs)) wanted.put(fault.index, links, fault.shape ?? plainLink);
+      if (links !== undefined && on(fault, fromAtMs)) wanted.put(fault.index, links, fault.shape ?? unshapedLink);
       else wanted.lift(fault.index);
     }
     const probed = sample.choose(placed);
     const indexes = faults.filter((fault) => on(fault, fromAtMs)).map(({ index }) => index);
-    const period = new Period({ number, fromAtMs, faults: indexes, pods: uids, links: probed });
+    const period = new ProbePeriod({ number, fromAtMs, faults: indexes, pods: uids, links: probed });
     const count = Math.round((probeRate(period, fromAtMs) * Math.min(60_000, toAtMs - fromAtMs)) / 1000);
     const links = probed.map(({ link, shape }) =>
       probe(link, shape, actual(shape, link, fromAtMs - measureAtMs), { count, lastedMs: toAtMs - fromAtMs, random }),
@@ -153,7 +153,7 @@ export function measuredNetwork(
 export function linkRun(
   links: SimulatedLinks,
   members = 3,
-): Protocol & { readonly conductor: { readonly network: NetworkEvidence } } {
+): RunExecution & { readonly conductor: { readonly network: NetworkEvidence } } {
   const times = { startAtMs, measureAtMs: startAtMs + 5_000, endMs: startAtMs + 36_000 };
   const endpoints = endpointsOf(members);
   const phases = { warmupMs: 5_000, measureMs: 30_000, cooldownMs: 1_000 };
@@ -175,7 +175,7 @@ interface Probing {
 
 /** Sends probes over a link of this shape, whose ends differ by 3 ms in their clocks, and counts what comes. */
 function probe(link: Link, asked: LinkShape, shape: LinkShape, { count, lastedMs, random }: Probing): MeasuredLink {
-  const tally = new LinkTally(link, isPlain(asked) ? undefined : asked);
+  const tally = new LinkTally(link, isUnshaped(asked) ? undefined : asked);
   const clockMs = link.from < link.to ? 3 : -3;
   const arrivals: { number: number; atMs: number; delayMs: number }[] = [];
   for (let number = 0; number < count; number += 1) {

@@ -1,7 +1,7 @@
-import type { Access } from "../../../checkers/linearizability/search.ts";
+import type { KeyAccess } from "../../../checkers/linearizability/search.ts";
 import { uniformRandom } from "../random.ts";
 
-export type Served = Access & { readonly client: number };
+export type Served = KeyAccess & { readonly client: number };
 
 export interface Register {
   readonly seed: number;

@@ -1,6 +1,6 @@
-import type { Made } from "../../../analysis/fault-search/history.ts";
-import type { Schedule, TimedFault } from "../../../analysis/fault-search/schedule.ts";
-import type { Seen } from "../../../schema/study/fault-search.ts";
+import type { SearchRun } from "../../../analysis/fault-search/history.ts";
+import type { FaultSchedule, TimedFault } from "../../../analysis/fault-search/schedule.ts";
+import type { RunFindings } from "../../../schema/study/fault-search.ts";
 import { uniformRandom } from "../random.ts";
 
 /** A fault of a simulated run, as it happened; ms after the measure phase began. */
@@ -32,7 +32,7 @@ export class SimulatedFaults {
     this.#isBusy = isBusy;
   }
 
-  make({ faults, repeat = { everyMs: 0, times: 1 }, measureMs }: Schedule): Made {
+  make({ faults, repeat = { everyMs: 0, times: 1 }, measureMs }: FaultSchedule): SearchRun {
     const happened = faults.flatMap((fault) =>
       Array.from({ length: repeat.times }, (_, turn) => this.#happen(fault, turn * repeat.everyMs)),
     );
@@ -43,7 +43,7 @@ export class SimulatedFaults {
       const atMs = conclusive ? weakness(inOrder, this.#random) : undefined;
       return atMs === undefined ? [] : { what, atMs, text: `${what} at ${atMs}` };
     });
-    const seen: Seen = {
+    const seen: RunFindings = {
       conclusive,
       broken,
       faults: happened.map(({ name, kind, ...times }) => ({ kind, whom: name, ...times })),

@@ -1,5 +1,5 @@
 import type { StudyRunner, StudyStep } from "../../../cli/studies/recorded-runs.ts";
-import { newRecord, runStudy } from "../../../cli/studies/study.ts";
+import { newStudyRecord, runStudy } from "../../../cli/studies/study.ts";
 import { loadStudy } from "../../../schema/study/load.ts";
 import type { StudyRecord, StudyRun } from "../../../schema/study/record.ts";
 import { runRecord } from "../../unit/compare/support.ts";
@@ -27,7 +27,7 @@ export class SimulatedRuns implements StudyRunner {
     this.#random = uniformRandom(seed);
   }
 
-  async make(step: StudyStep): Promise<StudyRun> {
+  async execute(step: StudyStep): Promise<StudyRun> {
     const { capacity, noise, invalid, slower = 1 } = this.#network;
     const { network, workload } = step.loaded.experiment;
     const rate = "rate" in workload.arrival ? workload.arrival.rate : 0;
@@ -59,7 +59,7 @@ export class SimulatedRuns implements StudyRunner {
     };
   }
 
-  async takeUp(): Promise<StudyRun | undefined> {
+  async recover(): Promise<StudyRun | undefined> {
     return undefined;
   }
 }
@@ -76,5 +76,5 @@ export async function simulatedStudy(file: string, network: SimulatedNetwork, se
   const now = clock(Date.UTC(2026, 0, seed));
   const console = { info: () => undefined, warn: () => undefined };
   const runner = new SimulatedRuns(network, seed);
-  return await runStudy(study, newRecord(study, now()), { runner, save: async () => undefined, console, now });
+  return await runStudy(study, newStudyRecord(study, now()), { runner, save: async () => undefined, console, now });
 }

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { signal } from "../../../local/cluster/processes.ts";
+import { sendSignal } from "../../../local/cluster/processes.ts";
 import { addToTally, readTally, tallyVariable } from "./tally.ts";
 
 interface SuiteProcess {
@@ -34,7 +34,7 @@ export async function runSuite({ name, args, tally, interrupt, stdio = "inherit"
   interrupt.addEventListener("abort", stop);
   const [code, killedBy] = (await once(child, "exit")) as [number | null, string | null];
   interrupt.removeEventListener("abort", stop);
-  signal(-(child.pid as number), "SIGKILL"); // An interrupted test leaves processes in the group.
+  sendSignal(-(child.pid as number), "SIGKILL"); // An interrupted test leaves processes in the group.
 
   const after = readTally(tally);
   const failures: string[] = [];

@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { createInterface } from "node:readline";
-import type { AgentReport, WantedPod } from "../../../workloads/conductor/network/agent-connection.ts";
+import type { AgentReport, DesiredPodLinks } from "../../../workloads/conductor/network/agent-connection.ts";
 
 interface SimulatedPod {
   readonly node: string;
-  wanted: WantedPod;
+  wanted: DesiredPodLinks;
   groups: readonly (readonly string[])[];
   readonly sent: Record<string, Record<string, number>>;
   received: AgentReport["pods"][string]["received"];
@@ -49,7 +49,7 @@ export class SimulatedAgents {
     });
   }
 
-  #set(node: string, pods: readonly WantedPod[], groups: SimulatedPod["groups"]): void {
+  #set(node: string, pods: readonly DesiredPodLinks[], groups: SimulatedPod["groups"]): void {
     const addresses = new Set(pods.map(({ address }) => address));
     for (const [address, pod] of this.#pods)
       if (pod.node === node && !addresses.has(address)) this.#pods.delete(address);

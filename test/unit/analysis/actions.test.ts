@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { faultStories } from "../../../analysis/report/fault-narrative.ts";
+import { describeFaults } from "../../../analysis/report/fault-narrative.ts";
 import { renderReport } from "../../../analysis/report/html/run-page.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
 import type { ConductorResult } from "../../../schema/results/run-files.ts";
@@ -42,7 +42,7 @@ test("members that changed are told like a fault, with the gap they made", async
   const { summary } = await changedRun(3_000);
   expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ meanwhile: { lasted_ms: 3_000 } }] });
   expect(summary.metrics.gap).toBe(summary.faults[0]?.meanwhile?.gap_ms);
-  expect(faultStories(summary)[0]).toContain(
+  expect(describeFaults(summary)[0]).toContain(
     "the network was scaled to 5 members after 4 s; writes were still acknowledged",
   );
   expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/reconfigure to 5 members kv-3, kv-4 +proved/);
@@ -109,7 +109,7 @@ test("an upgraded member is replaced by the experiment, and the report has its v
   const { summary } = analysis;
   expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ meanwhile: { lasted_ms: 2_000 } }] });
   expect(summary.members?.changes).toMatchObject([{ pod: "kv-2", by: "fault" }]);
-  expect(faultStories(summary)[0]).toContain("1 member was switched to orrery/kv:2 after 4 s");
+  expect(describeFaults(summary)[0]).toContain("1 member was switched to orrery/kv:2 after 4 s");
   expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/upgrade to orrery\/kv:2: kv-2 +proved/);
   expect(renderReport(analysis)).toContain("kv-2: orrery/kv:1 from -2 s, orrery/kv:2 from 6 s");
 });
@@ -151,7 +151,7 @@ test("a request is reported with its responses, and its gap covers the time afte
   const { summary } = analysis;
   expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ failover: { state: "none" } }] });
   expect(summary.faults[0]?.meanwhile?.operations).toBeGreaterThan(100);
-  expect(faultStories(summary)[0]).toContain(
+  expect(describeFaults(summary)[0]).toContain(
     "a request was sent to 2 members after 4 s; writes were still acknowledged",
   );
   expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/request kv-0, kv-1 +proved/);

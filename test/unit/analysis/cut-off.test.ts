@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { failovers } from "../../../analysis/metrics/failover.ts";
-import { cutsOf, type SentWrite } from "../../../analysis/metrics/partitioned-writes.ts";
-import { plainLink } from "../../../schema/links/links.ts";
+import { measureFailovers } from "../../../analysis/metrics/failover.ts";
+import { minorityPartitionsOf, type SentWrite } from "../../../analysis/metrics/partitioned-writes.ts";
+import { unshapedLink } from "../../../schema/links/links.ts";
 import type { FaultEvidence } from "../../../schema/run/spec.ts";
 import { chooseLinks } from "../../../workloads/conductor/network/choose-links.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
@@ -16,7 +16,7 @@ const rejoinedAtMs = 27_500;
 function partition(links: Parameters<typeof chooseLinks>[0], members: number): FaultEvidence {
   const candidates = endpointsOf(members).map(({ pod, ordinal }) => ({ pod, ordinal, role: "" }));
   const chosen = chooseLinks(links, candidates, seededRandom(1));
-  return { actedAtMs, healedAtMs, links: chosen, shape: { ...plainLink, cut: true } } as unknown as FaultEvidence;
+  return { actedAtMs, healedAtMs, links: chosen, shape: { ...unshapedLink, cut: true } } as unknown as FaultEvidence;
 }
 const isolated = partition({ isolate: { ordinals: [0] } }, 3);
 
@@ -44,8 +44,8 @@ test.each([
   ["fail", false],
   ["are sent to the next member after a while", true],
 ])("failover is that of the members that can serve, whether writes to the one that is cut off %s", (_, retried) => {
-  const cuts = cutsOf([isolated], { endpoints: endpointsOf(3) });
-  const [found] = failovers(writesTo(3, retried), [isolated], 0, cuts);
+  const cuts = minorityPartitionsOf([isolated], { endpoints: endpointsOf(3) });
+  const [found] = measureFailovers(writesTo(3, retried), [isolated], 0, cuts);
   expect(found).toMatchObject({ state: "recovered", clients: { state: "recovered" } });
   expect(found?.failoverMs).toBeGreaterThanOrEqual(electedAtMs - actedAtMs);
   expect(found?.failoverMs).toBeLessThan(electedAtMs - actedAtMs + 100);
@@ -56,7 +56,7 @@ test("while every user waits for the member that is cut off, nobody knows that t
   const waiting = writesTo(3, false).filter(
     ({ intendedMs, endpoint }) => intendedMs < actedAtMs || intendedMs > electedAtMs + 3_000 || endpoint === 0,
   );
-  const [found] = failovers(waiting, [isolated], 0, cutsOf([isolated], { endpoints: endpointsOf(3) }));
+  const [found] = measureFailovers(waiting, [isolated], 0, minorityPartitionsOf([isolated], { endpoints: endpointsOf(3) }));
   expect(found?.failoverMs).toBeGreaterThanOrEqual(electedAtMs + 3_000 - actedAtMs);
 });
 
@@ -68,7 +68,7 @@ test.each([
   ["one of two: none either", { isolate: { ordinals: [0] } }, 2, undefined],
   ["one link of three: all still reach each other", { from: { ordinals: [0] }, to: { ordinals: [1] } }, 3, undefined],
 ] as const)("members cut off from the majority: %s", (_, links, members, expected) => {
-  const [cut] = cutsOf([partition(links as Parameters<typeof chooseLinks>[0], members)], {
+  const [cut] = minorityPartitionsOf([partition(links as Parameters<typeof chooseLinks>[0], members)], {
     endpoints: endpointsOf(members),
   });
   expect(cut && [...cut.members]).toEqual(expected);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { collectWrites, type Write } from "../../../analysis/metrics/failover.ts";
+import { collectWrites, type TimedWrite } from "../../../analysis/metrics/failover.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
 import { simulate } from "../../support/results/operation-results.ts";
 import type { RunOptions } from "../../support/results/results.ts";
@@ -38,9 +38,9 @@ describe("what a fault did", () => {
   });
 
   test("to writes: a halt is a gap even if reads succeed", async () => {
-    const { data, whole } = await analysed({ ...cut, outage: { fromMs: 3_100, forMs: 3_000, manner: "refused" } });
+    const { data, completeRun: whole } = await analysed({ ...cut, outage: { fromMs: 3_100, forMs: 3_000, manner: "refused" } });
     const reads = collectWrites(data.workers, ["get"]);
-    const during = ({ intendedMs }: Write) => Math.abs(intendedMs - (whole?.measureFromMs ?? 0) - 4_600) < 1_400;
+    const during = ({ intendedMs }: TimedWrite) => Math.abs(intendedMs - (whole?.measureFromMs ?? 0) - 4_600) < 1_400;
     expect([...reads].filter(during).every(({ ok }) => ok)).toBe(true);
     expect(whole?.metrics.gap).toBeGreaterThan(2_900);
     expect(whole?.metrics.gap).toBeLessThan(3_300);

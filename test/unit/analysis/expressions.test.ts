@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { measuresOf } from "../../../analysis/compare/metrics.ts";
-import { recordOf } from "../../../analysis/compare/runs.ts";
+import { comparisonRulesOf } from "../../../analysis/compare/metrics.ts";
+import { toLoadedRun } from "../../../analysis/compare/runs.ts";
 import { renderReport } from "../../../analysis/report/html/run-page.ts";
 import { ResultsDatabase } from "../../../analysis/sql/database.ts";
 import { type MetricsFile, metricsVersion } from "../../../schema/results/telemetry-files.ts";
@@ -56,7 +56,7 @@ test("the report draws them, with the faults", async () => {
 
 test("they are compared by the way that the objective bounds them, and can be asked in SQL", async () => {
   const analysis = await judged({ max: 1 }, [[0, "+Inf", 0.5]]);
-  expect(measuresOf([recordOf(analysis).record], []).find(({ metric }) => metric === elections)).toMatchObject({
+  expect(comparisonRulesOf([toLoadedRun(analysis).record], []).find(({ metric }) => metric === elections)).toMatchObject({
     kind: "value",
     better: "lower",
   });

@@ -4,12 +4,12 @@ import {
   disturbanceThreshold,
   type Failover,
   failoverOf,
-  failovers,
-  openAt,
-  type Write,
+  measureFailovers,
+  indexPendingWrites,
+  type TimedWrite,
 } from "../../../analysis/metrics/failover.ts";
 import { longestHalt } from "../../../analysis/metrics/halt.ts";
-import { failoverNeeds, servedOperations } from "../../../schema/objectives/sample-requirements.ts";
+import { failoverRequirements, failoverOperations } from "../../../schema/objectives/sample-requirements.ts";
 import type { FaultEvidence } from "../../../schema/run/spec.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";
 import { simulate, startAtMs } from "../../support/results/operation-results.ts";
@@ -19,7 +19,7 @@ import { analysed } from "./run.ts";
 const none = Number.POSITIVE_INFINITY;
 
 /** A write every `gapMs` for `forMs`, each answered after 4 ms or so, changed by `change`. */
-function steady(gapMs: number, forMs: number, change: (write: Write) => Write = (write) => write): Write[] {
+function steady(gapMs: number, forMs: number, change: (write: TimedWrite) => TimedWrite = (write) => write): TimedWrite[] {
   const random = uniformRandom(3);
   return Array.from({ length: Math.floor(forMs / gapMs) }, (_, index) => {
     const intendedMs = index * gapMs;
@@ -29,17 +29,17 @@ function steady(gapMs: number, forMs: number, change: (write: Write) => Write = 
 
 const refusedBetween =
   (fromMs: number, toMs: number) =>
-  (write: Write): Write =>
+  (write: TimedWrite): TimedWrite =>
     write.completedMs > fromMs && write.intendedMs < toMs ? { ...write, ok: false } : write;
 const heldBetween =
   (fromMs: number, toMs: number) =>
-  (write: Write): Write =>
+  (write: TimedWrite): TimedWrite =>
     write.completedMs > fromMs && write.intendedMs < toMs
       ? { ...write, completedMs: toMs + write.completedMs - write.intendedMs }
       : write;
 
 describe("failover of one fault", () => {
-  const of = (writes: Write[], actedAtMs: number, nextMs = none): Failover =>
+  const of = (writes: TimedWrite[], actedAtMs: number, nextMs = none): Failover =>
     failoverOf(writes, actedAtMs, nextMs, disturbanceThreshold(writes, 0, actedAtMs) ?? Number.NaN);
 
   test.each([
@@ -58,7 +58,7 @@ describe("failover of one fault", () => {
   });
 
   test("does not wait for writes that hang in their client long after new ones are served", () => {
-    const hung = (write: Write): Write =>
+    const hung = (write: TimedWrite): TimedWrite =>
       write.completedMs > 8_000 && write.intendedMs < 8_900
         ? { ...write, completedMs: write.intendedMs + 5_000, ok: false }
         : write;
@@ -69,7 +69,7 @@ describe("failover of one fault", () => {
   });
 
   test("does not end with a write that was due at the same moment as the last disturbed one", () => {
-    const at = (intendedMs: number, ok: boolean): Write => ({ intendedMs, completedMs: intendedMs + 4, ok });
+    const at = (intendedMs: number, ok: boolean): TimedWrite => ({ intendedMs, completedMs: intendedMs + 4, ok });
     expect(failoverOf([at(8_000, false), at(8_000, true), at(8_050, true)], 7_990, none, 100).failoverMs).toBe(64);
   });
 
@@ -80,7 +80,7 @@ describe("failover of one fault", () => {
   });
 
   test("is none for one late write while others are served", () => {
-    const late = (write: Write): Write => (write.intendedMs === 12_600 ? { ...write, completedMs: 12_992 } : write);
+    const late = (write: TimedWrite): TimedWrite => (write.intendedMs === 12_600 ? { ...write, completedMs: 12_992 } : write);
     expect(of(steady(100, 20_000, late), 8_000)).toMatchObject({ state: "none", failoverMs: null, delayed: 1 });
   });
 
@@ -92,7 +92,7 @@ describe("failover of one fault", () => {
   });
 
   test("is the longest stretch when a hiccup comes before it or after it", () => {
-    const hiccup = (atMs: number) => (write: Write) =>
+    const hiccup = (atMs: number) => (write: TimedWrite) =>
       Math.abs(write.intendedMs - atMs) < 15 ? { ...write, completedMs: write.intendedMs + 200 } : write;
     const outage = refusedBetween(9_900, 10_900);
     const writes = steady(20, 20_000, (write) => hiccup(12_700)(outage(hiccup(7_990)(write))));
@@ -121,7 +121,7 @@ describe("failover of one fault", () => {
     for (const writes of [
       steady(20, 20_000),
       steady(20, 20_000, refusedBetween(5_000, 5_500)),
-      steady(20, 20_000, refusedBetween(8_000 + failoverNeeds.onsetMs + 100, 15_000)),
+      steady(20, 20_000, refusedBetween(8_000 + failoverRequirements.onsetMs + 100, 15_000)),
     ]) {
       expect(of(writes, 8_000)).toMatchObject({ state: "none", failoverMs: null, failed: 0, delayed: 0 });
     }
@@ -135,12 +135,12 @@ describe("failover of one fault", () => {
   });
 
   test("counts a write that was due long before the act and hung, and reads no further than it has to", () => {
-    const hung = (write: Write): Write => (write.intendedMs === 1_000 ? { ...write, completedMs: 8_500 } : write);
-    const writes = [...openAt(steady(20, 60_000, hung))(8_000)];
+    const hung = (write: TimedWrite): TimedWrite => (write.intendedMs === 1_000 ? { ...write, completedMs: 8_500 } : write);
+    const writes = [...indexPendingWrites(steady(20, 60_000, hung))(8_000)];
     const unread = writes.values();
     expect(failoverOf(unread, 8_000, none, 100)).toMatchObject({ state: "recovered", delayed: 1 });
     expect(writes[0]?.intendedMs).toBe(500);
-    expect(unread.next().value?.intendedMs).toBe(8_000 + failoverNeeds.onsetMs + 20);
+    expect(unread.next().value?.intendedMs).toBe(8_000 + failoverRequirements.onsetMs + 20);
   });
 
   test("leaves to the next fault what sets in after it", () => {
@@ -151,18 +151,18 @@ describe("failover of one fault", () => {
 });
 
 describe("the disturbance threshold", () => {
-  const constant = (ms: number, count = 100): Write[] =>
+  const constant = (ms: number, count = 100): TimedWrite[] =>
     Array.from({ length: count }, (_, index) => ({ intendedMs: index * 10, completedMs: index * 10 + ms, ok: true }));
 
   test("has a floor, follows the p99 of quiet runs, and is held down by the slowest write of noisy ones", () => {
-    expect(disturbanceThreshold(constant(3), 0, none)).toBe(failoverNeeds.shortestMs);
+    expect(disturbanceThreshold(constant(3), 0, none)).toBe(failoverRequirements.shortestMs);
     expect(disturbanceThreshold(constant(80), 0, none)).toBe(160);
     const spiky = [...constant(12), { intendedMs: 2_000, completedMs: 2_900, ok: true }];
     expect(disturbanceThreshold(spiky, 0, none)).toBe(120);
   });
 
   test("is unknown with too few writes before the fault", () => {
-    expect(disturbanceThreshold(constant(3, failoverNeeds.writesBefore - 1), 0, none)).toBeUndefined();
+    expect(disturbanceThreshold(constant(3, failoverRequirements.writesBefore - 1), 0, none)).toBeUndefined();
     expect(disturbanceThreshold(constant(3), 0, 50)).toBeUndefined();
   });
 });
@@ -174,7 +174,7 @@ test("a machine that is slow at first does not hide an outage", () => {
   });
   const fault = { actedAtMs: 15_000 } as FaultEvidence;
   const sent = writes.map((write) => ({ ...write, endpoint: 0, attempts: 1 }));
-  expect(failovers(sent, [fault], 0, [])).toMatchObject([{ state: "recovered", thresholdMs: 100 }]);
+  expect(measureFailovers(sent, [fault], 0, [])).toMatchObject([{ state: "recovered", thresholdMs: 100 }]);
 });
 
 test("a halt that starts late in a fault is the outage of that fault", () => {
@@ -186,14 +186,14 @@ test("a halt that starts late in a fault is the outage of that fault", () => {
   const lasting = (healedAtMs: number) => [
     { actedAtMs: 8_000, healedAtMs, links: [], members: [] } as unknown as FaultEvidence,
   ];
-  const [during] = failovers(writes, lasting(25_000), 0, [], longestHalt(writes));
+  const [during] = measureFailovers(writes, lasting(25_000), 0, [], longestHalt(writes));
   expect(during?.failoverMs).toBeCloseTo(17_000, -3);
-  expect(failovers(writes, lasting(10_000), 0, [], longestHalt(writes))).toMatchObject([{ state: "none" }]);
+  expect(measureFailovers(writes, lasting(10_000), 0, [], longestHalt(writes))).toMatchObject([{ state: "none" }]);
 });
 
 test("writes are judged, or everything where a workload writes nothing", () => {
-  expect(servedOperations(["get", "put", "delete"], ["put", "delete", "merge"])).toEqual(["put", "delete"]);
-  expect(servedOperations(["get", "get_local"], ["put", "delete"])).toEqual(["get", "get_local"]);
+  expect(failoverOperations(["get", "put", "delete"], ["put", "delete", "merge"])).toEqual(["put", "delete"]);
+  expect(failoverOperations(["get", "get_local"], ["put", "delete"])).toEqual(["get", "get_local"]);
 });
 
 describe("failover in a run folder", () => {

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import type { Write } from "../../../analysis/metrics/failover.ts";
+import type { TimedWrite } from "../../../analysis/metrics/failover.ts";
 import { longestHalt } from "../../../analysis/metrics/halt.ts";
 import { analysed } from "./run.ts";
 
 /** Ten writes a second for a minute, each in the next block; none is made between two instants. */
-function blocks(periodMs: number, haltMs?: readonly [number, number], timeoutMs = Number.POSITIVE_INFINITY): Write[] {
+function blocks(periodMs: number, haltMs?: readonly [number, number], timeoutMs = Number.POSITIVE_INFINITY): TimedWrite[] {
   const [from, to] = haltMs ?? [0, 0];
   return Array.from({ length: 600 }, (_, index) => {
     const intendedMs = index * 100;
@@ -16,7 +16,7 @@ function blocks(periodMs: number, haltMs?: readonly [number, number], timeoutMs 
 }
 
 /** The same writes, each answered after 2 ms, or when the outage that it falls in ends. */
-function outages(...spans: readonly (readonly [number, number])[]): Write[] {
+function outages(...spans: readonly (readonly [number, number])[]): TimedWrite[] {
   return blocks(1_000).map(({ intendedMs }) => {
     const outage = spans.find(([from, to]) => intendedMs >= from && intendedMs < to);
     return { intendedMs, completedMs: (outage?.[1] ?? intendedMs) + 2, ok: true };
@@ -24,7 +24,7 @@ function outages(...spans: readonly (readonly [number, number])[]): Write[] {
 }
 
 /** Four users, each of which writes again once its write is in a block; answers to a block come 1 ms apart. */
-const usersOfBlocks = (periodMs: number): Write[] =>
+const usersOfBlocks = (periodMs: number): TimedWrite[] =>
   Array.from({ length: 40 }, (_, index) => {
     const block = Math.floor(index / 4) * periodMs + (index % 4);
     return { intendedMs: block, completedMs: block + periodMs, ok: true };

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { faultStories } from "../../../analysis/report/fault-narrative.ts";
+import { describeFaults } from "../../../analysis/report/fault-narrative.ts";
 import { renderReport } from "../../../analysis/report/html/run-page.ts";
 import type { FaultEvidence } from "../../../schema/run/spec.ts";
 import { analysed } from "./run.ts";
@@ -23,7 +23,7 @@ test("the report shows the height, and warns only of a fault that is more than o
   const analysis = await atHeight(seen(21));
   expect(analysis.summary.verdict).toBe("pass");
   expect(ofFaults(analysis.summary.warnings)).toEqual([]);
-  expect(faultStories(analysis.summary)[0]).toContain("was killed at height 21 after");
+  expect(describeFaults(analysis.summary)[0]).toContain("was killed at height 21 after");
   expect(renderReport(analysis)).toMatch(/kill kv-\d at height 21/);
   const { summary } = await atHeight(seen(22));
   expect(ofFaults(summary.warnings)).toMatchObject([{ text: "Fault 1 (kill) acted at height 22 instead of 20." }]);

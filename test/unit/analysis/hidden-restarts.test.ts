@@ -2,9 +2,9 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
-import { Findings } from "../../../analysis/checks/check.ts";
+import { CheckFindings } from "../../../analysis/checks/check.ts";
 import { hiddenRestartsCheck } from "../../../analysis/checks/logs.ts";
-import type { WholeRun } from "../../../analysis/measured-run.ts";
+import type { CompleteRun } from "../../../analysis/measured-run.ts";
 import { parseExperiment } from "../../../schema/load.ts";
 import type { PodRecord } from "../../../schema/network/member-pods.ts";
 import { podRecord } from "../../support/results/conductor-results.ts";
@@ -49,8 +49,8 @@ test.each([
   for (const place of [{ "network.command": ["sh", "-c", script] }, { "network.files": { "/run.sh": script } }]) {
     const { experiment, warnings } = parseExperiment(stringify(changed(experiments.custom, place)), "x.yaml");
     expect(warnings.some(({ rule }) => rule.includes("restart a program"))).toBe(warns);
-    const found = new Findings();
-    hiddenRestartsCheck({ experiment, conductor: {}, crashReports: [] } as unknown as WholeRun, found);
+    const found = new CheckFindings();
+    hiddenRestartsCheck({ experiment, conductor: {}, crashReports: [] } as unknown as CompleteRun, found);
     expect(found.all).toHaveLength(warns ? 1 : 0);
   }
 });

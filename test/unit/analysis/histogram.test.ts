@@ -7,7 +7,7 @@ import {
   percentileCurve,
   percentilesMs,
 } from "../../../analysis/metrics/histogram.ts";
-import { Numbers, nearestRank, sorted } from "../../../analysis/metrics/numbers.ts";
+import { FloatList, nearestRank, sortedFloats } from "../../../analysis/metrics/numbers.ts";
 import { histogramOf } from "../../support/results/worker-results.ts";
 
 const latenciesUs = fc.array(fc.oneof(fc.integer({ min: 0, max: 5_000 }), fc.integer({ min: 0, max: 600_000_000 })), {
@@ -69,8 +69,8 @@ test("the nearest rank is that of the sorted values, whatever was looked for bef
   const shares = fc.array(fc.double({ min: 0, max: 1, noNaN: true }));
   fc.assert(
     fc.property(values, shares, (all, looked) => {
-      const inOrder = sorted(all);
-      const own = new Numbers();
+      const inOrder = sortedFloats(all);
+      const own = new FloatList();
       for (const value of all) own.push(value);
       for (const share of looked) {
         expect(nearestRank(own.all, share)).toBe(inOrder[Math.ceil(all.length * share) - 1]);

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { Findings } from "../../../analysis/checks/check.ts";
+import { CheckFindings } from "../../../analysis/checks/check.ts";
 import { linksCheck } from "../../../analysis/checks/links.ts";
-import type { Protocol } from "../../../analysis/measured-run.ts";
+import type { RunExecution } from "../../../analysis/measured-run.ts";
 import { binomialTails } from "../../../analysis/metrics/link-aspects.ts";
-import { type NetworkEvidence, plainLink } from "../../../schema/links/links.ts";
+import { type NetworkEvidence, unshapedLink } from "../../../schema/links/links.ts";
 import type { FaultEvidence } from "../../../schema/run/spec.ts";
 import { podRecord } from "../../support/results/conductor-results.ts";
 import { linkRun, type SimulatedLinks } from "../../support/results/link-results.ts";
@@ -25,8 +25,8 @@ const faults = [
   [{ ...all, kind: "bandwidth", rate: "10Mbit/s" }, /a bandwidth of .* off the 10 Mbit\/s asked for/],
 ] as const;
 
-function found(run: Protocol): string[] {
-  const findings = new Findings();
+function found(run: RunExecution): string[] {
+  const findings = new CheckFindings();
   linksCheck(run, findings);
   return findings.all.map(({ severity, text, machine }) => `${severity}${machine ? " of the machine" : ""}: ${text}`);
 }
@@ -43,7 +43,7 @@ describe.each(faults)("%j", (fault, finding) => {
     expect(judged({ faults: [fault] })).toEqual([]);
   });
   test("is not believed when it was asked for and not done", () => {
-    const findings = judged({ faults: [fault], actual: () => plainLink });
+    const findings = judged({ faults: [fault], actual: () => unshapedLink });
     expect(findings.join("\n")).toMatch(finding);
     expect(findings.every((text) => text.startsWith("failure"))).toBe(true);
   });
@@ -69,7 +69,7 @@ test.each([
 });
 
 test("a wrong bandwidth is put down to the machine only where it held up packets on plain links, too", () => {
-  const links: SimulatedLinks = { faults: [{ ...all, kind: "bandwidth", rate: "10Mbit/s" }], actual: () => plainLink };
+  const links: SimulatedLinks = { faults: [{ ...all, kind: "bandwidth", rate: "10Mbit/s" }], actual: () => unshapedLink };
   const stalled = withNetwork(links, ({ periods }) => ({
     periods: periods.map((period) => ({
       ...period,
@@ -120,7 +120,7 @@ describe("links of which nothing was asked", () => {
     ["had duplicates", { duplicate: 0.2 }, /kv-2 to kv-1 had a share of duplicates/],
   ])("%s", (_, stray, finding) => {
     const actual: SimulatedLinks["actual"] = (asked, { from, to }, atMs) =>
-      from === "kv-2" && to === "kv-1" && atMs > 0 && atMs < 10_000 ? { ...plainLink, ...stray } : asked;
+      from === "kv-2" && to === "kv-1" && atMs > 0 && atMs < 10_000 ? { ...unshapedLink, ...stray } : asked;
     expect(judged({ faults: [cutOne], actual }).join()).toMatch(finding);
   });
 
@@ -239,7 +239,7 @@ test("a profile is judged on all links, in networks of any size", () => {
   const links: SimulatedLinks = { profile: "two-regions", faults: [cutOne] };
   expect(judged(links)).toEqual([]);
   expect(judged(links, 40)).toEqual([]);
-  expect(judged({ ...links, actual: () => plainLink }).join()).toMatch(/off the 40 ms asked for/);
+  expect(judged({ ...links, actual: () => unshapedLink }).join()).toMatch(/off the 40 ms asked for/);
 });
 
 test("a profile of which nobody knows at the start of the measure phase is not believed", () => {

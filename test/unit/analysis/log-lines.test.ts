@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { judgeValidity } from "../../../analysis/checks/validity.ts";
 import { renderReport } from "../../../analysis/report/html/run-page.ts";
-import { matchingLines, sourceNames } from "../../../analysis/results/log-lines.ts";
+import { countMatchingLines, sourceNames } from "../../../analysis/results/log-lines.ts";
 import { analysed, failedChecks, shortRun } from "./run.ts";
 
 const metric = "log /panic|race/";
@@ -59,12 +59,12 @@ test.each([
 
 test("a pattern that reaches its time limit has no count, and makes the run invalid", async () => {
   const log = "^(?=a)(a+)+$";
-  const { whole, data } = await judged(["b"], 0, {}, log);
+  const { completeRun: whole, data } = await judged(["b"], 0, {}, log);
   const line = { atMs: 0, pod: "kv-0", container: "kv", text: `${"a".repeat(100)}!` };
   const folder = await mkdtemp(join(tmpdir(), "orrery-logs-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   await writeFile(join(folder, "logs.jsonl"), `${JSON.stringify(line)}\n`);
-  const logged = await matchingLines(folder, [log], { batchMs: 20, totalMs: 20 });
+  const logged = await countMatchingLines(folder, [log], { batchMs: 20, totalMs: 20 });
   const { reasons } = judgeValidity(data, whole && { ...whole, logged }, []);
   expect(reasons).toMatchObject([{ check: "log-lines", text: expect.stringContaining("time limit") }]);
 });

@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
-import type { WholeRun } from "../../../analysis/measured-run.ts";
+import type { CompleteRun } from "../../../analysis/measured-run.ts";
 import { memberGrid } from "../../../analysis/metrics/members.ts";
 import { analyseRun } from "../../../analysis/summary.ts";
 import type { SimulatedOperation } from "../../support/results/operation-results.ts";
 import { makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 import { shortRun, temporaryFolder } from "./run.ts";
 
-async function made(options: RunOptions = {}): Promise<{ run: WholeRun; operations: SimulatedOperation[] }> {
+async function made(options: RunOptions = {}): Promise<{ run: CompleteRun; operations: SimulatedOperation[] }> {
   const folder = await temporaryFolder();
   const operations = await makeRunFolder(folder, { ...shortRun, ...options });
-  const { whole } = await analyseRun(folder);
+  const { completeRun: whole } = await analyseRun(folder);
   if (whole === null) {
     throw new Error("the made run is whole");
   }

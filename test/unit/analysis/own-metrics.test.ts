@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { describe, expect, test } from "vitest";
-import { withoutOlderFields } from "../../../analysis/results/older-formats.ts";
+import { upgradeWorkerResult } from "../../../analysis/results/older-formats.ts";
 import { type Measurement, type WorkerResult, workerResultSchema } from "../../../schema/results/run-files.ts";
 import { analysed, asSystem, remarkedChecks, shortRun } from "./run.ts";
 
@@ -94,7 +94,7 @@ describe("a worker.json of an older driver", () => {
         ],
       },
     };
-    const read = workerResultSchema.parse(withoutOlderFields(older));
+    const read = workerResultSchema.parse(upgradeWorkerResult(older));
     expect(read.operations[name]?.times).toEqual({ inclusion: operation?.latency });
     expect(read.own).toEqual({
       member_rate: { members: { 0: 2, 1: 0 } },
@@ -112,13 +112,13 @@ describe("a worker.json of an older driver", () => {
         },
       },
     });
-    const silent = withoutOlderFields({ ...older, held: [{ ordinal: 1, before: 1, after: null, seconds: 10 }] });
+    const silent = upgradeWorkerResult({ ...older, held: [{ ordinal: 1, before: 1, after: null, seconds: 10 }] });
     expect(silent).toMatchObject({ own: { member_rate: { problem: expect.stringContaining("member 1") } } });
   });
 
   test("is left alone where it has none of them", async () => {
     const today = await made();
-    expect(withoutOlderFields(today)).toEqual(today);
-    expect(withoutOlderFields("no document")).toBe("no document");
+    expect(upgradeWorkerResult(today)).toEqual(today);
+    expect(upgradeWorkerResult("no document")).toBe("no document");
   });
 });

@@ -148,7 +148,7 @@ describe("the numbers of Keramik's notebook", () => {
 
   test("are the same by SQL over raw events and by merged histograms", async () => {
     const { folder } = await made(failing);
-    const { whole } = await analyseRun(folder);
+    const { completeRun: whole } = await analyseRun(folder);
     if (whole === null) {
       throw new Error("the run is not whole");
     }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { byLevel } from "../../../analysis/metrics/merge-workers.ts";
+import { aggregateByStage } from "../../../analysis/metrics/merge-workers.ts";
 import { renderReport } from "../../../analysis/report/html/run-page.ts";
 import type { RunOptions } from "../../support/results/results.ts";
 import { analysed, failedChecks, shortRun } from "./run.ts";
@@ -10,7 +10,7 @@ test("the report has the figures of each stage", async () => {
     ...shortRun,
     editSpec: (spec) => ({ ...spec, arrival: { ...spec.arrival, levels } }),
   });
-  const stages = analysis.whole === null ? [] : byLevel(analysis.whole.spec, analysis.whole.workers);
+  const stages = analysis.completeRun === null ? [] : aggregateByStage(analysis.completeRun.spec, analysis.completeRun.workers);
   expect(stages.map(([, point]) => [point.startMs, point.widthMs, Math.round(point.offeredRate)])).toEqual([
     [0, 4_000, 100],
     [4_000, 6_000, 100],

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
-import type { WholeRun } from "../../../analysis/measured-run.ts";
-import { floorOf, noiseFloors, noiseRules } from "../../../analysis/metrics/noise.ts";
-import { mserCut, steadiness } from "../../../analysis/metrics/steady-state.ts";
+import type { CompleteRun } from "../../../analysis/measured-run.ts";
+import { noiseFloorOf, noiseFloors, noiseRules } from "../../../analysis/metrics/noise.ts";
+import { mserCut, detectSteadyState } from "../../../analysis/metrics/steady-state.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";
 import type { RunOptions } from "../../support/results/results.ts";
 import { analysed } from "./run.ts";
 
-async function wholeOf(options: RunOptions): Promise<WholeRun> {
-  const { whole } = await analysed({ measureMs: 20_000, killAtMs: null, ...options });
+async function wholeOf(options: RunOptions): Promise<CompleteRun> {
+  const { completeRun: whole } = await analysed({ measureMs: 20_000, killAtMs: null, ...options });
   if (whole === null) {
     throw new Error("the run is not whole");
   }
@@ -30,7 +30,7 @@ describe("a beginning unlike the rest", () => {
   });
 
   test.each([3_000, 6_000])("of %i ms is found, and its length", async (forMs) => {
-    const found = await steadiness(await wholeOf(settlingAfter(forMs)));
+    const found = await detectSteadyState(await wholeOf(settlingAfter(forMs)));
     expect(found?.settledMs).toBeGreaterThan(forMs * 0.5);
     expect(found?.settledMs).toBeLessThan(forMs * 1.5);
     expect(found?.beforeMs).toBeGreaterThan(2 * (found?.afterMs ?? 0));
@@ -40,18 +40,18 @@ describe("a beginning unlike the rest", () => {
     let alarms = 0;
     for (let seed = 1; seed <= 40; seed += 1) {
       const whole = await wholeOf({ seed, measureMs: 10_000, serviceMs: (random) => logNormal(random, 3, 0.6) });
-      alarms += (steadiness(whole)?.settledMs ?? 0) > 0 ? 1 : 0;
+      alarms += (detectSteadyState(whole)?.settledMs ?? 0) > 0 ? 1 : 0;
     }
     expect(alarms).toBe(0);
   }, 60_000);
 
   test("is not looked for where a fault follows at once", async () => {
-    expect(steadiness(await wholeOf({ ...settlingAfter(3_000), killAtMs: 500 }))).toBeNull();
+    expect(detectSteadyState(await wholeOf({ ...settlingAfter(3_000), killAtMs: 500 }))).toBeNull();
   });
 
   test("does not mistake a fault's outage for it", async () => {
     const outage = { fromMs: 8_000, forMs: 2_000, manner: "held" } as const;
-    const found = steadiness(await wholeOf({ killAtMs: 7_990, outage, operations: { put: 1 } }));
+    const found = detectSteadyState(await wholeOf({ killAtMs: 7_990, outage, operations: { put: 1 } }));
     expect(found).toMatchObject({ settledMs: 0 });
     expect(found?.lookedMs).toBeLessThan(8_001);
   });
@@ -69,7 +69,7 @@ describe("noise floor", () => {
           return 50 + normal + drift * (at - 9.5);
         });
         const mean = windows.reduce((sum, value) => sum + value, 0) / windows.length;
-        held += Math.abs(mean - 50) <= (floorOf(windows) ?? 0) ? 1 : 0;
+        held += Math.abs(mean - 50) <= (noiseFloorOf(windows) ?? 0) ? 1 : 0;
       }
       expect(held / runs).toBeGreaterThan(0.93);
       expect(held / runs).toBeLessThan(0.985);
@@ -90,11 +90,11 @@ describe("noise floor", () => {
   });
 
   test("is not told of too little, nor taken from what a fault disturbed", async () => {
-    expect(floorOf([1, 2, 1, 2, 1])).toBeNull();
-    expect(floorOf([1, 2, null, 2, null, 1, null, 2, null, 1])).toBeNull();
+    expect(noiseFloorOf([1, 2, 1, 2, 1])).toBeNull();
+    expect(noiseFloorOf([1, 2, null, 2, null, 1, null, 2, null, 1])).toBeNull();
     const calm = Array.from({ length: 12 }, (_, at) => (at % 2 === 0 ? 1 : 1.2));
     const hit = calm.map((value, at) => (at === 5 ? null : value));
-    expect(floorOf(hit)).toBeLessThan((floorOf(calm) ?? 0) * 1.3);
+    expect(noiseFloorOf(hit)).toBeLessThan((noiseFloorOf(calm) ?? 0) * 1.3);
     expect(noiseRules.leastWindows).toBe(6);
     const outage = { fromMs: 8_000, forMs: 2_000, manner: "held" } as const;
     const [quiet, struck] = [{}, { killAtMs: 7_990, outage }].map((options) =>

@@ -1,7 +1,7 @@
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { timeline } from "../../../analysis/metrics/merge-workers.ts";
+import { mergeTimeline } from "../../../analysis/metrics/merge-workers.ts";
 import { analyse } from "../../../analysis/summary.ts";
 import { summarySchema } from "../../../schema/results/summary.ts";
 import type { SimulatedOperation } from "../../support/results/operation-results.ts";
@@ -143,9 +143,9 @@ describe("its numbers", () => {
 
 describe("the time series", () => {
   test("has every operation once, at whatever width", async () => {
-    const { whole } = await analysed({ outage: { fromMs: 4_002, forMs: 1_200, manner: "refused" } });
+    const { completeRun: whole } = await analysed({ outage: { fromMs: 4_002, forMs: 1_200, manner: "refused" } });
     for (const maxPoints of [600, 5, 1]) {
-      const points = timeline(whole?.workers ?? [], 2_000, maxPoints);
+      const points = mergeTimeline(whole?.workers ?? [], 2_000, maxPoints);
       const total = (rate: (point: (typeof points)[number]) => number): number =>
         Math.round(points.reduce((sum, point) => sum + (rate(point) * point.widthMs) / 1000, 0));
       expect(points.length).toBeLessThanOrEqual(maxPoints);

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { describe, expect, test } from "vitest";
 import { reasons } from "../../../analysis/checks/reasons.ts";
-import { dataChecks, protocolChecks } from "../../../analysis/checks/validity.ts";
+import { dataChecks, executionChecks } from "../../../analysis/checks/validity.ts";
 import { fixes as chainFixes } from "../../../checkers/chain/run.ts";
 import { fixes as durabilityFixes } from "../../../checkers/durability/validity.ts";
 import { builtInCheckers } from "../../../checkers/index.ts";
@@ -42,7 +42,7 @@ const checkTexts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 };
 
 test("every check is tested both ways", () => {
-  const known = [...[...protocolChecks, ...dataChecks].map(([name]) => name), ...Object.keys(ofCheckers)];
+  const known = [...[...executionChecks, ...dataChecks].map(([name]) => name), ...Object.keys(ofCheckers)];
   const elsewhere = ["expressions", "log-lines", "hidden-restarts", "chain", "service-recovery"]; // each has tests under its name
   expect([...cases.map((one) => one.check), ...elsewhere].sort()).toEqual(known.sort());
   expect(cases.filter((one) => one.passes.length === 0 || one.fails.length + one.warns.length === 0)).toEqual([]);

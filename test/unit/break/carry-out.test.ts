@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readStudy, writeStudy } from "../../../analysis/study/folders.ts";
-import { runSearch, searchesFaults } from "../../../cli/studies/fault-search.ts";
+import { runSearch, isFaultStudy } from "../../../cli/studies/fault-search.ts";
 import type { StudyRunner, StudyStep } from "../../../cli/studies/recorded-runs.ts";
-import { isComplete, newRecord } from "../../../cli/studies/study.ts";
+import { isStudyComplete, newStudyRecord } from "../../../cli/studies/study.ts";
 import { parseExperiment } from "../../../schema/load.ts";
-import type { Seen } from "../../../schema/study/fault-search.ts";
+import type { RunFindings } from "../../../schema/study/fault-search.ts";
 import { type LoadedStudy, loadStudy } from "../../../schema/study/load.ts";
 import type { StudyRecord, StudyRun } from "../../../schema/study/record.ts";
 import { clock } from "../../support/results/studies.ts";
@@ -33,7 +33,7 @@ function make({ run, settings, loaded }: StudyStep, what = "lost-writes"): Study
   const cut = faults.find(
     (fault) => "links" in fault && JSON.stringify(fault.links).includes('"isolate":{"role":"leader"'),
   );
-  const seen: Seen = {
+  const seen: RunFindings = {
     conclusive: true,
     broken: cut === undefined ? [] : [{ what, atMs: cut.at, text: "3 were lost" }],
     faults: faults.map(({ kind, at }) => ({ kind, whom: "", atMs: at, backMs: at + 3_000, leaderMs: null })),
@@ -44,7 +44,7 @@ function make({ run, settings, loaded }: StudyStep, what = "lost-writes"): Study
 
 /** Carries the search out, and keeps what a killed command would leave behind. */
 async function carryOut(record: StudyRecord, runner: StudyRunner, now: () => Date): Promise<StudyRecord> {
-  if (!searchesFaults(study)) throw new Error("this study searches for no faults");
+  if (!isFaultStudy(study)) throw new Error("this study searches for no faults");
   let saved = record;
   const save = async (changed: StudyRecord) => {
     saved = structuredClone(changed);
@@ -61,14 +61,14 @@ const madeIn = ({ runs }: StudyRecord): unknown[] => runs.map(({ settings }) => 
 test("a search leaves the shortest experiment that breaks the network, and new networks after damaged ones", async () => {
   const steps: StudyStep[] = [];
   const runner: StudyRunner = {
-    make: async (step) => {
+    execute: async (step) => {
       steps.push(step);
       return make(step);
     },
-    takeUp: async () => undefined,
+    recover: async () => undefined,
   };
-  const record = await carryOut(newRecord(study, new Date(0)), runner, clock());
-  expect(isComplete(study, record)).toBe(true);
+  const record = await carryOut(newStudyRecord(study, new Date(0)), runner, clock());
+  expect(isStudyComplete(study, record)).toBe(true);
   expect(record.found).toMatchObject([{ what: "lost-writes", broke: 8, of: 8 }]);
   const damaged = record.runs.map(({ seen }) => (seen?.broken.length ?? 0) > 0);
   expect(steps.map(({ needsNewNetwork }) => needsNewNetwork)).toEqual([false, ...damaged.slice(0, -1)]);
@@ -81,13 +81,13 @@ test("a search leaves the shortest experiment that breaks the network, and new n
 test("runs and found files have the search's time to recover, and enough load to exceed it", async () => {
   const steps: StudyStep[] = [];
   const runner: StudyRunner = {
-    make: async (step) => {
+    execute: async (step) => {
       steps.push(step);
       return make(step, "no-recovery");
     },
-    takeUp: async () => undefined,
+    recover: async () => undefined,
   };
-  await carryOut(newRecord(study, new Date(0)), runner, clock());
+  await carryOut(newStudyRecord(study, new Date(0)), runner, clock());
   expect(new Set(steps.map(({ loaded }) => loaded.experiment.recover))).toEqual(new Set([15_000]));
   const text = await readFile(join(folder, "found/no-recovery.yaml"), "utf8");
   const { experiment } = parseExperiment(text, "found/no-recovery.yaml");
@@ -99,8 +99,8 @@ test.each([
   ["old-values", "stale-reads", "Stale reads"],
   ["different-data", "missing-writes", "Missing writes"],
 ])("a stored search that found %s resumes, and writes the file under both names", async (id, name, words) => {
-  const runner: StudyRunner = { make: async (step) => make(step, id), takeUp: async () => undefined };
-  const complete = await carryOut(newRecord(study, new Date(0)), runner, clock());
+  const runner: StudyRunner = { execute: async (step) => make(step, id), recover: async () => undefined };
+  const complete = await carryOut(newStudyRecord(study, new Date(0)), runner, clock());
   const runs = complete.runs.slice(0, -2);
   const stored = JSON.stringify({ ...complete, runs }).replaceAll('"conclusive":', '"tells":');
   await writeFile(join(folder, "study.json"), stored);
@@ -121,23 +121,23 @@ test.each([
 
 test("a search that is killed again and again makes the same runs", async () => {
   const whole = await carryOut(
-    newRecord(study, new Date(0)),
-    { make: async (step) => make(step), takeUp: async () => undefined },
+    newStudyRecord(study, new Date(0)),
+    { execute: async (step) => make(step), recover: async () => undefined },
     clock(),
   );
   const now = clock();
-  let record = newRecord(study, new Date(0));
-  for (let kills = 0; !isComplete(study, record); kills += 1) {
+  let record = newStudyRecord(study, new Date(0));
+  for (let kills = 0; !isStudyComplete(study, record); kills += 1) {
     expect(kills).toBeLessThan(40);
     let left = 2;
     const runner: StudyRunner = {
-      make: async (step) => {
+      execute: async (step) => {
         left -= 1;
         if (left < 0) throw new Error("killed");
         return make(step);
       },
       // Of two runs one was complete when its command died.
-      takeUp: async (step) => (kills % 2 === 0 ? make(step) : undefined),
+      recover: async (step) => (kills % 2 === 0 ? make(step) : undefined),
     };
     record = await carryOut(record, runner, now);
   }

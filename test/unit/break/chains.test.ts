@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { frameOf, objectivesFor } from "../../../analysis/fault-search/base-experiment.ts";
-import { type Schedule, settingsOf, writtenFault } from "../../../analysis/fault-search/schedule.ts";
+import { baseExperiment, reproducerObjectives } from "../../../analysis/fault-search/base-experiment.ts";
+import { type FaultSchedule, scheduleSettings, writtenFault } from "../../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../../analysis/fault-search/search.ts";
-import { deploymentOf } from "../../../cli/studies/stack-runs.ts";
+import { deploymentKeyOf } from "../../../cli/studies/stack-runs.ts";
 import { loadExperiment } from "../../../schema/load.ts";
-import { allows, faultChoices } from "../../../schema/study/fault-choices.ts";
+import { isValidWithFaults, faultChoices } from "../../../schema/study/fault-choices.ts";
 import { twinPartitions } from "../../../schema/study/twin-partitions.ts";
 import { SimulatedFaults, type Weakness } from "../../support/results/simulated-faults.ts";
 
@@ -21,7 +21,7 @@ async function search(settings: Record<string, string>, weaknesses: Record<strin
     recoverMs: 15_000,
     forMs: minutes * 60_000,
     allows: (faults) =>
-      allows(
+      isValidWithFaults(
         experiment,
         faults.map((fault) => writtenFault(fault)),
       ),
@@ -30,8 +30,8 @@ async function search(settings: Record<string, string>, weaknesses: Record<strin
   for (let next = found.next; next !== undefined; next = found.next) found.add(network.make(next));
   return {
     found,
-    schedules: found.experience.runs.map(({ schedule }) => schedule),
-    frame: frameOf(experiment, { choices, recover: 60_000 }),
+    schedules: found.history.runs.map(({ schedule }) => schedule),
+    frame: baseExperiment(experiment, { choices, recover: 60_000 }),
   };
 }
 
@@ -58,7 +58,7 @@ test("the first run separates the twins, and a fork is shortened to that partiti
   const fork: Weakness = (faults) =>
     faults.find(({ name, atMs, backMs }) => name === "partition twins" && backMs - atMs > 7_000)?.atMs;
   const { found } = await search(withTwins("[0, 1]"), { "forked-chain": fork }, 10);
-  expect(found.experience.runs[0]?.seen.broken).toHaveLength(1);
+  expect(found.history.runs[0]?.seen.broken).toHaveLength(1);
   expect(found.findings.get("forked-chain")?.schedule.faults.map((fault) => writtenFault(fault))).toEqual([
     { at: "3s", for: "10s", kind: "partition", links: "twins" },
   ]);
@@ -70,9 +70,9 @@ test("a chain gets downtimes and late starts, all on one deployment", async () =
   const kills = faults.filter(({ kind }) => kind === "kill");
   expect(new Set(kills.map((kill) => "for" in kill))).toEqual(new Set([true, false]));
   expect(new Set(faults.filter(({ kind }) => kind === "start").map(({ place }) => place))).toEqual(new Set([0]));
-  const empty: Schedule = { faults: [], measureMs: 20_000, load: 1 };
-  const experiments = await Promise.all([empty, ...schedules].map((schedule) => load(settingsOf(schedule, frame))));
-  expect(new Set(experiments.map(deploymentOf)).size).toBe(1);
+  const empty: FaultSchedule = { faults: [], measureMs: 20_000, load: 1 };
+  const experiments = await Promise.all([empty, ...schedules].map((schedule) => load(scheduleSettings(schedule, frame))));
+  expect(new Set(experiments.map(deploymentKeyOf)).size).toBe(1);
 });
 
 test("a downtime that a failure does not need is removed", async () => {
@@ -87,14 +87,14 @@ test("beside twins, no honest validator forgets its votes, and the network keeps
   const { experiment } = await load(withTwins("[0]"));
   const forgetting = faultChoices(experiment).filter(({ forgets }) => forgets);
   expect(forgetting.map(({ name }) => name)).toEqual(["start twin late", "wipe twin"]);
-  expect(frameOf(experiment).smaller).toBeUndefined();
+  expect(baseExperiment(experiment).smaller).toBeUndefined();
 });
 
 test("the search adds no objective on lost transactions, and its runs get the time to recover", async () => {
   const { experiment } = await load({ objectives: "[]" });
-  const { settings } = frameOf(experiment, { choices: [], recover: 60_000 });
+  const { settings } = baseExperiment(experiment, { choices: [], recover: 60_000 });
   const inSearch = (await load(settings)).experiment;
   expect(inSearch.objectives.map(({ metric }) => metric)).toEqual(["success_ratio"]);
   expect(inSearch.recover).toBe(60_000);
-  expect(objectivesFor("stalled-chain", experiment)).toBe("[]");
+  expect(reproducerObjectives("stalled-chain", experiment)).toBe("[]");
 });

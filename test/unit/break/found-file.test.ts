@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { frameOf, objectivesFor } from "../../../analysis/fault-search/base-experiment.ts";
-import { foundFile } from "../../../analysis/fault-search/reproducer-file.ts";
-import { settingsOf } from "../../../analysis/fault-search/schedule.ts";
+import { baseExperiment, reproducerObjectives } from "../../../analysis/fault-search/base-experiment.ts";
+import { renderReproducerFile } from "../../../analysis/fault-search/reproducer-file.ts";
+import { scheduleSettings } from "../../../analysis/fault-search/schedule.ts";
 import { propertiesOf } from "../../../schema/checkers/definition.ts";
 import { checkersOf } from "../../../schema/checkers/registry.ts";
 import { loadExperiment, parseExperiment } from "../../../schema/load.ts";
-import { allows, faultChoices } from "../../../schema/study/fault-choices.ts";
+import { isValidWithFaults, faultChoices } from "../../../schema/study/fault-choices.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
 
 /** Settings of a run in which the first fault that an experiment can take happens once. */
@@ -14,15 +14,15 @@ async function withFirstFault(file: string) {
   const [choice] = faultChoices(experiment, ["kill"]);
   if (choice === undefined) throw new Error("there is no fault");
   const schedule = { faults: [{ choice, gap: "later" as const, atMs: 4_000 }], measureMs: 22_000, load: 0.25 };
-  return { experiment, settings: settingsOf(schedule, frameOf(experiment)) };
+  return { experiment, settings: scheduleSettings(schedule, baseExperiment(experiment)) };
 }
 
 test("the experiment that shows a finding reads as if somebody had written it", async () => {
   const { experiment, settings } = await withFirstFault("examples/kv.yaml");
-  const objectives = objectivesFor("lost-writes", experiment);
+  const objectives = reproducerObjectives("lost-writes", experiment);
   const { source } = await loadExperiment("examples/kv.yaml", { ...settings, objectives });
   const finding = { what: "lost-writes", text: "3 were lost", run: "1", faults: "", broke: 7, of: 8 };
-  const text = foundFile(source, finding, "break-kv.yaml");
+  const text = renderReproducerFile(source, finding, "break-kv.yaml");
   expect(text).toMatchInlineSnapshot(`
     "# Lost writes in 7 of 8 runs: 3 were lost.
     # Found by \`orrery study break-kv.yaml\`.
@@ -59,26 +59,26 @@ test.each([
 
 test("a search can waive a property, and a found file keeps the bound that the user allowed", async () => {
   const { experiment } = await loadExperiment("examples/kv.yaml", { objectives: "[{metric: lost_writes, max: 5}]" });
-  expect(objectivesFor("lost-writes", experiment)).toBe("- {metric: lost_writes, max: 5}\n");
+  expect(reproducerObjectives("lost-writes", experiment)).toBe("- {metric: lost_writes, max: 5}\n");
   const waive = JSON.stringify(
     checkersOf(systemOf(experiment.network)).flatMap((one) => Object.keys(propertiesOf(one))),
   );
   const waiving = await loadExperiment("examples/kv.yaml", { objectives: "[]", waive });
-  const inSearch = await loadExperiment("examples/kv.yaml", { ...frameOf(waiving.experiment).settings, waive });
+  const inSearch = await loadExperiment("examples/kv.yaml", { ...baseExperiment(waiving.experiment).settings, waive });
   expect(inSearch.experiment.waive).toContain("service");
 });
 
 test("the found file of a log objective has that objective", async () => {
   const { experiment } = await loadExperiment("examples/kv.yaml", { objectives: "[{log: panic, max: 0}]" });
-  expect(objectivesFor("log-panic", experiment)).toBe("- {log: panic, max: 0}\n");
+  expect(reproducerObjectives("log-panic", experiment)).toBe("- {log: panic, max: 0}\n");
 });
 
 test("the number of members can be lower where nothing else in the experiment needs them all", async () => {
   const smaller = async (changes: Record<string, string>) =>
-    frameOf((await loadExperiment("examples/kv.yaml", changes)).experiment).smaller?.path;
+    baseExperiment((await loadExperiment("examples/kv.yaml", changes)).experiment).smaller?.path;
   expect(await smaller({})).toBeUndefined();
   expect(await smaller({ "network.replicas": "5" })).toBe("network.replicas");
-  expect(frameOf((await loadExperiment("examples/dht.yaml")).experiment).smaller).toBeUndefined();
+  expect(baseExperiment((await loadExperiment("examples/dht.yaml")).experiment).smaller).toBeUndefined();
 });
 
 test("members that keep nothing on disk are not all ended at once", async () => {
@@ -92,6 +92,6 @@ test("a kind of fault that the network cannot take is refused, and so are faults
   const { experiment } = await loadExperiment("examples/kv.yaml");
   expect(() => faultChoices(experiment, ["rewire"])).toThrow("does not support the fault rewire");
   const kill = (at: string) => ({ at, kind: "kill", target: { ordinals: [0] } });
-  expect(allows(experiment, [kill("5s"), kill("20s")])).toBe(true);
-  expect(allows(experiment, [kill("5s"), kill("6s")])).toBe(false);
+  expect(isValidWithFaults(experiment, [kill("5s"), kill("20s")])).toBe(true);
+  expect(isValidWithFaults(experiment, [kill("5s"), kill("6s")])).toBe(false);
 });

@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
-import { ruledOut, ruledOutText, triedFaults } from "../../../analysis/fault-search/coverage.ts";
-import { seenIn } from "../../../analysis/fault-search/run-findings.ts";
+import { failureRateUpperBound, ruledOutText, faultCoverageOf } from "../../../analysis/fault-search/coverage.ts";
+import { runFindingsOf } from "../../../analysis/fault-search/run-findings.ts";
 import { studyOutcome, studyText } from "../../../analysis/study/outcome.ts";
 import { renderStudy } from "../../../analysis/study/page.ts";
 import { renderStudyMarkdown } from "../../../analysis/study/reports.ts";
-import type { Seen } from "../../../schema/study/fault-search.ts";
+import type { RunFindings } from "../../../schema/study/fault-search.ts";
 import { type Found, type StudyRecord, studyRecordVersion } from "../../../schema/study/record.ts";
 import { podRecord } from "../../support/results/conductor-results.ts";
 import { analysed } from "../analysis/run.ts";
 import { runRecord } from "../compare/support.ts";
 
 /** A search whose runs all showed the same, with the summary of one. */
-async function searched(runs: number, found: readonly Found[] = [], changes: Partial<Seen> = {}) {
+async function searched(runs: number, found: readonly Found[] = [], changes: Partial<RunFindings> = {}) {
   const pods = ["kv-0", "kv-1", "kv-2"].map((pod) => podRecord(pod));
   const analysis = await analysed({
     objectives: [],
@@ -19,7 +19,7 @@ async function searched(runs: number, found: readonly Found[] = [], changes: Par
     editConductor: (conductor) => ({ ...conductor, members: { pods } }),
   });
   const { summary } = analysis;
-  const seen = { ...seenIn(analysis), ...changes };
+  const seen = { ...runFindingsOf(analysis), ...changes };
   const made = {
     settings: {},
     verdict: summary.verdict,
@@ -88,7 +88,7 @@ test("a fault rules nothing out if one of its runs broke the network", async () 
   const { record } = await searched(10);
   const broken = [{ what: "crash", atMs: null, text: "" }];
   const { record: other } = await searched(1, [], { broken });
-  expect(triedFaults({ runs: [...record.runs, ...other.runs] }).map(ruledOutText)).toEqual(["nothing"]);
+  expect(faultCoverageOf({ runs: [...record.runs, ...other.runs] }).map(ruledOutText)).toEqual(["nothing"]);
 });
 
 test("a search names the properties that no run checked", async () => {
@@ -98,7 +98,7 @@ test("a search names the properties that no run checked", async () => {
 });
 
 test("a share is ruled out when it would have shown in 95 of 100 searches", () => {
-  for (const held of [1, 10, 300]) expect((1 - ruledOut(held)) ** held).toBeCloseTo(0.05, 9);
+  for (const held of [1, 10, 300]) expect((1 - failureRateUpperBound(held)) ** held).toBeCloseTo(0.05, 9);
 });
 
 test("a finding is shown with its members over time, and with the command that shows it again", async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { SearchPlan } from "../../../analysis/fault-search/generate-schedule.ts";
-import { type Schedule, scheduleText } from "../../../analysis/fault-search/schedule.ts";
+import { type FaultSchedule, scheduleKey } from "../../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../../analysis/fault-search/search.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { faultChoices } from "../../../schema/study/fault-choices.ts";
@@ -108,9 +108,9 @@ test("faults that broke the network in each of eight runs happen once", () => {
 test("nothing is found where nothing breaks, and the time is used", () => {
   const found = search(new SimulatedFaults({}, 1), planFor(1, 20));
   expect(found.findings.size).toBe(0);
-  expect(found.experience.spentMs).toBeGreaterThan(17 * 60_000);
-  expect(new Set(found.experience.runs.map(({ schedule }) => scheduleText(schedule))).size).toBe(
-    found.experience.runs.length,
+  expect(found.history.spentMs).toBeGreaterThan(17 * 60_000);
+  expect(new Set(found.history.runs.map(({ schedule }) => scheduleKey(schedule))).size).toBe(
+    found.history.runs.length,
   );
 });
 
@@ -118,27 +118,27 @@ test("runs of a busy machine say nothing, and their faults are tried again", () 
   const isBusy = (run: number): boolean => run < 3;
   const cut: Weakness = (faults) => faults.find(({ name }) => name === "partition leader")?.atMs;
   const found = search(new SimulatedFaults({ "no-recovery": cut }, 2, isBusy), planFor(2, 20));
-  const { runs } = found.experience;
+  const { runs } = found.history;
   expect(runs.slice(0, 3).every(({ seen }) => !seen.conclusive && seen.broken.length === 0)).toBe(true);
-  expect(found.findings.get("no-recovery")?.counted.untold).toBe(0);
+  expect(found.findings.get("no-recovery")?.counted.inconclusive).toBe(0);
 });
 
 test("the same results lead to the same runs, so that a search goes on wherever it ended", () => {
   const network = new SimulatedFaults({ "lost-writes": secondKill }, 3);
   const whole = search(network, planFor(3, 20));
   const again = new FaultSearch(planFor(3, 20));
-  const asked = whole.experience.runs.map((run) => {
+  const asked = whole.history.runs.map((run) => {
     const { next } = again;
     again.add(run);
-    return next as Schedule;
+    return next as FaultSchedule;
   });
-  expect(asked.map(scheduleText)).toEqual(whole.experience.runs.map(({ schedule }) => scheduleText(schedule)));
+  expect(asked.map(scheduleKey)).toEqual(whole.history.runs.map(({ schedule }) => scheduleKey(schedule)));
   expect(again.next).toBeUndefined();
   expect([...again.findings]).toEqual([...whole.findings]);
 });
 
 test("followers get a fair share of the faults, and pairs are not repeated while others are untried", () => {
-  const rows = search(new SimulatedFaults({}, 1), planFor(1, 15)).experience.runs.map(
+  const rows = search(new SimulatedFaults({}, 1), planFor(1, 15)).history.runs.map(
     ({ schedule }) => schedule.faults,
   );
   const hits = (role: string): number => rows.flat().filter(({ choice }) => choice.name.includes(role)).length;
@@ -152,7 +152,7 @@ test("followers get a fair share of the faults, and pairs are not repeated while
 });
 
 test("the run after a finding repeats the last fault before the damage, with the one before it", () => {
-  const { runs } = search(new SimulatedFaults({ "lost-writes": secondKill }, 1), planFor(1, 60)).experience;
+  const { runs } = search(new SimulatedFaults({ "lost-writes": secondKill }, 1), planFor(1, 60)).history;
   const next = runs[runs.findIndex(({ seen }) => seen.broken.length > 0) + 1];
   expect(next?.schedule.faults).toHaveLength(2);
   expect(next?.schedule.faults[1]?.choice.name).toBe("kill leader");
@@ -161,7 +161,7 @@ test("the run after a finding repeats the last fault before the damage, with the
 test("faults that were not applied are tried again before less promising ones", () => {
   const rankOfSecondRun = (isApplied: boolean) => (seed: number) => {
     const found = new FaultSearch(planFor(seed, 20));
-    const made = new SimulatedFaults({}, seed).make(found.next as Schedule);
+    const made = new SimulatedFaults({}, seed).make(found.next as FaultSchedule);
     const faults = made.seen.faults.map((fault) => (isApplied ? fault : { ...fault, atMs: null }));
     found.add({ ...made, seen: { ...made.seen, faults } });
     return found.next?.faults[0]?.choice.rank ?? Number.NaN;

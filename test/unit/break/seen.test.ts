@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { seenIn } from "../../../analysis/fault-search/run-findings.ts";
+import { runFindingsOf } from "../../../analysis/fault-search/run-findings.ts";
 import type { ConductorResult } from "../../../schema/results/run-files.ts";
 import { podRecord } from "../../support/results/conductor-results.ts";
 import { startAtMs } from "../../support/results/operation-results.ts";
@@ -12,7 +12,7 @@ const inSearch: RunOptions = {
   measureMs: 20_000,
   editExperiment: (written) => ({ ...written, recover: "5s" }),
 };
-const seen = async (options: RunOptions) => seenIn(await analysed({ ...inSearch, ...options }));
+const seen = async (options: RunOptions) => runFindingsOf(await analysed({ ...inSearch, ...options }));
 const brokenIn = async (options: RunOptions) => (await seen(options)).broken.map(({ what }) => what);
 
 /** No write succeeds from the fault to the end. */
@@ -33,19 +33,19 @@ test("one that does not serve again has, unless nobody had the CPU for it, or th
 });
 
 test("a run that ended early does not miss objectives on the load that it never had", async () => {
-  const { summary, whole } = await analysed({ objectives: [{ metric: "put.rate", min: "5000/s" }] });
+  const { summary, completeRun: whole } = await analysed({ objectives: [{ metric: "put.rate", min: "5000/s" }] });
   const workers = whole?.workers.map((one) => ({
     ...one,
     result: { ...one.result, phases: one.result.phases.slice(0, 2) },
   }));
-  expect(seenIn({ summary, whole }).broken).toHaveLength(1);
-  expect(seenIn({ summary, whole: { ...whole, workers } as never })).toMatchObject({ conclusive: false, broken: [] });
+  expect(runFindingsOf({ summary, completeRun: whole }).broken).toHaveLength(1);
+  expect(runFindingsOf({ summary, completeRun: { ...whole, workers } as never })).toMatchObject({ conclusive: false, broken: [] });
 });
 
 test("a run with an unknown property is inconclusive, and one with a waived property names it", async () => {
-  const { summary, whole } = await analysed(inSearch);
+  const { summary, completeRun: whole } = await analysed(inSearch);
   const properties = summary.properties?.map((one) => ({ ...one, state: "unknown" as const }));
-  expect(seenIn({ summary: { ...summary, properties }, whole }).conclusive).toBe(false);
+  expect(runFindingsOf({ summary: { ...summary, properties }, completeRun: whole }).conclusive).toBe(false);
   const waived = await seen({ editExperiment: (written) => ({ ...written, waive: ["service"] }) });
   expect(waived).toMatchObject({ conclusive: true, notChecked: expect.arrayContaining(["service"]) });
 });
@@ -116,10 +116,10 @@ test("objectives of the experiment count, in valid runs", async () => {
 });
 
 test("a count above its limit is a finding even if the machine caused a warning", async () => {
-  const { summary, whole } = await analysed({});
+  const { summary, completeRun: whole } = await analysed({});
   const panics = { metric: "log /panic/", kind: "count", max: 0, value: 2, met: false } as const;
   const slow = { metric: "put.latency.p50", kind: "duration", max: 1, value: 4, met: false } as const;
   const warnings = [{ check: "driver-busy", text: "Held up.", fix: "Add CPU.", machine: true } as const];
   const failed = { ...summary, verdict: "fail" as const, objectives: [panics, slow], warnings };
-  expect(seenIn({ summary: failed, whole }).broken.map(({ what }) => what)).toEqual(["log-panic"]);
+  expect(runFindingsOf({ summary: failed, completeRun: whole }).broken.map(({ what }) => what)).toEqual(["log-panic"]);
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Tried } from "../../../analysis/fault-search/history.ts";
-import { suspects } from "../../../analysis/fault-search/suspects.ts";
+import type { ScheduledRun } from "../../../analysis/fault-search/history.ts";
+import { suspectSequences } from "../../../analysis/fault-search/suspects.ts";
 
 /** Returns the suspects among faults 0 to `count - 1`. Fault n hits member-n from n × 10 s for 5 s. */
 function suspectsOf(count: number, atMs: number | null, text = "", skipped = -1): string[] {
@@ -14,7 +14,7 @@ function suspectsOf(count: number, atMs: number | null, text = "", skipped = -1)
     schedule: { faults: times.map((ms) => ({ atMs: ms })) },
     seen: { faults, broken: [{ what: "crash", atMs, text }] },
   };
-  return suspects(tried as unknown as Tried, "crash").map((some) => some.map((one) => one.atMs / 10_000).join(""));
+  return suspectSequences(tried as unknown as ScheduledRun, "crash").map((some) => some.map((one) => one.atMs / 10_000).join(""));
 }
 
 test("the fault at the time of the damage comes first, with the one before it", () => {

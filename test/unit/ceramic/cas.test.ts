@@ -11,13 +11,13 @@ import { CID } from "multiformats/cid";
 import { sha256 } from "multiformats/hashes/sha2";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { anchorBatch } from "../../../nodes/cas/anchoring.ts";
-import { blockOf } from "../../../nodes/cas/blocks.ts";
-import { Chain, transactionCid } from "../../../nodes/cas/chain.ts";
+import { encodeCborBlock } from "../../../nodes/cas/blocks.ts";
+import { AnchorChainClient, transactionCid } from "../../../nodes/cas/chain.ts";
 import { merkleTree } from "../../../nodes/cas/merkle.ts";
-import { Queue } from "../../../nodes/cas/queue.ts";
-import { application } from "../../../nodes/cas/server.ts";
-import { genesisOf } from "../../../nodes/cas/stream-id.ts";
-import { carOf } from "../../../nodes/shared/car.ts";
+import { AnchorQueue } from "../../../nodes/cas/queue.ts";
+import { createAnchorApp } from "../../../nodes/cas/server.ts";
+import { genesisCidOf } from "../../../nodes/cas/stream-id.ts";
+import { encodeCar } from "../../../nodes/shared/car.ts";
 
 /** CID of a signed event, as far as this matters: dag-jose. */
 const tip = async (number: number): Promise<CID> =>
@@ -71,18 +71,18 @@ describe("the tree", () => {
 });
 
 test("a CAR file is read back as it was written", async () => {
-  const blocks = [await blockOf({ a: "x".repeat(300) }), await blockOf([1, 2])];
-  const { roots, blocks: read } = readCar(carOf(blocks));
+  const blocks = [await encodeCborBlock({ a: "x".repeat(300) }), await encodeCborBlock([1, 2])];
+  const { roots, blocks: read } = readCar(encodeCar(blocks));
   expect(roots.map(String)).toEqual([String(blocks[0]?.cid)]);
   expect([...read.values()]).toEqual([{ a: "x".repeat(300) }, [1, 2]]);
 });
 
 test("a StreamID holds the CID of the first event, and other texts are refused", async () => {
   const cid = await tip(1);
-  expect(genesisOf(streamOf(cid)).toString()).toBe(cid.toString());
+  expect(genesisCidOf(streamOf(cid)).toString()).toBe(cid.toString());
   // One of js-ceramic's documentation.
-  expect(genesisOf("k2t6wyfsu4pg0t2n4j8ms3s33xsgqjhtto04mvq8w5a2v5xo48idyz38l7ydki").version).toBe(1);
-  expect(() => genesisOf(base36.encode(Uint8Array.from([1, 2, 3])))).toThrow("is no StreamID");
+  expect(genesisCidOf("k2t6wyfsu4pg0t2n4j8ms3s33xsgqjhtto04mvq8w5a2v5xo48idyz38l7ydki").version).toBe(1);
+  expect(() => genesisCidOf(base36.encode(Uint8Array.from([1, 2, 3])))).toThrow("is no StreamID");
 });
 
 describe("the queue", () => {
@@ -93,7 +93,7 @@ describe("the queue", () => {
   afterEach(() => rm(folder, { recursive: true, force: true }));
 
   test("keeps requests and their ends over a restart, without what a crash cut off", async () => {
-    const queue = await Queue.open(folder);
+    const queue = await AnchorQueue.open(folder);
     await Promise.all(["a", "b", "c", "a"].map((cid) => queue.add("stream", cid)));
     await queue.write([
       { kind: "anchored", cid: "a", atMs: 5, anchorCid: "x", witness: "w" },
@@ -103,14 +103,14 @@ describe("the queue", () => {
     const file = join(folder, "requests.jsonl");
     await writeFile(file, `${await readFile(file, "utf8")}{"kind":"request","cid":"d`);
 
-    const again = await Queue.open(folder);
+    const again = await AnchorQueue.open(folder);
     expect(again.pending().map(({ cid }) => cid)).toEqual(["c"]);
     expect(again.get("a")?.end).toMatchObject({ kind: "anchored", anchorCid: "x", witness: "w" });
     expect(again.get("b")?.end).toMatchObject({ kind: "replaced" });
     expect(again.get("d")).toBeUndefined();
     await again.add("stream", "e");
     await again.close();
-    const third = await Queue.open(folder);
+    const third = await AnchorQueue.open(folder);
     expect(third.pending().map(({ cid }) => cid)).toEqual(["c", "e"]);
     await third.close();
   });
@@ -141,9 +141,9 @@ class FakeChain {
     return `0x${"ab".repeat(32)}`;
   }
 
-  async start(): Promise<Chain> {
+  async start(): Promise<AnchorChainClient> {
     await new Promise<void>((resolve) => this.#server.listen(0, "127.0.0.1", resolve));
-    return new Chain(`http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`);
+    return new AnchorChainClient(`http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`);
   }
 
   stop(): void {
@@ -154,12 +154,12 @@ class FakeChain {
 
 describe("the service", () => {
   let folder: string;
-  let queue: Queue;
+  let queue: AnchorQueue;
   let fake: FakeChain;
-  let chain: Chain;
+  let chain: AnchorChainClient;
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-cas-"));
-    queue = await Queue.open(folder);
+    queue = await AnchorQueue.open(folder);
     fake = new FakeChain();
     chain = await fake.start();
   });
@@ -170,7 +170,7 @@ describe("the service", () => {
   });
   const call = async (path: string, body?: object) => {
     const init = body === undefined ? {} : { method: "POST", body: JSON.stringify(body) };
-    const answer = await application(queue, chain).request(path, init);
+    const answer = await createAnchorApp(queue, chain).request(path, init);
     return { status: answer.status, body: (await answer.json()) as Record<string, never> };
   };
   const ask = async (cid: CID, stream: string) =>

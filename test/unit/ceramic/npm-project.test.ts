@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { isLeftOut, projectFingerprint } from "../../../images/npm-project.ts";
+import { isExcludedFromImage, projectFingerprint } from "../../../images/npm-project.ts";
 
 describe("of an npm project's packages", () => {
   test.each([
@@ -12,7 +12,7 @@ describe("of an npm project's packages", () => {
     "/sqlite3/build/Makefile",
     "/sqlite3/build/Release/obj.target",
     "/sqlite3/build/Release/sqlite3.a",
-  ])("%s is left out", (path) => expect(isLeftOut(path, ["sqlite3"])).toBe(true));
+  ])("%s is left out", (path) => expect(isExcludedFromImage(path, ["sqlite3"])).toBe(true));
 
   test.each([
     "/a/index.js",
@@ -26,7 +26,7 @@ describe("of an npm project's packages", () => {
     "/sqlite3/build/Release",
     "/sqlite3/build/Release/node_sqlite3.node",
     "/sqlite3/lib/sqlite3.js",
-  ])("%s is kept", (path) => expect(isLeftOut(path, ["sqlite3"])).toBe(false));
+  ])("%s is kept", (path) => expect(isExcludedFromImage(path, ["sqlite3"])).toBe(false));
 
   test("another lock, another native part or another thing left out is another image", async () => {
     const of = (part: object) => projectFingerprint({ project: "images/ceramic", ...part });

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { kuboSetting, wordsOf } from "../../../schema/systems/ceramic-group.ts";
+import { parseKuboSetting, splitShellWords } from "../../../schema/systems/ceramic-group.ts";
 import { ceramicGroups, splitByWeight } from "../../../schema/systems/ceramic-network.ts";
 import { systems } from "../../../schema/systems/index.ts";
 
@@ -118,7 +118,7 @@ describe("a line of commands", () => {
     ["ipfs config --json Swarm.RelayClient.Enabled false", { path: ["Swarm", "RelayClient", "Enabled"], value: false }],
     [`ipfs config --json Swarm.ConnMgr '{"LowWater": 1}'`, { path: ["Swarm", "ConnMgr"], value: { LowWater: 1 } }],
     ["ipfs config --bool Pubsub.Enabled true", { path: ["Pubsub", "Enabled"], value: true }],
-  ])("%s is a setting", (line, setting) => expect(kuboSetting(line)).toEqual(setting));
+  ])("%s is a setting", (line, setting) => expect(parseKuboSetting(line)).toEqual(setting));
 
   test.each([
     "ipfs pin add x",
@@ -127,9 +127,9 @@ describe("a line of commands", () => {
     "sh -c x",
     "",
     "ipfs config a b c",
-  ])("%s is none", (line) => expect(kuboSetting(line)).toBeUndefined());
+  ])("%s is none", (line) => expect(parseKuboSetting(line)).toBeUndefined());
 
   test("is taken apart as a shell would", () => {
-    expect(wordsOf(`a 'b c' "d \\"e\\"" f`)).toEqual(["a", "b c", 'd "e"', "f"]);
+    expect(splitShellWords(`a 'b c' "d \\"e\\"" f`)).toEqual(["a", "b c", 'd "e"', "f"]);
   });
 });

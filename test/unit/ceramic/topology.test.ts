@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type Edge, edges, methods } from "../../../nodes/ceramic/topology.ts";
+import { type Edge, bootstrapEdges, bootstrapMethods } from "../../../nodes/ceramic/topology.ts";
 
 const pairs = (list: readonly Edge[]): string[] => list.map(({ from, to }) => `${from}-${to}`);
 const network = {
-  method: fc.constantFrom(...methods),
+  method: fc.constantFrom(...bootstrapMethods),
   n: fc.integer({ min: 1, max: 100 }),
   peers: fc.integer({ min: 0, max: 40 }),
   seed: fc.nat(),
@@ -24,7 +24,7 @@ describe("edges", () => {
   test("never connect a peer to itself or twice to another, and stay within the list", () => {
     fc.assert(
       fc.property(network.method, network.n, network.peers, network.seed, (method, n, peers, seed) => {
-        const list = edges(method, n, peers, seed);
+        const list = bootstrapEdges(method, n, peers, seed);
         expect(new Set(pairs(list)).size).toBe(list.length);
         for (const { from, to } of list) {
           expect(from).not.toBe(to);
@@ -37,7 +37,7 @@ describe("edges", () => {
   test("of a ring and of sentinels make one network, and leave nobody of at least two alone by any method", () => {
     fc.assert(
       fc.property(network.method, network.n, network.peers, network.seed, (method, n, peers, seed) => {
-        const list = edges(method, n, peers, seed);
+        const list = bootstrapEdges(method, n, peers, seed);
         if (method !== "random") expect(reached(peers, list)).toBe(peers);
         if (peers >= 2) expect(new Set(list.flatMap(({ from, to }) => [from, to])).size).toBe(peers);
       }),
@@ -52,7 +52,7 @@ describe("edges", () => {
         fc.integer({ min: 1, max: 40 }),
         network.seed,
         (method, n, peers, seed) => {
-          const list = edges(method, n, peers, seed);
+          const list = bootstrapEdges(method, n, peers, seed);
           for (let peer = 0; peer < peers; peer++) {
             expect(list.filter(({ from }) => from === peer)).toHaveLength(Math.min(n, peers - 1));
           }
@@ -70,19 +70,19 @@ describe("edges", () => {
     ["ring", 3, 1, []],
     ["sentinel", 3, 0, []],
   ] as const)("of %s with n = %i for %i peers are known", (method, n, peers, expected) => {
-    expect(pairs(edges(method, n, peers, 7))).toEqual(expected);
+    expect(pairs(bootstrapEdges(method, n, peers, 7))).toEqual(expected);
   });
 
   test("drawn at random are the same for the same seed, others for another, and differ between peers", () => {
-    expect(edges("random", 3, 20, 7)).toEqual(edges("random", 3, 20, 7));
-    expect(edges("random", 3, 20, 7)).not.toEqual(edges("random", 3, 20, 8));
-    const steps = edges("random", 1, 20, 7).map(({ from, to }) => (to - from + 20) % 20);
+    expect(bootstrapEdges("random", 3, 20, 7)).toEqual(bootstrapEdges("random", 3, 20, 7));
+    expect(bootstrapEdges("random", 3, 20, 7)).not.toEqual(bootstrapEdges("random", 3, 20, 8));
+    const steps = bootstrapEdges("random", 1, 20, 7).map(({ from, to }) => (to - from + 20) % 20);
     expect(new Set(steps).size).toBeGreaterThan(5);
   });
 
   test("drawn at random change for few when a peer is added", () => {
-    const before = new Set(pairs(edges("random", 3, 20, 7)));
-    const after = pairs(edges("random", 3, 21, 7)).filter((pair) => !pair.startsWith("20-"));
+    const before = new Set(pairs(bootstrapEdges("random", 3, 20, 7)));
+    const after = pairs(bootstrapEdges("random", 3, 21, 7)).filter((pair) => !pair.startsWith("20-"));
     expect(after.filter((pair) => !before.has(pair)).every((pair) => pair.endsWith("-20"))).toBe(true);
   });
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { heightsChart } from "../../../analysis/report/charts/block-heights.ts";
-import { secondsOf } from "../../../cli/ui/time-series.ts";
+import { createTimeSeries } from "../../../cli/ui/time-series.ts";
 import { specOf } from "../../support/chains/simulated-chain.ts";
 
 const progress = {
@@ -16,7 +16,7 @@ const chartOf = (samples: Parameters<typeof heightsChart>[0], members: number) =
   heightsChart(samples, { spec: specOf(members, 0), measureFromMs: 0 }, { faults: [] }, 10_000);
 
 test("the live page draws the heights that the first worker reports, also after the load", () => {
-  const seconds = secondsOf();
+  const seconds = createTimeSeries();
   for (const [state, second, heights] of [
     ["running", 1, [4, 4]],
     ["running", 1, [4, 4]],

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Observed } from "../../../checkers/chain/read.ts";
-import { chainTables, type TableName } from "../../../checkers/chain/tables.ts";
+import type { ChainObservations } from "../../../checkers/chain/read.ts";
+import { chainTables, type ChainTableName } from "../../../checkers/chain/tables.ts";
 import {
   type Defect,
   type Disturbance,
@@ -22,8 +22,8 @@ const members = [0, 1, 2];
 type Removal = (row: { readonly member: number | undefined; readonly atMs: number | undefined }) => boolean;
 
 /** Returns the observations of a worker without some rows. */
-function without(observed: Observed, isRemoved: Removal): Observed {
-  const tables = (Object.keys(chainTables) as TableName[]).map((name) => {
+function without(observed: ChainObservations, isRemoved: Removal): ChainObservations {
+  const tables = (Object.keys(chainTables) as ChainTableName[]).map((name) => {
     const { rows, texts } = observed[name];
     const data: Readonly<Record<string, Float64Array | Int32Array | Int16Array | Int8Array>> = observed[name].data;
     const timesUs = data.time_us ?? data.intended_us;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { plainLink } from "../../../schema/links/links.ts";
+import { unshapedLink } from "../../../schema/links/links.ts";
 import { judgeSimulated, loadToMs, plainChain, type SimulatedChain } from "../../support/chains/simulated-chain.ts";
 
 /** A chain that makes no block between two times. Its operations wait for their block, so they fail during a permanent halt. */
@@ -15,7 +15,7 @@ const partition = (actedAtMs: number, healedAtMs: number | null) => ({
   actedAtMs,
   healedAtMs,
   links: [],
-  shape: { ...plainLink, cut: true },
+  shape: { ...unshapedLink, cut: true },
 });
 
 describe("recovery is violated", () => {

@@ -6,7 +6,7 @@ import { describe, expect, type TestContext, test } from "vitest";
 import { planRun } from "../../../components/workload/run-spec.ts";
 import { parseExperiment } from "../../../schema/load.ts";
 import { runSpecSchema } from "../../../schema/run/spec.ts";
-import { NoBlock, UnreadableAnswer } from "../../../workloads/core/connector.ts";
+import { NoBlockError, UnreadableResponseError } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { checkServer } from "../../../workloads/custom/conformance.ts";
 import { blocks, connect, role } from "../../../workloads/custom/connector.ts";
@@ -68,7 +68,7 @@ describe("a replicated log", () => {
     const second = await read(2);
     expect([spec.chain?.isLog, first?.transactions, second?.transactions]).toEqual([true, ["same"], ["same"]]);
     expect(first?.hash).not.toBe(second?.hash);
-    await expect(read(3)).rejects.toThrow(NoBlock);
+    await expect(read(3)).rejects.toThrow(NoBlockError);
   });
 
   test("without HTTP and without roles, a member that returns its last position counts as running", async () => {
@@ -117,7 +117,7 @@ describe("reading a chain", () => {
   test.for([[null], [""], [-1], [1.5], ["1a"], [[3]], [true]])("%j is not a height", async ([height], t) => {
     const node = await rpcServer(t, () => height);
     const reader = blocks(specOf(withChain({ head: { ...call("height"), height: "json.result" } })).parameters);
-    await expect(reader?.head(node)).rejects.toThrow(UnreadableAnswer);
+    await expect(reader?.head(node)).rejects.toThrow(UnreadableResponseError);
   });
 
   test("a height is written as a number, a string or hex, and expressions can calculate with strings", async (t) => {
@@ -151,7 +151,7 @@ describe("reading a chain", () => {
     const reader = blocks(parameters);
     expect([await reader?.head(node), await reader?.final?.(node)]).toEqual([7, 7]);
     expect(await reader?.block(node, 5)).toEqual({ hash: "h5", transactions: ["x"] });
-    await expect(reader?.block(node, 2)).rejects.toThrow(UnreadableAnswer);
+    await expect(reader?.block(node, 2)).rejects.toThrow(UnreadableResponseError);
   });
 
   test("quorum reads Ethereum's blocks, and recognizes a block that a node lacks", async (t) => {
@@ -162,7 +162,7 @@ describe("reading a chain", () => {
     const reader = quorumBlocks();
     const expected = { hash: "0xab", parent: "0xaa", transactions: ["0xcd"] };
     expect(await reader.block(node, await reader.head(node))).toEqual(expected);
-    await expect(reader.block(node, 256)).rejects.toThrow(NoBlock);
+    await expect(reader.block(node, 256)).rejects.toThrow(NoBlockError);
   });
 
   test.for<[string, object, unknown, boolean]>([
@@ -175,8 +175,8 @@ describe("reading a chain", () => {
     const block = { ...call("block", "{height}"), hash: "json.result.hash", transactions: "[]", ...fields };
     const reader = blocks(specOf(withChain({ block })).parameters);
     const error = await reader?.block(node, 5).catch((thrown: unknown) => thrown);
-    expect(error).toBeInstanceOf(UnreadableAnswer);
-    expect(error instanceof NoBlock).toBe(isAbsent);
+    expect(error).toBeInstanceOf(UnreadableResponseError);
+    expect(error instanceof NoBlockError).toBe(isAbsent);
   });
 
   test.each([

@@ -1,15 +1,15 @@
 import { describe, expect, test } from "vitest";
-import { frameOf } from "../../../analysis/fault-search/base-experiment.ts";
-import { settingsOf } from "../../../analysis/fault-search/schedule.ts";
+import { baseExperiment } from "../../../analysis/fault-search/base-experiment.ts";
+import { scheduleSettings } from "../../../analysis/fault-search/schedule.ts";
 import { unexpectedExits } from "../../../analysis/metrics/pod-changes.ts";
 import { endpointsOf, type GroupPlan, planGroups, planSetup } from "../../../components/custom/custom-plan.ts";
 import { planRun } from "../../../components/workload/run-spec.ts";
 import type { ExperimentOf, WrittenExperiment } from "../../../schema/experiment.ts";
-import { plainLink } from "../../../schema/links/links.ts";
+import { unshapedLink } from "../../../schema/links/links.ts";
 import { defineExperiment } from "../../../schema/load.ts";
 import { runSpecSchema } from "../../../schema/run/spec.ts";
 import { type FaultChoice, faultChoices } from "../../../schema/study/fault-choices.ts";
-import { UnreadableAnswer } from "../../../workloads/core/connector.ts";
+import { UnreadableResponseError } from "../../../workloads/core/connector.ts";
 import { judgeSimulated, plainChain, type SimulatedChain, type View } from "../../support/chains/simulated-chain.ts";
 import { stubSection } from "../../support/chains/stub-chain.ts";
 import { podRecord } from "../../support/results/conductor-results.ts";
@@ -120,14 +120,14 @@ describe("the plan", () => {
   test("the search waives the separation of twins only in runs without that partition", () => {
     const experiment = experimentWith(oneTwin);
     const waivedWith = (choice: FaultChoice) =>
-      settingsOf({ faults: [{ choice, gap: "back", atMs: 1_000 }], measureMs: 20_000, load: 1 }, frameOf(experiment))
+      scheduleSettings({ faults: [{ choice, gap: "back", atMs: 1_000 }], measureMs: 20_000, load: 1 }, baseExperiment(experiment))
         .waive;
     const { true: [separating] = [], false: others = [] } = Object.groupBy(faultChoices(experiment), ({ fault }) =>
       String(fault.links === "twins"),
     );
     expect(waivedWith(separating ?? expect.fail())).toBe("[]");
     expect(new Set(others.map(waivedWith))).toEqual(new Set(["[twins]"]));
-    expect(frameOf(experimentWith({})).waive).toBeUndefined();
+    expect(baseExperiment(experimentWith({})).waive).toBeUndefined();
   });
 });
 
@@ -158,7 +158,7 @@ describe("the judgement", () => {
   }
   function cut(one: number[], other: number[], actedAtMs = 5_000, healedAtMs = 10_000) {
     const links = one.flatMap((from) => other.map((to) => ({ from: `member-${from}`, to: `member-${to}` })));
-    return { actedAtMs, healedAtMs, links, shape: { ...plainLink, cut: true } };
+    return { actedAtMs, healedAtMs, links, shape: { ...unshapedLink, cut: true } };
   }
   const other = { branch: { name: "other", from: 11 } };
 
@@ -247,7 +247,7 @@ describe("the judgement", () => {
     [
       "the twin does not sign",
       (member) => {
-        if (member === 4) throw new UnreadableAnswer("it does not sign blocks");
+        if (member === 4) throw new UnreadableResponseError("it does not sign blocks");
         return {};
       },
       "member-4 could not be verified: it does not sign blocks",

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Command } from "commander";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { loadVerb } from "../../../cli/command-list.ts";
+import { loadCommand } from "../../../cli/command-list.ts";
 import { InputError } from "../../../schema/errors.ts";
 import { comparisonSchema } from "../../../schema/results/comparison.ts";
 import { orrery } from "../../support/cli.ts";
@@ -11,7 +11,7 @@ import { logNormal } from "../../support/random.ts";
 import { cutFile, makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 
 const program = new Command().exitOverride();
-for (const name of ["compare", "baseline"]) program.addCommand(await loadVerb(name));
+for (const name of ["compare", "baseline"]) program.addCommand(await loadCommand(name));
 
 const folder = await mkdtemp(join(tmpdir(), "orrery-compare-"));
 const results = join(folder, "results");

@@ -2,12 +2,12 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { beginJournal, journalOf, notedConductor } from "../../../cli/journal/journal.ts";
-import { podNotes } from "../../../cli/journal/record-pods.ts";
-import { forgetUncollected } from "../../../cli/journal/uncollected.ts";
+import { openJournal, journalPath, journaledConductor } from "../../../cli/journal/journal.ts";
+import { createPodRecorder } from "../../../cli/journal/record-pods.ts";
+import { unmarkUncollected } from "../../../cli/journal/uncollected.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
-import { JournalReader, pulse } from "../../../cli/ui/follow-journal.ts";
-import { secondsOf } from "../../../cli/ui/time-series.ts";
+import { JournalReader, journalLiveness } from "../../../cli/ui/follow-journal.ts";
+import { createTimeSeries } from "../../../cli/ui/time-series.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { journaledSpec, statusAfter } from "../../support/results/journals.ts";
 
@@ -17,14 +17,14 @@ test("what a command says and learns can be read while it runs, and its last wor
   const results = await mkdtemp(join(tmpdir(), "orrery-journal-test-"));
   onTestFinished(() => rm(results, { recursive: true, force: true }));
   const loaded = await loadExperiment("examples/kv.yaml");
-  const journal = await beginJournal(results, loaded, "r1", quiet);
-  const file = journalOf(results, "kv", "r1");
+  const journal = await openJournal(results, loaded, "r1", quiet);
+  const file = journalPath(results, "kv", "r1");
   const reader = new JournalReader(file);
   onTestFinished(() => reader.close());
   journal.console.info("öffne den Stack");
   journal.console.live("3 resources done");
   const statuses = [statusAfter(1), statusAfter(2), statusAfter(16)];
-  const conductor = notedConductor({ status: async () => statuses.shift(), spec: async () => journaledSpec }, journal);
+  const conductor = journaledConductor({ status: async () => statuses.shift(), spec: async () => journaledSpec }, journal);
   await conductor.spec();
   while (statuses.length > 0) await conductor.status();
   await expect.poll(() => reader.read().then(() => reader.progress.status?.nowMs)).toBe(statusAfter(16).nowMs);
@@ -34,12 +34,12 @@ test("what a command says and learns can be read while it runs, and its last wor
     spec: journaledSpec,
     status: statusAfter(16),
   });
-  expect(await pulse(file)).toBe("alive");
+  expect(await journalLiveness(file)).toBe("alive");
 
   journal.note({ failed: "no room" });
   journal.close();
-  await forgetUncollected(results, loaded, "r1");
-  expect(await pulse(file)).toBe("gone");
+  await unmarkUncollected(results, loaded, "r1");
+  expect(await journalLiveness(file)).toBe("gone");
   await expect.poll(() => reader.read().then(() => reader.progress.failed)).toBe("no room");
 });
 
@@ -47,16 +47,16 @@ test("a journal that cannot be written is told, and nothing else fails", async (
   const results = await mkdtemp(join(tmpdir(), "orrery-journal-test-"));
   onTestFinished(() => rm(results, { recursive: true, force: true }));
   const loaded = await loadExperiment("examples/kv.yaml");
-  await mkdir(journalOf(results, "kv", "r1"), { recursive: true }); // a folder stands in its place
+  await mkdir(journalPath(results, "kv", "r1"), { recursive: true }); // a folder stands in its place
   const warnings: string[] = [];
-  const journal = await beginJournal(results, loaded, "r1", { ...quiet, warn: (text) => void warnings.push(text) });
+  const journal = await openJournal(results, loaded, "r1", { ...quiet, warn: (text) => void warnings.push(text) });
   await expect.poll(() => warnings.join()).toContain("cannot show the progress of run r1");
   journal.console.info("goes on");
   journal.close();
 });
 
 test("rates by second come from reports at any time, and add up", () => {
-  const seconds = secondsOf();
+  const seconds = createTimeSeries();
   const at = [0.7, 1.7, 2.72, 3.69, 4.7, 5.7, 6.71];
   for (const after of at) {
     const { workers, ...status } = statusAfter(after);
@@ -73,7 +73,7 @@ test("rates by second come from reports at any time, and add up", () => {
 });
 
 test("a network that stands still is drawn as such, also when it goes on", () => {
-  const seconds = secondsOf();
+  const seconds = createTimeSeries();
   const still = statusAfter(2);
   const stillAfter = (ms: number) => ({
     ...still,
@@ -106,7 +106,7 @@ test("pods are noted when they change, and programs that end with their last lin
     listNamespacedPod: async () => ({ items: [pod] }),
     readNamespacedPodLog: async ({ previous }: { previous?: boolean }) => (previous === true ? "panic\n" : "fine"),
   };
-  const look = podNotes(api as never, "n", { note: (news) => void notes.push(news) }, Date.now() - 1_000);
+  const look = createPodRecorder(api as never, "n", { note: (news) => void notes.push(news) }, Date.now() - 1_000);
   await look();
   await look();
   expect(notes).toEqual([

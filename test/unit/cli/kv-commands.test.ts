@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { KvClient } from "../../../cli/kv/client.ts";
-import { carryOut, commandNames, helpText } from "../../../cli/kv/commands.ts";
+import { executeKvCommand, commandNames, helpText } from "../../../cli/kv/commands.ts";
 import { type StubMember, startStubNetwork } from "../workloads/support/stub-kv.ts";
 
 let members: StubMember[];
@@ -9,7 +9,7 @@ const pods = { kill: vi.fn(), pause: vi.fn(), resume: vi.fn(), reconfigure: vi.f
 /** Carries out one line; requests that no member takes are not tried again unless the test says so. */
 async function say(line: string, { retryMs = 0, signal = new AbortController().signal } = {}): Promise<string> {
   const client = new KvClient(async () => members.map(({ endpoint: { pod, url } }) => ({ pod, url })));
-  return (await carryOut({ client, pods }, line.split(" "), { signal, retryMs, tell: () => {} })).text;
+  return (await executeKvCommand({ client, pods }, line.split(" "), { signal, retryMs, tell: () => {} })).text;
 }
 
 beforeEach(async () => {

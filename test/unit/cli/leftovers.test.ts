@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { expect, onTestFinished, test } from "vitest";
-import { judgeNetwork, type NetworkFacts } from "../../../cli/cluster/leftovers.ts";
+import { classifyNetwork, type NetworkFacts } from "../../../cli/cluster/leftovers.ts";
 import { stackRecords } from "../../../cli/pulumi/known-namespaces.ts";
 
 /** Decisions of `orrery gc`. test/e2e/error-recovery.test.ts has the deletion itself. */
@@ -17,9 +17,9 @@ test.each<[string, NetworkFacts]>([
   ["whose time is over, whoever made it", over],
   ["whose time is over, though its stack is here", { ...over, records: ["deployed"] }],
   ["that a stack made and has forgotten", forgotten],
-  ["whose last run was the forgetful stack's own", { ...forgotten, runs: { newest: at("09:00"), underWay: false } }],
+  ["whose last run was the forgetful stack's own", { ...forgotten, runs: { newest: at("09:00"), inProgress: false } }],
 ])("a network can go %s", (_, facts) => {
-  expect(judgeNetwork(facts, false, now)).toEqual({ why: expect.any(String) });
+  expect(classifyNetwork(facts, false, now)).toEqual({ why: expect.any(String) });
 });
 
 test.each<[string, NetworkFacts, string | undefined]>([
@@ -38,21 +38,21 @@ test.each<[string, NetworkFacts, string | undefined]>([
     "it may belong to another user",
   ],
   ["it has volumes", { ...over, volumes: 1 }, "it has volumes; pass --volumes to delete them too"],
-  ["a run is in progress", { ...over, runs: { newest: at("11:00"), underWay: true } }, "a run is in progress"],
+  ["a run is in progress", { ...over, runs: { newest: at("11:00"), inProgress: true } }, "a run is in progress"],
   [
     "a stack that was moved to another backend goes on with it",
-    { ...forgotten, runs: { newest: at("11:00"), underWay: false } },
+    { ...forgotten, runs: { newest: at("11:00"), inProgress: false } },
     "a stack on another machine has used it since then",
   ],
 ])("a network stays when %s", (_, facts, reason) => {
-  const judged = judgeNetwork(facts, false, now);
+  const judged = classifyNetwork(facts, false, now);
   expect(judged?.stays).toBe(reason);
   if (reason === undefined) expect(judged).toBeUndefined();
 });
 
 test("volumes go when that is asked for, but not under a run", () => {
-  expect(judgeNetwork({ ...over, volumes: 2 }, true, now)).not.toHaveProperty("stays");
-  expect(judgeNetwork({ ...over, volumes: 2, runs: { newest: now, underWay: true } }, true, now)).toHaveProperty(
+  expect(classifyNetwork({ ...over, volumes: 2 }, true, now)).not.toHaveProperty("stays");
+  expect(classifyNetwork({ ...over, volumes: 2, runs: { newest: now, inProgress: true } }, true, now)).toHaveProperty(
     "stays",
   );
 });

@@ -1,9 +1,9 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, test } from "vitest";
-import { follow, type Screen } from "../../../cli/commands/watch.ts";
+import { watchRun, type Screen } from "../../../cli/commands/watch.ts";
 import { describeLive, type LiveStyle, liveView, renderLive, smoothRates } from "../../../cli/terminal/live.ts";
 import { RunFailure } from "../../../schema/errors.ts";
-import { plainLink } from "../../../schema/links/links.ts";
+import { unshapedLink } from "../../../schema/links/links.ts";
 import type { FaultEvidence, Progress, RunSpec, RunStatus } from "../../../schema/run/spec.ts";
 
 const startAtMs = 1_000_000;
@@ -151,7 +151,7 @@ describe("the live view", () => {
       ...rest,
       kind: "partition",
       actedAtMs: startAtMs + 20_010,
-      shape: { ...plainLink, cut: true },
+      shape: { ...unshapedLink, cut: true },
       links,
       healedAtMs: null,
     };
@@ -244,7 +244,7 @@ describe("following a run", () => {
       status({ state: "complete", atMs: 40_000 }),
       status(),
     ];
-    await follow(conductor(answers), new AbortController().signal, screen);
+    await watchRun(conductor(answers), new AbortController().signal, screen);
     expect(screen.shown).toEqual(["no way", "the conductor does not know the run yet", "measure", "complete"]);
     expect(answers).toHaveLength(1);
   });
@@ -253,13 +253,13 @@ describe("following a run", () => {
     const stop = new AbortController();
     const screen = recorder();
     screen.show = () => stop.abort();
-    await follow(conductor([status(), status()]), stop.signal, screen);
+    await watchRun(conductor([status(), status()]), stop.signal, screen);
     expect(stop.signal.aborted).toBe(true);
   });
 
   test("hides no defect of its own", async () => {
     const screen = recorder();
-    await expect(follow(conductor([new TypeError("oops")]), new AbortController().signal, screen)).rejects.toThrow(
+    await expect(watchRun(conductor([new TypeError("oops")]), new AbortController().signal, screen)).rejects.toThrow(
       "oops",
     );
   });

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { memberStatuses, statusText } from "../../../cli/cluster/member-status.ts";
+import { memberStatuses, formatMemberStatuses } from "../../../cli/cluster/member-status.ts";
 
 const member = (ordinal: number, peerId?: string) => ({
   group: "g",
@@ -37,13 +37,13 @@ describe("members of a deployed network", () => {
   });
 
   test("are shown one a line after how many are ready", () => {
-    expect(statusText(statuses).split("\n")).toEqual([
+    expect(formatMemberStatuses(statuses).split("\n")).toEqual([
       "1 of 3 members are ready",
       "g-0  ready                 restarts 0    connected to 1    A",
       "g-1  not ready (Running)   restarts 3    connected to 0    B",
       "g-2  not ready (missing)   restarts 0    C",
     ]);
-    expect(statusText(memberStatuses([member(0)], [pod("g-0", true)], new Map()))).toBe(
+    expect(formatMemberStatuses(memberStatuses([member(0)], [pod("g-0", true)], new Map()))).toBe(
       "1 of 1 members are ready\ng-0  ready                 restarts 0",
     );
   });

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
-import { readerGone } from "../../../cli/terminal/pipes.ts";
+import { streamClosedSignal } from "../../../cli/terminal/pipes.ts";
 
 /** Runs the command with a pipe that is closed before anything is written, as a quick `head` closes it. */
 async function unread(stream: "stdout" | "stderr", ...words: string[]): Promise<{ code: number; other: string }> {
@@ -29,7 +29,7 @@ test("nobody reads the error: the exit code still tells", async () => {
 
 test("a view that goes on for ever is told that nobody reads it", () => {
   const output = new PassThrough();
-  const gone = readerGone(output);
+  const gone = streamClosedSignal(output);
   expect(gone.aborted).toBe(false);
   output.emit("error", new Error("write EPIPE"));
   expect(gone.aborted).toBe(true);

@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runPulumi } from "../../../cli/pulumi/pulumi-command.ts";
-import { explain } from "../../../cli/pulumi/pulumi-errors.ts";
+import { translatePulumiError } from "../../../cli/pulumi/pulumi-errors.ts";
 import { ExperimentStack } from "../../../cli/pulumi/stack.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import { EnvironmentError } from "../../../schema/errors.ts";
@@ -40,7 +40,7 @@ test("a pulumi that somebody else ended is told as that", async () => {
 
 test("a file that pulumi cannot write is told like any other", () => {
   const said = "error: saving stack config: open /p/stacks/Pulumi.kv-local.yaml: read-only file system";
-  expect(explain("kv-local", new Error(said))).toMatchObject({
+  expect(translatePulumiError("kv-local", new Error(said))).toMatchObject({
     what: "/p/stacks/Pulumi.kv-local.yaml cannot be opened: the file system is read-only (EROFS).",
   });
 });

@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
-import { loadVerb, verbGroups } from "../../../cli/command-list.ts";
+import { loadCommand, commandGroups } from "../../../cli/command-list.ts";
 import { findExperiment } from "../../../cli/pulumi/find-stack.ts";
 
-const takeExperiments = Object.values(verbGroups)
+const takeExperiments = Object.values(commandGroups)
   .flatMap(Object.keys)
   .filter((usage) => /[<[]experiment/.test(usage))
   .map((usage) => usage.split(" ", 1).join())
   .filter((name) => name !== "results"); // takes the name of a results folder
 
 test.each([...takeExperiments, "conformance", "study"])("%s accepts the --set of run", async (name) => {
-  expect((await loadVerb(name)).options.map(({ long }) => long)).toContain("--set");
+  expect((await loadCommand(name)).options.map(({ long }) => long)).toContain("--set");
 });
 
 test("--set selects the experiment that run deployed with it", async () => {

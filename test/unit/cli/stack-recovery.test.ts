@@ -4,9 +4,9 @@ import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { holdersNamedIn, lockHolders, runningHolders } from "../../../cli/pulumi/stack-locks.ts";
+import { parseLockHolders, lockHolders, runningHolders } from "../../../cli/pulumi/stack-locks.ts";
 import {
-  leavingObjects,
+  terminatingObjects,
   namespaceIn,
   namespacesToDelete,
   outputsIn,
@@ -25,17 +25,17 @@ describe("who holds a stack", () => {
   const gone = spawnSync(process.execPath, ["--version"]).pid;
 
   test("a process that has ended does not", () => {
-    expect(runningHolders(holdersNamedIn(refusal([hostname(), gone])))).toEqual([]);
+    expect(runningHolders(parseLockHolders(refusal([hostname(), gone])))).toEqual([]);
   });
   test("one that is running does, and one of another machine may", () => {
-    const holders = holdersNamedIn(refusal([hostname(), process.pid], ["elsewhere", gone], [hostname(), gone]));
+    const holders = parseLockHolders(refusal([hostname(), process.pid], ["elsewhere", gone], [hostname(), gone]));
     expect(runningHolders(holders)).toEqual([
       `process ${process.pid} on ${hostname()}`,
       `process ${gone} on elsewhere`,
     ]);
   });
   test("a refusal that names nobody tells nothing", () => {
-    expect(holdersNamedIn("error: [409] Conflict: Another update is currently in progress.")).toEqual([]);
+    expect(parseLockHolders("error: [409] Conflict: Another update is currently in progress.")).toEqual([]);
   });
   test("the file backend is asked before anything is done; of others nothing is known", async () => {
     const state = await mkdtemp(join(tmpdir(), "orrery-locks-"));
@@ -186,7 +186,7 @@ test("objects that Kubernetes is deleting are still in the state", () => {
   const metadata = { name: "kv", namespace: "orrery-kv" };
   const object = (name: string, outputs: object) => ({ urn: `urn:${name}`, type: "kubernetes:core/v1:Pod", outputs });
   const leaving = object("leaving", { metadata: { ...metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } });
-  expect(leavingObjects({ resources: [object("staying", { metadata }), leaving, object("plain", {})] })).toEqual([
+  expect(terminatingObjects({ resources: [object("staying", { metadata }), leaving, object("plain", {})] })).toEqual([
     "urn:leaving",
   ]);
 });

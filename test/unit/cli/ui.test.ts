@@ -7,14 +7,14 @@ import { writeReports } from "../../../analysis/report/write-reports.ts";
 import { analyse } from "../../../analysis/summary.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import { RunList } from "../../../cli/ui/run-list.ts";
-import { pageOfRun } from "../../../cli/ui/serve-run.ts";
-import { type RunningPage, servePage } from "../../../cli/ui/server.ts";
+import { serveRunPage } from "../../../cli/ui/serve-run.ts";
+import { type UiServer, serveUi } from "../../../cli/ui/server.ts";
 import { linesUntil, writeJournal } from "../../support/results/journals.ts";
 import { makeRunFolder } from "../../support/results/results.ts";
 
 const noSignals = { command: new AbortController().signal, children: new AbortController().signal };
 let results: string;
-let page: RunningPage;
+let page: UiServer;
 const warnings: string[] = [];
 
 beforeAll(async () => {
@@ -36,7 +36,7 @@ beforeAll(async () => {
     await writeReports(folder, await analyse(folder));
   }
   await writeFile(join(results, "secret.txt"), "secret");
-  page = await servePage({ results, warn: (text) => void warnings.push(text) });
+  page = await serveUi({ results, warn: (text) => void warnings.push(text) });
 });
 afterAll(async () => {
   await page?.close();
@@ -172,7 +172,7 @@ test("the page of a run ends with it; should it end before, the run is told and 
   const said: string[] = [];
   const note = (text: string) => void said.push(text);
   const session = { console: { ...createConsole(true), terminal: false, info: note, warn: note }, signals: noSignals };
-  const close = pageOfRun(results, "kv/20260115-120000", session);
+  const close = serveRunPage(results, "kv/20260115-120000", session);
   await expect.poll(() => said.join(), { timeout: 100_000 }).toContain("watch the run at http://127.0.0.1:");
   const url = /http\S+/.exec(said.join())?.[0] ?? "";
   expect(await (await fetch(url)).text()).toContain("Open the report");
@@ -180,7 +180,7 @@ test("the page of a run ends with it; should it end before, the run is told and 
   await expect(fetch(url)).rejects.toThrow();
   expect(said).toHaveLength(1);
 
-  const closeBroken = pageOfRun(results, "kv/20990101-000000", session);
+  const closeBroken = serveRunPage(results, "kv/20990101-000000", session);
   await expect.poll(() => said.join(), { timeout: 100_000 }).toContain("the run continues");
   await closeBroken(true);
 });

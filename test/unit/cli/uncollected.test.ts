@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { runFolders, uncollectedRuns } from "../../../analysis/results/run-folders.ts";
-import { findUncollected, forgetUncollected, noteUncollected } from "../../../cli/journal/uncollected.ts";
+import { findUncollected, unmarkUncollected, markUncollected } from "../../../cli/journal/uncollected.ts";
 import { ConductorClient } from "../../../cli/stages/load/conductor-client.ts";
 import { hasResults, mayHaveResults } from "../../../cli/stages/load/failed-run.ts";
 import { loadExperiment } from "../../../schema/load.ts";
@@ -15,14 +15,14 @@ test("a run that was begun can be found with the experiment it had, until it is 
   const results = await mkdtemp(join(tmpdir(), "orrery-uncollected-test-"));
   try {
     const loaded = await loadExperiment("examples/kv.yaml", { "network.replicas": "5" });
-    await noteUncollected(results, loaded, "20260115-120000");
-    await noteUncollected(results, loaded, "20260115-130000");
+    await markUncollected(results, loaded, "20260115-120000");
+    await markUncollected(results, loaded, "20260115-130000");
     expect(await runFolders(results, "kv")).toEqual([]);
     const newest = await findUncollected(results, "kv");
     expect(newest.run).toBe("20260115-130000");
     expect(newest.loaded.experiment).toEqual(loaded.experiment);
     expect((await findUncollected(results, "kv/20260115-120000")).run).toBe("20260115-120000");
-    await forgetUncollected(results, loaded, "20260115-130000");
+    await unmarkUncollected(results, loaded, "20260115-130000");
     await expect(findUncollected(results, "kv/20260115-130000")).rejects.toThrow("There are 20260115-120000");
     await rm(join(results, "kv/20260115-120000.incomplete/experiment.yaml")); // as older versions left it
     await expect(findUncollected(results, "kv")).rejects.toThrow(
@@ -37,7 +37,7 @@ test("a run can be found at every moment of its collection, and after one that w
   const results = await mkdtemp(join(tmpdir(), "orrery-uncollected-test-"));
   onTestFinished(() => rm(results, { recursive: true }));
   const loaded = await loadExperiment("examples/kv.yaml");
-  await noteUncollected(results, loaded, "r1");
+  await markUncollected(results, loaded, "r1");
   const files = ["spec.json", "conductor.json"];
   const found: string[] = [];
   let isWell = false;

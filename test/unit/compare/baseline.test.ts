@@ -1,7 +1,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { makeBaseline, overlayOfBaseline, readBaseline, writeBaseline } from "../../../analysis/compare/baseline.ts";
+import { createBaseline, overlayOfBaseline, readBaseline, writeBaseline } from "../../../analysis/compare/baseline.ts";
 import { readRunRecord } from "../../../analysis/compare/runs.ts";
 import { InputError } from "../../../schema/errors.ts";
 import type { SimulatedOperation } from "../../support/results/operation-results.ts";
@@ -18,7 +18,7 @@ describe("a baseline", () => {
       truth.push(...(await makeRunFolder(run, options)));
     }
     const runs = await Promise.all(folders.map(readRunRecord));
-    const overlay = overlayOfBaseline(makeBaseline("main", runs, new Date(0)));
+    const overlay = overlayOfBaseline(createBaseline("main", runs, new Date(0)));
     const latencies = truth
       .filter(({ operation, phase }) => operation === "get" && phase === "measure")
       .map(({ intendedMs, completedMs }) => completedMs - intendedMs)
@@ -36,7 +36,7 @@ describe("a baseline", () => {
   test("is read back as it was written, and refused when it is damaged or of another version", async () => {
     const folder = await temporaryFolder();
     await makeRunFolder(join(folder, "run-1"), { run: "run-1", ratePerSecond: 50, measureMs: 4_000, killAtMs: null });
-    const baseline = makeBaseline("main", [await readRunRecord(join(folder, "run-1"))], new Date(0));
+    const baseline = createBaseline("main", [await readRunRecord(join(folder, "run-1"))], new Date(0));
     const file = await writeBaseline(folder, baseline);
     expect(await readBaseline(folder, "main")).toEqual(baseline);
     expect(await readBaseline(folder, "other")).toBeUndefined();

@@ -6,7 +6,7 @@ import { noisy, runsOf } from "./support.ts";
 
 const metric = "get.latency.p99";
 const names = (count: number): string[] => Array.from({ length: count }, (_, index) => `v${index}`);
-const options: BisectOptions = { runs: 6, mostRuns: 20, resamples: 200 };
+const options: BisectOptions = { runs: 6, maxRuns: 20, resamples: 200 };
 
 /** Runs of versions whose medians are these, varying by so much; and how many were made of each. */
 function network(medians: readonly number[], variation: number) {
@@ -45,7 +45,7 @@ describe("bisecting", () => {
 
   test("makes more runs of both where it is unclear, within bounds", async () => {
     const { runVersion, made } = network([20, 20, 20], 0.3);
-    const result = await bisect(names(3), runVersion, { ...options, mostRuns: 9 });
+    const result = await bisect(names(3), runVersion, { ...options, maxRuns: 9 });
     expect(result.outcome).toBe("inconclusive");
     expect([made.get("v0"), made.get("v2"), made.get("v1")]).toEqual([9, 9, undefined]);
   });
@@ -54,7 +54,7 @@ describe("bisecting", () => {
     // v2 is worse by nearly as much as matters, so no such number of runs tells it from good or bad.
     const medians = [20, 20, 20.9, 30, 30];
     const { runVersion } = network(medians, 0.015);
-    const result = await bisect(names(5), runVersion, { ...options, mostRuns: 8 });
+    const result = await bisect(names(5), runVersion, { ...options, maxRuns: 8 });
     expect(result).toMatchObject({ outcome: "narrowed", among: ["v2", "v3"] });
     expect(result.steps.find(({ version }) => version === "v2")?.outcome).toBe("inconclusive");
   });

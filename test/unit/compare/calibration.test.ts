@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type CompareOptions, compareRuns, type Side } from "../../../analysis/compare/compare.ts";
+import { type CompareOptions, compareRuns, type ComparisonSide } from "../../../analysis/compare/compare.ts";
 import type { Comparison } from "../../../schema/results/comparison.ts";
 import {
   binomialAtMost,
@@ -18,7 +18,7 @@ import {
 
 /** Counts wrong comparisons. Every trial is seeded, so the counts are the same each time. */
 
-type Sides = { readonly baseline: Side; readonly candidate: Side };
+type Sides = { readonly baseline: ComparisonSide; readonly candidate: ComparisonSide };
 type Factors = Readonly<Record<string, number>>;
 const patience = 600_000; // some seconds of work, on a machine that may be doing much else
 

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { compareRuns } from "../../../analysis/compare/compare.ts";
-import type { Finding, RunRecord } from "../../../schema/results/comparison.ts";
+import type { MetricOutcome, RunRecord } from "../../../schema/results/comparison.ts";
 import { runRecord } from "./support.ts";
 
 /** Windows of one network, recorded on the local cluster; see `conditions` in the file. */
@@ -29,7 +29,7 @@ const side = (arm: keyof typeof arms): { runs: RunRecord[] } => ({
 });
 const against = (candidate: { runs: RunRecord[] }) =>
   compareRuns(side("first"), candidate, { resamples: 500, metrics });
-const findings = (candidate: { runs: RunRecord[] }): Record<string, Finding> =>
+const findings = (candidate: { runs: RunRecord[] }): Record<string, MetricOutcome> =>
   Object.fromEntries(against(candidate).metrics.map(({ metric, finding }) => [metric, finding]));
 
 describe("a Ceramic network's correctness, over short windows on one network", () => {

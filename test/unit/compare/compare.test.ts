@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { compareRuns } from "../../../analysis/compare/compare.ts";
 import { parseThreshold } from "../../../analysis/compare/metrics.ts";
-import { leastRuns, noetherRuns } from "../../../analysis/compare/runs-needed.ts";
+import { minRunsForSignificance, noetherRuns } from "../../../analysis/compare/runs-needed.ts";
 import { InputError } from "../../../schema/errors.ts";
 import type { RunRecord } from "../../../schema/results/comparison.ts";
 import { noisy, runRecord, runsOf } from "./support.ts";
@@ -73,7 +73,7 @@ describe("the outcome", () => {
     const comparison = compareValues(noisy(7, runs, 20, 0.01), noisy(8, runs, 80, 0.01));
     expect(comparison.outcome).toBe("inconclusive");
     expect(comparison.metrics[0]?.interval).toBeNull();
-    expect(comparison.more_runs ?? 0).toBeGreaterThanOrEqual(leastRuns(0.025) - runs);
+    expect(comparison.more_runs ?? 0).toBeGreaterThanOrEqual(minRunsForSignificance(0.025) - runs);
   });
 
   test("follows the threshold that is asked for", () => {
@@ -289,8 +289,8 @@ describe("runs needed", () => {
   test("are Noether's, and not fewer than could ever be significant", () => {
     // Worked by hand: (1.6449 + 0.8416)² / (6 · 0.25²) = 6.1826 / 0.375
     expect(noetherRuns(0.75, 0.05)).toBeCloseTo(16.49, 1);
-    expect(leastRuns(0.05)).toBe(3); // 1/20
-    expect(leastRuns(0.025)).toBe(4); // 1/70
+    expect(minRunsForSignificance(0.05)).toBe(3); // 1/20
+    expect(minRunsForSignificance(0.025)).toBe(4); // 1/70
   });
 
   test("settle what was unclear, four times in five", () => {

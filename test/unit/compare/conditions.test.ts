@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
-import { experimentConditions, todaysConditions } from "../../../analysis/compare/conditions.ts";
+import { experimentConditions, upgradeConditions } from "../../../analysis/compare/conditions.ts";
 import { parseExperiment } from "../../../schema/load.ts";
 import { experiments } from "../schema/advice/mistakes.ts";
 
@@ -23,10 +23,10 @@ test.each(Object.entries(experiments))("a baseline of %s may lack any setting th
   expect(defaults.length).toBeGreaterThan(5);
   for (const path of defaults) {
     const { [path]: _absent, ...stored } = conditions;
-    expect(todaysConditions(stored), path).toEqual(conditions);
+    expect(upgradeConditions(stored), path).toEqual(conditions);
   }
   const all = Object.entries(conditions).filter(([path]) => !defaults.includes(path));
-  expect(todaysConditions(Object.fromEntries(all))).toEqual(conditions);
+  expect(upgradeConditions(Object.fromEntries(all))).toEqual(conditions);
 });
 
 test("the elements of lists may, too, and have the forms of before", () => {
@@ -35,15 +35,15 @@ test("the elements of lists may, too, and have the forms of before", () => {
   const older = conditionsOf(kv);
   const stored = { ...older, faults: older.faults?.replace('"ordinals":[1]', '"ordinal":1') ?? "" };
   expect(stored).not.toEqual(older);
-  expect(todaysConditions(stored)).toEqual(older);
+  expect(upgradeConditions(stored)).toEqual(older);
 
   const ceramic = conditionsOf(experiments.ceramic);
   const groups: Record<string, unknown>[] = JSON.parse(ceramic["network.groups"] ?? "");
   const without = groups.map(({ weight: _weight, ...group }) => group);
-  expect(todaysConditions({ ...ceramic, "network.groups": JSON.stringify(without) })).toEqual(ceramic);
+  expect(upgradeConditions({ ...ceramic, "network.groups": JSON.stringify(without) })).toEqual(ceramic);
 });
 
 test("what another value was stored for stays another", () => {
   const conditions = conditionsOf(experiments.kv);
-  expect(todaysConditions({ ...conditions, "network.replicas": "5" })["network.replicas"]).toBe("5");
+  expect(upgradeConditions({ ...conditions, "network.replicas": "5" })["network.replicas"]).toBe("5");
 });

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { compareRuns } from "../../../analysis/compare/compare.ts";
-import { readRunRecord, recordOf as recordOfRun } from "../../../analysis/compare/runs.ts";
+import { readRunRecord, toLoadedRun as recordOfRun } from "../../../analysis/compare/runs.ts";
 import { renderComparison } from "../../../analysis/compare/text.ts";
 import { addChecker } from "../../../schema/checkers/registry.ts";
 import type { RunRecord } from "../../../schema/results/comparison.ts";

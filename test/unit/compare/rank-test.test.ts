@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
-  holm,
+  holmCorrection,
   normalCdf,
   normalQuantile,
   rankTest,
   shiftInterval,
-  shiftOf,
+  estimateShift,
 } from "../../../analysis/compare/rank-test.ts";
 import { median } from "../../../analysis/metrics/numbers.ts";
 import { noisy } from "./support.ts";
@@ -120,15 +120,15 @@ describe("Mann-Whitney", () => {
 
 describe("Holm's correction", () => {
   test("multiplies the smallest by all, the next by one less, and never falls", () => {
-    expect(holm([0.01, 0.04, 0.03, 0.005])).toEqual([0.03, 0.06, 0.06, 0.02]);
-    expect(holm([0.6, 0.9])).toEqual([1, 1]);
-    expect(holm([])).toEqual([]);
+    expect(holmCorrection([0.01, 0.04, 0.03, 0.005])).toEqual([0.03, 0.06, 0.06, 0.02]);
+    expect(holmCorrection([0.6, 0.9])).toEqual([1, 1]);
+    expect(holmCorrection([])).toEqual([]);
   });
 
   test("is at most Bonferroni's, and keeps the order", () => {
     fc.assert(
       fc.property(fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { minLength: 1, maxLength: 20 }), (ps) => {
-        const corrected = holm(ps);
+        const corrected = holmCorrection(ps);
         ps.forEach((p, index) => {
           expect(corrected[index]).toBeGreaterThanOrEqual(p);
           expect(corrected[index]).toBeLessThanOrEqual(Math.min(1, p * ps.length));
@@ -159,7 +159,7 @@ const first = [11.2, 10.9, 12.4, 11.8, 10.1, 13.0, 11.1, 12.2];
 const second = [12.0, 13.4, 12.9, 11.5, 14.1, 13.3, 12.7];
 const values = fc.array(fc.double({ min: -1e3, max: 1e3, noNaN: true }), { minLength: 1, maxLength: 25 });
 
-const hodgesLehmann = (first: readonly number[], second: readonly number[]) => shiftOf([{ first, second }]);
+const hodgesLehmann = (first: readonly number[], second: readonly number[]) => estimateShift([{ first, second }]);
 
 describe("the shift", () => {
   test("is the median of all differences", () => {

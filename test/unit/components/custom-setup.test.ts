@@ -2,7 +2,7 @@ import type { V1Job, V1NetworkPolicy, V1Service, V1StatefulSet } from "@kubernet
 import { describe, expect, test } from "vitest";
 import { setupInputs } from "../../../components/custom/setup-plan.ts";
 import { imagesOf } from "../../../components/images.ts";
-import { deployedOf } from "../../../components/kubernetes/deployed.ts";
+import { parseDeployedObjects } from "../../../components/kubernetes/deployed.ts";
 import { planDeployment } from "../../../components/plan.ts";
 import type { WrittenExperiment } from "../../../schema/experiment.ts";
 import { defineExperiment } from "../../../schema/load.ts";
@@ -97,7 +97,7 @@ describe("setup", () => {
   });
 
   test("the Job stays as it is once the result is recorded", async () => {
-    const deployed = deployedOf((await rendered()).objects);
+    const deployed = parseDeployedObjects((await rendered()).objects);
     const kept = async (settings: object) =>
       (await sampleGraph(experimentWith(), settings)).find(({ inputs }) => inputs.kind === "Job")?.kept;
     expect(await kept({ deployed })).toEqual(["spec"]);
@@ -129,7 +129,7 @@ test("members wait for each other's names only in networks with a setup or a cha
 
 describe("a change to a deployed network", () => {
   async function lost(before: object, after: object, isDeployed = (_: Record<string, unknown>) => true) {
-    const deployed = deployedOf((await rendered(before)).objects.filter(isDeployed));
+    const deployed = parseDeployedObjects((await rendered(before)).objects.filter(isDeployed));
     const traits = { name: "local", serviceCidr: "", apiServerCidr: "", pullsImages: false };
     return planDeployment({ experiment: experimentWith(after) }, traits, deployed).changes;
   }

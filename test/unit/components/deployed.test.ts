@@ -1,6 +1,6 @@
 import type { V1StatefulSetSpec } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
-import { type Deployed, deployedOf, nothingDeployed, templateOf } from "../../../components/kubernetes/deployed.ts";
+import { type Deployed, parseDeployedObjects, nothingDeployed, findClaimTemplate } from "../../../components/kubernetes/deployed.ts";
 import { planDeployment } from "../../../components/plan.ts";
 import type { Experiment, WrittenExperiment } from "../../../schema/experiment.ts";
 import { defineExperiment, parseExperiment } from "../../../schema/load.ts";
@@ -28,7 +28,7 @@ const file = (name: string, data: Readonly<Record<string, unknown>>) => ({
   metadata: { name },
   data: Object.fromEntries(Object.entries(data).map(([key, value]) => [key, JSON.stringify(value)])),
 });
-const store = deployedOf([
+const store = parseDeployedObjects([
   set("kv", "kv", [template("data-of-3")]),
   file("kv-peers", { "peers.json": { configurationId: 1, peers: [0, 1, 2].map((ordinal) => ({ ordinal })) } }),
 ]);
@@ -109,7 +109,7 @@ test("images of the first release take all peers of a list for members: there ar
 });
 
 describe("a quorum network that the first release deployed", () => {
-  const deployed = deployedOf([set("quorum", "quorum", [template("data")]), ...chain]);
+  const deployed = parseDeployedObjects([set("quorum", "quorum", [template("data")]), ...chain]);
 
   test("keeps its first block, however many nodes it has now", async () => {
     const names = [...(await objects(experimentOf("quorum", { nodes: 5 }), deployed)).keys()];
@@ -127,7 +127,7 @@ describe("a quorum network that the first release deployed", () => {
 
   test("with a set for each node keeps the claims that its stack owns, also those of nodes that leave", async () => {
     const ordinals = [1, 2, 3, 4, 5];
-    const owned = deployedOf([
+    const owned = parseDeployedObjects([
       ...ordinals.map((node) => set(`node-set-${node}`, "quorum", [])),
       ...ordinals.map((node) => ({ kind: "PersistentVolumeClaim", ...template(`node-${node}-pv-claim`) })),
       ...chain,
@@ -151,7 +151,7 @@ test("a Keramik network keeps the defaults that it was deployed with, and what i
     );
   const environment = { CERAMIC_GROUP: "ceramic-0", CERAMIC_IPFS_KIND: "go", CERAMIC_NETWORK: "inmemory" };
   const peers = set("ceramic-0", "ceramic", [template("ceramic-data"), template("ipfs-data")], environment);
-  const deployed = deployedOf([peers]);
+  const deployed = parseDeployedObjects([peers]);
   const outcomes = (spec: string) => {
     return planDeployment(keramik(spec), sampleTarget(target), deployed).changes.map(({ field, outcome }) => [
       field,
@@ -170,5 +170,5 @@ test("volumes whose StatefulSet is gone keep their names", () => {
     kind: "PersistentVolumeClaim",
     ...template(name),
   }));
-  expect(templateOf(deployedOf(claims), "kv", "data")).toMatchObject({ name: "data-of-3", storage: "1Gi" });
+  expect(findClaimTemplate(parseDeployedObjects(claims), "kv", "data")).toMatchObject({ name: "data-of-3", storage: "1Gi" });
 });

@@ -3,7 +3,7 @@ import { planRun, runDeadlineSeconds } from "../../../components/workload/run-sp
 import { parseExperiment } from "../../../schema/load.ts";
 import { referenceLimitMs, runSpecSchema } from "../../../schema/run/spec.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
-import { closesAtMs } from "../../../workloads/conductor/run-times.ts";
+import { runDeadlineMs } from "../../../workloads/conductor/run-times.ts";
 import { loadExample } from "../../support/experiments.ts";
 import { objectsOf } from "../../support/graph.ts";
 
@@ -110,7 +110,7 @@ test("neither the Job nor the conductor gives up on workers that wait for replic
   const { warmup, measure, cooldown } = experiment.workload.phases;
   const waitsUntilMs = warmup + measure + cooldown + 600_000;
   expect(runDeadlineSeconds(patient) * 1000).toBeGreaterThan(waitsUntilMs);
-  expect(closesAtMs(spec, 5_000_000)).toBeGreaterThan(5_000_000 + waitsUntilMs);
+  expect(runDeadlineMs(spec, 5_000_000)).toBeGreaterThan(5_000_000 + waitsUntilMs);
 });
 
 test("the Job does not give up on a driver that compares itself with a raw sender first", () => {

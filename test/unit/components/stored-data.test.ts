@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { changesOf, compareData, type DataRecord, recordOf } from "../../../components/kubernetes/stored-data.ts";
+import { dataChangesOf, compareData, type DataRecord, buildDataRecord } from "../../../components/kubernetes/stored-data.ts";
 import { storedData } from "../../../components/systems.ts";
-import { outgrownKey } from "../../../schema/actions/upgrades.ts";
+import { incompatibleVersionsKey } from "../../../schema/actions/upgrades.ts";
 import { InputError } from "../../../schema/errors.ts";
 import type { Experiment, WrittenExperiment } from "../../../schema/experiment.ts";
 import { defineExperiment } from "../../../schema/load.ts";
@@ -40,10 +40,10 @@ test("a version of the members that cannot use the data any more would lose it",
   const old = dataOf("kv:1");
   const next = dataOf("kv:2");
   const newest = dataOf("kv:3");
-  const known = { ...recordOf(old), [outgrownKey]: JSON.stringify({ [old.version ?? ""]: next.version }) };
-  expect([next, newest].flatMap((wanted) => changesOf(known, wanted))).toEqual([]);
+  const known = { ...buildDataRecord(old), [incompatibleVersionsKey]: JSON.stringify({ [old.version ?? ""]: next.version }) };
+  expect([next, newest].flatMap((wanted) => dataChangesOf(known, wanted))).toEqual([]);
   const reason = "kv:2 changed the data on the volumes during a run, and kv:1 can no longer use it.";
-  expect(changesOf(known, old)).toMatchObject([{ field: "network.image", outcome: "lost", reason }]);
+  expect(dataChangesOf(known, old)).toMatchObject([{ field: "network.image", outcome: "lost", reason }]);
 });
 
 /** Values of the fields that could matter to data, and of some that do not. */
@@ -146,7 +146,7 @@ const target = { storageClass: "standard", pullsImages: false };
 
 const sideOf = async (experiment: Experiment): Promise<Side> => ({
   network: experiment.network,
-  record: recordOf(storedData(experiment, target)),
+  record: buildDataRecord(storedData(experiment, target)),
   data: graphData(await sampleGraph(experiment, { target })),
 });
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { importedPackages } from "../../../images/npm-packages.ts";
-import { apiOf, type Lookups, type Outcome } from "../../../nodes/dht-js/api.ts";
+import { createDhtApi, type DhtOperations, type DhtOperationResult } from "../../../nodes/dht-js/api.ts";
 import { memberId } from "../../../nodes/dht-js/identity.ts";
 import { readSettings } from "../../../nodes/dht-js/settings.ts";
 import { checkServer } from "../../../workloads/dht/conformance.ts";
@@ -39,15 +39,15 @@ test("the image has the packages that a member imports, in the versions tested h
 });
 
 describe("the HTTP interface", () => {
-  const outcome: Outcome = { durationMs: 1.5, failure: "", peersAsked: 3, hops: 2, records: 0 };
-  const lookups: Lookups = {
+  const outcome: DhtOperationResult = { durationMs: 1.5, failure: "", peersAsked: 3, hops: 2, records: 0 };
+  const lookups: DhtOperations = {
     provide: async () => outcome,
     find: async () => ({ ...outcome, failure: "not found" }),
     tableSize: 7,
     description: { id: "12D3" },
   };
   let reason: string | undefined;
-  const server = createServer(apiOf(lookups, () => reason));
+  const server = createServer(createDhtApi(lookups, () => reason));
   let url = "";
 
   beforeEach(async () => {

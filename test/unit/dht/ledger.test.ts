@@ -1,6 +1,6 @@
 import type { Sql } from "postgres";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
-import { Ledger, type Row } from "../../../workloads/dht/ledger.ts";
+import { MeasurementStore, type MeasurementRow } from "../../../workloads/dht/ledger.ts";
 
 /** A database as far as a ledger talks to it: the newest row of each member, and the measurements that were written. */
 const database = {
@@ -32,13 +32,13 @@ beforeEach(() => {
   Object.assign(database, { isAway: false, nodes: new Map([["peer", 1]]), written: [] });
 });
 
-function begin(): Ledger {
-  const ledger = new Ledger(sql, ["default"]);
+function begin(): MeasurementStore {
+  const ledger = new MeasurementStore(sql, ["default"]);
   onTestFinished(() => ledger.close());
   return ledger;
 }
 
-const found = (cid: string): Row => ({
+const found = (cid: string): MeasurementRow => ({
   peer: "peer",
   cid,
   routingTableSize: 3,

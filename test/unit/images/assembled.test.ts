@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { imagesOf } from "../../../components/images.ts";
 import { contentTag } from "../../../images/archives.ts";
-import { buildFileOf, imagesIn } from "../../../images/build-file.ts";
+import { buildFileOf, baseImagesIn } from "../../../images/build-file.ts";
 import { writeContext } from "../../../images/contexts.ts";
 import { compilerImages, type ImageName, recipeOf } from "../../../images/table.ts";
 import { assembledImage, goProgramName } from "../../../schema/images/assembled-image.ts";
@@ -110,7 +110,7 @@ test("Docker compiles the Go program, also where it substitutes a published imag
   const name = assembledImage({ go, pull: "example/node:1" });
   const context = await scratch();
   const text = await buildFileOf(name);
-  expect(imagesIn(text)).toEqual([compilerImages.GO]);
+  expect(baseImagesIn(text)).toEqual([compilerImages.GO]);
   expect(text).toContain(`RUN sh /go-install.sh ${go} `);
   expect(text).toContain('ENTRYPOINT ["/usr/local/bin/node"]');
   await writeContext(name, context, { home: new OrreryHome({ root: context }) });

@@ -2,7 +2,7 @@ import { access, mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { buildFileOf, imagesIn, lastStageOf } from "../../../images/build-file.ts";
+import { buildFileOf, baseImagesIn, lastStageOf } from "../../../images/build-file.ts";
 import { writeContext } from "../../../images/contexts.ts";
 import { compilerImages, type ImageName, images, recipeOf, upstreamImage } from "../../../images/table.ts";
 import { assembledImage } from "../../../schema/images/assembled-image.ts";
@@ -37,22 +37,22 @@ test.each(names)(
 
 test("Docker's build files name the images they start from, with digests", async () => {
   const kv = await buildFileOf("kv");
-  expect(imagesIn(kv)).toEqual([compilerImages.NODE, compilerImages.RUST]);
+  expect(baseImagesIn(kv)).toEqual([compilerImages.NODE, compilerImages.RUST]);
   expect(await buildFileOf("shell")).toBe(`FROM ${upstreamImage("shell")}\n`);
-  expect(imagesIn(await buildFileOf("shell"))).toEqual([upstreamImage("shell")]);
+  expect(baseImagesIn(await buildFileOf("shell"))).toEqual([upstreamImage("shell")]);
   for (const name of names) {
     const text = await buildFileOf(name);
     const given = new Set([...text.matchAll(/^ARG (\w+)=/gm)].map(([, argument]) => argument));
     for (const [, argument] of text.matchAll(/\$\{(\w+)\}/g)) expect(given).toContain(argument);
-    expect(imagesIn(text), name).not.toEqual([]);
+    expect(baseImagesIn(text), name).not.toEqual([]);
   }
 });
 
 test("upstream's image of a processor that it does not run on is compiled by Docker as well", async () => {
   vi.spyOn(process, "arch", "get").mockReturnValue("arm64");
   onTestFinished(() => void vi.restoreAllMocks());
-  expect(imagesIn(await buildFileOf("ganache"))).toEqual([compilerImages.NODE]);
-  expect(imagesIn(await buildFileOf("geth"))).toEqual([upstreamImage("geth")]);
+  expect(baseImagesIn(await buildFileOf("ganache"))).toEqual([compilerImages.NODE]);
+  expect(baseImagesIn(await buildFileOf("geth"))).toEqual([upstreamImage("geth")]);
 });
 
 test.each(["kv", "mesh", "fault-agent", "dht", "quorum-agent", "racecourse"] as const)(

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { createCluster, deleteCluster, type KindContext, kindState, loadImages } from "../../../kind/cluster.ts";
 import { clusterConfig } from "../../../kind/config.ts";
 import { kindModule } from "../../../kind/connection.ts";
-import { explainDocker } from "../../../kind/docker.ts";
+import { toDockerError } from "../../../kind/docker.ts";
 import { kindOptionsOf } from "../../../kind/options.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { dockerEngine } from "../../../toolchain/docker-engine.ts";
@@ -152,7 +152,7 @@ test("a machine too busy for kind's own limit is told as such", async () => {
 });
 
 test("a full disk is told as such", () => {
-  const error = explainDocker("Docker cannot load a.tar", "write /var: no space left on device");
+  const error = toDockerError("Docker cannot load a.tar", "write /var: no space left on device");
   expect(error.message).toMatch(/the disk of Docker is full[\s\S]*docker system prune/);
 });
 

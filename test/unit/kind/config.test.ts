@@ -4,7 +4,7 @@ import { clusterConfig } from "../../../kind/config.ts";
 import { kindModule } from "../../../kind/connection.ts";
 import { kindOptionsOf } from "../../../kind/options.ts";
 import { settingsProblems } from "../../../targets/options.ts";
-import { isAccepted } from "../../../toolchain/version-range.ts";
+import { isVersionInRange } from "../../../toolchain/version-range.ts";
 import { kindNodeImage, tools } from "../../../toolchain/versions.ts";
 
 const settings = (options: Record<string, string> = {}, context?: string) => ({
@@ -63,5 +63,5 @@ test("every wrong setting is named at once", () => {
 test("kind's answer to `kind version` is understood", async () => {
   const { probe } = tools.kind;
   const version = probe.pattern.exec(await readFile("test/fixtures/kind/version.stdout", "utf8"))?.[1] ?? "";
-  expect(isAccepted(version, probe)).toBe(true);
+  expect(isVersionInRange(version, probe)).toBe(true);
 });

@@ -8,12 +8,12 @@ import { bootScript } from "../../../local/cluster/boot-script.ts";
 import { parseCgroupLayout } from "../../../local/cluster/cgroups.ts";
 import {
   type ConfigInput,
-  closedLinkRules,
+  linkFirewallRules,
   containerdConfig,
   kubeadmConfig,
   kubeletConfig,
 } from "../../../local/cluster/config.ts";
-import { holdsSysResource } from "../../../local/cluster/machine-traits.ts";
+import { hasCapSysResource } from "../../../local/cluster/machine-traits.ts";
 import { clusterPaths } from "../../../local/cluster/paths.ts";
 import { quote, runScript } from "../../../local/cluster/services.ts";
 import { readState, writeState } from "../../../local/cluster/state.ts";
@@ -52,7 +52,7 @@ describe("configuration of a cluster", () => {
   });
 
   test("the link lets the host in to the API server alone and nothing new out", () => {
-    const rules = closedLinkRules(input.link).split("\n");
+    const rules = linkFirewallRules(input.link).split("\n");
     const into = rules.filter((rule) => rule.startsWith("-A PREROUTING"));
     expect(into[0]).toContain(`-d ${input.link.nodeAddress} -p tcp --dport 6443 -j ACCEPT`);
     expect(into.at(-1)).toBe("-A PREROUTING -i eth0 -j DROP");
@@ -104,8 +104,8 @@ describe("what the machine says of itself", () => {
   });
 
   test("CAP_SYS_RESOURCE is read from the effective mask", () => {
-    expect(holdsSysResource("Name:\tx\nCapEff:\t000001ffffffffff\n")).toBe(true);
-    expect(holdsSysResource("Name:\tx\nCapEff:\t000001fffeffffff\n")).toBe(false);
+    expect(hasCapSysResource("Name:\tx\nCapEff:\t000001ffffffffff\n")).toBe(true);
+    expect(hasCapSysResource("Name:\tx\nCapEff:\t000001fffeffffff\n")).toBe(false);
   });
 });
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { linkOf } from "../../../local/cluster/addresses.ts";
-import { controlPlane } from "../../../local/cluster/control-plane.ts";
+import { prepareControlPlane } from "../../../local/cluster/control-plane.ts";
 import { type ClusterPaths, clusterPaths } from "../../../local/cluster/paths.ts";
 import { exists } from "../../../toolchain/files.ts";
 
@@ -21,7 +21,7 @@ esac
 `;
 
 let paths: ClusterPaths;
-let start: () => ReturnType<typeof controlPlane>;
+let start: () => ReturnType<typeof prepareControlPlane>;
 
 beforeEach(async () => {
   const root = await mkdtemp(join(tmpdir(), "orrery-control-plane-"));
@@ -36,7 +36,7 @@ beforeEach(async () => {
     of: (name: string) => (name === "kubeadm" ? script : `/bin/${name}`),
   };
   const input = { paths, link: linkOf(5), nodeName: "orrery-local" };
-  start = () => controlPlane(input, programs);
+  start = () => prepareControlPlane(input, programs);
 });
 
 test("certificates are made once, and again where a start was interrupted", async () => {

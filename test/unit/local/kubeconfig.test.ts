@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { markIfStopped } from "../../../local/cluster/index.ts";
 import { markStopped, readKubeconfig } from "../../../local/cluster/kubeconfig.ts";
 import { clusterPaths } from "../../../local/cluster/paths.ts";
-import { writeWhole } from "../../../local/cluster/state.ts";
+import { writeFileAtomically } from "../../../local/cluster/state.ts";
 import { temporaryHome } from "../toolchain/support.ts";
 
 test.skipIf(process.getuid?.() !== 0)(
@@ -17,7 +17,7 @@ test.skipIf(process.getuid?.() !== 0)(
     const clusters = [{ name: "orrery-local", cluster: { server: "https://127.0.0.1:9" } }];
     const users = [{ name: "orrery-local", user: { "client-certificate-data": "AA==", "client-key-data": "AA==" } }];
     await mkdir(dirname(paths.kubeconfig), { recursive: true });
-    await writeWhole(paths.kubeconfig, JSON.stringify({ clusters, users }), 0o600);
+    await writeFileAtomically(paths.kubeconfig, JSON.stringify({ clusters, users }), 0o600);
     expect(await readKubeconfig(paths)).toContain("client-key-data");
     await markIfStopped(home);
     expect(await readKubeconfig(paths)).toBeUndefined();

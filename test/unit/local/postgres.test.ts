@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { postgresPart } from "../../../images/postgres.ts";
-import { mergeFolders } from "../../../toolchain/install/packages.ts";
+import { createMergedUsrLayout } from "../../../toolchain/install/packages.ts";
 
 test.each([
   ["debian 12", ["postgresql-15", "libicu72", "libssl3"], undefined],
@@ -23,7 +23,7 @@ test("packages that hold everything below /usr get the links that an installed s
     await mkdir(join(root, folder), { recursive: true });
   await writeFile(join(root, "usr/bin/busybox"), "busybox");
   await writeFile(join(root, "bin/static-sh"), "shell"); // Ubuntu's busybox-static has both folders
-  await mergeFolders(root);
+  await createMergedUsrLayout(root);
   expect(await readlink(join(root, "lib64"))).toBe("usr/lib64");
   expect(await readFile(join(root, "bin/busybox"), "utf8")).toBe("busybox");
   expect((await readdir(join(root, "usr/bin"))).sort()).toEqual(["busybox", "static-sh"]);

@@ -2,7 +2,7 @@ import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { afterEach, expect, test } from "vitest";
-import type { Report } from "../../../checkers/delivery/reports.ts";
+import type { PeerReport } from "../../../checkers/delivery/reports.ts";
 import type { Endpoint, FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
 import type { Connector, Outcome } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
@@ -12,7 +12,7 @@ import { connect, role } from "../../../workloads/mesh/connector.ts";
 class Mesh {
   readonly entries = new Map<string, string>();
   readonly gone = new Set<number>();
-  readonly reports = new Map<number, Partial<Report>>();
+  readonly reports = new Map<number, Partial<PeerReport>>();
   readonly reportUrls = new Set<string>();
   hasEntries = true;
   plan: Record<string, unknown> | undefined;
@@ -46,7 +46,7 @@ class Mesh {
     );
   }
 
-  #report(ordinal: number, size: number): Report {
+  #report(ordinal: number, size: number): PeerReport {
     const others = Array.from({ length: size }, (_, other) => other).filter((other) => other !== ordinal);
     const ms = (other: number) => 10_000 * Math.abs(other - ordinal);
     return {

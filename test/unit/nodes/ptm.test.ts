@@ -5,9 +5,9 @@ import { Agent, request } from "undici";
 import { afterEach, expect, test } from "vitest";
 import { memberPublicKey } from "../../../components/kubernetes/identity.ts";
 import { readConfig } from "../../../nodes/ptm/config.ts";
-import { closeEnvelope, openEnvelope } from "../../../nodes/ptm/envelope.ts";
+import { sealEnvelope, openEnvelope } from "../../../nodes/ptm/envelope.ts";
 import { memberKeys } from "../../../nodes/ptm/keys.ts";
-import { hashOf, open, payloadFor, seal } from "../../../nodes/ptm/payload.ts";
+import { hashOf, decryptPayload, payloadFor, seal } from "../../../nodes/ptm/payload.ts";
 import { groupKey, keyOf, PtmNetwork, type PtmProcess } from "../../support/chains/ptm.ts";
 
 let network: PtmNetwork | undefined;
@@ -62,14 +62,14 @@ test("a payload opens for its parties only, and only as it was sealed", () => {
   if (own === undefined || party === undefined || stranger === undefined) throw new Error("three members");
   const sealed = seal(Buffer.from("secret"), own, [keyOf(1)]);
   const copy = payloadFor(sealed, keyOf(1));
-  expect(Buffer.from(open(copy, party)).toString()).toBe("secret");
-  expect(Buffer.from(open(sealed, own)).toString()).toBe("secret");
+  expect(Buffer.from(decryptPayload(copy, party)).toString()).toBe("secret");
+  expect(Buffer.from(decryptPayload(sealed, own)).toString()).toBe("secret");
   expect(copy.boxes.map((box) => box.party)).toEqual([keyOf(1)]);
-  expect(() => open(sealed, stranger)).toThrow("not for this key");
-  expect(() => open({ ...sealed, sender: keyOf(2) }, party)).toThrow("another sender");
+  expect(() => decryptPayload(sealed, stranger)).toThrow("not for this key");
+  expect(() => decryptPayload({ ...sealed, sender: keyOf(2) }, party)).toThrow("another sender");
   const altered = Buffer.from(sealed.cipherText, "base64");
   altered[0] = (altered[0] ?? 0) ^ 1;
-  expect(() => open({ ...sealed, cipherText: altered.toString("base64") }, party)).toThrow("was altered");
+  expect(() => decryptPayload({ ...sealed, cipherText: altered.toString("base64") }, party)).toThrow("was altered");
   expect(Buffer.from(hashOf(sealed), "base64")).toHaveLength(64);
 });
 
@@ -219,20 +219,20 @@ test("members authenticate each other: strangers and forgeries are refused, and 
   const stranger = memberKeys("99".repeat(32), 0);
   const sealed = payloadFor(seal(Buffer.from("payload"), own, [keyOf(1)]), keyOf(1));
 
-  const genuine = closeEnvelope("push", sealed, own, keyOf(1));
+  const genuine = sealEnvelope("push", sealed, own, keyOf(1));
   const taken = await push(genuine);
   expect(taken.status, taken.text).toBe(200);
   expect(openEnvelope("stored", JSON.parse(taken.text), own)).toMatchObject({ stored: hashOf(sealed) });
   expect((await push(genuine)).status).toBe(200);
 
-  const foreign = closeEnvelope("push", sealed, stranger, keyOf(1));
+  const foreign = sealEnvelope("push", sealed, stranger, keyOf(1));
   expect(await push(foreign)).toMatchObject({ status: 401, text: expect.stringContaining("no member has") });
   const forged = { ...foreign, from: keyOf(0) };
   expect(await push(forged)).toMatchObject({ status: 401, text: expect.stringContaining("not by the holder") });
-  const answer = closeEnvelope("stored", sealed, own, keyOf(1));
+  const answer = sealEnvelope("stored", sealed, own, keyOf(1));
   expect(await push(answer)).toMatchObject({ status: 401, text: expect.stringContaining("where a push") });
   const ofAnother = { ...sealed, sender: keyOf(1) };
-  expect((await push(closeEnvelope("push", ofAnother, own, keyOf(1)))).status).toBe(401);
+  expect((await push(sealEnvelope("push", ofAnother, own, keyOf(1)))).status).toBe(401);
   expect(await readdir(join(network.member(1).dataDir, "payloads"))).toHaveLength(1);
 });
 

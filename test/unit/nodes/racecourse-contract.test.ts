@@ -1,20 +1,20 @@
 import { AbiCoder, type JsonRpcProvider, keccak256, type Wallet } from "ethers";
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { accountsFrom } from "../../../nodes/racecourse/accounts.ts";
+import { deriveAccounts } from "../../../nodes/racecourse/accounts.ts";
 import {
   findContract,
-  minedIn,
-  nodeAt,
-  Refused,
+  findMinedTransaction,
+  createRpcProvider,
+  CallRejectedError,
   readEvents,
   readPoints,
-  readStanding,
+  readRaceState,
   sendCall,
-  sendContract,
+  deployContract,
 } from "../../../nodes/racecourse/contract.ts";
 import { type Chain, startChain } from "../../support/chains/anvil.ts";
 
-const accounts = accountsFrom("ab".repeat(32), 3);
+const accounts = deriveAccounts("ab".repeat(32), 3);
 const [first, second, third] = accounts.players as [Wallet, Wallet, Wallet];
 
 describe("the contract of the racecourse, on a real EVM", () => {
@@ -25,8 +25,8 @@ describe("the contract of the racecourse, on a real EVM", () => {
 
   beforeAll(async () => {
     chain = await startChain();
-    rpc = nodeAt(chain.url, 20_000);
-    await sendContract(rpc, accounts.deployer);
+    rpc = createRpcProvider(chain.url, 20_000);
+    await deployContract(rpc, accounts.deployer);
     contract = await inBlock(() => findContract(rpc, accounts.deployer.address));
   });
   afterAll(() => chain?.stop());
@@ -39,7 +39,7 @@ describe("the contract of the racecourse, on a real EVM", () => {
   const inBlock = <T>(find: () => Promise<T | undefined>) => vi.waitUntil(find, { timeout: 60_000, interval: 5 });
   const done = async (transaction: Promise<string>) => {
     const sent = await transaction;
-    return await inBlock(() => minedIn(rpc, sent));
+    return await inBlock(() => findMinedTransaction(rpc, sent));
   };
   const bet = (player: Wallet, horse: number, amount: number) =>
     done(sendCall(rpc, player, contract, "placeBet", [horse, amount]));
@@ -63,15 +63,15 @@ describe("the contract of the racecourse, on a real EVM", () => {
   }
 
   test("is at the address that follows from its deployer, however often it is looked for or sent", async () => {
-    await sendContract(rpc, accounts.deployer);
+    await deployContract(rpc, accounts.deployer);
     expect(await findContract(rpc, accounts.deployer.address)).toBe(contract);
     expect(await findContract(rpc, first.address)).toBeUndefined();
   });
 
   test("opens a race with the first bet and takes the stake from the player's points", async () => {
-    expect(await readStanding(rpc, contract)).toMatchObject({ race: 0, finished: true, bets: [] });
+    expect(await readRaceState(rpc, contract)).toMatchObject({ race: 0, finished: true, bets: [] });
     await bet(first, 2, 300);
-    expect(await readStanding(rpc, contract)).toEqual({
+    expect(await readRaceState(rpc, contract)).toEqual({
       race: 1,
       finished: false,
       winner: 0,
@@ -88,9 +88,9 @@ describe("the contract of the racecourse, on a real EVM", () => {
     await ready(first);
     await ready(second);
     await awaitWinner(1, (winner) => winner === 1);
-    expect((await readStanding(rpc, contract)).finished).toBe(false);
+    expect((await readRaceState(rpc, contract)).finished).toBe(false);
     await ready(third);
-    expect(await readStanding(rpc, contract)).toMatchObject({ race: 1, finished: true, winner: 1, jackpot: 0 });
+    expect(await readRaceState(rpc, contract)).toMatchObject({ race: 1, finished: true, winner: 1, jackpot: 0 });
     expect([await points(first), await points(second), await points(third)]).toEqual([1050, 1150, 800]);
     const kinds = (await readEvents(rpc, contract, 1_000)).map(({ kind }) => kind);
     expect(kinds.slice(-4)).toEqual(["PlayerReady", "Paid", "Paid", "RaceFinished"]);
@@ -100,9 +100,9 @@ describe("the contract of the racecourse, on a real EVM", () => {
     await bet(first, 0, 100);
     await awaitWinner(1, (winner) => winner !== 0);
     await ready(first);
-    expect(await readStanding(rpc, contract)).toMatchObject({ race: 1, finished: true, jackpot: 100 });
+    expect(await readRaceState(rpc, contract)).toMatchObject({ race: 1, finished: true, jackpot: 100 });
     await bet(second, 3, 50);
-    expect(await readStanding(rpc, contract)).toMatchObject({ race: 2, finished: false, jackpot: 150 });
+    expect(await readRaceState(rpc, contract)).toMatchObject({ race: 2, finished: false, jackpot: 150 });
     await awaitWinner(2, (winner) => winner === 3);
     await ready(second);
     expect(await points(second)).toBe(1_100);
@@ -130,7 +130,7 @@ describe("the contract of the racecourse, on a real EVM", () => {
     await ready(second);
     await awaitWinner(2, (winner) => winner === 2);
     await ready(third);
-    const { jackpot } = await readStanding(rpc, contract);
+    const { jackpot } = await readRaceState(rpc, contract);
     const held = await Promise.all([first, second, third].map(points));
     expect(jackpot).toBe(1); // 10 points among three
     expect(held.reduce((sum, one) => sum + one, jackpot)).toBe(3_000);
@@ -143,7 +143,7 @@ describe("the contract of the racecourse, on a real EVM", () => {
     await ready(first);
     expect(await points(first)).toBe(1_000);
     await bet(first, 0, 1_000);
-    expect((await readStanding(rpc, contract)).jackpot).toBe(2_000);
+    expect((await readRaceState(rpc, contract)).jackpot).toBe(2_000);
   });
 
   test.each([
@@ -157,17 +157,17 @@ describe("the contract of the racecourse, on a real EVM", () => {
     await bet(second, 0, 10);
     await bet(third, 0, 10);
     await ready(second);
-    await expect(attempt()).rejects.toThrow(new Refused(words));
+    await expect(attempt()).rejects.toThrow(new CallRejectedError(words));
   });
 
   test("tells of a transaction that another one overtook", async () => {
     await chain.call("evm_setAutomine", false);
     const early = await sendCall(rpc, second, contract, "placeBet", [1, 10]);
     const late = await sendCall(rpc, second, contract, "placeBet", [2, 10]);
-    expect(await minedIn(rpc, late)).toBeUndefined();
+    expect(await findMinedTransaction(rpc, late)).toBeUndefined();
     await chain.call("anvil_mine", "0x1");
     await chain.call("evm_setAutomine", true);
-    expect(await minedIn(rpc, early)).toMatchObject({ transaction: early });
-    await expect(minedIn(rpc, late)).rejects.toThrow(Refused);
+    expect(await findMinedTransaction(rpc, early)).toMatchObject({ transaction: early });
+    await expect(findMinedTransaction(rpc, late)).rejects.toThrow(CallRejectedError);
   });
 });

@@ -1,22 +1,22 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { WebSocket } from "ws";
-import { accountsFrom } from "../../../nodes/racecourse/accounts.ts";
-import { Course, type Snapshot } from "../../../nodes/racecourse/course.ts";
+import { deriveAccounts } from "../../../nodes/racecourse/accounts.ts";
+import { RaceController, type Snapshot } from "../../../nodes/racecourse/course.ts";
 import { type RunningServer, startServer } from "../../../nodes/racecourse/server.ts";
-import { settingsFrom } from "../../../nodes/racecourse/settings.ts";
+import { parseSettings } from "../../../nodes/racecourse/settings.ts";
 import { type Chain, startChain } from "../../support/chains/anvil.ts";
 
 const key = "cd".repeat(32);
-const accounts = accountsFrom(key, 2);
+const accounts = deriveAccounts(key, 2);
 
 describe("the server of the racecourse", () => {
   let chain: Chain;
-  let course: Course;
+  let course: RaceController;
   let server: RunningServer;
   let origin: string;
 
-  async function serve(): Promise<{ course: Course; server: RunningServer; origin: string }> {
-    const started = new Course({ nodes: [chain.url, "http://127.0.0.1:9"], accounts, pollMs: 50 });
+  async function serve(): Promise<{ course: RaceController; server: RunningServer; origin: string }> {
+    const started = new RaceController({ nodes: [chain.url, "http://127.0.0.1:9"], accounts, pollMs: 50 });
     started.start();
     const running = await startServer(started, 0);
     return { course: started, server: running, origin: `http://127.0.0.1:${running.port}` };
@@ -138,7 +138,7 @@ describe("the server of the racecourse", () => {
 
 describe("what the server is told at its start", () => {
   test("is read from the environment, with defaults", () => {
-    expect(settingsFrom({ RACECOURSE_NODES: "http://a:8545, http://b:8545", RACECOURSE_KEY_FILE: "/k" })).toEqual({
+    expect(parseSettings({ RACECOURSE_NODES: "http://a:8545, http://b:8545", RACECOURSE_KEY_FILE: "/k" })).toEqual({
       RACECOURSE_NODES: ["http://a:8545", "http://b:8545"],
       RACECOURSE_KEY_FILE: "/k",
       RACECOURSE_PLAYERS: 4,
@@ -152,10 +152,10 @@ describe("what the server is told at its start", () => {
     [{ RACECOURSE_NODES: "node-0:8545", RACECOURSE_KEY_FILE: "/k" }, "is no http"],
     [{ RACECOURSE_NODES: "http://a" }, "RACECOURSE_KEY_FILE"],
   ])("is refused where it is wrong: %j", (environment, words) => {
-    expect(() => settingsFrom(environment)).toThrow(words);
+    expect(() => parseSettings(environment)).toThrow(words);
   });
 
   test("names no part of a key that is wrong", () => {
-    expect(() => accountsFrom("secret-but-short", 1)).toThrow(/^(?!.*secret-but-short)/);
+    expect(() => deriveAccounts("secret-but-short", 1)).toThrow(/^(?!.*secret-but-short)/);
   });
 });

@@ -1,13 +1,13 @@
 import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, test } from "vitest";
 import { groupKey, memberKey } from "../../../components/kubernetes/identity.ts";
-import { keyGroups, purposeOf } from "../../../components/quorum/keys.ts";
+import { keyGroups, keyPurposeOf } from "../../../components/quorum/keys.ts";
 import { QuorumNetwork } from "../../../components/quorum/quorum.ts";
 import { InputError } from "../../../schema/errors.ts";
 import type { QuorumSection } from "../../../schema/systems/quorum-network.ts";
 import { type RenderedResource, render } from "../../../stacks/render.ts";
 import { sampleGraph, sampleTarget } from "../../../stacks/sample.ts";
-import { needsOf } from "../../../targets/preflight/needs.ts";
+import { resourceRequirementsOf } from "../../../targets/preflight/needs.ts";
 import { loadExample } from "../../support/experiments.ts";
 import { objectsOf } from "../../support/graph.ts";
 
@@ -45,7 +45,7 @@ describe("the graph of a quorum network", () => {
         const key = groupKey(rootSecret, "quorum", group);
         expect(rest).not.toContain(key);
         for (let ordinal = 0; ordinal < 5; ordinal++) {
-          for (const purpose of [purposeOf(key, group, ordinal), "x25519"]) {
+          for (const purpose of [keyPurposeOf(key, group, ordinal), "x25519"]) {
             expect(rest).not.toContain(memberKey(key, group, ordinal, purpose));
           }
         }
@@ -169,7 +169,7 @@ describe("the graph of a quorum network", () => {
 
   test("volumes of its own ask no StorageClass of the cluster", async () => {
     const volumes = { path: "/data", hosts: ["one"] };
-    expect(needsOf(await graphOf({ layout: "set-per-node", nodes: 3, volumes })).storageClasses).toEqual([""]); // results
+    expect(resourceRequirementsOf(await graphOf({ layout: "set-per-node", nodes: 3, volumes })).storageClasses).toEqual([""]); // results
   });
 
   describe("where images can be pulled", () => {

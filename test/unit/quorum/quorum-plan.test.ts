@@ -7,19 +7,19 @@ import { describe, expect, test } from "vitest";
 import type { z } from "zod";
 import { groupKey } from "../../../components/kubernetes/identity.ts";
 import { extraData } from "../../../components/quorum/genesis.ts";
-import { keysBy } from "../../../components/quorum/keys.ts";
-import { documentsOf, enodeOf } from "../../../components/quorum/quorum-plan.ts";
+import { buildGroupKeys } from "../../../components/quorum/keys.ts";
+import { buildNetworkFiles, enodeOf } from "../../../components/quorum/quorum-plan.ts";
 import { InputError } from "../../../schema/errors.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { quorum } from "../../../schema/systems/quorum.ts";
-import { type QuorumSection, quorumOf, weiOf } from "../../../schema/systems/quorum-network.ts";
+import { type QuorumSection, quorumSize, weiOf } from "../../../schema/systems/quorum-network.ts";
 
 type Written = Omit<z.input<typeof quorum.network>, "system">;
 
 const root = "01".repeat(32);
-const keys = keysBy((group) => groupKey(root, "quorum", group));
+const keys = buildGroupKeys((group) => groupKey(root, "quorum", group));
 const section = (written: Written = {}): QuorumSection => quorum.network.parse({ system: "quorum", ...written });
-const documents = (network: QuorumSection) => documentsOf(network, "ns", keys);
+const documents = (network: QuorumSection) => buildNetworkFiles(network, "ns", keys);
 const validators = ["0x00000000000000000000000000000000000000Bb", "0x00000000000000000000000000000000000000aA"];
 
 describe("extraData", () => {
@@ -69,7 +69,7 @@ describe("the plan", () => {
     ["raft", 5, 3],
     ["clique", 4, 3],
   ] as const)("of %s needs of %i validators %i", (consensus, nodes, needed) => {
-    expect(quorumOf(consensus, nodes)).toBe(needed);
+    expect(quorumSize(consensus, nodes)).toBe(needed);
   });
 
   test("gives every account and every allocation its balance", () => {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import type { ClusterTarget } from "../../../components/cluster-target.ts";
 import { groupKey } from "../../../components/kubernetes/identity.ts";
-import { accountsFrom } from "../../../nodes/racecourse/accounts.ts";
-import { settingsFrom } from "../../../nodes/racecourse/settings.ts";
+import { deriveAccounts } from "../../../nodes/racecourse/accounts.ts";
+import { parseSettings } from "../../../nodes/racecourse/settings.ts";
 import { defineExperiment } from "../../../schema/load.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { objectsOf } from "../../support/graph.ts";
@@ -40,7 +40,7 @@ describe("the racecourse of a quorum network", () => {
     const objects = await objectsWith({ players: 3 });
     const deployment = deploymentOf(objects);
     const variables = deployment.template.spec.containers.flatMap(({ env }) => env);
-    expect(settingsFrom(Object.fromEntries(variables.map(({ name, value }) => [name, value])))).toMatchObject({
+    expect(parseSettings(Object.fromEntries(variables.map(({ name, value }) => [name, value])))).toMatchObject({
       RACECOURSE_NODES: [0, 1].map((node) => `http://quorum-${node}.quorum.orrery-quorum.svc.cluster.local:8545`),
       RACECOURSE_PLAYERS: 3,
       RACECOURSE_HTTP_PORT: 3000,
@@ -54,7 +54,7 @@ describe("the racecourse of a quorum network", () => {
     const objects = await objectsWith({ players: 3 });
     const genesis = [...objects].find(([name]) => name.startsWith("ConfigMap quorum-genesis"))?.[1];
     const { alloc } = JSON.parse(documentsOf(genesis)["genesis.json"] ?? "") as { alloc: object };
-    const { deployer, players } = accountsFrom(groupKey(rootSecret, "quorum", "racecourse"), 3);
+    const { deployer, players } = deriveAccounts(groupKey(rootSecret, "quorum", "racecourse"), 3);
     expect(Object.keys(alloc)).toEqual(
       expect.arrayContaining([deployer, ...players].map(({ address }) => address.toLowerCase())),
     );

@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { groupKey } from "../../../components/kubernetes/identity.ts";
-import { changesOf, recordOf } from "../../../components/kubernetes/stored-data.ts";
-import { keysBy } from "../../../components/quorum/keys.ts";
-import { documentsOf, quorumData } from "../../../components/quorum/quorum-plan.ts";
+import { dataChangesOf, buildDataRecord } from "../../../components/kubernetes/stored-data.ts";
+import { buildGroupKeys } from "../../../components/quorum/keys.ts";
+import { buildNetworkFiles, quorumData } from "../../../components/quorum/quorum-plan.ts";
 import type { ExperimentOf, WrittenExperiment } from "../../../schema/experiment.ts";
 import { defineExperiment } from "../../../schema/load.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
-import { UnreadableAnswer } from "../../../workloads/core/connector.ts";
+import { UnreadableResponseError } from "../../../workloads/core/connector.ts";
 import { blocks } from "../../../workloads/quorum/chain.ts";
 import { StubChain, type StubNode } from "../../support/chains/quorum-stub.ts";
 import { objectsOf } from "../../support/graph.ts";
@@ -20,8 +20,8 @@ const experimentWith = (network: object, ...faults: object[]) =>
     workload: { operations: { transfer: 1 }, arrival: { rate: "5/s" }, phases: { measure: "60s" } },
   } as WrittenExperiment) as ExperimentOf<"quorum">;
 
-const keys = keysBy((group) => groupKey("01".repeat(32), "quorum", group));
-const documents = (network: object) => documentsOf(experimentWith(network).network, "ns", keys);
+const keys = buildGroupKeys((group) => groupKey("01".repeat(32), "quorum", group));
+const documents = (network: object) => buildNetworkFiles(experimentWith(network).network, "ns", keys);
 const kill = (target: object) => ({ at: "5s", kind: "kill", target });
 const oneTwin = { twins: { of: [1] } };
 
@@ -92,11 +92,11 @@ describe("a deployed network", () => {
     [oneTwin, oneTwin, []],
     [{}, { nodes: 5 }, []],
   ])("that changes from %j to %j would lose its data because of %j", (before, after, fields) => {
-    const changes = changesOf(recordOf(dataOf(before)), dataOf(after));
+    const changes = dataChangesOf(buildDataRecord(dataOf(before)), dataOf(after));
     expect(changes.map(({ field, outcome }) => [field, outcome])).toEqual(fields.map((field) => [field, "lost"]));
   });
 
-  test("is not needed to deploy twins", () => expect(changesOf({}, dataOf(oneTwin))).toEqual([]));
+  test("is not needed to deploy twins", () => expect(dataChangesOf({}, dataOf(oneTwin))).toEqual([]));
 });
 
 describe("the height of a twin", () => {
@@ -120,7 +120,7 @@ describe("the height of a twin", () => {
     [{ eth_coinbase: "0xcd" }, "it signs as 0xcd, not as 0xAB"],
     [{ istanbul_getValidators: ["0xcd"] }, "0xAB is not a validator"],
   ])("is unreadable with %j", async (results, message) => {
-    await expect(headOf("qbft", results)).rejects.toStrictEqual(new UnreadableAnswer(message));
+    await expect(headOf("qbft", results)).rejects.toStrictEqual(new UnreadableResponseError(message));
   });
 
   test("is the only one that needs a signer", async () => {

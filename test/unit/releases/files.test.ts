@@ -4,7 +4,7 @@ import { parse } from "yaml";
 import { z } from "zod";
 import { InputError } from "../../../schema/errors.ts";
 import { parseExperiment } from "../../../schema/load.ts";
-import { vary } from "../../../scripts/release/variations.ts";
+import { applyVariation } from "../../../scripts/release/variations.ts";
 import { recorded, recordedPath, releases } from "../../support/releases.ts";
 
 /** Rules that refuse experiments which earlier versions took, and what came of these. */
@@ -45,7 +45,7 @@ describe.each(accepted)("experiments of $release", ({ release, examples }) => {
     });
     for (const variation of variations) {
       try {
-        parseExperiment(JSON.stringify(vary(example, variation)), name);
+        parseExperiment(JSON.stringify(applyVariation(example, variation)), name);
       } catch (error) {
         if (!(error instanceof InputError)) throw error;
         const unexplained = error.problems.filter(({ rule }) => !corrections.some(([known]) => known.test(rule)));

@@ -8,7 +8,7 @@ import { z } from "zod";
 import { readBaseline } from "../../../analysis/compare/baseline.ts";
 import { requireComparable } from "../../../analysis/compare/compare.ts";
 import { readRunRecord } from "../../../analysis/compare/runs.ts";
-import { judge } from "../../../cli/stages/judge/judge.ts";
+import { judgeRun } from "../../../cli/stages/judge/judge.ts";
 import { recordedPath, releases } from "../../support/releases.ts";
 
 const summarySchema = z.looseObject({
@@ -54,7 +54,7 @@ describe.each(runs)("run $name/$run of $release", ({ release, name, run }) => {
   test("a run is judged as it was, and reading it changes nothing", async () => {
     const before = await contentsOf(folder);
     const recorded = summarySchema.parse(JSON.parse(await readFile(join(folder, "summary.json"), "utf8")));
-    const { summary } = await judge(folder);
+    const { summary } = await judgeRun(folder);
     expect(summary.verdict).toBe(recorded.verdict);
     expect(summary.objectives).toMatchObject(recorded.objectives.map(({ metric, met }) => ({ metric, met })));
     expect(summary.metrics).toMatchObject(recorded.metrics);

@@ -3,8 +3,8 @@ import { readdir } from "node:fs/promises";
 import type { V1StatefulSet } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { deployedOf } from "../../../components/kubernetes/deployed.ts";
-import { compareData, knownRecord, recordOf } from "../../../components/kubernetes/stored-data.ts";
+import { parseDeployedObjects } from "../../../components/kubernetes/deployed.ts";
+import { compareData, deployedDataRecord, buildDataRecord } from "../../../components/kubernetes/stored-data.ts";
 import { storedData } from "../../../components/systems.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
@@ -62,7 +62,7 @@ const stacks = await Promise.all(
 );
 
 describe.each([...examples, ...stacks].flat())("$name deployed with $release", ({ release, file, graph }) => {
-  const deployed = deployedOf(graph.map(({ inputs }) => inputs));
+  const deployed = parseDeployedObjects(graph.map(({ inputs }) => inputs));
 
   test("no StatefulSet with volumes is replaced, no claim deleted, and no chain begun anew", async () => {
     const { experiment } = await loadExperiment(recordedPath(release, file));
@@ -85,8 +85,8 @@ describe.each([...examples, ...stacks].flat())("$name deployed with $release", (
   test("its data is kept", async () => {
     const { experiment } = await loadExperiment(recordedPath(release, file));
     const wanted = storedData(experiment, await targetTraits("local"));
-    const known = knownRecord(deployed, wanted);
+    const known = deployedDataRecord(deployed, wanted);
     expect(Object.keys(known)).toEqual(expect.arrayContaining(["name", "network.system"]));
-    expect(compareData(known, recordOf(wanted))).toEqual([]);
+    expect(compareData(known, buildDataRecord(wanted))).toEqual([]);
   });
 });

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { digitsLostIn } from "../../../schema/files/exact-numbers.ts";
+import { exactDigitsIfRounded } from "../../../schema/files/exact-numbers.ts";
 import { type Changes, type LoadedExperiment, loadExperiment, parseExperiment } from "../../../schema/load.ts";
 
 const big = "1000000000000000001";
@@ -63,5 +63,5 @@ test.each([
   ["-.12345678901234567891", "-0.12345678901234567891"],
   ["1e400", "1e400"],
 ])("only numbers that would change are kept as digits: %s", (source, digits) => {
-  expect(digitsLostIn(Number(source), source)).toBe(digits);
+  expect(exactDigitsIfRounded(Number(source), source)).toBe(digits);
 });

@@ -6,8 +6,8 @@ import {
   faultTraits,
   kindNeeds,
   memberFaultKinds,
-  usualFaults,
-  volumeFaults,
+  commonFaultKinds,
+  volumeFaultKinds,
 } from "../../../schema/faults/faults.ts";
 import { systemNames } from "../../../schema/systems/index.ts";
 
@@ -58,8 +58,8 @@ test("a definition must state whether the fault can lose data", () => {
 });
 
 test("the lists of kinds follow from their needs", () => {
-  expect(usualFaults).toEqual(["kill", "pause", "slow", "clock", "memory", "start"]);
-  expect(volumeFaults).toEqual(["wipe", "power", "disk", "corrupt"]);
+  expect(commonFaultKinds).toEqual(["kill", "pause", "slow", "clock", "memory", "start"]);
+  expect(volumeFaultKinds).toEqual(["wipe", "power", "disk", "corrupt"]);
   expect(faultKinds.filter((kind) => kindNeeds(kind, "agents"))).toEqual(["power", "clock", "disk", "memory"]);
   expect(faultKinds.filter((kind) => kindNeeds(kind, "privileged-agents"))).toEqual(["power", "memory"]);
   expect(faultKinds.filter((kind) => kindNeeds(kind, "x86-64"))).toEqual(["clock", "disk"]);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { loadExperiment } from "../../../schema/load.ts";
-import { allows } from "../../../schema/study/fault-choices.ts";
+import { isValidWithFaults } from "../../../schema/study/fault-choices.ts";
 
 const target = { ordinals: [0] };
 const disk = { at: "5s", for: "10s", kind: "disk", sync: "100ms", target };
@@ -41,7 +41,7 @@ test.each([
 
 test("the search may crash a member that has a fault", async () => {
   const { experiment } = await load();
-  expect(allows(experiment, [disk, { at: "9s", kind: "kill", target }])).toBe(true);
+  expect(isValidWithFaults(experiment, [disk, { at: "9s", kind: "kill", target }])).toBe(true);
 });
 
 test("a fault that a crash has ended no longer blocks its member", async () => {

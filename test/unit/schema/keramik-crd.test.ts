@@ -2,13 +2,13 @@ import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { z } from "zod";
-import { customResourceDefinitions, type spellings } from "../../../schema/keramik/crd.ts";
+import { customResourceDefinitions, type keramikFormats } from "../../../schema/keramik/crd.ts";
 import { orrery } from "../../support/cli.ts";
 
 const folder = "test/fixtures/keramik";
 
 describe("the CRDs", () => {
-  const validatorOf = (spelling: (typeof spellings)[number], kind: string) => {
+  const validatorOf = (spelling: (typeof keramikFormats)[number], kind: string) => {
     const definition = customResourceDefinitions(spelling).find((one) => kindOf(one) === kind);
     const { versions } = (definition as { spec: { versions: { schema: { openAPIV3Schema: object } }[] } }).spec;
     return z.fromJSONSchema(versions[0]?.schema.openAPIV3Schema as Parameters<typeof z.fromJSONSchema>[0]);

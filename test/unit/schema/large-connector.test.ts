@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { parseDocument } from "yaml";
 import { includeFiles } from "../../../schema/files/included-files.ts";
-import { loadOwnConnector } from "../../../workloads/custom/user-connector.ts";
+import { loadUserConnector } from "../../../workloads/custom/user-connector.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "large-connector-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -30,7 +30,7 @@ test("a connector with the MongoDB driver is compressed and loads", async () => 
   const text = included(`import { MongoClient } from ${driver};
     export const connect = ({ host }) => ({ host: new MongoClient("mongodb://" + host).options.hosts[0].host });`);
   expect(text).toContain("brotliDecompressSync");
-  const { connect } = await loadOwnConnector(text);
+  const { connect } = await loadUserConnector(text);
   expect(await connect({ host: "127.0.0.1", port: 1, ordinal: 0 })).toEqual({ host: "127.0.0.1" });
 }, 60_000);
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { planRun } from "../../../components/workload/run-spec.ts";
-import { linkProfileSchema, plainLink } from "../../../schema/links/links.ts";
+import { linkProfileSchema, unshapedLink } from "../../../schema/links/links.ts";
 import { planProfile, profileNames } from "../../../schema/links/profiles.ts";
 import { parseExperiment } from "../../../schema/load.ts";
 import { runSpecSchema } from "../../../schema/run/spec.ts";
@@ -19,7 +19,7 @@ describe.each(profileNames)("the profile %s", (name) => {
   });
 
   test("changes links, and none more than an agent can", () => {
-    const all = used.flatMap((from) => used.map((to) => shapes[from]?.[to] ?? plainLink));
+    const all = used.flatMap((from) => used.map((to) => shapes[from]?.[to] ?? unshapedLink));
     expect(Math.max(...all.map(({ delayMs }) => delayMs))).toBeGreaterThan(0);
     for (const { delayMs, jitterMs, bitsPerSecond } of all) {
       expect(jitterMs).toBeLessThanOrEqual(delayMs);

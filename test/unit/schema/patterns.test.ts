@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { compilePattern, patternError, withTimeLimit } from "../../../schema/expressions/regex.ts";
-import { logPatternError, otherReadings, unambiguous } from "../../../schema/expressions/regex-dialects.ts";
-import { Language } from "../../../schema/expressions/templates.ts";
+import { logPatternError, otherInterpretations, disambiguatePattern } from "../../../schema/expressions/regex-dialects.ts";
+import { ExpressionLanguage } from "../../../schema/expressions/templates.ts";
 import { parseExperiment } from "../../../schema/load.ts";
 import { lineMatcher, visibleText } from "../../../schema/logs/line-matcher.ts";
 import { changed, experiments } from "./advice/mistakes.ts";
@@ -129,8 +129,8 @@ test.each([
   ["level=<_> failed", "level=.* failed"],
 ])("%s is ambiguous, and the warning offers %s", (pattern, spelling) => {
   expect(load(pattern).warnings).toMatchObject([{ edits: [{ "objectives[0].log": spelling }, {}] }]);
-  expect(load(unambiguous(pattern)).warnings).toEqual([]);
-  expect(compilePattern(unambiguous(pattern)).test(pattern.replaceAll("\\", ""))).toBe(
+  expect(load(disambiguatePattern(pattern)).warnings).toEqual([]);
+  expect(compilePattern(disambiguatePattern(pattern)).test(pattern.replaceAll("\\", ""))).toBe(
     new RegExp(pattern).test(pattern.replaceAll("\\", "")),
   );
 });
@@ -147,7 +147,7 @@ test.each([
 ])("%s causes no warning", (pattern) => expect(load(pattern).warnings).toEqual([]));
 
 test("a literal question mark at the end has no reading of grep", () => {
-  expect(otherReadings(raw`why\?`).map(({ dialect }) => dialect)).toEqual(["plain text"]);
+  expect(otherInterpretations(raw`why\?`).map(({ dialect }) => dialect)).toEqual(["plain text"]);
 });
 
 test("a pattern that reaches the time limit has no result", () => {
@@ -184,7 +184,7 @@ test.each([
 });
 
 test("matches() of CEL reads patterns in the same way", () => {
-  const language = new Language({ body: "string", json: "dyn", status: "int" });
+  const language = new ExpressionLanguage({ body: "string", json: "dyn", status: "int" });
   const run = (text: string, body: string) => language.compile(text, "bool")({ body, json: { body }, status: 1n });
   expect(run('body.matches("(?i)^ok [[:digit:]]")', "OK 1")).toBe(true);
   expect(run('json.body.matches("a(?!b)")', "ab")).toBe(false);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { hasPages, imagesOf } from "../../../components/images.ts";
 import { parseExperiment } from "../../../schema/load.ts";
-import { traitsOf } from "../../../schema/observe/promql.ts";
+import { analyzePromql } from "../../../schema/observe/promql.ts";
 
 const kv = parse(await readFile("examples/kv.yaml", "utf8")) as object;
 const load = (promql: string, observe = {}) =>
@@ -23,7 +23,7 @@ test.each([
   ["a > 0", { filters: true }],
   ["a > bool 0", { filters: false }],
 ])("traits of %s", (expression, traits) => {
-  expect(traitsOf(expression)).toMatchObject(traits);
+  expect(analyzePromql(expression)).toMatchObject(traits);
 });
 
 test.each([

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { levelsOf, nextAbove, scheduleOf, stretchesOf } from "../../../schema/workload/schedule.ts";
+import { levelsOf, nextTimeAbove, scheduleOf, namedWindows } from "../../../schema/workload/schedule.ts";
 
 const phases = { warmup: 2_000, measure: 20_000 };
 const ramp = [
@@ -21,13 +21,13 @@ test("a rate that changes is due when its sum says so, and as often as it says",
 test("parts of a run are found by name, as far as it is measured", () => {
   const stages = ["calm", "rush", "calm"].map((name) => ({ from: 1, to: 1, ms: 8_000, name }));
   const levels = levelsOf({ rate: 1, stages }, phases);
-  expect(stretchesOf("calm", levels, phases)).toEqual([
+  expect(namedWindows("calm", levels, phases)).toEqual([
     { fromMs: 2_000, toMs: 10_000 },
     { fromMs: 18_000, toMs: 22_000 },
   ]);
   const peaks = levelsOf({ rate: 1, peaks: { every: 8_000, rate: 9, for: 1_000 } }, phases);
-  expect(stretchesOf("peaks", peaks, phases).map(({ fromMs }) => fromMs)).toEqual([10_000, 18_000]);
-  expect(stretchesOf("calm", 5, phases)).toEqual([]);
+  expect(namedWindows("peaks", peaks, phases).map(({ fromMs }) => fromMs)).toEqual([10_000, 18_000]);
+  expect(namedWindows("calm", 5, phases)).toEqual([]);
 });
 
 test("slots of a rate that stays are exact", () => {
@@ -56,11 +56,11 @@ test("a user is wanted while there are more users than its number", () => {
     },
     { warmup: 0, measure: 6_000 },
   );
-  expect(nextAbove(levels, 0, 500)).toBe(500);
-  expect(nextAbove(levels, 1, 0)).toBeCloseTo(1, 6);
-  expect(nextAbove(levels, 2, 0)).toBeCloseTo(1_001, 6);
-  expect(nextAbove(levels, 2, 3_500)).toBeUndefined();
-  expect(nextAbove(levels, 1, 3_999.5)).toBeCloseTo(3_999.5, 3);
-  expect(nextAbove(5, 4, 7)).toBe(7);
-  expect(nextAbove(5, 5, 7)).toBeUndefined();
+  expect(nextTimeAbove(levels, 0, 500)).toBe(500);
+  expect(nextTimeAbove(levels, 1, 0)).toBeCloseTo(1, 6);
+  expect(nextTimeAbove(levels, 2, 0)).toBeCloseTo(1_001, 6);
+  expect(nextTimeAbove(levels, 2, 3_500)).toBeUndefined();
+  expect(nextTimeAbove(levels, 1, 3_999.5)).toBeCloseTo(3_999.5, 3);
+  expect(nextTimeAbove(5, 4, 7)).toBe(7);
+  expect(nextTimeAbove(5, 5, 7)).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { averageSize, sizeAt, type ValueSizes, valueSizeSchema } from "../../../schema/workload/value-sizes.ts";
-import { valueMaker } from "../../../workloads/core/values.ts";
+import { averageSize, sizeAtQuantile, type ValueSizes, valueSizeSchema } from "../../../schema/workload/value-sizes.ts";
+import { createValueGenerator } from "../../../workloads/core/values.ts";
 
 const parse = (written: unknown) => valueSizeSchema("32B").parse(written);
 
@@ -22,12 +22,12 @@ test.each<[sizes: ValueSizes, average: number, shares: readonly number[]]>([
   [few, 257.5, [10, 10, 1_000]],
 ])("average and shares of %j", (sizes, average, shares) => {
   expect(averageSize(sizes)).toBe(average);
-  expect([0, 0.5, 0.999].map((share) => sizeAt(sizes, share))).toEqual(shares);
-  expect(sizeAt(sizes, 1)).toBe(shares.at(-1));
+  expect([0, 0.5, 0.999].map((share) => sizeAtQuantile(sizes, share))).toEqual(shares);
+  expect(sizeAtQuantile(sizes, 1)).toBe(shares.at(-1));
 });
 
 test("a driver's values have these sizes, and each stays the same", () => {
-  const make = valueMaker(0, "run", few);
+  const make = createValueGenerator(0, "run", few);
   const sizes = Array.from({ length: 4_000 }, (_, sequence) => make(sequence).length);
   expect(new Set(sizes)).toEqual(new Set([10, 1_000]));
   expect(sizes.filter((size) => size === 10).length / sizes.length).toBeCloseTo(0.75, 1);

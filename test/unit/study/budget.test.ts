@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { outlook, withinBudget } from "../../../analysis/study/next-run.ts";
+import { estimateRemainingWork, fitToBudget } from "../../../analysis/study/next-run.ts";
 import { combinationsOf } from "../../../schema/study/record.ts";
 
 const vary = { "network.replicas": ["3", "5", "7"], "workload.arrival.rate": ["30/s", "100/s", "300/s"] };
@@ -11,7 +11,7 @@ const plan = { points, repeat: 4, seed: 1 };
 const loadMs = () => 20_000;
 
 test("a budget takes repetitions first, then the values in the middle", () => {
-  const minutes = (count: number) => withinBudget(plan, [], { vary, loadMs, budgetMs: count * 60_000 });
+  const minutes = (count: number) => fitToBudget(plan, [], { vary, loadMs, budgetMs: count * 60_000 });
   expect(minutes(120)).toBe(plan);
   expect(minutes(22)).toMatchObject({ repeat: 3, points });
   const small = minutes(8);
@@ -22,5 +22,5 @@ test("a budget takes repetitions first, then the values in the middle", () => {
     "7,30/s",
     "7,300/s",
   ]);
-  expect(outlook(small, [], loadMs).ms).toBeLessThanOrEqual(8 * 60_000);
+  expect(estimateRemainingWork(small, [], loadMs).ms).toBeLessThanOrEqual(8 * 60_000);
 });

@@ -5,7 +5,7 @@ import { studyText } from "../../../analysis/study/outcome.ts";
 import { renderStudy } from "../../../analysis/study/page.ts";
 import type { StudyRunner, StudyStep } from "../../../cli/studies/recorded-runs.ts";
 import { StackRuns } from "../../../cli/studies/stack-runs.ts";
-import { isComplete, newRecord, runStudy } from "../../../cli/studies/study.ts";
+import { isStudyComplete, newStudyRecord, runStudy } from "../../../cli/studies/study.ts";
 import { StudyRuns } from "../../../cli/studies/study-runs.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import { Interrupted } from "../../../cli/terminal/interrupt.ts";
@@ -31,7 +31,7 @@ async function carryOut(record: StudyRecord, runner: StudyRunner, now = clock())
 const orderOf = ({ runs }: StudyRecord): string[] => runs.map(({ settings }) => settingsText(settings));
 
 test("every combination is run as often as it says, network by network, in an order of its own each time", async () => {
-  const record = await carryOut(newRecord(study, new Date(0)), new SimulatedRuns(network));
+  const record = await carryOut(newStudyRecord(study, new Date(0)), new SimulatedRuns(network));
   const order = orderOf(record);
   expect(order).toHaveLength(18);
   const first = order.slice(0, 9);
@@ -41,24 +41,24 @@ test("every combination is run as often as it says, network by network, in an or
   expect(first).not.toEqual(second);
   const networks = record.runs.map(({ settings }) => settings["network.replicas"]);
   expect(networks.filter((replicas, index) => replicas !== networks[index - 1]).length).toBeLessThanOrEqual(6);
-  expect(isComplete(study, record)).toBe(true);
+  expect(isStudyComplete(study, record)).toBe(true);
 });
 
 test("a study that is killed again and again makes the same runs", async () => {
-  const whole = await carryOut(newRecord(study, new Date(0)), new SimulatedRuns(network));
+  const whole = await carryOut(newStudyRecord(study, new Date(0)), new SimulatedRuns(network));
   const runs = new SimulatedRuns(network);
   const now = clock();
-  let record = newRecord(study, new Date(0));
-  for (let kills = 0; !isComplete(study, record); kills += 1) {
+  let record = newStudyRecord(study, new Date(0));
+  for (let kills = 0; !isStudyComplete(study, record); kills += 1) {
     expect(kills).toBeLessThan(30);
     const dies = runs.made.length + 2;
     const runner: StudyRunner = {
-      make: async (step) => {
+      execute: async (step) => {
         if (runs.made.length >= dies) throw new Error("killed");
-        return await runs.make(step);
+        return await runs.execute(step);
       },
       // Of two runs one was complete when its command died.
-      takeUp: async (step) => (kills % 2 === 0 ? await runs.make(step) : undefined),
+      recover: async (step) => (kills % 2 === 0 ? await runs.execute(step) : undefined),
     };
     record = await carryOut(record, runner, now);
   }
@@ -67,13 +67,13 @@ test("a study that is killed again and again makes the same runs", async () => {
 
 test("invalid runs are repeated and counted, and a combination without valid ones is given up", async () => {
   const some = await carryOut(
-    newRecord(study, new Date(0)),
+    newStudyRecord(study, new Date(0)),
     new SimulatedRuns({ ...network, invalid: (run) => run % 5 === 0 }),
   );
   expect(some.runs.filter(({ verdict }) => verdict !== "invalid")).toHaveLength(18);
-  const none = await carryOut(newRecord(study, new Date(0)), new SimulatedRuns({ ...network, invalid: () => true }));
+  const none = await carryOut(newStudyRecord(study, new Date(0)), new SimulatedRuns({ ...network, invalid: () => true }));
   expect(none.runs).toHaveLength(27);
-  expect(isComplete(study, none)).toBe(true);
+  expect(isStudyComplete(study, none)).toBe(true);
 });
 
 test("a study with repeat and without vary runs the same experiment several times", async () => {
@@ -82,9 +82,9 @@ test("a study with repeat and without vary runs the same experiment several time
   const repeated = await loadStudy(file);
   const console = { info: () => undefined, warn: () => undefined };
   const means = { runner: new SimulatedRuns(network), save: async () => undefined, console, now: clock() };
-  const record = await runStudy(repeated, newRecord(repeated, new Date(0)), means);
+  const record = await runStudy(repeated, newStudyRecord(repeated, new Date(0)), means);
   expect(record.runs.map(({ settings }) => settings)).toEqual([{}, {}, {}, {}]);
-  expect(isComplete(repeated, record)).toBe(true);
+  expect(isStudyComplete(repeated, record)).toBe(true);
   expect(studyText(record)).toContain("4 runs: 4 passed");
   expect(renderStudy(record)).toContain(record.runs[3]?.run);
 });
@@ -97,14 +97,14 @@ async function withForks(file: string, forks: (step: StudyStep, index: number) =
     const count = JSON.parse(step.settings["network.twins.of"] ?? "[]").length;
     const isForked = forks(step, simulated.made.length);
     return {
-      ...(await simulated.make(step)),
+      ...(await simulated.execute(step)),
       ...(count > 0 && { twins: { count, share: count / 4 } }),
       ...(isForked && { verdict: "fail", violations: ["forked-chain"] }),
     };
   };
   const console = { info: () => undefined, warn: () => undefined };
-  const means = { runner: { make, takeUp: simulated.takeUp }, save: async () => undefined, console, now: clock() };
-  const record = await runStudy(loaded, newRecord(loaded, new Date(0)), means);
+  const means = { runner: { make, takeUp: simulated.recover }, save: async () => undefined, console, now: clock() };
+  const record = await runStudy(loaded, newStudyRecord(loaded, new Date(0)), means);
   return { record, renewed: simulated.made.flatMap(({ needsNewNetwork }, index) => (needsNewNetwork ? index : [])) };
 }
 
@@ -135,13 +135,13 @@ describe("a run that needs a new network", () => {
       override get wasDeployed() {
         return wasDeployed;
       }
-      override renew = async () => void steps.push("destroy");
-      override request = () => Promise.reject(new Error("run"));
+      override destroyNetwork = async () => void steps.push("destroy");
+      override prepareRun = () => Promise.reject(new Error("run"));
     }
     const session = { console: { warn: () => steps.push("warn") } } as never;
     const runner = new Stub(loaded, { target: "none" }, "results", session, earlier as StudyRecord);
     await runner
-      .make({ run: "next", settings: {}, loaded: loaded.base, needsNewNetwork: true })
+      .execute({ run: "next", settings: {}, loaded: loaded.base, needsNewNetwork: true })
       .catch(({ message }) => steps.push(message));
     return steps;
   }
@@ -162,5 +162,5 @@ describe("a run that needs a new network", () => {
 test("no further run starts after an interrupt", async () => {
   const signals = { command: AbortSignal.abort(new Interrupted()), children: new AbortController().signal };
   const runs = new StackRuns(study.base, { target: "none" }, "results", { console: createConsole(true), signals });
-  await expect(runs.request(study.base, "next")).rejects.toThrow(Interrupted);
+  await expect(runs.prepareRun(study.base, "next")).rejects.toThrow(Interrupted);
 });

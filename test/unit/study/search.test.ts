@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { confidence, type SearchResult, search, type Trial, trialsOf } from "../../../analysis/study/limit-search.ts";
+import { limitConfidence, type LimitSearchResult, search, type Trial, trialsOf } from "../../../analysis/study/limit-search.ts";
 import { searchRange } from "../../../schema/study/quantities.ts";
 import type { StudyRun } from "../../../schema/study/record.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";
@@ -15,7 +15,7 @@ interface Network {
 }
 
 /** Searches the limit of a simulated network, of which a run in a hundred fails whatever the load. */
-function searchLimit({ limit, noise, random }: Network): { readonly result: SearchResult; readonly trials: Trial[] } {
+function searchLimit({ limit, noise, random }: Network): { readonly result: LimitSearchResult; readonly trials: Trial[] } {
   const trials: Trial[] = [];
   for (;;) {
     const result = search(trials, range as NonNullable<typeof range>);
@@ -35,8 +35,8 @@ describe("the range of a search", () => {
       if (low <= limit && limit <= high) held += 1;
     }
     // Three standard errors of a share.
-    const chance = 3 * Math.sqrt((confidence * (1 - confidence)) / searches);
-    expect(held / searches).toBeGreaterThan(confidence - chance);
+    const chance = 3 * Math.sqrt((limitConfidence * (1 - limitConfidence)) / searches);
+    expect(held / searches).toBeGreaterThan(limitConfidence - chance);
   });
 });
 

@@ -2,13 +2,13 @@ import { describe, expect, test } from "vitest";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { capacityChecks } from "../../../targets/preflight/capacity-checks.ts";
 import type { FreeCapacity } from "../../../targets/preflight/free-capacity.ts";
-import { needsOf, requestsOf, sum } from "../../../targets/preflight/needs.ts";
+import { resourceRequirementsOf, requestsOf, sum } from "../../../targets/preflight/needs.ts";
 import { loadExample } from "../../support/experiments.ts";
 import { shell } from "../../support/graph.ts";
 
 const gibi = 2 ** 30;
 const experiment = await loadExample("kv", "kv.yaml");
-const needs = needsOf(await sampleGraph(experiment, { run: "sample" }));
+const needs = resourceRequirementsOf(await sampleGraph(experiment, { run: "sample" }));
 const askedCpu = sum(needs.pods.map(({ cpu }) => cpu));
 const room: FreeCapacity = {
   version: "v1.34.4",
@@ -36,7 +36,7 @@ test("a load that drivers cannot remember is refused before anything is made", a
       parameters: { ...workload.parameters, keys: 10_000_000 },
     },
   };
-  const asked = needsOf(await sampleGraph(heavy, { run: "sample" }));
+  const asked = resourceRequirementsOf(await sampleGraph(heavy, { run: "sample" }));
   expect(failing({ memory: 8 * gibi })).toEqual([]);
   const refused = capacityChecks(asked, { ...room, memory: 8 * gibi }).filter(({ status }) => status === "fail");
   expect(refused).toMatchObject([{ name: "room", needed: expect.stringMatching(/MiB for a pod of Job run-sample$/) }]);

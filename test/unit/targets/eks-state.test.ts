@@ -3,8 +3,8 @@ import { dirname } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parse } from "yaml";
-import { withAccess } from "../../../cli/pulumi/deployed-place.ts";
-import { placeOf, withoutProfile } from "../../../eks/place.ts";
+import { withClusterAccess } from "../../../cli/pulumi/deployed-place.ts";
+import { eksLocationOf, withoutProfile } from "../../../eks/place.ts";
 import { eksProgram } from "../../../eks/target.ts";
 import { render } from "../../../stacks/render.ts";
 import { isSameAccess, requireDeletable } from "../../../targets/deployed-place.ts";
@@ -17,7 +17,7 @@ const settings = { images: {}, options: { region: "eu-west-1" } };
 /** The kubeconfig that a home keeps of the cluster. */
 async function homeWith(server: string) {
   await fakeHome();
-  const { connection } = placeOf(settings);
+  const { connection } = eksLocationOf(settings);
   await mkdir(dirname(connection.kubeconfig), { recursive: true });
   await writeKubeconfig(connection.kubeconfig, connection.context, server);
   return connection;
@@ -33,7 +33,7 @@ test("a stack on EKS can be used and destroyed from another home folder than tha
 
   const other = await homeWith(server);
   expect(isSameAccess(access, other)).toBe(true);
-  expect(withAccess(deployedState("kv-eks", namespace, access).deployment, other)).toBeUndefined();
+  expect(withClusterAccess(deployedState("kv-eks", namespace, access).deployment, other)).toBeUndefined();
   expect(await requireDeletable({ stack: "kv-eks", namespace, access })).toBe(true);
 });
 

@@ -2,9 +2,9 @@ import { Provider } from "@pulumi/aws/provider.js";
 import * as pulumi from "@pulumi/pulumi";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { clusterGraph } from "../../../ci/cluster-stack.ts";
-import { accountFacts } from "../../../eks/account.ts";
+import { fetchAccountInfo } from "../../../eks/account.ts";
 import { apiServerRange, controlPlaneCidr, vpcCidr } from "../../../eks/addresses.ts";
-import { describeCost, estimate, stackCost } from "../../../eks/cost.ts";
+import { describeCost, estimateHourlyCost, stackCost } from "../../../eks/cost.ts";
 import { PublishedImages, repositoryNames } from "../../../eks/images.ts";
 import { ingressClass } from "../../../eks/ingress.ts";
 import { architectureOf, type ClusterSettings, clusterSettingsSchema } from "../../../eks/settings.ts";
@@ -126,7 +126,7 @@ describe("the ingress controller", async () => {
   test("is there only when somebody may reach it, and costs a load balancer", () => {
     expect(of("kubernetes:apps/v1:Deployment")).toEqual([]);
     expect(of("kubernetes:apps/v1:Deployment", open)).toHaveLength(1);
-    const cost = (ingressAccess: string[]) => estimate({ ...settings, ingressAccess }).map(({ what }) => what);
+    const cost = (ingressAccess: string[]) => estimateHourlyCost({ ...settings, ingressAccess }).map(({ what }) => what);
     expect(cost(["203.0.113.0/24"])).toContain("load balancer");
     expect(cost([])).not.toContain("load balancer");
   });
@@ -260,7 +260,7 @@ describe("the account", () => {
 
   test("names its zones, without those that EKS refuses, and its partition", async () => {
     const invoke = answering("aws-us-gov");
-    const facts = await accountFacts({ region: "us-east-1" }, {});
+    const facts = await fetchAccountInfo({ region: "us-east-1" }, {});
     expect(facts).toEqual({ zones: ["b", "c"], partition: "aws-us-gov" });
     const refused = ["use1-az3", "usw1-az2", "cac1-az3"];
     expect(invoke.mock.calls[0]?.[1]).toMatchObject({ excludeZoneIds: refused });
@@ -268,7 +268,7 @@ describe("the account", () => {
 
   test("refuses zones that it does not have", async () => {
     answering("aws");
-    await expect(accountFacts({ region: "us-east-1", zones: ["a", "b"] }, {})).rejects.toThrow(
+    await expect(fetchAccountInfo({ region: "us-east-1", zones: ["a", "b"] }, {})).rejects.toThrow(
       "orrery-eks:cluster.zones: this account cannot use zone a for EKS in us-east-1; available zones: b, c, d.",
     );
   });
@@ -290,7 +290,7 @@ describe("settings", () => {
 
 describe("the estimate", () => {
   test("is the sum of its lines by the table", () => {
-    const lines = estimate({ ...settings, instanceTypes: ["m7i.xlarge"], nodes: 3, disk: 73 });
+    const lines = estimateHourlyCost({ ...settings, instanceTypes: ["m7i.xlarge"], nodes: 3, disk: 73 });
     expect(lines.map((line) => line.perHour)).toEqual([
       0.1,
       0.045,
@@ -304,7 +304,7 @@ describe("the estimate", () => {
   });
 
   test("tells the price of extended support, which a cluster enters only when its version is there already", async () => {
-    const control = (kubernetes: string) => estimate({ ...settings, kubernetes })[0]?.perHour;
+    const control = (kubernetes: string) => estimateHourlyCost({ ...settings, kubernetes })[0]?.perHour;
     expect([control("1.34"), control("1.35"), control(settings.kubernetes)]).toEqual([0.6, 0.1, 0.1]);
     const policies = [graph, await graphOf({ kubernetes: "1.34" })].flatMap((one) =>
       inputs("aws:eks/cluster:Cluster", one),
@@ -317,7 +317,7 @@ describe("the estimate", () => {
 
   test("for one stack has as many nodes as its pods need, and its volumes", () => {
     const asked = { objects: 0, pods: 0, cpu: 0, memory: 0, storage: 0 };
-    const perHour = (nodes: number) => estimate({ ...settings, instanceTypes: ["m7i.xlarge"], nodes, disk: 50 });
+    const perHour = (nodes: number) => estimateHourlyCost({ ...settings, instanceTypes: ["m7i.xlarge"], nodes, disk: 50 });
     const sum = (nodes: number) => perHour(nodes).reduce((all, line) => all + (line.perHour ?? 0), 0);
     expect(stackCost(asked)).toBeCloseTo(sum(3), 9);
     expect(stackCost({ ...asked, cpu: 16 })).toBeCloseTo(sum(5), 9); // of 3.7 free cores each

@@ -9,7 +9,7 @@ import type { V1Node, V1Pod } from "@kubernetes/client-node";
 import { expect, onTestFinished, test, vi } from "vitest";
 import {
   linkFaultChecks,
-  possibleLinkFaultChecks,
+  doctorLinkFaultChecks,
   unsupportedFaults,
 } from "../../../cli/stages/check/fault-support.ts";
 import { chooseTarget } from "../../../cli/stages/prepare/target.ts";
@@ -83,8 +83,8 @@ test("a kernel without a packet queue fails the check, with the reason and the r
   expect(await linkFaultChecks(chosen, connection, partition)).toMatchObject([
     { status: "fail", found: `node a: ${queueProblem}`, fix: expect.stringContaining("modprobe") },
   ]);
-  expect(await possibleLinkFaultChecks(chosen, connection, partition)).toMatchObject([{ status: "fail" }]);
-  expect(await possibleLinkFaultChecks(chosen, connection, undefined)).toMatchObject([{ status: "warn" }]);
+  expect(await doctorLinkFaultChecks(chosen, connection, partition)).toMatchObject([{ status: "fail" }]);
+  expect(await doctorLinkFaultChecks(chosen, connection, undefined)).toMatchObject([{ status: "warn" }]);
 });
 
 test("a kernel that cannot duplicate packets fails only the experiments that duplicate them", async () => {
@@ -128,7 +128,7 @@ test("a run remembers a success until the node reboots, and doctor always tries"
   await linkFaultChecks(chosen, connection, partition);
   expect(await linkFaultChecks(chosen, connection, duplicate)).toMatchObject([{ status: "ok" }, { status: "ok" }]);
   expect(tried).toHaveLength(1);
-  await possibleLinkFaultChecks(chosen, connection, undefined);
+  await doctorLinkFaultChecks(chosen, connection, undefined);
   nodes[0] = node("a", { bootID: "2" });
   await linkFaultChecks(chosen, connection, partition);
   expect(tried).toHaveLength(3);

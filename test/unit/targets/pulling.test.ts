@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { imagesOf } from "../../../components/images.ts";
 import { parseReference } from "../../../images/reference.ts";
-import { type ImageFacts, imageSource } from "../../../images/source.ts";
+import { type ImageSourceOptions, imageSource } from "../../../images/source.ts";
 import { upstreamImage } from "../../../images/table.ts";
 import type { CeramicSection } from "../../../schema/systems/ceramic-network.ts";
 import type { QuorumSection } from "../../../schema/systems/quorum-network.ts";
@@ -36,7 +36,7 @@ test.each([
   ["tessera", { named: {}, built: [] }, { reference: upstreamImage("tessera") }],
   ["ceramic-one", { named: {}, built: [] }, { reference: upstreamImage("ceramic-one") }],
   ["own-node", { named: {}, built: [] }, undefined],
-] as const satisfies readonly [string, ImageFacts, unknown][])("the image %s with %o", (name, facts, source) => {
+] as const satisfies readonly [string, ImageSourceOptions, unknown][])("the image %s with %o", (name, facts, source) => {
   expect(imageSource(name, facts)).toEqual(source);
 });
 

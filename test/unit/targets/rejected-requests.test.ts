@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { answered, coreApi, readKubeconfig } from "../../../targets/kube-client.ts";
+import { withClusterErrors, coreApi, readKubeconfig } from "../../../targets/kube-client.ts";
 import { Kubernetes } from "../../../workloads/conductor/kubernetes.ts";
 
 /** A stub API server. `statusOf` decides by the bearer token and the number of earlier requests. */
@@ -109,7 +109,7 @@ describe("the command", () => {
   test("reports credentials that stay rejected", async () => {
     const api = await apiServer(() => 401);
     const config = await configOf(api, "2001-01-01T00:00:00Z");
-    await expect(answered(config, () => coreApi(config).listNode())).rejects.toThrow(
+    await expect(withClusterErrors(config, () => coreApi(config).listNode())).rejects.toThrow(
       "rejected the kubeconfig's credentials",
     );
     expect(api.tokens).toHaveLength(2);

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
-import { powerCheck } from "../../../targets/preflight/volume-file-systems.ts";
+import { powerFaultCheck } from "../../../targets/preflight/volume-file-systems.ts";
 import { type StubCluster, stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
 const ownFileSystem = "orrery.dev/own-file-system";
@@ -14,7 +14,7 @@ async function checked(items: NonNullable<StubCluster["items"]>) {
   onTestFinished(() => rm(folder, { recursive: true }));
   const kubeconfig = await writeKubeconfig(join(folder, "config"), "it", await stubCluster({ items }));
   const config = kubeConfigOf({ name: "context", kubeconfig, context: "it" });
-  return await powerCheck(config, { namespace: "orrery-kv", storageClass: undefined });
+  return await powerFaultCheck(config, { namespace: "orrery-kv", storageClass: undefined });
 }
 
 const usualClass = (provisioner: string, annotations: object = {}) => ({

@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
 import { expect, test } from "vitest";
-import { besideProxy, localNodes } from "../../../toolchain/proxy.ts";
+import { noProxyEnv, localNodesCidr } from "../../../toolchain/proxy.ts";
 import { execute } from "../../support/cli.ts";
 import { deadEndProxy } from "../../support/stubs/proxy.ts";
 
@@ -29,16 +29,16 @@ test.each(exceptions)("Pulumi's processes talk to each other without the proxy, 
     (await execute(process.execPath, ["-e", connects, grpc], { env })).code;
   expect(await connect(users)).toBe(1); // the proxy was in the way
   proxy.asked.length = 0;
-  expect(await connect({ ...users, ...besideProxy(users) })).toBe(0);
+  expect(await connect({ ...users, ...noProxyEnv(users) })).toBe(0);
   expect(proxy.asked).toEqual([]);
 });
 
 test("local clusters are reached without the proxy, and what the user excepts stays excepted", () => {
-  const { NO_PROXY = "", no_proxy = "", ...others } = besideProxy({ no_proxy: "corp.test, 10.1.0.0/16" });
+  const { NO_PROXY = "", no_proxy = "", ...others } = noProxyEnv({ no_proxy: "corp.test, 10.1.0.0/16" });
   expect(NO_PROXY).toBe(no_proxy);
-  expect(NO_PROXY.split(",")).toEqual(expect.arrayContaining(["corp.test", "10.1.0.0/16", localNodes, "127.0.0.1"]));
+  expect(NO_PROXY.split(",")).toEqual(expect.arrayContaining(["corp.test", "10.1.0.0/16", localNodesCidr, "127.0.0.1"]));
   expect(others).toEqual({});
-  expect(besideProxy({ NO_PROXY, no_proxy })).toEqual({ NO_PROXY, no_proxy });
+  expect(noProxyEnv({ NO_PROXY, no_proxy })).toEqual({ NO_PROXY, no_proxy });
 });
 
 test("requests of the command itself go directly where Node heeds the proxy", async () => {

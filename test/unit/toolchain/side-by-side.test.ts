@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { sideBySide } from "../../../toolchain/parallel.ts";
+import { runTaskGroup } from "../../../toolchain/parallel.ts";
 import { lineProgress, runTask } from "../../../toolchain/progress.ts";
 
 test("each piece of a plan waits for those that it needs, and all have ended when the plan has", async () => {
@@ -12,7 +12,7 @@ test("each piece of a plan waits for those that it needs, and all have ended whe
     seen.push(`${name} ends`);
     return name;
   };
-  const result = await sideBySide(undefined, async (start) => {
+  const result = await runTaskGroup(undefined, async (start) => {
     const tools = start(work("tools", 5));
     start(work("program", 60));
     return await start(work("cluster", 5, tools));
@@ -30,7 +30,7 @@ test("each piece of a plan waits for those that it needs, and all have ended whe
 
 test("a failure ends the others, whose end is waited for, and is the error", async () => {
   let ended = false;
-  const failed = sideBySide(undefined, async (start) => {
+  const failed = runTaskGroup(undefined, async (start) => {
     const failing = start(async () => {
       throw new Error("no compiler");
     });
@@ -48,7 +48,7 @@ test("a failure ends the others, whose end is waited for, and is the error", asy
 
 test("whoever ends the plan ends its pieces", async () => {
   const interrupted = new AbortController();
-  const ended = sideBySide(interrupted.signal, async (start) => {
+  const ended = runTaskGroup(interrupted.signal, async (start) => {
     await start((signal) => delay(60_000, undefined, { signal }));
   });
   interrupted.abort(new Error("enough"));
@@ -58,7 +58,7 @@ test("whoever ends the plan ends its pieces", async () => {
 test("a task that is canceled does not report the failure of another task as its own", async () => {
   const lines: string[] = [];
   const progress = lineProgress((line) => lines.push(line));
-  const failed = sideBySide(undefined, async (start) => {
+  const failed = runTaskGroup(undefined, async (start) => {
     const compile = (signal: AbortSignal) => delay(60_000, undefined, { signal }).catch(() => signal.throwIfAborted());
     start((signal) => runTask(progress, "compile", () => compile(signal)));
     start(() => runTask(progress, "build", () => Promise.reject(new Error("no base image"))));

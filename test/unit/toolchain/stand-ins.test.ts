@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { exec, run } from "../../../toolchain/exec.ts";
 import { goEnvironment } from "../../../toolchain/install/go-build.ts";
-import { leaveOutGroups, placeStandIns } from "../../../toolchain/install/go-substitutes.ts";
+import { removeUnusedApiGroups, applySubstitutes } from "../../../toolchain/install/go-substitutes.ts";
 import { temporaryFolder, temporaryHome } from "./support.ts";
 
 const hasGo = (await exec("sh", ["-c", "command -v go"])).code === 0;
@@ -41,7 +41,7 @@ test.skipIf(!hasGo)(
     expect(await listed()).toEqual(expect.arrayContaining(["net/http", "sort"]));
 
     const folders = { from: join(folder, "stand-ins"), to: join(folder, "copies") };
-    const flag = await placeStandIns(["example.test/library"], folders, options);
+    const flag = await applySubstitutes(["example.test/library"], folders, options);
 
     const packages = await listed(flag);
     expect(packages).toEqual(expect.arrayContaining(["example.test/library/heavy", "sort"]));
@@ -82,7 +82,7 @@ test("Kubernetes' client loses the API groups that nobody asks for", async () =>
     "informers/factory.go": informers.join(""),
     "informers/generic.go": generic.join(""),
   });
-  await leaveOutGroups(client);
+  await removeUnusedApiGroups(client);
   expect(await readFile(join(client, "kubernetes/clientset.go"), "utf8")).toBe(clientset(["core", "storage"]));
   expect(await readFile(join(client, "informers/factory.go"), "utf8")).toBe(informers[0]);
   expect(await readFile(join(client, "informers/generic.go"), "utf8")).toBe(generic[2]);

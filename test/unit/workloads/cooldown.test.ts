@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import type { FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
-import { type Cooldown, coolDown } from "../../../workloads/core/cooldown.ts";
+import { type CooldownOptions, coolDown } from "../../../workloads/core/cooldown.ts";
 import { VirtualClock } from "./support/virtual-clock.ts";
 
 const oneFault = { faults: [{}] as RunSpec["faults"] };
 const killEndingAt = (readyAtMs: number | null) => [{ kind: "kill", members: [{ readyAtMs }] }] as FaultEvidence[];
 
 /** Returns the seconds that a cool-down of at most a minute lasted, and those that it reported as unused. */
-async function secondsOf(changes: (clock: VirtualClock) => Partial<Cooldown>) {
+async function secondsOf(changes: (clock: VirtualClock) => Partial<CooldownOptions>) {
   const clock = new VirtualClock();
   const unusedMs = coolDown({
     spec: { faults: [] },
@@ -34,7 +34,7 @@ test("the wait ends 15 s after a member has returned", async () => {
   expect(await secondsOf(changes)).toEqual([25, 35]);
 });
 
-test.each<[string, Partial<Cooldown>]>([
+test.each<[string, Partial<CooldownOptions>]>([
   ["a member does not return", { spec: oneFault, faults: async () => killEndingAt(null) }],
   ["a fault has not started", { spec: oneFault }],
   ["the conductor does not answer", { spec: oneFault, faults: () => Promise.reject(new Error("refused")) }],

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { readCpuTimes, sharesBetween, watchCpuSupply } from "../../../workloads/core/cpu-supply.ts";
+import { readCpuTimes, cpuSharesBetween, watchCpuSupply } from "../../../workloads/core/cpu-supply.ts";
 import { VirtualClock } from "./support/virtual-clock.ts";
 
 let root: string;
@@ -26,13 +26,13 @@ test("shares come from the kernel's counters: waiting threads, busy CPUs, and th
   const before = readCpuTimes(root);
   await writeFile(join(root, "proc/self/schedstat"), "6000000000 5000000000 999\n");
   await writeFile(join(root, "proc/stat"), stat(2_200, 4_300, 200, 450));
-  const shares = sharesBetween(before, readCpuTimes(root), 10_000);
+  const shares = cpuSharesBetween(before, readCpuTimes(root), 10_000);
   expect(shares).toEqual({ waited: 0.4, throttled: null, nodeBusy: 0.8, nodeStolen: 0.25 });
 });
 
 test("nothing is made up where the kernel does not tell", () => {
   const unknown = readCpuTimes(root);
-  expect(sharesBetween(unknown, unknown, 1_000)).toEqual({
+  expect(cpuSharesBetween(unknown, unknown, 1_000)).toEqual({
     waited: null,
     throttled: null,
     nodeBusy: null,

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { beforeEach, expect, test } from "vitest";
 import type { Endpoint, FaultEvidence, PlannedMemberFault, RunSpec } from "../../../schema/run/spec.ts";
-import type { HitByAgent } from "../../../workloads/conductor/faults/agent-faults.ts";
+import type { AgentFaultInjector } from "../../../workloads/conductor/faults/agent-faults.ts";
 import type { FaultContext } from "../../../workloads/conductor/faults/context.ts";
-import { carryOut } from "../../../workloads/conductor/faults/execute-fault.ts";
-import { faultPrograms } from "../../../workloads/conductor/faults/programs.ts";
+import { executeFault } from "../../../workloads/conductor/faults/execute-fault.ts";
+import { faultHandlers } from "../../../workloads/conductor/faults/programs.ts";
 import { Kubernetes } from "../../../workloads/conductor/kubernetes.ts";
 import type { Pod } from "../../../workloads/conductor/pod.ts";
 import { FakeKubernetes } from "./support/fake-kubernetes.ts";
@@ -95,7 +95,7 @@ class Kubelet implements FaultKubernetes {
   oomKills: number | null = null;
 
   /** The agent of its node. */
-  byAgent: HitByAgent = async (_, fault) => {
+  byAgent: AgentFaultInjector = async (_, fault) => {
     if (fault === "memory" && this.obeys) {
       Object.assign(this, { ended: this.reason, restarts: this.restarts + 1 });
     } else if (fault === "power") this.state = "stopped";
@@ -158,8 +158,8 @@ async function killed(
     save: async (evidence) => void saved.push(structuredClone(evidence)),
     over: AbortSignal.timeout(kubelet.overMs),
   };
-  await carryOut(
-    faultPrograms[kind],
+  await executeFault(
+    faultHandlers[kind],
     { ...fault, kind },
     { plannedAtMs: Date.now(), latestAtMs: Date.now() + 10_000 },
     context,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Report, Reports, reportSchema } from "../../../checkers/delivery/reports.ts";
+import { type PeerReport, PeerReports, peerReportSchema } from "../../../checkers/delivery/reports.ts";
 import type { FaultEvidence } from "../../../schema/run/spec.ts";
 import { endpointsOf } from "../../support/results/link-results.ts";
 
@@ -7,16 +7,16 @@ const endpoints = endpointsOf(3);
 const partition = { kind: "partition", actedAtMs: 1_000, forMs: 1_000, healedAtMs: 2_000, members: [], links: [] };
 
 /** Every peer wrote 10 times. Peer 2 is slow, and received only 6 writes of each other peer. */
-function reportOf(ordinal: number): Report {
+function reportOf(ordinal: number): PeerReport {
   const others = endpoints.filter((endpoint) => endpoint.ordinal !== ordinal).map(({ pod }) => pod);
   const latency = ordinal === 2 ? [[900_000, 6]] : [[1_000, 10]];
   const received = others.map((writer) => ({ writer, latency }));
   const name = endpoints[ordinal]?.pod;
-  return reportSchema.parse({ name, plan: "run", neighbours: others, written: 10, longestGapMs: 1_000, received });
+  return peerReportSchema.parse({ name, plan: "run", neighbours: others, written: 10, longestGapMs: 1_000, received });
 }
 
-const measured = (reports: readonly Report[], fault: object = partition) =>
-  new Reports({ endpoints }, new Map(reports.entries()), [fault as FaultEvidence]).measurements();
+const measured = (reports: readonly PeerReport[], fault: object = partition) =>
+  new PeerReports({ endpoints }, new Map(reports.entries()), [fault as FaultEvidence]).measurements();
 const sound = [reportOf(0), reportOf(1)];
 
 test("complete reports show the peer that is slow and lacks writes", () => {

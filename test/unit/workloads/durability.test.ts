@@ -2,11 +2,11 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { checkDurability, type Reader } from "../../../checkers/durability/read-back.ts";
+import { checkDurability, type KeyReader } from "../../../checkers/durability/read-back.ts";
 import { fingerprint, possibleValues, type Write, WriteLog } from "../../../checkers/durability/write-log.ts";
 import { overruled } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
-import { valueMaker } from "../../../workloads/core/values.ts";
+import { createValueGenerator } from "../../../workloads/core/values.ts";
 
 const never = Number.POSITIVE_INFINITY;
 const acked = (value: string | null, startUs: number, endUs: number): Write => ({
@@ -156,12 +156,12 @@ const tenRounds = () => {
   };
 };
 /** A system that answers by itself, whichever member that is. */
-const asWhole = (read: (key: string) => Promise<string | null | typeof overruled>): Reader => ({
+const asWhole = (read: (key: string) => Promise<string | null | typeof overruled>): KeyReader => ({
   members: [null],
   read,
 });
 /** Members with copies of their own. */
-const asMembers = (...copies: readonly Readonly<Record<string, string>>[]): Reader => ({
+const asMembers = (...copies: readonly Readonly<Record<string, string>>[]): KeyReader => ({
   members: copies.map((_, ordinal) => ordinal),
   read: async (key, member) => copies[member ?? 0]?.[key] ?? null,
 });
@@ -225,7 +225,7 @@ describe("reading back", () => {
 
   test("members that do not tell hold nobody up and lack nothing", async () => {
     const { read } = asMembers({ a: "2", b: "3" });
-    const reader: Reader = {
+    const reader: KeyReader = {
       members: [0, 1],
       read: async (key, member) => (member === 0 ? read(key, 0) : Promise.reject(new Error("http_503"))),
     };
@@ -237,7 +237,7 @@ describe("reading back", () => {
   });
 
   test("a value that an earlier run has left is told as that", async () => {
-    const [before, now] = ["run-1", "run-2"].map((run) => valueMaker(0, run, 32)(5)) as [string, string];
+    const [before, now] = ["run-1", "run-2"].map((run) => createValueGenerator(0, run, 32)(5)) as [string, string];
     const written = new WriteLog();
     written.add("a", acked(now, 0, 1));
     const { result } = await checkDurability(written, asMembers({ a: before }), tenRounds());
@@ -315,7 +315,7 @@ test("a member that lacked a write and then stops answering still lacks it", asy
   const log = new WriteLog();
   log.add("k", acked("new", 0, 1));
   let round = 0;
-  const read: Reader["read"] = async (_, member) => {
+  const read: KeyReader["read"] = async (_, member) => {
     if (member === 1 && round > 0) throw new Error("connection refused");
     return member === 1 ? "old" : "new";
   };

@@ -29,7 +29,7 @@ function isLossSeen(spec: RunSpec, crashMs: number, seed: number): boolean {
     log.add(key, { value, startUs, acknowledgedUs: startUs + 1, settledUs: startUs + 1 }, traits);
     if (elapsedMs !== crashMs - 10) store.set(key, value);
   }
-  return log.chosen(seededRandom(seed, 0)).some(({ key, possible }) => !possible.has(store.get(key) ?? null));
+  return log.selectKeys(seededRandom(seed, 0)).some(({ key, possible }) => !possible.has(store.get(key) ?? null));
 }
 
 test.each([0, 300, 2_000])("the last write before a fault that acts %i ms late is always read back", (lateMs) => {

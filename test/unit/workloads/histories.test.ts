@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { readEvents } from "../../../analysis/results/events.ts";
-import { checkHistories, type Histories } from "../../../checkers/linearizability/histories.ts";
+import { checkHistories, type HistoryCheckResult } from "../../../checkers/linearizability/histories.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import { systems } from "../../../schema/systems/index.ts";
 import { systemClock } from "../../../workloads/core/clock.ts";
@@ -18,7 +18,7 @@ const wanted = 600;
  * Eight users load three stand-ins for members of nodes/kv, of which the second behaves in this way, through the real
  * connector; what is logged is judged as the analysis of a run does it.
  */
-async function historiesWith(behaviour: Behaviour, keys: number): Promise<Histories> {
+async function historiesWith(behaviour: Behaviour, keys: number): Promise<HistoryCheckResult> {
   const members = await startStubNetwork(3);
   const folder = await mkdtemp(join(tmpdir(), "orrery-histories-"));
   onTestFinished(async () => {

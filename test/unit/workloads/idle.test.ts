@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { watchIdle } from "../../../workloads/core/idle.ts";
+import { measureIdleNoise } from "../../../workloads/core/idle.ts";
 import { VirtualClock } from "./support/virtual-clock.ts";
 
 const never = new AbortController().signal;
@@ -13,7 +13,7 @@ async function watched(leadUs: number, roundTripMs: (asked: number) => Promise<n
       return roundTripMs(asked);
     },
   };
-  const work = watchIdle(clock, 1000e6 + leadUs, conductor, never);
+  const work = measureIdleNoise(clock, 1000e6 + leadUs, conductor, never);
   await clock.runUntil(work);
   return { idle: await work, asked, leftUs: 1000e6 + leadUs - clock.nowUs() };
 }

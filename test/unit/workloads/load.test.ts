@@ -7,7 +7,7 @@ import { intendedTimes, usersOf } from "../../../workloads/core/arrival.ts";
 import type { OperationContext, Outcome } from "../../../workloads/core/connector.ts";
 import { EventLog } from "../../../workloads/core/event-log.ts";
 import { type Completed, Load, type LoadPlan, maxInFlightOf } from "../../../workloads/core/load.ts";
-import { Recorder } from "../../../workloads/core/operation-stats.ts";
+import { OperationStats } from "../../../workloads/core/operation-stats.ts";
 import { VirtualClock } from "./support/virtual-clock.ts";
 
 const open = (ratePerSecond: number, process: "uniform" | "poisson" = "uniform") =>
@@ -170,7 +170,7 @@ describe("load", () => {
         ...changes,
       };
       const events = new EventLog(0);
-      const recorder = new Recorder(["ping"], 1000e6, 1000e6, events);
+      const recorder = new OperationStats(["ping"], 1000e6, 1000e6, events);
       const plan = { spec, worker: 0, startUs: 1000e6, endUs: 1100e6 };
       await clock.runUntil(new Load(plan, { operations: { ping: () => stalling(clock) } }, clock, recorder).run());
       const { ping } = recorder.finish(clock.nowUs());

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { membersSchema, type Resizable } from "../../../schema/actions/membership-api.ts";
-import { Members, type MembersDependencies } from "../../../workloads/conductor/membership.ts";
+import { MembershipController, type MembershipDependencies } from "../../../workloads/conductor/membership.ts";
 import type { Runs } from "../../../workloads/conductor/runs.ts";
 import { createServer } from "../../../workloads/conductor/server.ts";
 import type { Group } from "../../../workloads/core/connector.ts";
@@ -28,7 +28,7 @@ class Cluster {
   #canTakeOver = (next: readonly number[]): boolean =>
     this.#hasMajority(next) && next.every((ordinal) => this.members.includes(ordinal) || this.#isThere(ordinal));
 
-  readonly dependencies: MembersDependencies = {
+  readonly dependencies: MembershipDependencies = {
     namespace: "test",
     connector: async () => ({
       group: async (): Promise<Group | undefined> => {
@@ -75,7 +75,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-const serve = (members: Members | undefined) =>
+const serve = (members: MembershipController | undefined) =>
   createServer({
     runs: {} as Runs,
     members,
@@ -87,7 +87,7 @@ const serve = (members: Members | undefined) =>
 
 /** A conductor that watches over the members, and requests to it. */
 function conduct() {
-  const members = new Members(network, cluster.dependencies);
+  const members = new MembershipController(network, cluster.dependencies);
   void members.watch();
   const app = serve(members);
   return {
@@ -162,7 +162,7 @@ test("a scale that is set back gives the change up", async () => {
 
 test("a conductor that is started again goes on with the desired number", async () => {
   [cluster.scale, cluster.members] = [5, first(5)];
-  await new Members(network, cluster.dependencies).resize(3); // and dies
+  await new MembershipController(network, cluster.dependencies).resize(3); // and dies
   conduct();
   await settledAt(3);
 });

@@ -1,7 +1,7 @@
 import { lookup } from "node:dns/promises";
 import type { LookupFunction } from "node:net";
 import { expect, test } from "vitest";
-import { sharedLookup } from "../../../workloads/core/dns-cache.ts";
+import { createCachedLookup } from "../../../workloads/core/dns-cache.ts";
 
 const ask = (look: LookupFunction, name: string) =>
   new Promise((resolve) => look(name, { all: true }, (error, found) => resolve(error?.message ?? found)));
@@ -10,7 +10,7 @@ test("a name is looked up once a second, whoever asks, and whether it is there o
   let nowMs = 0;
   const asked: string[] = [];
   const answers: (() => void)[] = [];
-  const look = sharedLookup(
+  const look = createCachedLookup(
     (name) => {
       asked.push(name);
       return new Promise((resolve, reject) =>
@@ -38,7 +38,7 @@ test("a name is looked up once a second, whoever asks, and whether it is there o
 });
 
 test("it gives what Node's own lookup gives, one address or all", async () => {
-  const look = sharedLookup();
+  const look = createCachedLookup();
   expect(await ask(look, "localhost")).toEqual(await lookup("localhost", { all: true }));
   const first = await new Promise((resolve) =>
     look("localhost", {}, (_, address, family) => resolve({ address, family })),

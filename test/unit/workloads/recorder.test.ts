@@ -10,9 +10,9 @@ import { eventColumns } from "../../../schema/results/run-files.ts";
 import type { Outcome } from "../../../workloads/core/connector.ts";
 import { EventLog } from "../../../workloads/core/event-log.ts";
 import { cpuBetween, readCpu } from "../../../workloads/core/health.ts";
-import { emptyHistogram, encodeHistogram, longestUs, recordUs } from "../../../workloads/core/histogram.ts";
+import { emptyHistogram, encodeHistogram, maxTrackableUs, recordUs } from "../../../workloads/core/histogram.ts";
 import type { Completed } from "../../../workloads/core/load.ts";
-import { Recorder } from "../../../workloads/core/operation-stats.ts";
+import { OperationStats } from "../../../workloads/core/operation-stats.ts";
 
 let folder: string;
 
@@ -59,20 +59,20 @@ describe("histograms", () => {
   });
 
   test("1 µs to 10 min are kept with three digits, and what is longer counts as 10 min", () => {
-    for (const us of [1, 999, 123_456, 59_999_999, longestUs]) {
+    for (const us of [1, 999, 123_456, 59_999_999, maxTrackableUs]) {
       const histogram = emptyHistogram();
       recordUs(histogram, us);
       expect(Math.abs(histogram.getValueAtPercentile(50) - us) / us).toBeLessThanOrEqual(0.001);
     }
     const histogram = emptyHistogram();
-    recordUs(histogram, 2 * longestUs);
-    expect(histogram.getValueAtPercentile(100)).toBeGreaterThanOrEqual(longestUs);
+    recordUs(histogram, 2 * maxTrackableUs);
+    expect(histogram.getValueAtPercentile(100)).toBeGreaterThanOrEqual(maxTrackableUs);
   });
 });
 
 describe("recorder", () => {
   const recorded = () => {
-    const recorder = new Recorder(["put", "get"], startUs, startUs + 1e6, new EventLog(0));
+    const recorder = new OperationStats(["put", "get"], startUs, startUs + 1e6, new EventLog(0));
     const fail = { ok: false, code: "timeout", endpoint: 2, attempts: 3 };
     const all = [
       ended(500_000, 500_000, 501_000), // warm-up
@@ -100,11 +100,11 @@ describe("recorder", () => {
     expect(of(put?.latency)?.max).toBeCloseTo(2000, -1);
     expect(of(put?.successLatency)?.max).toBeCloseTo(4, 1);
     expect(of(put?.serviceTime)?.p50).toBeCloseTo(3.5, 1);
-    expect(recorder.mostInFlight).toBe(4);
+    expect(recorder.peakInFlight).toBe(4);
   });
 
   test("times of the system's own are kept as well", () => {
-    const recorder = new Recorder(["put", "get"], startUs, startUs, new EventLog(0));
+    const recorder = new OperationStats(["put", "get"], startUs, startUs, new EventLog(0));
     const included = { ok: true, endpoint: 0, attempts: 1, earlierMs: { inclusion: 250 } };
     recorder.completed(ended(0, 10_000, 1_500_000, { outcome: included }));
     recorder.completed(ended(0, 10_000, 9_500_000));

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { type ChosenKey, SampledKeys } from "../../../checkers/durability/sampled-keys.ts";
-import { sampledKeysOf } from "../../../schema/workload/key-sample.ts";
+import { sampledKeysPerWorker } from "../../../schema/workload/key-sample.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
-import { isOfEarlierRun, valueMaker } from "../../../workloads/core/values.ts";
+import { isFromEarlierRun, createValueGenerator } from "../../../workloads/core/values.ts";
 
 const spec = { workers: 1, arrival: { kind: "open", ratePerSecond: 100, process: "uniform" } } as const;
 
@@ -53,11 +53,11 @@ test("a sampled delete has a key that was written a second before, and that nobo
 test("a value of another run is told from this one's, and differs from it however short it is", () => {
   for (const size of [8, 9, 12, 16, 200]) {
     const [before, now] = ["run-a", "run-b"].map((run) =>
-      Array.from({ length: 3_000 }, (_, write) => valueMaker(0, run, size)(write)),
+      Array.from({ length: 3_000 }, (_, write) => createValueGenerator(0, run, size)(write)),
     );
     expect(new Set([...(before ?? []), ...(now ?? [])]).size).toBe(6_000);
-    expect(now?.every((value) => value.length === size && !isOfEarlierRun(value, "run-b"))).toBe(true);
-    if (size > 16) expect(before?.every((value) => isOfEarlierRun(value, "run-b"))).toBe(true);
+    expect(now?.every((value) => value.length === size && !isFromEarlierRun(value, "run-b"))).toBe(true);
+    if (size > 16) expect(before?.every((value) => isFromEarlierRun(value, "run-b"))).toBe(true);
   }
 });
 
@@ -66,5 +66,5 @@ test.each([
   ["take half as much as the experiment's own keys", 100, 2 ** 20, 50],
   ["are 5,000 at most", 1_000_000, 32, 5_000],
 ])("sampled keys %s", (_, keys, valueSize, expected) => {
-  expect(sampledKeysOf(1, { keys, valueSize })).toBe(expected);
+  expect(sampledKeysPerWorker(1, { keys, valueSize })).toBe(expected);
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { followedWriters } from "../../../checkers/delivery/reports.ts";
+import { trackedWriters } from "../../../checkers/delivery/reports.ts";
 import { checkDurability } from "../../../checkers/durability/read-back.ts";
-import { writesText } from "../../../checkers/durability/text.ts";
+import { readBackSummaryText } from "../../../checkers/durability/text.ts";
 import { durabilityOf } from "../../../checkers/durability/totals.ts";
 import { WriteLog } from "../../../checkers/durability/write-log.ts";
 import type { WorkerResult } from "../../../schema/results/run-files.ts";
@@ -38,7 +38,7 @@ test("each key is read from a sample, every member is asked, and the verdict say
   const { reads, members = [], totals } = await readBack(() => true);
   expect(reads).toBe(200 * 20);
   expect(new Set(members.map(({ keys }) => keys))).toEqual(new Set([4]));
-  expect(writesText(totals)).toContain("each key was read from 20 of 1,000 members in rotation");
+  expect(readBackSummaryText(totals)).toContain("each key was read from 20 of 1,000 members in rotation");
 });
 
 test("with few keys, the sample grows until every member is still asked", async () => {
@@ -56,5 +56,5 @@ test("a write counts as lost only if no member at all has it", async () => {
 });
 
 test("the writes of all peers are followed up to 200 peers, and those of a sample beyond", () => {
-  expect([20, 200, 1_000].map((length) => followedWriters(Array.from({ length })).length)).toEqual([20, 200, 40]);
+  expect([20, 200, 1_000].map((length) => trackedWriters(Array.from({ length })).length)).toEqual([20, 200, 40]);
 });

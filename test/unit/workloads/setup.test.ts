@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { setupSecrets } from "../../../schema/network/setup.ts";
-import { extractOnce, pack, unpack } from "../../../workloads/setup/archive.ts";
+import { extractOnce, packArchive, unpackArchive } from "../../../workloads/setup/archive.ts";
 import { waitForNames } from "../../../workloads/setup/names.ts";
 import { store } from "../../../workloads/setup/store.ts";
 import { execute } from "../../support/cli.ts";
@@ -16,8 +16,8 @@ const write = (path: string, content: string | Buffer, mode = 0o644) => {
   fs.writeFileSync(at(path), content, { mode });
 };
 const members = 11;
-const packed = () => pack(at("in"), members);
-const extract = (folder: string) => extractOnce(unpack(packed()), folder, at("out"), at("marker"));
+const packed = () => packArchive(at("in"), members);
+const extract = (folder: string) => extractOnce(unpackArchive(packed()), folder, at("out"), at("marker"));
 
 beforeEach(() => {
   root = fs.mkdtempSync(join(tmpdir(), "orrery-setup-"));
@@ -49,7 +49,7 @@ describe("the archive", () => {
 
   describe("of a twin", () => {
     const filesOfTwin = (share?: string[]) => {
-      extractOnce(unpack(pack(at("in"), members, { of: [1], share })), "10", at("out"), at("marker"));
+      extractOnce(unpackArchive(packArchive(at("in"), members, { of: [1], share })), "10", at("out"), at("marker"));
       const paths = fs
         .readdirSync(at("out"), { recursive: true, encoding: "utf8" })
         .filter((path) => path.includes("key"));
@@ -134,7 +134,7 @@ describe("the archive", () => {
       write("in/shared/genesis", randomBytes(1_100_000));
       return packed();
     });
-    expect(() => unpack([...first.slice(0, 1), ...second.slice(1)])).toThrow(/damaged/);
+    expect(() => unpackArchive([...first.slice(0, 1), ...second.slice(1)])).toThrow(/damaged/);
   });
 });
 

@@ -12,11 +12,11 @@ export type AgentFault =
   | { readonly disk: NonNullable<PlannedMemberFault["disk"]> };
 
 /** A fault that a node's agent keeps active on one member for as long as the connection stays open. */
-export interface AgentHit {
+export interface ActiveAgentFault {
   /** Queries the agent for the effects that it has observed so far. */
-  readonly seen: <Seen>(schema: z.ZodType<Seen>) => Promise<Seen>;
+  readonly seen: <Effects>(schema: z.ZodType<Effects>) => Promise<Effects>;
   /** Ends the fault and returns all effects that the agent observed. */
-  readonly release: <Seen>(schema: z.ZodType<Seen>) => Promise<Seen>;
+  readonly release: <Effects>(schema: z.ZodType<Effects>) => Promise<Effects>;
 }
 
 /**
@@ -24,17 +24,17 @@ export interface AgentHit {
  *
  * @throws Error if the fault cannot be injected
  */
-export type HitByAgent = (pod: Pod, fault: AgentFault) => Promise<AgentHit>;
+export type AgentFaultInjector = (pod: Pod, fault: AgentFault) => Promise<ActiveAgentFault>;
 
 /** Returns a function that injects faults through the run's agents. The function throws if the run has no agents. */
-export function agentsOf({ memberAgents: place }: Pick<RunSpec, "memberAgents">, token: string): HitByAgent {
-  const directory = place && new AgentDirectory(place, token);
+export function createAgentFaultInjector({ memberAgents: service }: Pick<RunSpec, "memberAgents">, token: string): AgentFaultInjector {
+  const directory = service && new AgentDirectory(service, token);
   return async ({ name, uid, node }, fault) => {
     if (directory === undefined) throw new Error("no agent of this run can reach it");
     if (node === undefined) throw new Error(`${name} has no node`);
     const agent = await directory.connect(node, true);
-    const ask = async <Seen>(request: object, schema: z.ZodType<Seen>) =>
-      z.object({ seen: schema }).parse(await agent.ask(request)).seen;
+    const ask = async <Effects>(request: object, schema: z.ZodType<Effects>) =>
+      z.object({ seen: schema }).parse(await agent.request(request)).seen;
     try {
       await ask({ hit: { uid, fault } }, z.unknown());
     } catch (error) {

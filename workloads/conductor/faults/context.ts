@@ -2,9 +2,9 @@ import type { FaultEvidence, PlannedMemberFault, RunSpec } from "../../../schema
 import type { ConnectorModule } from "../../core/connector.ts";
 import type { Kubernetes } from "../kubernetes.ts";
 import type { Pod } from "../pod.ts";
-import type { HitByAgent } from "./agent-faults.ts";
-import type { Locate } from "./locate.ts";
-import type { AskRole, RoleWatch } from "./role-watch.ts";
+import type { AgentFaultInjector } from "./agent-faults.ts";
+import type { PlacementResolver } from "./locate.ts";
+import type { RoleQuery, RoleWatch } from "./role-watch.ts";
 
 /** The dependencies and shared state that a fault needs to execute. */
 export interface FaultContext {
@@ -13,16 +13,16 @@ export interface FaultContext {
     Kubernetes,
     "pod" | "lastState" | "delete" | "exec" | "resize" | "claims" | "deleteClaim" | "changeConfigMap"
   >;
-  readonly role: AskRole;
+  readonly role: RoleQuery;
   readonly rewire?: ConnectorModule["rewire"];
-  readonly byAgent: HitByAgent;
-  readonly locate?: Locate;
+  readonly byAgent: AgentFaultInjector;
+  readonly locate?: PlacementResolver;
   /** Returns the latest state of a pod from the run's pod watch. */
   readonly watchedPod?: (name: string) => Promise<Pod | undefined>;
   /** The names of the pods that currently have an active fault. All faults of the run share this set. */
   readonly hit: Set<string>;
   /** The hooks of active faults that a member crash would end, by pod UID. All faults of the run share this map. */
-  readonly lasting?: Map<string, BeforeCrash>;
+  readonly lasting?: Map<string, BeforeCrashHook>;
   /** Returns the current time in ms since the Unix epoch. */
   readonly now: () => number;
   /** Persists the current state of the evidence. */
@@ -31,14 +31,14 @@ export interface FaultContext {
   readonly over: AbortSignal;
 }
 
-export type Means = Pick<FaultContext, "spec" | "kubernetes" | "now" | "over">;
+export type BasicFaultContext = Pick<FaultContext, "spec" | "kubernetes" | "now" | "over">;
 
 /**
  * Collects the final evidence of a fault while the member is still alive. The crash waits until this hook returns.
  *
  * @param dead Resolves when the member's processes have exited. The fault must stay active until then.
  */
-export type BeforeCrash = (pod: Pod, dead: Promise<void>) => Promise<void>;
+export type BeforeCrashHook = (pod: Pod, dead: Promise<void>) => Promise<void>;
 
 export interface FaultTimes {
   readonly plannedAtMs: number;
@@ -59,12 +59,12 @@ export interface FaultTimes {
 }
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
-export type Evidence = Mutable<Omit<FaultEvidence, "members">> & {
+export type MutableEvidence = Mutable<Omit<FaultEvidence, "members">> & {
   members: Mutable<FaultEvidence["members"][number]>[];
 };
 
 /** Injects one kind of fault into the selected pods and verifies that it took effect. */
-export interface FaultProgram {
+export interface FaultHandler {
   /** An optional setup step. The load does not start until it has finished. */
   readonly prepare?: (context: Pick<FaultContext, "spec" | "kubernetes" | "byAgent">) => Promise<void>;
   /**
@@ -72,47 +72,47 @@ export interface FaultProgram {
    * run.
    */
   readonly holdBack?: (
-    context: Means & Pick<FaultContext, "save">,
-    evidence: Evidence,
+    context: BasicFaultContext & Pick<FaultContext, "save">,
+    evidence: MutableEvidence,
     fault: PlannedMemberFault,
   ) => Promise<void>;
   /** Injects the fault. The evidence already contains the pods and the injection time, and has been saved. */
-  readonly act: (context: FaultContext, evidence: Evidence, pods: readonly Pod[], watch: RoleWatch) => Promise<void>;
+  readonly act: (context: FaultContext, evidence: MutableEvidence, pods: readonly Pod[], watch: RoleWatch) => Promise<void>;
   /**
    * Observes the effects until the fault or the run ends. Also called after a conductor restart, without a new call to
    * `act`.
    */
-  readonly follow: (context: FaultContext, evidence: Evidence, watch: RoleWatch) => Promise<void>;
+  readonly follow: (context: FaultContext, evidence: MutableEvidence, watch: RoleWatch) => Promise<void>;
   /** Returns whether the evidence shows that the fault took effect on a member. */
-  readonly hit: (member: Evidence["members"][number]) => boolean;
+  readonly hit: (member: MutableEvidence["members"][number]) => boolean;
   /** The reason to report if the fault was injected but could not be verified on every member. */
-  readonly unproved: string;
+  readonly unverifiedReason: string;
 }
 
 /** Adds an observation to the evidence, unless it repeats the previous one. */
-export function observe(evidence: Evidence, context: Pick<FaultContext, "now">, what: string): void {
+export function addObservation(evidence: MutableEvidence, context: Pick<FaultContext, "now">, what: string): void {
   if (evidence.observations.at(-1)?.what !== what) {
     evidence.observations = [...evidence.observations, { atMs: context.now(), what }];
   }
 }
 
 /** Records that a fault was active on a member until another fault crashed that member. */
-export function endByCrash(evidence: Evidence, context: FaultContext, member: Evidence["members"][number]): void {
+export function markEndedByCrash(evidence: MutableEvidence, context: FaultContext, member: MutableEvidence["members"][number]): void {
   member.endedByCrash = true;
   member.readyAtMs = context.now();
-  observe(evidence, context, `another fault crashes ${member.pod}, which ends this one`);
+  addObservation(evidence, context, `another fault crashes ${member.pod}, which ends this one`);
 }
 
 /**
  * Records the leader that a majority agrees on. The time of the first leader after the fault determines the failover
  * time.
  */
-export async function noteLeader(evidence: Evidence, context: FaultContext, leader: string): Promise<void> {
+export async function recordLeader(evidence: MutableEvidence, context: FaultContext, leader: string): Promise<void> {
   if (evidence.leaderAfterAtMs === null) {
     evidence.leaderAfter = leader;
     evidence.leaderAfterAtMs = context.now();
   }
-  observe(evidence, context, `a majority takes ${leader} for the leader`);
+  addObservation(evidence, context, `a majority takes ${leader} for the leader`);
   await context.save(evidence);
 }
 
@@ -121,12 +121,12 @@ export async function noteLeader(evidence: Evidence, context: FaultContext, lead
  *
  * @returns a function that checks the current leader once and records a change
  */
-export function leaderNotes(evidence: Evidence, context: FaultContext, watch: RoleWatch): () => Promise<void> {
+export function createLeaderTracker(evidence: MutableEvidence, context: FaultContext, watch: RoleWatch): () => Promise<void> {
   let last = evidence.leaderAfter ?? evidence.leaderBefore;
   return async () => {
     const leader = watch.leader();
     if (leader === undefined || leader === last) return;
     last = leader;
-    await noteLeader(evidence, context, leader);
+    await recordLeader(evidence, context, leader);
   };
 }

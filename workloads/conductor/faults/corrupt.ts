@@ -1,16 +1,16 @@
 import type { PlannedMemberFault } from "../../../schema/run/spec.ts";
-import type { FaultProgram } from "./context.ts";
-import { kill, killBy } from "./kill.ts";
-import { crashAfter, wordsOf } from "./processes.ts";
+import type { FaultHandler } from "./context.ts";
+import { killFault, createKillAction } from "./kill.ts";
+import { crashCommandAfter, formatExecResult } from "./processes.ts";
 
 type Damage = NonNullable<PlannedMemberFault["corrupt"]>;
 
 /**
  * Longer than the timeout for a plain crash, because finding the end of the data in a large preallocated file is slow.
  */
-const limitMs = 60_000;
+const corruptTimeoutMs = 60_000;
 
-const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
+const shellQuote = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
 /**
  * Returns a script that damages the newest matching file and prints `damaged <offset> <before> <after> <path>`. Its arguments are the
@@ -18,10 +18,10 @@ const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
  */
 export const damageScript = ({ damage, file, fromEnd }: Damage, volumePaths: readonly string[]): string => `
 files() {
-  for path in ${volumePaths.map(quoted).join(" ")}; do
+  for path in ${volumePaths.map(shellQuote).join(" ")}; do
     for pid; do
       [ -d "/proc/$pid/root$path" ] || continue
-      find "/proc/$pid/root$path/" -type f -size +0c -path ${quoted(`*/${file.replace(/^\/+/, "")}`)} -exec stat -c '%y|%n' {} +
+      find "/proc/$pid/root$path/" -type f -size +0c -path ${shellQuote(`*/${file.replace(/^\/+/, "")}`)} -exec stat -c '%y|%n' {} +
       break
     done
   done
@@ -56,7 +56,7 @@ files "$@" 2> /dev/null | sort -r | while IFS='|' read -r _ file; do
 done`;
 
 /** Parses the output of {@link damageScript}. Returns undefined if no file matched. */
-export function damageIn(output: string) {
+export function parseDamageOutput(output: string) {
   const [, offset, before, after, path] = /^damaged (\d+) (\d+) (\d+) (.+)$/m.exec(output) ?? [];
   return path === undefined
     ? undefined
@@ -67,22 +67,22 @@ export function damageIn(output: string) {
  * Corrupts a file while the member's processes are stopped and then kills them, so they cannot notice or repair the
  * damage first. The fault is verified like a kill, and by reading the file back.
  */
-export const corrupt: FaultProgram = {
+export const corruptFault: FaultHandler = {
   act: async (context, evidence, pods, watch) => {
     const wanted = evidence.corrupt;
     if (wanted === undefined) throw new Error("the run does not say how to damage a file");
-    const act = killBy(async ({ kubernetes, spec }, member, { name, volumePaths = [] }, onStopped) => {
-      const command = crashAfter(damageScript(wanted, volumePaths));
-      const end = await kubernetes.exec(spec.pods.namespace, name, command, { onOutput: onStopped, limitMs });
-      const damaged = damageIn(end.output);
+    const act = createKillAction(async ({ kubernetes, spec }, member, { name, volumePaths = [] }, onStopped) => {
+      const command = crashCommandAfter(damageScript(wanted, volumePaths));
+      const end = await kubernetes.exec(spec.pods.namespace, name, command, { onOutput: onStopped, limitMs: corruptTimeoutMs });
+      const damaged = parseDamageOutput(end.output);
       if (damaged === undefined) evidence.reason = `${name} has no file with data that matches ${wanted.file}`;
       else if (damaged.before === damaged.after) evidence.reason = `${damaged.path} of ${name} could not be changed`;
       if (damaged !== undefined) member.damaged = damaged;
-      return wordsOf(end);
+      return formatExecResult(end);
     });
     await act(context, evidence, pods, watch);
   },
-  follow: kill.follow,
-  hit: (member) => kill.hit(member) && member.damaged?.before !== member.damaged?.after,
-  unproved: "the files were not seen damaged, and the pods replaced",
+  follow: killFault.follow,
+  hit: (member) => killFault.hit(member) && member.damaged?.before !== member.damaged?.after,
+  unverifiedReason: "the files were not seen damaged, and the pods replaced",
 };

@@ -1,28 +1,28 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
-import { type FaultProgram, observe } from "./context.ts";
-import { hold } from "./hold.ts";
+import { type FaultHandler, addObservation } from "./context.ts";
+import { holdAgentFault } from "./hold.ts";
 
 const pollMs = 200;
 
 /** The agent's report: the number of the member's disk calls that the fault affected. */
-const seenSchema = z.object({ calls: z.int() });
+const diskEffectsSchema = z.object({ calls: z.int() });
 
 /**
  * Makes the disks of members fail, fill up or hang temporarily. The fault is verified by the number of affected disk
  * calls.
  */
-export const disk: FaultProgram = {
+export const diskFault: FaultHandler = {
   act: (context, evidence, pods, watch) =>
-    hold(context, evidence, pods, watch, {
+    holdAgentFault(context, evidence, pods, watch, {
       fault: { disk: evidence.disk ?? {} },
       during: async (member, seen, endsAtMs, cut) => {
         for (;;) {
-          const { calls } = await seen(seenSchema);
+          const { calls } = await seen(diskEffectsSchema);
           member.calls = calls;
           if (calls > 0 && member.goneAtMs === null) {
             member.goneAtMs = context.now();
-            observe(evidence, context, `the disk of ${member.pod} no longer does what it is asked for`);
+            addObservation(evidence, context, `the disk of ${member.pod} no longer does what it is asked for`);
             await context.save(evidence);
           }
           const leftMs = endsAtMs - context.now();
@@ -32,14 +32,14 @@ export const disk: FaultProgram = {
         }
       },
       end: async (member, release) => {
-        const { calls } = await release(seenSchema);
+        const { calls } = await release(diskEffectsSchema);
         if (calls > 0) member.goneAtMs ??= context.now();
         member.calls = calls;
         member.readyAtMs = context.now();
-        observe(evidence, context, `${calls} calls of ${member.pod} to its disk were hit`);
+        addObservation(evidence, context, `${calls} calls of ${member.pod} to its disk were hit`);
       },
     }),
   follow: async () => undefined, // Disks recover as soon as the conductor that injected the fault disconnects.
   hit: ({ calls = 0, goneAtMs, readyAtMs }) => calls > 0 && goneAtMs !== null && readyAtMs !== null,
-  unproved: "the members made no call to their disks that it could hit",
+  unverifiedReason: "the members made no call to their disks that it could hit",
 };

@@ -6,25 +6,25 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import { holdName, podShell } from "../../../schema/run/spec.ts";
-import { type Evidence, type FaultContext, type FaultProgram, type Means, observe } from "./context.ts";
-import { wordsOf } from "./processes.ts";
+import { type MutableEvidence, type FaultContext, type FaultHandler, type BasicFaultContext, addObservation } from "./context.ts";
+import { formatExecResult } from "./processes.ts";
 
 const pollMs = 100;
 /**
  * A hold expires this long after its planned end. Normally the conductor releases it earlier, which verifies the
  * downtime.
  */
-export const expiryMs = 30_000;
+export const holdExpiryMs = 30_000;
 /** The maximum time by which a pod's status is assumed to lag behind its real state. */
 const statusLagMs = 10_000;
 
 /** Ends the hold. No other process runs in a held pod, so the signal reaches only the init container. */
 const releaseCommand = { container: holdName, command: [...podShell.command, "-c", "echo released; kill -TERM -1"] };
 
-type Member = Evidence["members"][number];
+type Member = MutableEvidence["members"][number];
 
 /** Makes the replacement pods with these names wait until `untilMs`. Null removes the holds. */
-export async function setHolds({ kubernetes, spec }: Means, pods: readonly string[], untilMs: number | null) {
+export async function setHolds({ kubernetes, spec }: BasicFaultContext, pods: readonly string[], untilMs: number | null) {
   const expiry = untilMs === null ? null : `${Math.ceil(untilMs / 1000)}`;
   await kubernetes.changeConfigMap(spec.pods.namespace, holdName, Object.fromEntries(pods.map((pod) => [pod, expiry])));
 }
@@ -35,12 +35,12 @@ export async function setHolds({ kubernetes, spec }: Means, pods: readonly strin
  *
  * @returns the last time at which the member was known to be down, or null if it had already started
  */
-export async function release(context: Means, { pod: name, uid }: Pick<Member, "pod" | "uid">): Promise<number | null> {
+export async function releaseHold(context: BasicFaultContext, { pod: name, uid }: Pick<Member, "pod" | "uid">): Promise<number | null> {
   const { kubernetes, spec, now, over } = context;
   const fromMs = now();
   let downAtMs: number | null = null;
   const warn = (error: unknown) => log("warn", "a member is not released yet", { pod: name, reason: messageOf(error) });
-  while (now() < fromMs + (over.aborted ? statusLagMs : expiryMs)) {
+  while (now() < fromMs + (over.aborted ? statusLagMs : holdExpiryMs)) {
     const atMs = now();
     try {
       const pod = await kubernetes.pod(spec.pods.namespace, name);
@@ -49,7 +49,7 @@ export async function release(context: Means, { pod: name, uid }: Pick<Member, "
       if (pod?.uid !== uid && atMs > fromMs + statusLagMs) downAtMs = atMs - statusLagMs; // The pod is slow to start.
       if (pod?.hold === "running") {
         const end = await kubernetes.exec(spec.pods.namespace, name, releaseCommand);
-        if (end.output !== "released") throw new Error(wordsOf(end));
+        if (end.output !== "released") throw new Error(formatExecResult(end));
         downAtMs = atMs;
         break;
       }
@@ -63,17 +63,17 @@ export async function release(context: Means, { pod: name, uid }: Pick<Member, "
 }
 
 /** Adds support for the `for` option (downtime before the restart) to a fault that replaces pods. */
-export function withDowntime(program: FaultProgram): FaultProgram {
+export function withDowntime(program: FaultHandler): FaultHandler {
   return {
     ...program,
     act: async (context, evidence, pods, watch) => {
       if (evidence.forMs === undefined) return await program.act(context, evidence, pods, watch);
-      const lacking = pods.find(({ hold }) => hold === undefined);
-      if (lacking !== undefined) throw new Error(`${lacking.name} has no init container ${holdName} to keep it down`);
+      const podWithoutHold = pods.find(({ hold }) => hold === undefined);
+      if (podWithoutHold !== undefined) throw new Error(`${podWithoutHold.name} has no init container ${holdName} to keep it down`);
       for (const member of evidence.members) member.down = { fromMs: null, untilMs: null };
       await context.save(evidence);
       const names = pods.map(({ name }) => name);
-      await setHolds(context, names, context.now() + evidence.forMs + expiryMs);
+      await setHolds(context, names, context.now() + evidence.forMs + holdExpiryMs);
       const failed = new AbortController();
       const releases = releaseOnTime({ ...context, over: AbortSignal.any([context.over, failed.signal]) }, evidence);
       try {
@@ -91,7 +91,7 @@ export function withDowntime(program: FaultProgram): FaultProgram {
 }
 
 /** Releases each member after it has been down for the requested time, or when the run ends. */
-async function releaseOnTime(context: FaultContext, evidence: Evidence): Promise<void> {
+async function releaseOnTime(context: FaultContext, evidence: MutableEvidence): Promise<void> {
   const { forMs = 0, actedAtMs } = evidence;
   await Promise.all(
     evidence.members.map(async (member) => {
@@ -99,10 +99,10 @@ async function releaseOnTime(context: FaultContext, evidence: Evidence): Promise
       if (down?.untilMs !== null) return;
       const endsAtMs = () => (down.fromMs ?? actedAtMs ?? 0) + forMs;
       while (context.now() < endsAtMs() && !context.over.aborted && member.readyAtMs === null) await sleep(pollMs / 5);
-      const untilMs = await release(context, member);
+      const untilMs = await releaseHold(context, member);
       if (down.fromMs !== null && untilMs !== null && untilMs >= endsAtMs()) {
         down.untilMs = untilMs;
-        observe(evidence, context, `${member.pod} may start after ${Math.round(untilMs - down.fromMs)} ms of downtime`);
+        addObservation(evidence, context, `${member.pod} may start after ${Math.round(untilMs - down.fromMs)} ms of downtime`);
       } else if (down.fromMs !== null) evidence.reason = `${member.pod} was not observed to stay down for ${forMs} ms`;
       await context.save(evidence);
     }),

@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
-import { countOfTarget } from "../../../schema/faults/faults.ts";
+import { targetMemberCount } from "../../../schema/faults/faults.ts";
 import type { FaultEvidence, PlannedFault, PlannedMemberFault } from "../../../schema/run/spec.ts";
 import type { Pod } from "../pod.ts";
-import { type Evidence, type FaultContext, type FaultProgram, type FaultTimes, observe } from "./context.ts";
-import { RoleWatch, sweepMs } from "./role-watch.ts";
-import { findVictims } from "./select-targets.ts";
+import { type MutableEvidence, type FaultContext, type FaultHandler, type FaultTimes, addObservation } from "./context.ts";
+import { RoleWatch, roleSweepMs } from "./role-watch.ts";
+import { selectTargets } from "./select-targets.ts";
 
 /** How long before the injection role polling starts, so that the roles are known in time. */
-const leadMs = 1_000;
+const roleWatchLeadMs = 1_000;
 
 /** Waits until a fault is due, runs it while the members' roles are polled, and saves the evidence. */
 export async function withEvidence(
@@ -17,11 +17,11 @@ export async function withEvidence(
   { plannedAtMs, event }: FaultTimes,
   context: FaultContext,
   earlier: FaultEvidence | undefined,
-  carryOutNow: (evidence: Evidence, watch: RoleWatch) => Promise<void>,
+  execute: (evidence: MutableEvidence, watch: RoleWatch) => Promise<void>,
 ): Promise<void> {
-  const evidence: Evidence = earlier === undefined ? noEvidence(fault, plannedAtMs) : structuredClone(earlier);
+  const evidence: MutableEvidence = earlier === undefined ? initialEvidence(fault, plannedAtMs) : structuredClone(earlier);
   if (evidence.actedAtMs === null) evidence.plannedAtMs = plannedAtMs;
-  await waitUntil((event?.fromMs ?? plannedAtMs) - leadMs - sweepMs(context.spec.endpoints.length), context);
+  await waitUntil((event?.fromMs ?? plannedAtMs) - roleWatchLeadMs - roleSweepMs(context.spec.endpoints.length), context);
   await event?.near?.(); // Start polling roles as late as possible, because it adds load on the members.
   const watch = new RoleWatch(context.spec.endpoints, context.role, context.now);
   try {
@@ -32,10 +32,10 @@ export async function withEvidence(
       evidence.plannedAtMs = context.now();
     }
     if (evidence.actedAtMs === null) Object.assign(evidence, await context.locate?.(evidence));
-    await carryOutNow(evidence, watch);
+    await execute(evidence, watch);
   } catch (error) {
     evidence.reason = messageOf(error);
-    observe(evidence, context, `the fault was given up: ${evidence.reason}`);
+    addObservation(evidence, context, `the fault was given up: ${evidence.reason}`);
     log("error", "a fault failed", { run: context.spec.run, fault: fault.index, error: evidence.reason });
   } finally {
     await watch.end();
@@ -49,8 +49,8 @@ export async function withEvidence(
  *
  * @param earlier The evidence saved before a conductor restart. Steps that were already done are not repeated.
  */
-export async function carryOut(
-  kind: FaultProgram,
+export async function executeFault(
+  handler: FaultHandler,
   fault: PlannedMemberFault,
   times: FaultTimes,
   context: FaultContext,
@@ -59,18 +59,18 @@ export async function carryOut(
   for (const { pod } of earlier?.members ?? []) context.hit.add(pod);
   await withEvidence(fault, times, context, earlier, async (evidence, watch) => {
     try {
-      if (evidence.actedAtMs === null) await act(kind, fault, times, context, evidence, watch);
-      else observe(evidence, context, "the conductor was started again and goes on watching");
-      if (evidence.members.length > 0) await kind.follow(context, evidence, watch);
+      if (evidence.actedAtMs === null) await injectFault(handler, fault, times, context, evidence, watch);
+      else addObservation(evidence, context, "the conductor was started again and goes on watching");
+      if (evidence.members.length > 0) await handler.follow(context, evidence, watch);
     } finally {
       for (const { pod } of evidence.members) context.hit.delete(pod);
-      evidence.applied = evidence.members.filter(kind.hit).length === countOfTarget(evidence.target ?? fault.target);
+      evidence.applied = evidence.members.filter(handler.hit).length === targetMemberCount(evidence.target ?? fault.target);
     }
   });
 }
 
 /** Returns the fields of a planned fault that are copied into its evidence. */
-function requestOf({ atMs: _atMs, when: _when, ...fault }: PlannedFault) {
+function plannedFieldsOf({ atMs: _atMs, when: _when, ...fault }: PlannedFault) {
   if ("program" in fault) return { index: fault.index, kind: fault.kind, image: fault.program.image };
   // The request is omitted because its headers may contain secrets.
   if ("request" in fault) return { index: fault.index, kind: fault.kind, target: fault.target };
@@ -79,9 +79,9 @@ function requestOf({ atMs: _atMs, when: _when, ...fault }: PlannedFault) {
   return { ...rest, choice };
 }
 
-export function noEvidence(fault: PlannedFault, plannedAtMs: number): FaultEvidence {
+export function initialEvidence(fault: PlannedFault, plannedAtMs: number): FaultEvidence {
   return {
-    ...requestOf(fault),
+    ...plannedFieldsOf(fault),
     plannedAtMs,
     actedAtMs: null,
     applied: false,
@@ -95,16 +95,16 @@ export function noEvidence(fault: PlannedFault, plannedAtMs: number): FaultEvide
 }
 
 /** Selects the target members, looks up their pods and injects the fault. */
-async function act(
-  kind: FaultProgram,
+async function injectFault(
+  handler: FaultHandler,
   fault: PlannedMemberFault,
   times: FaultTimes,
   context: FaultContext,
-  evidence: Evidence,
+  evidence: MutableEvidence,
   watch: RoleWatch,
 ): Promise<void> {
   const { target = fault.target } = evidence;
-  const victims = kind.holdBack ? [] : await findVictims({ ...fault, target }, times, context, watch);
+  const victims = handler.holdBack ? [] : await selectTargets({ ...fault, target }, times, context, watch);
   if (typeof victims === "string") {
     evidence.reason = victims;
     return;
@@ -133,8 +133,8 @@ async function act(
   evidence.leaderBefore = watch.leader() ?? null;
   evidence.actedAtMs = context.now();
   await context.save(evidence); // Save first, so that a conductor that restarts now does not inject the fault twice.
-  evidence.reason = kind.unproved;
-  await kind.act(context, evidence, pods, watch);
+  evidence.reason = handler.unverifiedReason;
+  await handler.act(context, evidence, pods, watch);
 }
 
 async function waitUntil(atMs: number, { now, over }: FaultContext): Promise<void> {

@@ -2,32 +2,32 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { messageOf } from "../../../schema/errors.ts";
 import type { Pod } from "../pod.ts";
-import type { AgentFault, AgentHit } from "./agent-faults.ts";
-import { type Evidence, endByCrash, type FaultContext, leaderNotes, observe } from "./context.ts";
+import type { AgentFault, ActiveAgentFault } from "./agent-faults.ts";
+import { type MutableEvidence, markEndedByCrash, type FaultContext, createLeaderTracker, addObservation } from "./context.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
 const pollMs = 20;
 
-type Member = Evidence["members"][number];
+type Member = MutableEvidence["members"][number];
 
 /** A fault that agents keep active for a duration, with the callbacks that observe it. */
 export interface HeldFault {
   readonly fault: AgentFault;
   /** Queries the agent for the effects on a member until `endsAtMs`, or until `cut` aborts. */
-  readonly during: (member: Member, seen: AgentHit["seen"], endsAtMs: number, cut: AbortSignal) => Promise<void>;
+  readonly during: (member: Member, seen: ActiveAgentFault["seen"], endsAtMs: number, cut: AbortSignal) => Promise<void>;
   /** Ends the fault through the agent and records the effects that the agent observed. */
-  readonly end: (member: Member, release: AgentHit["release"]) => Promise<void>;
+  readonly end: (member: Member, release: ActiveAgentFault["release"]) => Promise<void>;
 }
 
 /** Keeps an agent fault active on members for its duration, and tracks leader changes during that time. */
-export async function hold(
+export async function holdAgentFault(
   context: FaultContext,
-  evidence: Evidence,
+  evidence: MutableEvidence,
   pods: readonly Pod[],
   watch: RoleWatch,
   held: HeldFault,
 ): Promise<void> {
-  const noteLeader = leaderNotes(evidence, context, watch);
+  const noteLeader = createLeaderTracker(evidence, context, watch);
   const over = new AbortController();
   const watchLeader = async (): Promise<void> => {
     while (!over.signal.aborted) {
@@ -35,22 +35,22 @@ export async function hold(
       await sleep(pollMs);
     }
   };
-  const members = Promise.all(pods.map((pod) => holdOn(context, evidence, pod, held)));
+  const members = Promise.all(pods.map((pod) => holdFaultOnPod(context, evidence, pod, held)));
   await Promise.all([members.finally(() => over.abort()), watchLeader()]);
 }
 
-async function holdOn(context: FaultContext, evidence: Evidence, pod: Pod, held: HeldFault): Promise<void> {
+async function holdFaultOnPod(context: FaultContext, evidence: MutableEvidence, pod: Pod, held: HeldFault): Promise<void> {
   const member = evidence.members.find(({ uid }) => uid === pod.uid);
   const endsAtMs = (evidence.actedAtMs ?? context.now()) + (evidence.forMs ?? 0);
-  let isTold = false;
+  let hasFailed = false;
   const attempt = async (work: () => Promise<void>): Promise<void> => {
     try {
       await work();
     } catch (error) {
       const reason = `${pod.name}: ${messageOf(error)}`;
-      if (!isTold) evidence.reason = reason; // Keep the first error, because later errors may be its consequences.
-      isTold = true;
-      observe(evidence, context, reason);
+      if (!hasFailed) evidence.reason = reason; // Keep the first error, because later errors may be its consequences.
+      hasFailed = true;
+      addObservation(evidence, context, reason);
     }
     await context.save(evidence);
   };
@@ -66,14 +66,14 @@ async function holdOn(context: FaultContext, evidence: Evidence, pod: Pod, held:
       await step;
     });
     await step;
-    const hasLasted = !isTold;
+    const hasLasted = !hasFailed;
     if (dead === undefined) step = attempt(() => held.end(member, hit.release));
     else {
-      endByCrash(evidence, context, member);
+      markEndedByCrash(evidence, context, member);
       // Release the fault only after the crash, so that a delayed sync cannot complete. The effects can then no longer
       // be examined.
       await dead;
-      await hit.release(z.unknown()).catch((error: unknown) => observe(evidence, context, messageOf(error)));
+      await hit.release(z.unknown()).catch((error: unknown) => addObservation(evidence, context, messageOf(error)));
     }
     await step;
     if (!hasLasted) member.goneAtMs = null;

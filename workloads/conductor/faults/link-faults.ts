@@ -4,7 +4,7 @@ import type { FaultEvidence, PlannedLinkFault } from "../../../schema/run/spec.t
 import { seededRandom } from "../../core/random.ts";
 import { chooseLinks } from "../network/choose-links.ts";
 import type { LinkControl } from "../network/control.ts";
-import { type Evidence, type FaultContext, type FaultTimes, leaderNotes, observe } from "./context.ts";
+import { type MutableEvidence, type FaultContext, type FaultTimes, createLeaderTracker, addObservation } from "./context.ts";
 import { withEvidence } from "./execute-fault.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
@@ -18,21 +18,21 @@ const linkStream = 0x6c6b;
  *
  * @param earlier The evidence saved before a conductor restart. The links were restored when that conductor stopped.
  */
-export async function carryOutOnLinks(
+export async function executeLinkFault(
   fault: PlannedLinkFault,
   times: FaultTimes,
   context: LinkContext,
   earlier: FaultEvidence | undefined,
 ): Promise<void> {
   if (earlier !== undefined) {
-    await context.save(earlier.healedAtMs == null ? { ...earlier, applied: false, reason: brokenOff } : earlier);
+    await context.save(earlier.healedAtMs == null ? { ...earlier, applied: false, reason: interruptedReason } : earlier);
     return;
   }
   await withEvidence(fault, times, context, undefined, async (evidence, watch) => {
     evidence.healedAtMs = null;
     const links = await findLinks({ ...fault, links: evidence.choice ?? fault.links }, times, context, watch);
     if (typeof links === "string") evidence.reason = links;
-    else if (context.links !== undefined) await hold(fault, links, context.links, { context, evidence, watch });
+    else if (context.links !== undefined) await holdLinkFault(fault, links, context.links, { context, evidence, watch });
   });
 }
 
@@ -40,19 +40,19 @@ interface LinkContext extends FaultContext {
   readonly links: LinkControl | undefined;
 }
 
-const brokenOff = "the conductor was started again while it lasted, and its links were left alone from then on";
+const interruptedReason = "the conductor was started again while it lasted, and its links were left alone from then on";
 
-interface Watched {
+interface ObservedFault {
   readonly context: FaultContext;
-  readonly evidence: Evidence;
+  readonly evidence: MutableEvidence;
   readonly watch: RoleWatch;
 }
 
-async function hold(
+async function holdLinkFault(
   { index, shape, forMs }: PlannedLinkFault,
   links: LinkSet,
   control: LinkControl,
-  { context, evidence, watch }: Watched,
+  { context, evidence, watch }: ObservedFault,
 ): Promise<void> {
   evidence.linkGroups = links.groups;
   evidence.leaderBefore = watch.leader() ?? null;
@@ -60,18 +60,18 @@ async function hold(
   await context.save(evidence);
   const { atMs, problems } = await control.put(index, links, shape);
   evidence.actedAtMs = atMs;
-  observe(evidence, context, `${links.size} links changed`);
+  addObservation(evidence, context, `${links.size} links changed`);
   await watchLeader(atMs + forMs, { context, evidence, watch });
   const healed = await control.lift(index);
   evidence.healedAtMs = healed.atMs;
-  observe(evidence, context, "the links are as before");
+  addObservation(evidence, context, "the links are as before");
   const failures = [...new Set([...problems, ...healed.problems])];
   evidence.applied = failures.length === 0 && healed.atMs - atMs >= forMs;
   if (!evidence.applied) evidence.reason = failures.join("; ") || "the run ended before the fault did";
 }
 
-async function watchLeader(untilMs: number, { context, evidence, watch }: Watched): Promise<void> {
-  const noteLeader = leaderNotes(evidence, context, watch);
+async function watchLeader(untilMs: number, { context, evidence, watch }: ObservedFault): Promise<void> {
+  const noteLeader = createLeaderTracker(evidence, context, watch);
   while (context.now() < untilMs && !context.over.aborted) {
     await noteLeader();
     await sleep(pollMs);

@@ -1,13 +1,13 @@
 import { z } from "zod";
 import { messageOf } from "../../../schema/errors.ts";
 import { killedExitCode, type Pod } from "../pod.ts";
-import { type Evidence, type FaultContext, type FaultProgram, observe } from "./context.ts";
-import { followBy } from "./kill.ts";
+import { type MutableEvidence, type FaultContext, type FaultHandler, addObservation } from "./context.ts";
+import { createRecoveryFollower } from "./kill.ts";
 
 /** The termination reason that the kubelet reports for a container that ran out of memory. */
-const killedForMemory = "OOMKilled";
+const oomKilledReason = "OOMKilled";
 
-const follow = followBy((member, pod, nowMs) => {
+const follow = createRecoveryFollower((member, pod, nowMs) => {
   const { restarts = 0 } = member;
   if (pod?.uid !== member.uid || !(pod.killed || pod.restarts > restarts)) return;
   member.goneAtMs ??= nowMs;
@@ -22,7 +22,7 @@ const follow = followBy((member, pod, nowMs) => {
  * a container's cgroup before the runtime reads that reason. In that case, SIGKILL together with an OOM kill in the
  * pod's cgroup counts as proof.
  */
-export const memory: FaultProgram = {
+export const memoryFault: FaultHandler = {
   act: async (context, evidence, pods, watch) => {
     for (const pod of pods) {
       const member = evidence.members.find(({ uid }) => uid === pod.uid);
@@ -30,23 +30,23 @@ export const memory: FaultProgram = {
     }
     // Save the restart counts first, because verification needs them after a conductor restart.
     await context.save(evidence);
-    await Promise.all([...pods.map((pod) => exhaust(context, evidence, pod)), follow(context, evidence, watch)]);
+    await Promise.all([...pods.map((pod) => triggerOomKill(context, evidence, pod)), follow(context, evidence, watch)]);
   },
   follow,
   hit: ({ ended, exitCode, oomKills = 0, goneAtMs }) =>
-    goneAtMs !== null && (ended === killedForMemory || (exitCode === killedExitCode && oomKills > 0)),
-  unproved: `the pods' status did not say ${killedForMemory}`,
+    goneAtMs !== null && (ended === oomKilledReason || (exitCode === killedExitCode && oomKills > 0)),
+  unverifiedReason: `the pods' status did not say ${oomKilledReason}`,
 };
 
-async function exhaust(context: FaultContext, evidence: Evidence, pod: Pod): Promise<void> {
+async function triggerOomKill(context: FaultContext, evidence: MutableEvidence, pod: Pod): Promise<void> {
   try {
     const hit = await context.byAgent(pod, "memory");
     const { killed, oomKills } = await hit.release(z.object({ killed: z.int(), oomKills: z.int().nullish() }));
     const member = evidence.members.find(({ uid }) => uid === pod.uid);
     if (member !== undefined && oomKills != null) member.oomKills = oomKills;
-    observe(evidence, context, `the kernel killed ${killed} processes of ${pod.name}`);
+    addObservation(evidence, context, `the kernel killed ${killed} processes of ${pod.name}`);
   } catch (error) {
     evidence.reason = messageOf(error);
-    observe(evidence, context, `${pod.name} was not killed for memory: ${evidence.reason}`);
+    addObservation(evidence, context, `${pod.name} was not killed for memory: ${evidence.reason}`);
   }
 }

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
 import type { Pod } from "../pod.ts";
-import { type Evidence, endByCrash, type FaultContext, type FaultProgram, noteLeader, observe } from "./context.ts";
-import { pauseFor, wordsOf } from "./processes.ts";
+import { type MutableEvidence, markEndedByCrash, type FaultContext, type FaultHandler, recordLeader, addObservation } from "./context.ts";
+import { timedPauseCommand, formatExecResult } from "./processes.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
 const pollMs = 20;
@@ -14,20 +14,20 @@ const execGraceMs = 10_000;
  * connections and memory but do not respond. One script in the pod does both, so nothing stays frozen if the conductor
  * dies. The fault is verified when a member stops responding and then responds again from the same container.
  */
-export const pause: FaultProgram = {
+export const pauseFault: FaultHandler = {
   act: async (context, evidence, pods, watch) => {
     await Promise.all([
       ...pods.map(async (pod) => await freeze(context, evidence, pod, watch)),
       // Observe concurrently, because members are unresponsive only while the script runs.
-      follow(context, evidence, watch),
+      followPause(context, evidence, watch),
     ]);
   },
-  follow,
+  follow: followPause,
   hit: ({ goneAtMs, readyAtMs, paused }) => paused === true && goneAtMs !== null && readyAtMs !== null,
-  unproved: "the members were not seen silent and answering again",
+  unverifiedReason: "the members were not seen silent and answering again",
 };
 
-async function freeze(context: FaultContext, evidence: Evidence, pod: Pod, watch: RoleWatch): Promise<void> {
+async function freeze(context: FaultContext, evidence: MutableEvidence, pod: Pod, watch: RoleWatch): Promise<void> {
   const { namespace } = context.spec.pods;
   const member = evidence.members.find(({ uid }) => uid === pod.uid);
   const { forMs } = evidence;
@@ -40,28 +40,28 @@ async function freeze(context: FaultContext, evidence: Evidence, pod: Pod, watch
     const isSilent = member.goneAtMs !== null && watch.members().every((one) => one.pod !== pod.name);
     if (!(isPausing || member.paused) || !isSilent || member.readyAtMs !== null || restarts !== pod.restarts) return;
     member.paused = true;
-    endByCrash(evidence, context, member);
+    markEndedByCrash(evidence, context, member);
   });
   try {
-    const end = await context.kubernetes.exec(namespace, pod.name, pauseFor(forMs), { limitMs: forMs + execGraceMs });
+    const end = await context.kubernetes.exec(namespace, pod.name, timedPauseCommand(forMs), { limitMs: forMs + execGraceMs });
     const after = await context.kubernetes.pod(namespace, pod.name);
     if (member.endedByCrash) return;
-    observe(evidence, context, `processes of ${pod.name}: ${wordsOf(end)}`);
+    addObservation(evidence, context, `processes of ${pod.name}: ${formatExecResult(end)}`);
     const restarted = after?.uid !== pod.uid || after.restarts !== pod.restarts;
     if (restarted) {
       evidence.reason = `the container of ${pod.name} was started again while it was paused; pause for a shorter time`;
-      observe(evidence, context, evidence.reason);
+      addObservation(evidence, context, evidence.reason);
     }
     member.paused = end.failure === undefined && end.output !== "" && !restarted;
   } catch (error) {
     evidence.reason = messageOf(error);
-    observe(evidence, context, `${pod.name} could not be paused: ${evidence.reason}`);
+    addObservation(evidence, context, `${pod.name} could not be paused: ${evidence.reason}`);
   } finally {
     isPausing = false;
   }
 }
 
-async function follow(context: FaultContext, evidence: Evidence, watch: RoleWatch): Promise<void> {
+async function followPause(context: FaultContext, evidence: MutableEvidence, watch: RoleWatch): Promise<void> {
   const actedAtMs = evidence.actedAtMs ?? context.now();
   const resumesAtMs = actedAtMs + (evidence.forMs ?? 0);
   const hit = new Set(evidence.members.map((member) => member.pod));
@@ -71,12 +71,12 @@ async function follow(context: FaultContext, evidence: Evidence, watch: RoleWatc
     for (const member of evidence.members) {
       if (member.goneAtMs === null && (watch.lastSilentAtMs(member.pod) ?? 0) > actedAtMs) {
         member.goneAtMs = nowMs;
-        observe(evidence, context, `${member.pod} no longer answers`);
+        addObservation(evidence, context, `${member.pod} no longer answers`);
         await context.save(evidence);
       }
       if (member.goneAtMs !== null && member.readyAtMs === null && answering.has(member.pod) && nowMs >= resumesAtMs) {
         member.readyAtMs = nowMs;
-        observe(evidence, context, `${member.pod} answers again`);
+        addObservation(evidence, context, `${member.pod} answers again`);
         await context.save(evidence);
       }
     }
@@ -84,7 +84,7 @@ async function follow(context: FaultContext, evidence: Evidence, watch: RoleWatc
       // Ignore the paused members' view of the leader until they respond again.
       const isBack = evidence.members.every(({ readyAtMs }) => readyAtMs !== null);
       const leader = watch.leader(isBack ? new Set() : hit);
-      if (leader !== undefined) await noteLeader(evidence, context, leader);
+      if (leader !== undefined) await recordLeader(evidence, context, leader);
     }
     const over = nowMs > resumesAtMs + execGraceMs;
     if (over || evidence.members.every((member) => member.readyAtMs !== null)) {
@@ -92,5 +92,5 @@ async function follow(context: FaultContext, evidence: Evidence, watch: RoleWatc
     }
     await sleep(pollMs);
   }
-  observe(evidence, context, "the run ended before everything was seen");
+  addObservation(evidence, context, "the run ended before everything was seen");
 }

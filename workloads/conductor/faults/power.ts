@@ -1,30 +1,30 @@
 import { z } from "zod";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
-import type { FaultContext, FaultProgram } from "./context.ts";
-import { kill, killBy } from "./kill.ts";
+import type { FaultContext, FaultHandler } from "./context.ts";
+import { killFault, createKillAction } from "./kill.ts";
 
-const seen = z.object({ volumes: z.array(z.strictObject({ name: z.string(), isCut: z.boolean() })) });
+const powerEffectsSchema = z.object({ volumes: z.array(z.strictObject({ name: z.string(), isCut: z.boolean() })) });
 
 /**
  * Simulates a power loss. The node's agent stops the member's processes and shuts down its volumes so that nothing more
  * is written, then kills the processes and remounts the volumes. The fault is verified like a kill, and by the agent's
  * report on each volume.
  */
-export const power: FaultProgram = {
-  prepare: syncAll,
-  act: killBy(async ({ byAgent }, member, pod, onStopped) => {
+export const powerFault: FaultHandler = {
+  prepare: syncAllVolumes,
+  act: createKillAction(async ({ byAgent }, member, pod, onStopped) => {
     const hit = await byAgent(pod, "power");
     onStopped();
-    const { volumes } = await hit.release(seen);
+    const { volumes } = await hit.release(powerEffectsSchema);
     member.volumes = volumes;
-    const words = volumes.map(({ name, isCut }) => `${name} ${isCut ? "was" : "was not"} shut down and mounted anew`);
-    return `killed; ${words.join(", ")}`;
+    const volumeResults = volumes.map(({ name, isCut }) => `${name} ${isCut ? "was" : "was not"} shut down and mounted anew`);
+    return `killed; ${volumeResults.join(", ")}`;
   }),
-  follow: kill.follow,
+  follow: killFault.follow,
   hit: (member) =>
-    kill.hit(member) && member.volumes?.length !== 0 && member.volumes?.every(({ isCut }) => isCut) === true,
-  unproved: "the volumes were not seen shut down and mounted anew, and the pods replaced",
+    killFault.hit(member) && member.volumes?.length !== 0 && member.volumes?.every(({ isCut }) => isCut) === true,
+  unverifiedReason: "the volumes were not seen shut down and mounted anew, and the pods replaced",
 };
 
 /**
@@ -37,7 +37,7 @@ const syncTries = 6;
  * only its latest writes. Without this sync, a newly deployed network would also lose its initial files and never start
  * again.
  */
-async function syncAll({
+async function syncAllVolumes({
   byAgent,
   kubernetes,
   spec,

@@ -4,14 +4,14 @@
  * process.
  */
 import { type PodCommand, podShell } from "../../../schema/run/spec.ts";
-import type { CommandEnd } from "../exec-result.ts";
+import type { ExecResult } from "../exec-result.ts";
 
 /**
  * Stops every process except PID 1 and this script. Afterwards, the positional arguments are the member's PIDs, and
  * `shell` is the main process of the shell container. This script dies with that process, so the process must not exit
  * first when the pod is deleted.
  */
-const stop = `
+const stopProcessesScript = `
 kill -STOP -1 2> /dev/null
 victims= shell=
 for folder in /proc/[0-9]*; do
@@ -41,8 +41,8 @@ set -- $victims
  * @param whileStopped A script that runs while the processes are stopped, with their PIDs as its arguments. It must
  * print nothing until it is done, because the first output makes the conductor delete the pod.
  */
-export const crashAfter = (meanwhile: string): PodCommand =>
-  script(`${stop}${meanwhile}
+export const crashCommandAfter = (whileStopped: string): PodCommand =>
+  shellCommand(`${stopProcessesScript}${whileStopped}
 echo "stopped $#"
 asked() { # true when SIGTERM, which is signal 15, waits for one of them
   for pid; do
@@ -62,28 +62,28 @@ echo "killed $#"
 [ -z "$shell" ] || kill -KILL $shell
 `);
 
-export const crash: PodCommand = crashAfter("");
+export const crashCommand: PodCommand = crashCommandAfter("");
 
 /**
  * Returns a command that stops a pod's processes for `ms` and then resumes them, even if the caller has disconnected.
  */
-export const pauseFor = (ms: number): PodCommand =>
-  script(`trap "" TERM HUP INT PIPE
-${stop}
+export const timedPauseCommand = (ms: number): PodCommand =>
+  shellCommand(`trap "" TERM HUP INT PIPE
+${stopProcessesScript}
 sleep ${ms / 1000}
 kill -CONT -1
 echo "stopped $# for ${Math.round(ms)} ms"
 `);
 
-/** Stops a pod's processes until {@link resume} runs, or until the kubelet considers them dead and restarts them. */
-export const pause: PodCommand = script(stop);
+/** Stops a pod's processes until {@link resumeCommand} runs, or until the kubelet considers them dead and restarts them. */
+export const pauseCommand: PodCommand = shellCommand(stopProcessesScript);
 
-export const resume: PodCommand = script("kill -CONT -1");
+export const resumeCommand: PodCommand = shellCommand("kill -CONT -1");
 
 /** Formats the output and the failure of a command as a single line. */
-export const wordsOf = ({ output, failure }: CommandEnd): string =>
+export const formatExecResult = ({ output, failure }: ExecResult): string =>
   [output.trim(), failure].filter(Boolean).join(": ").replaceAll("\n", ", ") || "the connection broke off";
 
-function script(text: string): PodCommand {
+function shellCommand(text: string): PodCommand {
   return { container: podShell.container, command: [...podShell.command, "-c", text] };
 }

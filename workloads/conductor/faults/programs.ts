@@ -1,30 +1,30 @@
 import type { MemberFaultKind } from "../../../schema/faults/faults.ts";
-import { clock } from "./clock.ts";
-import type { FaultProgram } from "./context.ts";
-import { corrupt } from "./corrupt.ts";
-import { disk } from "./disk.ts";
+import { clockFault } from "./clock.ts";
+import type { FaultHandler } from "./context.ts";
+import { corruptFault } from "./corrupt.ts";
+import { diskFault } from "./disk.ts";
 import { withDowntime } from "./downtime.ts";
-import { kill } from "./kill.ts";
-import { memory } from "./memory.ts";
-import { pause } from "./pause.ts";
-import { power } from "./power.ts";
-import { rewire } from "./rewire.ts";
-import { slow } from "./slow.ts";
-import { start } from "./start.ts";
-import { wipe } from "./wipe.ts";
+import { killFault } from "./kill.ts";
+import { memoryFault } from "./memory.ts";
+import { pauseFault } from "./pause.ts";
+import { powerFault } from "./power.ts";
+import { rewireFault } from "./rewire.ts";
+import { slowFault } from "./slow.ts";
+import { startFault } from "./start.ts";
+import { wipeFault } from "./wipe.ts";
 
-type Programs = Readonly<Record<MemberFaultKind, FaultProgram>>;
+type FaultHandlers = Readonly<Record<MemberFaultKind, FaultHandler>>;
 /** The handler that injects and verifies each kind of member fault. */
-export const faultPrograms: Programs = {
-  kill: withDowntime(kill),
-  wipe: withDowntime(wipe),
-  power: withDowntime(power),
-  corrupt: withDowntime(corrupt),
-  pause,
-  slow,
-  rewire,
-  clock,
-  disk,
-  memory,
-  start,
+export const faultHandlers: FaultHandlers = {
+  kill: withDowntime(killFault),
+  wipe: withDowntime(wipeFault),
+  power: withDowntime(powerFault),
+  corrupt: withDowntime(corruptFault),
+  pause: pauseFault,
+  slow: slowFault,
+  rewire: rewireFault,
+  clock: clockFault,
+  disk: diskFault,
+  memory: memoryFault,
+  start: startFault,
 };

@@ -1,16 +1,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MembersState } from "../../../schema/actions/membership-api.ts";
 import { messageOf } from "../../../schema/errors.ts";
-import type { FaultEvidence, PlannedChange } from "../../../schema/run/spec.ts";
-import type { Members } from "../membership.ts";
-import { Refused } from "../request-error.ts";
-import { type Evidence, type FaultContext, type FaultTimes, leaderNotes, observe } from "./context.ts";
+import type { FaultEvidence, PlannedResize } from "../../../schema/run/spec.ts";
+import type { MembershipController } from "../membership.ts";
+import { RequestError } from "../request-error.ts";
+import { type MutableEvidence, type FaultContext, type FaultTimes, createLeaderTracker, addObservation } from "./context.ts";
 import { withEvidence } from "./execute-fault.ts";
 
 const pollMs = 200;
 
 interface MembersContext extends FaultContext {
-  readonly members: Members | undefined;
+  readonly members: MembershipController | undefined;
 }
 
 /**
@@ -20,7 +20,7 @@ interface MembersContext extends FaultContext {
  * @param earlier The evidence saved before a conductor restart. The change has continued since then.
  */
 export async function reconfigure(
-  fault: PlannedChange,
+  fault: PlannedResize,
   times: FaultTimes,
   context: MembersContext,
   earlier: FaultEvidence | undefined,
@@ -29,9 +29,9 @@ export async function reconfigure(
     const { members, spec, over } = context;
     if (members === undefined) throw new Error(`the members of ${spec.system} cannot change while it serves`);
     evidence.leaderBefore ??= watch.leader() ?? null;
-    const noteLeaders = leaderNotes(evidence, context, watch);
+    const noteLeaders = createLeaderTracker(evidence, context, watch);
     await resizeTo(fault.replicas, members, over, async (state) => {
-      await note(fault, context, evidence, state);
+      await recordMembershipChange(fault, context, evidence, state);
       await noteLeaders();
     });
     evidence.applied = true;
@@ -46,20 +46,20 @@ export async function reconfigure(
  */
 export async function resizeTo(
   replicas: number,
-  members: Members,
+  members: MembershipController,
   over: AbortSignal,
-  look: (state: MembersState) => Promise<void> = async () => undefined,
+  onState: (state: MembersState) => Promise<void> = async () => undefined,
 ): Promise<void> {
   let reason = "the run ended before the members had changed";
   while (!over.aborted) {
     try {
       const state = await members.state();
-      await look(state);
+      await onState(state);
       if (state.wished !== replicas) await members.resize(replicas);
       else if (state.change === null && state.members.length === replicas) return;
       reason = state.change?.waitsFor ?? state.problem ?? reason;
     } catch (error) {
-      if (error instanceof Refused && error.status === 400) throw error;
+      if (error instanceof RequestError && error.status === 400) throw error;
       reason = messageOf(error); // Another change or an election may be in progress, so retry.
     }
     await sleep(pollMs);
@@ -68,10 +68,10 @@ export async function resizeTo(
 }
 
 /** Records in the evidence which members join or leave, and when they have done so. */
-async function note(
-  { replicas }: PlannedChange,
+async function recordMembershipChange(
+  { replicas }: PlannedResize,
   context: MembersContext,
-  evidence: Evidence,
+  evidence: MutableEvidence,
   { members, change }: MembersState,
 ): Promise<void> {
   const nowMs = context.now();
@@ -89,11 +89,11 @@ async function note(
         readyAtMs: null,
       }));
   }
-  if (change !== null && change.waitsFor !== null) observe(evidence, context, `the change waits: ${change.waitsFor}`);
+  if (change !== null && change.waitsFor !== null) addObservation(evidence, context, `the change waits: ${change.waitsFor}`);
   for (const member of evidence.members) {
     const isDone = change === null && member.ordinal < replicas === members.includes(member.ordinal);
     if (isDone) member.readyAtMs ??= nowMs;
   }
-  if (change === null) observe(evidence, context, `the members are ${members.join(", ")}`);
+  if (change === null) addObservation(evidence, context, `the members are ${members.join(", ")}`);
   await context.save(evidence);
 }

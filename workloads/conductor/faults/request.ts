@@ -3,15 +3,15 @@ import { messageOf } from "../../../schema/errors.ts";
 import type { Endpoint, FaultEvidence, PlannedRequest, RunSpec } from "../../../schema/run/spec.ts";
 import { compileExcerpt } from "../../core/failures.ts";
 import { clientSchema } from "../../custom/parameters.ts";
-import { compileMeaning, statusText, variablesOf } from "../../custom/parse-response.ts";
+import { compileResponseParser, statusText, responseVariablesOf } from "../../custom/parse-response.ts";
 import { secretHeaderValues } from "../../custom/requests.ts";
-import { rpcErrorIn } from "../../custom/rpc-errors.ts";
-import { compileAskOnce } from "../../custom/single-request.ts";
+import { findRpcError } from "../../custom/rpc-errors.ts";
+import { compileSingleRequest } from "../../custom/single-request.ts";
 import type { FaultContext, FaultTimes } from "./context.ts";
 import { withEvidence } from "./execute-fault.ts";
-import { findVictims } from "./select-targets.ts";
+import { selectTargets } from "./select-targets.ts";
 
-const mostAnswerLength = 400;
+const maxResponseLength = 400;
 
 /**
  * Sends the request of an action once to each target member. The action is verified if every response is a success.
@@ -30,7 +30,7 @@ export async function sendRequest(
   await withEvidence(action, times, context, undefined, async (evidence, watch) => {
     const { target = action.target } = evidence;
     // A request must not stop faults from selecting the same members, so it marks them in a copy of the set.
-    const members = await findVictims({ ...action, target }, times, { ...context, hit: new Set(context.hit) }, watch);
+    const members = await selectTargets({ ...action, target }, times, { ...context, hit: new Set(context.hit) }, watch);
     if (typeof members === "string") throw new Error(members);
     evidence.leaderBefore = watch.leader() ?? null;
     evidence.actedAtMs = context.now();
@@ -51,16 +51,16 @@ function compileSend({ request: planned, timeoutMs }: PlannedRequest, { system, 
   const request = singleRequestSchema.parse(planned);
   // Only a custom network has named ports and a connector. All others are reached at the URLs of their endpoints.
   const client = system === "custom" ? clientSchema.parse(parameters) : { ports: {}, operations: {} };
-  const ask = compileAskOnce(request, client, timeoutMs);
-  const meaningOf = compileMeaning(request);
+  const ask = compileSingleRequest(request, client, timeoutMs);
+  const parse = compileResponseParser(request);
   const excerpt = compileExcerpt([request, ...Object.values(client.operations)].flatMap(secretHeaderValues));
-  const short = (text: string) => excerpt(text, mostAnswerLength);
+  const short = (text: string) => excerpt(text, maxResponseLength);
   return async (endpoint: Endpoint): Promise<{ ok: boolean; text: string }> => {
     try {
       const answer = await ask(endpoint, { key: "", value: "" });
-      const meaning = meaningOf(answer);
+      const parsed = parse(answer);
       // An RPC error means that nothing was changed, even if `ok` is true.
-      const problem = "problem" in meaning ? meaning.problem : rpcErrorIn(variablesOf(answer).json)?.message;
+      const problem = "problem" in parsed ? parsed.problem : findRpcError(responseVariablesOf(answer).json)?.message;
       const shown = short([statusText(answer), answer.body].filter((part) => part !== "").join(", "));
       return problem === undefined
         ? { ok: true, text: `responded with ${shown}` }

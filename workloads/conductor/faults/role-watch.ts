@@ -8,32 +8,32 @@ const pollMs = 25;
 /**
  * The maximum number of role queries per second across all members. More would take too much CPU from a large network.
  */
-const mostAsked = 200;
+const maxQueriesPerSecond = 200;
 
 /** The minimum interval between two queries to a fault's target in a large network. */
-const focusMs = 500;
+const minFocusIntervalMs = 500;
 
-const restMs = (members: number): number => Math.max(pollMs, (1000 * members) / mostAsked);
+const pollIntervalMs = (members: number): number => Math.max(pollMs, (1000 * members) / maxQueriesPerSecond);
 
 /**
  * Returns the time needed to query every member once. Queries to a large network are staggered so that responses arrive
  * in time.
  */
-export const sweepMs = (members: number): number => (members <= 20 ? 0 : (1000 * members) / mostAsked);
+export const roleSweepMs = (members: number): number => (members <= 20 ? 0 : (1000 * members) / maxQueriesPerSecond);
 
 /** Queries the role of one member. See `ConnectorModule.role`. */
-export type AskRole = (endpoint: Endpoint, network: readonly Endpoint[]) => Promise<Member | undefined>;
+export type RoleQuery = (endpoint: Endpoint, network: readonly Endpoint[]) => Promise<Member | undefined>;
 
 /**
  * Returns a role query that calls the system's connector and lets it check which members are currently reachable from
  * each other.
  */
-export const askBy =
+export const createRoleQuery =
   (
     role: ConnectorModule["role"],
     parameters: RunSpec["parameters"],
     links: Pick<LinkControl, "connects"> | undefined,
-  ): AskRole =>
+  ): RoleQuery =>
   (endpoint, network) =>
     role(endpoint, network, parameters, (pod) => links?.connects(endpoint.pod, pod) ?? true);
 
@@ -44,48 +44,48 @@ export class RoleWatch {
   readonly #views = new Map<string, Member | undefined>();
   readonly #size: number;
   readonly #loops: Promise<void>[];
-  readonly #ask: (endpoint: Endpoint) => Promise<Member | undefined>;
+  readonly #query: (endpoint: Endpoint) => Promise<Member | undefined>;
   readonly #focused = new Set<string>();
   readonly #ended = new AbortController();
   #lastSilentAtMs = new Map<string, number>();
 
-  constructor(endpoints: readonly Endpoint[], role: AskRole, now: () => number) {
+  constructor(endpoints: readonly Endpoint[], role: RoleQuery, now: () => number) {
     this.#size = endpoints.length;
     setMaxListeners(0, this.#ended.signal);
-    this.#ask = async (endpoint) => {
+    this.#query = async (endpoint) => {
       const member = await role(endpoint, endpoints);
       this.#views.set(endpoint.pod, member);
       if (member === undefined) this.#lastSilentAtMs.set(endpoint.pod, now());
       return member;
     };
-    const isLarge = sweepMs(this.#size) > 0;
+    const isLarge = roleSweepMs(this.#size) > 0;
     this.#loops = endpoints.map(async (endpoint, index) => {
-      if (isLarge) await this.#rest((sweepMs(this.#size) * index) / this.#size);
+      if (isLarge) await this.#sleep((roleSweepMs(this.#size) * index) / this.#size);
       while (!this.#ended.signal.aborted && !this.#focused.has(endpoint.pod)) {
-        const member = await this.#ask(endpoint);
+        const member = await this.#query(endpoint);
         // In a system without leaders, further responses add little and would take CPU from the members.
         const isSettled = isLarge && member !== undefined && member.leader === undefined;
-        await this.#rest(restMs(this.#size) * (isSettled ? 20 : 1));
+        await this.#sleep(pollIntervalMs(this.#size) * (isSettled ? 20 : 1));
       }
     });
   }
 
   /** Polls a fault's targets more often than the rest of a large network, so that even a short outage is detected. */
   focus(endpoints: readonly Endpoint[]): void {
-    if (sweepMs(this.#size) === 0) return;
+    if (roleSweepMs(this.#size) === 0) return;
     for (const endpoint of endpoints) {
       this.#focused.add(endpoint.pod);
       const follow = async () => {
         while (!this.#ended.signal.aborted) {
-          await this.#ask(endpoint);
-          await this.#rest(Math.max(focusMs, restMs(endpoints.length)));
+          await this.#query(endpoint);
+          await this.#sleep(Math.max(minFocusIntervalMs, pollIntervalMs(endpoints.length)));
         }
       };
       this.#loops.push(follow());
     }
   }
 
-  async #rest(ms: number): Promise<void> {
+  async #sleep(ms: number): Promise<void> {
     await sleep(ms, undefined, { signal: this.#ended.signal }).catch(() => undefined); // The watch has ended.
   }
 

@@ -1,36 +1,36 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { overlap } from "../../../schema/faults/overlaps.ts";
+import { faultsOverlap } from "../../../schema/faults/overlaps.ts";
 import { isBlockEvent } from "../../../schema/faults/timing.ts";
-import { isPlace, placeText } from "../../../schema/placement/zones.ts";
+import { isTopologySelector, formatTopologySelector } from "../../../schema/placement/zones.ts";
 import type { Endpoint, PlannedFault, PlannedMemberFault, PlannedRequest } from "../../../schema/run/spec.ts";
 import { seededRandom, shuffled } from "../../core/random.ts";
 import { rolesText } from "../network/choose-links.ts";
 import type { FaultContext, FaultTimes } from "./context.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
-export interface Victim {
+export interface TargetMember {
   readonly endpoint: Endpoint;
   readonly role: string;
 }
 
 const pollMs = 20;
 /** The random stream ID that makes target selection independent of other seeded choices. */
-const victimStream = 0x6b69;
+const targetStream = 0x6b69;
 
 /**
  * Selects the members that a fault targets, retrying until the measure phase ends. Returns a reason on failure. If
  * enough members have the requested role, members that another fault targets at the same time are avoided.
  */
-export async function findVictims(
+export async function selectTargets(
   fault: PlannedMemberFault | PlannedRequest,
   { latestAtMs }: FaultTimes,
   context: FaultContext,
   watch: RoleWatch,
-): Promise<Victim[] | string> {
+): Promise<TargetMember[] | string> {
   const { target } = fault;
-  if (isPlace(target)) return `the members in ${placeText(target)} are not known`;
+  if (isTopologySelector(target)) return `the members in ${formatTopologySelector(target)} are not known`;
   const { endpoints, seed } = context.spec;
-  let seen = "no member answered";
+  let lastObserved = "no member answered";
   while (context.now() < latestAtMs && !context.over.aborted) {
     const members = watch.members();
     const roles = new Map(members.map(({ pod, role }) => [pod, role]));
@@ -40,9 +40,9 @@ export async function findVictims(
         return `the network has no member with ordinal ${missing.join(", ")}`;
       }
       if (watch.complete) {
-        const meant = endpoints.filter(({ ordinal }) => target.ordinals.includes(ordinal));
-        for (const { pod } of meant) context.hit.add(pod);
-        return meant.map((endpoint) => ({
+        const selected = endpoints.filter(({ ordinal }) => target.ordinals.includes(ordinal));
+        for (const { pod } of selected) context.hit.add(pod);
+        return selected.map((endpoint) => ({
           endpoint,
           role: roles.get(endpoint.pod) ?? "member",
         }));
@@ -52,22 +52,22 @@ export async function findVictims(
         .map((endpoint) => ({ endpoint, role: roles.get(endpoint.pod) ?? "" }))
         .filter(({ role }) => role === target.role);
       if (watch.complete && holders.length >= target.count) {
-        const free = holders.filter(({ endpoint }) => !isWanted(endpoint, fault, context));
+        const free = holders.filter(({ endpoint }) => !isTargetOfOtherFault(endpoint, fault, context));
         const from = free.length >= target.count ? free : holders;
-        const chosen = shuffled(from, seededRandom(seed, fault.index, victimStream)).slice(0, target.count);
+        const chosen = shuffled(from, seededRandom(seed, fault.index, targetStream)).slice(0, target.count);
         for (const { endpoint } of chosen) context.hit.add(endpoint.pod);
         return chosen;
       }
-      seen = rolesText(members) || seen;
+      lastObserved = rolesText(members) || lastObserved;
     }
     await sleep(pollMs);
   }
   const wanted = "ordinals" in target ? `ordinal ${target.ordinals.join(", ")}` : `${target.count} ${target.role}`;
-  return `${wanted} could not be found before the measure phase ended: ${seen}`;
+  return `${wanted} could not be found before the measure phase ended: ${lastObserved}`;
 }
 
 /** Returns whether another fault is active on the member, or targets it by ordinal and may overlap this fault. */
-function isWanted({ pod, ordinal }: Endpoint, fault: PlannedFault, { hit, spec }: FaultContext): boolean {
+function isTargetOfOtherFault({ pod, ordinal }: Endpoint, fault: PlannedFault, { hit, spec }: FaultContext): boolean {
   const span = ({ atMs, forMs = 0 }: PlannedFault) => ({ at: atMs, for: forMs });
   return (
     hit.has(pod) ||
@@ -77,7 +77,7 @@ function isWanted({ pod, ordinal }: Endpoint, fault: PlannedFault, { hit, spec }
         "target" in other &&
         "ordinals" in other.target &&
         other.target.ordinals.includes(ordinal) &&
-        (isBlockEvent(fault.when) || isBlockEvent(other.when) || overlap(span(fault), span(other))),
+        (isBlockEvent(fault.when) || isBlockEvent(other.when) || faultsOverlap(span(fault), span(other))),
     )
   );
 }

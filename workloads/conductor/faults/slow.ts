@@ -1,20 +1,20 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
 import type { ContainerCpu, Pod } from "../pod.ts";
-import { type Evidence, endByCrash, type FaultContext, type FaultProgram, observe } from "./context.ts";
+import { type MutableEvidence, markEndedByCrash, type FaultContext, type FaultHandler, addObservation } from "./context.ts";
 
 const pollMs = 200;
 /** The timeout for a CPU change. A kubelet normally resizes a running container within seconds. */
-const applyLimitMs = 30_000;
+const applyTimeoutMs = 30_000;
 
 /**
  * Limits the CPU of the members' containers temporarily without restarting them, using the pod `resize` subresource
  * (Kubernetes 1.33 or later). The fault is verified when the pod status shows the requested limit and then the original
  * limit, and the member has not restarted in between.
  */
-export const slow: FaultProgram = {
+export const slowFault: FaultHandler = {
   act: async (context, evidence, pods) => {
-    await Promise.all(pods.map((pod) => bound(context, evidence, pod)));
+    await Promise.all(pods.map((pod) => limitCpu(context, evidence, pod)));
   },
   follow: async (context, evidence) => {
     const { cpu, forMs = 0 } = evidence;
@@ -22,24 +22,24 @@ export const slow: FaultProgram = {
     for (const member of evidence.members) {
       context.lasting?.set(member.uid, async ({ restarts }) => {
         const isSlow = member.goneAtMs !== null && member.readyAtMs === null && restarts === member.restarts;
-        if (isSlow) endByCrash(evidence, context, member); // The next pod has the limits of the template.
+        if (isSlow) markEndedByCrash(evidence, context, member); // The next pod has the limits of the template.
       });
     }
-    await untilApplied(context, evidence, "goneAtMs", () => cpu, endsAtMs);
+    await waitForCpuLimits(context, evidence, "goneAtMs", () => cpu, endsAtMs);
     await sleep(Math.max(0, endsAtMs - context.now()), undefined, { signal: context.over }).catch(() => undefined);
     // A restarted conductor also runs this for finished faults. Skip restored members, because another fault may now
     // limit their CPU.
     const slowed = evidence.members.filter(({ readyAtMs }) => readyAtMs === null);
-    await Promise.all(slowed.map((member) => release(context, evidence, member)));
-    await untilApplied(context, evidence, "readyAtMs", ({ limit }) => limit, context.now() + applyLimitMs);
+    await Promise.all(slowed.map((member) => restoreCpu(context, evidence, member)));
+    await waitForCpuLimits(context, evidence, "readyAtMs", ({ limit }) => limit, context.now() + applyTimeoutMs);
   },
   hit: ({ goneAtMs, readyAtMs }) => goneAtMs !== null && readyAtMs !== null,
-  unproved: "the pods' status did not have the CPU limit that was asked for, and then the old one",
+  unverifiedReason: "the pods' status did not have the CPU limit that was asked for, and then the old one",
 };
 
-type Member = Evidence["members"][number];
+type Member = MutableEvidence["members"][number];
 
-async function bound(context: FaultContext, evidence: Evidence, pod: Pod): Promise<void> {
+async function limitCpu(context: FaultContext, evidence: MutableEvidence, pod: Pod): Promise<void> {
   const member = evidence.members.find(({ uid }) => uid === pod.uid);
   const { cpu = 0 } = evidence;
   const above = pod.cpu.filter(({ limit }) => limit !== null && limit > cpu);
@@ -54,7 +54,7 @@ async function bound(context: FaultContext, evidence: Evidence, pod: Pod): Promi
     context,
     evidence,
     member,
-    member.cpu.map((before) => lowered(before, cpu)),
+    member.cpu.map((before) => reduceCpu(before, cpu)),
   );
 }
 
@@ -62,20 +62,20 @@ async function bound(context: FaultContext, evidence: Evidence, pod: Pod): Promi
  * Returns the reduced CPU settings. A request that was below the limit stays below it, which preserves the pod's QoS
  * class.
  */
-function lowered({ container, request, limit }: ContainerCpu, cpu: number): ContainerCpu {
+function reduceCpu({ container, request, limit }: ContainerCpu, cpu: number): ContainerCpu {
   const below = request === null ? null : Math.min(request, cpu / 2);
   return { container, request: request === limit ? cpu : below, limit: cpu };
 }
 
-async function release(context: FaultContext, evidence: Evidence, member: Member): Promise<void> {
-  const untilMs = context.now() + applyLimitMs;
+async function restoreCpu(context: FaultContext, evidence: MutableEvidence, member: Member): Promise<void> {
+  const untilMs = context.now() + applyTimeoutMs;
   while (!(await resize(context, evidence, member, member.cpu ?? [])) && context.now() < untilMs) await sleep(pollMs);
 }
 
 /** Resizes the CPU of a member's containers. Returns whether the API server accepted the change. */
 async function resize(
   context: FaultContext,
-  evidence: Evidence,
+  evidence: MutableEvidence,
   { pod }: Member,
   cpu: readonly ContainerCpu[],
 ): Promise<boolean> {
@@ -84,7 +84,7 @@ async function resize(
     return true;
   } catch (error) {
     evidence.reason = messageOf(error);
-    observe(evidence, context, `the CPU of ${pod} could not be changed: ${evidence.reason}`);
+    addObservation(evidence, context, `the CPU of ${pod} could not be changed: ${evidence.reason}`);
     return false;
   }
 }
@@ -92,9 +92,9 @@ async function resize(
 /**
  * Waits until the status of each member's pod shows the expected CPU limits, and records the time in the field `mark`.
  */
-async function untilApplied(
+async function waitForCpuLimits(
   context: FaultContext,
-  evidence: Evidence,
+  evidence: MutableEvidence,
   mark: "goneAtMs" | "readyAtMs",
   wanted: (before: ContainerCpu) => number | null | undefined,
   untilMs: number,
@@ -110,14 +110,14 @@ async function untilApplied(
       if (pod.uid !== member.uid || pod.restarts !== (member.restarts ?? pod.restarts)) {
         restarted.add(member);
         evidence.reason = `${member.pod} was started again while it was slow`;
-        observe(evidence, context, evidence.reason);
+        addObservation(evidence, context, evidence.reason);
         continue;
       }
       const applied = pod.appliedCpu;
       if (member.cpu?.every((before) => applied.get(before.container) === wanted(before))) {
         member[mark] = context.now();
         const limits = [...applied].map(([container, cpu]) => `${container} ${cpu}`).join(", ");
-        observe(evidence, context, `${member.pod} has these CPU limits: ${limits}`);
+        addObservation(evidence, context, `${member.pod} has these CPU limits: ${limits}`);
         await context.save(evidence);
       }
     }

@@ -1,25 +1,25 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { FaultEvidence, PlannedMemberFault } from "../../../schema/run/spec.ts";
-import { type Evidence, type FaultContext, type FaultProgram, type Means, observe } from "./context.ts";
-import { expiryMs, release, setHolds } from "./downtime.ts";
-import { kill } from "./kill.ts";
+import { type MutableEvidence, type FaultContext, type FaultHandler, type BasicFaultContext, addObservation } from "./context.ts";
+import { holdExpiryMs, releaseHold, setHolds } from "./downtime.ts";
+import { killFault } from "./kill.ts";
 import { deleteClaims, findNewClaims, hasNewClaims } from "./wipe.ts";
 
 const pollMs = 200;
 /** The timeout for replacing the pod and its volumes before the load. */
-const replaceLimitMs = 90_000;
+const replaceTimeoutMs = 90_000;
 
 /**
  * Starts members in the middle of a run. Before the load, each member gets an empty volume and a new pod that an init
  * container blocks. The fault is verified by the new volume, by the pod still being blocked at the planned time, and by
  * the member becoming ready.
  */
-export const start: FaultProgram = {
+export const startFault: FaultHandler = {
   holdBack,
   act: async (context, evidence) => {
     await Promise.all(
       evidence.members.map(async (member) => {
-        const untilMs = await release(context, member);
+        const untilMs = await releaseHold(context, member);
         if (member.down !== undefined) member.down.untilMs = untilMs;
         if (untilMs === null) evidence.reason = `${member.pod} was not observed to stay down until its start`;
       }),
@@ -28,22 +28,22 @@ export const start: FaultProgram = {
   },
   follow: async (context, evidence, watch) => {
     await releaseUnstarted(context, [evidence]); // The conductor may have restarted while `act` was running.
-    await kill.follow(context, evidence, watch);
+    await killFault.follow(context, evidence, watch);
   },
   hit: ({ down, readyAtMs }) => down?.fromMs != null && down.untilMs !== null && readyAtMs !== null,
-  unproved: "the members did not become ready after their start",
+  unverifiedReason: "the members did not become ready after their start",
 };
 
-async function holdBack(context: Means & Pick<FaultContext, "save">, evidence: Evidence, fault: PlannedMemberFault) {
+async function holdBack(context: BasicFaultContext & Pick<FaultContext, "save">, evidence: MutableEvidence, fault: PlannedMemberFault) {
   const { kubernetes, spec, now, over } = context;
   const { namespace } = spec.pods;
   const ordinals = "ordinals" in fault.target ? fault.target.ordinals : [];
-  const limitMs = now() + replaceLimitMs;
+  const limitMs = now() + replaceTimeoutMs;
   evidence.members = [];
   const replace = async ({ pod: name, ordinal }: { readonly pod: string; readonly ordinal: number }) => {
     const pod = await kubernetes.pod(namespace, name);
     if (pod?.hold === undefined) throw new Error(`there is no pod ${name} with an init container to keep it down`);
-    const member: Evidence["members"][number] = {
+    const member: MutableEvidence["members"][number] = {
       pod: name,
       ordinal,
       role: "member",
@@ -55,7 +55,7 @@ async function holdBack(context: Means & Pick<FaultContext, "save">, evidence: E
     };
     evidence.members.push(member);
     await context.save(evidence);
-    await setHolds(context, [name], limitMs + spec.phases.warmupMs + fault.atMs + expiryMs);
+    await setHolds(context, [name], limitMs + spec.phases.warmupMs + fault.atMs + holdExpiryMs);
     await deleteClaims(context, evidence, member, pod.claims);
     await kubernetes.delete(namespace, pod);
     while (member.goneAtMs === null) {
@@ -66,7 +66,7 @@ async function holdBack(context: Means & Pick<FaultContext, "save">, evidence: E
       if (next === undefined || next.uid === pod.uid || next.hold !== "running") continue;
       Object.assign(member, { goneAtMs: now(), replacementUid: next.uid, down: { fromMs: now(), untilMs: null } });
     }
-    observe(evidence, context, `${name} waits for its start`);
+    addObservation(evidence, context, `${name} waits for its start`);
   };
   const results = await Promise.allSettled(
     spec.endpoints.filter(({ ordinal }) => ordinals.includes(ordinal)).map(replace),
@@ -79,7 +79,7 @@ async function holdBack(context: Means & Pick<FaultContext, "save">, evidence: E
 }
 
 /** Releases the members that may still be held, for example because the run ended before their start. */
-export async function releaseUnstarted(context: Means, faults: readonly FaultEvidence[]): Promise<void> {
+export async function releaseUnstarted(context: BasicFaultContext, faults: readonly FaultEvidence[]): Promise<void> {
   const held = faults.flatMap(({ members }) => members.filter(({ down }) => down?.untilMs === null));
-  await Promise.all(held.map((member) => release(context, member)));
+  await Promise.all(held.map((member) => releaseHold(context, member)));
 }

@@ -2,10 +2,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
 import { upgradedLabels } from "../../../schema/network/member-pods.ts";
 import type { FaultEvidence, PlannedUpgrade } from "../../../schema/run/spec.ts";
-import type { Outgrown } from "../incompatible-versions.ts";
+import type { IncompatibleVersions } from "../incompatible-versions.ts";
 import type { Kubernetes } from "../kubernetes.ts";
 import type { Pod } from "../pod.ts";
-import { type Evidence, type FaultContext, type FaultTimes, leaderNotes, observe } from "./context.ts";
+import { type MutableEvidence, type FaultContext, type FaultTimes, createLeaderTracker, addObservation } from "./context.ts";
 import { withEvidence } from "./execute-fault.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
@@ -13,11 +13,11 @@ const pollMs = 200;
 
 export interface UpgradeContext extends Omit<FaultContext, "kubernetes"> {
   readonly kubernetes: FaultContext["kubernetes"] & Pick<Kubernetes, "statefulSet" | "changeStatefulSet">;
-  readonly outgrown: Outgrown;
+  readonly outgrown: IncompatibleVersions;
 }
 
 /** A member's pod, its StatefulSet and its index in that StatefulSet. */
-interface Place {
+interface PodPosition {
   readonly pod: string;
   readonly set: string;
   readonly index: number;
@@ -33,16 +33,16 @@ interface Place {
  *
  * @param earlier The evidence saved before a conductor restart. Members that were already upgraded are skipped.
  */
-export async function upgrade(
+export async function executeUpgrade(
   fault: PlannedUpgrade,
   times: FaultTimes,
   context: UpgradeContext,
   earlier: FaultEvidence | undefined,
 ): Promise<void> {
   await withEvidence(fault, times, context, earlier, async (evidence, watch) => {
-    const places = await placesOf(fault, context);
+    const places = await findPodPositions(fault, context);
     const upgrade = new Rollout(fault, times, context, evidence, watch);
-    await upgrade.offer(places);
+    await upgrade.updateTemplates(places);
     for (const place of places.slice(0, fault.members)) await upgrade.replace(place, places);
     if (evidence.members.length === 0) throw new Error("every member had this version already");
     evidence.applied = true;
@@ -50,7 +50,7 @@ export async function upgrade(
 }
 
 /** Returns the StatefulSet position of each planned pod that exists, last member first. */
-async function placesOf({ pods }: PlannedUpgrade, { kubernetes, spec }: UpgradeContext): Promise<Place[]> {
+async function findPodPositions({ pods }: PlannedUpgrade, { kubernetes, spec }: UpgradeContext): Promise<PodPosition[]> {
   const found = await Promise.all(pods.map((pod) => kubernetes.pod(spec.pods.namespace, pod)));
   return found.flatMap((pod) => {
     const index = Number(/\d+$/.exec(pod?.name ?? "")?.[0]);
@@ -63,7 +63,7 @@ class Rollout {
   /** The deadline for starting to replace a member. After it, the load has ended. */
   readonly #latestAtMs: number;
   readonly #context: UpgradeContext;
-  readonly #evidence: Evidence;
+  readonly #evidence: MutableEvidence;
   readonly #watch: RoleWatch;
   #noteLeader = async (): Promise<void> => undefined;
 
@@ -71,7 +71,7 @@ class Rollout {
     fault: PlannedUpgrade,
     { latestAtMs }: FaultTimes,
     context: UpgradeContext,
-    evidence: Evidence,
+    evidence: MutableEvidence,
     watch: RoleWatch,
   ) {
     this.#fault = fault;
@@ -79,20 +79,20 @@ class Rollout {
     this.#context = context;
     this.#evidence = evidence;
     this.#watch = watch;
-    if (evidence.actedAtMs !== null) this.#noteLeader = leaderNotes(evidence, context, watch);
+    if (evidence.actedAtMs !== null) this.#noteLeader = createLeaderTracker(evidence, context, watch);
   }
 
   /** Sets the new template on the StatefulSets, with a partition that does not update any pod yet. */
-  async offer(places: readonly Place[]): Promise<void> {
+  async updateTemplates(places: readonly PodPosition[]): Promise<void> {
     const { kubernetes, spec } = this.#context;
     const { namespace } = spec.pods;
     for (const set of new Set(places.map((place) => place.set))) {
-      await this.#until(`${set} could not be given the new version`, async () => {
+      await this.#retry(`${set} could not be given the new version`, async () => {
         const { spec: now } = await kubernetes.statefulSet(namespace, set);
         const containers = [{ name: now.template.spec.containers[0]?.name, ...this.#fault.program }];
         await kubernetes.changeStatefulSet(namespace, set, {
           metadata: { labels: upgradedLabels },
-          spec: { ...partition(now.replicas), template: { spec: { containers } } },
+          spec: { ...partitionStrategy(now.replicas), template: { spec: { containers } } },
         });
         return done;
       });
@@ -104,13 +104,13 @@ class Rollout {
    *
    * @throws Error if the member does not become ready with the new version
    */
-  async replace({ pod: name, set, index }: Place, all: readonly Place[]): Promise<void> {
+  async replace({ pod: name, set, index }: PodPosition, all: readonly PodPosition[]): Promise<void> {
     const { kubernetes, spec, outgrown } = this.#context;
     const { namespace } = spec.pods;
     const { image } = this.#fault.program;
     const others = all.filter(({ pod }) => pod !== name);
     const known = this.#evidence.members.find(({ pod }) => pod === name);
-    const itsTurn = async () => {
+    const checkPreconditions = async () => {
       const pods = await Promise.all(others.map(({ pod }) => kubernetes.pod(namespace, pod)));
       const missing = others.filter((_, place) => pods[place]?.ready !== true).map(({ pod }) => pod);
       if (missing.length > 0) return `${missing.join(" and ")} had to be ready before`;
@@ -122,34 +122,34 @@ class Rollout {
       return isComingBack ? `${name} has it already and had to be ready` : { before, revision };
     };
     const what = `${name} could not be replaced while there was load`;
-    const { before, revision } = await this.#until(what, itsTurn, this.#latestAtMs);
-    const hasIt = before !== undefined && before.revision === revision && before.ready;
-    if (known?.readyAtMs != null || (known === undefined && hasIt)) return;
-    const member = known ?? (await this.#begin(name, before));
+    const { before, revision } = await this.#retry(what, checkPreconditions, this.#latestAtMs);
+    const isUpgraded = before !== undefined && before.revision === revision && before.ready;
+    if (known?.readyAtMs != null || (known === undefined && isUpgraded)) return;
+    const member = known ?? (await this.#addMember(name, before));
     const format = await outgrown.formatOf(name);
-    await this.#until(`${name} could not be replaced`, async () => {
-      await kubernetes.changeStatefulSet(namespace, set, { spec: partition(index) });
+    await this.#retry(`${name} could not be replaced`, async () => {
+      await kubernetes.changeStatefulSet(namespace, set, { spec: partitionStrategy(index) });
       // Kubernetes may wait for an unready pod before replacing it, and a pod with a broken version never becomes
       // ready.
       if (before?.ready === false && before.revision !== revision) await kubernetes.delete(namespace, before);
       return done;
     });
-    await this.#until(`${name} did not serve with ${image} before the run ended`, async () => {
+    await this.#retry(`${name} did not serve with ${image} before the run ended`, async () => {
       const pod = await kubernetes.pod(namespace, name);
       const isOld = pod?.uid === member.uid;
       if (!isOld || !pod.ready) member.goneAtMs ??= this.#context.now();
       if (pod === undefined || isOld || pod.revision !== revision) return "it was not replaced";
       member.replacementUid = pod.uid;
-      if (pod.trouble !== null) throw new DoesNotStart(`${name} does not serve with ${image}: ${pod.trouble}`);
+      if (pod.startFailure !== null) throw new MemberStartError(`${name} does not serve with ${image}: ${pod.startFailure}`);
       return pod.ready ? done : "it was replaced and not ready";
     });
     member.readyAtMs = this.#context.now();
-    observe(this.#evidence, this.#context, `${name} serves with ${image}`);
+    addObservation(this.#evidence, this.#context, `${name} serves with ${image}`);
     await this.#context.save(this.#evidence);
-    await outgrown.note(this.#fault, name, format);
+    await outgrown.recordUpgrade(this.#fault, name, format);
   }
 
-  async #begin(name: string, pod: Pod | undefined): Promise<Evidence["members"][number]> {
+  async #addMember(name: string, pod: Pod | undefined): Promise<MutableEvidence["members"][number]> {
     const { now, spec, save } = this.#context;
     const role = this.#watch.members().find((member) => member.pod === name)?.role ?? "unknown";
     const ordinal = spec.endpoints.find((endpoint) => endpoint.pod === name)?.ordinal ?? 0;
@@ -159,7 +159,7 @@ class Rollout {
     if (this.#evidence.actedAtMs === null) {
       this.#evidence.actedAtMs = now();
       this.#evidence.leaderBefore = this.#watch.leader() ?? null;
-      this.#noteLeader = leaderNotes(this.#evidence, this.#context, this.#watch);
+      this.#noteLeader = createLeaderTracker(this.#evidence, this.#context, this.#watch);
     }
     await save(this.#evidence);
     return member;
@@ -171,7 +171,7 @@ class Rollout {
    * @param attempt Returns the result, or a string with the reason to retry
    * @throws Error with the last reason if the deadline passes or the run ends
    */
-  async #until<Found extends object>(
+  async #retry<Found extends object>(
     what: string,
     attempt: () => Promise<Found | string>,
     limitMs = Number.POSITIVE_INFINITY,
@@ -180,7 +180,7 @@ class Rollout {
     let reason = "there was no time";
     while (!over.aborted && now() < limitMs) {
       const found = await attempt().catch((error: unknown) => {
-        if (error instanceof DoesNotStart) throw error;
+        if (error instanceof MemberStartError) throw error;
         return messageOf(error); // Retry after an API server error.
       });
       await this.#noteLeader();
@@ -195,9 +195,9 @@ class Rollout {
 const done = {};
 
 /** A member cannot start with its new version, so waiting longer is pointless. */
-class DoesNotStart extends Error {}
+class MemberStartError extends Error {}
 
 /** Returns the update strategy that gives the new version to pods at or above this index. */
-const partition = (index: number) => ({
+const partitionStrategy = (index: number) => ({
   updateStrategy: { type: "RollingUpdate", rollingUpdate: { partition: index } },
 });

@@ -1,13 +1,13 @@
 import { messageOf } from "../../../schema/errors.ts";
-import { type Evidence, type FaultContext, type FaultProgram, type Means, observe } from "./context.ts";
-import { kill } from "./kill.ts";
+import { type MutableEvidence, type FaultContext, type FaultHandler, type BasicFaultContext, addObservation } from "./context.ts";
+import { killFault } from "./kill.ts";
 
 /**
  * Restarts members with empty disks by deleting their PersistentVolumeClaims and then killing them. A claim is removed
  * once no pod uses it, and the StatefulSet creates a new one for the next pod. The fault is verified like a kill, and
  * by the UIDs of the new claims.
  */
-export const wipe: FaultProgram = {
+export const wipeFault: FaultHandler = {
   act: async (context, evidence, pods, watch) => {
     await Promise.all(
       evidence.members.map((member) => {
@@ -15,17 +15,17 @@ export const wipe: FaultProgram = {
         return deleteClaims(context, evidence, member, claims);
       }),
     );
-    await kill.act(context, evidence, pods, watch);
+    await killFault.act(context, evidence, pods, watch);
   },
   follow: async (context, evidence, watch) => {
-    await kill.follow(context, evidence, watch);
+    await killFault.follow(context, evidence, watch);
     await findNewClaims(context, evidence);
   },
-  hit: (member) => kill.hit(member) && member.claims?.length !== 0 && hasNewClaims(member),
-  unproved: "the pods were not seen replaced, with new volumes",
+  hit: (member) => killFault.hit(member) && member.claims?.length !== 0 && hasNewClaims(member),
+  unverifiedReason: "the pods were not seen replaced, with new volumes",
 };
 
-type Member = Evidence["members"][number];
+type Member = MutableEvidence["members"][number];
 type Claim = NonNullable<Member["claims"]>[number];
 
 const isNew = ({ uid, newUid }: Claim): boolean => newUid !== null && newUid !== uid;
@@ -33,8 +33,8 @@ const isNew = ({ uid, newUid }: Claim): boolean => newUid !== null && newUid !==
 export const hasNewClaims = ({ claims }: Member): boolean => claims?.every(isNew) === true;
 
 export async function deleteClaims(
-  context: Means & Pick<FaultContext, "save">,
-  evidence: Evidence,
+  context: BasicFaultContext & Pick<FaultContext, "save">,
+  evidence: MutableEvidence,
   member: Member,
   names: readonly string[],
 ) {
@@ -44,13 +44,13 @@ export async function deleteClaims(
     member.claims = [...uids].map(([name, uid]) => ({ name, uid, newUid: null }));
     await context.save(evidence); // Save the old UIDs first, because verification needs them after a conductor restart.
     for (const { name } of member.claims) await kubernetes.deleteClaim(spec.pods.namespace, name);
-    observe(evidence, context, `the volumes of ${member.pod} go with it: ${names.join(", ") || "it has none"}`);
+    addObservation(evidence, context, `the volumes of ${member.pod} go with it: ${names.join(", ") || "it has none"}`);
   } catch (error) {
-    observe(evidence, context, `the volumes of ${member.pod} could not be deleted: ${messageOf(error)}`);
+    addObservation(evidence, context, `the volumes of ${member.pod} could not be deleted: ${messageOf(error)}`);
   }
 }
 
-export async function findNewClaims(context: Means, evidence: Evidence): Promise<void> {
+export async function findNewClaims(context: BasicFaultContext, evidence: MutableEvidence): Promise<void> {
   for (const member of evidence.members) {
     const { claims = [] } = member;
     if (claims.every(isNew)) continue;

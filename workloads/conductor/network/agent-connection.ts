@@ -7,7 +7,7 @@ import type { LinkShape } from "../../../schema/links/links.ts";
  * The desired link state of one pod, which the agent on its node applies. See nodes/fault-agent/README.md for the
  * protocol.
  */
-export interface WantedPod {
+export interface DesiredPodLinks {
   readonly pod: string;
   readonly uid: string;
   readonly address: string;
@@ -23,7 +23,7 @@ export interface WantedPod {
   } | null;
 }
 
-const hello = z.object({ node: z.string(), problem: z.string().nullable() });
+const helloReply = z.object({ node: z.string(), problem: z.string().nullable() });
 const setReply = z.object({ problems: z.record(z.string(), z.string()) });
 const reportReply = z.object({
   cpuMs: z.number(),
@@ -50,12 +50,12 @@ const replySchema = z.looseObject({ id: z.int(), error: z.string().optional() })
 type Reply = z.output<typeof replySchema>;
 
 /** If an agent does not respond within this time, the agent or its node is considered hung. */
-const answerLimitMs = 10_000;
+const responseTimeoutMs = 10_000;
 /**
  * The heartbeat interval. An agent restores all links after 10 s without a message, and a slow API server can stall the
  * conductor that long.
  */
-const beatMs = 2_000;
+const heartbeatMs = 2_000;
 
 /**
  * A connection to the fault agent of one node. The agent restores all links as soon as either side closes the
@@ -65,7 +65,7 @@ export class AgentConnection {
   readonly #socket: Socket;
   readonly #waiting = new Map<number, (reply: Reply | Error) => void>();
   readonly #closed = Promise.withResolvers<string>();
-  readonly #beat = setInterval(() => this.ask({ beat: true }).catch(() => this.close()), beatMs);
+  readonly #heartbeat = setInterval(() => this.request({ beat: true }).catch(() => this.close()), heartbeatMs);
   #lastId = -1;
   #node = "";
 
@@ -75,7 +75,7 @@ export class AgentConnection {
     socket.setNoDelay(true);
     const fail = ({ message }: Error): void => this.#end(message);
     createInterface({ input: socket })
-      .on("line", (line) => this.#take(line))
+      .on("line", (line) => this.#handleLine(line))
       .on("error", fail); // The readline interface re-emits the socket's errors.
     socket.on("error", fail);
     socket.on("close", () => this.#end("the connection ended"));
@@ -90,8 +90,8 @@ export class AgentConnection {
   static async open(address: string, port: number, token: string, isForMember = false): Promise<AgentConnection> {
     const agent = new AgentConnection(address, port);
     try {
-      const { node, problem } = hello.parse(
-        await agent.ask({ hello: { token, ...(isForMember && { member: true }) } }),
+      const { node, problem } = helloReply.parse(
+        await agent.request({ hello: { token, ...(isForMember && { member: true }) } }),
       );
       if (problem !== null) throw new Error(`node ${node} cannot change links: ${problem}`);
       agent.#node = node;
@@ -118,24 +118,24 @@ export class AgentConnection {
    * @returns the error for each pod whose links could not be changed
    */
   async set(
-    pods: readonly WantedPod[],
+    pods: readonly DesiredPodLinks[],
     groups: readonly (readonly string[])[] = [],
   ): Promise<Readonly<Record<string, string>>> {
-    return setReply.parse(await this.ask({ set: { pods, groups } })).problems;
+    return setReply.parse(await this.request({ set: { pods, groups } })).problems;
   }
 
   async report(): Promise<AgentReport> {
-    return reportReply.parse(await this.ask({ report: true, brief: true }));
+    return reportReply.parse(await this.request({ report: true, brief: true }));
   }
 
   close(): void {
     this.#socket.destroy();
   }
 
-  ask(request: object): Promise<Reply> {
+  request(request: object): Promise<Reply> {
     const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
-      const limit = setTimeout(() => this.#settle(id, new Error(`no answer in ${answerLimitMs} ms`)), answerLimitMs);
+      const limit = setTimeout(() => this.#settle(id, new Error(`no answer in ${responseTimeoutMs} ms`)), responseTimeoutMs);
       this.#waiting.set(id, (reply) => {
         clearTimeout(limit);
         if (reply instanceof Error) reject(reply);
@@ -146,7 +146,7 @@ export class AgentConnection {
     });
   }
 
-  #take(line: string): void {
+  #handleLine(line: string): void {
     const reply = replySchema.parse(JSON.parse(line));
     this.#settle(reply.id, reply);
   }
@@ -158,7 +158,7 @@ export class AgentConnection {
   }
 
   #end(reason: string): void {
-    clearInterval(this.#beat);
+    clearInterval(this.#heartbeat);
     this.#closed.resolve(reason);
     for (const id of [...this.#waiting.keys()]) this.#settle(id, new Error(reason));
   }

@@ -1,5 +1,5 @@
 import { lookup } from "node:dns/promises";
-import { messageOf, nameSome } from "../../../schema/errors.ts";
+import { messageOf, formatNameList } from "../../../schema/errors.ts";
 import { AgentConnection } from "./agent-connection.ts";
 
 export interface AgentService {
@@ -18,7 +18,7 @@ export class AgentDirectory {
   /** The agent addresses by node name. */
   readonly #addresses = new Map<string, string>();
   /** The in-flight queries for an agent's node name, by address. */
-  readonly #asking = new Map<string, Promise<string>>();
+  readonly #pendingQueries = new Map<string, Promise<string>>();
 
   constructor(service: AgentService, token: string) {
     this.#service = service;
@@ -54,14 +54,14 @@ export class AgentDirectory {
     const known = new Map([...this.#addresses].map(([other, address]) => [address, other]));
     const refusals: string[] = [];
     const attempts = found.map(async ({ address }) => {
-      const own =
+      const agentNode =
         known.get(address) ??
         (await this.#nodeAt(address).catch((error: unknown) => void refusals.push(`${address}: ${messageOf(error)}`)));
-      if (own !== node) throw new Error(missing);
+      if (agentNode !== node) throw new Error(missing);
       return address;
     });
     return await Promise.any(attempts).catch(() => {
-      throw new Error(refusals.length === 0 ? missing : `${missing}; ${nameSome(refusals.sort())}`);
+      throw new Error(refusals.length === 0 ? missing : `${missing}; ${formatNameList(refusals.sort())}`);
     });
   }
 
@@ -72,8 +72,8 @@ export class AgentDirectory {
       this.#addresses.set(agent.node, address);
       return agent.node;
     };
-    const asking = this.#asking.get(address) ?? ask().finally(() => this.#asking.delete(address));
-    this.#asking.set(address, asking);
+    const asking = this.#pendingQueries.get(address) ?? ask().finally(() => this.#pendingQueries.delete(address));
+    this.#pendingQueries.set(address, asking);
     return asking;
   }
 }

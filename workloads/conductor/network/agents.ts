@@ -1,22 +1,22 @@
 import { messageOf } from "../../../schema/errors.ts";
 import type { NetworkEvidence } from "../../../schema/links/links.ts";
-import type { AgentConnection, AgentReport, WantedPod } from "./agent-connection.ts";
+import type { AgentConnection, AgentReport, DesiredPodLinks } from "./agent-connection.ts";
 import type { AgentDirectory } from "./agent-directory.ts";
 
 /** The desired link state of a pod, and the node whose agent applies it. */
-interface Placed {
+interface PodLinksOnNode {
   readonly node: string;
-  readonly wanted: WantedPod;
+  readonly wanted: DesiredPodLinks;
 }
 
-type Lost = (node: string, reason: string) => void;
+type AgentLostHandler = (node: string, reason: string) => void;
 
 /**
  * The connections to the reachable agents on nodes that run members. No request waits for an agent on any other node.
  */
 export class Agents {
   readonly #directory: AgentDirectory;
-  readonly #lost: Lost;
+  readonly #lost: AgentLostHandler;
   readonly #connections = new Map<string, AgentConnection>();
   /** The nodes that had pods in the last request. */
   #occupied: ReadonlySet<string> = new Set();
@@ -25,7 +25,7 @@ export class Agents {
   readonly #refusals = new Map<string, string>();
 
   /** @param lost Called when a connection closes, which reverts all changes of that agent */
-  constructor(directory: AgentDirectory, lost: Lost) {
+  constructor(directory: AgentDirectory, lost: AgentLostHandler) {
     this.#directory = directory;
     this.#lost = lost;
   }
@@ -54,7 +54,7 @@ export class Agents {
    * @param groups The addresses that the pods' `groups` refer to
    * @returns the error for each pod whose links could not be changed
    */
-  async set(pods: readonly Placed[], groups: readonly (readonly string[])[]): Promise<Map<string, string>> {
+  async set(pods: readonly PodLinksOnNode[], groups: readonly (readonly string[])[]): Promise<Map<string, string>> {
     const failed = new Map(
       pods
         .filter(({ node }) => !this.#connections.has(node))
@@ -65,10 +65,10 @@ export class Agents {
       if (this.#occupied.has(node) && !byNode.has(node)) void agent.set([]).catch(() => agent.close());
     }
     this.#occupied = new Set(byNode.keys());
-    await this.#askOccupied(async (agent) => {
-      const own = (byNode.get(agent.node) ?? []).map(({ wanted }) => wanted);
-      const needed = own.some((pod) => pod.groups.length > 0) ? groups : [];
-      for (const [pod, what] of Object.entries(await agent.set(own, needed))) failed.set(pod, what);
+    await this.#requestEach(async (agent) => {
+      const nodePods = (byNode.get(agent.node) ?? []).map(({ wanted }) => wanted);
+      const needed = nodePods.some((pod) => pod.groups.length > 0) ? groups : [];
+      for (const [pod, what] of Object.entries(await agent.set(nodePods, needed))) failed.set(pod, what);
     });
     return failed;
   }
@@ -76,7 +76,7 @@ export class Agents {
   /** Returns each agent's probe counts since its last report. */
   async report(): Promise<(AgentReport & { readonly node: string })[]> {
     const reports: (AgentReport & { readonly node: string })[] = [];
-    await this.#askOccupied(async (agent) => {
+    await this.#requestEach(async (agent) => {
       const { node } = agent;
       const report = await agent.report();
       const { cpuMs, pods } = report;
@@ -118,7 +118,7 @@ export class Agents {
    * Sends a request to each agent that has pods. If it fails, the connection is closed, which reports the agent as
    * lost.
    */
-  async #askOccupied(ask: (agent: AgentConnection) => Promise<void>): Promise<void> {
+  async #requestEach(ask: (agent: AgentConnection) => Promise<void>): Promise<void> {
     await Promise.all(this.#inUse.map((agent) => ask(agent).catch(() => agent.close())));
   }
 }

@@ -1,18 +1,18 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { linkAgentToken } from "../../../schema/derived-keys.ts";
-import { messageOf, nameSome } from "../../../schema/errors.ts";
+import { messageOf, formatNameList } from "../../../schema/errors.ts";
 import { kindNeeds } from "../../../schema/faults/faults.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { RunDependencies } from "../scheduled-faults.ts";
 import { AgentDirectory } from "./agent-directory.ts";
 
 /** A new agent needs time to pull its image, and the cluster's DNS may cache the absence of its address for 30 s. */
-const usualLimitMs = 60_000;
+const defaultTimeoutMs = 60_000;
 const pauseMs = 500;
 /** Waits shorter than this are normal and are not shown to the user. */
-const quietMs = 5_000;
+const noticeAfterMs = 5_000;
 
-interface Waiting {
+interface AwaitAgentsOptions {
   readonly over: AbortSignal;
   /** Shows a line to the user. */
   readonly notice: (text: string) => void;
@@ -32,14 +32,14 @@ export async function awaitAgents(
     runKey,
     now,
   }: Pick<RunDependencies, "runKey" | "now"> & { kubernetes: Pick<RunDependencies["kubernetes"], "pods"> },
-  { over, notice, limitMs = usualLimitMs }: Waiting,
+  { over, notice, limitMs = defaultTimeoutMs }: AwaitAgentsOptions,
 ): Promise<string | undefined> {
   const forLinks = spec.linkAgents?.changedBy === undefined ? spec.linkAgents : undefined;
   const service = forLinks ?? spec.memberAgents;
   if (service === undefined) return undefined;
   const directory = new AgentDirectory(service, linkAgentToken(runKey));
   const needed = new Set(
-    spec.endpoints.filter(({ ordinal }) => forLinks || mayBeHit(ordinal, spec)).map(({ pod }) => pod),
+    spec.endpoints.filter(({ ordinal }) => forLinks || mayNeedAgent(ordinal, spec)).map(({ pod }) => pod),
   );
   const problemsNow = async (): Promise<string[]> => {
     const { pods } = await kubernetes.pods(spec.pods.namespace);
@@ -47,10 +47,10 @@ export async function awaitAgents(
       pods.filter(({ metadata, spec }) => needed.has(metadata.name) && spec.nodeName !== undefined),
       ({ spec }) => spec.nodeName ?? "",
     );
-    const attempts = [...byNode].map(([node, own]) =>
+    const attempts = [...byNode].map(([node, nodePods]) =>
       directory.connect(node, forLinks === undefined).then(
         (agent) => void agent.close(),
-        (error: unknown) => `${messageOf(error)} (node of ${nameSome(own.map(({ metadata }) => metadata.name))})`,
+        (error: unknown) => `${messageOf(error)} (node of ${formatNameList(nodePods.map(({ metadata }) => metadata.name))})`,
       ),
     );
     return (await Promise.all(attempts)).filter((problem) => problem !== undefined);
@@ -61,15 +61,15 @@ export async function awaitAgents(
     if (problems.length === 0) break;
     if (now() - beganAtMs > limitMs) {
       const where = `\`kubectl describe pods -n ${spec.pods.namespace}-faults\``;
-      return `the fault agents were not ready within ${limitMs / 1000} s: ${nameSome(problems)}. ${where} shows why; the node may be full, or have a NoExecute taint that placement.tolerations lacks`;
+      return `the fault agents were not ready within ${limitMs / 1000} s: ${formatNameList(problems)}. ${where} shows why; the node may be full, or have a NoExecute taint that placement.tolerations lacks`;
     }
-    if (now() - beganAtMs > quietMs) notice(`waiting for the fault agents: ${nameSome(problems)}`);
+    if (now() - beganAtMs > noticeAfterMs) notice(`waiting for the fault agents: ${formatNameList(problems)}`);
     await sleep(pauseMs);
   }
   return undefined;
 }
 
-const mayBeHit = (ordinal: number, { faults }: RunSpec): boolean =>
+const mayNeedAgent = (ordinal: number, { faults }: RunSpec): boolean =>
   faults.some(
     (fault) =>
       "target" in fault &&

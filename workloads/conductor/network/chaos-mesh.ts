@@ -3,12 +3,12 @@ import { messageOf } from "../../../schema/errors.ts";
 import type { Link, LinkShape } from "../../../schema/links/links.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { Kubernetes } from "../kubernetes.ts";
-import type { Labels, NetworkChaosState } from "../kubernetes-objects.ts";
+import type { LabelSelector, NetworkChaosState } from "../kubernetes-objects.ts";
 
 /** The timeout for a change. Chaos Mesh normally needs a second or two, so a longer wait means that it has failed. */
-const patienceMs = 30_000;
+const changeTimeoutMs = 30_000;
 /** Chaos Mesh ends a fault this long after its planned end, in case the conductor has died. */
-const overtimeMs = 60_000;
+const expiryMarginMs = 60_000;
 const pollMs = 200;
 const runLabel = "orrery.dev/run-id";
 const faultLabel = "orrery.dev/fault";
@@ -38,7 +38,7 @@ export class ChaosMesh {
     const forMs = faults.find(({ index }) => index === fault)?.forMs ?? 0;
     const labels = { [runLabel]: run, [faultLabel]: String(fault) };
     try {
-      const specs = networkChaos(pods.namespace, links, shape, forMs + overtimeMs);
+      const specs = networkChaosSpecs(pods.namespace, links, shape, forMs + expiryMarginMs);
       for (const [index, spec] of specs.entries()) {
         const metadata = { name: `${run}-${fault}-${index}`, labels };
         await this.#kubernetes.createNetworkChaos(pods.namespace, { metadata, spec });
@@ -70,19 +70,19 @@ export class ChaosMesh {
    * Deletes the matching resources and waits until they are gone. Chaos Mesh keeps a resource until its links are
    * restored.
    */
-  async #remove(labels: Labels): Promise<void> {
+  async #remove(labels: LabelSelector): Promise<void> {
     await this.#kubernetes.deleteNetworkChaos(this.#spec.pods.namespace, labels);
     await this.#until(labels, "has not restored all links", (all) => all.length === 0);
   }
 
-  async #until(labels: Labels, otherwise: string, isDone: (all: readonly NetworkChaosState[]) => boolean) {
-    const endMs = performance.now() + patienceMs;
+  async #until(labels: LabelSelector, otherwise: string, isDone: (all: readonly NetworkChaosState[]) => boolean) {
+    const endMs = performance.now() + changeTimeoutMs;
     for (;;) {
       const all = await this.#kubernetes.networkChaos(this.#spec.pods.namespace, labels);
       if (isDone(all)) return;
       if (performance.now() > endMs) {
         const reasons = [...new Set(all.flatMap(({ failure }) => failure ?? []))].join("; ") || "it gives no reason";
-        throw new Error(`Chaos Mesh ${otherwise} within ${patienceMs / 1000} s: ${reasons}`);
+        throw new Error(`Chaos Mesh ${otherwise} within ${changeTimeoutMs / 1000} s: ${reasons}`);
       }
       await sleep(pollMs);
     }
@@ -94,7 +94,7 @@ export class ChaosMesh {
  *
  * @param forMs The time after which Chaos Mesh ends the fault, even if the conductor has died
  */
-export function networkChaos(namespace: string, links: readonly Link[], shape: LinkShape, forMs: number): object[] {
+export function networkChaosSpecs(namespace: string, links: readonly Link[], shape: LinkShape, forMs: number): object[] {
   const receivers = [...Map.groupBy(links, ({ from }) => from)].map(
     ([from, own]) => [from, own.map(({ to }) => to).sort()] as const,
   );

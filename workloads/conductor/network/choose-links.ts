@@ -1,10 +1,10 @@
 import { LinkSet } from "../../../schema/links/link-set.ts";
 import type { LinkChoice, LinkEnd } from "../../../schema/links/links.ts";
-import { isPlace, placeText } from "../../../schema/placement/zones.ts";
+import { isTopologySelector, formatTopologySelector } from "../../../schema/placement/zones.ts";
 import { type Random, shuffled } from "../../core/random.ts";
 
 /** The attributes of a member that link selection uses. */
-export interface Candidate {
+export interface LinkCandidate {
   readonly pod: string;
   readonly ordinal: number;
   readonly role: string;
@@ -15,7 +15,7 @@ export interface Candidate {
  *
  * @returns the links, or the reason why none can be selected yet. A member may take the requested role later.
  */
-export function chooseLinks(choice: LinkChoice, members: readonly Candidate[], random: Random): LinkSet | string {
+export function chooseLinks(choice: LinkChoice, members: readonly LinkCandidate[], random: Random): LinkSet | string {
   if (typeof choice === "string") return patterns[choice](members, random);
   const [one, other] =
     "isolate" in choice
@@ -23,17 +23,17 @@ export function chooseLinks(choice: LinkChoice, members: readonly Candidate[], r
       : "between" in choice
         ? choice.between
         : [choice.from, choice.to];
-  const groups = ends([one, other], members, random);
-  return typeof groups === "string" ? groups : across(groups, !("from" in choice));
+  const groups = resolveEnds([one, other], members, random);
+  return typeof groups === "string" ? groups : linksBetween(groups, !("from" in choice));
 }
 
-type Group = readonly Candidate[];
+type Group = readonly LinkCandidate[];
 type Pattern = (members: Group, random: Random) => LinkSet;
 
 const patterns: Readonly<Record<Extract<LinkChoice, string>, Pattern>> = {
-  all: (members) => across([members, members], false),
-  halves: (members, random) => across(halved(shuffled(members, random)), true),
-  bridge: (members, random) => across(halved(shuffled(members, random).slice(1)), true),
+  all: (members) => linksBetween([members, members], false),
+  halves: (members, random) => linksBetween(splitInHalves(shuffled(members, random)), true),
+  bridge: (members, random) => linksBetween(splitInHalves(shuffled(members, random).slice(1)), true),
   ring: (members) => {
     const pods = podsOf(members);
     const except = pods.flatMap((from, index) =>
@@ -43,26 +43,26 @@ const patterns: Readonly<Record<Extract<LinkChoice, string>, Pattern>> = {
   },
 };
 
-const halved = (members: Group): [Group, Group] => {
+const splitInHalves = (members: Group): [Group, Group] => {
   const middle = Math.ceil(members.length / 2);
   return [members.slice(0, middle), members.slice(middle)];
 };
 
 const podsOf = (group: Group): string[] => group.map(({ pod }) => pod);
 
-const across = ([from, to]: readonly [Group, Group], bothWays: boolean): LinkSet =>
+const linksBetween = ([from, to]: readonly [Group, Group], bothWays: boolean): LinkSet =>
   new LinkSet({ from: podsOf(from), to: podsOf(to), bothWays });
 
 /**
  * Resolves both ends of a link selection to members. "others" means all members that the opposite end does not select.
  */
-function ends(
+function resolveEnds(
   [one, other]: readonly [LinkEnd, LinkEnd],
   members: Group,
   random: Random,
 ): readonly [Group, Group] | string {
-  const first = named(one, members, random);
-  const second = named(other, members, random);
+  const first = resolveEnd(one, members, random);
+  const second = resolveEnd(other, members, random);
   if (typeof first === "string") return first;
   if (typeof second === "string") return second;
   const taken = new Set([...(first ?? []), ...(second ?? [])]);
@@ -71,9 +71,9 @@ function ends(
 }
 
 /** Returns the members that one end selects, undefined for "others", or an error message. */
-function named(end: LinkEnd, members: Group, random: Random): Group | string | undefined {
+function resolveEnd(end: LinkEnd, members: Group, random: Random): Group | string | undefined {
   if (end === "others") return undefined;
-  if (isPlace(end)) return `the members in ${placeText(end)} are not known`;
+  if (isTopologySelector(end)) return `the members in ${formatTopologySelector(end)} are not known`;
   if ("ordinals" in end) return members.filter(({ ordinal }) => end.ordinals.includes(ordinal));
   if ("share" in end) return shuffled(members, random).slice(0, Math.max(1, Math.round(end.share * members.length)));
   const holders = members.filter(({ role }) => role === end.role);
@@ -83,7 +83,7 @@ function named(end: LinkEnd, members: Group, random: Random): Group | string | u
 }
 
 /** Lists the role of each member of a small network, and the number of members per role otherwise. */
-export const rolesText = (members: readonly Pick<Candidate, "pod" | "role">[]): string =>
+export const rolesText = (members: readonly Pick<LinkCandidate, "pod" | "role">[]): string =>
   (members.length <= 10
     ? members.map(({ pod, role }) => `${pod} is ${role}`)
     : [...Map.groupBy(members, ({ role }) => role)].map(([role, same]) => `${same.length} × ${role}`)

@@ -6,19 +6,19 @@ import type { LinkSet } from "../../../schema/links/link-set.ts";
 import type { LinkShape, NetworkEvidence } from "../../../schema/links/links.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { PlacedPod } from "../kubernetes-objects.ts";
-import { OneAfterTheOther } from "../serial-queue.ts";
-import type { WantedPod } from "./agent-connection.ts";
+import { SerialQueue } from "../serial-queue.ts";
+import type { DesiredPodLinks } from "./agent-connection.ts";
 import { AgentDirectory } from "./agent-directory.ts";
 import { Agents } from "./agents.ts";
 import type { ChaosMesh } from "./chaos-mesh.ts";
-import { WantedLinks } from "./desired-links.ts";
-import { Failures, patienceMs } from "./failures.ts";
-import { Period, probeRate } from "./period.ts";
+import { DesiredLinks } from "./desired-links.ts";
+import { LinkFailures, failureGraceMs } from "./failures.ts";
+import { ProbePeriod, probeRate } from "./period.ts";
 import { ProbeSample } from "./probe-sample.ts";
 
 const tickMs = 500;
 /** The desired state is resent to the agents after this many ticks, because a pod's network may have been recreated. */
-const reminderTicks = 10;
+const resyncTicks = 10;
 
 export interface LinkDependencies {
   readonly spec: RunSpec;
@@ -44,13 +44,13 @@ export interface LinkDependencies {
 export class LinkControl {
   readonly #dependencies: LinkDependencies;
   readonly #agents: Agents;
-  readonly #links: WantedLinks;
+  readonly #links: DesiredLinks;
   readonly #sample: ProbeSample;
-  readonly #failures = new Failures();
+  readonly #failures = new LinkFailures();
   readonly #problems: NetworkEvidence["problems"] = [];
-  readonly #periods: Period[] = [];
+  readonly #periods: ProbePeriod[] = [];
   /** Serializes the changes, so that each link state is fully applied before the next one. */
-  readonly #turns = new OneAfterTheOther();
+  readonly #queue = new SerialQueue();
   readonly #ended = new AbortController();
   /** Resolves when the Chaos Mesh faults that an earlier conductor left behind have been removed. */
   readonly #cleared: Promise<unknown>;
@@ -60,20 +60,20 @@ export class LinkControl {
   /** The time since which listing the pods has failed. */
   #unlistedSinceMs: number | undefined;
   /** The UIDs of the pods that an agent manages. The links of all other pods are unmodified. */
-  readonly #held = new Set<string>();
+  readonly #managedUids = new Set<string>();
   /** The number of Chaos Mesh changes in progress. While there are any, the state of the links is unknown. */
-  #unsettled = 0;
+  #pendingChaosChanges = 0;
   #evidence: Promise<NetworkEvidence> | undefined;
 
   /** Starts measuring the unmodified links. Missing agents are recorded as problems and connected when they appear. */
   constructor(dependencies: LinkDependencies) {
     const { agents, token } = dependencies;
     this.#dependencies = dependencies;
-    this.#links = new WantedLinks(agents.profile);
+    this.#links = new DesiredLinks(agents.profile);
     this.#sample = new ProbeSample(this.#links);
     this.#agents = new Agents(new AgentDirectory(agents, token), (node, reason) => {
       if (this.#ended.signal.aborted) return;
-      this.#note(`the agent on ${node} was lost, along with all its changes to links: ${reason}`);
+      this.#recordProblem(`the agent on ${node} was lost, along with all its changes to links: ${reason}`);
     });
     this.#cleared = this.#clear();
     this.#following = this.#follow();
@@ -95,13 +95,13 @@ export class LinkControl {
    *
    * @returns the time at which the fault was active on all links, and any errors
    */
-  async put(fault: number, links: LinkSet, shape: LinkShape): Promise<Changed> {
+  async put(fault: number, links: LinkSet, shape: LinkShape): Promise<LinkChangeResult> {
     await this.#byChaosMesh((chaosMesh) => chaosMesh.put(fault, [...links], shape));
     return await this.#change(() => this.#links.put(fault, links, shape));
   }
 
   /** Removes a fault from its links. */
-  async lift(fault: number): Promise<Changed> {
+  async lift(fault: number): Promise<LinkChangeResult> {
     await this.#byChaosMesh((chaosMesh) => chaosMesh.lift(fault));
     return await this.#change(() => this.#links.lift(fault));
   }
@@ -115,12 +115,12 @@ export class LinkControl {
   async #end(): Promise<NetworkEvidence> {
     this.#ended.abort();
     await this.#following;
-    await this.#turns.do(async () => {
+    await this.#queue.run(async () => {
       this.#endPeriod();
       await this.#push();
     });
     const isCleared = await this.#clear();
-    return await this.#turns.do(async () => {
+    return await this.#queue.run(async () => {
       await this.#collect();
       for (const period of this.#periods) period.finish(Number.POSITIVE_INFINITY);
       const areReleased = await this.#agents.release();
@@ -140,13 +140,13 @@ export class LinkControl {
     const { chaosMesh } = this.#dependencies;
     if (chaosMesh === undefined) return;
     await this.#cleared;
-    this.#unsettled += 1;
+    this.#pendingChaosChanges += 1;
     try {
       await this.#change(() => undefined);
       await act(chaosMesh);
-      this.#unsettled -= 1;
+      this.#pendingChaosChanges -= 1;
     } catch (error) {
-      this.#unsettled -= 1;
+      this.#pendingChaosChanges -= 1;
       await this.#change(() => undefined);
       throw error;
     }
@@ -158,7 +158,7 @@ export class LinkControl {
       await this.#dependencies.chaosMesh?.clear();
       return true;
     } catch (error) {
-      this.#note(messageOf(error));
+      this.#recordProblem(messageOf(error));
       return false;
     }
   }
@@ -167,19 +167,19 @@ export class LinkControl {
    * Applies a change to the links. Probes are paused during the change, so that each probe belongs to exactly one link
    * state.
    */
-  #change(act: () => void): Promise<Changed> {
-    return this.#turns.do(async () => {
+  #change(act: () => void): Promise<LinkChangeResult> {
+    return this.#queue.run(async () => {
       this.#endPeriod();
       await this.#push();
       act();
       await this.#push();
       const atMs = this.#dependencies.now();
-      this.#beginPeriod(atMs);
+      this.#startPeriod(atMs);
       await this.#push();
       if (!this.#failures.isEmpty) await this.#findPods(); // The failed pods may have been deleted.
-      const problems = this.#failures.told(atMs, (pod, lasts) => {
+      const problems = this.#failures.summarize(atMs, (pod, lasts) => {
         const { uid = "", isLeaving = true } = this.#pods.get(pod) ?? {};
-        return !isLeaving && (this.#held.has(uid) || lasts);
+        return !isLeaving && (this.#managedUids.has(uid) || lasts);
       });
       return { atMs, problems: problems.map(({ pods, what }) => `${pods}: ${what}`) };
     });
@@ -187,21 +187,21 @@ export class LinkControl {
 
   async #follow(): Promise<void> {
     for (let tick = 0; !this.#ended.signal.aborted; tick += 1) {
-      await this.#turns
-        .do(async () => {
-          const isOther = [await this.#findPods(), await this.#findAgents()].includes(true);
-          if (isOther) this.#endPeriod();
-          if (isOther || !this.#failures.isEmpty || tick % reminderTicks === 0) await this.#push();
+      await this.#queue
+        .run(async () => {
+          const hasChanged = [await this.#findPods(), await this.#findAgents()].includes(true);
+          if (hasChanged) this.#endPeriod();
+          if (hasChanged || !this.#failures.isEmpty || tick % resyncTicks === 0) await this.#push();
           const period = this.#periods.at(-1);
           const isCurrent = period?.isOpen === true && isDeepStrictEqual(period.pods, this.#measurable());
           if (!isCurrent && !this.#agents.isEmpty) {
             this.#endPeriod();
-            this.#beginPeriod(this.#dependencies.now());
+            this.#startPeriod(this.#dependencies.now());
             await this.#push();
           }
           if (tick % 2 === 0) await this.#collect();
         })
-        .catch((error: unknown) => this.#note(messageOf(error)));
+        .catch((error: unknown) => this.#recordProblem(messageOf(error)));
       // The signal also ends the loop.
       await sleep(tickMs, undefined, { signal: this.#ended.signal }).catch(() => undefined);
     }
@@ -215,10 +215,10 @@ export class LinkControl {
       const nowMs = this.#dependencies.now();
       this.#unlistedSinceMs ??= nowMs;
       // Agents maintain the links of known pods, so a short outage is harmless.
-      if (nowMs - this.#unlistedSinceMs <= patienceMs) return;
+      if (nowMs - this.#unlistedSinceMs <= failureGraceMs) return;
       const what =
         "pods could not be listed, so the links of any pod that was replaced during that time were not changed";
-      this.#note(`${what}: ${messageOf(error)}`);
+      this.#recordProblem(`${what}: ${messageOf(error)}`);
     });
     if (found === undefined) return false;
     this.#unlistedSinceMs = undefined;
@@ -247,14 +247,14 @@ export class LinkControl {
     const failed = await this.#agents.set(pods, groups);
     for (const [pod, { uid, isLeaving }] of this.#pods) {
       if (isLeaving) failed.delete(pod);
-      else if (!failed.has(pod)) this.#held.add(uid);
+      else if (!failed.has(pod)) this.#managedUids.add(uid);
     }
     this.#failures.replace(failed, nowMs);
-    const lasting = this.#failures.told(nowMs, (_, lasts) => lasts);
-    for (const { pods: some, what } of lasting) this.#note(`links to ${some} could not be changed: ${what}`);
+    const lasting = this.#failures.summarize(nowMs, (_, lasts) => lasts);
+    for (const { pods: some, what } of lasting) this.#recordProblem(`links to ${some} could not be changed: ${what}`);
   }
 
-  #probes(pod: string, period: Period | undefined): WantedPod["probes"] {
+  #probes(pod: string, period: ProbePeriod | undefined): DesiredPodLinks["probes"] {
     const to = period?.probesFrom(pod).flatMap((link) => {
       const receiver = this.#pods.get(link.to);
       return receiver === undefined ? [] : [{ address: receiver.address, trainBytes: link.trainBytes }];
@@ -266,16 +266,16 @@ export class LinkControl {
 
   /** Returns the UIDs of the pods whose links can be measured, by pod name. */
   #measurable(): Record<string, string> {
-    const pods = [...this.#pods.values()].filter(({ uid, isLeaving }) => this.#held.has(uid) && !isLeaving);
+    const pods = [...this.#pods.values()].filter(({ uid, isLeaving }) => this.#managedUids.has(uid) && !isLeaving);
     return Object.fromEntries(pods.map(({ name, uid }) => [name, uid]));
   }
 
-  #beginPeriod(fromAtMs: number): void {
-    if (this.#unsettled > 0) return;
+  #startPeriod(fromAtMs: number): void {
+    if (this.#pendingChaosChanges > 0) return;
     const pods = this.#measurable();
     const probed = this.#sample.choose([...this.#pods.values()].filter(({ name }) => name in pods));
     const { faults } = this.#links;
-    this.#periods.push(new Period({ number: this.#periods.length, fromAtMs, faults, pods, links: probed }));
+    this.#periods.push(new ProbePeriod({ number: this.#periods.length, fromAtMs, faults, pods, links: probed }));
   }
 
   #endPeriod(): void {
@@ -288,19 +288,19 @@ export class LinkControl {
     const nowMs = this.#dependencies.now();
     for (const { node, pods, problems } of await this.#agents.report()) {
       for (const [pod, what] of Object.entries(problems)) {
-        this.#note(`the agent on ${node} may not have changed the links of ${pod}: ${what}`);
+        this.#recordProblem(`the agent on ${node} may not have changed the links of ${pod}: ${what}`);
         this.#failures.add(pod, what, nowMs); // This makes the next tick resend the link state.
       }
       for (const [name, report] of Object.entries(pods)) {
         const pod = this.#pods.get(name);
-        if (pod !== undefined) for (const period of this.#periods) period.take(pod, report, names);
+        if (pod !== undefined) for (const period of this.#periods) period.addReport(pod, report, names);
       }
     }
     for (const period of this.#periods) period.finish(this.#dependencies.now());
   }
 
   /** Records a problem once per period, because it matters only for periods in which links were changed. */
-  #note(what: string): void {
+  #recordProblem(what: string): void {
     const sinceMs = this.#periods.at(-1)?.fromAtMs ?? 0;
     if (this.#problems.some((known) => known.what === what && known.atMs >= sinceMs)) return;
     log("warn", "links may not be in the requested state", { what });
@@ -309,7 +309,7 @@ export class LinkControl {
 }
 
 /** The result of a change to links. */
-export interface Changed {
+export interface LinkChangeResult {
   /** The time at which the change took effect, in ms since the Unix epoch. */
   readonly atMs: number;
   readonly problems: readonly string[];

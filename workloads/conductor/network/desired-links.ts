@@ -1,17 +1,17 @@
 import type { LinkSet } from "../../../schema/links/link-set.ts";
 import {
-  combined,
-  isPlain,
+  combineLinkShapes,
+  isUnshaped,
   type Link,
   type LinkProfile,
   type LinkShape,
-  plainLink,
+  unshapedLink,
 } from "../../../schema/links/links.ts";
 import type { PlacedPod } from "../kubernetes-objects.ts";
-import type { WantedPod } from "./agent-connection.ts";
+import type { DesiredPodLinks } from "./agent-connection.ts";
 
 /** The desired shape of every link: the run's link profile combined with the active link faults. */
-export class WantedLinks {
+export class DesiredLinks {
   readonly #profile: LinkProfile | undefined;
   /** The links and the shape of each active fault, by fault index. */
   readonly #changes = new Map<number, { readonly links: LinkSet; readonly shape: LinkShape }>();
@@ -44,11 +44,11 @@ export class WantedLinks {
   }
 
   shapeOf({ from, to }: Link): LinkShape {
-    return from === to ? plainLink : this.#combine(from, to, (links) => links.has(from, to));
+    return from === to ? unshapedLink : this.#combine(from, to, (links) => links.has(from, to));
   }
 
   /** Returns whether an active fault applies to a link. */
-  isHit({ from, to }: Link): boolean {
+  hasFault({ from, to }: Link): boolean {
     return this.sets.some((links) => links.has(from, to));
   }
 
@@ -72,12 +72,12 @@ export class WantedLinks {
     const { sets } = this;
     const keyOf = ({ name }: PlacedPod) => [this.regionOf(name), ...sets.map((links) => links.sideOf(name))].join("|");
     const groups = [...Map.groupBy(pods.values(), keyOf).values()] as [PlacedPod, ...PlacedPod[]][];
-    const incoming = new Map<string, Pick<WantedPod, "groups" | "links">>();
+    const incoming = new Map<string, Pick<DesiredPodLinks, "groups" | "links">>();
     for (const receivers of groups) {
       const [{ name: to }] = receivers;
       const shaped = groups.flatMap(([{ name: from }], group) => {
         const shape = this.#combine(from, to, (links) => links.spans(from, to));
-        return isPlain(shape) ? [] : { ...shape, group };
+        return isUnshaped(shape) ? [] : { ...shape, group };
       });
       for (const { name } of receivers) {
         const exceptions = [...new Set(sets.flatMap((links) => links.exceptionsTo(name)))];
@@ -92,8 +92,8 @@ export class WantedLinks {
   }
 
   #combine(from: string, to: string, isOn: (links: LinkSet) => boolean): LinkShape {
-    const own = this.#hasProfile ? this.#profile?.shapes[this.regionOf(from)]?.[this.regionOf(to)] : undefined;
+    const profileShape = this.#hasProfile ? this.#profile?.shapes[this.regionOf(from)]?.[this.regionOf(to)] : undefined;
     const changes = [...this.#changes.values()].flatMap(({ links, shape }) => (isOn(links) ? shape : []));
-    return combined([...(own === undefined ? [] : [own]), ...changes]);
+    return combineLinkShapes([...(profileShape === undefined ? [] : [profileShape]), ...changes]);
   }
 }

@@ -1,13 +1,13 @@
-import { nameSome } from "../../../schema/errors.ts";
+import { formatNameList } from "../../../schema/errors.ts";
 
 /**
  * How long a failure may last before it counts as a problem. A pod's links cannot be changed while the pod is being
  * replaced.
  */
-export const patienceMs = 3_000;
+export const failureGraceMs = 3_000;
 
 /** The current errors that prevent agents from changing the links of pods. */
-export class Failures {
+export class LinkFailures {
   readonly #byPod = new Map<string, { readonly what: string; readonly sinceMs: number }>();
 
   get isEmpty(): boolean {
@@ -30,13 +30,13 @@ export class Failures {
    *
    * @param matters Decides whether to include a pod, given whether its failure has outlasted the grace period
    */
-  told(
+  summarize(
     nowMs: number,
-    matters: (pod: string, lasts: boolean) => boolean,
+    matters: (pod: string, isPersistent: boolean) => boolean,
   ): { readonly pods: string; readonly what: string }[] {
-    const found = [...this.#byPod].filter(([pod, { sinceMs }]) => matters(pod, nowMs - sinceMs > patienceMs));
+    const found = [...this.#byPod].filter(([pod, { sinceMs }]) => matters(pod, nowMs - sinceMs > failureGraceMs));
     return [...Map.groupBy(found, ([, { what }]) => what)].map(([what, same]) => ({
-      pods: nameSome(same.map(([pod]) => pod)),
+      pods: formatNameList(same.map(([pod]) => pod)),
       what,
     }));
   }

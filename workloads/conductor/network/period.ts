@@ -1,15 +1,15 @@
-import { isPlain, type NetworkEvidence } from "../../../schema/links/links.ts";
+import { isUnshaped, type NetworkEvidence } from "../../../schema/links/links.ts";
 import type { PlacedPod } from "../kubernetes-objects.ts";
 import type { AgentReport } from "./agent-connection.ts";
 import type { ShapedLink } from "./probe-sample.ts";
 import { LinkTally } from "./tally.ts";
 
 /** Probes per second: the budget for all links together, and the maximum and minimum for one link. */
-const rates = { all: 400, most: 50, least: 8 };
+const probeRates = { all: 400, most: 50, least: 8 };
 /** After this time a period has enough samples, and the rate drops to one probe per second. */
-const closeLookMs = 60_000;
+const fullRateMs = 60_000;
 /** How long after the end of a period its probes may still arrive. Faults can delay them by several seconds. */
-const afterEndMs = 60_000;
+const lateProbeLimitMs = 60_000;
 /**
  * Returns the size in bytes of the packet train that measures bandwidth: what the link carries in 50 ms, clamped to a
  * range.
@@ -18,12 +18,12 @@ const trainBytes = (bitsPerSecond: number): number =>
   Math.round(Math.min(250_000, Math.max(16 * 1_400, (bitsPerSecond / 8) * 0.05)));
 
 /** Returns the current number of probes per second for each link of a period. */
-export function probeRate(period: Period, nowMs: number): number {
-  if (nowMs - period.fromAtMs > closeLookMs) return 1;
-  return Math.max(rates.least, Math.min(rates.most, Math.floor(rates.all / Math.max(1, period.links))));
+export function probeRate(period: ProbePeriod, nowMs: number): number {
+  if (nowMs - period.fromAtMs > fullRateMs) return 1;
+  return Math.max(probeRates.least, Math.min(probeRates.most, Math.floor(probeRates.all / Math.max(1, period.links))));
 }
 
-interface PeriodArgs {
+interface ProbePeriodArgs {
   readonly number: number;
   readonly fromAtMs: number;
   /** The indexes of the active link faults. */
@@ -34,7 +34,7 @@ interface PeriodArgs {
 }
 
 /** A time span in which no link was changed and no pod was replaced, together with its probe results. */
-export class Period {
+export class ProbePeriod {
   readonly number: number;
   readonly fromAtMs: number;
   /** The UIDs of the measured pods, by pod name. */
@@ -42,16 +42,16 @@ export class Period {
   readonly #faults: readonly number[];
   readonly #tallies: readonly LinkTally[];
   /** The pods whose counts were received after the period ended. An agent discards the counts of a pod that dies. */
-  readonly #heard = new Set<string>();
+  readonly #reportedAfterEnd = new Set<string>();
   #toAtMs: number | undefined;
   #isFinished = false;
 
-  constructor({ number, fromAtMs, faults, pods, links }: PeriodArgs) {
+  constructor({ number, fromAtMs, faults, pods, links }: ProbePeriodArgs) {
     this.number = number;
     this.fromAtMs = fromAtMs;
     this.pods = pods;
     this.#faults = faults;
-    this.#tallies = links.map(({ link, shape }) => new LinkTally(link, isPlain(shape) ? undefined : shape));
+    this.#tallies = links.map(({ link, shape }) => new LinkTally(link, isUnshaped(shape) ? undefined : shape));
   }
 
   get isOpen(): boolean {
@@ -68,7 +68,7 @@ export class Period {
    *
    * @param pods The pods that can still be measured. All other pods terminated before the end.
    */
-  end(atMs: number, pods: Period["pods"]): void {
+  end(atMs: number, pods: ProbePeriod["pods"]): void {
     if (!this.isOpen) return;
     this.#toAtMs = atMs;
     this.#cutShort((pod) => this.pods[pod] !== pods[pod]);
@@ -76,9 +76,9 @@ export class Period {
 
   /** Discards the raw samples once no more probes can arrive, so that memory use stays bounded in a long run. */
   finish(nowMs: number): void {
-    if (this.#isFinished || this.#toAtMs === undefined || nowMs - this.#toAtMs < afterEndMs) return;
+    if (this.#isFinished || this.#toAtMs === undefined || nowMs - this.#toAtMs < lateProbeLimitMs) return;
     this.#isFinished = true;
-    this.#cutShort((pod) => !this.#heard.has(pod));
+    this.#cutShort((pod) => !this.#reportedAfterEnd.has(pod));
     for (const tally of this.#tallies) tally.finish();
   }
 
@@ -96,13 +96,13 @@ export class Period {
    *
    * @param names The pod names by address
    */
-  take(
+  addReport(
     { name: pod, uid }: Pick<PlacedPod, "name" | "uid">,
     report: AgentReport["pods"][string],
     names: ReadonlyMap<string, string>,
   ): void {
     if (this.#isFinished || uid !== this.pods[pod]) return;
-    if (!this.isOpen) this.#heard.add(pod);
+    if (!this.isOpen) this.#reportedAfterEnd.add(pod);
     for (const [address, counts] of Object.entries(report.sent)) {
       const count = counts[this.number];
       if (count !== undefined) this.#tally(pod, names.get(address))?.sent(count);

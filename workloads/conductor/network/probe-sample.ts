@@ -1,18 +1,18 @@
 import type { Link, LinkShape } from "../../../schema/links/links.ts";
-import { isPlain } from "../../../schema/links/links.ts";
+import { isUnshaped } from "../../../schema/links/links.ts";
 import type { PlacedPod } from "../kubernetes-objects.ts";
-import type { WantedLinks } from "./desired-links.ts";
+import type { DesiredLinks } from "./desired-links.ts";
 
 /**
  * The maximum number of links probed at a time. It covers all links of ten members, or one link per region pair of any
  * profile.
  */
-const mostProbed = 100;
+const maxProbedLinks = 100;
 /**
  * The number of probed links that is reserved for links with a fault. The rest show that the faults affect no other
  * link.
  */
-const mostHit = 80;
+const maxFaultLinks = 80;
 
 export interface ShapedLink {
   readonly link: Link;
@@ -21,12 +21,12 @@ export interface ShapedLink {
 
 /** Chooses the links that probes measure. The sample is stable, so that a link is measured both with and without a fault. */
 export class ProbeSample {
-  readonly #wanted: WantedLinks;
+  readonly #wanted: DesiredLinks;
   /** Pods in an order that alternates between nodes, so that a short prefix includes the agent of every node. */
   readonly #order = new Set<string>();
   #before: readonly Link[] = [];
 
-  constructor(wanted: WantedLinks) {
+  constructor(wanted: DesiredLinks) {
     this.#wanted = wanted;
   }
 
@@ -36,7 +36,7 @@ export class ProbeSample {
    */
   choose(pods: readonly PlacedPod[]): ShapedLink[] {
     const byNode = [...Map.groupBy(pods, ({ node }) => node).values()];
-    const turns = byNode.flatMap((own) => own.map(({ name }, turn) => ({ name, turn })));
+    const turns = byNode.flatMap((nodePods) => nodePods.map(({ name }, turn) => ({ name, turn })));
     for (const { name } of turns.sort((one, other) => one.turn - other.turn)) this.#order.add(name);
     const present = new Set(pods.map(({ name }) => name));
     const names = [...this.#order].filter((name) => present.has(name));
@@ -45,22 +45,22 @@ export class ProbeSample {
     const wanted = this.#wanted;
     const { sets } = wanted;
     const before = this.#before.filter(isPresent);
-    const usual = firstLinks(names, mostProbed, () => true);
-    const hit = sets.flatMap((links) => {
-      const count = Math.min(links.size, Math.ceil(mostHit / sets.length));
+    const usual = firstLinks(names, maxProbedLinks, () => true);
+    const faultLinks = sets.flatMap((links) => {
+      const count = Math.min(links.size, Math.ceil(maxFaultLinks / sets.length));
       const isOwn = ({ from, to }: Link) => links.has(from, to);
       return distinct([...before.filter(isOwn), ...firstLinks(names, count, isOwn)]).slice(0, count);
     });
     const ranked = [
-      ...hit,
-      ...betweenRegions(names, (pod) => wanted.regionOf(pod)),
-      ...[...before, ...usual].filter((link) => !wanted.isHit(link) && !isPlain(wanted.shapeOf(link))),
-      ...[...before, ...usual].filter((link) => !wanted.isHit(link)),
+      ...faultLinks,
+      ...linksBetweenRegions(names, (pod) => wanted.regionOf(pod)),
+      ...[...before, ...usual].filter((link) => !wanted.hasFault(link) && !isUnshaped(wanted.shapeOf(link))),
+      ...[...before, ...usual].filter((link) => !wanted.hasFault(link)),
       ...before,
       ...usual,
     ];
-    const all = names.length * (names.length - 1) <= mostProbed;
-    this.#before = all ? allLinks([...present]) : distinct(ranked).slice(0, mostProbed);
+    const all = names.length * (names.length - 1) <= maxProbedLinks;
+    this.#before = all ? allLinks([...present]) : distinct(ranked).slice(0, maxProbedLinks);
     return this.#before.map((link) => ({ link, shape: wanted.shapeOf(link) }));
   }
 }
@@ -86,7 +86,7 @@ function firstLinks(pods: readonly string[], count: number, matches: (link: Link
   return found;
 }
 
-function betweenRegions(pods: readonly string[], regionOf: (pod: string) => string): Link[] {
+function linksBetweenRegions(pods: readonly string[], regionOf: (pod: string) => string): Link[] {
   const regions = [...Map.groupBy(pods, regionOf).values()];
   return regions.flatMap((senders) =>
     regions.flatMap(([to]) => {

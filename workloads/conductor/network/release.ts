@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { combined } from "../../../schema/links/links.ts";
+import { combineLinkShapes } from "../../../schema/links/links.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 
 /** How long the restored links are probed after the last link fault has ended and its delayed packets have arrived. */
@@ -21,7 +21,7 @@ export async function canReleaseLinks(
   const shapes = faults.flatMap((fault) => ("links" in fault ? fault.shape : []));
   if (shapes.length === 0 || linkAgents?.profile !== undefined) return false;
   await Promise.allSettled(running.filter((_, place) => "links" in (faults[place] ?? {})));
-  const { delayMs, jitterMs, reorderMs } = combined(shapes);
+  const { delayMs, jitterMs, reorderMs } = combineLinkShapes(shapes);
   await wait(delayMs + jitterMs + reorderMs + restoredLinksMs);
   return !over.aborted;
 }

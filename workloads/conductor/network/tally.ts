@@ -1,13 +1,13 @@
 import type { Link, LinkShape, MeasuredLink } from "../../../schema/links/links.ts";
 
 /** The maximum number of delay samples per link and period. Newer samples overwrite the oldest. */
-const keptDelays = 4_096;
+const maxDelaySamples = 4_096;
 /** The maximum number of bandwidth samples per link and period. */
-const keptRates = 1_024;
+const maxRateSamples = 1_024;
 /**
  * The number of recent sequence numbers kept to detect duplicates. It exceeds the probes in flight on the slowest link.
  */
-const keptNumbers = 4_096;
+const duplicateWindow = 4_096;
 
 /** Accumulates the probe results of one link in one period from the agents' reports. */
 export class LinkTally {
@@ -47,8 +47,8 @@ export class LinkTally {
       this.#seen.add(number);
       if (number < this.#highest) this.#late += 1;
       this.#highest = Math.max(this.#highest, number);
-      for (; this.#smallest < this.#highest - keptNumbers; this.#smallest += 1) this.#seen.delete(this.#smallest);
-      this.#delaysUs[this.#count % keptDelays] = delaysUs[index] ?? 0;
+      for (; this.#smallest < this.#highest - duplicateWindow; this.#smallest += 1) this.#seen.delete(this.#smallest);
+      this.#delaysUs[this.#count % maxDelaySamples] = delaysUs[index] ?? 0;
       this.#count += 1;
     }
   }
@@ -56,7 +56,7 @@ export class LinkTally {
   /** Records a bandwidth sample from a train of back-to-back packets. */
   train(bytes: number, us: number): void {
     if (us <= 0) return;
-    this.#rates[this.#trains % keptRates] = (bytes * 8 * 1e6) / us;
+    this.#rates[this.#trains % maxRateSamples] = (bytes * 8 * 1e6) / us;
     this.#trains += 1;
   }
 

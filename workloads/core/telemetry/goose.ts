@@ -7,7 +7,7 @@ import type { TelemetryTask } from "./task.ts";
 
 const percentiles = [0.5, 0.75, 0.9, 0.95, 0.99, 0.999];
 
-class Operation {
+class OperationCounters {
   success = 0;
   fail = 0;
   readonly codes = new Map<string, number>();
@@ -19,15 +19,15 @@ class Operation {
  * Exports the Goose load test metrics with the names and labels that Keramik's simulations use, so that Keramik's
  * dashboards and notebook keep working. Only the measure phase counts. See docs/from/keramik.md for the mapping.
  */
-export class GooseView implements LoadObserver {
+export class GooseMetrics implements LoadObserver {
   readonly #task: TelemetryTask;
   readonly #labels: Attributes;
-  readonly #operations: ReadonlyMap<string, Operation>;
+  readonly #operations: ReadonlyMap<string, OperationCounters>;
   readonly #all = emptyHistogram();
   readonly #peers: Map<number, number>;
   #lastUs: number;
   #inFlight = 0;
-  #mostInFlight = 0;
+  #peakInFlight = 0;
 
   constructor(meter: Meter, task: TelemetryTask) {
     const { spec, worker, measureUs } = task;
@@ -39,7 +39,7 @@ export class GooseView implements LoadObserver {
       nonce: String(spec.seed),
       ...(spec.workers === 1 ? { mode: "manager" } : { mode: "worker", worker_id: String(worker) }),
     };
-    this.#operations = new Map(Object.keys(spec.operations).map((name) => [name, new Operation()]));
+    this.#operations = new Map(Object.keys(spec.operations).map((name) => [name, new OperationCounters()]));
     this.#peers = new Map(spec.endpoints.map(({ ordinal }) => [ordinal, 0]));
     for (const [name, samplesOf] of Object.entries(this.#metrics())) {
       // No unit is set, because a collector would append it to the metric name.
@@ -55,7 +55,7 @@ export class GooseView implements LoadObserver {
 
   sent(): void {
     this.#inFlight += 1;
-    this.#mostInFlight = Math.max(this.#mostInFlight, this.#inFlight);
+    this.#peakInFlight = Math.max(this.#peakInFlight, this.#inFlight);
   }
 
   dropped(): void {}
@@ -84,9 +84,9 @@ export class GooseView implements LoadObserver {
     const name = spec.system;
     const transaction = (operation: string) => ({ scenario_name: name, tx_name: operation });
     const request = (operation: string) => requests[operation] ?? { method: "CALL", path: operation };
-    const ofEach = (labelsOf: (operation: string) => Attributes, samplesOf: (operation: Operation) => Sample[]) => () =>
+    const ofEach = (labelsOf: (operation: string) => Attributes, samplesOf: (operation: OperationCounters) => Sample[]) => () =>
       [...this.#operations].flatMap(([operation, record]) => labelled(samplesOf(record), labelsOf(operation)));
-    const results = ({ success, fail }: Operation): Sample[] => [
+    const results = ({ success, fail }: OperationCounters): Sample[] => [
       [success, { result: "success" }],
       [fail, { result: "fail" }],
     ];
@@ -119,7 +119,7 @@ export class GooseView implements LoadObserver {
 
   #users(): number {
     const { arrival, workers } = this.#task.spec;
-    return arrival.kind === "closed" ? usersOf(arrival.users, this.#task.worker, workers) : this.#mostInFlight;
+    return arrival.kind === "closed" ? usersOf(arrival.users, this.#task.worker, workers) : this.#peakInFlight;
   }
 }
 

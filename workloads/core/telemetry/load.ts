@@ -4,14 +4,14 @@ import type { TelemetryTask } from "./task.ts";
 import type { Telemetry } from "./telemetry.ts";
 
 /** Starts exporting telemetry. Returns undefined if the run has telemetry disabled. */
-export type BeginTelemetry = (measureUs: number) => Telemetry | undefined;
+export type StartTelemetry = (measureUs: number) => Telemetry | undefined;
 
 /** Lazily imports the telemetry code and the OpenTelemetry SDK, only if the run has telemetry enabled. */
 export async function loadTelemetry(
   spec: RunSpec,
   { worker, pod, node }: Pick<TelemetryTask, "worker" | "pod" | "node">,
   { requests = {} }: Connector,
-): Promise<BeginTelemetry> {
+): Promise<StartTelemetry> {
   const { telemetry } = spec;
   if (telemetry === undefined) {
     return () => undefined;

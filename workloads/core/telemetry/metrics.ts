@@ -52,16 +52,16 @@ export class DriverMetrics implements LoadObserver {
   }
 
   offered(operation: string, intendedUs: number): void {
-    this.#of(operation, intendedUs).offered += 1;
+    this.#countsOf(operation, intendedUs).offered += 1;
   }
 
   sent(operation: string, intendedUs: number): void {
-    this.#of(operation, intendedUs).sent += 1;
+    this.#countsOf(operation, intendedUs).sent += 1;
     this.#inFlight += 1;
   }
 
   dropped(operation: string, intendedUs: number): void {
-    this.#of(operation, intendedUs).dropped += 1;
+    this.#countsOf(operation, intendedUs).dropped += 1;
   }
 
   completed({ operation, intendedUs, sentUs, completedUs, outcome }: Completed): void {
@@ -106,9 +106,9 @@ export class DriverMetrics implements LoadObserver {
     const watch = this.#eventLoop;
     watch.enable();
     const gauge = (name: string, description: string, readNs: () => number) => {
-      const own = (): number => Math.max(0, readNs() / 1e9 - eventLoopResolutionMs / 1000);
+      const readSeconds = (): number => Math.max(0, readNs() / 1e9 - eventLoopResolutionMs / 1000);
       const instrument = meter.createObservableGauge(`nodejs.eventloop.delay.${name}`, { unit: "s", description });
-      return { instrument, own };
+      return { instrument, own: readSeconds };
     };
     const gauges = [
       gauge("p50", "Median delay of the event loop since the last export", () => watch.percentile(50)),
@@ -118,8 +118,8 @@ export class DriverMetrics implements LoadObserver {
     meter.addBatchObservableCallback(
       (result) => {
         if (watch.count > 0) {
-          for (const { instrument, own } of gauges) {
-            result.observe(instrument, own());
+          for (const { instrument, own: readSeconds } of gauges) {
+            result.observe(instrument, readSeconds());
           }
         }
         watch.reset();
@@ -128,7 +128,7 @@ export class DriverMetrics implements LoadObserver {
     );
   }
 
-  #of(operation: string, intendedUs: number): Counts {
+  #countsOf(operation: string, intendedUs: number): Counts {
     const phase = this.#phaseOf(intendedUs);
     const key = `${phase} ${operation}`;
     let counts = this.#counts.get(key);

@@ -8,15 +8,15 @@ interface Exporter<Batch> {
 }
 
 /** Wraps an exporter to report whether each batch was exported, because the SDK's processors do not expose failures. */
-export function withOutcomes<Batch, E extends Exporter<Batch>>(
+export function reportExportResults<Batch, E extends Exporter<Batch>>(
   exporter: E & Exporter<Batch>,
-  note: (batch: Batch, error?: Error) => void,
+  onResult: (batch: Batch, error?: Error) => void,
 ): E {
   const send = exporter.export.bind(exporter);
   exporter.export = (batch, done) => {
     send(batch, (result) => {
       const error = result.error ?? new Error("the exporter gives no reason");
-      note(batch, result.code === 0 ? undefined : error);
+      onResult(batch, result.code === 0 ? undefined : error);
       done(result);
     });
   };

@@ -8,28 +8,28 @@ import { ATTR_SERVICE_NAME } from "@opentelemetry/semantic-conventions";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import type { WorkerResult } from "../../../schema/results/run-files.ts";
-import type { BeginSpan, LoadObserver } from "../load.ts";
-import { all } from "../observers.ts";
-import { GooseView } from "./goose.ts";
+import type { StartSpan, LoadObserver } from "../load.ts";
+import { combineObservers } from "../observers.ts";
+import { GooseMetrics } from "./goose.ts";
 import { DriverMetrics } from "./metrics.ts";
-import { withOutcomes } from "./tally.ts";
+import { reportExportResults } from "./tally.ts";
 import type { TelemetryTask } from "./task.ts";
-import { spanMaker } from "./traces.ts";
+import { createSpanStarter } from "./traces.ts";
 
 /** The export timeout, from the standard OpenTelemetry variable. A batch that takes longer is dropped. */
-const exportLimitMs = Number(process.env.OTEL_EXPORTER_OTLP_TIMEOUT ?? 5_000);
+const exportTimeoutMs = Number(process.env.OTEL_EXPORTER_OTLP_TIMEOUT ?? 5_000);
 /** The SDK requires an export interval that is at least as long as the timeout. */
-const metricsEveryMs = exportLimitMs;
+const metricsEveryMs = exportTimeoutMs;
 /** The timeout for the final flush. Data that is not sent by then counts as lost. */
-const finishLimitMs = 2 * exportLimitMs;
+const flushTimeoutMs = 2 * exportTimeoutMs;
 /** The number of spans per batch. It is small so that encoding a batch does not block the event loop for long. */
-const batchSpans = 256;
-const queueSpans = 4_096;
+const maxBatchSpans = 256;
+const maxQueuedSpans = 4_096;
 
 /** Exports one worker's OpenTelemetry data to a collector. */
 export interface Telemetry {
   readonly observer: LoadObserver;
-  readonly beginSpan: BeginSpan;
+  readonly beginSpan: StartSpan;
   /**
    * Flushes the remaining data and returns the export statistics. It never throws, and takes at most 10 s by default.
    */
@@ -54,12 +54,12 @@ export function startTelemetry(task: TelemetryTask): Telemetry {
     result.metricExports[error === undefined ? "succeeded" : "failed"] += 1;
     result.lastError = error === undefined ? result.lastError : messageOf(error);
   };
-  const { tracers, meters } = providersOf(task, noteSpans, noteMetrics);
+  const { tracers, meters } = createProviders(task, noteSpans, noteMetrics);
   const metrics = new DriverMetrics(meters.getMeter("orrery-driver"), task);
   const { gooseMetrics } = task.spec.telemetry;
-  const beginSpan = spanMaker(tracers.getTracer("orrery-driver"), task);
+  const beginSpan = createSpanStarter(tracers.getTracer("orrery-driver"), task);
   return {
-    observer: gooseMetrics ? all(metrics, new GooseView(meters.getMeter("simulate"), task)) : metrics,
+    observer: gooseMetrics ? combineObservers(metrics, new GooseMetrics(meters.getMeter("simulate"), task)) : metrics,
     beginSpan: (departure) => {
       const span = beginSpan(departure);
       result.spans.made += span === undefined ? 0 : 1;
@@ -67,7 +67,7 @@ export function startTelemetry(task: TelemetryTask): Telemetry {
     },
     finish: async () => {
       const ended = Promise.allSettled([tracers.shutdown(), meters.shutdown()]);
-      await Promise.race([ended, sleep(finishLimitMs, undefined, { ref: false })]);
+      await Promise.race([ended, sleep(flushTimeoutMs, undefined, { ref: false })]);
       metrics.close();
       result.spans.lost = result.spans.made - result.spans.exported;
       if (result.lastError !== null || result.spans.lost > 0) {
@@ -78,13 +78,13 @@ export function startTelemetry(task: TelemetryTask): Telemetry {
   };
 }
 
-type Note<Batch> = (batch: Batch, error?: Error) => void;
+type ExportListener<Batch> = (batch: Batch, error?: Error) => void;
 
-function providersOf(task: TelemetryTask, noteSpans: Note<readonly unknown[]>, noteMetrics: Note<unknown>) {
+function createProviders(task: TelemetryTask, noteSpans: ExportListener<readonly unknown[]>, noteMetrics: ExportListener<unknown>) {
   const { spec, worker, pod, node } = task;
   const to = (signal: "traces" | "metrics") => ({
     url: `${spec.telemetry.endpoint.replace(/\/$/, "")}/v1/${signal}`,
-    timeoutMillis: exportLimitMs,
+    timeoutMillis: exportTimeoutMs,
   });
   const resource = resourceFromAttributes({
     [ATTR_SERVICE_NAME]: "orrery-driver",
@@ -95,16 +95,16 @@ function providersOf(task: TelemetryTask, noteSpans: Note<readonly unknown[]>, n
     "k8s.node.name": node,
   });
   const spans = new BatchSpanProcessor({
-    exporter: withOutcomes(new OTLPTraceExporter(to("traces")), noteSpans),
-    maxExportBatchSize: batchSpans,
-    maxQueueSize: queueSpans,
+    exporter: reportExportResults(new OTLPTraceExporter(to("traces")), noteSpans),
+    maxExportBatchSize: maxBatchSpans,
+    maxQueueSize: maxQueuedSpans,
     scheduledDelayMillis: 500,
-    exportTimeoutMillis: exportLimitMs + 500,
+    exportTimeoutMillis: exportTimeoutMs + 500,
   });
   const reader = new PeriodicExportingMetricReader({
-    exporter: withOutcomes(new OTLPMetricExporter(to("metrics")), noteMetrics),
+    exporter: reportExportResults(new OTLPMetricExporter(to("metrics")), noteMetrics),
     exportIntervalMillis: metricsEveryMs,
-    exportTimeoutMillis: exportLimitMs,
+    exportTimeoutMillis: exportTimeoutMs,
   });
   return {
     tracers: new TracerProvider({ resource, spanProcessors: [spans] }),

@@ -1,6 +1,6 @@
 import { type HrTime, ROOT_CONTEXT, SpanKind, SpanStatusCode, type Tracer } from "@opentelemetry/api";
 import { ATTR_DB_OPERATION_NAME, ATTR_DB_SYSTEM_NAME, ATTR_ERROR_TYPE } from "@opentelemetry/semantic-conventions";
-import type { BeginSpan, Completed } from "../load.ts";
+import type { StartSpan, Completed } from "../load.ts";
 import { seededRandom } from "../random.ts";
 import type { TelemetryTask } from "./task.ts";
 
@@ -12,7 +12,7 @@ const traceStream = 0x7472;
  * the position in the schedule, so the same seed traces the same operations. Span times use the conductor's clock, like
  * the event log.
  */
-export function spanMaker(tracer: Tracer, { spec, worker, measureUs }: TelemetryTask): BeginSpan {
+export function createSpanStarter(tracer: Tracer, { spec, worker, measureUs }: TelemetryTask): StartSpan {
   const { sampleRatio } = spec.telemetry;
   const serverOf = new Map(spec.endpoints.map(({ ordinal, url }) => [ordinal, addressOf(url)]));
   return ({ operation, sequence, user, turn, intendedUs, sentUs }) => {

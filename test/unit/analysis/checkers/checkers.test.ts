@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from "vitest";
 import type { Judgement } from "../../../../analysis/checkers/judgement.ts";
-import { objectivesFor } from "../../../../analysis/fault-search/base-experiment.ts";
-import { seenIn } from "../../../../analysis/fault-search/run-findings.ts";
+import { reproducerObjectives } from "../../../../analysis/fault-search/base-experiment.ts";
+import { runFindingsOf } from "../../../../analysis/fault-search/run-findings.ts";
 import { renderReport } from "../../../../analysis/report/html/run-page.ts";
 import { renderMarkdown } from "../../../../analysis/report/markdown.ts";
 import { renderSummary } from "../../../../analysis/report/terminal.ts";
@@ -62,7 +62,7 @@ test("a checker reads the operations of the run, and objectives can use its metr
 
 test("a violation fails the run without an objective, and appears in every report and in the search", async () => {
   const analysis = await judgedAs(forked);
-  const { summary, whole } = analysis;
+  const { summary, completeRun: whole } = analysis;
   expect(summary.verdict).toBe("fail");
   expect(summary.objectives).toContainEqual(expect.objectContaining({ metric: "forks", value: 2, implied: true }));
   for (const text of [
@@ -74,9 +74,9 @@ test("a violation fails the run without an objective, and appears in every repor
     expect(text).toMatch(/17.*aa and (<|&lt;)bb/);
   }
   expect(renderReport(analysis)).not.toContain("<bb>");
-  expect(seenIn(analysis).broken).toEqual([{ what: "fork", atMs: 4_100, text: "two blocks at height 17" }]);
+  expect(runFindingsOf(analysis).broken).toEqual([{ what: "fork", atMs: 4_100, text: "two blocks at height 17" }]);
   if (whole === null) throw new Error("the results are damaged");
-  expect(objectivesFor("fork", whole.experiment)).toBe("- {metric: forks, max: 0}\n");
+  expect(reproducerObjectives("fork", whole.experiment)).toBe("- {metric: forks, max: 0}\n");
 });
 
 test("a violation fails a run that a busy machine would make invalid", async () => {

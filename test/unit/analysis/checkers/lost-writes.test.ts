@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { renderReport } from "../../../../analysis/report/html/run-page.ts";
 import { renderMarkdown } from "../../../../analysis/report/markdown.ts";
 import { renderSummary } from "../../../../analysis/report/terminal.ts";
-import { shownLoss } from "../../../../checkers/durability/totals.ts";
+import { minDetectableLoss } from "../../../../checkers/durability/totals.ts";
 import type { WorkerResult } from "../../../../schema/results/run-files.ts";
 import { analysed } from "../run.ts";
 import { durability } from "../validity-cases/changes.ts";
@@ -15,7 +15,7 @@ test.each([
   ["nothing was", [kind(600, 0)], 1],
   ["no delete was: all of these, and then ten writes", [kind(600, 300), kind(60, 0)], 70 / 660],
   ["nothing of the one kind there is", [kind(0, 0), kind(9, 0)], 1],
-])("the smallest loss that shows where %s", (_, kinds, share) => expect(shownLoss(kinds)).toBeCloseTo(share, 9));
+])("the smallest loss that shows where %s", (_, kinds, share) => expect(minDetectableLoss(kinds)).toBeCloseTo(share, 9));
 
 test("a loss that is said to show does so in 999 of 1,000 cases, whichever writes were lost", () => {
   for (const [all, readBack] of [
@@ -24,7 +24,7 @@ test("a loss that is said to show does so in 999 of 1,000 cases, whichever write
     [20_000, 5_000],
     [1_000_000, 5_000],
   ] as const) {
-    const lost = Math.round(shownLoss([kind(all, readBack)]) * all);
+    const lost = Math.round(minDetectableLoss([kind(all, readBack)]) * all);
     let unseen = 1; // all lost ones are among those that were not read back
     for (let one = 0; one < lost; one += 1) unseen *= Math.max(0, (all - readBack - one) / (all - one));
     expect(unseen).toBeLessThanOrEqual(0.001);

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { BuiltInJudgement } from "../../../../analysis/checkers/judgement.ts";
-import { outcomeOf } from "../../../../analysis/checkers/properties.ts";
+import { evaluateChecker } from "../../../../analysis/checkers/properties.ts";
 
-type Checker = Parameters<typeof outcomeOf>[0];
-type Requirements = Parameters<typeof outcomeOf>[2];
+type Checker = Parameters<typeof evaluateChecker>[0];
+type Requirements = Parameters<typeof evaluateChecker>[2];
 
 const checker: Checker = {
   name: "blocks",
@@ -22,7 +22,7 @@ const violation = { metrics: { swaps: 2 }, violations: [{ kind: "swap", text: "b
 const atMost = (max: number, metric = "swaps"): Requirements["objectives"] => [{ metric, kind: "count", max }];
 
 function outcome(result: Partial<BuiltInJudgement>, requirements: Partial<Requirements> = {}, declared = checker) {
-  return outcomeOf(declared, { metrics: {}, coverage: "Covered.", ...result }, { objectives: [], ...requirements });
+  return evaluateChecker(declared, { metrics: {}, coverage: "Covered.", ...result }, { objectives: [], ...requirements });
 }
 const orderOf = (...args: Parameters<typeof outcome>) =>
   outcome(...args).properties.find(({ name }) => name === "order");

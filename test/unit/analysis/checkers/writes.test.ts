@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { compareRuns } from "../../../../analysis/compare/compare.ts";
-import { whyOnlyShown } from "../../../../analysis/compare/metrics.ts";
+import { displayOnlyReason } from "../../../../analysis/compare/metrics.ts";
 import { parseMetric } from "../../../../schema/objectives/metrics.ts";
 import type { RunRecord } from "../../../../schema/results/comparison.ts";
 import { systems } from "../../../../schema/systems/index.ts";
@@ -144,6 +144,6 @@ describe("in a comparison", () => {
     expect(worse.metrics.find(({ metric }) => metric === "writes.0.rate")?.finding).toBe("shown");
     const same = compareRuns({ runs: runs("a", 0.97) }, { runs: runs("b", 0.97) }, { resamples: 500 });
     expect(same.outcome).toBe("pass");
-    expect(whyOnlyShown("writes.3.latency.p50", [])).toMatch(/covers one member/);
+    expect(displayOnlyReason("writes.3.latency.p50", [])).toMatch(/covers one member/);
   });
 });

@@ -126,7 +126,7 @@ describe("what was not checked is never counted as good", () => {
   });
 
   test("where the search took too long", async () => {
-    const { whole } = await run(undefined);
+    const { completeRun: whole } = await run(undefined);
     const found = checkHistories(whole?.workers ?? [], { writes: ["put"], reads: ["get"] }, { forKey: 1, forRun: 1e6 });
     expect(found).toMatchObject({ violated: 0, reasons: [expect.stringContaining("too many concurrent operations")] });
     expect(found.unchecked).toBeGreaterThan(100);

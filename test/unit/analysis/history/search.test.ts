@@ -1,20 +1,20 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type Access, initialValue, isLinearizable } from "../../../../checkers/linearizability/search.ts";
+import { type KeyAccess, initialValue, isLinearizable } from "../../../../checkers/linearizability/search.ts";
 
 const never = Number.POSITIVE_INFINITY;
-const put = (value: number | null, startUs: number, endUs: number, repeats = false): Access => ({
+const put = (value: number | null, startUs: number, endUs: number, repeats = false): KeyAccess => ({
   kind: "write",
   value,
   startUs,
   endUs,
   repeats,
 });
-const get = (value: number | null, startUs: number, endUs: number): Access => ({ kind: "read", value, startUs, endUs });
-const judge = (accesses: readonly Access[], steps = 1e6) => isLinearizable(accesses, initialValue(accesses), { steps });
+const get = (value: number | null, startUs: number, endUs: number): KeyAccess => ({ kind: "read", value, startUs, endUs });
+const judge = (accesses: readonly KeyAccess[], steps = 1e6) => isLinearizable(accesses, initialValue(accesses), { steps });
 
 describe("histories with a known answer", () => {
-  test.each<[string, Access[]]>([
+  test.each<[string, KeyAccess[]]>([
     ["nothing happened", []],
     ["one after the other", [get(null, 0, 1), put(1, 2, 3), get(1, 4, 5), put(null, 6, 7), get(null, 8, 9)]],
     ["reads beside a write see the old value and the new", [put(1, 0, 1), put(2, 2, 9), get(1, 3, 4), get(2, 5, 6)]],
@@ -36,7 +36,7 @@ describe("histories with a known answer", () => {
     expect(judge(accesses)).toBe(true);
   });
 
-  test.each<[string, Access[]]>([
+  test.each<[string, KeyAccess[]]>([
     ["a stale read", [put(1, 0, 1), put(2, 2, 3), get(1, 4, 5)]],
     ["a write that is gone", [put(1, 0, 1), get(null, 2, 3)]],
     ["the new value, then the old one, beside the write", [put(1, 0, 1), put(2, 2, 9), get(2, 3, 4), get(1, 5, 6)]],
@@ -60,10 +60,10 @@ describe("histories with a known answer", () => {
 });
 
 /** Tries every order: the definition, word by word. Places that led nowhere are not tried again, or some would take hours. */
-function byDefinition(accesses: readonly Access[], initial: number | null): boolean {
+function byDefinition(accesses: readonly KeyAccess[], initial: number | null): boolean {
   const repeating = accesses.filter(({ repeats }) => repeats);
   const hopeless = new Set<string>();
-  const leadsOn = (left: readonly Access[], value: number | null, repeated: number): boolean => {
+  const leadsOn = (left: readonly KeyAccess[], value: number | null, repeated: number): boolean => {
     const place = JSON.stringify([left, value, repeated]);
     if (left.every(({ endUs }) => endUs === never)) return true;
     if (hopeless.has(place)) return false;
@@ -92,7 +92,7 @@ const accessOf = (values: number) =>
       forUs: fc.integer({ min: 0, max: 6 }),
       fate: fc.constantFrom("known", "known", "known", "known", "open", "repeats", "open and repeats"),
     })
-    .map(({ kind, value, startUs, forUs, fate }): Access => {
+    .map(({ kind, value, startUs, forUs, fate }): KeyAccess => {
       const isOpen = kind === "write" && fate.startsWith("open");
       const repeats = kind === "write" && fate.endsWith("repeats");
       return { kind, value, startUs, endUs: isOpen ? never : startUs + forUs, repeats };

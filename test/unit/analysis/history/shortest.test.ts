@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Access, initialValue, isLinearizable } from "../../../../checkers/linearizability/search.ts";
+import { type KeyAccess, initialValue, isLinearizable } from "../../../../checkers/linearizability/search.ts";
 import { shortestProof } from "../../../../checkers/linearizability/shortest.ts";
 import { type Served, simulateRegister } from "../../../support/results/register.ts";
 
@@ -22,7 +22,7 @@ test("every access of a proof is needed, and the proof holds by itself", () => {
   let found = 0;
   fc.assert(
     fc.property(fc.integer(), fc.integer({ min: 1, max: 5 }), (seed, stale) => {
-      const accesses: Access[] = simulateRegister({
+      const accesses: KeyAccess[] = simulateRegister({
         seed,
         accesses: 60,
         clients: 5,

@@ -5,7 +5,7 @@ import { cutFile } from "../../../support/results/results.ts";
 import { analysed } from "../run.ts";
 
 test("the analysis page shows requests, and durations by percentile", async () => {
-  const { whole } = await analysed({ outage: { fromMs: 4_002, forMs: 900, manner: "refused" } });
+  const { completeRun: whole } = await analysed({ outage: { fromMs: 4_002, forMs: 900, manner: "refused" } });
   if (whole === null) {
     throw new Error("the run is not whole");
   }
@@ -23,7 +23,7 @@ test("the analysis page shows requests, and durations by percentile", async () =
 });
 
 test("the analysis page of a damaged run has no numbers", async () => {
-  const { whole } = await analysed({}, (folder) => cutFile(folder, "workers/0/worker.json"));
+  const { completeRun: whole } = await analysed({}, (folder) => cutFile(folder, "workers/0/worker.json"));
   expect(whole).toBeNull();
   const page = renderAnalysis("kv/run-1", whole);
   expect(page).toContain("nothing is computed");

@@ -5,7 +5,7 @@ import { keyFigures } from "../../../../analysis/report/headline.ts";
 import { renderReport } from "../../../../analysis/report/html/run-page.ts";
 import { renderJunit } from "../../../../analysis/report/junit.ts";
 import { renderMarkdown } from "../../../../analysis/report/markdown.ts";
-import { namesAgainst, requirementsOf } from "../../../../analysis/report/requirements.ts";
+import { failureNamesOf, requirementsOf } from "../../../../analysis/report/requirements.ts";
 import { renderSummary } from "../../../../analysis/report/terminal.ts";
 import { logMetric } from "../../../../schema/logs/member-logs.ts";
 import type {
@@ -99,7 +99,7 @@ describe("a failure", () => {
 
   test("names the first violation, although no objective was missed", () => {
     expect(conclusion(forked)).toBe("the run failed because the chain forked at height 5.");
-    expect(namesAgainst(forked)).toEqual(["agreement"]);
+    expect(failureNamesOf(forked)).toEqual(["agreement"]);
     expect(failuresOf({ objectives: [], violations: ["fork"] })).toEqual(["fork"]);
     expect(failureAdvice({ ...forked, warnings: [busy] })).toBe("A busy machine cannot cause this.");
   });

@@ -6,12 +6,12 @@ import { renderSummary } from "../../../../analysis/report/terminal.ts";
 import { workerResultSchema } from "../../../../schema/results/run-files.ts";
 import type { Outcome } from "../../../../workloads/core/connector.ts";
 import { EventLog } from "../../../../workloads/core/event-log.ts";
-import { Recorder } from "../../../../workloads/core/operation-stats.ts";
+import { OperationStats } from "../../../../workloads/core/operation-stats.ts";
 import { analysed } from "../run.ts";
 
 /** Returns the groups that a worker records for these failures. */
 function recorded(failures: readonly Partial<Outcome>[], secrets: readonly string[] = []) {
-  const recorder = new Recorder(["put"], 0, 0, new EventLog(0, "run"), secrets);
+  const recorder = new OperationStats(["put"], 0, 0, new EventLog(0, "run"), secrets);
   for (const failure of failures) {
     const outcome = { ok: false, code: "http_500", endpoint: 0, attempts: 1, ...failure };
     recorder.completed({ operation: "put", intendedUs: 1, sentUs: 1, completedUs: 2, outcome });

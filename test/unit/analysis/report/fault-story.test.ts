@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { timeLayer } from "../../../../analysis/report/charts/time-series.ts";
-import { faultStories } from "../../../../analysis/report/fault-narrative.ts";
+import { timeAnnotations } from "../../../../analysis/report/charts/time-series.ts";
+import { describeFaults } from "../../../../analysis/report/fault-narrative.ts";
 import { faultsTable } from "../../../../analysis/report/tables.ts";
 import { summaryWithOutage } from "../run.ts";
 
@@ -11,7 +11,7 @@ const { meanwhile } = fault;
 const undisturbed = { failover: { ...fault.failover, state: "none", failed: 0 }, failover_ms: null } as const;
 
 const changed = (changes: Partial<typeof fault>) => ({ ...summary, faults: [{ ...fault, ...changes }] });
-const storyOf = (changes: Partial<typeof fault>) => faultStories(changed(changes))[0];
+const storyOf = (changes: Partial<typeof fault>) => describeFaults(changed(changes))[0];
 
 describe("the story of a fault", () => {
   test("has the action, the new leader and the effect on writes", () => {
@@ -68,7 +68,7 @@ test.each([
   ["was not known before", { leaderBefore: null }, false],
 ])("a new leader is shown only after a change: the leader %s", (_, changes, isShown) => {
   const course = { measureFromMs: 0, spec: { phases: { warmupMs: 0, measureMs: 1, cooldownMs: 0 } } };
-  const { keys = [] } = timeLayer(changed(changes), course, 1);
+  const { keys = [] } = timeAnnotations(changed(changes), course, 1);
   expect(keys.some(({ name }) => name === "new leader")).toBe(isShown);
   expect(faultsTable(changed(changes)).heads.includes("new leader:")).toBe(isShown);
   expect(storyOf(changes)?.includes("became the leader")).toBe(isShown);

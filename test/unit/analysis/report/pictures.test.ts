@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Happened, timeLayer } from "../../../../analysis/report/charts/time-series.ts";
+import { type RunEvents, timeAnnotations } from "../../../../analysis/report/charts/time-series.ts";
 import { traceFigures } from "../../../../analysis/report/charts/trace-waterfall.ts";
 import { renderIndex } from "../../../../analysis/report/html/index-page.ts";
 import type { Summary } from "../../../../schema/results/summary.ts";
@@ -11,7 +11,7 @@ describe("the marks of pods that came back from a fault", () => {
     const members = seconds.map((second) => ({ readyAtMs: second === null ? null : second * 1_000 }));
     const happened = { faults: [{ actedAtMs: 0, failover_ms: null, leaderAfterAtMs: null, members }] };
     const course = { measureFromMs: 0, spec: { phases: { warmupMs: 0, measureMs: 60_000, cooldownMs: 0 } } };
-    const { marks = [], keys = [] } = timeLayer(happened as unknown as Happened, course, 60_000);
+    const { marks = [], keys = [] } = timeAnnotations(happened as unknown as RunEvents, course, 60_000);
     return { at: marks.filter(({ dash }) => dash === "dotted").map(({ at }) => at), key: keys.at(-1)?.name };
   };
   const many = Array.from({ length: 30 }, (_, index) => 40 - index);

@@ -1,4 +1,4 @@
-import { thresholds } from "../../../../analysis/checks/thresholds.ts";
+import { validityThresholds } from "../../../../analysis/checks/thresholds.ts";
 import type { Measurement } from "../../../../schema/results/run-files.ts";
 import type { RunOptions } from "../../../support/results/results.ts";
 import { asSystem } from "../run.ts";
@@ -109,14 +109,14 @@ export const driverCases: Cases = {
   },
   "machine-starved": {
     fails: [
-      ["the node had no CPU left", { ...longOutage, editWorker: supply({ nodeBusy: thresholds.maxNodeBusy + 0.01 }) }],
+      ["the node had no CPU left", { ...longOutage, editWorker: supply({ nodeBusy: validityThresholds.maxNodeBusy + 0.01 }) }],
       [
         "the hypervisor kept it",
-        { ...longOutage, editWorker: supply({ nodeStolen: thresholds.maxNodeStolen + 0.01 }) },
+        { ...longOutage, editWorker: supply({ nodeStolen: validityThresholds.maxNodeStolen + 0.01 }) },
       ],
-      ["drivers waited for a CPU", { ...longOutage, editWorker: supply({ waited: thresholds.maxCpuWait + 0.01 }) }],
-      ["drivers were throttled", { ...longOutage, editWorker: supply({ throttled: thresholds.maxThrottled + 0.01 }) }],
-      ["their event loops stalled", { ...longOutage, editWorker: supply({ loopBusy: thresholds.maxLoopBusy + 0.01 }) }],
+      ["drivers waited for a CPU", { ...longOutage, editWorker: supply({ waited: validityThresholds.maxCpuWait + 0.01 }) }],
+      ["drivers were throttled", { ...longOutage, editWorker: supply({ throttled: validityThresholds.maxThrottled + 0.01 }) }],
+      ["their event loops stalled", { ...longOutage, editWorker: supply({ loopBusy: validityThresholds.maxLoopBusy + 0.01 }) }],
       ["for most of the outage", { ...longOutage, editWorker: supply({ nodeBusy: 1 }, 6_000, 10_000) }],
       ["a percentile is missed", { ...missedBySlowNetwork, editWorker: supply({ nodeBusy: 1 }) }],
       [
@@ -130,11 +130,11 @@ export const driverCases: Cases = {
         {
           ...longOutage,
           editWorker: supply({
-            nodeBusy: thresholds.maxNodeBusy,
-            nodeStolen: thresholds.maxNodeStolen,
-            waited: thresholds.maxCpuWait,
-            throttled: thresholds.maxThrottled,
-            loopBusy: thresholds.maxLoopBusy,
+            nodeBusy: validityThresholds.maxNodeBusy,
+            nodeStolen: validityThresholds.maxNodeStolen,
+            waited: validityThresholds.maxCpuWait,
+            throttled: validityThresholds.maxThrottled,
+            loopBusy: validityThresholds.maxLoopBusy,
           }),
         },
       ],

@@ -1,5 +1,5 @@
-import { thresholds } from "../../../../analysis/checks/thresholds.ts";
-import { plainLink } from "../../../../schema/links/links.ts";
+import { validityThresholds } from "../../../../analysis/checks/thresholds.ts";
+import { unshapedLink } from "../../../../schema/links/links.ts";
 import type { PodRecord, WatchedPods } from "../../../../schema/network/member-pods.ts";
 import type { ConductorResult } from "../../../../schema/results/run-files.ts";
 import type { FaultEvidence } from "../../../../schema/run/spec.ts";
@@ -132,9 +132,9 @@ export const protocolCases: Cases = {
     warns: [
       [
         "it acted late",
-        { editConductor: fault(({ plannedAtMs }) => ({ actedAtMs: plannedAtMs + thresholds.faultDelayMs + 1 })) },
+        { editConductor: fault(({ plannedAtMs }) => ({ actedAtMs: plannedAtMs + validityThresholds.faultDelayMs + 1 })) },
       ],
-      ["the member was down much longer", keptDown(2_001 + thresholds.downtimeOverrunMs)],
+      ["the member was down much longer", keptDown(2_001 + validityThresholds.downtimeOverrunMs)],
       ["the pod never came back", { editConductor: member({ readyAtMs: null }) }],
     ],
     passes: [
@@ -145,7 +145,7 @@ export const protocolCases: Cases = {
   },
   links: {
     fails: [
-      ["a link was to be cut, and packets went on", { links: { faults: [partition], actual: () => plainLink } }],
+      ["a link was to be cut, and packets went on", { links: { faults: [partition], actual: () => unshapedLink } }],
       [
         "links were to be cut, and nobody measured them",
         { links: { faults: [partition] }, editConductor: ({ network: _, ...conductor }) => conductor },

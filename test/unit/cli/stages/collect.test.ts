@@ -4,7 +4,7 @@ import type { ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { askAgain } from "../../../../cli/cluster/cluster-client.ts";
+import { retryClusterRequest } from "../../../../cli/cluster/cluster-client.ts";
 import { ConductorClient } from "../../../../cli/stages/load/conductor-client.ts";
 import { coreApi } from "../../../../targets/kube-client.ts";
 import { stubApiServer } from "../../../support/stubs/https-server.ts";
@@ -85,7 +85,7 @@ test("questions to the API server itself are asked again too", async () => {
     else if (asked === 2) response.writeHead(503).end("{}");
     else response.setHeader("content-type", "application/json").end(JSON.stringify({ items: [] }));
   });
-  const nodes = await askAgain(() => coreApi(config).listNode(), { signal, warn: () => {}, pauseMs: 5 });
+  const nodes = await retryClusterRequest(() => coreApi(config).listNode(), { signal, warn: () => {}, pauseMs: 5 });
   expect(nodes.items).toEqual([]);
   expect(asked).toBe(3);
 });

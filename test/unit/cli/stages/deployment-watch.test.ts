@@ -1,6 +1,6 @@
 import type { CoreV1Event, V1Pod, V1PodStatus } from "@kubernetes/client-node";
 import { beforeEach, expect, test } from "vitest";
-import { deploymentWatch } from "../../../../cli/stages/deploy/deployment-watch.ts";
+import { createDeploymentPoller } from "../../../../cli/stages/deploy/deployment-watch.ts";
 
 let nowMs: number;
 let pods: V1Pod[];
@@ -8,7 +8,7 @@ let events: CoreV1Event[];
 let said: string[];
 let log: string;
 let sockets: string;
-let look: ReturnType<typeof deploymentWatch>;
+let look: ReturnType<typeof createDeploymentPoller>;
 
 beforeEach(() => {
   nowMs = Date.UTC(2026, 0, 1);
@@ -28,7 +28,7 @@ beforeEach(() => {
     live: () => expect.fail("there is no terminal"),
   };
   const access = { log: async () => log, run: async () => sockets };
-  look = deploymentWatch(api, "orrery-kv", speaker, access, () => nowMs);
+  look = createDeploymentPoller(api, "orrery-kv", speaker, access, () => nowMs);
 });
 
 const pod = (name: string, status: V1PodStatus): V1Pod => ({ metadata: { name, uid: `uid of ${name}` }, status });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { stopFailed } from "../../../../cli/stages/load/failed-run.ts";
+import { stopFailedRun } from "../../../../cli/stages/load/failed-run.ts";
 import type { RunStatus } from "../../../../schema/run/spec.ts";
 
 const failed = new Error('Job "run-r" failed');
@@ -28,7 +28,7 @@ async function stop(delivered: readonly boolean[], { problem, isInterrupted = fa
   const stack = { configure: async (values: object) => void done.push(JSON.stringify(Object.keys(values))) };
   const command = isInterrupted ? AbortSignal.abort() : new AbortController().signal;
   const request = { run: "r", stack, signals: { command }, console: { warn: (text: string) => void done.push(text) } };
-  const result = await stopFailed(failed, request, conductor).catch((error: unknown) => error);
+  const result = await stopFailedRun(failed, request, conductor).catch((error: unknown) => error);
   expect(done.slice(0, 2)).toEqual(["stopped", '["run"]']);
   return { result, told: done.slice(2) };
 }

@@ -1,11 +1,11 @@
 import { writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { expect, test, vi } from "vitest";
-import { frameOf } from "../../../../analysis/fault-search/base-experiment.ts";
+import { baseExperiment } from "../../../../analysis/fault-search/base-experiment.ts";
 import { requireSupportedFaults } from "../../../../cli/stages/check/preflight.ts";
 import { chooseTarget } from "../../../../cli/stages/prepare/target.ts";
-import { newRecord } from "../../../../cli/studies/study.ts";
-import { supportedSearch } from "../../../../cli/studies/supported-search.ts";
+import { newStudyRecord } from "../../../../cli/studies/study.ts";
+import { withSupportedFaults } from "../../../../cli/studies/supported-search.ts";
 import { createConsole } from "../../../../cli/terminal/console.ts";
 import { loadExperiment } from "../../../../schema/load.ts";
 import { loadStudy } from "../../../../schema/study/load.ts";
@@ -56,18 +56,18 @@ async function searchOnArm(range: string) {
     ["kv", "driver", "shell", "fault-agent"].map((name) => [name, `example.org/${name}:1`]),
   );
   const options = { context: "it", image, targetOption: { networkFaults: "chaos-mesh" } };
-  const study = await supportedSearch(written, options, { console, signals: { command: signal, children: signal } });
+  const study = await withSupportedFaults(written, options, { console, signals: { command: signal, children: signal } });
   return { written, study, warnings };
 }
 
 test("a default search omits the faults that need x86-64, says so, and resumes no other search", async () => {
   const { written, study, warnings } = await searchOnArm("{for: 1m}");
-  expect(frameOf(written.base.experiment, written.break).settings.prepareFor).toContain("disk");
-  const { prepareFor } = frameOf(study.base.experiment, study.break).settings;
+  expect(baseExperiment(written.base.experiment, written.break).settings.prepareFor).toContain("disk");
+  const { prepareFor } = baseExperiment(study.base.experiment, study.break).settings;
   expect(prepareFor).toMatch(/kill.*partition/s);
   expect(prepareFor).not.toContain("disk");
   expect(warnings).toEqual(["the search omits disk on this cluster: nodes are arm64; needed: amd64"]);
-  expect(newRecord(study, new Date()).omittedFaults).toEqual(["disk"]);
+  expect(newStudyRecord(study, new Date()).omittedFaults).toEqual(["disk"]);
   expect(study.digest).not.toBe(written.digest);
 });
 

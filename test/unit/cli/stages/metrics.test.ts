@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { collectMetrics } from "../../../../cli/stages/collect/metrics.ts";
-import { inputOf, type Query, queryRange } from "../../../../cli/stages/collect/prometheus.ts";
-import { traitsOf } from "../../../../schema/observe/promql.ts";
+import { describeSelectorInput, type PrometheusQuery, queryRange } from "../../../../cli/stages/collect/prometheus.ts";
+import { analyzePromql } from "../../../../schema/observe/promql.ts";
 import { loadExample } from "../../../support/experiments.ts";
 
 const experiment = await loadExample("kv", "kv.yaml");
@@ -9,7 +9,7 @@ const grid = { fromMs: 1_000_000, toMs: 1_010_000, stepMs: 5_000 };
 
 /** A stub of Prometheus that answers each query with a result, and knows some metric names. */
 const stub =
-  (resultOf: (expression: string, parameters: URLSearchParams) => unknown[], names: string[] = []): Query =>
+  (resultOf: (expression: string, parameters: URLSearchParams) => unknown[], names: string[] = []): PrometheusQuery =>
   async (path) => {
     const { pathname, searchParams } = new URL(path, "http://prometheus");
     if (pathname.endsWith("/values")) return { data: names };
@@ -61,8 +61,8 @@ test("objectives are evaluated after the scrapes that follow the run, and a fail
   expect(file.evaluations).toMatchObject([{ stepMs: 1_000, problem: "failed after 3 polls, until 1016" }]);
 });
 
-const inputFor = (expression: string, query: Query) =>
-  Promise.all(traitsOf(expression).selectors.map((selector) => inputOf(query, selector, "kv", grid)));
+const inputFor = (expression: string, query: PrometheusQuery) =>
+  Promise.all(analyzePromql(expression).selectors.map((selector) => describeSelectorInput(query, selector, "kv", grid)));
 
 test("the input of a selector lists the members that it can match, scraped or not", async () => {
   const query = stub((expression) => {

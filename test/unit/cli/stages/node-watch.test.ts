@@ -1,8 +1,8 @@
 import { ApiException, type V1Node, type V1Pod } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
-import { memberStatuses, statusText } from "../../../../cli/cluster/member-status.ts";
-import { failureBetween } from "../../../../cli/cluster/node-health.ts";
-import { stuckPods } from "../../../../cli/pulumi/deletion-watch.ts";
+import { memberStatuses, formatMemberStatuses } from "../../../../cli/cluster/member-status.ts";
+import { nodeFailureBetween } from "../../../../cli/cluster/node-health.ts";
+import { createStuckPodFinder } from "../../../../cli/pulumi/deletion-watch.ts";
 import { NodeWatch } from "../../../../cli/stages/load/node-watch.ts";
 import { zoneLabel } from "../../../../schema/placement/zones.ts";
 
@@ -50,7 +50,7 @@ function scene() {
   );
   const pass = async (seconds: number) => {
     for (let left = seconds; left > 0; left -= 2) {
-      await watch.look();
+      await watch.poll();
       state.nowMs += 2_000;
     }
   };
@@ -134,7 +134,7 @@ describe("the nodes of a run", () => {
 
   test("a run that is collected later is judged by the last change of each node", () => {
     const changedAt = (ms: number, ready = {}) =>
-      failureBetween(node("n", { ...ready, lastTransitionTime: new Date(ms) }), 100, 200)?.what;
+      nodeFailureBetween(node("n", { ...ready, lastTransitionTime: new Date(ms) }), 100, 200)?.what;
     expect([changedAt(50), changedAt(150), changedAt(250)]).toEqual([
       undefined,
       "was NotReady and recovered",
@@ -151,7 +151,7 @@ test("destroy names the pods on a node that is NotReady at once, and those on a 
     listNamespacedPod: async () => ({ items: [pod("kv-0", "down", leaving), pod("kv-1", "silent", leaving)] }),
   };
   let nowMs = 0;
-  const look = stuckPods(api, ["orrery-kv"], () => nowMs);
+  const look = createStuckPodFinder(api, ["orrery-kv"], () => nowMs);
   expect([...(await look()).values()]).toEqual([
     `waiting for the pods kv-0 on node down, which ${lostText}. Start the node again or, if it is gone for good, run \`kubectl delete pods -n orrery-kv --field-selector spec.nodeName=down --force\``,
   ]);
@@ -165,7 +165,7 @@ describe("status", () => {
   const lines = (count: number, declared = {}) => {
     const pods = members(count).map(({ pod: name, ordinal }) => pod(name, ordinal % 2 === 0 ? "a" : "b"));
     const all = members(count).map((member) => ({ ...member, ...declared }));
-    return statusText(memberStatuses(all, pods, new Map(), [node("a"), node("b", lost)])).split("\n");
+    return formatMemberStatuses(memberStatuses(all, pods, new Map(), [node("a"), node("b", lost)])).split("\n");
   };
 
   test("shows the node and zone of each member, and a declared zone in place of the label", () => {

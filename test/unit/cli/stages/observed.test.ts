@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type Ask, observedFiles } from "../../../../cli/stages/collect/telemetry.ts";
+import { type TelemetryClient, collectTelemetryFiles } from "../../../../cli/stages/collect/telemetry.ts";
 import type { Experiment } from "../../../../schema/experiment.ts";
 import { metricsFileSchema, tracesFileSchema } from "../../../../schema/results/telemetry-files.ts";
 import { loadExample } from "../../../support/experiments.ts";
@@ -45,8 +45,8 @@ const traced = {
 const noSeries = { data: { result: [] } };
 
 describe("traces.json", () => {
-  const keep = async (ask: Ask) => {
-    const files = await observedFiles(
+  const keep = async (ask: TelemetryClient) => {
+    const files = await collectTelemetryFiles(
       ask,
       { network, objectives, faults, observe: { ...observe, prometheus: false } },
       run,
@@ -85,7 +85,7 @@ describe("traces.json", () => {
 });
 
 test("metrics.json has numbers only, and a name for each series", async () => {
-  const ask: Ask = async (_part, path) =>
+  const ask: TelemetryClient = async (_part, path) =>
     path.includes("container_cpu_usage") && !path.includes("timestamp")
       ? {
           data: {
@@ -102,7 +102,7 @@ test("metrics.json has numbers only, and a name for each series", async () => {
           },
         }
       : noSeries;
-  const files = await observedFiles(
+  const files = await collectTelemetryFiles(
     ask,
     { network, objectives, faults, observe: { ...observe, traces: undefined } },
     run,
@@ -122,11 +122,11 @@ test("metrics.json has numbers only, and a name for each series", async () => {
 
 test("what cannot be had is left out and said, and the rest is kept", async () => {
   const warnings: string[] = [];
-  const ask: Ask = async (part) => {
+  const ask: TelemetryClient = async (part) => {
     if (part === "jaeger") throw new Error("it has gone");
     return noSeries;
   };
-  const files = await observedFiles(
+  const files = await collectTelemetryFiles(
     ask,
     { network, objectives, faults, observe },
     run,
@@ -141,12 +141,12 @@ test("a series that cannot be had does not take the others along, unless there i
   const warnings: string[] = [];
   const warn = (text: string) => warnings.push(text);
   const watched = { network, objectives, faults, observe: { ...observe, traces: undefined } };
-  const refuse: Ask = async () => {
+  const refuse: TelemetryClient = async () => {
     throw new Error("found duplicate series");
   };
-  const some: Ask = async (part, path) => (path.includes("container_cpu_usage") ? refuse(part, path) : noSeries);
-  expect(Object.keys(await observedFiles(some, watched, run, warn))).toEqual(["metrics.json"]);
-  expect(await observedFiles(refuse, watched, run, warn)).toEqual({});
+  const some: TelemetryClient = async (part, path) => (path.includes("container_cpu_usage") ? refuse(part, path) : noSeries);
+  expect(Object.keys(await collectTelemetryFiles(some, watched, run, warn))).toEqual(["metrics.json"]);
+  expect(await collectTelemetryFiles(refuse, watched, run, warn)).toEqual({});
   expect(warnings).toEqual([
     "metrics.json lacks pod_cpu_cores: found duplicate series",
     "metrics.json was not saved: found duplicate series",
@@ -156,7 +156,7 @@ test("a series that cannot be had does not take the others along, unless there i
 test("the expressions of objectives and charts are asked, and may be infinite", async () => {
   const judged = "max(a_over_b)";
   const drawn = "sum(b)";
-  const ask: Ask = async (_, path) => {
+  const ask: TelemetryClient = async (_, path) => {
     const query = new URL(path, "http://prometheus").searchParams.get("query") ?? "";
     if (path.includes("/label/")) return { data: [] };
     const values = [
@@ -174,7 +174,7 @@ test("the expressions of objectives and charts are asked, and may be infinite", 
     faults,
     observe: { ...observe, traces: undefined, charts: { B: drawn, "B again": drawn } },
   };
-  const files = await observedFiles(ask, watched, run, expect.unreachable, 1);
+  const files = await collectTelemetryFiles(ask, watched, run, expect.unreachable, 1);
   const { series } = metricsFileSchema.parse(JSON.parse(files["metrics.json"] ?? ""));
   const last = [1_010_000, 1];
   expect(series).toEqual([
@@ -186,5 +186,5 @@ test("the expressions of objectives and charts are asked, and may be infinite", 
 
 test("an experiment that is not watched asks nobody", async () => {
   const off = { network, objectives, faults, observe: { ...observe, prometheus: false, traces: undefined } };
-  expect(await observedFiles(expect.unreachable, off, run, expect.unreachable)).toEqual({});
+  expect(await collectTelemetryFiles(expect.unreachable, off, run, expect.unreachable)).toEqual({});
 });

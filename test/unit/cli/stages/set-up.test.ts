@@ -2,7 +2,7 @@ import { access, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { stringify } from "yaml";
-import { withAccess } from "../../../../cli/pulumi/deployed-place.ts";
+import { withClusterAccess } from "../../../../cli/pulumi/deployed-place.ts";
 import { findExperiment, findStack, withStoredOptions } from "../../../../cli/pulumi/find-stack.ts";
 import { destroyAfterRuns } from "../../../../cli/stages/clean-up/clean-up.ts";
 import { chooseTarget } from "../../../../cli/stages/prepare/target.ts";
@@ -103,11 +103,11 @@ describe("a stack that was deployed by another kubeconfig with a context of the 
     expect(outcome).toMatchObject({ wasDeployed: true });
     const [root, before, ...others] = deployment.resources;
     const access = { kubeconfig: connection.kubeconfig, context };
-    expect(withAccess(deployment, connection)).toEqual({
+    expect(withClusterAccess(deployment, connection)).toEqual({
       resources: [root, { ...before, inputs: { ...before?.inputs, ...access }, outputs: access }, ...others],
     });
-    expect(withAccess(stateOf(connection.kubeconfig).deployment, connection)).toBeUndefined();
-    expect(withAccess(stateOf(undefined).deployment, connection)).toBeUndefined();
+    expect(withClusterAccess(stateOf(connection.kubeconfig).deployment, connection)).toBeUndefined();
+    expect(withClusterAccess(stateOf(undefined).deployment, connection)).toBeUndefined();
   });
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { tryRequest } from "../../../../cli/stages/check/trials.ts";
+import { checkRequest } from "../../../../cli/stages/check/trials.ts";
 import { loadConnector } from "../../../../workloads/core/connector.ts";
 
 test("every member is asked; one that does not lead is no mistake of the experiment, an answer of another form is", async () => {
@@ -9,7 +9,7 @@ test("every member is asked; one that does not lead is no mistake of the experim
   if (trial === undefined) throw new Error("there is no trial");
   const asked: unknown[] = [];
   const told = async (statuses: Readonly<Record<string, number>>) => {
-    const checks = await tryRequest(Object.keys(statuses), trial, async (pod, { method, path, body }) => {
+    const checks = await checkRequest(Object.keys(statuses), trial, async (pod, { method, path, body }) => {
       asked.push([pod, method, path, body]);
       return { status: statuses[pod] ?? 0, body: Buffer.from("") };
     });

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { sampleOf } from "../../../../schema/advice/field-advice.ts";
-import { type PlacedProblem, parseOptions, problemsOf } from "../../../../schema/advice/zod-issues.ts";
+import { type ProblemWithSegments, parseOptions, zodErrorToProblems } from "../../../../schema/advice/zod-issues.ts";
 import { experimentSchema } from "../../../../schema/experiment.ts";
 import { isNode, type JsonSchema, writtenJsonSchema } from "../../../../schema/json-schema.ts";
 import { systemNames } from "../../../../schema/systems/index.ts";
@@ -36,9 +36,9 @@ test.each(systemNames())(
   (system) => {
     const schema = experimentSchema(system);
     const json = writtenJsonSchema(schema);
-    const complaints = (written: Written): PlacedProblem[] => {
+    const complaints = (written: Written): ProblemWithSegments[] => {
       const { error } = schema.safeParse(written, parseOptions);
-      return error === undefined ? [] : problemsOf(error, json, written);
+      return error === undefined ? [] : zodErrorToProblems(error, json, written);
     };
     const unhelpful = new Set<string>();
     for (const { path, written } of fieldsOf(json, "", experiments[system])) {

@@ -1,4 +1,4 @@
-import { segmentsOf } from "../../../../schema/advice/zod-issues.ts";
+import { parsePath } from "../../../../schema/advice/zod-issues.ts";
 import type { Problem } from "../../../../schema/errors.ts";
 
 export type Written = Record<string, unknown>;
@@ -6,7 +6,7 @@ export type Written = Record<string, unknown>;
 /** Sets the value at a path such as `faults[0].at`, and makes what is missing on the way; undefined removes it. */
 export function change(written: Written, path: string, value: unknown): Written {
   const copy = structuredClone(written);
-  const segments = segmentsOf(path);
+  const segments = parsePath(path);
   let place = copy as Record<PropertyKey, unknown>;
   segments.slice(0, -1).forEach((segment, index) => {
     place[segment] ??= typeof segments[index + 1] === "number" ? [] : {};

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import { shapeOf } from "../../../../schema/faults/link-faults.ts";
-import { ChaosMesh, networkChaos } from "../../../../workloads/conductor/network/chaos-mesh.ts";
+import { ChaosMesh, networkChaosSpecs } from "../../../../workloads/conductor/network/chaos-mesh.ts";
 
 const one = [{ from: "a", to: "b" }];
 
 /** The action that Chaos Mesh is asked for, without the link's ends. */
 function action(fault: Parameters<typeof shapeOf>[0]) {
-  const [spec] = networkChaos("n", one, shapeOf(fault), 10_500);
+  const [spec] = networkChaosSpecs("n", one, shapeOf(fault), 10_500);
   expect(spec).toMatchObject({
     mode: "all",
     selector: { pods: { n: ["a"] } },
@@ -59,7 +59,7 @@ describe("links by Chaos Mesh", () => {
   test("senders with the same receivers share an object", () => {
     const across = (from: string[], to: string[]) => from.flatMap((sender) => to.map((to) => ({ from: sender, to })));
     const halves = [...across(["a", "b"], ["d", "c"]), ...across(["c", "d"], ["a", "b"])];
-    const ends = networkChaos("n", halves, shapeOf({ kind: "partition" }), 1_000).map((spec) => {
+    const ends = networkChaosSpecs("n", halves, shapeOf({ kind: "partition" }), 1_000).map((spec) => {
       const { selector, target } = spec as Record<"selector", Selector> & { target: { selector: Selector } };
       return [selector.pods.n, target.selector.pods.n];
     });

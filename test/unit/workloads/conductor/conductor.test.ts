@@ -213,9 +213,9 @@ describe.skipIf(process.platform !== "linux")("a volume that fills up", () => {
     const data = path.join(stage.folder, "data");
     // No volume has less than nothing free, and every one has less than twice its size.
     const retentionOf = (scarceShare: number) => ({ keep: 11, keepWhenScarce: 12, scarceShare });
-    expect(await RunStore.expendable(data, retentionOf(0), "new")).toEqual(["old-12", "old-11"]);
-    expect(await RunStore.expendable(data, retentionOf(2), "new")).toEqual(["old-12"]);
-    expect(await RunStore.expendable(data, retentionOf(2), "old-12")).toEqual([]);
+    expect(await RunStore.findExpired(data, retentionOf(0), "new")).toEqual(["old-12", "old-11"]);
+    expect(await RunStore.findExpired(data, retentionOf(2), "new")).toEqual(["old-12"]);
+    expect(await RunStore.findExpired(data, retentionOf(2), "old-12")).toEqual([]);
     const { run } = stage.publish({ run: "new" });
     await stage.startConductor();
     expect((await stage.ask(run, "status")).status).toBe(200);

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { run } from "../../../../toolchain/exec.ts";
-import type { Evidence } from "../../../../workloads/conductor/faults/context.ts";
-import { corrupt, damageIn, damageScript } from "../../../../workloads/conductor/faults/corrupt.ts";
+import type { MutableEvidence } from "../../../../workloads/conductor/faults/context.ts";
+import { corruptFault, parseDamageOutput, damageScript } from "../../../../workloads/conductor/faults/corrupt.ts";
 
 /** The script reads /proc. */
 const onLinux = test.skipIf(process.platform !== "linux");
@@ -23,7 +23,7 @@ async function damage(wanted: Partial<Parameters<typeof damageScript>[0]>) {
     await utimes(join(volume, name), 1_000 + age, 1_000 + age);
   }
   const script = damageScript({ damage: "flip", file: "*", fromEnd: 64, ...wanted }, [volume]);
-  const proof = damageIn(await run("sh", ["-c", script, "sh", String(process.pid)]));
+  const proof = parseDamageOutput(await run("sh", ["-c", script, "sh", String(process.pid)]));
   const read = (name: string) => readFile(join(volume, name));
   return {
     proof: proof && { ...proof, path: proof.path.replace(volume, "") },
@@ -54,7 +54,7 @@ onLinux("a pattern is never run as a command, and without a match there is no pr
 });
 
 test("a crash without a changed file does not count", () => {
-  const killed = { goneAtMs: 1, replacementUid: "new", crashed: true } as Evidence["members"][number];
+  const killed = { goneAtMs: 1, replacementUid: "new", crashed: true } as MutableEvidence["members"][number];
   const proofs = [undefined, 7, 6].map((after) => after && { damaged: { path: "/a", offset: 0, before: 7, after } });
-  expect(proofs.map((proof) => corrupt.hit({ ...killed, ...(proof || {}) }))).toEqual([false, false, true]);
+  expect(proofs.map((proof) => corruptFault.hit({ ...killed, ...(proof || {}) }))).toEqual([false, false, true]);
 });

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { type FaultEvidence, holdName, type PlannedMemberFault, type RunSpec } from "../../../../schema/run/spec.ts";
-import type { HitByAgent } from "../../../../workloads/conductor/faults/agent-faults.ts";
+import type { AgentFaultInjector } from "../../../../workloads/conductor/faults/agent-faults.ts";
 import type { FaultContext } from "../../../../workloads/conductor/faults/context.ts";
-import { carryOut, noEvidence } from "../../../../workloads/conductor/faults/execute-fault.ts";
-import { crash } from "../../../../workloads/conductor/faults/processes.ts";
-import { faultPrograms } from "../../../../workloads/conductor/faults/programs.ts";
+import { executeFault, initialEvidence } from "../../../../workloads/conductor/faults/execute-fault.ts";
+import { crashCommand } from "../../../../workloads/conductor/faults/processes.ts";
+import { faultHandlers } from "../../../../workloads/conductor/faults/programs.ts";
 import type { Pod } from "../../../../workloads/conductor/pod.ts";
 import { prepareFaults, type RunDependencies } from "../../../../workloads/conductor/scheduled-faults.ts";
 import type { RunState } from "../../../../workloads/conductor/store.ts";
@@ -46,7 +46,7 @@ class Cluster {
       killed: state === "killed",
       revision: null,
       set: null,
-      trouble: null,
+      startFailure: null,
       restarts: 0,
       claims: ["data-kv-0"],
       cpu: [{ container: "kv", request: 0.1, limit: 1 }],
@@ -87,7 +87,7 @@ class Cluster {
         return { output: "released" };
       }
       this.#enter("stopped");
-      if (command !== crash) {
+      if (command !== crashCommand) {
         while (this.state === "stopped") await sleep(5);
         return { output: "", failure: "exit code 137" };
       }
@@ -109,7 +109,7 @@ class Cluster {
     },
   };
 
-  byAgent: HitByAgent = async (_, fault) => {
+  byAgent: AgentFaultInjector = async (_, fault) => {
     if (fault === "power") this.#enter("stopped");
     const clocks = () =>
       this.state === "runs" ? [{ process: "kv", beforeMs: 0, aheadMs: 5_000 }] : expect.fail("gone");
@@ -148,13 +148,13 @@ class Cluster {
 
   async carryOut(fault: PlannedMemberFault, earlier?: FaultEvidence): Promise<FaultEvidence> {
     const times = { plannedAtMs: Date.now(), latestAtMs: Date.now() + 60_000 };
-    await carryOut(faultPrograms[fault.kind], fault, times, this.context, earlier);
+    await executeFault(faultHandlers[fault.kind], fault, times, this.context, earlier);
     return this.saved.findLast(({ index }) => index === fault.index) ?? expect.fail("no evidence was saved");
   }
 
   /** Does what the conductor does before the load. */
   async prepare(fault: PlannedMemberFault) {
-    const state = { faults: [noEvidence(fault, 0)] } as RunState;
+    const state = { faults: [initialEvidence(fault, 0)] } as RunState;
     const dependencies = { kubernetes: this.kubernetes, runKey: "00".repeat(32), now: Date.now } as RunDependencies;
     const course = { over: this.over.signal, save: async () => undefined };
     const refusal = await prepareFaults({ ...this.context.spec, faults: [fault] }, state, dependencies, course);

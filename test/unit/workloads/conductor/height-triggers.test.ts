@@ -2,11 +2,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { BlockEvent } from "../../../../schema/faults/timing.ts";
 import type { Endpoint, FaultEvidence, PlannedMemberFault, RunSpec } from "../../../../schema/run/spec.ts";
-import { agentsOf } from "../../../../workloads/conductor/faults/agent-faults.ts";
-import { noEvidence, withEvidence } from "../../../../workloads/conductor/faults/execute-fault.ts";
+import { createAgentFaultInjector } from "../../../../workloads/conductor/faults/agent-faults.ts";
+import { initialEvidence, withEvidence } from "../../../../workloads/conductor/faults/execute-fault.ts";
 import { HeightWatch } from "../../../../workloads/conductor/height-watch.ts";
 import { ScheduledFaults } from "../../../../workloads/conductor/scheduled-faults.ts";
-import { firstState } from "../../../../workloads/conductor/store.ts";
+import { initialRunState } from "../../../../workloads/conductor/store.ts";
 
 const endpoints = [0, 1, 2].map((ordinal) => ({ group: "node", ordinal, pod: `node-${ordinal}`, url: "http://node" }));
 const measureAtMs = 10_000;
@@ -33,14 +33,14 @@ function chain(nowMs: number, ...heads: (number | undefined)[]) {
     const fault: PlannedMemberFault = { index: 0, kind: "kill", atMs: 50_000, when, target: { ordinals: [0] } };
     const saved: FaultEvidence[] = [];
     const keep = async (evidence: FaultEvidence) => void saved.push(structuredClone(evidence));
-    const { event, save } = watch.trigger(when, deadlineMs, kept ?? noEvidence(fault, 0), keep);
+    const { event, save } = watch.trigger(when, deadlineMs, kept ?? initialEvidence(fault, 0), keep);
     const context = {
       ...clock,
       save,
       spec: { endpoints } as RunSpec,
       kubernetes: {} as never,
       hit: new Set<string>(),
-      byAgent: agentsOf({}, ""),
+      byAgent: createAgentFaultInjector({}, ""),
       role: async () => {
         state.roleQuestions += 1;
         return undefined;
@@ -160,7 +160,7 @@ test("a conductor that restarts after the act follows the fault at once, not at 
     pods: { namespace: "x", selector: {} },
     phases: { warmupMs: 0, measureMs: 2 * hourMs },
   } as unknown as RunSpec;
-  const state = firstState(spec);
+  const state = initialRunState(spec);
   const height = { wanted: 20, seen: 20 };
   Object.assign(state.faults[0] ?? {}, { plannedAtMs: 5_000, actedAtMs: 5_000, height });
   const kubernetes = { pods: () => new Promise(() => undefined) } as never;

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
 import type { Endpoint, FaultEvidence, PlannedMemberFault, RunSpec } from "../../../../schema/run/spec.ts";
-import { type AgentFault, agentsOf, type HitByAgent } from "../../../../workloads/conductor/faults/agent-faults.ts";
-import { clock } from "../../../../workloads/conductor/faults/clock.ts";
+import { type AgentFault, createAgentFaultInjector, type AgentFaultInjector } from "../../../../workloads/conductor/faults/agent-faults.ts";
+import { clockFault } from "../../../../workloads/conductor/faults/clock.ts";
 import type { FaultContext } from "../../../../workloads/conductor/faults/context.ts";
-import { disk } from "../../../../workloads/conductor/faults/disk.ts";
-import { carryOut } from "../../../../workloads/conductor/faults/execute-fault.ts";
+import { diskFault } from "../../../../workloads/conductor/faults/disk.ts";
+import { executeFault } from "../../../../workloads/conductor/faults/execute-fault.ts";
 
 const endpoints: Endpoint[] = [{ group: "replica", ordinal: 0, pod: "kv-0", url: "http://kv-0:8080" }];
 const planned = { index: 0, atMs: 0, forMs: 500, target: { ordinals: [0] } };
@@ -12,7 +12,7 @@ const wrongClock: PlannedMemberFault = { ...planned, kind: "clock", clock: { off
 const badDisk: PlannedMemberFault = { ...planned, kind: "disk", disk: { sync: "fails" } };
 
 /** Carries a fault out with an agent that sees these things, the last of them after the fault. */
-async function carriedOut(fault: PlannedMemberFault, agent: HitByAgent): Promise<FaultEvidence | undefined> {
+async function carriedOut(fault: PlannedMemberFault, agent: AgentFaultInjector): Promise<FaultEvidence | undefined> {
   let last: FaultEvidence | undefined;
   const context = {
     spec: { run: "r", seed: 1, endpoints, faults: [], pods: { namespace: "n", selector: {} } } as unknown as RunSpec,
@@ -27,15 +27,15 @@ async function carriedOut(fault: PlannedMemberFault, agent: HitByAgent): Promise
     over: AbortSignal.timeout(20_000),
   } as unknown as FaultContext;
   const plannedAtMs = Date.now();
-  const program = fault.kind === "clock" ? clock : disk;
-  await carryOut(program, fault, { plannedAtMs, latestAtMs: plannedAtMs + 10_000 }, context, undefined);
+  const program = fault.kind === "clock" ? clockFault : diskFault;
+  await executeFault(program, fault, { plannedAtMs, latestAtMs: plannedAtMs + 10_000 }, context, undefined);
   return last;
 }
 
 /** An agent that answers by what it is asked, and counts the faults that it has not been told to end. */
 function agentThat(sees: (when: "during" | "after", lastedMs: number) => unknown) {
   const agent = { held: 0, faults: [] as AgentFault[] };
-  const hit: HitByAgent = async (_, fault) => {
+  const hit: AgentFaultInjector = async (_, fault) => {
     agent.held += 1;
     agent.faults.push(fault);
     const fromMs = Date.now();
@@ -89,7 +89,7 @@ describe("a wrong clock", () => {
   });
 
   test("does not count without an agent", async () => {
-    expect(await carriedOut(wrongClock, agentsOf({}, ""))).toMatchObject({
+    expect(await carriedOut(wrongClock, createAgentFaultInjector({}, ""))).toMatchObject({
       applied: false,
       reason: "kv-0: no agent of this run can reach it",
     });
@@ -107,7 +107,7 @@ describe("a bad disk", () => {
 
   test("does not count when no call was hit", async () => {
     const { hit } = agentThat(() => ({ calls: 0 }));
-    expect(await carriedOut(badDisk, hit)).toMatchObject({ applied: false, reason: disk.unproved });
+    expect(await carriedOut(badDisk, hit)).toMatchObject({ applied: false, reason: diskFault.unverifiedReason });
   });
 
   test("does not count when the agent has given it up in the middle", async () => {

@@ -6,14 +6,14 @@ import { LinkSet } from "../../../../schema/links/link-set.ts";
 import { linkShapeSchema } from "../../../../schema/links/links.ts";
 import type { RunSpec } from "../../../../schema/run/spec.ts";
 import type { PlacedPod } from "../../../../workloads/conductor/kubernetes-objects.ts";
-import { AgentConnection, type WantedPod } from "../../../../workloads/conductor/network/agent-connection.ts";
+import { AgentConnection, type DesiredPodLinks } from "../../../../workloads/conductor/network/agent-connection.ts";
 import { LinkControl } from "../../../../workloads/conductor/network/control.ts";
 import { expandGroups } from "../support/agent-requests.ts";
 
 /** Plays the agent of a node: takes states and says that they hold. */
 class Agent {
   node = "n1";
-  state: readonly WantedPod[] = [];
+  state: readonly DesiredPodLinks[] = [];
   beats = 0;
   /** Told in the next report. */
   problems: Readonly<Record<string, string>> = {};

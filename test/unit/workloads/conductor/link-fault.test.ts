@@ -1,11 +1,11 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { plainLink } from "../../../../schema/links/links.ts";
+import { unshapedLink } from "../../../../schema/links/links.ts";
 import type { Endpoint, FaultEvidence, PlannedLinkFault, RunSpec } from "../../../../schema/run/spec.ts";
-import { agentsOf } from "../../../../workloads/conductor/faults/agent-faults.ts";
-import { carryOutOnLinks } from "../../../../workloads/conductor/faults/link-faults.ts";
-import { askBy } from "../../../../workloads/conductor/faults/role-watch.ts";
+import { createAgentFaultInjector } from "../../../../workloads/conductor/faults/agent-faults.ts";
+import { executeLinkFault } from "../../../../workloads/conductor/faults/link-faults.ts";
+import { createRoleQuery } from "../../../../workloads/conductor/faults/role-watch.ts";
 import type { LinkControl } from "../../../../workloads/conductor/network/control.ts";
 import { loadConnector } from "../../../../workloads/core/connector.ts";
 
@@ -18,7 +18,7 @@ const cutOff: PlannedLinkFault = {
   atMs: 0,
   forMs,
   links: { isolate: { role: "leader" } },
-  shape: { ...plainLink, cut: true },
+  shape: { ...unshapedLink, cut: true },
 };
 
 /**
@@ -43,7 +43,7 @@ async function evidenceWith(
       return { pod, ordinal, role: pod === leader ? "leader" : "follower", leader };
     },
     hit: new Set<string>(),
-    byAgent: agentsOf({}, ""),
+    byAgent: createAgentFaultInjector({}, ""),
     now,
     save: async (evidence: FaultEvidence) => {
       saved = structuredClone(evidence);
@@ -56,7 +56,7 @@ async function evidenceWith(
   };
   const event = come && { fromMs: now(), come };
   const latestAtMs = now() + forMs;
-  await carryOutOnLinks(cutOff, { plannedAtMs: event ? latestAtMs : now(), latestAtMs, event }, scene, undefined);
+  await executeLinkFault(cutOff, { plannedAtMs: event ? latestAtMs : now(), latestAtMs, event }, scene, undefined);
   return saved ?? expect.fail("nothing was saved");
 }
 
@@ -116,9 +116,9 @@ test("the new leader is the one that the others have, while the old one goes on 
   const scene = {
     spec: { seed: 1, endpoints: members } as unknown as RunSpec,
     kubernetes: {} as never,
-    role: askBy(role, parameters, links),
+    role: createRoleQuery(role, parameters, links),
     hit: new Set<string>(),
-    byAgent: agentsOf({}, ""),
+    byAgent: createAgentFaultInjector({}, ""),
     now: () => Date.now() + (saved?.leaderAfter == null ? 0 : forMs),
     save: async (evidence: FaultEvidence) => {
       saved = structuredClone(evidence);
@@ -127,6 +127,6 @@ test("the new leader is the one that the others have, while the old one goes on 
     links,
   };
   const nowMs = Date.now();
-  await carryOutOnLinks(cutOff, { plannedAtMs: nowMs, latestAtMs: nowMs + forMs }, scene, undefined);
+  await executeLinkFault(cutOff, { plannedAtMs: nowMs, latestAtMs: nowMs + forMs }, scene, undefined);
   expect(saved).toMatchObject({ leaderBefore: "kv-0", leaderAfter: "kv-1" });
 });

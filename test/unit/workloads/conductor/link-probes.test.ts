@@ -1,15 +1,15 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { type LinkSet, withLinkList } from "../../../../schema/links/link-set.ts";
-import { isPlain, type LinkChoice, plainLink } from "../../../../schema/links/links.ts";
+import { isUnshaped, type LinkChoice, unshapedLink } from "../../../../schema/links/links.ts";
 import { planProfile } from "../../../../schema/links/profiles.ts";
 import { chooseLinks } from "../../../../workloads/conductor/network/choose-links.ts";
-import { WantedLinks } from "../../../../workloads/conductor/network/desired-links.ts";
+import { DesiredLinks } from "../../../../workloads/conductor/network/desired-links.ts";
 import { ProbeSample } from "../../../../workloads/conductor/network/probe-sample.ts";
 import { seededRandom } from "../../../../workloads/core/random.ts";
 import { expandGroups } from "../support/agent-requests.ts";
 
-const cut = { ...plainLink, cut: true };
+const cut = { ...unshapedLink, cut: true };
 
 /** Members on 20 nodes, filled one after the other. */
 function network(size: number, hasProfile = false) {
@@ -17,7 +17,7 @@ function network(size: number, hasProfile = false) {
     const name = `kv-${ordinal}`;
     return { name, uid: name, node: `n${Math.floor((20 * ordinal) / size)}`, address: `@${name}`, isLeaving: false };
   });
-  const wanted = new WantedLinks(
+  const wanted = new DesiredLinks(
     hasProfile
       ? planProfile(
           "world",
@@ -58,7 +58,7 @@ test("the sample of 1,000 members has cut links at every node, links that are no
 
 test("a fault on one link among a million is probed, also while a larger fault lasts", () => {
   const { wanted, linksOf, probe } = network(1_000);
-  wanted.put(0, linksOf("all"), { ...plainLink, delayMs: 5 });
+  wanted.put(0, linksOf("all"), { ...unshapedLink, delayMs: 5 });
   wanted.put(1, linksOf({ from: { ordinals: [617] }, to: { ordinals: [3] } }), cut);
   expect(probe().filter(({ shape }) => shape.cut)).toMatchObject([{ link: { from: "kv-617", to: "kv-3" } }]);
 });
@@ -84,7 +84,7 @@ test("the groups that agents receive expand to exactly the shape of each link", 
         for (const [fault, one] of choices.entries()) {
           const links = linksOf(one, fault);
           expect(links.size).toBe([...links].length);
-          wanted.put(fault, links, { ...plainLink, delayMs: 1000 * 2 ** fault });
+          wanted.put(fault, links, { ...unshapedLink, delayMs: 1000 * 2 ** fault });
         }
         const { groups, incoming } = wanted.describe(new Map(pods.map((pod) => [pod.name, pod])));
         const sent = pods.map(({ name: pod, uid, address }) => ({
@@ -97,10 +97,10 @@ test("the groups that agents receive expand to exactly the shape of each link", 
           ...incoming.get(pod),
         }));
         for (const { pod: to, links } of expandGroups({ pods: sent, groups })) {
-          const received = links.filter((link) => !isPlain(link)).map(({ from, delayMs }) => `${from} ${delayMs}`);
+          const received = links.filter((link) => !isUnshaped(link)).map(({ from, delayMs }) => `${from} ${delayMs}`);
           const asked = pods.map(({ name: from, address }) => ({ address, shape: wanted.shapeOf({ from, to }) }));
           expect(received.sort()).toEqual(
-            asked.flatMap(({ address, shape }) => (isPlain(shape) ? [] : `${address} ${shape.delayMs}`)).sort(),
+            asked.flatMap(({ address, shape }) => (isUnshaped(shape) ? [] : `${address} ${shape.delayMs}`)).sort(),
           );
         }
       },

@@ -1,7 +1,7 @@
 import { queryObjects } from "node:v8";
 import { expect, test } from "vitest";
-import { plainLink } from "../../../../schema/links/links.ts";
-import { Period } from "../../../../workloads/conductor/network/period.ts";
+import { unshapedLink } from "../../../../schema/links/links.ts";
+import { ProbePeriod } from "../../../../workloads/conductor/network/period.ts";
 import { LinkTally } from "../../../../workloads/conductor/network/tally.ts";
 
 const link = { from: "kv-0", to: "kv-1" };
@@ -16,7 +16,7 @@ const names = new Map([
 const report = { received: [], sent: {}, trains: [], queueFull: 0, bufferFull: 0 };
 
 test("packets that were held back are counted, also where none was near enough to overtake them", () => {
-  const tally = new LinkTally(link, { ...plainLink, jitterMs: 2, reorder: 0.1, reorderMs: 20 });
+  const tally = new LinkTally(link, { ...unshapedLink, jitterMs: 2, reorder: 0.1, reorderMs: 20 });
   tally.received(
     numbers,
     numbers.map((number) => 8_000 + (number % 5) * 1_000 + (number % 10 === 3 ? 20_000 : 0)),
@@ -25,7 +25,7 @@ test("packets that were held back are counted, also where none was near enough t
 });
 
 test("without any held back, none is counted", () => {
-  const reordering = new LinkTally(link, { ...plainLink, reorder: 0.1, reorderMs: 20 });
+  const reordering = new LinkTally(link, { ...unshapedLink, reorder: 0.1, reorderMs: 20 });
   reordering.received(
     numbers,
     numbers.map((number) => 100 + number),
@@ -50,10 +50,10 @@ test("a link takes no more memory for more probes, and knows duplicates and late
 });
 
 test("a period keeps its result alone once its last probes must have come", () => {
-  const period = new Period({ number: 0, fromAtMs: 0, faults: [], pods, links: [{ link, shape: plainLink }] });
+  const period = new ProbePeriod({ number: 0, fromAtMs: 0, faults: [], pods, links: [{ link, shape: unshapedLink }] });
   const take = (sequence: number) => {
     const received = [{ from: "198.18.0.1", period: 0, sequence: [sequence], us: [100] }];
-    period.take(receiver, { ...report, received }, names);
+    period.addReport(receiver, { ...report, received }, names);
     return period.result().links[0]?.received;
   };
   expect(take(0)).toBe(1);
@@ -65,14 +65,14 @@ test("a period keeps its result alone once its last probes must have come", () =
 });
 
 test.each([
-  ["a pod that stays", plainLink, pods, 0, 130],
-  ["a pod that was replaced, without those after the last that came", plainLink, { ...pods, "kv-1": "c" }, 0, 100],
-  ["a pod that was replaced, and that none was to reach", { ...plainLink, cut: true }, { "kv-0": "a" }, 100, 130],
+  ["a pod that stays", unshapedLink, pods, 0, 130],
+  ["a pod that was replaced, without those after the last that came", unshapedLink, { ...pods, "kv-1": "c" }, 0, 100],
+  ["a pod that was replaced, and that none was to reach", { ...unshapedLink, cut: true }, { "kv-0": "a" }, 100, 130],
 ])("probes count to %s", (_, shape, after, firstLost, sent) => {
-  const period = new Period({ number: 0, fromAtMs: 0, faults: [], pods, links: [{ link, shape }] });
+  const period = new ProbePeriod({ number: 0, fromAtMs: 0, faults: [], pods, links: [{ link, shape }] });
   const sequence = numbers.slice(firstLost);
-  period.take(sender, { ...report, sent: { "198.18.0.2": { 0: 130 } } }, names);
-  period.take(receiver, { ...report, received: [{ from: "198.18.0.1", period: 0, sequence, us: sequence }] }, names);
+  period.addReport(sender, { ...report, sent: { "198.18.0.2": { 0: 130 } } }, names);
+  period.addReport(receiver, { ...report, received: [{ from: "198.18.0.1", period: 0, sequence, us: sequence }] }, names);
   period.end(3_000, after);
   expect(period.result().links).toEqual([expect.objectContaining({ sent, received: sequence.length })]);
 });
@@ -82,12 +82,12 @@ test.each([
   ["do not count where it died before its agent was asked again", [], 100],
   ["do not count where only its replacement was heard of", [{ ...receiver, uid: "c" }], 100],
 ])("the last probes to a pod %s", (_, heard, sent) => {
-  const period = new Period({ number: 0, fromAtMs: 0, faults: [], pods, links: [{ link, shape: plainLink }] });
+  const period = new ProbePeriod({ number: 0, fromAtMs: 0, faults: [], pods, links: [{ link, shape: unshapedLink }] });
   const received = [{ from: "198.18.0.1", period: 0, sequence: numbers, us: numbers }];
-  period.take(receiver, { ...report, received }, names);
+  period.addReport(receiver, { ...report, received }, names);
   period.end(3_000, pods);
-  period.take(sender, { ...report, sent: { "198.18.0.2": { 0: 130 } } }, names);
-  for (const pod of heard) period.take(pod, report, names);
+  period.addReport(sender, { ...report, sent: { "198.18.0.2": { 0: 130 } } }, names);
+  for (const pod of heard) period.addReport(pod, report, names);
   period.finish(120_000);
   expect(period.result().links).toEqual([expect.objectContaining({ sent, received: 100 })]);
 });

@@ -1,15 +1,15 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { lacksPods, nextStep, type Situation } from "../../../../workloads/conductor/resize-step.ts";
+import { lacksPods, nextResizeStep, type ResizeState } from "../../../../workloads/conductor/resize-step.ts";
 
 const first = (count: number): number[] => Array.from({ length: count }, (_, ordinal) => ordinal);
-const situation = (scale: number, desired: number, members: number, change?: number, isAgreed = true): Situation => ({
+const situation = (scale: number, desired: number, members: number, change?: number, isAgreed = true): ResizeState => ({
   scale,
   desired,
   group: { members: first(members), change: change ? { members: first(change), waitsFor: null } : null, isAgreed },
   isStuck: false,
 });
-const stuck = (...given: Parameters<typeof situation>): Situation => ({ ...situation(...given), isStuck: true });
+const stuck = (...given: Parameters<typeof situation>): ResizeState => ({ ...situation(...given), isStuck: true });
 
 test.each([
   ["has what it wishes for", situation(3, 3, 3), { do: "nothing" }],
@@ -28,17 +28,17 @@ test.each([
   ["keeps pods that are back until all have agreed", situation(5, 3, 5, undefined, false), { do: "resize", to: 3 }],
   ["gives up a change that nobody wishes for any more", situation(5, 3, 3, 5), { do: "resize", to: 3 }],
 ])("a network %s", (_, given, step) => {
-  expect(nextStep(given)).toEqual(step);
+  expect(nextResizeStep(given)).toEqual(step);
 });
 
 /** A group whose pods start at once, except a broken one. It does what it is asked for as long as it has a majority. */
-function follow({ scale, desired, group }: Situation, broken: number, isPatient: boolean): Situation {
+function follow({ scale, desired, group }: ResizeState, broken: number, isPatient: boolean): ResizeState {
   const serves = (ordinal: number) => ordinal < scale && ordinal !== broken;
   const hasMajority = (set: readonly number[]) => set.filter(serves).length > set.length / 2;
   const isAgreed = hasMajority(group.members);
   const isStuck = lacksPods(group, scale) && !(isPatient && isAgreed);
   const now = { scale, desired, group: { ...group, isAgreed }, isStuck };
-  const step = nextStep(now);
+  const step = nextResizeStep(now);
   if (step.do === "scale") {
     if (step.to < scale) expect(group.members.every((ordinal) => ordinal < step.to)).toBe(true);
     return { ...now, scale: step.to };

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import type { Endpoint, FaultEvidence, PlannedMemberFault, RunSpec } from "../../../../schema/run/spec.ts";
-import type { CommandEnd } from "../../../../workloads/conductor/exec-result.ts";
-import { agentsOf } from "../../../../workloads/conductor/faults/agent-faults.ts";
+import type { ExecResult } from "../../../../workloads/conductor/exec-result.ts";
+import { createAgentFaultInjector } from "../../../../workloads/conductor/faults/agent-faults.ts";
 import type { FaultContext } from "../../../../workloads/conductor/faults/context.ts";
-import { carryOut } from "../../../../workloads/conductor/faults/execute-fault.ts";
-import { pause } from "../../../../workloads/conductor/faults/pause.ts";
-import { pauseFor } from "../../../../workloads/conductor/faults/processes.ts";
+import { executeFault } from "../../../../workloads/conductor/faults/execute-fault.ts";
+import { pauseFault } from "../../../../workloads/conductor/faults/pause.ts";
+import { timedPauseCommand } from "../../../../workloads/conductor/faults/processes.ts";
 import type { Pod } from "../../../../workloads/conductor/pod.ts";
 import type { Member } from "../../../../workloads/core/connector.ts";
 
@@ -29,7 +29,7 @@ class Network {
   readonly frozen = new Set<string>();
   restarts = 0;
   /** Runs the command in a pod. */
-  exec = async (pod: string, ms: number): Promise<CommandEnd> => {
+  exec = async (pod: string, ms: number): Promise<ExecResult> => {
     this.frozen.add(pod);
     await sleep(ms);
     this.frozen.delete(pod);
@@ -53,7 +53,7 @@ class Network {
           killed: false,
           revision: null,
           set: null,
-          trouble: null,
+          startFailure: null,
           restarts: this.restarts,
           cpu: [],
           appliedCpu: new Map(),
@@ -66,7 +66,7 @@ class Network {
         deleteClaim: async () => expect.fail("a pause deletes no claim"),
         changeConfigMap: async () => expect.fail("a pause holds no pod"),
         exec: async (_, pod, command) => {
-          expect(command).toEqual(pauseFor(300));
+          expect(command).toEqual(timedPauseCommand(300));
           return await this.exec(pod, 300);
         },
       },
@@ -76,7 +76,7 @@ class Network {
       },
       now: () => performance.timeOrigin + performance.now(),
       hit: new Set<string>(),
-      byAgent: agentsOf({}, ""),
+      byAgent: createAgentFaultInjector({}, ""),
       save: async (evidence) => {
         saved.push(structuredClone(evidence));
       },
@@ -89,7 +89,7 @@ class Network {
 async function paused(network: Network, over?: AbortSignal): Promise<FaultEvidence> {
   const context = network.context(over);
   const plannedAtMs = context.now() + 50;
-  await carryOut(pause, fault, { plannedAtMs, latestAtMs: plannedAtMs + 10_000 }, context, undefined);
+  await executeFault(pauseFault, fault, { plannedAtMs, latestAtMs: plannedAtMs + 10_000 }, context, undefined);
   const last = context.saved.at(-1);
   return last ?? expect.fail("no evidence was saved");
 }

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { createInterface } from "node:readline";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { RunSpec } from "../../../../schema/run/spec.ts";
-import { locateBy } from "../../../../workloads/conductor/faults/locate.ts";
+import { createPlacementResolver } from "../../../../workloads/conductor/faults/locate.ts";
 import { AgentDirectory } from "../../../../workloads/conductor/network/agent-directory.ts";
 import { awaitAgents } from "../../../../workloads/conductor/network/await-agents.ts";
 import { podRecord } from "../../../support/results/conductor-results.ts";
@@ -20,7 +20,7 @@ describe("nodes and zones as targets", () => {
     podRecord("kv-0", { uid: "pending", node: null }),
   ];
   const zones = new Map(Object.entries({ n1: "a", n2: "b", n3: "a", n4: "c" }));
-  const locate = locateBy(endpoints, pods, { zones: async () => zones });
+  const locate = createPlacementResolver(endpoints, pods, { zones: async () => zones });
 
   test("select the members that are there now", async () => {
     expect(await locate({ target: { node: { of: 0 } } })).toEqual({ target: { ordinals: [0], place: "node n1" } });

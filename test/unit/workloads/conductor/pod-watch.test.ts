@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PodRecord, WatchedPods } from "../../../../schema/network/member-pods.ts";
-import { noticesOf } from "../../../../workloads/conductor/interference.ts";
+import { podNoticesOf } from "../../../../workloads/conductor/interference.ts";
 import { type PodObject, podSchema } from "../../../../workloads/conductor/pod.ts";
 import { PodWatch } from "../../../../workloads/conductor/pod-watch.ts";
 
@@ -152,8 +152,8 @@ test("a pod for which the scheduler finds no node is recorded with the reason, b
   const pending = [{ ...pod, spec: { containers: spec.containers } }];
   expect((await watched([pending])).pods[0]?.unschedulable).toBeUndefined();
   const { pods } = await watched(Array.from({ length: 7 }, () => pending));
-  expect(noticesOf({ pods })).toEqual([
+  expect(podNoticesOf({ pods })).toEqual([
     "pod kv-0: cannot be scheduled (0/3 nodes are available: 1 node(s) were unschedulable)",
   ]);
-  expect(noticesOf(await watched([[podOf("kv-0")]], [...pods]))).toEqual([]);
+  expect(podNoticesOf(await watched([[podOf("kv-0")]], [...pods]))).toEqual([]);
 });

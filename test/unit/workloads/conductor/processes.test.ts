@@ -3,8 +3,8 @@ import { readdir, readFile } from "node:fs/promises";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { signal } from "../../../../local/cluster/processes.ts";
-import { crash, pauseFor } from "../../../../workloads/conductor/faults/processes.ts";
+import { sendSignal } from "../../../../local/cluster/processes.ts";
+import { crashCommand, timedPauseCommand } from "../../../../workloads/conductor/faults/processes.ts";
 
 const namespaces = ["--user", "--map-root-user", "--pid", "--fork", "--kill-child", "--mount-proc"];
 /** macOS has no namespaces, and Ubuntu 24.04 denies them to ordinary users. */
@@ -48,7 +48,7 @@ async function inPod({ command }: { readonly command: readonly string[] }): Prom
 test.skipIf(lacksNamespaces)(
   "a crash stops all processes, and kills them when the kubelet asks one to end",
   async () => {
-    const said = inPod(crash);
+    const said = inPod(crashCommand);
     const [first = 0] = await untilStates("TT");
     process.kill(first, "SIGTERM");
     expect(await said).toBe("stopped 2\nkilled 2\n137\n");
@@ -56,9 +56,9 @@ test.skipIf(lacksNamespaces)(
 );
 
 test.skipIf(lacksNamespaces)("a pause lets all processes go on by itself", async () => {
-  const said = inPod(pauseFor(3_000));
+  const said = inPod(timedPauseCommand(3_000));
   await untilStates("TT");
   const pids = await untilStates("SS");
-  for (const pid of pids) signal(pid, "SIGTERM"); // the pod ends with its member, and takes the child along
+  for (const pid of pids) sendSignal(pid, "SIGTERM"); // the pod ends with its member, and takes the child along
   expect(await said).toBe("stopped 2 for 3000 ms\n143\n");
 });

@@ -1,11 +1,11 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
-import { plainLink } from "../../../../schema/links/links.ts";
+import { unshapedLink } from "../../../../schema/links/links.ts";
 import type { RunSpec } from "../../../../schema/run/spec.ts";
 import { canReleaseLinks } from "../../../../workloads/conductor/network/release.ts";
 
-const delay = { kind: "delay", links: [], shape: { ...plainLink, delayMs: 3_000 } };
-const partition = { kind: "partition", links: [], shape: { ...plainLink, cut: true } };
+const delay = { kind: "delay", links: [], shape: { ...unshapedLink, delayMs: 3_000 } };
+const partition = { kind: "partition", links: [], shape: { ...unshapedLink, cut: true } };
 const kill = { kind: "kill" };
 const specOf = (faults: readonly object[], profile?: object) =>
   ({ faults, linkAgents: { host: "agents", port: 1, profile } }) as unknown as RunSpec;

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { planRun } from "../../../../components/workload/run-spec.ts";
 import { parseExperiment } from "../../../../schema/load.ts";
 import { type Endpoint, type FaultEvidence, faultEvidenceSchema, runSpecSchema } from "../../../../schema/run/spec.ts";
-import { agentsOf } from "../../../../workloads/conductor/faults/agent-faults.ts";
+import { createAgentFaultInjector } from "../../../../workloads/conductor/faults/agent-faults.ts";
 import { sendRequest } from "../../../../workloads/conductor/faults/request.ts";
 
 type Respond = (response: ServerResponse, ordinal: number) => void;
@@ -47,7 +47,7 @@ actions: [{at: 5s, request: {${request}}}]`,
     spec,
     kubernetes: {} as never,
     hit: new Set<string>(),
-    byAgent: agentsOf({}, ""),
+    byAgent: createAgentFaultInjector({}, ""),
     now: Date.now,
     over: new AbortController().signal,
     role: async ({ pod, ordinal }: Endpoint) => ({ pod, ordinal, role: ordinal === 2 ? "leader" : "follower" }),

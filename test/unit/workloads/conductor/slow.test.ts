@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import type { Endpoint, FaultEvidence, PlannedMemberFault, RunSpec } from "../../../../schema/run/spec.ts";
-import { agentsOf } from "../../../../workloads/conductor/faults/agent-faults.ts";
-import { carryOut } from "../../../../workloads/conductor/faults/execute-fault.ts";
-import { slow } from "../../../../workloads/conductor/faults/slow.ts";
+import { createAgentFaultInjector } from "../../../../workloads/conductor/faults/agent-faults.ts";
+import { executeFault } from "../../../../workloads/conductor/faults/execute-fault.ts";
+import { slowFault } from "../../../../workloads/conductor/faults/slow.ts";
 import { Kubernetes } from "../../../../workloads/conductor/kubernetes.ts";
 import { FakeKubernetes } from "../support/fake-kubernetes.ts";
 
@@ -42,14 +42,14 @@ async function slowed(cpu: typeof usual | undefined, earlier?: FaultEvidence): P
     role: async () => ({ pod: "peer-0", ordinal: 0, role: "peer" }),
     now: Date.now,
     hit: new Set<string>(),
-    byAgent: agentsOf({}, ""),
+    byAgent: createAgentFaultInjector({}, ""),
     save: async (evidence: FaultEvidence) => {
       saved.push(structuredClone(evidence));
     },
     over: AbortSignal.timeout(20_000),
   };
   const plannedAtMs = Date.now();
-  await carryOut(slow, fault, { plannedAtMs, latestAtMs: plannedAtMs + 10_000 }, scene, earlier);
+  await executeFault(slowFault, fault, { plannedAtMs, latestAtMs: plannedAtMs + 10_000 }, scene, earlier);
   return saved;
 }
 
@@ -120,6 +120,6 @@ describe("a slowed member", () => {
   test("is not called applied where no kubelet does it", async () => {
     server.ignoreResizes = true;
     const evidence = (await slowed(usual)).at(-1);
-    expect(evidence).toMatchObject({ applied: false, reason: slow.unproved });
+    expect(evidence).toMatchObject({ applied: false, reason: slowFault.unverifiedReason });
   });
 });

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { FaultEvidence, PlannedUpgrade, RunSpec } from "../../../../schema/run/spec.ts";
-import { agentsOf } from "../../../../workloads/conductor/faults/agent-faults.ts";
-import { type UpgradeContext, upgrade } from "../../../../workloads/conductor/faults/upgrade.ts";
-import { Outgrown } from "../../../../workloads/conductor/incompatible-versions.ts";
+import { createAgentFaultInjector } from "../../../../workloads/conductor/faults/agent-faults.ts";
+import { type UpgradeContext, executeUpgrade } from "../../../../workloads/conductor/faults/upgrade.ts";
+import { IncompatibleVersions } from "../../../../workloads/conductor/incompatible-versions.ts";
 import { Kubernetes } from "../../../../workloads/conductor/kubernetes.ts";
 import { FakeKubernetes } from "../support/fake-kubernetes.ts";
 
@@ -49,9 +49,9 @@ async function upgraded(image: string, changes: Partial<PlannedUpgrade> = {}): P
   const context: UpgradeContext = {
     spec,
     kubernetes,
-    outgrown: new Outgrown(spec, kubernetes, undefined),
+    outgrown: new IncompatibleVersions(spec, kubernetes, undefined),
     hit: new Set(),
-    byAgent: agentsOf(spec, ""),
+    byAgent: createAgentFaultInjector(spec, ""),
     role: async ({ pod, ordinal }) => ({ pod, ordinal, role: "follower" }),
     now: Date.now,
     over: new AbortController().signal,
@@ -59,7 +59,7 @@ async function upgraded(image: string, changes: Partial<PlannedUpgrade> = {}): P
       last = structuredClone(evidence);
     },
   };
-  await upgrade(fault, { plannedAtMs: Date.now(), latestAtMs: Number.POSITIVE_INFINITY }, context, undefined);
+  await executeUpgrade(fault, { plannedAtMs: Date.now(), latestAtMs: Number.POSITIVE_INFINITY }, context, undefined);
   return last;
 }
 

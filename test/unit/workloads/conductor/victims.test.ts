@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { PlannedMemberFault, RunSpec } from "../../../../schema/run/spec.ts";
 import type { FaultContext } from "../../../../workloads/conductor/faults/context.ts";
 import type { RoleWatch } from "../../../../workloads/conductor/faults/role-watch.ts";
-import { findVictims } from "../../../../workloads/conductor/faults/select-targets.ts";
+import { selectTargets } from "../../../../workloads/conductor/faults/select-targets.ts";
 
 const endpoints = [0, 1, 2, 3].map((ordinal) => ({
   group: "m",
@@ -31,7 +31,7 @@ async function hitBy(seed: number, faults: readonly PlannedMemberFault[]): Promi
   } as unknown as FaultContext;
   const found: string[][] = [];
   for (const fault of faults) {
-    const victims = await findVictims(fault, { plannedAtMs: 0, latestAtMs: 1 }, context, watch);
+    const victims = await selectTargets(fault, { plannedAtMs: 0, latestAtMs: 1 }, context, watch);
     found.push(typeof victims === "string" ? [victims] : victims.map(({ endpoint }) => endpoint.pod));
   }
   return found;
@@ -57,6 +57,6 @@ test("a victim that did not report its role in time is recorded as a member", as
   const context = { spec: { seed: 1, endpoints }, hit: new Set(), now: () => 0, over: new AbortController().signal };
   const silent = { members: () => [], complete: true } as unknown as RoleWatch;
   const times = { plannedAtMs: 0, latestAtMs: 1 };
-  const victims = await findVictims(slow(0, { ordinals: [3] }), times, context as unknown as FaultContext, silent);
+  const victims = await selectTargets(slow(0, { ordinals: [3] }), times, context as unknown as FaultContext, silent);
   expect(victims).toEqual([{ endpoint: endpoints[3], role: "member" }]);
 });

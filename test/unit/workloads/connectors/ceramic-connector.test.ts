@@ -211,10 +211,10 @@ test("what came before a stream's newest state shows with it, once; what others 
   ] as const) {
     order.add(stream, event);
   }
-  expect(order.shownBy(0, "s2")).toEqual(["s1", "s2"]);
-  expect(order.shownBy(1, "s3")).toEqual(["s1", "s2", "s3"]);
-  expect(order.shownBy(0, "s3")).toEqual(["s3"]);
-  expect(order.shownBy(0, "s3")).toEqual([]);
-  expect(order.shownBy(0, "s1")).toEqual([]);
-  expect(order.shownBy(0, "other")).toEqual([]);
+  expect(order.markVisible(0, "s2")).toEqual(["s1", "s2"]);
+  expect(order.markVisible(1, "s3")).toEqual(["s1", "s2", "s3"]);
+  expect(order.markVisible(0, "s3")).toEqual(["s3"]);
+  expect(order.markVisible(0, "s3")).toEqual([]);
+  expect(order.markVisible(0, "s1")).toEqual([]);
+  expect(order.markVisible(0, "other")).toEqual([]);
 });

@@ -5,11 +5,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import type { RunSpec } from "../../../../schema/run/spec.ts";
-import { lookAtAnchors, sampleOf, sampleSize } from "../../../../workloads/ceramic/anchors.ts";
+import { checkAnchors, sampleOf, sampleSize } from "../../../../workloads/ceramic/anchors.ts";
 import { connect } from "../../../../workloads/ceramic/connector.ts";
 import { measureMemberRate } from "../../../../workloads/ceramic/member-rate.ts";
 import { CeramicPeer } from "../../../../workloads/ceramic/peer.ts";
-import { countIn, storedEvents } from "../../../../workloads/ceramic/recon.ts";
+import { parseEventCount, storedEvents } from "../../../../workloads/ceramic/recon.ts";
 import type { Connector } from "../../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../../workloads/core/random.ts";
 import { StubCeramicNetwork } from "../support/stub-ceramic.ts";
@@ -102,10 +102,10 @@ describe("what members hold", () => {
 
   test("of ceramic-one is a counter among its metrics, under its new name or its old one", async () => {
     const name = "ceramic_one_store_key_value_insert_count_total";
-    expect(countIn(`# TYPE ${name} counter\n${name} 12\nother 3\n`)).toBe(12);
-    expect(countIn(`${name}{a="b"} 2\n${name}{a="c"} 5\n`)).toBe(7);
-    expect(countIn("ceramic_store_key_value_insert_count_total 4\n")).toBe(4);
-    expect(() => countIn("up 1\n")).toThrow(/there is no ceramic_one_store/);
+    expect(parseEventCount(`# TYPE ${name} counter\n${name} 12\nother 3\n`)).toBe(12);
+    expect(parseEventCount(`${name}{a="b"} 2\n${name}{a="c"} 5\n`)).toBe(7);
+    expect(parseEventCount("ceramic_store_key_value_insert_count_total 4\n")).toBe(4);
+    expect(() => parseEventCount("up 1\n")).toThrow(/there is no ceramic_one_store/);
     await expect(storedEvents({ group: "g", ordinal: 0, pod: "p", url: "http://127.0.0.1:1" })).rejects.toThrow(
       /metrics endpoint for p/,
     );
@@ -141,7 +141,7 @@ describe("anchors", () => {
       await Promise.all(peers.map((peer) => peer.close()));
     });
     const created = keys.map((id) => ({ id, peer: peers[network.streams.get(id)?.maker ?? -1] ?? expect.fail() }));
-    expect(await lookAtAnchors(created, peers, { waitMs: 0, seed: 1, stop: never })).toEqual({
+    expect(await checkAnchors(created, peers, { waitMs: 0, seed: 1, stop: never })).toEqual({
       created: 8,
       sampled: 8,
       unread: 1,

@@ -10,7 +10,7 @@ import { runSpecSchema } from "../../../../schema/run/spec.ts";
 import { seededRandom } from "../../../../workloads/core/random.ts";
 import { checkServer } from "../../../../workloads/custom/conformance.ts";
 import { connect, role } from "../../../../workloads/custom/connector.ts";
-import { Pace } from "../../../../workloads/custom/pace.ts";
+import { LatencyTracker } from "../../../../workloads/custom/pace.ts";
 
 type Handler = (body: string, response: ServerResponse, ordinal: number, request: IncomingMessage) => unknown;
 
@@ -123,7 +123,7 @@ describe.concurrent("slow requests", () => {
   });
 
   test("the quick answers at the end of each block do not make an operation quick", () => {
-    const pace = new Pace();
+    const pace = new LatencyTracker();
     for (let blockMs = 1_000; blockMs < 10_000; blockMs += 1_000) {
       for (let tookMs = 1_000; tookMs > 0; tookMs -= 10) pace.succeeded(tookMs, blockMs);
       expect(pace.isQuick).toBe(false);

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { RunSpec } from "../../../../schema/run/spec.ts";
 import { type Connector, loadConnector, type OperationContext } from "../../../../workloads/core/connector.ts";
 import type { Random } from "../../../../workloads/core/random.ts";
-import { valueMaker } from "../../../../workloads/core/values.ts";
+import { createValueGenerator } from "../../../../workloads/core/values.ts";
 import { connect, role } from "../../../../workloads/kv/connector.ts";
 import { type Behaviour, type StubMember, startStubNetwork } from "../support/stub-kv.ts";
 
@@ -100,12 +100,12 @@ describe("operations", () => {
   });
 
   test("values name their write, are of the size asked for, and differ between runs", () => {
-    const make = valueMaker(3, "run-a", 64);
+    const make = createValueGenerator(3, "run-a", 64);
     expect(make(35)).toMatch(/^3-z\./);
     expect(new Set(Array.from({ length: 1000 }, (_, n) => make(n))).size).toBe(1000);
     expect(make(1)).toHaveLength(64);
-    expect(valueMaker(3, "run-b", 64)(35)).not.toBe(make(35));
-    expect(valueMaker(0, "run-a", 8)(7)).toHaveLength(8);
+    expect(createValueGenerator(3, "run-b", 64)(35)).not.toBe(make(35));
+    expect(createValueGenerator(0, "run-a", 8)(7)).toHaveLength(8);
   });
 });
 

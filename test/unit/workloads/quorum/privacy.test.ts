@@ -26,7 +26,7 @@ test.each(["tessera", "constellation"] as const)("a manager that speaks as %s ta
   node = await openPrivateNode(own, endpoint({ ptm: keyOf(1) }));
   const stored = await node.store(new TextEncoder().encode("payload"), 10_000);
   expect(stored).toHaveLength(64);
-  expect(node.way.method).toBe(mode === "tessera" ? "eth_sendRawPrivateTransaction" : "eth_sendRawTransaction");
+  expect(node.route.method).toBe(mode === "tessera" ? "eth_sendRawPrivateTransaction" : "eth_sendRawTransaction");
   await network.member(0).end("SIGKILL");
   await expect(node.store(new Uint8Array([1]), 10_000)).rejects.toMatchObject({ code: "ptm_unreachable" });
 });

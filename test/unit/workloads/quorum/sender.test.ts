@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { Account } from "../../../../workloads/quorum/accounts.ts";
-import type { Inclusions } from "../../../../workloads/quorum/inclusions.ts";
-import { type NodeRpc, RpcRefusal, RpcSilence } from "../../../../workloads/quorum/rpc.ts";
-import { endsIn, publicWay, Sender } from "../../../../workloads/quorum/sender.ts";
+import type { InclusionTracker } from "../../../../workloads/quorum/inclusions.ts";
+import { type NodeRpc, RpcError, RpcTransportError } from "../../../../workloads/quorum/rpc.ts";
+import { deadlineIn, publicRoute, Sender } from "../../../../workloads/quorum/sender.ts";
 
 const chain = { id: 1337, gasPrice: 0n };
 const inclusions = {
   expect: async () => ({ status: 1, includedAtMs: performance.now() }),
   forget: () => undefined,
-} as unknown as Inclusions;
+} as unknown as InclusionTracker;
 
 /** Sends a private transaction to a node that answers its calls in this way, one after the other. */
 async function send(...answers: readonly Error[]) {
@@ -16,13 +16,13 @@ async function send(...answers: readonly Error[]) {
   const node = { endpoint: { ordinal: 0 }, call: async () => Promise.reject(left.shift()) } as unknown as NodeRpc;
   const sender = new Sender(chain, [node], [new Account(new Uint8Array(32).fill(1))], inclusions);
   const content = { to: new Uint8Array(20), value: 0n, data: new Uint8Array(), gas: 21_000 };
-  return await sender.send(content, { ...publicWay(chain), node }, endsIn(1_000));
+  return await sender.send(content, { ...publicRoute(chain), node }, deadlineIn(1_000));
 }
 
-const duplicate = new RpcRefusal(-32000, "Non-200 status code: 500, duplicate key"); // as Tessera has it
+const duplicate = new RpcError(-32000, "Non-200 status code: 500, duplicate key"); // as Tessera has it
 
 test("a payload that Tessera took at an attempt without an answer is there, and refused only as a second one", async () => {
-  const lost = new RpcSilence("no answer", { sent: true, timedOut: true });
+  const lost = new RpcTransportError("no answer", { sent: true, timedOut: true });
   expect(await send(lost, duplicate)).toMatchObject({ ok: true, attempts: 2 });
 });
 

@@ -1,10 +1,10 @@
-import type { WantedPod } from "../../../../workloads/conductor/network/agent-connection.ts";
+import type { DesiredPodLinks } from "../../../../workloads/conductor/network/agent-connection.ts";
 
 /** Returns the pods of a `set` request with one link for each sender, as the fault agent expands them. */
 export const expandGroups = (request: {
-  pods: readonly WantedPod[];
+  pods: readonly DesiredPodLinks[];
   groups: readonly (readonly string[])[];
-}): WantedPod[] =>
+}): DesiredPodLinks[] =>
   request.pods.map((pod) => {
     const grouped = pod.groups.flatMap(({ group, ...shape }) =>
       (request.groups[group] ?? []).flatMap((from) => (from === pod.address ? [] : { ...shape, from })),

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { analyseRun } from "../../../../analysis/summary.ts";
-import { checkDurability, readerOf } from "../../../../checkers/durability/read-back.ts";
+import { checkDurability, createKeyReader } from "../../../../checkers/durability/read-back.ts";
 import { WriteLog } from "../../../../checkers/durability/write-log.ts";
 import type { WorkerResult } from "../../../../schema/results/run-files.ts";
 import type { Summary } from "../../../../schema/results/summary.ts";
@@ -11,7 +11,7 @@ import { sleepUntil } from "../../../../workloads/core/clock.ts";
 import type { Connector } from "../../../../workloads/core/connector.ts";
 import { EventLog } from "../../../../workloads/core/event-log.ts";
 import { Load } from "../../../../workloads/core/load.ts";
-import { Recorder } from "../../../../workloads/core/operation-stats.ts";
+import { OperationStats } from "../../../../workloads/core/operation-stats.ts";
 import { seededRandom } from "../../../../workloads/core/random.ts";
 import { connect } from "../../../../workloads/custom/connector.ts";
 import { endpointsOf } from "../../../support/results/link-results.ts";
@@ -168,19 +168,19 @@ async function drive(
 ): Promise<Driven> {
   const events = new EventLog(worker, spec.run);
   const startUs = startAtMs * 1000;
-  const recorder = new Recorder(Object.keys(spec.operations), startUs, startUs + warmupMs * 1000, events);
+  const recorder = new OperationStats(Object.keys(spec.operations), startUs, startUs + warmupMs * 1000, events);
   const writes = new WriteLog();
   const observer = {
     offered: recorder.offered.bind(recorder),
     sent: recorder.sent.bind(recorder),
     dropped: recorder.dropped.bind(recorder),
-    completed: (done: Parameters<Recorder["completed"]>[0]) => {
+    completed: (done: Parameters<OperationStats["completed"]>[0]) => {
       recorder.completed(done);
       writes.completed(done);
     },
   };
   await new Load({ spec, worker, startUs, endUs: endMs * 1000 }, connector, clock, observer).run();
-  const reader = readerOf(connector, endpointsOf(spec.endpoints.length));
+  const reader = createKeyReader(connector, endpointsOf(spec.endpoints.length));
   if (reader === undefined) throw new Error("nothing can be read back");
   const beganUs = clock.nowUs();
   const { result } = await checkDurability(writes, reader, {
