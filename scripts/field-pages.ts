@@ -23,7 +23,7 @@ An experiment with \`system: ${name}\` has these fields in addition to [the comm
 ${table(own.filter((row) => !isShared(row)))}
 
 ## Metrics
-Objectives can use these metrics. See [Metrics](../results.md#metrics) for their definitions.${isDescribed ? " Here the operations are `get`, which reads, and `put`, which writes." : ""}
+Objectives can use these metrics. See [Metrics](../results-reference.md#metrics) for their definitions.${isDescribed ? " Here the operations are `get`, which reads, and `put`, which writes." : ""}
 
 \`\`\`
 ${metricForms(system).join("\n")}

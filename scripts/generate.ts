@@ -1,5 +1,5 @@
 import { readFile, writeFile } from "node:fs/promises";
-import { withTables } from "../analysis/sql/document.ts";
+import { resultsReference } from "../analysis/sql/document.ts";
 import { experimentJsonSchema } from "../schema/json-schema.ts";
 import { fieldPages } from "./field-pages.ts";
 import { compileContract } from "./solidity.ts";
@@ -8,7 +8,7 @@ import { compileContract } from "./solidity.ts";
 const generated = new Map([
   ["schema/experiment.schema.json", `${JSON.stringify(experimentJsonSchema(), null, 2)}\n`],
   ...fieldPages(),
-  ["docs/results.md", withTables(await readFile("docs/results.md", "utf8"))],
+  ["docs/results-reference.md", resultsReference()],
   ["nodes/racecourse/contracts/Racecourse.json", await compileContract("nodes/racecourse/contracts/Racecourse.sol")],
   ["workloads/quorum/contracts/Storage.json", await compileContract("workloads/quorum/contracts/Storage.sol")],
 ]);

@@ -42,7 +42,10 @@ async function recordInterface(checkout: string, output: string): Promise<void> 
   await mkdir(join(output, "examples"), { recursive: true });
   for (const name of [...examples, "connectors", "setup"]) // which examples include
     await cp(join(checkout, "examples", name), join(output, "examples", name), { recursive: true });
-  await cp(join(checkout, "docs/results.md"), join(output, "results.md"));
+  // Older releases have the guide and the reference on one page.
+  const pages = (await readdir(join(checkout, "docs"))).filter((name) => /^results(-reference)?\.md$/.test(name));
+  const pageTexts = await Promise.all(pages.map((name) => readFile(join(checkout, "docs", name), "utf8")));
+  await writeFile(join(output, "results.md"), pageTexts.join("\n"));
   await writeFile(join(output, "commands.json"), await ask("commands"));
   await writeFile(join(output, "summary-fields.json"), await ask("summary"));
   await writeCompressed(join(output, "accepted.json.gz"), JSON.parse(await ask("accepted")));

@@ -302,5 +302,5 @@ const badQuery = (why: string): InputError =>
   refusal(
     "query",
     why,
-    `Tables are ${Object.keys(sqlTables).join(", ")}; \`DESCRIBE events\` names columns, docs/results.md explains them.`,
+    `Tables are ${Object.keys(sqlTables).join(", ")}; \`DESCRIBE events\` names columns, docs/results-reference.md explains them.`,
   );

@@ -20,39 +20,33 @@ const namedTable = (heads: readonly string[], rows: readonly (readonly string[])
     rows.map(([name = "", ...rest]) => [`\`${name}\``, ...rest].map((cell) => cell.replaceAll("|", "\\|"))),
   );
 
-/** Parts of docs/results.md that are made from code, by name. */
-const parts: Readonly<Record<string, () => string>> = {
-  metrics: () => namedTable(["metric", "description"], Object.entries(metricTexts)),
-  tables: () =>
-    [
-      "# Files in parquet",
-      "Valid as soon as the run ends; no value is null unless it says so. Any reader of parquet opens them.",
-      "`workers/<i>/events.parquet`, one row per operation, warm-up included:",
-      columnTable(eventColumns, "parquet type"),
-      ...builtInCheckers
-        .flatMap(({ tables = {}, read }) => (read === undefined ? [] : Object.entries(tables)))
-        .flatMap(([name, { description, columns }]) => [
-          `\`workers/<i>/${name}.parquet\`, ${description.replace(/^One/, "one")}`,
-          columnTable(columns, "parquet type"),
-        ]),
-      "# Tables of `orrery sql`",
-      ...Object.entries(sqlTables).map(
-        ([name, { description, columns }]) => `## ${name}\n\n${description}\n\n${columnTable(columns)}`,
-      ),
-      "# Named queries",
-      namedTable(
-        ["name", "description"],
-        Object.entries(namedQueries).map(([name, { description }]) => [name, description]),
-      ),
-    ].join("\n\n"),
-};
-
-/** docs/results.md with its tables made anew; all other text is written there. */
-export const withTables = (page: string): string =>
-  Object.entries(parts).reduce(
-    (text, [name, make]) =>
-      text.replace(new RegExp(`(<!-- ${name}: .* -->\\n)[^]*(<!-- end of ${name} -->)`), (_, begin, end) =>
-        [begin, make(), "\n", end].join(""),
-      ),
-    page,
-  );
+/** Returns the content of docs/results-reference.md. */
+export function resultsReference(): string {
+  const blocks = [
+    "<!-- generated from schema/, checkers/ and analysis/sql/ by npm run generate -->\n# Results reference",
+    "This page lists every metric, table and column. [Results](results.md) explains the verdict and how it is measured.",
+    "Columns whose names end in `_us` are timestamps in microseconds since the Unix epoch, on the conductor's clock. The exceptions are `latency_us` and `service_us`, which are durations.",
+    "## Metrics",
+    namedTable(["metric", "description"], Object.entries(metricTexts)),
+    "## Parquet files",
+    "The files are complete when the run ends, and any Parquet reader opens them. A value is null only where its description says so.",
+    "`workers/<i>/events.parquet`, one row per operation, warm-up included:",
+    columnTable(eventColumns, "parquet type"),
+    ...builtInCheckers
+      .flatMap(({ tables = {}, read }) => (read === undefined ? [] : Object.entries(tables)))
+      .flatMap(([name, { description, columns }]) => [
+        `\`workers/<i>/${name}.parquet\`, ${description.replace(/^One/, "one")}`,
+        columnTable(columns, "parquet type"),
+      ]),
+    "## Tables of `orrery sql`",
+    ...Object.entries(sqlTables).map(
+      ([name, { description, columns }]) => `### ${name}\n\n${description}\n\n${columnTable(columns)}`,
+    ),
+    "## Named queries",
+    namedTable(
+      ["name", "description"],
+      Object.entries(namedQueries).map(([name, { description }]) => [name, description]),
+    ),
+  ];
+  return `${blocks.join("\n\n")}\n`;
+}

@@ -26,7 +26,7 @@ Predefined queries: ${Object.entries(namedQueries)
   .join("")}
 
 Example: orrery sql kv "SELECT operation, quantile_disc(latency_us, 0.99) FROM events GROUP BY ALL"
-What each column means: docs/results.md`;
+What each column means: docs/results-reference.md`;
 
 /** `orrery sql <run...> "<query>"`: questions to the raw results, in SQL. */
 export const command = new Command()

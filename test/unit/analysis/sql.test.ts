@@ -62,7 +62,7 @@ describe("tables", () => {
       const { rows } = await database.query(`SELECT column_name, column_type FROM (DESCRIBE ${name})`);
       expect(rows, name).toEqual(columns.map((column) => [column.name, column.type]));
     }
-    const text = await readFile("docs/results.md", "utf8");
+    const text = await readFile("docs/results-reference.md", "utf8");
     for (const [name, { columns }] of Object.entries(sqlTables)) {
       expect(text).toContain(`## ${name}`);
       expect(columns.filter((column) => !text.includes(`| \`${column.name}\``))).toEqual([]);

@@ -57,7 +57,7 @@ function columnsIn(page: string): string[] {
   return page.split("\n").flatMap((line) => {
     const [, column, type = ""] = /^\| `(\w+)` \| ([^|]+) \|/.exec(line) ?? [];
     if (column !== undefined) return [/^[A-Z][A-Z\d_ ()]+$/.test(type) ? `${table} ${column} ${type}` : column];
-    table = /^## (\w+)|^`([^`]+)`, one row/.exec(line)?.slice(1).join("") ?? table;
+    table = /^###? (\w+)|^`([^`]+)`, one row/.exec(line)?.slice(1).join("") ?? table;
     return [];
   });
 }
@@ -70,7 +70,8 @@ describe("what programs of users depend on", () => {
   beforeAll(async () => {
     commands = await today("commands", commandSchema);
     fields = await today("summary", fieldsSchema);
-    columns = columnsIn(await readFile("docs/results.md", "utf8"));
+    const pages = ["docs/results.md", "docs/results-reference.md"].map((page) => readFile(page, "utf8"));
+    columns = (await Promise.all(pages)).flatMap(columnsIn);
   }, 600_000); // two programs are started, which takes minutes where many others run
 
   test.each(releases)("commands and flags of %s are there", async (release) => {
