@@ -162,8 +162,8 @@ function readExperiment(sources: readonly Source[], changes: Changes, options: P
   const unchanged = sources.length === 1 && Object.keys(changes).length === 0 ? sources[0]?.text : undefined;
   const resources = resourcesIn(documents);
   if (resources.some(isKeramik)) {
-    const { written, assumed, source, files, warnings, translateProblem: retell } = readKeramik(resources, changes);
-    const resolved = resolveExperiment(written, () => files[0], { ...options, retell });
+    const { written, assumed, source, files, warnings, translateProblem: translateProblem } = readKeramik(resources, changes);
+    const resolved = resolveExperiment(written, () => files[0], { ...options, translateProblem });
     return {
       ...resolved,
       assumed,
@@ -216,7 +216,7 @@ function withoutExtensionKeys(written: unknown): unknown {
 
 interface ResolveOptions extends ParseOptions {
   /** Translates a problem to the terms of the source file, if that file was converted to an experiment. */
-  readonly retell?: (problem: Problem) => Problem;
+  readonly translateProblem?: (problem: Problem) => Problem;
   /** Returns the input with numbers and booleans as their source text. Absent if the input is not from a file. */
   readonly texts?: () => unknown;
 }
@@ -224,9 +224,9 @@ interface ResolveOptions extends ParseOptions {
 function resolveExperiment(
   written: unknown,
   locate: Locate,
-  { recorded = false, retell = (problem) => problem, texts }: ResolveOptions = {},
+  { recorded = false, translateProblem = (problem) => problem, texts }: ResolveOptions = {},
 ): Pick<LoadedExperiment, "experiment" | "warnings"> {
-  const withLocation = (problem: Problem): Problem => retell(withSourceLocation(problem, locate));
+  const withLocation = (problem: Problem): Problem => translateProblem(withSourceLocation(problem, locate));
   if (typeof written !== "object" || written === null || Array.isArray(written)) {
     throw new InputError([
       withLocation({ path: "", rule: "an experiment is a mapping of keys to values.", fix: "Start from examples/kv.yaml." }),

@@ -8,12 +8,12 @@ let agent: EnvHttpProxyAgent | undefined;
 /** Thrown if a host does not respond, or does not return the requested file. */
 export class NetworkError extends Error {
   /** True if a retry may succeed. */
-  readonly isPassing: boolean;
+  readonly isTransient: boolean;
 
-  constructor(message: string, options: ErrorOptions & { readonly isPassing?: boolean } = {}) {
+  constructor(message: string, options: ErrorOptions & { readonly isTransient?: boolean } = {}) {
     super(message, options);
     this.name = "NetworkError";
-    this.isPassing = options.isPassing ?? true;
+    this.isTransient = options.isTransient ?? true;
   }
 }
 

@@ -19,7 +19,7 @@ const faultChecks = ["faults", "links"];
 const beforeCrashMs = 10_000;
 
 /** Derives the findings of a run from the results that decided its verdict, and lists what its faults did. */
-export function runFindingsOf({ summary, completeRun: whole }: Pick<Analysis, "summary" | "whole">): RunFindings {
+export function runFindingsOf({ summary, completeRun: whole }: Pick<Analysis, "summary" | "completeRun">): RunFindings {
   if (whole === null) return { conclusive: false, broken: [], faults: [] };
   const since = (atMs: number | null): number | null => (atMs === null ? null : Math.round(atMs - whole.measureFromMs));
   const isComplete = whole.workers.every(({ result }) => result.phases.some(({ name }) => name === "cooldown"));

@@ -23,7 +23,7 @@ export interface Service {
   readonly name: string;
   readonly command: readonly string[];
   /** If true, the service signals readiness by writing a line to file descriptor 3. */
-  readonly tellsReady?: true;
+  readonly notifiesReadiness?: true;
 }
 
 /** Returns the programs of a cluster and a PATH that contains them. */
@@ -88,7 +88,7 @@ export function nodeServices(input: ConfigInput, programs: ServicePrograms): Ser
         `--service-cidr=${serviceCidr}`,
         `--socket=${inClusterPaths.policySocket}`,
       ],
-      tellsReady: true,
+      notifiesReadiness: true,
     },
   ];
 }
@@ -120,7 +120,7 @@ export async function writeService(
   const folder = join(scanFolder, `.${service.name}`);
   await mkdir(join(folder, "log"), { recursive: true });
   await writeExecutable(join(folder, "run"), runScript(service));
-  if (service.tellsReady) await writeFile(join(folder, "notification-fd"), "3\n");
+  if (service.notifiesReadiness) await writeFile(join(folder, "notification-fd"), "3\n");
   await writeExecutable(join(folder, "log", "run"), logScript(programs.of("s6-log"), logFolder));
   await rename(folder, join(scanFolder, service.name));
 }

@@ -15,7 +15,7 @@ interface BraceOptions {
   /** Placeholders for variables whose values are known only later. Each replaces a bare reference such as `{name}`. */
   readonly later?: Readonly<Record<string, string>>;
   /** True if the output is passed to a program that expands its own variables. `${HOME}` is then left unchanged. */
-  readonly forPrograms?: boolean;
+  readonly keepsShellVariables?: boolean;
 }
 
 type Numeric = number | bigint;
@@ -183,7 +183,7 @@ function splitTemplate(text: string, language: ExpressionLanguage): Part[] {
       open.push("own");
     } else if (character === "{") {
       const end = endOfExpression(text, position);
-      const isDollared = language.braces.forPrograms && /(^|[^$])\$$/.test(plain);
+      const isDollared = language.braces.keepsShellVariables && /(^|[^$])\$$/.test(plain);
       parts.push(isDollared ? plain.slice(0, -1) : plain, { range: [position, end + 1] });
       plain = "";
       position = end;
@@ -200,7 +200,7 @@ function splitTemplate(text: string, language: ExpressionLanguage): Part[] {
 function isLiteralBrace(text: string, position: number, { braces, names }: ExpressionLanguage): boolean {
   jsonObject.lastIndex = position;
   if (jsonObject.test(text)) return true;
-  if (braces.forPrograms !== true || text[position - 1] !== "$") return false;
+  if (braces.keepsShellVariables !== true || text[position - 1] !== "$") return false;
   shellVariable.lastIndex = position;
   const [, name] = shellVariable.exec(text) ?? [];
   return name !== undefined && !names.includes(name);

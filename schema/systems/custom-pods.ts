@@ -20,7 +20,7 @@ export const podLanguage = new ExpressionLanguage(
   { ...podLists, name: "string", host: "string", ordinal: "string" },
   {
     later: Object.fromEntries(Object.entries(podVariables).map(([name, variable]) => [name, `$(${variable})`])),
-    forPrograms: true,
+    keepsShellVariables: true,
   },
 );
 

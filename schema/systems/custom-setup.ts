@@ -5,7 +5,7 @@ import { setupPath } from "../network/setup.ts";
 import { absolutePath, image, type PodSection, podLists } from "./custom-pods.ts";
 
 /** The setup command runs once for the entire network, so its placeholders cannot refer to a current pod. */
-export const setupLanguage = new ExpressionLanguage(podLists, { forPrograms: true });
+export const setupLanguage = new ExpressionLanguage(podLists, { keepsShellVariables: true });
 
 export const setupSchema = z
   .strictObject({

@@ -65,7 +65,7 @@ async function transfer(request: Download, task: string): Promise<void> {
       return;
     } catch (error) {
       request.signal?.throwIfAborted();
-      if (!(error instanceof NetworkError) || !error.isPassing || attempt === maxAttempts) throw error;
+      if (!(error instanceof NetworkError) || !error.isTransient || attempt === maxAttempts) throw error;
       await sleep(250 * attempt, undefined, request.signal === undefined ? {} : { signal: request.signal });
     }
   }
@@ -83,7 +83,7 @@ async function continueTransfer(request: Download, task: string): Promise<void> 
   if (response.status !== 200 && response.status !== 206) {
     await response.body?.cancel();
     const isTransient = response.status >= 500 || response.status === 429;
-    throw new NetworkError(`${request.url} answers ${response.status} ${response.statusText}`, { isPassing: isTransient });
+    throw new NetworkError(`${request.url} answers ${response.status} ${response.statusText}`, { isTransient: isTransient });
   }
   const offset = response.status === 206 ? existingBytes : 0;
   const file = await open(request.path, offset > 0 ? "a" : "w");

@@ -37,7 +37,7 @@ export interface ReportExtras {
  * phones, dark mode and print. The output is deterministic.
  */
 export function renderReport(
-  { data, completeRun: whole, summary }: Pick<Analysis, "data" | "whole" | "summary">,
+  { data, completeRun: whole, summary }: Pick<Analysis, "data" | "completeRun" | "summary">,
   extras: ReportExtras = {},
 ): string {
   const { overlay = null, traces = null, pictures = [] } = extras;
