@@ -54,7 +54,7 @@ module.exports = {
     {
       name: "commands-stay-out-of-the-program",
       severity: "error",
-      from: { path: "(^|/)target\\.ts$|^targets/program-parts" },
+      from: { path: "(^|/)target\\.ts$|^targets/providers" },
       to: { path: "(^|/)(connection|doctor)\\.ts$|^targets/kube-client" },
     },
     {

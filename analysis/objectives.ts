@@ -6,7 +6,7 @@ import type { ObjectiveResult } from "../schema/results/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import type { CompleteRun } from "./measured-run.ts";
 import { worstValue } from "./metrics/promql.ts";
-import { type Metrics, emptyMetricReason, missingRunMetricReason } from "./metrics/run-metrics.ts";
+import { emptyMetricReason, type Metrics, missingRunMetricReason } from "./metrics/run-metrics.ts";
 import { systemMetricValue } from "./metrics/system-metrics.ts";
 import { formatMetric, formatRatio } from "./report/format.ts";
 

@@ -13,7 +13,7 @@ import {
   type Verdict,
 } from "../schema/results/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
-import { hasViolation, toCheckerResult, runCheckers, withViolations } from "./checkers/run-checkers.ts";
+import { hasViolation, runCheckers, toCheckerResult, withViolations } from "./checkers/run-checkers.ts";
 import { clockDriftMs } from "./checks/clock.ts";
 import { judgeValidity } from "./checks/validity.ts";
 import type { CompleteRun } from "./measured-run.ts";
@@ -27,13 +27,13 @@ import { noiseFloors } from "./metrics/noise.ts";
 import { minorityPartitionsOf } from "./metrics/partitioned-writes.ts";
 import { imagesDuringRun, impliedRestartObjectives } from "./metrics/pod-changes.ts";
 import { rowsScheduledFrom } from "./metrics/rows.ts";
-import { splitUnboundedMetrics, type Metrics, computeMetrics } from "./metrics/run-metrics.ts";
+import { computeMetrics, type Metrics, splitUnboundedMetrics } from "./metrics/run-metrics.ts";
 import { failingOperations, impliedSuccessObjectives } from "./metrics/success.ts";
 import { referenceOf } from "./metrics/system-metrics.ts";
 import { judgeObjectives } from "./objectives.ts";
 import { formatMs } from "./report/format.ts";
 import { type RunData, readRun, type WorkerData } from "./results/read.ts";
-import { haveSameOutcome, readSummary, isStoredVerdictValid } from "./stored-summary.ts";
+import { haveSameOutcome, isStoredVerdictValid, readSummary } from "./stored-summary.ts";
 import { writeAtomically } from "./write-atomically.ts";
 
 /** The contents of a run folder, and the results computed from them. */
@@ -110,7 +110,12 @@ async function measureRun(data: RunData): Promise<CompleteRun | null> {
     ...measureDisturbances({ spec, conductor, workers, measureFromMs }, systemOf(experiment.network).writes),
   };
   const checked = await runCheckers(measured);
-  return { ...measured, checked, ...splitUnboundedMetrics(computeMetrics(measured, checked)), noise: noiseFloors(measured) };
+  return {
+    ...measured,
+    checked,
+    ...splitUnboundedMetrics(computeMetrics(measured, checked)),
+    noise: noiseFloors(measured),
+  };
 }
 
 /** Computes the failovers, fault effects and halt, which all need the writes in chronological order. */
@@ -199,9 +204,13 @@ function disturbanceOf(whole: CompleteRun | null, position: number) {
 function evaluateAllObjectives(objectives: readonly Objective[], whole: CompleteRun | null): ObjectiveResult[] {
   const metrics = whole?.metrics ?? {};
   const written = judgeObjectives(objectives, metrics, whole);
-  const results = whole === null ? written : withViolations([...written, ...impliedRestartObjectives(whole)], whole.checked);
+  const results =
+    whole === null ? written : withViolations([...written, ...impliedRestartObjectives(whole)], whole.checked);
   return results.every(({ met }) => met) && !hasViolation(whole?.checked ?? [])
-    ? [...results, ...impliedSuccessObjectives(failingOperations(whole?.totals.keys() ?? [], objectives, metrics), metrics)]
+    ? [
+        ...results,
+        ...impliedSuccessObjectives(failingOperations(whole?.totals.keys() ?? [], objectives, metrics), metrics),
+      ]
     : results;
 }
 

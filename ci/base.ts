@@ -42,7 +42,11 @@ export async function baseGraphs(project: string, base: string, request: GraphRe
  *
  * @param foldersToInstall Folders whose dependencies differ from those installed in the working tree
  */
-async function renderCheckout(checkout: string, request: GraphRequest, foldersToInstall: readonly string[]): Promise<StackGraph[]> {
+async function renderCheckout(
+  checkout: string,
+  request: GraphRequest,
+  foldersToInstall: readonly string[],
+): Promise<StackGraph[]> {
   const experiments = request.experiments.filter((file) => existsSync(join(checkout, file)));
   const hasOrrerySource = existsSync(join(checkout, "stacks/sample.ts"));
   const program = join(hasOrrerySource ? checkout : sourceRoot, "cli/orrery.js");

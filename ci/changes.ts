@@ -59,7 +59,9 @@ export function changedImages(files: readonly string[]): { name: string; because
   const own = Object.entries<ImageSpec>(images).map(([name, spec]) => ({
     name,
     base: spec.base,
-    because: copied.filter((file) => buildInputsOf(spec).some((input) => file === input || file.startsWith(`${input}/`))),
+    because: copied.filter((file) =>
+      buildInputsOf(spec).some((input) => file === input || file.startsWith(`${input}/`)),
+    ),
   }));
   return own.flatMap(({ name, base, because }) => {
     const rebased = own.find((image) => image.name === base && image.because.length > 0);

@@ -1,6 +1,6 @@
 import type { Footprint } from "../schema/results/preview.ts";
 import type { RenderedResource } from "../stacks/render.ts";
-import { resourceRequirementsOf, sum } from "../targets/preflight/needs.ts";
+import { resourceRequirementsOf, sum } from "../targets/preflight/resource-requirements.ts";
 
 /** Sums the resources that the Kubernetes objects of a graph request when all of them are running. */
 export function footprintOf(graph: readonly RenderedResource[]): Footprint {

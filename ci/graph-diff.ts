@@ -54,7 +54,12 @@ export function changeOf(
   because: readonly string[],
 ): ResourceChange {
   const resource = (after ?? before) as RenderedResource;
-  return { ...identifyResource(resource), kind, because: because.slice(0, 50), diff: unifiedDiff(resourceYaml(before), resourceYaml(after)) };
+  return {
+    ...identifyResource(resource),
+    kind,
+    because: because.slice(0, 50),
+    diff: unifiedDiff(resourceYaml(before), resourceYaml(after)),
+  };
 }
 
 function identifyResource(resource: RenderedResource): Pick<ResourceChange, "type" | "name" | "stateful"> {

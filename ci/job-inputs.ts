@@ -1,7 +1,7 @@
 import { existsSync, globSync } from "node:fs";
 import { basename, relative, resolve } from "node:path";
 import { baselineNames, isBaselineName, parseBaseline, readBaseline } from "../analysis/compare/baseline.ts";
-import { InputError, fileInputError } from "../schema/errors.ts";
+import { fileInputError, InputError } from "../schema/errors.ts";
 import type { Baseline } from "../schema/results/comparison.ts";
 import { filesAt, git } from "./changes.ts";
 

@@ -1,7 +1,7 @@
 import { appendFile, mkdir } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { type JunitSuite, junitSuites, loadSeconds, renderSuites } from "../analysis/report/junit.ts";
-import { markdownCode, escapeMarkdown, markdownTable } from "../analysis/report/markdown.ts";
+import { escapeMarkdown, markdownCode, markdownTable } from "../analysis/report/markdown.ts";
 import { writeAtomically } from "../analysis/write-atomically.ts";
 import type { Summary } from "../schema/results/summary.ts";
 import { type FileResult, worstVerdict } from "./job-result.ts";
@@ -55,7 +55,8 @@ function repetitionText({ experiment, run, reasons, properties = [] }: Summary):
   return `Run ${experiment}/${run} was invalid and was repeated on a new network: ${causes.join(" ")}`;
 }
 
-const truncateReason = (text: string): string => (text.length > maxReasonLength ? `${text.slice(0, maxReasonLength)}…` : text);
+const truncateReason = (text: string): string =>
+  text.length > maxReasonLength ? `${text.slice(0, maxReasonLength)}…` : text;
 
 /** Renders the job summary, verdicts first. Sections that would exceed the size limit are omitted. */
 function jobMarkdown(files: readonly FileResult[], limitBytes: number): string {
@@ -64,7 +65,11 @@ function jobMarkdown(files: readonly FileResult[], limitBytes: number): string {
     `# ${verdictIcons[verdict]} Orrery: ${verdict}`,
     markdownTable(
       ["file", "verdict", "reason"],
-      files.map((one) => [markdownCode(one.file), `${verdictIcons[one.verdict]} ${one.verdict}`, escapeMarkdown(truncateReason(one.reason))]),
+      files.map((one) => [
+        markdownCode(one.file),
+        `${verdictIcons[one.verdict]} ${one.verdict}`,
+        escapeMarkdown(truncateReason(one.reason)),
+      ]),
     ),
     ...files
       .flatMap(({ repeated }) => repeated)

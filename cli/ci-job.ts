@@ -6,7 +6,7 @@ import { checkExperiment, type ExperimentRunner } from "../ci/job-experiment.ts"
 import { matchFiles, readBaselines } from "../ci/job-inputs.ts";
 import { jobText, publishJob, type ReportPaths, writeJobReports } from "../ci/job-reports.ts";
 import { type FileResult, noResult, worstVerdict } from "../ci/job-result.ts";
-import { exitCodes, formatProblem, messageOf, fileInputError } from "../schema/errors.ts";
+import { exitCodes, fileInputError, formatProblem, messageOf } from "../schema/errors.ts";
 import { readTextFile } from "../schema/files/text-file.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
 import { type LoadedStudy, loadStudy } from "../schema/study/load.ts";
@@ -37,7 +37,11 @@ const unfinished = "The job stopped before there was a verdict.";
 /** Runs `orrery ci run`. The reports are rewritten after each file, so a job that is killed leaves failing reports. */
 export async function runJob(patterns: readonly string[], options: JobOptions, session: Session): Promise<void> {
   if (/[\r\n]/.test(resolve(options.results))) {
-    throw fileInputError("--results", "the path contains a line break, which an output cannot hold.", "Use another folder.");
+    throw fileInputError(
+      "--results",
+      "the path contains a line break, which an output cannot hold.",
+      "Use another folder.",
+    );
   }
   await writeJobReports([noResult("job", unfinished)], options);
   const tasks = await readTasks(patterns, options, session).catch(async (error: unknown) => {

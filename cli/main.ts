@@ -4,7 +4,7 @@ import manifest from "../package.json" with { type: "json" };
 import { EnvironmentError, exitCodes, InputError, RunFailure } from "../schema/errors.ts";
 import { fileError } from "../toolchain/file-errors.ts";
 import { disableGlobalProxy } from "../toolchain/proxy.ts";
-import { loadCommand, commandGroups, cliCommandNames } from "./command-list.ts";
+import { cliCommandNames, commandGroups, loadCommand } from "./command-list.ts";
 import { Interrupted, interruptSignals } from "./terminal/interrupt.ts";
 import { surviveClosedPipes } from "./terminal/pipes.ts";
 
@@ -120,7 +120,9 @@ async function formatError(error: unknown): Promise<string | undefined> {
   }
   if (!(error instanceof Error)) return String(error);
   // Imported lazily, because the Kubernetes client loads slowly.
-  const { isTransientClusterError: isPassing } = await import("./cluster/cluster-client.ts");
+  const { isTransientClusterError } = await import("./cluster/cluster-client.ts");
   const [reason] = error.message.split("\n", 1);
-  return isPassing(error) ? `the cluster did not respond: ${reason}. Retry when it is reachable.` : error.stack;
+  return isTransientClusterError(error)
+    ? `the cluster did not respond: ${reason}. Retry when it is reachable.`
+    : error.stack;
 }

@@ -2,7 +2,12 @@ import type { LoadedExperiment } from "../schema/load.ts";
 import type { TargetTraits } from "./cluster-target.ts";
 import { hasPages, imagesOf } from "./images.ts";
 import { type Deployed, nothingDeployed } from "./kubernetes/deployed.ts";
-import { dataChangesOf, keepDeployedDefaults, deployedDataRecord, deployedSetupRecord } from "./kubernetes/stored-data.ts";
+import {
+  dataChangesOf,
+  deployedDataRecord,
+  deployedSetupRecord,
+  keepDeployedDefaults,
+} from "./kubernetes/stored-data.ts";
 import { storedData } from "./systems.ts";
 
 /** A deployment plan as plain data. The same experiment, target and earlier deployment always give the same plan. */

@@ -8,14 +8,20 @@ import { type Endpoint, holdName } from "../schema/run/spec.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import type { ClusterTarget } from "./cluster-target.ts";
 import { type Deployed, keepClaimTemplates, nothingDeployed } from "./kubernetes/deployed.ts";
-import { labelsOf, dedicatedFileSystemKey } from "./kubernetes/labels.ts";
+import { dedicatedFileSystemKey, labelsOf } from "./kubernetes/labels.ts";
 import { annotateExpiry, securedNamespace } from "./kubernetes/namespace.ts";
 import { denyAll } from "./kubernetes/network-policy.ts";
 import { applyScheduling } from "./kubernetes/scheduling.ts";
-import { deployedDataRecord, buildDataRecord } from "./kubernetes/stored-data.ts";
+import { buildDataRecord, deployedDataRecord } from "./kubernetes/stored-data.ts";
 import { conductorName, conductorPort, namespaceOf } from "./names.ts";
 import { Observability } from "./observability/observability.ts";
-import { createNetwork, createClusterScopedObjects, upgradePatchBuilder, securityLevelOf, storedData } from "./systems.ts";
+import {
+  createClusterScopedObjects,
+  createNetwork,
+  securityLevelOf,
+  storedData,
+  upgradePatchBuilder,
+} from "./systems.ts";
 import { ChaosMeshLinks, withLinkProbeSidecar } from "./workload/chaos-mesh.ts";
 import { Conductor, conductorSelector, driverSelector } from "./workload/conductor.ts";
 import { FaultAgents } from "./workload/fault-agents.ts";
@@ -72,7 +78,11 @@ export class Simulation extends pulumi.ComponentResource {
   constructor(name: string, args: SimulationArgs, opts?: pulumi.ComponentResourceOptions) {
     const { experiment, target, rootSecret, connector } = args;
     const { deployed = nothingDeployed } = args;
-    const transformations = [applyScheduling(experiment), ...annotateExpiry(args.expires), keepClaimTemplates(deployed)];
+    const transformations = [
+      applyScheduling(experiment),
+      ...annotateExpiry(args.expires),
+      keepClaimTemplates(deployed),
+    ];
     super("orrery:components:Simulation", name, {}, { ...opts, provider: target.provider, transformations });
     const labels = labelsOf({ instance: experiment.name, name: experiment.name, component: "simulation" });
     const namespaceName = namespaceOf(experiment.name);
@@ -107,7 +117,10 @@ export class Simulation extends pulumi.ComponentResource {
     const usesChaosMesh = changesLinks(experiment) && target.networkFaults === "chaos-mesh";
     const holds = holdsMembers(experiment);
     if (holds) new k8s.core.v1.ConfigMap(`${name}-holds`, { metadata: { ...metadata, name: holdName } }, inside);
-    const additions = [...(usesChaosMesh ? [withLinkProbeSidecar(target)] : []), ...(holds ? [withHoldContainer(target)] : [])];
+    const additions = [
+      ...(usesChaosMesh ? [withLinkProbeSidecar(target)] : []),
+      ...(holds ? [withHoldContainer(target)] : []),
+    ];
     const network = createNetwork(
       "network",
       { experiment, target, namespace, rootSecret, callers, telemetry, deployed, connector },

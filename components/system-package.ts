@@ -38,7 +38,9 @@ const configSchema = z.strictObject({
           system: z
             .string()
             .regex(/^[a-z][a-z0-9-]*$/, { error: "a system's name is small letters, digits and dashes" })
-            .refine((name) => !reservedSystemNames.includes(name), { error: `a system cannot be called ${reservedSystemNames.join(" or ")}` }),
+            .refine((name) => !reservedSystemNames.includes(name), {
+              error: `a system cannot be called ${reservedSystemNames.join(" or ")}`,
+            }),
         }),
         component: url,
         connector: url,

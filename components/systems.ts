@@ -6,7 +6,7 @@ import { CeramicNetwork } from "./ceramic/ceramic.ts";
 import { ceramicData } from "./ceramic/ceramic-plan.ts";
 import { ceramicImageWithCommand } from "./ceramic/pod.ts";
 import { CustomNetwork, customUpgradePatch } from "./custom/custom.ts";
-import { customData, runsAsRoot, type CustomNetworkSection } from "./custom/custom-plan.ts";
+import { type CustomNetworkSection, customData, runsAsRoot } from "./custom/custom-plan.ts";
 import { DhtNetwork } from "./dht/dht.ts";
 import { dhtData } from "./dht/dht-plan.ts";
 import type { Deployed } from "./kubernetes/deployed.ts";

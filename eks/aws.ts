@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
-import { type ExecResult, exec, missingProgramHandler, tryParseJson, tail } from "../toolchain/exec.ts";
+import { type ExecResult, exec, missingProgramHandler, tail, tryParseJson } from "../toolchain/exec.ts";
 
 const awsCliInstallUrl = "https://docs.aws.amazon.com/cli/latest/userguide/getting-started-install.html";
 
@@ -41,7 +41,8 @@ export async function clusterStatus(
   const result = await runAws(args, signal);
   if (result.code !== 0 && result.stderr.includes("ResourceNotFoundException")) return undefined;
   if (result.code !== 0) throw awsCommandError(args, result);
-  return parseAwsOutput(z.object({ cluster: z.object({ status: z.string(), version: z.string() }) }), result, args).cluster;
+  return parseAwsOutput(z.object({ cluster: z.object({ status: z.string(), version: z.string() }) }), result, args)
+    .cluster;
 }
 
 /** Returns an account quota in a region. The quota is identified by the codes that `aws service-quotas` uses. */
@@ -89,7 +90,8 @@ async function runAwsOrThrow(args: readonly string[], signal?: AbortSignal): Pro
   return result;
 }
 
-const credentialsHint = "aws configure sso && aws sso login, or AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
+const credentialsHint =
+  "aws configure sso && aws sso login, or AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
 
 function credentialsError(result: ExecResult): EnvironmentError {
   const text = result.stderr;

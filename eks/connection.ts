@@ -6,7 +6,7 @@ import type { TargetModule } from "../targets/module.ts";
 import { clusterOptions } from "../targets/options.ts";
 import { callerIdentity, clusterStatus, updateKubeconfig } from "./aws.ts";
 import { eksPreflight } from "./doctor.ts";
-import { eksLocationOf } from "./place.ts";
+import { eksLocationOf } from "./location.ts";
 
 /**
  * The CLI side of the `eks` target. The stack in this folder creates the cluster. It is never created on demand,

@@ -1,9 +1,9 @@
-import { runCheck } from "../targets/attempt.ts";
 import type { TargetSettings } from "../targets/module.ts";
+import { runCheck } from "../targets/run-check.ts";
 import { type Check, doctor } from "../toolchain/doctor.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { callerIdentity, clusterStatus, serviceQuota } from "./aws.ts";
-import { eksLocationOf } from "./place.ts";
+import { eksLocationOf } from "./location.ts";
 
 /** Checks this machine, the AWS credentials and the cluster status. */
 export async function eksPreflight(settings: TargetSettings): Promise<readonly Check[]> {

@@ -1,10 +1,10 @@
 import { requireImages } from "../targets/images.ts";
 import type { TargetProgram, TargetTraits } from "../targets/module.ts";
 import { traitsFromOptions } from "../targets/options.ts";
-import { managedKubeconfigProvider } from "../targets/program-parts.ts";
+import { managedKubeconfigProvider } from "../targets/providers.ts";
 import { apiServerRange, controlPlaneCidr } from "./addresses.ts";
 import { stackCost } from "./cost.ts";
-import { eksLocationOf, withoutProfile } from "./place.ts";
+import { eksLocationOf, withoutProfile } from "./location.ts";
 
 const traits: TargetProgram["traits"] = (options): TargetTraits => ({
   name: "eks",

@@ -1,6 +1,6 @@
 import { cp, lstat, mkdir, readdir, realpath, stat, symlink } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { messageOf, fileInputError } from "../schema/errors.ts";
+import { fileInputError, messageOf } from "../schema/errors.ts";
 import { type Assembly, goProgramName } from "../schema/images/assembled-image.ts";
 import { run } from "../toolchain/exec.ts";
 import { ifMissing } from "../toolchain/files.ts";

@@ -11,17 +11,17 @@ import { userNamespaceFix, userNamespaceProblem } from "../toolchain/user-namesp
 import { type ToolName, tools } from "../toolchain/versions.ts";
 import {
   type BuiltImage,
-  previouslyBuiltImages,
   describeImage,
   ensureImages,
   type ImageBuilder,
   imagesToBuild,
+  previouslyBuiltImages,
 } from "./archives.ts";
 import { lastStageOf } from "./build-file.ts";
 import { runBuildah } from "./buildah.ts";
 import { cargoBuild, requireRust } from "./cargo.ts";
 import { buildDockerfile } from "./dockerfile.ts";
-import { type PartContext, addPartToContext } from "./parts.ts";
+import { addPartToContext, type PartContext } from "./parts.ts";
 import { type ImageName, recipeOf } from "./table.ts";
 
 interface BuildContext extends PartContext {
@@ -118,7 +118,13 @@ async function buildIntoStorage(image: BuiltImage, context: BuildContext): Promi
   const args: string[] = [];
   if (spec.base !== undefined) {
     const base = await describeImage(context.home, spec.base);
-    const present = await exec(context.buildah, [...storageArguments(context), "inspect", "--type", "image", base.reference]);
+    const present = await exec(context.buildah, [
+      ...storageArguments(context),
+      "inspect",
+      "--type",
+      "image",
+      base.reference,
+    ]);
     if (present.code !== 0) await buildIntoStorage(base, context);
     args.push("--build-arg", `BASE=${base.reference}`);
   }

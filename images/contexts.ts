@@ -1,7 +1,7 @@
 import { cp, mkdir, readFile, realpath, rm, writeFile } from "node:fs/promises";
 import { join, relative, sep } from "node:path";
 import { z } from "zod";
-import { EnvironmentError, messageOf, fileInputError } from "../schema/errors.ts";
+import { EnvironmentError, fileInputError, messageOf } from "../schema/errors.ts";
 import { hostArchitecture } from "../toolchain/architecture.ts";
 import type { ImageBuildContext } from "./archive.ts";
 import { contentTag } from "./archives.ts";

@@ -7,7 +7,7 @@ import type { OrreryHome } from "../toolchain/home.ts";
 import { runTask, silentProgress, type WorkOptions } from "../toolchain/progress.ts";
 import type { ImageBuildContext } from "./archive.ts";
 import { type BuildOptions, type BuiltImage, ensureImages, imagesToBuild } from "./archives.ts";
-import { buildFileOf, baseImagesIn } from "./build-file.ts";
+import { baseImagesIn, buildFileOf } from "./build-file.ts";
 import { writeContext } from "./contexts.ts";
 import { dockerfileFailure } from "./dockerfile.ts";
 import { type PushedImage, type Registry, registryError, taggedReferenceIn } from "./registry.ts";
@@ -92,7 +92,8 @@ async function build(image: BuiltImage, archive: string, work: ImageBuildContext
     const file = context === undefined ? join(folder, "Containerfile") : buildFile;
     const built = await docker([...command, "--tag", reference, "--file", file, context ?? folder], { signal, onLine });
     const output = `${built.stdout}\n${built.stderr}`;
-    if (built.code !== 0) throw context === undefined ? dockerBuildError(name, output) : dockerfileFailure(file, output);
+    if (built.code !== 0)
+      throw context === undefined ? dockerBuildError(name, output) : dockerfileFailure(file, output);
     const saved = await docker(["save", "--output", archive, reference], { signal });
     if (saved.code !== 0) throw dockerBuildError(name, lastLine(saved));
     await docker(["rmi", "--no-prune", reference], { signal }); // The layers stay in Docker's build cache.

@@ -50,12 +50,16 @@ export async function packagesImportedBy(root: string, folders: readonly string[
   }));
   // Resolve breadth-first, so that a package's direct dependencies are placed before a deeper dependency can shadow
   // them.
-  while (needs.length > 0) needs = (await Promise.all(needs.map(resolveDependency))).flatMap((one) => addPackage(one, found));
+  while (needs.length > 0)
+    needs = (await Promise.all(needs.map(resolveDependency))).flatMap((one) => addPackage(one, found));
   return [...found.values()].sort((a, b) => (a.place < b.place ? -1 : 1));
 }
 
 /** Adds a package to `found` unless it is already there, and returns its dependencies. */
-function addPackage(located: ResolvedDependency | undefined, found: Map<string, InstalledPackage>): PackageDependency[] {
+function addPackage(
+  located: ResolvedDependency | undefined,
+  found: Map<string, InstalledPackage>,
+): PackageDependency[] {
   if (located === undefined) return [];
   const { need, folder, manifest } = located;
   const visible = lookupPathsOf(need)

@@ -161,7 +161,11 @@ async function copyPart(part: Extract<ImagePart, { kind: "files" | "local" | "np
   if (part.kind === "local")
     return await cp(await realpath(part.from), to, { recursive: true, verbatimSymlinks: true });
   if (part.kind === "files") {
-    return await cp(join(sourceRoot, part.from), to, { recursive: true, verbatimSymlinks: true, filter: isCopiedToImage });
+    return await cp(join(sourceRoot, part.from), to, {
+      recursive: true,
+      verbatimSymlinks: true,
+      filter: isCopiedToImage,
+    });
   }
   for (const { folder, place } of await packagesImportedBy(sourceRoot, part.importedBy)) {
     await cp(folder, join(to, place), { recursive: true, filter: (path) => isPackageFile(folder, path) });

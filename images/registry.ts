@@ -157,7 +157,8 @@ async function withTemporaryStorage<Result>(
   }
 }
 
-const isImageNotFound = (error: unknown): boolean => /manifest unknown|not found|name unknown/i.test((error as Error).message);
+const isImageNotFound = (error: unknown): boolean =>
+  /manifest unknown|not found|name unknown/i.test((error as Error).message);
 
 export function registryError(registry: Registry, error: unknown): EnvironmentError {
   return new EnvironmentError(

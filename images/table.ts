@@ -333,7 +333,10 @@ export function recipeOf(name: ImageName): ImageSpec {
   if (isFolderImage(name)) {
     const context = folderOf(name);
     if (context === undefined) {
-      throw new EnvironmentError(`Only the experiment that names its folder can build ${name}.`, passExperimentFileHint);
+      throw new EnvironmentError(
+        `Only the experiment that names its folder can build ${name}.`,
+        passExperimentFileHint,
+      );
     }
     return { description: `built from ${context}`, buildFile: findDockerfile(context), parts: [], context };
   }

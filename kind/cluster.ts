@@ -7,7 +7,7 @@ import { type ExecOptions, exec } from "../toolchain/exec.ts";
 import type { OrreryHome } from "../toolchain/home.ts";
 import { type Progress, runTask } from "../toolchain/progress.ts";
 import { clusterConfig } from "./config.ts";
-import { toDockerError, nodeImages, nodeStates } from "./docker.ts";
+import { nodeImages, nodeStates, toDockerError } from "./docker.ts";
 import type { KindOptions } from "./options.ts";
 import { kindConfig, kindKubeconfig } from "./paths.ts";
 

@@ -17,7 +17,7 @@ import { resolveTools, type ToolEntry } from "../toolchain/toolchain.ts";
 import { createCluster, exportKubeconfig, type KindContext, kindState, loadImages } from "./cluster.ts";
 import { optionsFromKindConfig } from "./config.ts";
 import { kindPreflight } from "./doctor.ts";
-import { usesDefaultNodeImage, type KindOptions, kindOptions, kindOptionsOf } from "./options.ts";
+import { type KindOptions, kindOptions, kindOptionsOf, usesDefaultNodeImage } from "./options.ts";
 import { connectionOf, kindConfig } from "./paths.ts";
 
 /**
@@ -135,7 +135,11 @@ async function enforcesPolicies(home: OrreryHome, cluster: string): Promise<bool
 }
 
 /** Checks that an existing cluster matches the requested options, because its nodes and ports cannot be changed. */
-async function requireRequestedOptions(home: OrreryHome, cluster: string, given: TargetSettings["options"]): Promise<void> {
+async function requireRequestedOptions(
+  home: OrreryHome,
+  cluster: string,
+  given: TargetSettings["options"],
+): Promise<void> {
   const creationOptions = await readCreationOptions(home, cluster);
   const { "node-image": image = "auto", ...others } = given;
   const requested = usesDefaultNodeImage(image) ? others : given;

@@ -1,5 +1,5 @@
-import { runCheck } from "../targets/attempt.ts";
 import type { TargetSettings } from "../targets/module.ts";
+import { runCheck } from "../targets/run-check.ts";
 import { dockerEngine, hasImage } from "../toolchain/docker-engine.ts";
 import { advisoryCheck, type Check, doctor, inotifyCheck } from "../toolchain/doctor.ts";
 import { OrreryHome } from "../toolchain/home.ts";

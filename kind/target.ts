@@ -1,7 +1,7 @@
 import { requireImages } from "../targets/images.ts";
 import { ingressClass } from "../targets/ingress-class.ts";
 import type { TargetProgram, TargetTraits } from "../targets/module.ts";
-import { managedKubeconfigProvider } from "../targets/program-parts.ts";
+import { managedKubeconfigProvider } from "../targets/providers.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { kindOptionsOf } from "./options.ts";
 import { connectionOf } from "./paths.ts";

@@ -27,7 +27,7 @@ export { MeshNetwork } from "../components/mesh/mesh.ts";
 export type { NetworkComponent } from "../components/network-component.ts";
 export type { NetworkArgs, NetworkHandle } from "../components/network-handle.ts";
 export { Observability } from "../components/observability/observability.ts";
-export type { ObservabilityArgs } from "../components/observability/part.ts";
+export type { ObservabilityArgs } from "../components/observability/observability-service.ts";
 export { QuorumNetwork } from "../components/quorum/quorum.ts";
 export { Simulation, type SimulationArgs } from "../components/simulation.ts";
 

@@ -8,7 +8,13 @@ import type { ImageName } from "../images/table.ts";
 import { versionsOf } from "../schema/actions/upgrades.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import { imagesNamedIn } from "../schema/images/image-references.ts";
-import { buildImagesLocally, prefersHostCompilers, type PulledImage, planImages, requireImages } from "../targets/images.ts";
+import {
+  buildImagesLocally,
+  type PulledImage,
+  planImages,
+  prefersHostCompilers,
+  requireImages,
+} from "../targets/images.ts";
 import { ensureIngressIfUsed } from "../targets/ingress.ts";
 import { kubeConfigOf } from "../targets/kube-client.ts";
 import type { PrepareContext, TargetModule, TargetSettings } from "../targets/module.ts";
@@ -16,8 +22,22 @@ import { doctor } from "../toolchain/doctor.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { hasMemoryForTwoCompilers, runTaskGroup } from "../toolchain/parallel.ts";
 import { installedKubernetesPlugin } from "../toolchain/pulumi.ts";
-import { clusterTools, imageTools, pulumiTools, resolveTools, startResolvingTools, type Tools } from "../toolchain/toolchain.ts";
-import { type ClusterInfo, clusterStatus, clusterUp, listClusterImages, importImages, awaitClusterStatus } from "./cluster/index.ts";
+import {
+  clusterTools,
+  imageTools,
+  pulumiTools,
+  resolveTools,
+  startResolvingTools,
+  type Tools,
+} from "../toolchain/toolchain.ts";
+import {
+  awaitClusterStatus,
+  type ClusterInfo,
+  clusterStatus,
+  clusterUp,
+  importImages,
+  listClusterImages,
+} from "./cluster/index.ts";
 import { requireCapableMachine, requireNamespaces } from "./cluster/requirements.ts";
 
 /** How long commands that only locate the cluster wait for it to respond, in milliseconds. */
@@ -142,7 +162,11 @@ export async function serveIngresses(
  * Pulls missing images on the host and imports them, because the cluster cannot reach a registry. If a pull fails,
  * builds the fallback image if there is one.
  */
-async function pullAndImportImages(home: OrreryHome, images: readonly PulledImage[], options: PrepareContext): Promise<void> {
+async function pullAndImportImages(
+  home: OrreryHome,
+  images: readonly PulledImage[],
+  options: PrepareContext,
+): Promise<void> {
   const buildah = (await resolveTools(home, ["buildah"], options)).path("buildah");
   const present = await listClusterImages(home, options.signal);
   const refused: ImageName[] = [];

@@ -4,7 +4,7 @@ import { EnvironmentError } from "../schema/errors.ts";
 import { requireImages } from "../targets/images.ts";
 import { ingressClass } from "../targets/ingress-class.ts";
 import type { TargetProgram, TargetTraits } from "../targets/module.ts";
-import { clusterProvider } from "../targets/program-parts.ts";
+import { clusterProvider } from "../targets/providers.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { localNodesCidr } from "../toolchain/proxy.ts";
 import { serviceCidr } from "./cluster/addresses.ts";

@@ -1,10 +1,20 @@
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
-import { type ExecOptions, type ExecResult, exec, missingProgramHandler, tryParseJson, tail } from "../toolchain/exec.ts";
+import {
+  type ExecOptions,
+  type ExecResult,
+  exec,
+  missingProgramHandler,
+  tail,
+  tryParseJson,
+} from "../toolchain/exec.ts";
+import { findMinikube } from "./executable.ts";
 import { type MinikubeOptions, megabytes } from "./options.ts";
-import { findMinikube } from "./program.ts";
 
-const throwMinikubeMissing = missingProgramHandler("minikube is not on PATH.", "Install it: https://minikube.sigs.k8s.io/docs/start");
+const throwMinikubeMissing = missingProgramHandler(
+  "minikube is not on PATH.",
+  "Install it: https://minikube.sigs.k8s.io/docs/start",
+);
 const minikube = async (args: readonly string[], options: ExecOptions): Promise<ExecResult> =>
   await exec((await findMinikube()) ?? "minikube", args, options).catch(throwMinikubeMissing);
 
@@ -46,7 +56,9 @@ const profileSchema = z
     }),
   }));
 
-const stringifyDefinedValues = (values: Readonly<Record<string, string | number | undefined>>): Record<string, string> =>
+const stringifyDefinedValues = (
+  values: Readonly<Record<string, string | number | undefined>>,
+): Record<string, string> =>
   Object.fromEntries(Object.entries(values).flatMap(([key, value]) => (value ? [[key, String(value)]] : [])));
 
 /** A profile as reported by `minikube profile list`. `valid` is false if its files are damaged. */

@@ -4,7 +4,7 @@ import type { ImageArchive } from "../images/archive.ts";
 import { EnvironmentError, messageOf } from "../schema/errors.ts";
 import { prepareDockerNodes } from "../targets/docker-nodes.ts";
 import { buildImagesLocally, planImages } from "../targets/images.ts";
-import { withClusterErrors, kubeConfigOf, serverVersion } from "../targets/kube-client.ts";
+import { kubeConfigOf, serverVersion, withClusterErrors } from "../targets/kube-client.ts";
 import { defaultKubeconfig } from "../targets/kubeconfig.ts";
 import type { PrepareContext, TargetModule, TargetSettings } from "../targets/module.ts";
 import { requireMatchingOptions } from "../targets/options.ts";
@@ -13,9 +13,9 @@ import { OrreryHome } from "../toolchain/home.ts";
 import { type Progress, runTask } from "../toolchain/progress.ts";
 import * as minikube from "./cli.ts";
 import { minikubePreflight, requireOneNode } from "./doctor.ts";
+import { ensureMinikube, findMinikube } from "./executable.ts";
 import { loadImages } from "./images.ts";
 import { inMegabytes, type MinikubeOptions, megabytes, minikubeOptions, minikubeOptionsOf } from "./options.ts";
-import { ensureMinikube, findMinikube } from "./program.ts";
 
 /**
  * The CLI side of the `minikube` target. It creates or starts a profile with the Docker driver, and loads locally built

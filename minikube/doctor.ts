@@ -1,12 +1,12 @@
 import { EnvironmentError } from "../schema/errors.ts";
-import { runCheck } from "../targets/attempt.ts";
 import type { TargetSettings } from "../targets/module.ts";
+import { runCheck } from "../targets/run-check.ts";
 import { dockerEngine } from "../toolchain/docker-engine.ts";
 import { type Check, doctor } from "../toolchain/doctor.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import * as minikube from "./cli.ts";
+import { findMinikube } from "./executable.ts";
 import { type MinikubeOptions, megabytes, minikubeOptionsOf } from "./options.ts";
-import { findMinikube } from "./program.ts";
 
 /** Checks minikube, Docker and its capacity, and the state of the profile. */
 export async function minikubePreflight(settings: TargetSettings): Promise<readonly Check[]> {

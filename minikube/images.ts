@@ -8,7 +8,11 @@ import * as minikube from "./cli.ts";
  * Loads missing images into minikube and verifies the result, because `minikube image load` can succeed without loading
  * an image.
  */
-export async function loadImages(profile: string, built: readonly ImageArchive[], preparing: PrepareContext): Promise<void> {
+export async function loadImages(
+  profile: string,
+  built: readonly ImageArchive[],
+  preparing: PrepareContext,
+): Promise<void> {
   if (built.length === 0) return;
   const { progress, signal } = preparing;
   const missing = async () => {

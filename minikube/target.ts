@@ -1,6 +1,6 @@
 import { requireImages } from "../targets/images.ts";
 import type { TargetProgram, TargetTraits } from "../targets/module.ts";
-import { checkedProvider, queryClusterTraits } from "../targets/program-parts.ts";
+import { checkedProvider, queryClusterTraits } from "../targets/providers.ts";
 
 const traits: TargetTraits = {
   name: "minikube",

@@ -25,7 +25,8 @@ export function formatProblem(problem: Problem): string {
 }
 
 /** Omits the middle of a text that quotes a very long input. */
-const truncateMiddle = (text: string): string => (text.length > 2_000 ? `${text.slice(0, 200)}…${text.slice(-200)}` : text);
+const truncateMiddle = (text: string): string =>
+  text.length > 2_000 ? `${text.slice(0, 200)}…${text.slice(-200)}` : text;
 
 /** A user's file or option is invalid, and nothing was changed. The error lists every problem found. Exit code 3. */
 export class InputError extends Error {

@@ -1,13 +1,13 @@
 import { actionProblems, resizeActions } from "./actions/actions.ts";
 import { requestProblems } from "./actions/request-problems.ts";
-import { type ValidationFinding, collectFindings, orLess, orMore, toProblem } from "./advice/fixes.ts";
+import { collectFindings, orLess, orMore, toProblem, type ValidationFinding } from "./advice/fixes.ts";
 import { experimentRulesOf } from "./checkers/experiment-rules.ts";
 import { waiverProblems } from "./checkers/waivers.ts";
 import type { Problem } from "./errors.ts";
 import type { Experiment } from "./experiment.ts";
 import { blockTriggerProblems, groupFaultsByTrigger } from "./faults/block-trigger-problems.ts";
 import { faultTraits } from "./faults/faults.ts";
-import { lateStartProblems, faultOverlapProblems } from "./faults/overlaps.ts";
+import { faultOverlapProblems, lateStartProblems } from "./faults/overlaps.ts";
 import { faultOccurrences } from "./faults/timing.ts";
 import { linkProblems, memberSelectionProblems } from "./links/problems.ts";
 import { logProblems, logWarnings } from "./logs/problems.ts";
@@ -145,7 +145,9 @@ function targetProblems(experiment: Experiment, system: AnySystem, index: number
     return [{ path: `${place}.links`, rule: "the copies alternate only if the fault repeats.", fix }];
   }
   if ("links" in fault) return linkProblems(fault.links, network, `${place}.links`);
-  const kindProblems = faultTraits[fault.kind].problems?.(fault, place, { cpuLimit: system.cpuLimit(experiment.network) });
+  const kindProblems = faultTraits[fault.kind].problems?.(fault, place, {
+    cpuLimit: system.cpuLimit(experiment.network),
+  });
   return [...memberSelectionProblems(fault.target, network, `${place}.target`), ...(kindProblems ?? [])];
 }
 

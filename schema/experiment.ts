@@ -141,7 +141,10 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
         examples: ["8h"],
       }),
   });
-  return schema.overwrite((experiment) => ({ ...experiment, ...withDefaultDeadlines(experiment as unknown as TimedSections) }));
+  return schema.overwrite((experiment) => ({
+    ...experiment,
+    ...withDefaultDeadlines(experiment as unknown as TimedSections),
+  }));
 }
 
 interface TimedSections {
@@ -152,7 +155,8 @@ interface TimedSections {
 
 /** Fills in the default `by` of faults and actions, which depends on the measure phase. */
 function withDefaultDeadlines({ workload, faults, actions }: TimedSections): object {
-  const fill = (one: { readonly at: number }) => withDeadline(one, workload.phases.measure - failoverRequirements.onsetMs);
+  const fill = (one: { readonly at: number }) =>
+    withDeadline(one, workload.phases.measure - failoverRequirements.onsetMs);
   return { faults: faults.map(fill), actions: actions.map(fill) };
 }
 

@@ -136,7 +136,10 @@ function distance(node: JsonSchema, value: unknown): number {
 /** Returns the names of the properties that the schema accepts at a path; see {@link schemaNodesAt}. */
 export const schemaKeysAt = (schema: JsonSchema, path: readonly PropertyKey[], written?: unknown): string[] => [
   ...new Set(
-    schemaNodesAt(schema, path, written).flatMap((node) => [...Object.keys(asSchemaNode(node.properties)), ...enumKeysOf(node)]),
+    schemaNodesAt(schema, path, written).flatMap((node) => [
+      ...Object.keys(asSchemaNode(node.properties)),
+      ...enumKeysOf(node),
+    ]),
   ),
 ];
 

@@ -1,12 +1,12 @@
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { z } from "zod";
-import { parseOptions, pathText, zodErrorToProblems, parsePath } from "./advice/zod-issues.ts";
-import { InputError, messageOf, type Problem, fileInputError } from "./errors.ts";
+import { parseOptions, parsePath, pathText, zodErrorToProblems } from "./advice/zod-issues.ts";
+import { fileInputError, InputError, messageOf, type Problem } from "./errors.ts";
 import { type Experiment, schemaFor, type WrittenExperiment } from "./experiment.ts";
 import { crossFieldProblems, experimentWarnings } from "./experiment-problems.ts";
 import { stringifyExactJson, unsafeIntegersIn } from "./files/exact-numbers.ts";
-import { parseYaml, checkNestingDepth } from "./files/parse-yaml.ts";
+import { checkNestingDepth, parseYaml } from "./files/parse-yaml.ts";
 import { preserveScalarSource } from "./files/preserve-scalars.ts";
 import { type Locate, withSourceLocation } from "./files/source-positions.ts";
 import { readTextFile } from "./files/text-file.ts";
@@ -162,7 +162,7 @@ function readExperiment(sources: readonly Source[], changes: Changes, options: P
   const unchanged = sources.length === 1 && Object.keys(changes).length === 0 ? sources[0]?.text : undefined;
   const resources = resourcesIn(documents);
   if (resources.some(isKeramik)) {
-    const { written, assumed, source, files, warnings, translateProblem: translateProblem } = readKeramik(resources, changes);
+    const { written, assumed, source, files, warnings, translateProblem } = readKeramik(resources, changes);
     const resolved = resolveExperiment(written, () => files[0], { ...options, translateProblem });
     return {
       ...resolved,
@@ -193,7 +193,8 @@ function readExperiment(sources: readonly Source[], changes: Changes, options: P
 
 function changeField(document: YamlDocument, path: string, text: string): void {
   const segments = parsePath(path);
-  const valuesNow = () => [document.valueAt(segments), withoutExtensionKeys(document.value)].map((value) => JSON.stringify(value));
+  const valuesNow = () =>
+    [document.valueAt(segments), withoutExtensionKeys(document.value)].map((value) => JSON.stringify(value));
   const [value, fields] = valuesNow();
   document.set(segments, text);
   const [newValue, newFields] = valuesNow();
@@ -229,7 +230,11 @@ function resolveExperiment(
   const withLocation = (problem: Problem): Problem => translateProblem(withSourceLocation(problem, locate));
   if (typeof written !== "object" || written === null || Array.isArray(written)) {
     throw new InputError([
-      withLocation({ path: "", rule: "an experiment is a mapping of keys to values.", fix: "Start from examples/kv.yaml." }),
+      withLocation({
+        path: "",
+        rule: "an experiment is a mapping of keys to values.",
+        fix: "Start from examples/kv.yaml.",
+      }),
     ]);
   }
   const system = systemIn(written, withLocation);
@@ -240,7 +245,9 @@ function resolveExperiment(
     rounded.push({ path: pathText(path), rule, fix: `Write ${value.toExponential()} if that is close enough.` });
   };
   const given =
-    texts === undefined ? written : preserveScalarSource(written, texts(), () => writtenJsonSchema(schema), warnOfRounding);
+    texts === undefined
+      ? written
+      : preserveScalarSource(written, texts(), () => writtenJsonSchema(schema), warnOfRounding);
   const result = schema.safeParse(given, parseOptions);
   if (!result.success) {
     throw new InputError(zodErrorToProblems(result.error, writtenJsonSchema(schema), given).map(withLocation));

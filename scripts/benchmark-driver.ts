@@ -134,7 +134,12 @@ async function ourDriver(): Promise<LoadGenerator> {
 }
 
 /** Starts a load generator. `p99In` extracts the p99 latency from its output. */
-function startGenerator(program: string, args: readonly string[], p99In: (output: string) => number, env = {}): RunningGenerator {
+function startGenerator(
+  program: string,
+  args: readonly string[],
+  p99In: (output: string) => number,
+  env = {},
+): RunningGenerator {
   const child = spawn(program, args, { stdio: ["ignore", "pipe", "ignore"], env: { ...process.env, ...env } });
   const output = child.stdout.setEncoding("utf8").toArray();
   return { pid: child.pid ?? 0, p99Ms: async () => p99In((await output).join("")) };

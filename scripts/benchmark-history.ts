@@ -1,5 +1,5 @@
+import { shortestProof } from "../checkers/linearizability/minimal-proof.ts";
 import { initialValue, isLinearizable } from "../checkers/linearizability/search.ts";
-import { shortestProof } from "../checkers/linearizability/shortest.ts";
 import { type Register, simulateRegister } from "../test/support/results/register.ts";
 
 /** The scenarios for which this script prints the CPU time of the linearizability check. */

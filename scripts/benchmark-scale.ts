@@ -13,7 +13,7 @@ import { freePorts } from "../test/support/ports.ts";
 import { kwokModule, kwokVersion, startFakeCluster } from "../test/support/stubs/fake-nodes.ts";
 import { exec } from "../toolchain/exec.ts";
 import { OrreryHome } from "../toolchain/home.ts";
-import { spawnMeasured, type ProcessUsage } from "./benchmark-scale/measure.ts";
+import { type ProcessUsage, spawnMeasured } from "./benchmark-scale/measure.ts";
 import { simulatedRunId, simulateRun } from "./benchmark-scale/simulated-run.ts";
 
 registerBuiltInCheckers();

@@ -32,7 +32,9 @@ const simulatedBug =
     faults.find((fault) => fault.name === name && isArmed(fault, faults) && random() < hitRate)?.atMs;
 const twoEvents = events.flatMap((first) =>
   events.flatMap((second) =>
-    orders.map((follows) => simulatedBug(second, (fault, all) => all.some((one) => one.name === first && follows(one, fault)))),
+    orders.map((follows) =>
+      simulatedBug(second, (fault, all) => all.some((one) => one.name === first && follows(one, fault))),
+    ),
   ),
 );
 const families = {

@@ -95,7 +95,13 @@ async function timeSteps(): Promise<void> {
   );
   const deployed = /have joined, (.+) after/.exec(run.stderr)?.[1] ?? "?";
   const env = JSON.parse(orrery("orrery env", "–", "env", "--json").stdout) as NodeJS.ProcessEnv;
-  timeStep("pulumi preview, no change", "3 s", "pulumi", ["preview", "--stack", "kv-local", "--expect-no-changes"], env);
+  timeStep(
+    "pulumi preview, no change",
+    "3 s",
+    "pulumi",
+    ["preview", "--stack", "kv-local", "--expect-no-changes"],
+    env,
+  );
   orrery("destroy", "15 s", "destroy", experiment);
   console.log(
     `${cpus().length} cores, ${cpus()[0]?.model ?? "unknown CPU"}; deployed ${deployed} after pulumi up began (target 20 s)`,

@@ -14,7 +14,9 @@ export function fieldPages(): ReadonlyMap<string, string> {
   const [first = []] = rows.values();
   const pages = [...rows].map(([name, own]) => {
     const { title, roles } = systems[name];
-    const system = withSectionOverrides(systems[name], { operations: { get: { reads: "body" }, put: { writes: true } } });
+    const system = withSectionOverrides(systems[name], {
+      operations: { get: { reads: "body" }, put: { writes: true } },
+    });
     const isDescribed = system.operations !== systems[name].operations;
     return [
       `docs/fields/${name}.md`,
@@ -128,8 +130,10 @@ function alternativesOf(schema: JsonSchema): JsonSchema[] {
 function cellsOf(field: JsonSchema, need: string): string {
   const { description = "", examples = [], default: defaultValue } = field;
   const [example] = Array.isArray(examples) ? examples : [];
-  const isEmpty = defaultValue === undefined || (typeof defaultValue === "object" && Object.keys(defaultValue ?? {}).length === 0);
-  const isExampleRedundant = example === undefined || example === defaultValue || typeof example === "number" || field.enum !== undefined;
+  const isEmpty =
+    defaultValue === undefined || (typeof defaultValue === "object" && Object.keys(defaultValue ?? {}).length === 0);
+  const isExampleRedundant =
+    example === undefined || example === defaultValue || typeof example === "number" || field.enum !== undefined;
   const shown = isExampleRedundant ? "" : ` For example ${code(example)}.`;
   const cells = [describeType(field), need || (isEmpty ? "" : code(defaultValue)), `${description}${shown}`];
   return cells.map((cell) => cell.replaceAll("|", "\\|").trim()).join(" | ");

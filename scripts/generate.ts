@@ -1,5 +1,5 @@
 import { readFile, writeFile } from "node:fs/promises";
-import { resultsReference } from "../analysis/sql/document.ts";
+import { resultsReference } from "../analysis/sql/results-reference.ts";
 import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { experimentJsonSchema } from "../schema/json-schema.ts";
 import { fieldPages } from "./field-pages.ts";

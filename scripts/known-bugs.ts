@@ -18,7 +18,7 @@ import { faultChoices } from "../schema/study/fault-choices.ts";
 import type { StudyRecord } from "../schema/study/record.ts";
 import { studySchemaVersion } from "../schema/study/study.ts";
 import { type KnownBug, knownBugs } from "./known-bugs/examples.ts";
-import { isReproduced, markdownTable, type Outcome, type KnownBugRow, validRuns } from "./known-bugs/table.ts";
+import { isReproduced, type KnownBugRow, markdownTable, type Outcome, validRuns } from "./known-bugs/table.ts";
 
 registerBuiltInCheckers();
 

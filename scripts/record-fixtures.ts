@@ -37,6 +37,8 @@ for (const name of names) {
   if (known === undefined) throw new Error(`${file} has no answer ${name}`);
   const { code, stdout, stderr } = await exec(tool, known.args);
   if ((code === 0) !== (known.code === 0)) throw new Error(`This is not what ${name} stands for:\n${stdout}${stderr}`);
-  Object.assign(fixtures, { [name]: { source, args: known.args, code, stdout: redact(stdout), stderr: redact(stderr) } });
+  Object.assign(fixtures, {
+    [name]: { source, args: known.args, code, stdout: redact(stdout), stderr: redact(stderr) },
+  });
 }
 await writeFile(file, `${JSON.stringify(fixtures, null, 2)}\n`);

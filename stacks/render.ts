@@ -115,7 +115,10 @@ function unwrapSecrets(value: unknown, path: string, secrets: string[]): unknown
     return unwrapSecrets(value.value, path, secrets);
   }
   return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key, unwrapSecrets(item, path === "" ? key : `${path}.${key}`, secrets)]),
+    Object.entries(value).map(([key, item]) => [
+      key,
+      unwrapSecrets(item, path === "" ? key : `${path}.${key}`, secrets),
+    ]),
   );
 }
 

@@ -1,13 +1,13 @@
 import type { KubeConfig } from "@kubernetes/client-node";
 import * as pulumi from "@pulumi/pulumi";
 import { type Deployed, parseDeployedObjects } from "../components/kubernetes/deployed.ts";
-import { withDeployedClaimNames, type SizedVolume, type StoredData } from "../components/kubernetes/stored-data.ts";
+import { type SizedVolume, type StoredData, withDeployedClaimNames } from "../components/kubernetes/stored-data.ts";
 import { namespaceOf } from "../components/names.ts";
 import { type DeploymentPlan, planDeployment } from "../components/plan.ts";
 import { storedData } from "../components/systems.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
 import type { TargetSettings, TargetTraits } from "../targets/module.ts";
-import { resourcesInState } from "../targets/program-parts.ts";
+import { resourcesInState } from "../targets/providers.ts";
 import type { TargetName } from "../targets/registry.ts";
 import type { DataLocation } from "../targets/volumes.ts";
 import { refuseDataLoss } from "./data-loss.ts";
@@ -36,10 +36,10 @@ export async function planUpdate(
     return { plan, prepare: async () => undefined };
   }
   // Imported lazily, because it loads slowly.
-  const { dataChangesOnCluster: changesOfData, growVolumes, retainVolumes } = await import("../targets/volumes.ts");
+  const { dataChangesOnCluster, growVolumes, retainVolumes } = await import("../targets/volumes.ts");
   const location = await place();
   const data = withDeployedClaimNames(deployed, plan.wanted);
-  refuseDataLoss(await changesOfData(location, plan.known, data), { override });
+  refuseDataLoss(await dataChangesOnCluster(location, plan.known, data), { override });
   return {
     plan,
     prepare: async () => {
@@ -59,8 +59,8 @@ async function readDeployed(wanted: StoredData, place: () => Promise<DataLocatio
   const hasNamespace = resources.some(({ type }) => type === "kubernetes:core/v1:Namespace");
   const isKnown = ({ set }: SizedVolume) => set === undefined || deployed.sets.some(({ name }) => name === set);
   if (!hasNamespace || wanted.volumes.every(isKnown)) return deployed;
-  const { readDeployedObjects: deployedIn } = await import("../targets/volumes.ts");
-  const { claims } = await deployedIn(await place());
+  const { readDeployedObjects } = await import("../targets/volumes.ts");
+  const { claims } = await readDeployedObjects(await place());
   return { ...deployed, claims };
 }
 

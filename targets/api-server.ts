@@ -1,6 +1,6 @@
 import { ApiException, DiscoveryV1Api, type V1EndpointSlice } from "@kubernetes/client-node";
 import type { ClusterTarget, TargetConnection } from "../components/cluster-target.ts";
-import { withClusterErrors, kubeConfigOf } from "./kube-client.ts";
+import { kubeConfigOf, withClusterErrors } from "./kube-client.ts";
 
 /**
  * Returns the API server's endpoint port behind its Service. Some network plugins match NetworkPolicies against that

@@ -10,7 +10,7 @@ import { docker, ensureImage, hasImage, lastLine } from "../toolchain/docker-eng
 import type { OrreryHome } from "../toolchain/home.ts";
 import { buildImagesLocally, type PulledImage } from "./images.ts";
 import { removeKindnetLimits } from "./kindnet.ts";
-import { withClusterErrors, coreApi } from "./kube-client.ts";
+import { coreApi, withClusterErrors } from "./kube-client.ts";
 import type { PrepareContext } from "./module.ts";
 
 export interface DockerCluster {
@@ -73,7 +73,10 @@ async function loadPulledImages(
 }
 
 /** Returns undefined if a node has another container runtime, as older minikube profiles do. */
-async function inspectNodes(cluster: DockerCluster, preparing: PrepareContext): Promise<ImageTransferContext | undefined> {
+async function inspectNodes(
+  cluster: DockerCluster,
+  preparing: PrepareContext,
+): Promise<ImageTransferContext | undefined> {
   const { items } = await withClusterErrors(cluster.config, () => coreApi(cluster.config).listNode());
   const nodes = new Map<string, string[]>();
   for (const { metadata: { name = "" } = {}, status } of items) {
@@ -97,7 +100,9 @@ async function transferImage(reference: string, transfer: ImageTransferContext):
   const pullProblem = await ensureImage(reference, transfer);
   if (pullProblem !== undefined) return pullProblem;
   const format = "{{.Id}} {{.Architecture}}";
-  const [id = "", found] = (await runDockerOrThrow(["image", "inspect", "--format", format, reference], transfer)).split(" ");
+  const [id = "", found] = (
+    await runDockerOrThrow(["image", "inspect", "--format", format, reference], transfer)
+  ).split(" ");
 
   // An archive cannot carry a digest, and a tag can move. The alias identifies both the name and the content.
   const prefix = `orrery.dev/pulled-${createHash("sha256").update(name).digest("hex").slice(0, 12)}:`;

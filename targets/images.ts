@@ -1,9 +1,9 @@
-import { type BuiltImage, previouslyBuiltImages, imageReferences, imagesToBuild } from "../images/archives.ts";
+import { type BuiltImage, imageReferences, imagesToBuild, previouslyBuiltImages } from "../images/archives.ts";
 import { buildImages, requireCompilers, toolsForImages } from "../images/build.ts";
 import { buildWithDocker, pullCompilers } from "../images/docker.ts";
 import { runsOn } from "../images/image-architectures.ts";
 import { parseReference } from "../images/reference.ts";
-import { type ImageSourceOptions, imageSource, imageOverrideOf } from "../images/source.ts";
+import { type ImageSourceOptions, imageOverrideOf, imageSource } from "../images/source.ts";
 import { type ImageName, isImageName } from "../images/table.ts";
 import { EnvironmentError } from "../schema/errors.ts";
 import { assemblyOf } from "../schema/images/assembled-image.ts";
@@ -93,7 +93,10 @@ export async function planImages(
   settings: TargetSettings,
   names: readonly string[],
   progress: Progress,
-  { home = OrreryHome.fromEnvironment(), ...facts }: { readonly home?: OrreryHome } & Pick<ImageSourceOptions, "released"> = {},
+  {
+    home = OrreryHome.fromEnvironment(),
+    ...facts
+  }: { readonly home?: OrreryHome } & Pick<ImageSourceOptions, "released"> = {},
 ): Promise<ImagePlan> {
   const build: ImageName[] = [];
   const pull: PulledImage[] = [];

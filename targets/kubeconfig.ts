@@ -111,9 +111,13 @@ function writeMergedKubeconfig(home: OrreryHome, paths: readonly string[], confi
   const path = join(folder, `merged-${name}`);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const temporary = `${path}.${process.pid}`;
-  writeFileSync(temporary, `# Merged from ${paths.join(", ")}; written again whenever it is used.\n${stringify(config)}`, {
-    mode: 0o600,
-  });
+  writeFileSync(
+    temporary,
+    `# Merged from ${paths.join(", ")}; written again whenever it is used.\n${stringify(config)}`,
+    {
+      mode: 0o600,
+    },
+  );
   renameSync(temporary, path); // The rename is atomic, so other processes never read a partial file.
   return path;
 }

@@ -103,7 +103,11 @@ export interface TargetModule {
    *
    * @throws EnvironmentError with the missing requirement and a suggested fix
    */
-  readonly prepare: (settings: TargetSettings, deployment: Deployment, preparing: PrepareContext) => Promise<ReadyCluster>;
+  readonly prepare: (
+    settings: TargetSettings,
+    deployment: Deployment,
+    preparing: PrepareContext,
+  ) => Promise<ReadyCluster>;
   /**
    * Builds images on this machine and loads them into the nodes of a running cluster. Changes nothing else.
    *

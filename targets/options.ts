@@ -82,7 +82,9 @@ export function requireMatchingOptions(
   given: TargetSettings["options"],
   fix: string,
 ): void {
-  const mismatches = Object.entries(creationOptions).filter(([key, value]) => given[key] !== undefined && given[key] !== value);
+  const mismatches = Object.entries(creationOptions).filter(
+    ([key, value]) => given[key] !== undefined && given[key] !== value,
+  );
   if (mismatches.length === 0) return;
   const list = (values: readonly (readonly [string, string | undefined])[]) =>
     values.map(([key, value]) => `${key}=${value || "none"}`).join(", ");

@@ -12,7 +12,8 @@ export function isStoppedCluster(server: string, hostCidrs: readonly string[] = 
   const hostname = URL.parse(server)?.hostname ?? "";
   if (!isIPv4(hostname) || !cidrContains(localNodesCidr, hostname)) return false;
   return !hostCidrs.some(
-    (network) => isIPv4(addressOf(network)) && cidrContains(localNodesCidr, addressOf(network)) && cidrContains(network, hostname),
+    (network) =>
+      isIPv4(addressOf(network)) && cidrContains(localNodesCidr, addressOf(network)) && cidrContains(network, hostname),
   );
 }
 

@@ -8,12 +8,17 @@ import {
   type V1StatefulSet,
 } from "@kubernetes/client-node";
 import { type Deployed, parseDeployedObjects } from "../components/kubernetes/deployed.ts";
-import { dataChangesOf, type DataRecord, type SizedVolume, type StoredData } from "../components/kubernetes/stored-data.ts";
+import {
+  type DataRecord,
+  dataChangesOf,
+  type SizedVolume,
+  type StoredData,
+} from "../components/kubernetes/stored-data.ts";
 import { RunFailure } from "../schema/errors.ts";
 import type { DataChange } from "../schema/results/preview.ts";
 import { formatBytes } from "../schema/units.ts";
-import { withClusterErrors, coreApi } from "./kube-client.ts";
-import { quantityToNumber } from "./preflight/needs.ts";
+import { coreApi, withClusterErrors } from "./kube-client.ts";
+import { quantityToNumber } from "./preflight/resource-requirements.ts";
 
 /** The cluster and namespace that hold an experiment's data. */
 export interface DataLocation {
@@ -32,19 +37,29 @@ export async function readDeployedObjects({ config, namespace }: DataLocation): 
     ]),
   );
   const kinds = ["StatefulSet", "PersistentVolumeClaim", "ConfigMap"]; // List items do not include their kind.
-  return parseDeployedObjects(lists.flatMap(({ items }, index) => items.map((item) => ({ ...item, kind: kinds[index] }))));
+  return parseDeployedObjects(
+    lists.flatMap(({ items }, index) => items.map((item) => ({ ...item, kind: kinds[index] }))),
+  );
 }
 
 /**
  * Compares data settings like {@link dataChangesOf}, but marks a volume expansion as data loss if the StorageClass does not
  * support it.
  */
-export async function dataChangesOnCluster(place: DataLocation, known: DataRecord, wanted: StoredData): Promise<DataChange[]> {
+export async function dataChangesOnCluster(
+  place: DataLocation,
+  known: DataRecord,
+  wanted: StoredData,
+): Promise<DataChange[]> {
   const changes = dataChangesOf(known, wanted);
   if (!changes.some(({ outcome }) => outcome === "grows")) return changes;
-  const { items } = await withClusterErrors(place.config, () => place.config.makeApiClient(StorageV1Api).listStorageClass());
+  const { items } = await withClusterErrors(place.config, () =>
+    place.config.makeApiClient(StorageV1Api).listStorageClass(),
+  );
   const growing = new Set(items.filter((one) => one.allowVolumeExpansion === true).map((one) => one.metadata?.name));
-  const stuck = (await undersizedClaims(place, wanted.volumes)).filter(({ storageClass }) => !growing.has(storageClass));
+  const stuck = (await undersizedClaims(place, wanted.volumes)).filter(
+    ({ storageClass }) => !growing.has(storageClass),
+  );
   return changes.map((change) => {
     const claim = stuck.find(({ field }) => field === change.field);
     if (claim === undefined) return change;
@@ -65,7 +80,8 @@ export async function retainVolumes({ config, namespace }: DataLocation): Promis
   const sets = async () => (await apps.listNamespacedStatefulSet({ namespace })).items;
   for (const { metadata, spec } of await sets()) {
     const isKept = spec?.persistentVolumeClaimRetentionPolicy?.whenDeleted !== "Delete";
-    if (!isKept) await apps.patchNamespacedStatefulSet({ name: metadata?.name ?? "", namespace, body }, mergePatchOptions);
+    if (!isKept)
+      await apps.patchNamespacedStatefulSet({ name: metadata?.name ?? "", namespace, body }, mergePatchOptions);
   }
   const isObserved = ({ metadata, status }: V1StatefulSet) =>
     (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0);
@@ -100,7 +116,8 @@ export async function growVolumes(place: DataLocation, volumes: readonly SizedVo
     const name = metadata?.name ?? "";
     const isUndersized = spec?.volumeClaimTemplates?.some((template) =>
       volumes.some(
-        ({ set, claim, bytes }) => set === name && claim === template.metadata?.name && requestedBytes(template) < bytes,
+        ({ set, claim, bytes }) =>
+          set === name && claim === template.metadata?.name && requestedBytes(template) < bytes,
       ),
     );
     if (isUndersized === true) await releasePods(api, namespace, name);
@@ -144,8 +161,13 @@ interface UndersizedClaim {
 }
 
 /** Returns the claims that request less than the desired volume size. */
-async function undersizedClaims({ config, namespace }: DataLocation, volumes: readonly SizedVolume[]): Promise<UndersizedClaim[]> {
-  const { items } = await withClusterErrors(config, () => coreApi(config).listNamespacedPersistentVolumeClaim({ namespace }));
+async function undersizedClaims(
+  { config, namespace }: DataLocation,
+  volumes: readonly SizedVolume[],
+): Promise<UndersizedClaim[]> {
+  const { items } = await withClusterErrors(config, () =>
+    coreApi(config).listNamespacedPersistentVolumeClaim({ namespace }),
+  );
   return items.flatMap((item) => {
     const name = item.metadata?.name ?? "";
     const volume = volumes.find((one) => isClaimOf(one, name));

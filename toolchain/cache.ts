@@ -42,7 +42,10 @@ export type CacheLookup =
  * Reads a cache folder's manifest and verifies every file against its digest. Files with an unchanged stamp are not
  * hashed again.
  */
-export async function lookUpCacheFolder(folder: string, options: { readonly readOnly?: boolean } = {}): Promise<CacheLookup> {
+export async function lookUpCacheFolder(
+  folder: string,
+  options: { readonly readOnly?: boolean } = {},
+): Promise<CacheLookup> {
   const path = join(folder, manifestFile);
   const text = await ifMissing(readFile(path, "utf8"), undefined);
   if (text === undefined) return { state: "absent" };

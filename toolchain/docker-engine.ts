@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
-import { type ExecOptions, type ExecResult, exec, missingProgramHandler, tryParseJson, tail } from "./exec.ts";
+import { type ExecOptions, type ExecResult, exec, missingProgramHandler, tail, tryParseJson } from "./exec.ts";
 import { silentProgress, type WorkOptions } from "./progress.ts";
 
 /** The version and resources of a Docker engine. */

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { availableParallelism, totalmem } from "node:os";
 import { exec } from "./exec.ts";
-import { type ProgramSearchResult, findProgram } from "./find-program.ts";
+import { findProgram, type ProgramSearchResult } from "./find-program.ts";
 import { freeBytes, minimumFreeBytes, type OrreryHome } from "./home.ts";
 import { hasApt } from "./install/apt.ts";
 import { condaClient } from "./install/conda.ts";
@@ -102,7 +102,9 @@ async function userNamespaceCheck(): Promise<Check[]> {
   if (process.platform !== "linux" || process.getuid?.() === 0) return [];
   const refusal = await userNamespaceProblem();
   const found = refusal ?? "can be created";
-  return [advisoryCheck("user namespaces", refusal === undefined, found, "to build images as this user", userNamespaceFix)];
+  return [
+    advisoryCheck("user namespaces", refusal === undefined, found, "to build images as this user", userNamespaceFix),
+  ];
 }
 
 /** Checks that namespaces and veth pairs can be created, using temporary namespaces. */
@@ -115,7 +117,13 @@ async function namespaceChecks(): Promise<Check[]> {
   const veth = await probeProgram("unshare", ["--net", ...add]);
   const forVeth = `Load the module (modprobe veth), or run ${outside}`;
   return [
-    check("namespaces", unshareError === "", unshareError || "can be created", "mount, net, pid, uts, ipc", `Run ${outside}`),
+    check(
+      "namespaces",
+      unshareError === "",
+      unshareError || "can be created",
+      "mount, net, pid, uts, ipc",
+      `Run ${outside}`,
+    ),
     ip === ""
       ? check("veth", veth === "", veth || "can be created", "virtual Ethernet pairs", forVeth)
       : check("ip", false, ip, "to connect the cluster", forIp),
@@ -158,7 +166,11 @@ async function cgroups(): Promise<{ version: 1 | 2; controllers: string[] }> {
 /** The `rust-version` of the crates in nodes/. */
 const rustVersion = "1.90";
 
-async function compilerChecks(go: ProgramSearchResult, environment: NodeJS.ProcessEnv, local: boolean): Promise<Check[]> {
+async function compilerChecks(
+  go: ProgramSearchResult,
+  environment: NodeJS.ProcessEnv,
+  local: boolean,
+): Promise<Check[]> {
   const compiler = (name: string, found: ProgramSearchResult, needed: string, fix: string) =>
     found.programs === undefined
       ? advisoryCheck(name, false, found.reason, needed, fix)
@@ -215,7 +227,11 @@ function missingToolCheck(
   return check(name, methods.length > 0, found, neededVersion(spec), fix);
 }
 
-async function pluginCheck(home: OrreryHome, go: ProgramSearchResult, environment: NodeJS.ProcessEnv): Promise<Check[]> {
+async function pluginCheck(
+  home: OrreryHome,
+  go: ProgramSearchResult,
+  environment: NodeJS.ProcessEnv,
+): Promise<Check[]> {
   const name = "kubernetes plugin";
   const installed = await installedKubernetesPlugin(home, environment);
   if (installed !== undefined) return [check(name, true, installed.pluginText, "any", "")];

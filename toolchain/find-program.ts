@@ -33,7 +33,8 @@ export async function findOnPath(
     }
     const result = await exec(program, args, { ...options, env: environment, timeoutMs: 10_000 });
     const version = probe.pattern.exec(`${result.stdout}\n${result.stderr}`)?.[1];
-    if (version === undefined) reasons.push(`${program} does not report its version${formatOutputSuffix(result.stderr)}`);
+    if (version === undefined)
+      reasons.push(`${program} does not report its version${formatOutputSuffix(result.stderr)}`);
     else if (!isVersionInRange(version, probe)) {
       reasons.push(`${program} is version ${version}, but ${describeRange(probe)} is required`);
     } else {
@@ -61,7 +62,8 @@ const formatOutputSuffix = (stderr: string) => {
 export function searchPath({ folders = [] }: Pick<ToolSpec, "folders">, environment: NodeJS.ProcessEnv): string[] {
   const pathFolders = (environment.PATH ?? "").split(delimiter).filter((folder) => folder !== "");
   // Daemons are installed in these folders, but non-root users seldom have them on PATH.
-  const system = process.platform === "linux" && pathFolders.length > 0 ? ["/usr/local/sbin", "/usr/sbin", "/sbin"] : [];
+  const system =
+    process.platform === "linux" && pathFolders.length > 0 ? ["/usr/local/sbin", "/usr/sbin", "/sbin"] : [];
   const extra = folders.map((folder) => folder.replace(/^~/, environment.HOME ?? homedir()));
   return [...new Set([...pathFolders, ...system, ...extra])];
 }

@@ -142,4 +142,5 @@ async function ensureWritableFolder(folder: string, variable: string): Promise<v
   }
 }
 
-const isNonBlankFile = async (file: string): Promise<boolean> => (await ifMissing(readFile(file, "utf8"), "")).trim() !== "";
+const isNonBlankFile = async (file: string): Promise<boolean> =>
+  (await ifMissing(readFile(file, "utf8"), "")).trim() !== "";

@@ -68,7 +68,10 @@ export async function kubernetesPlugin(home: OrreryHome, options: ResolveOptions
   }
   const resolved = await resolveTools(home, ["kubernetes-plugin"], options);
   const isBuilt = resolved.entries.some(({ origin }) => origin === "build");
-  return { pluginPath: resolved.path(pluginExecutable), pluginText: isBuilt ? "built from source" : "official release" };
+  return {
+    pluginPath: resolved.path(pluginExecutable),
+    pluginText: isBuilt ? "built from source" : "official release",
+  };
 }
 
 /** Returns the Kubernetes plugin on PATH or in a Pulumi plugin folder, if any. Changes nothing. */
@@ -99,7 +102,12 @@ async function pluginsIn(folder: string): Promise<{ readonly path: string; reado
   for (const name of names) {
     const version = /^resource-kubernetes-v(\d+\.\d+\.\d+)$/.exec(name)?.[1];
     // Pulumi leaves a `.partial` file next to a folder whose download is incomplete.
-    if (version === undefined || !isVersionInRange(version, acceptedPluginVersions) || names.includes(`${name}.partial`)) continue;
+    if (
+      version === undefined ||
+      !isVersionInRange(version, acceptedPluginVersions) ||
+      names.includes(`${name}.partial`)
+    )
+      continue;
     const path = join(folder, name, pluginExecutable);
     if (await isExecutable(path)) found.push({ path, version });
   }

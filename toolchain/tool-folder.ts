@@ -1,10 +1,17 @@
 import { createHash } from "node:crypto";
 import { readdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { type Manifest, installMethods } from "./cache.ts";
+import { installMethods, type Manifest } from "./cache.ts";
 import type { OrreryHome } from "./home.ts";
 import { distribution, shortHash } from "./install/packages.ts";
-import { forPlatform, type GoBuild, linkerFlags, projectSourceFolders, type ToolContext, type ToolSpec } from "./tool-spec.ts";
+import {
+  forPlatform,
+  type GoBuild,
+  linkerFlags,
+  projectSourceFolders,
+  type ToolContext,
+  type ToolSpec,
+} from "./tool-spec.ts";
 
 /** Returns the installation methods that a tool supports, in the order in which they are tried. */
 export function installMethodsOf({ release, condaForge, build, packages }: ToolSpec): Manifest["source"][] {
@@ -23,7 +30,8 @@ export async function toolCacheFolder(
   source: Manifest["source"],
 ): Promise<string> {
   const keyParts = [name, spec.version, source, context.platform];
-  if (source === "release") keyParts.push(...(spec.release ?? []).map((file) => forPlatform(file.url, context.platform)));
+  if (source === "release")
+    keyParts.push(...(spec.release ?? []).map((file) => forPlatform(file.url, context.platform)));
   if (source === "conda-forge") keyParts.push(...Object.keys(spec.condaForge?.packages ?? {}), ...spec.programs);
   if (source === "build") for (const build of spec.build ?? []) keyParts.push(await buildKey(context.sources, build));
   if (source === "package") {

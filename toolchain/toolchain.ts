@@ -5,14 +5,14 @@ import { findOnPath } from "./find-program.ts";
 import { type OrreryHome, requireDiskSpace } from "./home.ts";
 import { condaClient, installFromConda } from "./install/conda.ts";
 import { buildWithGo, pruneBuildCache, requireBuildSpace } from "./install/go-build.ts";
-import { installHint, installFromPackages } from "./install/packages.ts";
+import { installFromPackages, installHint } from "./install/packages.ts";
 import { installFromRelease, ReleaseUnavailable } from "./install/release.ts";
 import { withLock } from "./lock.ts";
 import { unreachableReason } from "./network.ts";
-import { type StartTask, runTaskGroup } from "./parallel.ts";
+import { runTaskGroup, type StartTask } from "./parallel.ts";
 import { silentProgress, type WorkOptions } from "./progress.ts";
 import { sourceRoot } from "./source-root.ts";
-import { toolCacheFolder, removeSuperseded, installMethodsOf } from "./tool-folder.ts";
+import { installMethodsOf, removeSuperseded, toolCacheFolder } from "./tool-folder.ts";
 import { currentPlatform, type Platform, type ToolContext, type ToolSpec, type ToolTable } from "./tool-spec.ts";
 import { type ToolName, tools } from "./versions.ts";
 
@@ -175,7 +175,8 @@ async function toolsToBuild(context: Context, names: readonly string[]): Promise
   const results = names.map(async (name) => {
     const { build, release, condaForge } = specOf(context, name);
     if (build === undefined) return [];
-    if (release?.[0] !== undefined && (await unreachableReason(new URL(release[0].url).origin)) === undefined) return [];
+    if (release?.[0] !== undefined && (await unreachableReason(new URL(release[0].url).origin)) === undefined)
+      return [];
     if (condaForge !== undefined && (await condaClient(platform, environment)) !== undefined) return [];
     return [name];
   });

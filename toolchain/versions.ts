@@ -254,7 +254,11 @@ export const tools = {
     cpuSeconds: 4,
     cpuSecondsAlone: 90,
   }),
-  "quorum-agent": projectTool("orrery-quorum", { module: "nodes/quorum", package: "./agent", ldflags: ["-checklinkname=0"] }),
+  "quorum-agent": projectTool("orrery-quorum", {
+    module: "nodes/quorum",
+    package: "./agent",
+    ldflags: ["-checklinkname=0"],
+  }),
   dht: projectTool("orrery-dht", { module: "nodes/dht", package: "." }),
   "otel-collector": {
     version: collectorVersion,
@@ -303,7 +307,9 @@ export const tools = {
     neverFromPath: true,
     probe: { command: ["kubo", "version", "--number"], pattern: /(\d+\.\d+\.\d+)/ },
     // The release has only SHA-512 checksum files.
-    release: [gitHubReleaseFile("ipfs/kubo", kuboVersion, `kubo_v${kuboVersion}_{os}-{amd64}.tar.gz`, { kubo: "kubo/ipfs" })],
+    release: [
+      gitHubReleaseFile("ipfs/kubo", kuboVersion, `kubo_v${kuboVersion}_{os}-{amd64}.tar.gz`, { kubo: "kubo/ipfs" }),
+    ],
     build: [{ module: "toolchain/kubo", package: "github.com/ipfs/kubo/cmd/ipfs", output: "kubo" }],
   },
   traefik: {

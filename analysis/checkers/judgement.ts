@@ -14,7 +14,7 @@ export interface Judgement {
   readonly violations?: readonly Violation[];
   /** Reasons why the checker could not judge the run. */
   readonly unknown?: readonly EvidenceGap[];
-  /** Doubts that do not affect the verdict. */
+  /** Evidence gaps that do not affect the verdict. */
   readonly warnings?: readonly EvidenceGap[];
   /** A sentence that states how much was checked, for the list of validity checks. */
   readonly coverage: string;

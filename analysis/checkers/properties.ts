@@ -16,7 +16,11 @@ type Requirements = Pick<Experiment, "objectives" | "waive">;
  *
  * @throws Error if the judgement names a property or a kind of violation that the checker does not declare
  */
-export function evaluateChecker(checker: CheckerDeclaration, judgement: BuiltInJudgement, experiment: Requirements): CheckerOutcome {
+export function evaluateChecker(
+  checker: CheckerDeclaration,
+  judgement: BuiltInJudgement,
+  experiment: Requirements,
+): CheckerOutcome {
   requireDeclaredProperties(checker, judgement);
   const { waive = [] } = experiment;
   const violations = (judgement.violations ?? []).map((one) => judgeViolation(one, checker, judgement, experiment));
@@ -73,7 +77,8 @@ function requireDeclaredProperties(checker: CheckerDeclaration, judgement: Built
   const doubted = unknown.flatMap(({ property }) => property ?? []);
   const named = [...Object.keys(held), ...Object.keys(notChecked), ...notApplicable, ...doubted];
   const undeclared = named.find((name) => !Object.hasOwn(propertiesOf(checker), name));
-  if (undeclared !== undefined) throw new Error(`judge returned the property ${undeclared}, which is not in its \`properties\``);
+  if (undeclared !== undefined)
+    throw new Error(`judge returned the property ${undeclared}, which is not in its \`properties\``);
 }
 
 function judgeViolation(

@@ -83,7 +83,8 @@ async function runChecker(checker: JudgingChecker, run: MeasuredRun): Promise<Bu
   if (error !== undefined)
     throw new Error(`judge returned an invalid result: ${z.prettifyError(error).replaceAll(/\s+/g, " ")}`);
   const undeclared = Object.keys(judgement?.metrics ?? {}).find((name) => !Object.hasOwn(checker.metrics, name));
-  if (undeclared !== undefined) throw new Error(`judge returned the metric ${undeclared}, which is not in its \`metrics\``);
+  if (undeclared !== undefined)
+    throw new Error(`judge returned the metric ${undeclared}, which is not in its \`metrics\``);
   return judgement;
 }
 
@@ -133,7 +134,11 @@ export function withViolations(
 }
 
 /** Returns the checker's entry in summary.json. */
-export const toCheckerResult = ({ checker, judgement: { text, tables = [] }, violations }: CheckerOutcome): CheckerResult => ({
+export const toCheckerResult = ({
+  checker,
+  judgement: { text, tables = [] },
+  violations,
+}: CheckerOutcome): CheckerResult => ({
   name: checker.name,
   title: checker.title,
   ...(text !== undefined && { text }),

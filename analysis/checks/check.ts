@@ -2,7 +2,10 @@ import type { Reason } from "../../schema/results/summary.ts";
 import type { RunExecution } from "../measured-run.ts";
 
 /** A problem that a validity check found. A failure makes the run invalid; a warning does not. */
-export type CheckFinding = Omit<Reason, "check"> & { readonly check?: string; readonly severity: "failure" | "warning" };
+export type CheckFinding = Omit<Reason, "check"> & {
+  readonly check?: string;
+  readonly severity: "failure" | "warning";
+};
 
 /** Collects the findings of a validity check. */
 export class CheckFindings {

@@ -4,8 +4,8 @@ import type { CompleteRun } from "../measured-run.ts";
 import { formatCount, formatMs } from "../report/format.ts";
 import { forEachOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
-import type { ValidityCheck, CheckFindings } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import type { CheckFindings, ValidityCheck } from "./check.ts";
+import { reasons } from "./check-texts.ts";
 import { validityThresholds } from "./thresholds.ts";
 
 const fixes = reasons.clock;
@@ -48,7 +48,10 @@ function checkRoundTrip({ index, result }: WorkerData, found: CheckFindings): vo
  */
 function driftLimitOf({ objectives }: CompleteRun): { readonly limitMs: number; readonly judged: string } {
   const bounds = objectives.flatMap(({ metric, max }) => (metric === "failover" && max !== undefined ? max : []));
-  const limitMs = Math.min(validityThresholds.clockMovedMs, ...bounds.map((bound) => bound * validityThresholds.clockShareOfBound));
+  const limitMs = Math.min(
+    validityThresholds.clockMovedMs,
+    ...bounds.map((bound) => bound * validityThresholds.clockShareOfBound),
+  );
   return limitMs < validityThresholds.clockMovedMs
     ? {
         limitMs,

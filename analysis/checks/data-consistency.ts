@@ -1,9 +1,9 @@
 import { parseMetric } from "../../schema/objectives/metrics.ts";
 import {
+  failoverOperations,
   failoverRequirements,
   minBeyondPercentile,
   operationsNeeded,
-  failoverOperations,
 } from "../../schema/objectives/sample-requirements.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import type { CompleteRun } from "../measured-run.ts";
@@ -14,8 +14,8 @@ import { FloatList, nearestRank } from "../metrics/numbers.ts";
 import { faultName, formatCount, formatMs, plural } from "../report/format.ts";
 import { forEachOperation, type LoggedOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
-import type { ValidityCheck, CheckFindings } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import type { CheckFindings, ValidityCheck } from "./check.ts";
+import { reasons } from "./check-texts.ts";
 import { validityThresholds } from "./thresholds.ts";
 
 /**

@@ -9,8 +9,8 @@ import { FloatList, nearestRank } from "../metrics/numbers.ts";
 import { formatCount, formatMs, formatRatio } from "../report/format.ts";
 import { forEachOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
-import type { ValidityCheck, CheckFindings } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import type { CheckFindings, ValidityCheck } from "./check.ts";
+import { reasons } from "./check-texts.ts";
 import { validityThresholds } from "./thresholds.ts";
 
 const { relieve, tooSlow } = reasons["driver-saturated"];

@@ -1,5 +1,5 @@
 import { formatNameList } from "../../schema/errors.ts";
-import { targetMemberCount, faultTraits } from "../../schema/faults/faults.ts";
+import { faultTraits, targetMemberCount } from "../../schema/faults/faults.ts";
 import { isBlockEvent } from "../../schema/faults/timing.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import { isTopologySelector } from "../../schema/placement/zones.ts";
@@ -11,9 +11,9 @@ import type {
   PlannedUpgrade,
 } from "../../schema/run/spec.ts";
 import type { RunExecution } from "../measured-run.ts";
-import { faultName, formatMs, faultTargetText, plural } from "../report/format.ts";
-import type { ValidityCheck, CheckFindings } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import { faultName, faultTargetText, formatMs, plural } from "../report/format.ts";
+import type { CheckFindings, ValidityCheck } from "./check.ts";
+import { reasons } from "./check-texts.ts";
 import { validityThresholds } from "./thresholds.ts";
 
 const fixes = reasons.faults;
@@ -96,7 +96,9 @@ function checkCollisions(fault: FaultEvidence, { spec, conductor }: RunExecution
   const later = spec.faults.filter((other) => isResolvedAtRunTime(other) && other.index > fault.index);
   for (const other of conductor.faults) {
     if (other.index === fault.index || later.some(({ index }) => index === other.index)) continue;
-    const pod = fault.members.find(({ pod }) => isStillActiveAt(fault, other, pod) && isStillActiveAt(other, fault, pod))?.pod;
+    const pod = fault.members.find(
+      ({ pod }) => isStillActiveAt(fault, other, pod) && isStillActiveAt(other, fault, pod),
+    )?.pod;
     if (pod !== undefined)
       found.failure(`${name} and ${faultName(other)} hit ${pod} at the same time.`, fixes.collided);
   }
@@ -158,7 +160,8 @@ function checkTarget(planned: PlannedMemberFault, evidence: FaultEvidence, found
   }
   const expectedTarget = "role" in target ? `a ${target.role}` : faultTargetText({ target });
   for (const { pod, role, ordinal } of members) {
-    const isTargeted = "ordinals" in target ? target.ordinals.includes(ordinal) : "role" in target && role === target.role;
+    const isTargeted =
+      "ordinals" in target ? target.ordinals.includes(ordinal) : "role" in target && role === target.role;
     if (!isTargeted) found.failure(`${name} hit ${pod}, a ${role}, but the target was ${expectedTarget}.`, fixes.look);
   }
 }

@@ -7,7 +7,7 @@ import { emptyMetricReason } from "../metrics/run-metrics.ts";
 import { isMeasured } from "../metrics/system-metrics.ts";
 import { plural } from "../report/format.ts";
 import type { ValidityCheck } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import { reasons } from "./check-texts.ts";
 
 const fixes = reasons["nothing-judged"];
 

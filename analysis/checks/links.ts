@@ -2,13 +2,13 @@ import { linksOf } from "../../schema/links/link-set.ts";
 import type { LinkAspect, NetworkEvidence } from "../../schema/links/links.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
 import type { RunExecution } from "../measured-run.ts";
-import { linkAspectRules, type LinkComparison, compareLinks, linkTolerances } from "../metrics/link-aspects.ts";
+import { compareLinks, type LinkComparison, linkAspectRules, linkTolerances } from "../metrics/link-aspects.ts";
 import { type LinkChange, linkOutcomesOf, profileChange } from "../metrics/link-outcomes.ts";
 import { type LinkPeriod, type LinkReading, linkKey, linkPeriods, podsReplaced } from "../metrics/links.ts";
-import { formatAspect, aspectFormats } from "../report/fault-text.ts";
+import { aspectFormats, formatAspect } from "../report/fault-text.ts";
 import { faultName, formatCount, formatMs, formatTenths, plural } from "../report/format.ts";
-import type { ValidityCheck, CheckFindings } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import type { CheckFindings, ValidityCheck } from "./check.ts";
+import { reasons } from "./check-texts.ts";
 
 const fixes = reasons.links;
 /**
@@ -51,7 +51,11 @@ export const linksCheck: ValidityCheck<RunExecution> = ({ spec, conductor }, fou
   return `${network.changedBy === undefined ? "" : `${network.changedBy} changed the links. `}${describeProbes(periods, comparisons, spec.endpoints.length)}`;
 };
 
-function describeProbes(periods: readonly LinkPeriod[], comparisons: readonly LinkComparison[], members: number): string {
+function describeProbes(
+  periods: readonly LinkPeriod[],
+  comparisons: readonly LinkComparison[],
+  members: number,
+): string {
   const readings = periods.flatMap((period) => period.readings);
   const probes = readings.reduce((sum, { link }) => sum + link.sent, 0);
   const links = new Set(readings.map(({ link }) => linkKey(link))).size;
@@ -144,7 +148,11 @@ interface NamedLinkChange extends LinkChange {
 }
 
 /** Reports link changes for which too few probes were sent to verify the effect. */
-function checkEnoughProbes({ name, ...change }: NamedLinkChange, comparisons: readonly LinkComparison[], found: CheckFindings): void {
+function checkEnoughProbes(
+  { name, ...change }: NamedLinkChange,
+  comparisons: readonly LinkComparison[],
+  found: CheckFindings,
+): void {
   const outcomes = linkOutcomesOf(change, comparisons);
   if (outcomes.length > 0 && outcomes.every(({ probes }) => probes === 0)) {
     found.failure(`${name}: the affected links were not measured.`, fixes.agents);

@@ -4,7 +4,7 @@ import { systemOf } from "../../schema/systems/index.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { plural } from "../report/format.ts";
 import type { ValidityCheck } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import { reasons } from "./check-texts.ts";
 
 /**
  * Checks that the logs are complete and that each pattern could be evaluated. Otherwise, a line that an objective

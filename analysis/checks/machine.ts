@@ -1,13 +1,13 @@
 import type { Objective } from "../../schema/objectives/objectives.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { MeasuredRun, CompleteRun } from "../measured-run.ts";
+import type { CompleteRun, MeasuredRun } from "../measured-run.ts";
 import { parseLatencyMetric } from "../metrics/measured-operations.ts";
 import { judgeObjectives } from "../objectives.ts";
 import { formatRatio } from "../report/format.ts";
 import { forEachOperation, type LoggedOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
-import type { ValidityCheck, CheckFindings } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import type { CheckFindings, ValidityCheck } from "./check.ts";
+import { reasons } from "./check-texts.ts";
 import { validityThresholds } from "./thresholds.ts";
 
 type CpuSample = NonNullable<WorkerData["result"]["health"]["supply"]>[number];
@@ -77,7 +77,12 @@ export function wasShortOfCpu(
 }
 
 /** Invalidates the run if most of the operations that count against an objective ran during a CPU shortage. */
-function checkObjective(run: CompleteRun, objective: Objective, shortages: readonly CpuShortages[], found: CheckFindings): void {
+function checkObjective(
+  run: CompleteRun,
+  objective: Objective,
+  shortages: readonly CpuShortages[],
+  found: CheckFindings,
+): void {
   const counted = countByShortage(run, shortages, countsAgainstObjective(run, objective));
   // A missed rate cannot be attributed to individual operations, so all of them count.
   const signs = counted.size > 0 ? counted : countByShortage(run, shortages, () => true);
@@ -92,7 +97,11 @@ function checkObjective(run: CompleteRun, objective: Objective, shortages: reado
 }
 
 /** Counts the operations of the measure phase by the CPU shortage that they ran in. The key null means no shortage. */
-function countByShortage(run: CompleteRun, shortages: readonly CpuShortages[], counts: (operation: LoggedOperation) => boolean) {
+function countByShortage(
+  run: CompleteRun,
+  shortages: readonly CpuShortages[],
+  counts: (operation: LoggedOperation) => boolean,
+) {
   const signs = new Map<string | null, number>();
   run.workers.forEach((worker, position) => {
     forEachOperation([worker], (operation) => {

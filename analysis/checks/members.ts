@@ -6,7 +6,7 @@ import { firstPods, placementOf } from "../metrics/placement.ts";
 import { formatMs, plural } from "../report/format.ts";
 import type { RunData } from "../results/read.ts";
 import type { ValidityCheck } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import { reasons } from "./check-texts.ts";
 
 /** A run with the description of its cluster. */
 export type RunInCluster = RunExecution & Pick<RunData, "experiment" | "environment">;

@@ -2,8 +2,8 @@ import type { Objective } from "../../schema/objectives/objectives.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { parseLatencyMetric } from "../metrics/measured-operations.ts";
 import { formatMs } from "../report/format.ts";
-import type { ValidityCheck, CheckFindings } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import type { CheckFindings, ValidityCheck } from "./check.ts";
+import { reasons } from "./check-texts.ts";
 import { validityThresholds } from "./thresholds.ts";
 
 const { longer, quieter } = reasons["noise-floor"];

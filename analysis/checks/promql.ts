@@ -1,8 +1,8 @@
 import { formatNameList } from "../../schema/errors.ts";
 import type { Objective } from "../../schema/objectives/objectives.ts";
-import { type ExpressionTraits, analyzePromql } from "../../schema/observe/promql.ts";
+import { analyzePromql, type ExpressionTraits } from "../../schema/observe/promql.ts";
 import { type Evaluation, scrapeIntervalMs } from "../../schema/results/telemetry-files.ts";
-import { totalDurationMs, type TimeWindow } from "../../schema/workload/schedule.ts";
+import { type TimeWindow, totalDurationMs } from "../../schema/workload/schedule.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { impliedRestartObjectives } from "../metrics/pod-changes.ts";
 import {
@@ -11,13 +11,13 @@ import {
   isUnusedCounter,
   isUsableValue,
   longestScrapeGapMs,
+  objectiveTimeRanges,
+  objectiveValues,
   parseSampleValue,
   type ScrapeWindow,
   scrapeWindows,
-  objectiveTimeRanges,
   unscrapedMembers,
   valuesBetween,
-  objectiveValues,
   violatesBounds,
 } from "../metrics/promql.ts";
 import {
@@ -30,8 +30,8 @@ import {
 } from "../metrics/scrape-coverage.ts";
 import { judgeObjectives } from "../objectives.ts";
 import { formatMetric, plural } from "../report/format.ts";
-import { type ValidityCheck, type CheckFinding, CheckFindings } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import { type CheckFinding, CheckFindings, type ValidityCheck } from "./check.ts";
+import { reasons } from "./check-texts.ts";
 
 const fixes = reasons.expressions;
 
@@ -84,7 +84,10 @@ export const promqlCheck: ValidityCheck<CompleteRun> = (run, found) => {
   return `Prometheus had values for ${plural(judged.length, "expression")}.`;
 };
 
-function explainMissingValue({ metric, promql }: Objective, evaluation: Evaluation | undefined): [text: string, fix: string] {
+function explainMissingValue(
+  { metric, promql }: Objective,
+  evaluation: Evaluation | undefined,
+): [text: string, fix: string] {
   const similar = evaluation?.inputs.flatMap(({ similarNames = [] }) => similarNames) ?? [];
   if (evaluation?.series.some(({ points }) => points.some(([, value]) => typeof value !== "number"))) {
     return [`The expression ${metric} was never a finite number.`, fixes.undefined];
@@ -96,7 +99,8 @@ function explainMissingValue({ metric, promql }: Objective, evaluation: Evaluati
 
 /** Checks results in the older format, which has neither scrape times nor NaN values. */
 function checkOlderResults(objective: Objective, values: number, run: CompleteRun, found: CheckFindings): void {
-  const lastsMs = objective.during === "run" ? run.spec.phases.measureMs : totalDurationMs(objectiveTimeRanges(objective, run));
+  const lastsMs =
+    objective.during === "run" ? run.spec.phases.measureMs : totalDurationMs(objectiveTimeRanges(objective, run));
   const evaluations = Math.floor(lastsMs / scrapeIntervalMs);
   if (values < evaluations / 2) {
     found.warning(
@@ -123,7 +127,10 @@ function checkScrapes({ run, evaluation, traits, windows, down }: PromqlCheckInp
       const missing = windows.flatMap((window) => missedScrapes(member, window, down));
       if (missing.length === 0) continue;
       const count = `${plural(missing.length, "scrape")} of ${member.pod}`;
-      found.failure(`Prometheus missed ${count} while it was up, the first at ${formatRunTime(missing[0], run)}.`, fixes.members);
+      found.failure(
+        `Prometheus missed ${count} while it was up, the first at ${formatRunTime(missing[0], run)}.`,
+        fixes.members,
+      );
     }
     for (const { pod, missing } of windows.flatMap((window) => missedSamples(input, window, down, run))) {
       if (missing.length === 0) continue;
@@ -134,7 +141,10 @@ function checkScrapes({ run, evaluation, traits, windows, down }: PromqlCheckInp
 }
 
 /** Reports members that respond to scrapes but omit the metric, or report NaN or a stale sample for it. */
-function checkPresence({ run, objective, evaluation, traits, windows, down }: PromqlCheckInput, found: CheckFindings): void {
+function checkPresence(
+  { run, objective, evaluation, traits, windows, down }: PromqlCheckInput,
+  found: CheckFindings,
+): void {
   if (isUnusedCounter(objective, evaluation)) {
     found.warning(`No member ever exported ${objective.promql}, so it counts as 0.`, `${fixes.absent} ${fixes.names}`);
     return;
@@ -156,7 +166,9 @@ function checkPresence({ run, objective, evaluation, traits, windows, down }: Pr
       for (const { pod, stops, starts } of all) {
         // A metric that only the leader exports can move to another member.
         const moved = (atMs: number) =>
-          all.some((other) => other.pod !== pod && other.starts.some((ms) => Math.abs(ms - atMs) < 2 * scrapeIntervalMs));
+          all.some(
+            (other) => other.pod !== pod && other.starts.some((ms) => Math.abs(ms - atMs) < 2 * scrapeIntervalMs),
+          );
         const stop = stops.find((atMs) => !moved(atMs));
         if (stop !== undefined) {
           const text = `The pod ${pod} stopped reporting a current number for ${selector} at ${formatRunTime(stop, run)}.`;
@@ -215,7 +227,10 @@ function firstGap(times: readonly number[], { fromMs, toMs }: TimeWindow, isExcu
  * Reports gaps in the result of the expression. They can occur even with complete inputs: a quantile without
  * observations is NaN, and a short range is empty.
  */
-function checkResults({ run, objective, evaluation, traits, windows, down }: PromqlCheckInput, found: CheckFindings): void {
+function checkResults(
+  { run, objective, evaluation, traits, windows, down }: PromqlCheckInput,
+  found: CheckFindings,
+): void {
   if (isUnusedCounter(objective, evaluation)) return;
   const series = evaluation.series.map(({ labels, points }) => ({
     labels,
@@ -245,7 +260,10 @@ function checkResults({ run, objective, evaluation, traits, windows, down }: Pro
   const anyUsable = [...new Set(series.flatMap(({ usable }) => usable))].sort((left, right) => left - right);
   for (const { judged } of windows) {
     // A series that the load creates has no rate until its second sample, two scrapes after the start.
-    const window = { ...judged, fromMs: Math.max(judged.fromMs, run.startAtMs + (traits.hasRange ? scrapeIntervalMs : 0)) };
+    const window = {
+      ...judged,
+      fromMs: Math.max(judged.fromMs, run.startAtMs + (traits.hasRange ? scrapeIntervalMs : 0)),
+    };
     const empty = firstGap(anyUsable, window, (gap) => sources.every((pod) => excusedBy(pod)(gap)));
     const isUndefined = (gap: TimeWindow | undefined, unusable: readonly number[]) =>
       gap !== undefined && unusable.some((atMs) => isBetween(gap, atMs));
@@ -268,7 +286,10 @@ function checkResults({ run, objective, evaluation, traits, windows, down }: Pro
  * Reports a violation that first appears in the scrapes just after a window, because it may have started inside the
  * window. It prevents a pass, unless a change of load or a fault at the end of the window explains it.
  */
-function checkClosingScrapes({ run, objective, evaluation, traits, windows }: PromqlCheckInput, found: CheckFindings): void {
+function checkClosingScrapes(
+  { run, objective, evaluation, traits, windows }: PromqlCheckInput,
+  found: CheckFindings,
+): void {
   if (objectiveValues(objective, run).some((value) => violatesBounds(objective, value))) return;
   for (const { toMs, closing } of windows) {
     const value = valuesBetween(objective, evaluation, closing).find((one) => violatesBounds(objective, one));

@@ -4,7 +4,7 @@ import type { CompleteRun } from "../measured-run.ts";
 import { metricNotesOf, systemMetricValue } from "../metrics/system-metrics.ts";
 import { formatMetric } from "../report/format.ts";
 import type { ValidityCheck } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import { reasons } from "./check-texts.ts";
 
 /**
  * Checks the system-specific metrics that the connector reported. Warns if a metric is below the minimum that the
@@ -34,7 +34,9 @@ export const systemMetricsCheck: ValidityCheck<CompleteRun> = (run, found) => {
   }
   const texts = measured.flatMap(([name, { kind }]) => {
     const value = run.metrics[name];
-    return value === undefined ? [] : [[`${name} ${formatMetric(kind, value)}`, ...metricNotesOf(name, run)].join(": ")];
+    return value === undefined
+      ? []
+      : [[`${name} ${formatMetric(kind, value)}`, ...metricNotesOf(name, run)].join(": ")];
   });
   return texts.join("; ");
 };

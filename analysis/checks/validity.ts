@@ -4,10 +4,11 @@ import type { CheckResult, ObjectiveResult, Reason, Summary } from "../../schema
 import { systemOf } from "../../schema/systems/index.ts";
 import type { EvidenceGap, Judgement } from "../checkers/judgement.ts";
 import { hasViolation } from "../checkers/run-checkers.ts";
-import type { RunExecution, CompleteRun } from "../measured-run.ts";
+import type { CompleteRun, RunExecution } from "../measured-run.ts";
 import { plural, upperFirst } from "../report/format.ts";
 import type { RunData } from "../results/read.ts";
-import { type ValidityCheck, CheckFindings } from "./check.ts";
+import { CheckFindings, type ValidityCheck } from "./check.ts";
+import { reasons } from "./check-texts.ts";
 import { clockCheck } from "./clock.ts";
 import { eventConsistencyCheck, failoverCheck, sampleSizeCheck } from "./data-consistency.ts";
 import { driverHeadroomCheck, saturationCheck } from "./driver.ts";
@@ -19,12 +20,14 @@ import { cpuStarvationCheck } from "./machine.ts";
 import { membersCheck, type RunInCluster } from "./members.ts";
 import { noiseCheck } from "./noise.ts";
 import { promqlCheck } from "./promql.ts";
-import { reasons } from "./reasons.ts";
 import { systemMetricsCheck } from "./system-metrics.ts";
 import { warmupCheck } from "./warm-up.ts";
 import { workersCheck } from "./workers.ts";
 
-type NamedChecks<Run extends RunExecution> = readonly (readonly [name: keyof typeof reasons, check: ValidityCheck<Run>])[];
+type NamedChecks<Run extends RunExecution> = readonly (readonly [
+  name: keyof typeof reasons,
+  check: ValidityCheck<Run>,
+])[];
 
 /** The checks that run whenever the run spec and the conductor's record are readable. */
 export const executionChecks: NamedChecks<RunInCluster> = [
@@ -67,14 +70,18 @@ export function judgeValidity(
     ...executionChecks.map(([name, check]) =>
       runCheck({ name, title: reasons[name].title }, check, isApplicable(name) ? protocol : null),
     ),
-    ...dataChecks.map(([name, check]) => runCheck({ name, title: reasons[name].title }, withEvidenceGaps(name, check), whole)),
+    ...dataChecks.map(([name, check]) =>
+      runCheck({ name, title: reasons[name].title }, withEvidenceGaps(name, check), whole),
+    ),
     ...checkerChecks(whole),
   ];
   const failureReasons = judged.flatMap((one) => one.reasons);
   const warnings = [...data.warnings, ...judged.flatMap((one) => one.warnings)];
   const checks = judged.map((one) => one.result);
   // A violation fails the run even if it would otherwise be invalid, unless its result files contradict each other.
-  return whole !== null && hasViolation(whole.checked) && !failureReasons.some(({ check }) => check === "events-disagree")
+  return whole !== null &&
+    hasViolation(whole.checked) &&
+    !failureReasons.some(({ check }) => check === "events-disagree")
     ? { reasons: [], warnings: [...failureReasons, ...warnings], checks }
     : { reasons: failureReasons, warnings, checks };
 }
@@ -138,7 +145,11 @@ const withEvidenceGaps =
     return text;
   };
 
-function addEvidenceGaps(judgement: Judgement | undefined, found: CheckFindings, isWanted: (check?: string) => boolean): void {
+function addEvidenceGaps(
+  judgement: Judgement | undefined,
+  found: CheckFindings,
+  isWanted: (check?: string) => boolean,
+): void {
   const { unknown = [], warnings = [] } = judgement ?? {};
   // One gap in the observations can leave several properties unknown.
   const distinct = (doubts: readonly EvidenceGap[]) =>

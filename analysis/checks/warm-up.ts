@@ -2,11 +2,11 @@ import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { parseLatencyMetric, visitMeasuredOperations } from "../metrics/measured-operations.ts";
 import { FloatList, nearestRank } from "../metrics/numbers.ts";
-import { type SteadyState, detectSteadyState } from "../metrics/steady-state.ts";
+import { detectSteadyState, type SteadyState } from "../metrics/steady-state.ts";
 import { formatCount, formatMs } from "../report/format.ts";
 import { forEachOperation } from "../results/events.ts";
-import type { ValidityCheck, CheckFindings } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import type { CheckFindings, ValidityCheck } from "./check.ts";
+import { reasons } from "./check-texts.ts";
 
 const fixes = reasons["warm-up"];
 
@@ -38,7 +38,11 @@ function countWarmupSuccesses({ workers }: CompleteRun): number {
  * Reports unstable latency at the start of the measure phase: as a failure if it changes the result of an objective,
  * and otherwise as a warning.
  */
-function reportUnstableStart(run: CompleteRun, { settledMs, lookedMs, beforeMs, afterMs }: SteadyState, found: CheckFindings): void {
+function reportUnstableStart(
+  run: CompleteRun,
+  { settledMs, lookedMs, beforeMs, afterMs }: SteadyState,
+  found: CheckFindings,
+): void {
   const text = `the first ${formatMs(settledMs)} of the measure phase differed from the rest: latency was ${formatMs(beforeMs)} at the median, afterwards ${formatMs(afterMs)}`;
   const seconds = Math.ceil((run.spec.phases.warmupMs + settledMs) / 1000);
   const never = settledMs >= lookedMs / 2;

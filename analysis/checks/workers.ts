@@ -1,7 +1,7 @@
 import type { RunExecution } from "../measured-run.ts";
 import { formatMs, plural } from "../report/format.ts";
 import type { ValidityCheck } from "./check.ts";
-import { reasons } from "./reasons.ts";
+import { reasons } from "./check-texts.ts";
 
 const fixes = reasons.workers;
 

@@ -1,4 +1,4 @@
-import { InputError, fileInputError } from "../../schema/errors.ts";
+import { fileInputError, InputError } from "../../schema/errors.ts";
 import {
   type Comparison,
   type ComparisonOutcome,
@@ -9,8 +9,19 @@ import {
 } from "../../schema/results/comparison.ts";
 import type { Reason } from "../../schema/results/summary.ts";
 import { plural } from "../report/format.ts";
-import { type ComparisonRule, matchesPattern, comparisonRulesOf, type Threshold, displayOnlyReason } from "./metrics.ts";
-import { defaultSignificanceOptions, type SignificanceOptions, compareSamples, type MetricSample } from "./significance.ts";
+import {
+  type ComparisonRule,
+  comparisonRulesOf,
+  displayOnlyReason,
+  matchesPattern,
+  type Threshold,
+} from "./metrics.ts";
+import {
+  compareSamples,
+  defaultSignificanceOptions,
+  type MetricSample,
+  type SignificanceOptions,
+} from "./significance.ts";
 
 /** The runs on one side of a comparison: the baseline or the candidate. */
 export interface ComparisonSide {
@@ -41,7 +52,11 @@ export interface CompareOptions extends Partial<SignificanceOptions> {
  *
  * @throws InputError if the runs are not comparable, or have no value for a requested metric
  */
-export function compareRuns(baseline: ComparisonSide, candidate: ComparisonSide, options: CompareOptions = {}): Comparison {
+export function compareRuns(
+  baseline: ComparisonSide,
+  candidate: ComparisonSide,
+  options: CompareOptions = {},
+): Comparison {
   const runs = [...baseline.runs, ...candidate.runs];
   const settings = { ...defaultSignificanceOptions, ...options };
   requireComparable(runs, options.allow);
@@ -169,7 +184,8 @@ export function requireComparable(runs: readonly RunRecord[], allow: readonly st
 function samplesOf(baseline: ComparisonSide, candidate: ComparisonSide, options: CompareOptions): MetricSample[] {
   const runs = [...baseline.runs, ...candidate.runs];
   const measures = comparisonRulesOf(runs, options.thresholds ?? []);
-  const isRequested = (metric: string): boolean => options.metrics?.some((pattern) => matchesPattern(pattern, metric)) ?? false;
+  const isRequested = (metric: string): boolean =>
+    options.metrics?.some((pattern) => matchesPattern(pattern, metric)) ?? false;
   const unknown = [...(options.metrics ?? []), ...(options.thresholds ?? []).map(({ pattern }) => pattern)].filter(
     (pattern) => !measures.some(({ metric }) => matchesPattern(pattern, metric)),
   );

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type InputError, fileInputError } from "../../schema/errors.ts";
+import { fileInputError, type InputError } from "../../schema/errors.ts";
 import type { Comparison } from "../../schema/results/comparison.ts";
 import { experimentNames } from "../results/run-folders.ts";
 import { baselineNames, isBaselineName, readBaseline } from "./baseline.ts";
-import { type CompareOptions, compareRuns, invalidComparison, type ComparisonSide } from "./compare.ts";
+import { type CompareOptions, type ComparisonSide, compareRuns, invalidComparison } from "./compare.ts";
 import { type LoadedRun, readRunRecord } from "./runs.ts";
 
 /** The folders in which runs and baselines are looked up. */

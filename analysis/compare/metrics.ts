@@ -104,7 +104,9 @@ const escapeRegExp = (text: string): string => text.replaceAll(/[.*+?^${}()|[\]\
 export function comparisonRulesOf(runs: readonly RunRecord[], thresholds: readonly Threshold[]): ComparisonRule[] {
   const names = [...new Set(runs.flatMap((run) => Object.keys(run.values)))];
   return names.flatMap((metric) => {
-    const declaredDirection = runs.find(({ expressions }) => expressions?.[metric] !== undefined)?.expressions?.[metric];
+    const declaredDirection = runs.find(({ expressions }) => expressions?.[metric] !== undefined)?.expressions?.[
+      metric
+    ];
     const { kind = declaredDirection && "value", own, definition } = parseComparedMetric(metric, runs) ?? {};
     if (kind === undefined) {
       return [];

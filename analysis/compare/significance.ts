@@ -1,7 +1,15 @@
-import type { MetricOutcome, MetricComparison } from "../../schema/results/comparison.ts";
+import type { MetricComparison, MetricOutcome } from "../../schema/results/comparison.ts";
 import { median } from "../metrics/numbers.ts";
 import type { ComparisonRule } from "./metrics.ts";
-import { holmCorrection, type Interval, rankTest, rankTestWithShift, type Stratum, shiftInterval, estimateShift } from "./rank-test.ts";
+import {
+  estimateShift,
+  holmCorrection,
+  type Interval,
+  rankTest,
+  rankTestWithShift,
+  type Stratum,
+  shiftInterval,
+} from "./rank-test.ts";
 import { estimateAdditionalRuns } from "./runs-needed.ts";
 
 /** The values of one metric, one per run. Infinity means that the value was too bad to be measured. */
@@ -37,8 +45,12 @@ function testSample(sample: MetricSample) {
   // Transform the values so that a change is an additive shift, and a positive shift is a deterioration.
   const transform = (value: number): number => sign * (scale === "relative" ? Math.log(Math.max(value, floor)) : value);
   const margin = scale === "relative" ? sign * Math.log(1 + sign * threshold) : threshold;
-  const strata = sample.strata.map(({ first, second }) => ({ first: first.map(transform), second: second.map(transform) }));
-  const withoutTest = onlyShown === undefined ? classifyWithoutTest(sample) : { finding: "shown" as const, why: onlyShown };
+  const strata = sample.strata.map(({ first, second }) => ({
+    first: first.map(transform),
+    second: second.map(transform),
+  }));
+  const withoutTest =
+    onlyShown === undefined ? classifyWithoutTest(sample) : { finding: "shown" as const, why: onlyShown };
   return { sample, strata, margin, withoutTest, test: rankTest(strata), shift: estimateShift(strata) };
 }
 type TestedSample = ReturnType<typeof testSample>;
@@ -75,7 +87,11 @@ function changeOf({ better, scale }: ComparisonRule, shift: number): number {
 }
 
 /** Classifies a correctness metric, such as lost writes, without a statistical test if one side had no violations. */
-function classifyWithoutTest({ flawless, baseline, candidate }: MetricSample): { finding: MetricOutcome; why: string } | undefined {
+function classifyWithoutTest({
+  flawless,
+  baseline,
+  candidate,
+}: MetricSample): { finding: MetricOutcome; why: string } | undefined {
   if (flawless === undefined) {
     return undefined;
   }

@@ -1,6 +1,6 @@
 import { styleText } from "node:util";
 import { formatNameList } from "../../schema/errors.ts";
-import type { Comparison, MetricOutcome, MetricComparison } from "../../schema/results/comparison.ts";
+import type { Comparison, MetricComparison, MetricOutcome } from "../../schema/results/comparison.ts";
 import { formatMetric, formatRatio, plural } from "../report/format.ts";
 import { markdownTable } from "../report/markdown.ts";
 import { sanitizeForTerminal, type TerminalRenderOptions, terminalTable, wrapText } from "../report/terminal.ts";
@@ -33,7 +33,9 @@ export function renderComparison(comparison: Comparison, options: TerminalRender
       .map((line) => wrap(line, 2))
       .join("\n"),
     comparison.metrics.length === 0 ? "" : terminalTable(comparisonColumns(comparison), rows, paint),
-    [...comparisonNotes(comparison), ...comparison.left_out.map(describeExcludedRun)].map((line) => wrap(`- ${line}`, 2)).join("\n"),
+    [...comparisonNotes(comparison), ...comparison.left_out.map(describeExcludedRun)]
+      .map((line) => wrap(`- ${line}`, 2))
+      .join("\n"),
     comparison.warnings
       .flatMap(({ check, text, fix }) => [wrap(`- ${check}: ${text}`, 4), paint("dim", wrap(`    ${fix}`, 4))])
       .join("\n"),
@@ -53,7 +55,9 @@ export function renderComparisonMarkdown(comparison: Comparison): string {
       ? ""
       : markdownTable(
           comparisonColumns(comparison),
-          judged.map((metric) => [findingLabels[metric.finding], `\`${metric.metric}\``, ...comparisonCells(metric)].map(escapeCell)),
+          judged.map((metric) =>
+            [findingLabels[metric.finding], `\`${metric.metric}\``, ...comparisonCells(metric)].map(escapeCell),
+          ),
         ),
     [
       ...comparisonNotes(comparison),

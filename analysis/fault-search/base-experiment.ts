@@ -38,7 +38,10 @@ const shortestRecoverMs = 5_000;
  * Returns the base experiment of a fault search. It keeps only the objectives that must hold despite faults. Objectives
  * on latencies, rates and success ratios are dropped, because a fault slows down any network.
  */
-export function baseExperiment(experiment: Experiment, search?: Pick<FaultSearchRange, "choices" | "recover">): BaseExperiment {
+export function baseExperiment(
+  experiment: Experiment,
+  search?: Pick<FaultSearchRange, "choices" | "recover">,
+): BaseExperiment {
   const { arrival, phases } = experiment.workload;
   const { choices = [], recover } = search ?? {};
   const load =

@@ -1,7 +1,7 @@
 import { faultTraits } from "../../schema/faults/faults.ts";
 import type { FaultChoice } from "../../schema/study/fault-choices.ts";
 import type { SearchHistory } from "./history.ts";
-import { type FaultTiming, faultTimings, type FaultSchedule, type TimedFault } from "./schedule.ts";
+import { type FaultSchedule, type FaultTiming, faultTimings, type TimedFault } from "./schedule.ts";
 
 /** The parameters of a fault search: which faults it may inject, and its time budget. */
 export interface SearchPlan {
@@ -96,7 +96,8 @@ export function generateSchedule(plan: SearchPlan, history: SearchHistory, rando
       .map((step) => ({ step, chance: chanceOf(step, before, tried) * weights.jitter ** random() }))
       .sort((one, other) => other.chance - one.chance);
     const fault = firstThatFits(candidates);
-    if (fault === undefined || fault.atMs > (history.runs.length === 0 ? lastFaultAtMs.first : lastFaultAtMs.usual)) break;
+    if (fault === undefined || fault.atMs > (history.runs.length === 0 ? lastFaultAtMs.first : lastFaultAtMs.usual))
+      break;
     faults.push(fault);
     countAttempt(tried, before, fault);
   }
@@ -137,7 +138,9 @@ function countAttempts({ runs }: Pick<SearchHistory, "runs">): Map<string, numbe
  */
 const isSurvivable = ({ choice, gap }: ScheduleStep, row: readonly TimedFault[]): boolean =>
   gap === "later" ||
-  (row.length > 0 && row.length < maxConsecutiveFaults && !(choice.forgets && row.some((fault) => fault.choice.forgets)));
+  (row.length > 0 &&
+    row.length < maxConsecutiveFaults &&
+    !(choice.forgets && row.some((fault) => fault.choice.forgets)));
 
 function chanceOf(step: ScheduleStep, before: FaultChoice | undefined, tried: ReadonlyMap<string, number>): number {
   const untried = (name: string): number => weights.retry ** (tried.get(name) ?? 0);
@@ -154,7 +157,11 @@ interface SchedulingContext {
   readonly random: () => number;
 }
 
-function scheduleFault({ choice, gap }: ScheduleStep, faults: readonly TimedFault[], { plan, experience: history, random }: SchedulingContext): TimedFault {
+function scheduleFault(
+  { choice, gap }: ScheduleStep,
+  faults: readonly TimedFault[],
+  { plan, experience: history, random }: SchedulingContext,
+): TimedFault {
   const before = faults.at(-1);
   const overMs = Math.max(0, ...faults.map((fault) => history.endOf(fault)));
   const soonMs = 200 + 1_300 * random();
@@ -179,4 +186,5 @@ function scheduleFault({ choice, gap }: ScheduleStep, faults: readonly TimedFaul
 
 /** Returns a duration for the measure phase that is long enough to observe the recovery from all faults. */
 export const measureDurationMs = (faults: readonly TimedFault[], history: SearchHistory, recoverMs: number): number =>
-  Math.ceil((Math.max(firstFaultAtMs, ...faults.map((fault) => history.endOf(fault))) + recoverMs + 3_000) / 1_000) * 1_000;
+  Math.ceil((Math.max(firstFaultAtMs, ...faults.map((fault) => history.endOf(fault))) + recoverMs + 3_000) / 1_000) *
+  1_000;

@@ -33,7 +33,8 @@ export class SearchHistory {
 
   add(schedule: FaultSchedule, result: SearchRun): ScheduledRun {
     const usualMs = schedule.measureMs + this.overheadMs;
-    const tookMs = this.runs.length === 0 ? Math.min(result.tookMs ?? usualMs, 3 * usualMs) : (result.tookMs ?? usualMs);
+    const tookMs =
+      this.runs.length === 0 ? Math.min(result.tookMs ?? usualMs, 3 * usualMs) : (result.tookMs ?? usualMs);
     const tried = { ...result, schedule, tookMs };
     this.runs.push(tried);
     this.spentMs += tookMs;

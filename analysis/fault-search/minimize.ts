@@ -1,6 +1,13 @@
 import { violationKinds } from "../../schema/checkers/registry.ts";
-import { firstFaultAtMs, measureDurationMs, faultDurationsMs, type SearchPlan } from "./generate-schedule.ts";
-import { hasFinding, type ReproductionCount, type SearchHistory, isSameSchedule, type SearchRun, type ScheduledRun } from "./history.ts";
+import { faultDurationsMs, firstFaultAtMs, measureDurationMs, type SearchPlan } from "./generate-schedule.ts";
+import {
+  hasFinding,
+  isSameSchedule,
+  type ReproductionCount,
+  type ScheduledRun,
+  type SearchHistory,
+  type SearchRun,
+} from "./history.ts";
 import type { FaultSchedule, TimedFault } from "./schedule.ts";
 import { suspectSequences } from "./suspects.ts";
 
@@ -65,7 +72,8 @@ const reducedLoadFactor = 0.25;
  * Returns true for crashes and for violations that a metric counts, which need only `shortRecoveryMs` of load after the
  * faults. A missing recovery has no metric.
  */
-const isDetectedImmediately = (what: string): boolean => what === "crash" || violationKinds().get(what)?.metric !== undefined;
+const isDetectedImmediately = (what: string): boolean =>
+  what === "crash" || violationKinds().get(what)?.metric !== undefined;
 const shortRecoveryMs = 5_000;
 
 /** Reduces the schedule that triggered a finding to a minimal one that reproduces it. */
@@ -122,7 +130,9 @@ export class ScheduleMinimizer {
     }
     const [pair] = suspectSequences(failingRun, this.#findingKind);
     const repeated = pair && this.#withRepetitions(this.#scheduleOf(pair), maxRepetitions);
-    return repeated !== undefined && (yield* this.#reproduces(repeated, reproductionRules.likely)) ? repeated : undefined;
+    return repeated !== undefined && (yield* this.#reproduces(repeated, reproductionRules.likely))
+      ? repeated
+      : undefined;
   }
 
   /**
@@ -201,10 +211,16 @@ export class ScheduleMinimizer {
     const canBeCounted = this.#spentAfter(from, sampleRunCount - this.#countOf(from).of) <= this.#untilMs;
     if (canBeCounted && (yield* this.#reproduces(from, reproductionRules.surely))) return from;
     const { broke, of } = this.#countOf(from);
-    const repeated = this.#withRepetitions(from, Math.max(2, Math.ceil(Math.log(maxMissRate) / Math.log(1 - broke / (of + 1)))));
+    const repeated = this.#withRepetitions(
+      from,
+      Math.max(2, Math.ceil(Math.log(maxMissRate) / Math.log(1 - broke / (of + 1)))),
+    );
     if (repeated === undefined) return from;
     // These runs take priority over the search for other findings.
-    this.#untilMs = Math.min(this.#plan.forMs, Math.max(this.#untilMs, this.#spentAfter(repeated, reproductionRules.again.runs)));
+    this.#untilMs = Math.min(
+      this.#plan.forMs,
+      Math.max(this.#untilMs, this.#spentAfter(repeated, reproductionRules.again.runs)),
+    );
     return (yield* this.#reproduces(repeated, reproductionRules.again)) ? repeated : from;
   }
 
@@ -285,7 +301,13 @@ export class ScheduleMinimizer {
   #reportFinding(schedule: FaultSchedule): void {
     const clearest = this.#lastFailure(schedule);
     const text = clearest?.seen.broken.find(({ what }) => what === this.#findingKind)?.text ?? "";
-    this.#report({ what: this.#findingKind, text, schedule, counted: this.#countOf(schedule), run: clearest?.run ?? "" });
+    this.#report({
+      what: this.#findingKind,
+      text,
+      schedule,
+      counted: this.#countOf(schedule),
+      run: clearest?.run ?? "",
+    });
   }
 }
 

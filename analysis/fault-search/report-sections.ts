@@ -3,9 +3,9 @@ import { survived } from "../../schema/study/fault-search.ts";
 import type { Found, StudyRecord } from "../../schema/study/record.ts";
 import { plural } from "../report/format.ts";
 import type { Section } from "../report/html/document.ts";
-import { type Html, html, htmlMatrix, emptyHtml, htmlTable } from "../report/html/markup.ts";
-import { ruledOutText, faultCoverageOf, countFaultPairs } from "./coverage.ts";
-import { confidenceText, inconclusiveText, formatReproductionRate, findingTitle } from "./text.ts";
+import { emptyHtml, type Html, html, htmlMatrix, htmlTable } from "../report/html/markup.ts";
+import { countFaultPairs, faultCoverageOf, ruledOutText } from "./coverage.ts";
+import { confidenceText, findingTitle, formatReproductionRate, inconclusiveText } from "./text.ts";
 import { faultTimelineFigure } from "./timeline.ts";
 
 /**
@@ -40,7 +40,13 @@ ${summary === undefined ? emptyHtml : faultTimelineFigure(summary, `timeline-${o
       content: html`${htmlTable(
         `How often each fault took effect in conclusive runs. ${confidenceText}`,
         ["fault", "injected:", "runs survived:", "runs with a finding:", "ruled out"],
-        faultCoverageOf(record).map((fault) => [fault.name, fault.acted, fault.survived, fault.broke, ruledOutText(fault)]),
+        faultCoverageOf(record).map((fault) => [
+          fault.name,
+          fault.acted,
+          fault.survived,
+          fault.broke,
+          ruledOutText(fault),
+        ]),
       )}
 ${
   kinds.length === 0

@@ -23,7 +23,11 @@ export function runFindingsOf({ summary, completeRun: whole }: Pick<Analysis, "s
   if (whole === null) return { conclusive: false, broken: [], faults: [] };
   const since = (atMs: number | null): number | null => (atMs === null ? null : Math.round(atMs - whole.measureFromMs));
   const isComplete = whole.workers.every(({ result }) => result.phases.some(({ name }) => name === "cooldown"));
-  const broken = [...violationFindings(summary), ...crashFindings(summary, whole), ...(isComplete ? missedObjectiveFindings(summary) : [])];
+  const broken = [
+    ...violationFindings(summary),
+    ...crashFindings(summary, whole),
+    ...(isComplete ? missedObjectiveFindings(summary) : []),
+  ];
   // A missed objective that is not a finding, such as a crash on a busy machine, does not show that the network
   // survived either.
   const isUnexplained = broken.length === 0 && summary.objectives.some(({ met }) => !met);
@@ -59,7 +63,8 @@ function isDecided({ state, waived, checker }: PropertyResult): boolean {
  * together.
  */
 function isUnverified(fault: FaultEvidence, { checks }: Summary, { spec, conductor }: CompleteRun): boolean {
-  if (hasAffectedLinks(fault) && checks.some(({ check, outcome }) => check === "links" && outcome === "failed")) return true;
+  if (hasAffectedLinks(fault) && checks.some(({ check, outcome }) => check === "links" && outcome === "failed"))
+    return true;
   const found = new CheckFindings();
   const planned = spec.faults.filter(({ index }) => index === fault.index);
   faultsCheck({ spec: { ...spec, faults: planned }, conductor }, found);

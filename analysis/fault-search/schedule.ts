@@ -63,7 +63,10 @@ export function writtenFault({ choice, atMs, forMs }: TimedFault, repeat?: Fault
 }
 
 /** Returns the experiment fields that implement a schedule, each with its value as YAML. */
-export function scheduleSettings({ faults, measureMs, load, members, repeat }: FaultSchedule, base: BaseExperiment): Settings {
+export function scheduleSettings(
+  { faults, measureMs, load, members, repeat }: FaultSchedule,
+  base: BaseExperiment,
+): Settings {
   const { path, amount, unit } = base.load ?? { path: "", amount: 0, unit: "" };
   return {
     ...base.settings,

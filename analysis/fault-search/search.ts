@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { generateSchedule, type SearchPlan } from "./generate-schedule.ts";
 import { SearchHistory, type SearchRun } from "./history.ts";
-import { type SearchFinding, type SearchSteps, ScheduleMinimizer } from "./minimize.ts";
+import { ScheduleMinimizer, type SearchFinding, type SearchSteps } from "./minimize.ts";
 import type { FaultSchedule } from "./schedule.ts";
 
 /**

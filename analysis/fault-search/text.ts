@@ -2,7 +2,7 @@ import { violationName } from "../../schema/results/violation-names.ts";
 import { survived } from "../../schema/study/fault-search.ts";
 import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { plural } from "../report/format.ts";
-import { ruledOutText, faultCoverageOf, countFaultPairs } from "./coverage.ts";
+import { countFaultPairs, faultCoverageOf, ruledOutText } from "./coverage.ts";
 
 export const confidenceText = "Failure rates are ruled out with 95 % confidence; each run is one trial.";
 
@@ -38,7 +38,8 @@ export function inconclusiveText({ seen, against, objectives }: StudyRun): strin
 }
 
 /** Formats a reproduction rate, such as `in 7 of 8 runs`. */
-export const formatReproductionRate = ({ broke, of }: Pick<Found, "broke" | "of">): string => `in ${broke} of ${plural(of, "run")}`;
+export const formatReproductionRate = ({ broke, of }: Pick<Found, "broke" | "of">): string =>
+  `in ${broke} of ${plural(of, "run")}`;
 
 /** Renders the findings of a fault search for a terminal. If there are none, lists the faults that were tried. */
 export function renderFaultSearch(record: StudyRecord): string {

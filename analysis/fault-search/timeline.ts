@@ -4,7 +4,7 @@ import { membersHit } from "../metrics/links.ts";
 import { type Bar, type Lane, renderLanes } from "../report/charts/lanes.ts";
 import { timeTicks } from "../report/charts/line-chart.ts";
 import { formatMs } from "../report/format.ts";
-import { type Html, emptyHtml } from "../report/html/markup.ts";
+import { emptyHtml, type Html } from "../report/html/markup.ts";
 
 const colors = {
   leads: "var(--line-1)",

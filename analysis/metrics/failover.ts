@@ -4,7 +4,7 @@ import { LoggedOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
 import { FloatList, nearestRank } from "./numbers.ts";
 import { type MinorityPartition, type SentWrite, writesOfMajority } from "./partitioned-writes.ts";
-import { rowsScheduledFrom, type Rows, lazyRows, sortRowsBy } from "./rows.ts";
+import { lazyRows, type Rows, rowsScheduledFrom, sortRowsBy } from "./rows.ts";
 
 /**
  * The parameters for measuring failover as clients see it: the time from a fault until writes are served normally
@@ -155,7 +155,12 @@ function lengthOf(stretch: Disturbance): number {
  * Finds the disturbances among the writes that completed after `afterMs`. Only those that start before
  * `onsetDeadlineMs` are returned.
  */
-function findDisturbances(writes: Iterable<TimedWrite>, afterMs: number, onsetDeadlineMs: number, thresholdMs: number): Disturbance[] {
+function findDisturbances(
+  writes: Iterable<TimedWrite>,
+  afterMs: number,
+  onsetDeadlineMs: number,
+  thresholdMs: number,
+): Disturbance[] {
   const stretches: Disturbance[] = [];
   let current: TimedWrite[] = [];
   let wholeAtMs = Number.POSITIVE_INFINITY;
@@ -185,7 +190,9 @@ function findDisturbances(writes: Iterable<TimedWrite>, afterMs: number, onsetDe
       wholeAtMs = Math.min(wholeAtMs, write.completedMs);
     }
   }
-  return current.length === 0 ? stretches : [...stretches, { writes: current, recoveredAtMs: wholeAtMs, followsService }];
+  return current.length === 0
+    ? stretches
+    : [...stretches, { writes: current, recoveredAtMs: wholeAtMs, followsService }];
 }
 
 /**

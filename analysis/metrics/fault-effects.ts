@@ -4,9 +4,9 @@ import { endOfFault, type FaultEvidence } from "../../schema/run/spec.ts";
 import type { TimeWindow } from "../../schema/workload/schedule.ts";
 import { forEachOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read.ts";
-import { type Failover, failoverOf, indexPendingWrites, unknownFailover, type TimedWrite } from "./failover.ts";
-import { type Halt, acknowledgementGaps } from "./halt.ts";
-import { concatFloats, longestGap, FloatList } from "./numbers.ts";
+import { type Failover, failoverOf, indexPendingWrites, type TimedWrite, unknownFailover } from "./failover.ts";
+import { acknowledgementGaps, type Halt } from "./halt.ts";
+import { concatFloats, FloatList, longestGap } from "./numbers.ts";
 import type { Rows } from "./rows.ts";
 
 /** The behavior of the network during a fault and after its end. */

@@ -1,5 +1,5 @@
 import type { TimedWrite } from "./failover.ts";
-import { longestGap, FloatList, nearestRank } from "./numbers.ts";
+import { FloatList, longestGap, nearestRank } from "./numbers.ts";
 import { type Rows, sortRowsBy } from "./rows.ts";
 
 /** A period in which writes were scheduled but none was acknowledged. `fromMs` uses the same clock as the writes. */

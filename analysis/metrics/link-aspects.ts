@@ -131,7 +131,8 @@ const lostPackets = ({ link }: LinkReading): PacketCount => ({
 });
 
 /** Returns the highest packet ratio that is within the tolerance of a configured ratio. */
-const maxAcceptedRatio = (share: number): number => share * (1 + linkTolerances.shareOfShare) + linkTolerances.strayShare;
+const maxAcceptedRatio = (share: number): number =>
+  share * (1 + linkTolerances.shareOfShare) + linkTolerances.strayShare;
 
 export const linkAspectRules: Readonly<Record<LinkAspect, LinkAspectRules>> = {
   cut: {
@@ -166,7 +167,8 @@ export const linkAspectRules: Readonly<Record<LinkAspect, LinkAspectRules>> = {
     reorderedPackets,
     // One packet in twenty is later than the p95. If the p95 is close to the reordering delay, these packets are
     // indistinguishable from reordered ones.
-    ({ asked, usualSpreadMs }) => ((usualSpreadMs ?? 0) < asked.reorderMs / 2 ? maxAcceptedRatio(asked.reorder) + 0.05 : 1),
+    ({ asked, usualSpreadMs }) =>
+      (usualSpreadMs ?? 0) < asked.reorderMs / 2 ? maxAcceptedRatio(asked.reorder) + 0.05 : 1,
   ),
   bandwidth: rangeAspect(
     ({ bitsPerSecond }) => bitsPerSecond ?? 0,

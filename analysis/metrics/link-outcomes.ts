@@ -2,7 +2,7 @@ import { type LinkSet, linksOf } from "../../schema/links/link-set.ts";
 import { type LinkAspect, type LinkProfile, type LinkShape, linkAspects } from "../../schema/links/links.ts";
 import type { LinkOutcome, Summary } from "../../schema/results/summary.ts";
 import type { RunExecution } from "../measured-run.ts";
-import { linkAspectRules, type LinkComparison, compareLinks } from "./link-aspects.ts";
+import { compareLinks, type LinkComparison, linkAspectRules } from "./link-aspects.ts";
 import { type LinkPeriod, type LinkReading, linkKey, linkPeriods } from "./links.ts";
 import { median } from "./numbers.ts";
 
@@ -23,7 +23,10 @@ export const profileChange = ({ shapes }: LinkProfile): LinkChange => ({
  * Compares the configured shape of links with the probe measurements. Aspects that cannot be measured because the link
  * is cut are omitted.
  */
-export function linkOutcomesOf({ fault, shapes, links }: LinkChange, comparisons: readonly LinkComparison[]): LinkOutcome[] {
+export function linkOutcomesOf(
+  { fault, shapes, links }: LinkChange,
+  comparisons: readonly LinkComparison[],
+): LinkOutcome[] {
   const isAffected = ({ link }: LinkReading): boolean =>
     link.shape !== undefined && (links === undefined || links.has(link.from, link.to));
   const concerned = comparisons.filter(

@@ -1,7 +1,7 @@
 import type { PercentileName } from "../../schema/objectives/metric-names.ts";
 import { type Metric, parseMetric } from "../../schema/objectives/metrics.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { type TimeWindow, namedWindows } from "../../schema/workload/schedule.ts";
+import { namedWindows, type TimeWindow } from "../../schema/workload/schedule.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import { forEachOperation, type LoggedOperation } from "../results/events.ts";
 
@@ -18,7 +18,10 @@ export function parseLatencyMetric(
 }
 
 /** Returns the time ranges of the load stages with the given name, in epoch milliseconds. */
-export function stageTimeRanges(name: string, { spec, startAtMs }: Pick<MeasuredRun, "spec" | "startAtMs">): TimeWindow[] {
+export function stageTimeRanges(
+  name: string,
+  { spec, startAtMs }: Pick<MeasuredRun, "spec" | "startAtMs">,
+): TimeWindow[] {
   const { warmupMs: warmup, measureMs: measure } = spec.phases;
   return namedWindows(name, spec.arrival.levels ?? [], { warmup, measure }).map(({ fromMs, toMs }) => ({
     fromMs: startAtMs + fromMs,

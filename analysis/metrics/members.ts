@@ -87,6 +87,9 @@ export function memberGrid(run: CompleteRun, maxColumns = 90): MemberGrid {
 }
 
 /** Returns the time range of a grid, in milliseconds since the start of the measure phase. */
-export const gridTimeRange = ({ fromMs, columns, widthMs }: MemberGrid) => ({ fromMs, toMs: fromMs + columns * widthMs });
+export const gridTimeRange = ({ fromMs, columns, widthMs }: MemberGrid) => ({
+  fromMs,
+  toMs: fromMs + columns * widthMs,
+});
 
 const emptyCell = () => ({ latencies: new FloatList(), failed: 0 });

@@ -61,7 +61,11 @@ const maxIntervalFactor = 10;
  *
  * @param writes Every write of the run, ordered by scheduled time.
  */
-export function writesOfMajority(writes: Rows<SentWrite>, cuts: readonly MinorityPartition[], thresholdMs: number): Rows<SentWrite> {
+export function writesOfMajority(
+  writes: Rows<SentWrite>,
+  cuts: readonly MinorityPartition[],
+  thresholdMs: number,
+): Rows<SentWrite> {
   const firstCutMs = Math.min(...cuts.map(({ fromMs }) => fromMs));
   const soonMs = Math.max(thresholdMs, maxIntervalFactor * meanIntervalMs(writes, firstCutMs));
   const kept = new FloatList();

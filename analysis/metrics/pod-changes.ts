@@ -10,7 +10,9 @@ export const unexpectedExits = (run: RunExecution): PodChange[] =>
   podChanges(run).filter(({ by, pod }) => by === "itself" && !twinPods(run.spec).includes(pod));
 
 /** Returns an implicit missed objective if a member crashed and the experiment has no objective on `restarts`. */
-export function impliedRestartObjectives(run: Pick<MeasuredRun, "spec" | "conductor" | "objectives">): ObjectiveResult[] {
+export function impliedRestartObjectives(
+  run: Pick<MeasuredRun, "spec" | "conductor" | "objectives">,
+): ObjectiveResult[] {
   const [first, ...others] = unexpectedExits(run);
   if (first === undefined || run.objectives.some(({ metric }) => metric === "restarts")) return [];
   const more = others.length === 0 ? "" : `, and ${plural(others.length, "other exit")}`;

@@ -1,6 +1,11 @@
 import type { Objective } from "../../schema/objectives/objectives.ts";
 import { analyzePromql } from "../../schema/observe/promql.ts";
-import { type Evaluation, scrapeIntervalMs, type MetricsFile, membersScrapedSeries } from "../../schema/results/telemetry-files.ts";
+import {
+  type Evaluation,
+  type MetricsFile,
+  membersScrapedSeries,
+  scrapeIntervalMs,
+} from "../../schema/results/telemetry-files.ts";
 import type { TimeWindow } from "../../schema/workload/schedule.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import { isWithin, stageTimeRanges } from "./measured-operations.ts";
@@ -75,7 +80,9 @@ export const isUsableValue = (objective: Objective, value: number): boolean =>
 /** Returns the usable values of all series within a range of evaluation times. */
 export const valuesBetween = (objective: Objective, { series }: Evaluation, times: TimeWindow): number[] =>
   series
-    .flatMap(({ points }) => points.filter(([atMs]) => isBetween(times, atMs)).map(([, value]) => parseSampleValue(value)))
+    .flatMap(({ points }) =>
+      points.filter(([atMs]) => isBetween(times, atMs)).map(([, value]) => parseSampleValue(value)),
+    )
     .filter((value) => isUsableValue(objective, value));
 
 /**

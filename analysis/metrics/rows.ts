@@ -35,7 +35,10 @@ export function sortRowsBy<Row>(rows: Rows<Row>, numberOf: (row: Row) => number)
 }
 
 /** Returns the rows that were scheduled at or after `fromMs`. The rows must be ordered by scheduled time. */
-export function rowsScheduledFrom<Row extends { readonly intendedMs: number }>(rows: Rows<Row>, fromMs: number): Rows<Row> {
+export function rowsScheduledFrom<Row extends { readonly intendedMs: number }>(
+  rows: Rows<Row>,
+  fromMs: number,
+): Rows<Row> {
   let first = 0;
   let end = rows.length;
   while (first < end) {

@@ -1,7 +1,7 @@
 import { logMetric } from "../../schema/logs/member-logs.ts";
 import { parseMetric } from "../../schema/objectives/metrics.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { MeasuredRun, CompleteRun } from "../measured-run.ts";
+import type { CompleteRun, MeasuredRun } from "../measured-run.ts";
 import { forEachOperation, type LoggedOperation } from "../results/events.ts";
 import { percentilesMs } from "./histogram.ts";
 import type { OperationTotals } from "./merge-workers.ts";

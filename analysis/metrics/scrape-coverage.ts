@@ -128,7 +128,11 @@ export interface MetricPresence {
   readonly starts: number[];
 }
 
-export function presenceOf({ pod, scrapes, samples }: Member, window: TimeWindow, down: readonly Downtime[]): MetricPresence {
+export function presenceOf(
+  { pod, scrapes, samples }: Member,
+  window: TimeWindow,
+  down: readonly Downtime[],
+): MetricPresence {
   const presence: MetricPresence = { absent: [], stops: [], starts: [] };
   let next = 0;
   let before: { atMs: number; isPresent: boolean } | undefined;

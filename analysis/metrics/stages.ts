@@ -3,7 +3,7 @@ import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { totalDurationMs } from "../../schema/workload/schedule.ts";
 import type { MeasuredRun } from "../measured-run.ts";
-import { isWithin, visitMeasuredOperations, stageTimeRanges } from "./measured-operations.ts";
+import { isWithin, stageTimeRanges, visitMeasuredOperations } from "./measured-operations.ts";
 import { FloatList, nearestRank } from "./numbers.ts";
 
 /**

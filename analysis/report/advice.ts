@@ -2,7 +2,7 @@ import { faultTraits } from "../../schema/faults/faults.ts";
 import type { ObjectiveResult, Reason, Summary } from "../../schema/results/summary.ts";
 import { isCountExceeded } from "../objectives.ts";
 import { lowerFirst } from "./format.ts";
-import { firstViolation, duplicatesProperty } from "./requirements.ts";
+import { duplicatesProperty, firstViolation } from "./requirements.ts";
 
 /** The kinds of metrics that depend on the drivers' timing, which a slow driver can distort. */
 const timedKinds: readonly ObjectiveResult["kind"][] = ["duration", "rate", "ratio"];
@@ -37,7 +37,9 @@ export function failureAdvice(summary: Summary): string {
  */
 function howToAllow({ objectives, properties = [] }: Summary): string {
   const metrics = objectives
-    .filter((objective) => properties.some((one) => duplicatesProperty(objective, one) && objective.reason !== one.text))
+    .filter((objective) =>
+      properties.some((one) => duplicatesProperty(objective, one) && objective.reason !== one.text),
+    )
     .map(({ metric }) => metric);
   return metrics.length === 0 ? "" : ` To allow it, add an objective on ${metrics.join(" and ")}.`;
 }

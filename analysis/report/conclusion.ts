@@ -27,7 +27,9 @@ function passReason(summary: Summary): string {
     ...(objectives.length > 0 ? [`${countWithVerb(objectives.length, "objective")} met`] : []),
   ];
   const exception = (names: readonly string[], what: string): string[] =>
-    names.length === 0 ? [] : [`${countWithVerb(names.length, "property", "properties")} ${what} (${names.join(", ")})`];
+    names.length === 0
+      ? []
+      : [`${countWithVerb(names.length, "property", "properties")} ${what} (${names.join(", ")})`];
   return [
     shown.join(" and ") || successShare(summary),
     ...exception(namesOf("violated"), "violated within the objectives"),

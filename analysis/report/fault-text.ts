@@ -81,10 +81,19 @@ export function toleranceText({ aspect, tolerance, probes }: LinkOutcome): strin
 }
 
 /** Returns whether a fault is verified, which means that it was applied and that its links measured as configured. */
-export function faultVerificationOf({ applied, measured = [] }: Summary["faults"][number]): { isProved: boolean; text: string } {
+export function faultVerificationOf({ applied, measured = [] }: Summary["faults"][number]): {
+  isProved: boolean;
+  text: string;
+} {
   const isOff = measured.some(({ state }) => state === "off");
   const isUnmeasured = measured.length > 0 && measured.every(({ probes }) => probes === 0);
   const hasTooFewProbes = measured.some(({ state }) => state === "unproven");
-  const doubt = isOff ? "not as requested" : isUnmeasured ? "not measured" : hasTooFewProbes ? "too few probes" : undefined;
+  const doubt = isOff
+    ? "not as requested"
+    : isUnmeasured
+      ? "not measured"
+      : hasTooFewProbes
+        ? "too few probes"
+        : undefined;
   return { isProved: applied && doubt === undefined, text: applied ? (doubt ?? "proved") : "not applied" };
 }

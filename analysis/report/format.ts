@@ -1,7 +1,7 @@
 import { linksOf } from "../../schema/links/link-set.ts";
 import type { LinkChoice, LinkEnd } from "../../schema/links/links.ts";
 import type { MetricKind, PercentileName } from "../../schema/objectives/metric-names.ts";
-import { isTopologySelector, type Ordinals, formatTopologySelector } from "../../schema/placement/zones.ts";
+import { formatTopologySelector, isTopologySelector, type Ordinals } from "../../schema/placement/zones.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
 
@@ -49,7 +49,8 @@ export const lowerFirst = (text: string): string => text.charAt(0).toLowerCase()
 export const formatCount = (value: number): string => formatDecimal(value, 0);
 
 /** Formats a rate per second with three significant digits. */
-export const formatRate = (value: number): string => `${formatDecimal(value, value >= 100 ? 0 : value >= 10 ? 1 : 2)}/s`;
+export const formatRate = (value: number): string =>
+  `${formatDecimal(value, value >= 100 ? 0 : value >= 10 ? 1 : 2)}/s`;
 
 /** Formats a ratio as a percentage with at most `digits` decimals. It is never rounded up to 100 % or down to 0 %. */
 export function formatRatio(value: number, digits = 3): string {
@@ -168,7 +169,9 @@ export function affectedMembersText(fault: Summary["faults"][number]): string {
   const pods = links?.pods ?? (fault.answers ?? fault.members).map(({ pod }) => pod);
   const hit = [...new Set(pods)].sort();
   const names =
-    hit.length > (links === undefined ? maxNamedMembers : 3) ? plural(hit.length, "member") : hit.join(", ") || "nobody";
+    hit.length > (links === undefined ? maxNamedMembers : 3)
+      ? plural(hit.length, "member")
+      : hit.join(", ") || "nobody";
   return links === undefined ? names : `${plural(links.size, "link")} of ${names}`;
 }
 

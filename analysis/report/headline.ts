@@ -23,7 +23,8 @@ export interface KeyFigure {
   readonly format: (value: number) => string;
 }
 
-export const formatKeyFigure = ({ value, format }: KeyFigure): string => (value === undefined ? "failed" : format(value));
+export const formatKeyFigure = ({ value, format }: KeyFigure): string =>
+  value === undefined ? "failed" : format(value);
 
 /** Returns the five or six most important numbers of a run. Empty if the results are damaged. */
 export function keyFigures(

@@ -1,7 +1,7 @@
 import type { PropertyResult, Summary } from "../../schema/results/summary.ts";
 import { conclusion } from "./conclusion.ts";
 import { formatBounds, upperFirst } from "./format.ts";
-import { type Html, html, emptyHtml } from "./html/markup.ts";
+import { emptyHtml, type Html, html } from "./html/markup.ts";
 import { distinctObjectives, isFailingProperty, measuredValue } from "./requirements.ts";
 import { terminalTable } from "./terminal.ts";
 
@@ -126,5 +126,7 @@ function proofText({ name }: PropertyResult, { checkers = [] }: Summary): string
   const { proof } =
     checkers.flatMap(({ violations }) => violations).find(({ property, allowed }) => property === name && !allowed) ??
     {};
-  return proof === undefined ? "" : `\n\n${proof.caption}\n${terminalTable(proof.heads, proof.rows, (_, text) => text)}`;
+  return proof === undefined
+    ? ""
+    : `\n\n${proof.caption}\n${terminalTable(proof.heads, proof.rows, (_, text) => text)}`;
 }

@@ -3,7 +3,7 @@ import { failureAdvice, orderedReasons } from "./advice.ts";
 import { conclusion } from "./conclusion.ts";
 import { describeFaults } from "./fault-narrative.ts";
 import { plural, upperFirst } from "./format.ts";
-import { formatKeyFigure, verdictLabels, keyFigures, runOriginText } from "./headline.ts";
+import { formatKeyFigure, keyFigures, runOriginText, verdictLabels } from "./headline.ts";
 import { firstViolation } from "./requirements.ts";
 import {
   checkerText,
@@ -74,7 +74,9 @@ const withCode = (text: string): string =>
     .join("");
 
 const reasonList = (reasons: Summary["reasons"]): string =>
-  reasons.map(({ check, text, fix }) => `- ${markdownCode(check)} ${escapeMarkdown(text)} *${escapeMarkdown(fix)}*`).join("\n");
+  reasons
+    .map(({ check, text, fix }) => `- ${markdownCode(check)} ${escapeMarkdown(text)} *${escapeMarkdown(fix)}*`)
+    .join("\n");
 
 /** Renders a Markdown table. A header that ends with `:` marks a numeric column. Cells must already be escaped. */
 export function markdownTable(heads: readonly string[], rows: readonly (readonly string[])[]): string {
@@ -94,12 +96,16 @@ const summaryTable = ({ heads, rows }: SummaryTable): string =>
     : markdownTable(
         heads.map(escapeMarkdown),
         rows.map((row) =>
-          row.map((cell) => (typeof cell === "string" ? escapeMarkdown(cell) : `${statusEmojis[cell.state]} ${cell.text}`)),
+          row.map((cell) =>
+            typeof cell === "string" ? escapeMarkdown(cell) : `${statusEmojis[cell.state]} ${cell.text}`,
+          ),
         ),
       );
 
 const proofTable = (proof: TextTable | undefined): string =>
-  proof === undefined || proof.rows.length === 0 ? "" : `**${escapeMarkdown(proof.caption)}**\n\n${summaryTable(proof)}`;
+  proof === undefined || proof.rows.length === 0
+    ? ""
+    : `**${escapeMarkdown(proof.caption)}**\n\n${summaryTable(proof)}`;
 
 function checksSection({ checks: made, warnings }: Summary): string {
   const applicable = made.filter(({ outcome }) => outcome !== "skipped");

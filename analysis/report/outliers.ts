@@ -1,7 +1,7 @@
 import type { MemberRow } from "../metrics/members.ts";
 import { median } from "../metrics/numbers.ts";
 import { formatCount, formatMs, plural } from "./format.ts";
-import { type Html, html, emptyHtml } from "./html/markup.ts";
+import { emptyHtml, type Html, html } from "./html/markup.ts";
 
 const maxNamedOutliers = 5;
 /** A member counts as slow if its median latency exceeds this multiple of the typical member's. */

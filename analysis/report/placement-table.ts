@@ -1,7 +1,7 @@
 import { formatNameList } from "../../schema/errors.ts";
 import { firstPods, type PlacedRecord } from "../metrics/placement.ts";
 import { formatCount } from "./format.ts";
-import { type Html, emptyHtml, htmlTable } from "./html/markup.ts";
+import { emptyHtml, type Html, htmlTable } from "./html/markup.ts";
 
 /**
  * Renders a table of the members on each node and in each zone at the start of the run. Empty if all were on the same

@@ -91,6 +91,8 @@ export function failureNamesOf(summary: Pick<Summary, "valid" | "reasons" | "obj
   const { valid, reasons, objectives, properties = [] } = summary;
   if (!valid) return [...new Set(reasons.map(({ check }) => check))];
   const unmet = objectives.filter(({ met }) => !met);
-  const violated = properties.filter((one) => isFailingProperty(one) && !unmet.some((objective) => duplicatesProperty(objective, one)));
+  const violated = properties.filter(
+    (one) => isFailingProperty(one) && !unmet.some((objective) => duplicatesProperty(objective, one)),
+  );
   return [...new Set([...violated.map(({ name }) => name), ...unmet.map(({ metric }) => metric)])];
 }

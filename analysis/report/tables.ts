@@ -1,8 +1,9 @@
 import { hasAffectedLinks } from "../../schema/links/link-set.ts";
 import type { CheckerResult, Summary, TextTable } from "../../schema/results/summary.ts";
 import { endOfFault } from "../../schema/run/spec.ts";
-import { faultText, hasNewLeader, heightText, faultVerificationOf } from "./fault-text.ts";
+import { faultText, faultVerificationOf, hasNewLeader, heightText } from "./fault-text.ts";
 import {
+  affectedMembersText,
   disturbedWritesText,
   failoverText,
   formatCount,
@@ -10,7 +11,6 @@ import {
   formatRate,
   formatRatio,
   gapText,
-  affectedMembersText,
   latencyText,
   recoveryText,
   upperFirst,

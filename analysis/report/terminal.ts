@@ -72,7 +72,9 @@ const resultStyles = { good: "green", bad: "red", doubt: "yellow", open: "dim" }
 
 function summaryTable({ heads, rows }: SummaryTable, paint: Paint): string {
   const cells = rows.map((row) =>
-    row.map((cell) => (typeof cell === "string" ? sanitizeForTerminal(cell) : paint(resultStyles[cell.state], cell.text))),
+    row.map((cell) =>
+      typeof cell === "string" ? sanitizeForTerminal(cell) : paint(resultStyles[cell.state], cell.text),
+    ),
   );
   return rows.length === 0 ? "" : terminalTable(heads, cells, paint);
 }
@@ -119,7 +121,10 @@ export function sanitizeForTerminal(text: string): string {
 }
 
 function heading({ verdict, experiment, run, target }: Summary, paint: Paint): string {
-  const name = paint("dim", `${sanitizeForTerminal(experiment)} ${sanitizeForTerminal(run)} on ${sanitizeForTerminal(target)}`);
+  const name = paint(
+    "dim",
+    `${sanitizeForTerminal(experiment)} ${sanitizeForTerminal(run)} on ${sanitizeForTerminal(target)}`,
+  );
   return `${paint("bold", paint(verdictStyle[verdict], verdict.toUpperCase()))}  ${name}`;
 }
 

@@ -64,7 +64,8 @@ export async function writeReports(
 export async function overlayOfRuns(name: string, runFolders: readonly string[]): Promise<NamedOverlay> {
   const runs = await Promise.all(runFolders.map(readRunRecord));
   const damaged = runFolders.find((_, index) => runs[index]?.workers.length === 0);
-  if (damaged !== undefined) throw fileInputError(damaged, "its results are damaged.", "Choose a run with intact results.");
+  if (damaged !== undefined)
+    throw fileInputError(damaged, "its results are damaged.", "Choose a run with intact results.");
   return { name, ...overlayOfBaseline(createBaseline("overlay", runs, new Date(0))) };
 }
 

@@ -90,7 +90,10 @@ export async function countMatchingLines(
   const counters = patterns.map((log) => ({
     log,
     own: new PatternCounter(log, limits),
-    others: otherInterpretations(log).map((reading) => ({ reading, counter: new PatternCounter(reading.spelling, limits) })),
+    others: otherInterpretations(log).map((reading) => ({
+      reading,
+      counter: new PatternCounter(reading.spelling, limits),
+    })),
   }));
   const batch: LogLine[] = [];
   const count = (lines: readonly LogLine[]) => {

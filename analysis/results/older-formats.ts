@@ -72,7 +72,11 @@ function memberRate(held: NonNullable<OlderWorkerResult["held"]>): unknown {
   return { members: Object.fromEntries(rates) };
 }
 
-function referenceOf({ transfers, windows, problem }: NonNullable<OlderWorkerResult["reference"]>): Record<string, unknown> {
+function referenceOf({
+  transfers,
+  windows,
+  problem,
+}: NonNullable<OlderWorkerResult["reference"]>): Record<string, unknown> {
   if (problem !== undefined) return { reference_rate: { problem }, reference_ratio: { problem } };
   const side = (name: string) => {
     const own = windows.filter(({ sender }) => sender === name);

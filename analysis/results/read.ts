@@ -1,7 +1,7 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { z } from "zod";
-import { InputError, messageOf, fileInputError } from "../../schema/errors.ts";
+import { fileInputError, InputError, messageOf } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { parseExperiment } from "../../schema/load.ts";
 import { type LogLine, logFile } from "../../schema/logs/member-logs.ts";
@@ -21,11 +21,11 @@ import type { Reason } from "../../schema/results/summary.ts";
 import { type MetricsFile, metricsFileSchema, metricsVersion } from "../../schema/results/telemetry-files.ts";
 import { type RunSpec, runSpecSchema, runSpecVersion, twinPods } from "../../schema/run/spec.ts";
 import { observationStorages } from "../checkers/stored-observations.ts";
-import { reasons } from "../checks/reasons.ts";
+import { reasons } from "../checks/check-texts.ts";
 import { addEncodedHistogram, emptyHistogram } from "../metrics/histogram.ts";
 import { requireUnchanged } from "./checksums.ts";
 import { type EventTable, readEvents } from "./events.ts";
-import { type MatchingLines, countMatchingLines } from "./log-lines.ts";
+import { countMatchingLines, type MatchingLines } from "./log-lines.ts";
 import { upgradeRunSpec, upgradeWorkerResult } from "./older-formats.ts";
 
 /** The validated results of one worker. */
@@ -71,8 +71,10 @@ class DamagedResultsError extends Error {
   }
 }
 
-const mismatchError = (text: string): DamagedResultsError => new DamagedResultsError("results-mismatch", text, separate);
-const damagedFileError = (file: string, why: string): DamagedResultsError => new DamagedResultsError("results-damaged", `${file} cannot be read: ${why}.`);
+const mismatchError = (text: string): DamagedResultsError =>
+  new DamagedResultsError("results-mismatch", text, separate);
+const damagedFileError = (file: string, why: string): DamagedResultsError =>
+  new DamagedResultsError("results-damaged", `${file} cannot be read: ${why}.`);
 
 function codeOf(error: unknown): unknown {
   return error instanceof Error && "code" in error ? error.code : undefined;
@@ -108,7 +110,11 @@ async function readDocument<T>(folder: string, file: string, schema: z.ZodType<T
     typeof document === "object" && document !== null && "schema" in document ? document.schema : undefined;
   if (version !== undefined && found !== version) {
     const rule = `${file} has version ${JSON.stringify(found) ?? "none"}; this program reads "${version}".`;
-    throw new DamagedResultsError("results-version", rule, "Analyse the run with the version of orrery that created it.");
+    throw new DamagedResultsError(
+      "results-version",
+      rule,
+      "Analyse the run with the version of orrery that created it.",
+    );
   }
   const parsed = schema.safeParse(document);
   if (!parsed.success) {
@@ -185,7 +191,9 @@ export async function readRun(folder: string): Promise<RunData> {
     damage.push(mismatchError(`conductor.json is from run ${conductor.run}, spec.json from run ${spec.run}.`).reason);
   }
   if (spec !== null && experiment !== null && experiment.name !== spec.experiment) {
-    damage.push(mismatchError(`experiment.yaml is "${experiment.name}", spec.json is for "${spec.experiment}".`).reason);
+    damage.push(
+      mismatchError(`experiment.yaml is "${experiment.name}", spec.json is for "${spec.experiment}".`).reason,
+    );
   }
   const workers: WorkerData[] = [];
   for (const index of await workerIndices(folder, spec?.workers ?? conductor?.workers.length, damage)) {

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type DuckDBConnection, DuckDBInstance, type DuckDBValue, StatementType } from "@duckdb/node-api";
-import { InputError, messageOf, fileInputError } from "../../schema/errors.ts";
+import { fileInputError, InputError, messageOf } from "../../schema/errors.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import { unshapedLink } from "../../schema/links/links.ts";
 import { eventColumns, type WorkerResult } from "../../schema/results/run-files.ts";
@@ -218,7 +218,14 @@ function operationRows({ spec, workers }: CompleteRunData): Cell[][] {
 
 function faultRows({ spec, conductor }: CompleteRunData): Cell[][] {
   return conductor.faults.flatMap((fault) => {
-    const common = [spec.run, fault.index, fault.kind, msToUs(fault.plannedAtMs), msToUs(fault.actedAtMs), fault.applied];
+    const common = [
+      spec.run,
+      fault.index,
+      fault.kind,
+      msToUs(fault.plannedAtMs),
+      msToUs(fault.actedAtMs),
+      fault.applied,
+    ];
     const onLinks = [linksOf(fault)?.size ?? null, msToUs(fault.healedAtMs ?? null)];
     return fault.members.length === 0
       ? [[...common, null, null, null, null, null, ...onLinks]]

@@ -5,12 +5,12 @@ import { matchesSettings, type StudyRecord, settingsText } from "../../schema/st
 import { parseDuration, parseRate } from "../../schema/units.ts";
 import {
   type CompareOptions,
+  type ComparisonSide,
   compareRuns,
   invalidComparison,
   requireComparable,
-  type ComparisonSide,
 } from "../compare/compare.ts";
-import { type StudyGroup, groupsOf, type StudyLimit } from "./outcome.ts";
+import { groupsOf, type StudyGroup, type StudyLimit } from "./outcome.ts";
 
 /**
  * Compares two studies. Runs are compared only with runs that have the same settings, and each metric is tested once
@@ -40,7 +40,8 @@ export function compareStudies(
   const settings = new Map([...baseline.runs, ...candidate.runs].map((run) => [run.run, run.settings]));
   const groupOf = ({ run }: RunRecord): string =>
     settingsText(
-      common.find(({ group }) => matchesSettings(group.settings)({ settings: settings.get(run) ?? {} }))?.group.settings ?? {},
+      common.find(({ group }) => matchesSettings(group.settings)({ settings: settings.get(run) ?? {} }))?.group
+        .settings ?? {},
     );
   return compareRuns(withSharedConditions(sides[0]), withSharedConditions(sides[1]), { ...options, groupOf });
 }
@@ -95,7 +96,12 @@ function compareRanges(
   const isOpen = [before, now].some(({ state }) => state === "open" || state === "searching");
   const finding = isOpen ? "unclear" : now.high < before.low ? "worse" : now.low > before.high ? "better" : "no-worse";
   const middle = ({ low, high }: StudyLimit): number => Math.sqrt(low * high);
-  const spread = (limit: StudyLimit, runs: number) => ({ runs, median: middle(limit), min: limit.low, max: limit.high });
+  const spread = (limit: StudyLimit, runs: number) => ({
+    runs,
+    median: middle(limit),
+    min: limit.low,
+    max: limit.high,
+  });
   return {
     better: "higher",
     scale: "relative",

@@ -1,5 +1,4 @@
 import type { ObjectiveResult } from "../../schema/results/summary.ts";
-import { parseAxisValues } from "../../schema/study/quantities.ts";
 import {
   combinationsOf,
   matchesSettings,
@@ -8,13 +7,21 @@ import {
   type StudyRun,
   settingsText,
 } from "../../schema/study/record.ts";
+import { parseAxisValues } from "../../schema/study/search-range.ts";
 import type { ComparisonRule } from "../compare/metrics.ts";
 import { median } from "../metrics/numbers.ts";
-import { type Axis, type Chart, chartFigure, legendEntriesOf, chartPanel, type Series } from "../report/charts/line-chart.ts";
+import {
+  type Axis,
+  type Chart,
+  chartFigure,
+  chartPanel,
+  legendEntriesOf,
+  type Series,
+} from "../report/charts/line-chart.ts";
 import { legend } from "../report/charts/svg.ts";
 import { formatMetric, plural } from "../report/format.ts";
-import { type Html, html, emptyHtml } from "../report/html/markup.ts";
-import { groupsOf, formatSettings, formatSettingValue } from "./outcome.ts";
+import { emptyHtml, type Html, html } from "../report/html/markup.ts";
+import { formatSettings, formatSettingValue, groupsOf } from "./outcome.ts";
 
 /**
  * Plots a metric against each varied field, with one chart for every combination of the other fields. The charts share
@@ -34,7 +41,12 @@ ${charts.map((some, index) => html`<p class="note">against ${fields[index] ?? ""
 }
 
 /** Returns one chart for each combination of the other fields. */
-function chartsAgainst(field: string, record: StudyRecord, runs: readonly StudyRun[], measure: ComparisonRule): Chart[] {
+function chartsAgainst(
+  field: string,
+  record: StudyRecord,
+  runs: readonly StudyRun[],
+  measure: ComparisonRule,
+): Chart[] {
   const others = Object.fromEntries(Object.entries(record.vary).filter(([path]) => path !== field));
   const x = xAxis(field, record);
   if (x === undefined) return [];
@@ -119,7 +131,9 @@ function xAxis(
 ): { readonly axis: Axis; readonly placeOf: (run: StudyRun) => number } | undefined {
   const isSearched = find?.most === field;
   const texts = isSearched ? [...new Set(runs.flatMap(({ settings }) => settings[field] ?? []))] : (vary[field] ?? []);
-  const numbers = isSearched ? texts.map(Number.parseFloat) : (parseAxisValues(texts) ?? texts.map((_, index) => index + 1));
+  const numbers = isSearched
+    ? texts.map(Number.parseFloat)
+    : (parseAxisValues(texts) ?? texts.map((_, index) => index + 1));
   const low = Math.min(...numbers);
   const high = Math.max(...numbers);
   if (texts.length < 2) return undefined;
@@ -133,8 +147,9 @@ function xAxis(
       max: log ? high * margin : high + margin,
       ticks: isSearched && log ? doublings(low, high) : numbers,
       format: (value) =>
-        formatSettingValue(texts[numbers.findIndex((number) => Math.abs(number - value) <= Math.abs(value) * 1e-6)] ?? "") ||
-        `${Number(value.toPrecision(3))}${unit}`,
+        formatSettingValue(
+          texts[numbers.findIndex((number) => Math.abs(number - value) <= Math.abs(value) * 1e-6)] ?? "",
+        ) || `${Number(value.toPrecision(3))}${unit}`,
     },
     placeOf: ({ settings }) => numbers[texts.indexOf(settings[field] ?? "")] ?? 0,
   };

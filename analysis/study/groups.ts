@@ -2,7 +2,7 @@ import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import type { ComparisonRule } from "../compare/metrics.ts";
 import { median } from "../metrics/numbers.ts";
 import { formatMetric } from "../report/format.ts";
-import { limitCauseText, limitConfidenceText, groupsOf, formatSettingValue } from "./outcome.ts";
+import { formatSettingValue, groupsOf, limitCauseText, limitConfidenceText } from "./outcome.ts";
 import { validRunValues } from "./shown-metrics.ts";
 
 /** Returns a table with one row per combination, for the HTML and Markdown reports. */
@@ -18,7 +18,8 @@ export function groupTable<Runs>(
   const { experiment, vary, find } = record;
   const fields = Object.keys(vary);
   return {
-    caption: find === undefined ? "Medians over valid runs, with the lowest and the highest of them" : limitConfidenceText,
+    caption:
+      find === undefined ? "Medians over valid runs, with the lowest and the highest of them" : limitConfidenceText,
     heads: [
       ...(fields.length === 0 ? ["experiment"] : fields),
       "runs",

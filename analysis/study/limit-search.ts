@@ -1,5 +1,5 @@
-import type { SearchRange } from "../../schema/study/quantities.ts";
 import type { StudyRun } from "../../schema/study/record.ts";
+import type { SearchRange } from "../../schema/study/search-range.ts";
 
 /** The outcome of testing one value of the searched field. */
 export interface Trial {

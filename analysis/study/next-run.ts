@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import type { SearchRange } from "../../schema/study/quantities.ts";
 import { matchesSettings, type Settings, type StudyRun } from "../../schema/study/record.ts";
+import type { SearchRange } from "../../schema/study/search-range.ts";
 import { search, trialsOf } from "./limit-search.ts";
 
 /** The planned runs of a study. See `LoadedStudy`. */
@@ -86,7 +86,10 @@ function measureOverhead<Point extends PlannedCombination>(
   const stayed = times(false);
   const changed = times(true);
   const beside = stayed.length === 0 ? defaultOverheadMs.beside : mean(stayed);
-  return { beside, deployment: changed.length === 0 ? defaultOverheadMs.deployment : Math.max(0, mean(changed) - beside) };
+  return {
+    beside,
+    deployment: changed.length === 0 ? defaultOverheadMs.deployment : Math.max(0, mean(changed) - beside),
+  };
 }
 
 /** A combination of settings to run, and the deployment that it needs. */

@@ -1,7 +1,6 @@
 import type { Verdict } from "../../schema/results/summary.ts";
 import { violationName } from "../../schema/results/violation-names.ts";
 import { survived } from "../../schema/study/fault-search.ts";
-import { type SearchRange, searchRange } from "../../schema/study/quantities.ts";
 import {
   combinationsOf,
   failuresOf,
@@ -11,9 +10,10 @@ import {
   type StudyRun,
   settingsText,
 } from "../../schema/study/record.ts";
+import { type SearchRange, searchRange } from "../../schema/study/search-range.ts";
 import { faultSearchHeadline, renderFaultSearch } from "../fault-search/text.ts";
 import { formatRatio, plural } from "../report/format.ts";
-import { limitConfidence, type LimitSearchResult, search, trialsOf } from "./limit-search.ts";
+import { type LimitSearchResult, limitConfidence, search, trialsOf } from "./limit-search.ts";
 
 /**
  * The verdict of a study. `inconclusive` means that a limit search ended without a result, or that runs are missing.
@@ -139,10 +139,13 @@ export function studyText(record: StudyRecord): string {
   if (record.found !== undefined) return renderFaultSearch(record);
   const lines = groupsOf(record).map(({ settings, runs, limit }) => {
     const signs = runs.map(({ verdict }) => verdict);
-    const found = limit === undefined ? formatVerdictCounts(signs) : `${limit.text}; above it, ${limitCauseText(limit)}`;
+    const found =
+      limit === undefined ? formatVerdictCounts(signs) : `${limit.text}; above it, ${limitCauseText(limit)}`;
     return `  ${[formatSettings(settings), found].filter((part) => part !== "").join(": ")}`;
   });
-  return [studyHeadline(record), "", ...lines, ...(record.find === undefined ? [] : ["", limitConfidenceText])].join("\n");
+  return [studyHeadline(record), "", ...lines, ...(record.find === undefined ? [] : ["", limitConfidenceText])].join(
+    "\n",
+  );
 }
 
 /** Counts verdicts, such as `2 pass, 1 fail`. */

@@ -5,11 +5,11 @@ import { faultSearchSections } from "../fault-search/report-sections.ts";
 import { formatMetric, plural } from "../report/format.ts";
 import { verdictLabels } from "../report/headline.ts";
 import { renderDocument, type Section } from "../report/html/document.ts";
-import { type Html, html, emptyHtml, htmlTable } from "../report/html/markup.ts";
+import { emptyHtml, type Html, html, htmlTable } from "../report/html/markup.ts";
 import { metricFigures } from "./figures.ts";
 import { pathToRuns } from "./folders.ts";
 import { groupTable } from "./groups.ts";
-import { studyHeadline, type StudyOutcome, formatSettings, studyOutcome, formatSettingValue } from "./outcome.ts";
+import { formatSettings, formatSettingValue, type StudyOutcome, studyHeadline, studyOutcome } from "./outcome.ts";
 import { varyingMetrics } from "./shown-metrics.ts";
 
 const outcomeClass: Readonly<Record<StudyOutcome, string>> = {

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { parquetWriteFile } from "hyparquet-writer";
 import type { Summary } from "../../schema/results/summary.ts";
-import { parseAxisValues } from "../../schema/study/quantities.ts";
 import type { StudyRecord } from "../../schema/study/record.ts";
-import { ruledOutText, faultCoverageOf } from "../fault-search/coverage.ts";
-import { formatReproductionRate, findingTitle } from "../fault-search/text.ts";
+import { parseAxisValues } from "../../schema/study/search-range.ts";
+import { faultCoverageOf, ruledOutText } from "../fault-search/coverage.ts";
+import { findingTitle, formatReproductionRate } from "../fault-search/text.ts";
 import { csvRow } from "../report/csv.ts";
 import { escapeMarkdown, markdownTable } from "../report/markdown.ts";
 import { readSummary } from "../stored-summary.ts";
@@ -47,7 +47,8 @@ const signs = { pass: "✅", fail: "❌", invalid: "⚠️", inconclusive: "⚠�
 /** Renders a study as GitHub-flavored Markdown for a pull request, with one row per combination. */
 export function renderStudyMarkdown(record: StudyRecord): string {
   const title = `## ${signs[studyOutcome(record)]} ${escapeMarkdown(record.study)}`;
-  if (record.found !== undefined) return `${[title, escapeMarkdown(studyHeadline(record)), searchTable(record)].join("\n\n")}\n`;
+  if (record.found !== undefined)
+    return `${[title, escapeMarkdown(studyHeadline(record)), searchTable(record)].join("\n\n")}\n`;
   const { caption, heads, rows } = groupTable(record, varyingMetrics(record).key, (runs) =>
     formatVerdictCounts(runs.map(({ verdict }) => verdict)),
   );
@@ -68,11 +69,15 @@ const searchTable = (record: StudyRecord): string =>
   record.found?.length
     ? markdownTable(
         ["broke", "how often", "faults", "experiment"],
-        record.found.map((one) => [findingTitle(one.what), formatReproductionRate(one), one.faults, one.file].map(escapeMarkdown)),
+        record.found.map((one) =>
+          [findingTitle(one.what), formatReproductionRate(one), one.faults, one.file].map(escapeMarkdown),
+        ),
       )
     : markdownTable(
         ["fault", "injected", "ruled out"],
-        faultCoverageOf(record).map((fault) => [fault.name, String(fault.acted), ruledOutText(fault)].map(escapeMarkdown)),
+        faultCoverageOf(record).map((fault) =>
+          [fault.name, String(fault.acted), ruledOutText(fault)].map(escapeMarkdown),
+        ),
       );
 
 /** A column of the table of runs. */

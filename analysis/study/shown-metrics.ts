@@ -16,7 +16,8 @@ export function varyingMetrics({ runs }: StudyRecord): {
   readonly others: readonly ComparisonRule[];
 } {
   const judged = new Set(runs.flatMap(({ objectives }) => objectives.map(({ metric }) => metric)));
-  const isKey = ({ metric }: ComparisonRule): boolean => judged.has(metric) || /^\w+\.(latency\.(p50|p99)|rate)$/.test(metric);
+  const isKey = ({ metric }: ComparisonRule): boolean =>
+    judged.has(metric) || /^\w+\.(latency\.(p50|p99)|rate)$/.test(metric);
   const records = runs.map(({ record }) => record);
   const changing = comparisonRulesOf(records, [])
     .filter((measure) => new Set(validRunValues(runs, measure)).size > 1)

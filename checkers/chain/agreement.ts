@@ -1,6 +1,6 @@
 import type { Violation } from "../../analysis/checkers/judgement.ts";
 import { type Branch, type FinalBlockResult, type FinalBlocks, shortHash } from "./final-blocks.ts";
-import { type ChainRun, type ChainFindings, formatNames, formatRunTime } from "./run.ts";
+import { type ChainFindings, type ChainRun, formatNames, formatRunTime } from "./run.ts";
 
 const maxShownHeights = 5;
 
@@ -9,7 +9,12 @@ const maxShownHeights = 5;
  *
  * @param context Clauses to append to the violation message
  */
-export function judgeAgreement(run: ChainRun, blocks: FinalBlocks, context: readonly string[], findings: ChainFindings): void {
+export function judgeAgreement(
+  run: ChainRun,
+  blocks: FinalBlocks,
+  context: readonly string[],
+  findings: ChainFindings,
+): void {
   const forked = blocks.heights.filter((height) => blocks.differ(height, "first") || blocks.differ(height, "last"));
   findings.metrics.forked_heights = forked.length;
   if (forked.length === 0) return;
@@ -26,7 +31,9 @@ function describeFork(run: ChainRun, blocks: FinalBlocks, forked: readonly numbe
     places.flatMap((memberIndex) => blocks.resultOf(memberIndex, height, which) ?? []);
   const branches = blocks.branchesAt(lowest, which);
   const isReadByAll = (height: number) => branches.every((branch) => answersAt(height, branch).length > 0);
-  const names = branches.map(({ places }) => formatNames(places.map((memberIndex) => run.spec.endpoints[memberIndex]?.pod ?? "")));
+  const names = branches.map(({ places }) =>
+    formatNames(places.map((memberIndex) => run.spec.endpoints[memberIndex]?.pod ?? "")),
+  );
   const isExact = lowest === 1 || isReadByAll(lowest - 1);
   const cause = `the ${terms.chain} ${terms.forked} at ${isExact ? "" : "or before "}${terms.height} ${lowest}`;
   const sides = branches.slice(0, 3).map(({ hash }, index) => {

@@ -3,8 +3,8 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import { heightTable } from "./height-table.ts";
 import type { HeightSample, HeightTimeline } from "./heights.ts";
 import { pollIntervalMs } from "./poll-timing.ts";
-import { type ChainRun, type ChainFindings, fixes, formatNames } from "./run.ts";
-import { hasWaitedInFull, settleMidpointMs, never, faultReleaseTimes, whyWaitIsInconclusive } from "./wait.ts";
+import { type ChainFindings, type ChainRun, fixes, formatNames } from "./run.ts";
+import { faultReleaseTimes, hasWaitedInFull, never, settleMidpointMs, whyWaitIsInconclusive } from "./settle-period.ts";
 
 /** How far one member was behind the others. */
 export interface MemberProgress {
@@ -66,7 +66,11 @@ export function measureMemberProgress(run: ChainRun): MemberProgress[] {
  * Returns a member's largest lag, in blocks, and its longest catch-up time. A member counts as behind while it lacks a
  * block that another member had a second earlier. This tolerance covers the polling interval.
  */
-function lagOf(run: ChainRun, { ordinal }: Endpoint, timeline: HeightTimeline): Pick<MemberProgress, "lag" | "catchUpMs"> {
+function lagOf(
+  run: ChainRun,
+  { ordinal }: Endpoint,
+  timeline: HeightTimeline,
+): Pick<MemberProgress, "lag" | "catchUpMs"> {
   const { heads } = run;
   const slackMs = Math.max(1_000, 2 * pollIntervalMs(run.spec.endpoints.length));
   const releases = faultReleaseTimes(run.faults, ordinal);

@@ -91,7 +91,9 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
         return /^(block_lag|catch_up_time)\.\d+$/.test(name) ? { ...metric, kind } : undefined;
       }
       const isTime = ["inclusion", "finality"].includes(measure) && !system.times[measure]?.includes(subject);
-      return isTime && percentile !== undefined && transactionOperationsOf(system).includes(subject) ? metric : undefined;
+      return isTime && percentile !== undefined && transactionOperationsOf(system).includes(subject)
+        ? metric
+        : undefined;
     },
     forms: [`<transaction>.<inclusion|finality>.${anyPercentile}`],
     texts: { "<operation>.finality": "time from when the operation was due until its block was final at some member" },

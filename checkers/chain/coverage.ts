@@ -3,8 +3,16 @@ import { endOfFault, startOfFault } from "../../schema/run/spec.ts";
 import type { MemberProgress } from "./catch-up.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
 import type { HeightTimeline } from "./heights.ts";
-import { type ChainRun, type ChainFindings, fixes, lastErrorClause, formatNames, podNameOf, formatRunTime } from "./run.ts";
-import { never } from "./wait.ts";
+import {
+  type ChainFindings,
+  type ChainRun,
+  fixes,
+  formatNames,
+  formatRunTime,
+  lastErrorClause,
+  podNameOf,
+} from "./run.ts";
+import { never } from "./settle-period.ts";
 
 /** The minimum fraction of the run's final heights that must have been compared. */
 const minComparedShare = 0.9;
@@ -66,7 +74,11 @@ export function judgeCoverage(
 
 type CoverageProblem = { readonly text: string; readonly fix: string };
 
-function whyTooFewCompared(run: ChainRun, blocks: FinalBlocks, members: readonly MemberProgress[]): CoverageProblem | undefined {
+function whyTooFewCompared(
+  run: ChainRun,
+  blocks: FinalBlocks,
+  members: readonly MemberProgress[],
+): CoverageProblem | undefined {
   const { terms, all, heads, finals, startHeight: start } = run;
   const fix = `${fixes.section} ${fixes.pruned}`;
   const finalAtEnd = finals.at(all.endMs);

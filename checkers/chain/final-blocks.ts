@@ -64,7 +64,8 @@ export class FinalBlocks {
     const places = new Map(run.spec.endpoints.map(({ ordinal }, memberIndex) => [ordinal, memberIndex]));
     const memberIndexOf = (member = -1): number => {
       const memberIndex = places.get(member);
-      if (memberIndex === undefined) throw new Error(`the observations name member ${member}, which the run does not have`);
+      if (memberIndex === undefined)
+        throw new Error(`the observations name member ${member}, which the run does not have`);
       return memberIndex;
     };
     let gap = 0;
@@ -117,7 +118,8 @@ export class FinalBlocks {
   branchesAt(height: number, which: keyof FinalRows): Branch[] {
     const groups = new Map<number, number[]>();
     this.#finals.get(height)?.[which].forEach((row, memberIndex) => {
-      if (row >= 0 && groups.get(this.#codeOf(row))?.push(memberIndex) === undefined) groups.set(this.#codeOf(row), [memberIndex]);
+      if (row >= 0 && groups.get(this.#codeOf(row))?.push(memberIndex) === undefined)
+        groups.set(this.#codeOf(row), [memberIndex]);
     });
     return [...groups]
       .map(([code, places]) => ({ hash: this.#run.all.chain_blocks.texts.hash[code] ?? "", places }))

@@ -1,9 +1,9 @@
 import {
   type BlocksContext,
-  maxGapLength,
   type MemberBlocks,
-  noBlock,
   maxConcurrentReads,
+  maxGapLength,
+  noBlock,
   type WatchedMember,
 } from "./member-blocks.ts";
 

@@ -7,16 +7,16 @@ import { splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { judgeAgreement } from "./agreement.ts";
+import { measureBlockTimes, measureReorgs } from "./block-metrics.ts";
 import { judgeCatchUp, type MemberProgress, measureMemberProgress } from "./catch-up.ts";
 import { judgeCoverage } from "./coverage.ts";
 import { FinalBlocks } from "./final-blocks.ts";
-import { PeakHeight, HeightTimeline } from "./heights.ts";
-import { whyTablesIncomplete, whyMisconfigured } from "./misread.ts";
-import { measureBlockTimes, measureReorgs } from "./pace.ts";
+import { HeightTimeline, PeakHeight } from "./heights.ts";
+import { whyMisconfigured, whyTablesIncomplete } from "./observation-checks.ts";
 import type { ChainObservations } from "./read.ts";
 import { judgeRecovery } from "./recovery.ts";
 import { judgeRetention } from "./retention.ts";
-import { type ChainRun, type ChainFindings, fixes, emptyFindings } from "./run.ts";
+import { type ChainFindings, type ChainRun, emptyFindings, fixes } from "./run.ts";
 import { chainSection } from "./section.ts";
 import { type ChainProperty, propertyTitles, termsOf } from "./terms.ts";
 import { TransactionLookup } from "./transaction-lookup.ts";
@@ -125,7 +125,11 @@ function createChainRun(
  * Marks the properties that cannot be evaluated because of a fork. The fork fails the run unless the experiment waives
  * agreement.
  */
-function skipAfterFork(properties: readonly ChainProperty[], waive: readonly string[] | undefined, findings: ChainFindings): void {
+function skipAfterFork(
+  properties: readonly ChainProperty[],
+  waive: readonly string[] | undefined,
+  findings: ChainFindings,
+): void {
   const text = "the members ended on different branches";
   for (const property of properties) {
     if (waive?.includes("agreement")) findings.unknown.push({ text: `${text}.`, fix: fixes.logs, property });

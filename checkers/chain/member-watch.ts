@@ -3,7 +3,7 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import { UnreadableResponseError } from "../../workloads/core/connector.ts";
 import { GapProofs } from "./gap-proofs.ts";
-import { type BlocksContext, maxGapLength, MemberBlocks, noBlock, type WatchedMember } from "./member-blocks.ts";
+import { type BlocksContext, MemberBlocks, maxGapLength, noBlock, type WatchedMember } from "./member-blocks.ts";
 import type { ChainLog } from "./rows.ts";
 
 /** The interval at which the latest block is reread while the head does not change. */

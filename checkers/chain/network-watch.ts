@@ -46,7 +46,9 @@ export class NetworkWatch {
     const { chain_gaps, chain_twin_heads, chain_twin_blocks, ...tables } = context.log;
     const honest = honestMembers(spec.endpoints);
     this.members = honest
-      .filter((_, memberIndex) => index === 0 || (memberIndex + index * membersPerWorker) % honest.length < membersPerWorker)
+      .filter(
+        (_, memberIndex) => index === 0 || (memberIndex + index * membersPerWorker) % honest.length < membersPerWorker,
+      )
       .map((endpoint) => new MemberWatch(endpoint, isLog ? { ...context, log: tables } : context));
     const twinLog = { chain_heads: chain_twin_heads, chain_blocks: chain_twin_blocks };
     const twinContext = { ...context, log: twinLog, index: new BlockIndex() };

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { WorkerFiles } from "../../analysis/checkers/stored-observations.ts";
 import { readTable } from "../../analysis/results/columns.ts";
-import { type ColumnOf, chainTables, type ChainTableName } from "./tables.ts";
+import { type ChainTableName, type ColumnOf, chainTables } from "./tables.ts";
 
 const watchSummarySchema = z.strictObject({
   /** The highest final height when monitoring started, or null if no member ever reported a height. */

@@ -89,7 +89,9 @@ class ChainRecorder implements BuiltInRecorder {
     const endUs = clock.nowUs();
     const cancel = clock.schedule(endUs + (stop.aborted ? 0 : finishLimitMs * 1000), () => this.#readsEnded.abort());
     await this.#network.end();
-    await Promise.all(members.map((member) => member.finish(isLog ? 1 : Math.max(5, rereadBlockCount / members.length))));
+    await Promise.all(
+      members.map((member) => member.finish(isLog ? 1 : Math.max(5, rereadBlockCount / members.length))),
+    );
     const unreadEntries = isLog && index === 0 ? await this.#rereadLog() : 0;
     cancel();
     const { empty = [], holes: [hole] = [], breaks: [unlinked] = [] } = this.#index.classifyGaps();

@@ -2,9 +2,9 @@ import { median } from "../../analysis/metrics/numbers.ts";
 import { formatTenths, plural } from "../../analysis/report/format.ts";
 import { endOfFault } from "../../schema/run/spec.ts";
 import { heightTable } from "./height-table.ts";
-import { type ChainRun, type ChainFindings, fixes, formatRunTime } from "./run.ts";
+import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
+import { faultReleaseTimes, never, settleMidpointMs } from "./settle-period.ts";
 import type { TransactionLookup } from "./transaction-lookup.ts";
-import { settleMidpointMs, never, faultReleaseTimes } from "./wait.ts";
 
 /** The minimum length of a halt that counts as a violation if the experiment does not set `recover`. */
 const minHaltMs = 10_000;
@@ -88,7 +88,9 @@ export function judgeRecovery(
     findings.notChecked.recovery = "a fault lasted until the end of the load";
   } else if (pendingWork !== undefined) {
     const silence = `${terms.noProgress} in the last ${formatTenths(pendingWork.untilMs - lastMs)}, although ${pendingWork.text}`;
-    const why = isProgressObservable(run) ? "that is too little to prove a halt" : "the members that were ahead did not answer";
+    const why = isProgressObservable(run)
+      ? "that is too little to prove a halt"
+      : "the members that were ahead did not answer";
     findings.unknown.push({ text: `${silence}; ${why}.`, fix: fixes.halt, property: "recovery" });
   } else if (resumedMs === undefined) {
     findings.notChecked.recovery = `the load sent no ${terms.transactions}${end.hasFaults ? " after the last fault" : ""}`;
@@ -111,7 +113,12 @@ function faultEndTimesOf({ faults, measureFromMs }: ChainRun): FaultEndTimes {
  * Returns the time at which a halt becomes a violation. Consensus protocols double their timeouts while they lack a
  * quorum, so recovery may take twice as long as the outage itself.
  */
-function haltDeadlineMs(run: ChainRun, { readyMs }: FaultEndTimes, haltedMs: number, recoverMs: number | undefined): number {
+function haltDeadlineMs(
+  run: ChainRun,
+  { readyMs }: FaultEndTimes,
+  haltedMs: number,
+  recoverMs: number | undefined,
+): number {
   const { intervalsMs } = run.finals;
   const factor = run.settings.depth > 0 ? haltIntervals.byDepth : haltIntervals.usual;
   const usualMs = intervalsMs.length > 0 ? factor * median(intervalsMs) : recoverMs === undefined ? never : 0;
@@ -123,13 +130,24 @@ function haltDeadlineMs(run: ChainRun, { readyMs }: FaultEndTimes, haltedMs: num
  *
  * @returns true if the halt is a violation
  */
-function reportHalt(run: ChainRun, end: FaultEndTimes, halt: Halt, limits: RecoveryLimits, findings: ChainFindings): boolean {
+function reportHalt(
+  run: ChainRun,
+  end: FaultEndTimes,
+  halt: Halt,
+  limits: RecoveryLimits,
+  findings: ChainFindings,
+): boolean {
   const { untilMs, cause } = halt;
   const fromMs = Math.max(halt.fromMs, end.readyMs);
   const after = end.hasFaults && halt.fromMs <= end.readyMs ? " after the last fault" : "";
   const text = `${run.terms.noProgress} for ${formatTenths(untilMs - fromMs)}${after}, ${halt.detail}`;
   if (limits.wasShortOfCpu(fromMs, untilMs)) {
-    findings.unknown.push({ text: `${text}, but CPU was short.`, fix: fixes.again, property: "recovery", machine: true });
+    findings.unknown.push({
+      text: `${text}, but CPU was short.`,
+      fix: fixes.again,
+      property: "recovery",
+      machine: true,
+    });
     return false;
   }
   const members = run.timelines.map((timeline, memberIndex) => ({

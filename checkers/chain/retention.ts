@@ -2,8 +2,16 @@ import type { Violation } from "../../analysis/checkers/judgement.ts";
 import { formatCount, plural, upperFirst } from "../../analysis/report/format.ts";
 import type { MemberProgress } from "./catch-up.ts";
 import { type FinalBlocks, shortHash } from "./final-blocks.ts";
-import { type ChainRun, type ChainFindings, fixes, lastErrorClause, formatNames, podNameOf, formatRunTime } from "./run.ts";
-import { hasWaitedInFull, never, whyWaitIsInconclusive } from "./wait.ts";
+import {
+  type ChainFindings,
+  type ChainRun,
+  fixes,
+  formatNames,
+  formatRunTime,
+  lastErrorClause,
+  podNameOf,
+} from "./run.ts";
+import { hasWaitedInFull, never, whyWaitIsInconclusive } from "./settle-period.ts";
 
 const maxRows = 10;
 
@@ -50,16 +58,24 @@ function missingHeights({ timelines }: ChainRun, blocks: FinalBlocks): number[] 
 function whyLossIsUncertain(run: ChainRun, members: readonly MemberProgress[]): string | undefined {
   const silent = members.find(({ timeline }) => !["ok", "no-final"].includes(timeline.at().state));
   if (silent !== undefined) return `${silent.endpoint.pod} did not answer`;
-  return whyWaitIsInconclusive(run) ?? (hasWaitedInFull(run, run.all) ? undefined : "the wait after the load ended early");
+  return (
+    whyWaitIsInconclusive(run) ?? (hasWaitedInFull(run, run.all) ? undefined : "the wait after the load ended early")
+  );
 }
 
 /**
  * Records whether there is enough evidence for retention. Every up-to-date member must have returned its latest final
  * block again after the load.
  */
-function addEvidence(run: ChainRun, blocks: FinalBlocks, members: readonly MemberProgress[], findings: ChainFindings): void {
+function addEvidence(
+  run: ChainRun,
+  blocks: FinalBlocks,
+  members: readonly MemberProgress[],
+  findings: ChainFindings,
+): void {
   const { terms, all } = run;
-  const reportUnknown = (text: string, fix: string): void => void findings.unknown.push({ text, fix, property: "retention" });
+  const reportUnknown = (text: string, fix: string): void =>
+    void findings.unknown.push({ text, fix, property: "retention" });
   const count = plural(blocks.heights.length, terms.finalHeight);
   if (all.unreadEntries !== undefined) {
     const requests = plural(all.unreadEntries, "request");

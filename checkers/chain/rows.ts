@@ -1,5 +1,5 @@
 import { writeParquet } from "../../workloads/core/tables.ts";
-import { type ColumnOf, chainTables, type ChainTableName } from "./tables.ts";
+import { type ChainTableName, type ColumnOf, chainTables } from "./tables.ts";
 
 const rowsPerChunk = 8_192;
 
@@ -51,4 +51,6 @@ export class RowBuffer<Name extends ChainTableName> {
 export type ChainLog = { readonly [Name in ChainTableName]: RowBuffer<Name> };
 
 export const newChainLog = (worker: number): ChainLog =>
-  Object.fromEntries(Object.keys(chainTables).map((name) => [name, new RowBuffer(name as ChainTableName, worker)])) as ChainLog;
+  Object.fromEntries(
+    Object.keys(chainTables).map((name) => [name, new RowBuffer(name as ChainTableName, worker)]),
+  ) as ChainLog;

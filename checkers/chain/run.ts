@@ -3,7 +3,7 @@ import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { formatCount, formatTenths } from "../../analysis/report/format.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import type { PeakHeight, HeightTimeline } from "./heights.ts";
+import type { HeightTimeline, PeakHeight } from "./heights.ts";
 import type { ChainObservations } from "./read.ts";
 import type { ChainProperty, ChainTerms } from "./terms.ts";
 

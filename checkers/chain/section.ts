@@ -6,7 +6,7 @@ import { isTwin } from "../../schema/network/validators.ts";
 import type { Summary, TextTable } from "../../schema/results/summary.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import { HeightTimeline } from "./heights.ts";
-import type { ChainRun, ChainFindings } from "./run.ts";
+import type { ChainFindings, ChainRun } from "./run.ts";
 
 const chartPoints = 300;
 

@@ -73,7 +73,10 @@ const memberTables = {
 export const chainTables = {
   ...memberTables,
   chain_twin_heads: { ...memberTables.chain_heads, description: "Like `chain_heads`, for both copies of each twin." },
-  chain_twin_blocks: { ...memberTables.chain_blocks, description: "Like `chain_blocks`, for both copies of each twin." },
+  chain_twin_blocks: {
+    ...memberTables.chain_blocks,
+    description: "Like `chain_blocks`, for both copies of each twin.",
+  },
 } as const;
 
 export type ChainTableName = keyof typeof chainTables;

@@ -38,7 +38,8 @@ const logTerms: ChainTerms = {
   progress: "an entry was appended",
 };
 
-export const termsOf = ({ isLog }: { readonly isLog?: true | undefined }): ChainTerms => (isLog ? logTerms : chainTerms);
+export const termsOf = ({ isLog }: { readonly isLog?: true | undefined }): ChainTerms =>
+  isLog ? logTerms : chainTerms;
 
 /** Returns the title of each property of the checker. */
 export const propertyTitles = (terms: ChainTerms, hasFaults = true) => ({

@@ -2,7 +2,7 @@ import { FloatList } from "../../analysis/metrics/numbers.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
 import type { ChainObservations } from "./read.ts";
 import type { ChainRun } from "./run.ts";
-import { hasWaitedInFull, settleMidpointMs, never, whyWaitIsInconclusive } from "./wait.ts";
+import { hasWaitedInFull, never, settleMidpointMs, whyWaitIsInconclusive } from "./settle-period.ts";
 
 /** The maximum time by which another worker may have seen a block earlier than this one. */
 const workerSkewMs = 5_000;
@@ -161,7 +161,11 @@ export class TransactionLookup {
     this.times.set(name, times);
   }
 
-  #blocksByTransaction({ chain_inclusions: { rows, data, texts }, unfinalized, endMs }: ChainObservations): Map<string, TransactionBlocks> {
+  #blocksByTransaction({
+    chain_inclusions: { rows, data, texts },
+    unfinalized,
+    endMs,
+  }: ChainObservations): Map<string, TransactionBlocks> {
     const blocksById = new Map<string, TransactionBlocks>();
     const current = unfinalized && new Set(unfinalized);
     const highestFinal = this.#run.finals.at(endMs);

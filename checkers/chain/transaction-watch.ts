@@ -18,7 +18,8 @@ function transactionIdOf(transaction: string): string {
   return `${Buffer.from(id.slice(0, 60))}…${digest("sha1", id, "base64url")}`;
 }
 
-const shortenTransaction = (transaction: string): string => (transaction.length <= maxIdLength ? transaction : transactionIdOf(transaction));
+const shortenTransaction = (transaction: string): string =>
+  transaction.length <= maxIdLength ? transaction : transactionIdOf(transaction);
 
 type Block = { readonly height: number; readonly hash: string };
 

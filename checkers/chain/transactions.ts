@@ -1,9 +1,9 @@
 import { nearestRank } from "../../analysis/metrics/numbers.ts";
 import { formatCount, plural, upperFirst } from "../../analysis/report/format.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
-import { type ChainRun, type ChainFindings, fixes, podNameOf, formatRunTime } from "./run.ts";
+import { type ChainFindings, type ChainRun, fixes, formatRunTime, podNameOf } from "./run.ts";
+import { never } from "./settle-period.ts";
 import type { OutstandingTransaction, TransactionLookup } from "./transaction-lookup.ts";
-import { never } from "./wait.ts";
 
 const maxExamples = 10;
 const properties = ["inclusion", "uniqueness"] as const;
@@ -55,7 +55,11 @@ export function judgeTransactions(
  * Checks that no acknowledged transaction was lost. A replicated log guarantees acknowledged entries. A mempool does
  * not, so a chain may lose transactions unless an objective limits the loss.
  */
-function judgeInclusion(run: ChainRun, { acknowledged, outstanding }: TransactionLookup, findings: ChainFindings): void {
+function judgeInclusion(
+  run: ChainRun,
+  { acknowledged, outstanding }: TransactionLookup,
+  findings: ChainFindings,
+): void {
   const { terms, settings, objectives } = run;
   const { lost = [], undecided = [], idle = [] } = Object.groupBy(outstanding, ({ state }) => state);
   // A count of zero is not reported while some transactions are undecided.
@@ -89,7 +93,11 @@ function judgeInclusion(run: ChainRun, { acknowledged, outstanding }: Transactio
     });
     findings.notChecked.inclusion = `${cause}, which counts only with an objective on lost_transactions`;
   } else if (acknowledged === 0) {
-    findings.unknown.push({ text: `no ${terms.transaction} was acknowledged.`, fix: fixes.logs, property: "inclusion" });
+    findings.unknown.push({
+      text: `no ${terms.transaction} was acknowledged.`,
+      fix: fixes.logs,
+      property: "inclusion",
+    });
   } else if (undecided.length === 0) {
     const waiting =
       idle.length === 0
@@ -117,7 +125,8 @@ function judgeUniqueness(run: ChainRun, { duplicates, final }: TransactionLookup
   findings.metrics.duplicate_transactions = duplicates.length;
   const [first] = duplicates;
   if (first === undefined) {
-    if (final > 0) findings.held.uniqueness = `${formatTransactionCount(run, final)} ${final === 1 ? "was" : "were"} found, each once`;
+    if (final > 0)
+      findings.held.uniqueness = `${formatTransactionCount(run, final)} ${final === 1 ? "was" : "were"} found, each once`;
     else {
       const text = `no ${terms.transaction} of the load is in ${terms.finalChain}.`;
       findings.unknown.push({ text, fix: fixes.slow, property: "uniqueness" });
@@ -147,12 +156,15 @@ function judgeUniqueness(run: ChainRun, { duplicates, final }: TransactionLookup
 export function reportReversals(run: ChainRun, lookup: TransactionLookup, findings: ChainFindings): string[] {
   const { reversals } = lookup;
   if (reversals.length === 0 || run.settings.isLog) return [];
-  const isIncludedAgain = ({ newHeight, isIncluded }: (typeof reversals)[number]) => newHeight !== undefined || isIncluded;
+  const isIncludedAgain = ({ newHeight, isIncluded }: (typeof reversals)[number]) =>
+    newHeight !== undefined || isIncluded;
   const includedAgain = reversals.filter(isIncludedAgain).length;
   const undecided = new Set(lookup.outstanding.filter(({ state }) => state === "undecided").map(({ id }) => id));
   const unknown = reversals.filter((one) => !isIncludedAgain(one) && undecided.has(one.id)).length;
   const rows = reversals
-    .toSorted((one, other) => Number(isIncludedAgain(one)) - Number(isIncludedAgain(other)) || one.height - other.height)
+    .toSorted(
+      (one, other) => Number(isIncludedAgain(one)) - Number(isIncludedAgain(other)) || one.height - other.height,
+    )
     .slice(0, maxExamples)
     .map(({ id, height, newHeight, isIncluded }) => {
       const pending = isIncluded ? "in a block that is not final yet" : undecided.has(id) ? "unknown" : "no";

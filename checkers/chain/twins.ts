@@ -5,9 +5,9 @@ import { linksOf } from "../../schema/links/link-set.ts";
 import { type Endpoint, type FaultEvidence, twinShare } from "../../schema/run/spec.ts";
 import { type FinalBlocks, heightsOfBlocks } from "./final-blocks.ts";
 import { HeightTimeline } from "./heights.ts";
-import { type ChainRun, type ChainFindings, fixes, formatRunTime } from "./run.ts";
+import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
+import { never } from "./settle-period.ts";
 import { normalizeHex } from "./transaction-watch.ts";
-import { never } from "./wait.ts";
 
 /** A twin's copy counts as following the chain if it is no more than this far behind the honest members. */
 const lagToleranceMs = 3_000;
@@ -80,7 +80,10 @@ function judgePair(run: ChainRun, member: Endpoint, copy: Endpoint, copies: Twin
   const followed = candidates.filter((cut) => whyBehind(cut) === undefined);
   const [first] = candidates as [FaultEvidence];
   if (followed.length === 0)
-    return doubt(`when the partition began, at ${formatRunTime(run, first.actedAtMs ?? 0)}, ${whyBehind(first)}`, fixes.twin);
+    return doubt(
+      `when the partition began, at ${formatRunTime(run, first.actedAtMs ?? 0)}, ${whyBehind(first)}`,
+      fixes.twin,
+    );
   if (alternates) return { alternates };
   const separatedMs = Math.max(...followed.map((cut) => (cut.healedAtMs ?? run.all.endMs) - (cut.actedAtMs ?? 0)));
   const neededMs = estimateFinalityMs(run);
@@ -125,7 +128,8 @@ class TwinCopies {
     const { state, head, problem } = this.#timelineOf(ordinal).at(atMs);
     if (state === "silent") return `${pod} did not report its height`;
     if (state === "unreadable") return `${pod} could not be verified: ${problem}`;
-    if (head < heads.at(atMs - lagToleranceMs)) return `${pod} was at height ${head} while the chain was at ${heads.at(atMs)}`;
+    if (head < heads.at(atMs - lagToleranceMs))
+      return `${pod} was at height ${head} while the chain was at ${heads.at(atMs)}`;
     const { data, texts } = all.chain_twin_blocks;
     const heightOf = heightsOfBlocks(all.chain_twin_blocks);
     const row = data.member.findLastIndex(
@@ -142,7 +146,8 @@ class TwinCopies {
         ? `no final block of ${pod} could be compared`
         : undefined;
     const height = data.height[row] ?? 0;
-    const isSame = normalizeHex(texts.hash[data.hash[row] ?? -1] ?? "") === normalizeHex(this.#blocks.hashAt(height) ?? "");
+    const isSame =
+      normalizeHex(texts.hash[data.hash[row] ?? -1] ?? "") === normalizeHex(this.#blocks.hashAt(height) ?? "");
     return isSame ? undefined : `${pod} had another block at height ${height}`;
   }
 

@@ -5,7 +5,9 @@ import { requireUnchanged } from "../../analysis/results/checksums.ts";
 import { type OptionalResult, readOptional } from "../../analysis/results/optional-files.ts";
 
 const ordinal = z.int();
-const pairsSchema = z.array(z.object({ writer: ordinal, reader: ordinal, received: z.int(), p50_ms: z.number().nullable() }));
+const pairsSchema = z.array(
+  z.object({ writer: ordinal, reader: ordinal, received: z.int(), p50_ms: z.number().nullable() }),
+);
 const linkUseSchema = z.array(
   z.object({
     peer: ordinal,

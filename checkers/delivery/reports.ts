@@ -297,7 +297,9 @@ export class PeerReports {
 /** The time within which separated neighbors are expected to reconnect. */
 const reconnectMs = 2_000;
 
-const missingReportProblem = (pod: string) => ({ problem: `${pod} did not report the writes it received; check its log` });
+const missingReportProblem = (pod: string) => ({
+  problem: `${pod} did not report the writes it received; check its log`,
+});
 
 const restartsPeer = ({ kind, members }: FaultEvidence, peer: number): boolean =>
   (kind === "kill" || kind === "start") && members.some(({ ordinal }) => ordinal === peer);

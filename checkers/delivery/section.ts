@@ -2,14 +2,18 @@ import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { heatMap } from "../../analysis/report/charts/lanes.ts";
 import { timeTicks } from "../../analysis/report/charts/line-chart.ts";
 import { faultText } from "../../analysis/report/fault-text.ts";
-import { formatBytes, formatMs, formatRatio, faultTargetText, plural } from "../../analysis/report/format.ts";
-import { type Html, html, emptyHtml, htmlTable } from "../../analysis/report/html/markup.ts";
+import { faultTargetText, formatBytes, formatMs, formatRatio, plural } from "../../analysis/report/format.ts";
+import { emptyHtml, type Html, html, htmlTable } from "../../analysis/report/html/markup.ts";
 import type { OptionalResult } from "../../analysis/results/optional-files.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { PeerTables } from "./read.ts";
 
 /** Renders the report section for peer-to-peer latency, catch-up times and link traffic. */
-export function peersSection(tables: NonNullable<OptionalResult<PeerTables>>, summary: Summary, run: MeasuredRun): Html {
+export function peersSection(
+  tables: NonNullable<OptionalResult<PeerTables>>,
+  summary: Summary,
+  run: MeasuredRun,
+): Html {
   if ("reason" in tables) return html`<p class="note">${tables.reason}</p>`;
   return html`${resyncTable(tables.resyncs, summary)}
 ${latencyMatrix(tables.pairs)}

@@ -46,7 +46,9 @@ export class GuardedKeys {
 
   /** Returns the key for a write or a delete. */
   forWrite(chosen: ChosenKey, { elapsedMs = Number.NaN }: Pick<OperationContext, "elapsedMs">): ChosenKey {
-    const faultMs = this.#faultsMs.find((atMs) => elapsedMs >= atMs - guardBeforeMs && elapsedMs <= atMs + guardAfterMs);
+    const faultMs = this.#faultsMs.find(
+      (atMs) => elapsedMs >= atMs - guardBeforeMs && elapsedMs <= atMs + guardAfterMs,
+    );
     const known = this.#versions.get(chosen.key);
     if (known === undefined && faultMs === undefined) return chosen;
     const number = (known?.number ?? 0) + Number(this.#tryRetire(known?.faultMs, elapsedMs));

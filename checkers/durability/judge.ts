@@ -3,7 +3,14 @@ import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { honestMembers } from "../../schema/network/validators.ts";
 import type { LostWrite } from "../../schema/results/run-files.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { causeTexts, lossText, lostWriteCells, lostWriteHeads, detectableLossText, readBackSummaryText } from "./text.ts";
+import {
+  causeTexts,
+  detectableLossText,
+  lossText,
+  lostWriteCells,
+  lostWriteHeads,
+  readBackSummaryText,
+} from "./text.ts";
 import { durabilityOf } from "./totals.ts";
 import { assessReadBack } from "./validity.ts";
 

@@ -109,7 +109,10 @@ export async function checkDurability(
 }
 
 /** Returns the members that returned an unexpected value for the key, each with that value. */
-const mismatches = ({ expected, found }: Pick<KeyCheck, "expected" | "found">): [member: number | null, value: Value][] =>
+const mismatches = ({
+  expected,
+  found,
+}: Pick<KeyCheck, "expected" | "found">): [member: number | null, value: Value][] =>
   [...found].filter(([, value]) => !isExpected(expected, value));
 
 function resultOf(

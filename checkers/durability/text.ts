@@ -51,7 +51,11 @@ export function readBackSummaryText(totals: DurabilitySummary): string {
  * Describes the evidence for durability, as in `327 of 637 acknowledged writes were read back, enough to detect a loss
  * of 2 % or more`.
  */
-export function durabilityEvidenceText({ acknowledged, keys_checked: read, shown_loss: shown }: DurabilitySummary): string {
+export function durabilityEvidenceText({
+  acknowledged,
+  keys_checked: read,
+  shown_loss: shown,
+}: DurabilitySummary): string {
   // Older results can count more keys than acknowledged writes.
   if (read > acknowledged) return `${plural(read, "key")} were read back`;
   const sample = `${formatCount(read)} of ${plural(acknowledged, "acknowledged write")} ${read === 1 ? "was" : "were"} read back`;
@@ -65,7 +69,11 @@ export function durabilityEvidenceText({ acknowledged, keys_checked: read, shown
  * Describes the evidence for convergence, as in `327 keys were compared at 3 members` or `327 keys were each compared
  * at 20 of 200 members`.
  */
-export function convergenceEvidenceText({ keys_checked: read, members_per_key: perKey, members = [] }: DurabilitySummary): string {
+export function convergenceEvidenceText({
+  keys_checked: read,
+  members_per_key: perKey,
+  members = [],
+}: DurabilitySummary): string {
   const keys = `${plural(read, "key")} ${read === 1 ? "was" : "were"}`;
   const all = plural(members.filter((member) => member.keys > 0).length, "member");
   return perKey === undefined ? `${keys} compared at ${all}` : `${keys} each compared at ${perKey} of ${all}`;

@@ -36,7 +36,9 @@ export function durabilityOf(workers: readonly Pick<WorkerData, "result">[]): Su
   };
 }
 
-function sumByMember(all: readonly NonNullable<DurabilitySummary["members"]>[number][]): NonNullable<DurabilitySummary["members"]> {
+function sumByMember(
+  all: readonly NonNullable<DurabilitySummary["members"]>[number][],
+): NonNullable<DurabilitySummary["members"]> {
   return [...Map.groupBy(all, ({ ordinal }) => ordinal)]
     .sort(([a], [b]) => a - b)
     .map(([ordinal, entries]) => {
@@ -52,7 +54,9 @@ function sumByMember(all: readonly NonNullable<DurabilitySummary["members"]>[num
  * For each kind of write, such as deletes, a random fraction `s` was read back. The probability that n lost writes of
  * that kind all fall outside the sample is at most (1 - s)^n. In the worst case, the least sampled kind is lost first.
  */
-export function minDetectableLoss(kinds: readonly { readonly acknowledged: number; readonly readBack: number }[]): number {
+export function minDetectableLoss(
+  kinds: readonly { readonly acknowledged: number; readonly readBack: number }[],
+): number {
   const all = kinds.reduce((sum, { acknowledged }) => sum + acknowledged, 0);
   const written = kinds
     .filter(({ acknowledged }) => acknowledged > 0)

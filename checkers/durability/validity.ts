@@ -6,7 +6,7 @@ import type { WorkerData } from "../../analysis/results/read.ts";
 import { detectableLoss } from "../../schema/workload/key-sample.ts";
 import { countRevealingKeys } from "./revealing-keys.ts";
 import { findSilentMembers } from "./silent-members.ts";
-import { convergenceEvidenceText, durabilityEvidenceText, membersText, detectableLossText } from "./text.ts";
+import { convergenceEvidenceText, detectableLossText, durabilityEvidenceText, membersText } from "./text.ts";
 import type { durabilityOf } from "./totals.ts";
 
 export const fixes = {

@@ -1,7 +1,7 @@
 import { type AccessColumns, effectOf } from "../../analysis/results/events.ts";
 import type { WorkerData } from "../../analysis/results/read.ts";
-import { type KeyAccess, type SearchBudget, initialValue, isLinearizable } from "./search.ts";
-import { shortestProof } from "./shortest.ts";
+import { shortestProof } from "./minimal-proof.ts";
+import { initialValue, isLinearizable, type KeyAccess, type SearchBudget } from "./search.ts";
 
 type Worker = Pick<WorkerData, "index" | "events">;
 

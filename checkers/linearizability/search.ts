@@ -173,7 +173,10 @@ export function isLinearizable(
  * Advances past accesses that overlap no other access, because their order is fixed. Returns undefined if one of them
  * is a read that returned the wrong value.
  */
-function skipSequential(needed: readonly KeyAccess[], { value, next }: SearchState): Pick<SearchState, "value" | "next"> | undefined {
+function skipSequential(
+  needed: readonly KeyAccess[],
+  { value, next }: SearchState,
+): Pick<SearchState, "value" | "next"> | undefined {
   for (let one = needed[next]; one !== undefined; one = needed[next]) {
     const following = needed[next + 1];
     if (following !== undefined && following.startUs <= one.endUs) break;

@@ -1,6 +1,6 @@
 import { renderLanes } from "../../analysis/report/charts/lanes.ts";
 import { formatMs, plural } from "../../analysis/report/format.ts";
-import { type Html, html, emptyHtml, type StatusBadge } from "../../analysis/report/html/markup.ts";
+import { emptyHtml, type Html, html, type StatusBadge } from "../../analysis/report/html/markup.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { formatMeasureTime, operationText, type Proof } from "./proof.ts";
 

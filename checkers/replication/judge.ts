@@ -8,7 +8,6 @@ import type { Summary } from "../../schema/results/summary.ts";
 import { endOfFault } from "../../schema/run/spec.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import type { TrackedWrites } from "./read.ts";
-import { replicationSection, replicationTable } from "./section.ts";
 import {
   nodeSummaries,
   type ReplicationStats,
@@ -16,9 +15,10 @@ import {
   replicationOf,
   replicationSummary,
   timesToAllMembers,
-} from "./spread.ts";
+} from "./replication-times.ts";
+import { replicationSection, replicationTable } from "./section.ts";
 import { checkReplicationValidity } from "./validity.ts";
-import { type NetworkWriteStats, writeMetrics, computeWriteStats } from "./writes.ts";
+import { computeWriteStats, type NetworkWriteStats, writeMetrics } from "./writes.ts";
 
 /**
  * Measures how quickly acknowledged writes reached the members. Slow replication is not a violation by itself: only
@@ -58,7 +58,11 @@ function whyNoValue(
   if (subject === "writes") {
     const stats = member === undefined ? writes : writes?.members[member];
     if (!isInfinite || percentile === undefined || stats == null) return "no write was answered";
-    return failedShareText(stats.failed / stats.count, member === undefined ? subject : `${subject}.${member}`, percentile);
+    return failedShareText(
+      stats.failed / stats.count,
+      member === undefined ? subject : `${subject}.${member}`,
+      percentile,
+    );
   }
   if (member !== undefined && !members.some(({ endpoint }) => endpoint.ordinal === member))
     return `there is no member ${member}`;

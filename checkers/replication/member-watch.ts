@@ -84,10 +84,16 @@ export class MemberWatch implements MemberFeed {
       opened: (isComplete) => this.#opened(nowUs, isComplete),
       seen: (event, memberUs, replayed = false) => {
         this.#reports += 1;
-        this.#sink.seen(event, replayed ? this.#replayedSighting(nowUs, memberUs) : this.#liveSighting(nowUs, memberUs));
+        this.#sink.seen(
+          event,
+          replayed ? this.#replayedSighting(nowUs, memberUs) : this.#liveSighting(nowUs, memberUs),
+        );
       },
       caughtUp: (covers, replayed = false) =>
-        this.#sink.caughtUp(covers, replayed ? this.#replayedSighting(nowUs, undefined) : this.#liveSighting(nowUs, undefined)),
+        this.#sink.caughtUp(
+          covers,
+          replayed ? this.#replayedSighting(nowUs, undefined) : this.#liveSighting(nowUs, undefined),
+        ),
       reached: (cursor) => {
         this.cursor = cursor;
       },
@@ -117,7 +123,9 @@ export class MemberWatch implements MemberFeed {
   }
 
   result(): ReplicationResult["members"][number] {
-    const open: Gap[] = this.#open ? [] : [{ fromUs: this.#completeUntilUs, toUs: Number.POSITIVE_INFINITY, why: this.#endReason }];
+    const open: Gap[] = this.#open
+      ? []
+      : [{ fromUs: this.#completeUntilUs, toUs: Number.POSITIVE_INFINITY, why: this.#endReason }];
     return {
       ordinal: this.endpoint.ordinal,
       reports: this.#reports,

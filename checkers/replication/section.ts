@@ -1,6 +1,6 @@
 import { type Bar, renderLanes } from "../../analysis/report/charts/lanes.ts";
 import { formatCount, formatMs, formatRate, formatRatio, latencyText } from "../../analysis/report/format.ts";
-import { type Html, html, emptyHtml, htmlTable } from "../../analysis/report/html/markup.ts";
+import { emptyHtml, type Html, html, htmlTable } from "../../analysis/report/html/markup.ts";
 import type { Summary, TextTable } from "../../schema/results/summary.ts";
 
 type ReplicationSummary = NonNullable<Summary["replication"]>;

@@ -12,7 +12,7 @@ import type { FaultEvidence } from "../../schema/run/spec.ts";
 import { startOfFault } from "../../schema/run/spec.ts";
 import { type AnySystem, systemOf } from "../../schema/systems/index.ts";
 import type { TrackedWrites } from "./read.ts";
-import { type ReplicationStats, replicationMetrics } from "./spread.ts";
+import { type ReplicationStats, replicationMetrics } from "./replication-times.ts";
 import type { NetworkWriteStats } from "./writes.ts";
 
 export const fixes = {
@@ -90,7 +90,12 @@ function warnAboutMissedWrites({ workers }: Run, { all }: ReplicationStats, find
   findings.warning(text, fixes.watch);
 }
 
-function checkSampleSize(judged: readonly Objective[], { all }: ReplicationStats, system: AnySystem, findings: CheckFindings): void {
+function checkSampleSize(
+  judged: readonly Objective[],
+  { all }: ReplicationStats,
+  system: AnySystem,
+  findings: CheckFindings,
+): void {
   for (const { metric } of judged) {
     const { subject, percentile } = parseMetric(metric, system) ?? {};
     const needed = subject !== "replication" || percentile === undefined ? 0 : operationsNeeded(percentile);
@@ -148,7 +153,9 @@ function warnAboutDowntime(run: Run, { deadlineMs, members, writes }: Replicatio
     const absences = downtimesOf(run, endpoint.ordinal);
     const missed = writes.filter(({ times }) => times[memberIndex] === Number.POSITIVE_INFINITY);
     if (absences.length === 0 || missed.length === 0) continue;
-    const duringDowntime = missed.filter(({ atMs }) => absences.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs));
+    const duringDowntime = missed.filter(({ atMs }) =>
+      absences.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs),
+    );
     const description = absences.map((absence) => formatDowntime(absence, run)).join(", and ");
     const text = `${plural(missed.length, "write")} of ${events} did not appear at ${endpoint.pod} within ${formatMs(deadlineMs)}. It was ${description}; ${duringDowntime.length} of them were acknowledged during that time.`;
     findings.warning([text, catchUp?.text ?? []].flat().join(" "), catchUp?.fix ?? fixes.returned);
@@ -169,7 +176,9 @@ function downtimesOf({ conductor }: Run, ordinal: number): Downtime[] {
 
 function formatDowntime({ kind, fromMs, toMs }: Downtime, { measureFromMs }: Run): string {
   const at = formatMs(Math.max(0, fromMs - measureFromMs));
-  const description = Number.isFinite(toMs) ? `ready again ${formatMs(toMs - fromMs)} later` : "not seen to be ready again";
+  const description = Number.isFinite(toMs)
+    ? `ready again ${formatMs(toMs - fromMs)} later`
+    : "not seen to be ready again";
   if (faultTraits[kind].startsLate) return `down when the load began, ${description.replace(" again", "")}`;
   return `${faultTraits[kind].done} ${at} into the measure phase, ${description}`;
 }

@@ -101,7 +101,8 @@ export class ReplicationWatch {
     this.#lastAcceptedUs = Math.max(this.#lastAcceptedUs, completedUs);
     let pendingMembers = this.#watches.length;
     this.#watches.forEach((_, member) => {
-      const at = early?.sightings[member] ?? this.#catchUpNotices[member]?.find((covering) => covering.covers(event))?.at;
+      const at =
+        early?.sightings[member] ?? this.#catchUpNotices[member]?.find((covering) => covering.covers(event))?.at;
       pendingMembers = at === undefined ? pendingMembers : (this.#log.markSeen(row, member, at) ?? pendingMembers);
     });
     if (pendingMembers > 0) {

@@ -4,7 +4,7 @@ import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatMs, plural, upperFirst } from "../../analysis/report/format.ts";
 import { podChanges } from "../../schema/results/pod-changes.ts";
 import { type FaultPeriod, faultPeriods } from "./fault-periods.ts";
-import { type Outage, outageOf, type FaultTimes } from "./outages.ts";
+import { type FaultTimes, type Outage, outageOf } from "./outages.ts";
 
 export const fixes = {
   quieter: "Run again on a machine with more free CPU, or with fewer members.",
@@ -62,7 +62,12 @@ function recoveryLimitMs({ experiment, spec }: MeasuredRun): number {
  * Returns the minimum length of an outage after the last fault that counts as a violation. Consensus protocols double
  * their timeouts while they lack a quorum, so a chain may need twice the length of its halt.
  */
-function minViolatingOutageMs(run: MeasuredRun, { lastServedMs }: Outage, periods: readonly FaultPeriod[], times: FaultTimes): number {
+function minViolatingOutageMs(
+  run: MeasuredRun,
+  { lastServedMs }: Outage,
+  periods: readonly FaultPeriod[],
+  times: FaultTimes,
+): number {
   const { experiment, spec } = run;
   if (spec.chain === undefined) return experiment.recover ?? minFinalOutageMs;
   // A mempool acknowledges transactions during a halt, so the halt may have started as early as the fault.

@@ -1,15 +1,15 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { ApiException, type KubeConfig, RbacAuthorizationV1Api, type V1Namespace } from "@kubernetes/client-node";
 import {
-  expiryAnnotation,
-  instanceLabel,
-  hasOrreryLabels,
-  nameLabel,
   experimentLabelSelector,
+  expiryAnnotation,
+  hasOrreryLabels,
+  instanceLabel,
+  nameLabel,
 } from "../../components/kubernetes/labels.ts";
 import { agentName, agentNamespaceOf, namespaceOf } from "../../components/names.ts";
 import { messageOf, RunFailure } from "../../schema/errors.ts";
-import { withClusterErrors, coreApi } from "../../targets/kube-client.ts";
+import { coreApi, withClusterErrors } from "../../targets/kube-client.ts";
 import type { StackRecord } from "../pulumi/known-namespaces.ts";
 
 const deletionTimeoutMs = 600_000;
@@ -167,7 +167,11 @@ export async function deleteLeftover(
   }
 }
 
-async function waitForDeletion(config: KubeConfig, namespaces: Leftover["namespaces"], signal: AbortSignal): Promise<void> {
+async function waitForDeletion(
+  config: KubeConfig,
+  namespaces: Leftover["namespaces"],
+  signal: AbortSignal,
+): Promise<void> {
   const uids = new Set(namespaces.map(({ metadata }) => metadata?.uid));
   for (const deadline = Date.now() + deletionTimeoutMs; Date.now() < deadline; ) {
     const { items } = await coreApi(config).listNamespace();

@@ -75,6 +75,7 @@ export function formatMemberStatuses(members: ReturnType<typeof memberStatuses>)
     ];
     return `${pod.padEnd(width)}  ${parts.join("  ")}`.trimEnd();
   });
-  const more = listed.length > maxListedMembers ? [`and ${listed.length - maxListedMembers} more; --json lists all members`] : [];
+  const more =
+    listed.length > maxListedMembers ? [`and ${listed.length - maxListedMembers} more; --json lists all members`] : [];
   return [`${ready} of ${members.length} members are ready`, ...places.sort(), ...lines, ...more].join("\n");
 }

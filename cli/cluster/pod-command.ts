@@ -27,7 +27,17 @@ export async function runInPod(
     });
   const ended = Promise.withResolvers<V1Status>();
   const socket = await new Exec(config)
-    .exec(namespace, pod, container, [...command], collectInto("output", onOutput), collectInto("errors"), null, false, ended.resolve)
+    .exec(
+      namespace,
+      pod,
+      container,
+      [...command],
+      collectInto("output", onOutput),
+      collectInto("errors"),
+      null,
+      false,
+      ended.resolve,
+    )
     .catch(({ message }: { readonly message: string }) => {
       throw new RunFailure(`${pod} cannot run commands: ${message}; retry when \`status\` lists it`);
     });

@@ -10,7 +10,7 @@ import { stackGraphs } from "../../ci/graphs.ts";
 import { previewMarkdown } from "../../ci/markdown.ts";
 import { previewOf, type StackChange } from "../../ci/preview.ts";
 import { stackChanges } from "../../ci/stack-changes.ts";
-import { EnvironmentError, InputError, RunFailure, fileInputError } from "../../schema/errors.ts";
+import { EnvironmentError, fileInputError, InputError, RunFailure } from "../../schema/errors.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { previewSchema } from "../../schema/results/preview.ts";
 import { studySchemaVersion } from "../../schema/study/study.ts";
@@ -57,7 +57,11 @@ const run = targetCommand("run")
   .description("run experiments and studies on new networks, compare them with baselines, and write reports for CI")
   .argument("[files...]", "experiment files, study files or glob patterns; each must match a file")
   .option(...setOption)
-  .option("--runs <count>", "runs of each experiment (default: as many as its baseline has, or 1)", parsePositiveInteger)
+  .option(
+    "--runs <count>",
+    "runs of each experiment (default: as many as its baseline has, or 1)",
+    parsePositiveInteger,
+  )
   .option("-b, --base <ref>", "read the baselines from this branch, tag or commit instead of the working tree")
   .option("--baselines <folder>", "baselines folder", "baselines")
   .option(...thresholdOption)

@@ -14,7 +14,7 @@ export const command = targetCommand()
     // Pulumi and the Kubernetes client load slowly, so they are imported after the input is validated.
     const { startDeployedStack } = await import("../stages/prepare/stack.ts");
     const { resumeRun } = await import("../stages/run.ts");
-    const { printVerdict: announce } = await import("../stages/judge/judge.ts");
+    const { printVerdict } = await import("../stages/judge/judge.ts");
     const opened = await startDeployedStack(loaded, options, session);
     const outcome = await resumeRun({ ...opened, loaded, run, results, ...session });
     session.console.settle();
@@ -23,6 +23,6 @@ export const command = targetCommand()
       const rule = "the conductor has no record of this run: it never started, or later runs replaced it.";
       throw fileInputError(`${loaded.experiment.name}/${run}`, rule, "Run it again.");
     }
-    announce(outcome, session.console);
+    printVerdict(outcome, session.console);
     process.exitCode = exitCodes[outcome.summary.verdict];
   });

@@ -16,7 +16,9 @@ export const command = new Command()
   .option("--json", "print the findings as JSON")
   .action(async (system: string, url: string, options: CommonOptions) => {
     const session = openSession(options);
-    const { name, parameters } = system.includes(".") ? await readSystemParameters(system, session, options) : { name: system };
+    const { name, parameters } = system.includes(".")
+      ? await readSystemParameters(system, session, options)
+      : { name: system };
     const checkServer = await loadConformance(name);
     // A user's module may leave connections open. The timer forces an exit after the command has printed its errors.
     const end = () => setTimeout(() => process.exit(), 0);

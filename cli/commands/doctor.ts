@@ -7,14 +7,18 @@ import type { Check } from "../../toolchain/doctor.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { withStoredOptions } from "../pulumi/find-stack.ts";
 import { readExperiment } from "../read-experiment.ts";
-import { earlyFaultChecks, doctorLinkFaultChecks } from "../stages/check/fault-support.ts";
+import { doctorLinkFaultChecks, earlyFaultChecks } from "../stages/check/fault-support.ts";
 import { doctorFaultChecks, preflightChecks } from "../stages/check/preflight.ts";
 import { checkRequests } from "../stages/check/trials.ts";
 import { planFor } from "../stages/plan/plan.ts";
 import { type ChosenTarget, chooseTarget } from "../stages/prepare/target.ts";
 import { type CommonOptions, openSession, type Session, setOption, targetCommand } from "../terminal/session.ts";
 
-const statusLabels = { ok: styleText("green", "ok  "), warn: styleText("yellow", "warn"), fail: styleText("red", "fail") };
+const statusLabels = {
+  ok: styleText("green", "ok  "),
+  warn: styleText("yellow", "warn"),
+  fail: styleText("red", "fail"),
+};
 
 /**
  * `orrery doctor`: checks this machine and the cluster target. It creates nothing except the temporary objects that

@@ -32,7 +32,8 @@ export const command = targetCommand()
     const found = await findLeftovers(config, options.volumes === true, (uids) => stackRecords(backend, uids));
     const deletable = found.filter(({ stays }) => stays === undefined);
     for (const leftover of found) console.info(formatLeftover(leftover));
-    const shouldDelete = options.dryRun !== true && deletable.length > 0 && (options.yes === true || (await confirmDeletion(session)));
+    const shouldDelete =
+      options.dryRun !== true && deletable.length > 0 && (options.yes === true || (await confirmDeletion(session)));
     const deleted = shouldDelete ? deletable : [];
     for (const leftover of deleted) {
       console.live(`deleting ${leftover.experiment}`);

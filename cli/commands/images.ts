@@ -10,7 +10,7 @@ import { type PushedImage, pushImages, type Registry, verifyImages } from "../..
 import { generateSbom } from "../../images/sbom.ts";
 import { type ImageName, type ImageSpec, images, isImageName } from "../../images/table.ts";
 import { versionsOf } from "../../schema/actions/upgrades.ts";
-import { EnvironmentError, exitCodes, InputError, fileInputError } from "../../schema/errors.ts";
+import { EnvironmentError, exitCodes, fileInputError, InputError } from "../../schema/errors.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { formatBytes } from "../../schema/units.ts";
@@ -58,15 +58,17 @@ const registrySubcommand = (name: string, description: string): Command =>
     .argument(...namesArgument)
     .option("--insecure", "allow plain HTTP or an untrusted certificate");
 
-const list = subcommand("ls", "list the images and their upstream substitutes").action(async (options: CommonOptions) => {
-  const references = await imageReferences(OrreryHome.fromEnvironment(), Object.keys(images) as ImageName[]);
-  const rows = Object.entries<ImageSpec>(images).map(([name, { description, upstream }]) => {
-    return { name, description, reference: references.get(name), upstream: upstream ?? null };
-  });
-  const width = Math.max(...rows.map(({ name }) => name.length));
-  const lines = rows.map(({ name, description, reference }) => `${name.padEnd(width)}  ${reference}  ${description}`);
-  openSession(options).console.result(lines.join("\n"), rows);
-});
+const list = subcommand("ls", "list the images and their upstream substitutes").action(
+  async (options: CommonOptions) => {
+    const references = await imageReferences(OrreryHome.fromEnvironment(), Object.keys(images) as ImageName[]);
+    const rows = Object.entries<ImageSpec>(images).map(([name, { description, upstream }]) => {
+      return { name, description, reference: references.get(name), upstream: upstream ?? null };
+    });
+    const width = Math.max(...rows.map(({ name }) => name.length));
+    const lines = rows.map(({ name, description, reference }) => `${name.padEnd(width)}  ${reference}  ${description}`);
+    openSession(options).console.result(lines.join("\n"), rows);
+  },
+);
 
 const build = subcommand("build", "build missing images")
   .argument(...namesArgument)

@@ -2,7 +2,7 @@ import { RunFailure } from "../../schema/errors.ts";
 import { kubeConfigOf } from "../../targets/kube-client.ts";
 import { runningCluster } from "../../targets/registry.ts";
 import { KvClient } from "../kv/client.ts";
-import { executeKvCommand, commandNames, helpText } from "../kv/commands.ts";
+import { commandNames, executeKvCommand, helpText } from "../kv/commands.ts";
 import { readCommands } from "../kv/prompt.ts";
 import { DeployedStore } from "../kv/store.ts";
 import { findExperiment } from "../pulumi/find-stack.ts";

@@ -4,7 +4,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { Command } from "commander";
 import { z } from "zod";
 import { runnerProblems, workflowFiles } from "../../ci/workflow-files.ts";
-import { InputError, fileInputError } from "../../schema/errors.ts";
+import { fileInputError, InputError } from "../../schema/errors.ts";
 import { starterSystem } from "../../schema/systems/index.ts";
 import { isInstalled, sourceRoot } from "../../toolchain/source-root.ts";
 import { packageFolder } from "../pulumi/project.ts";
@@ -130,7 +130,9 @@ async function createPackageJson(project: string): Promise<string> {
 async function orreryDependencySpecifier(project: string): Promise<string> {
   if (!isInstalled) return `file:${relative(project, sourceRoot)}`;
   const parentFolder = resolve(sourceRoot, "../..");
-  const { orrery } = parentManifestSchema.parse(JSON.parse(await readFile(join(parentFolder, "package.json"), "utf8"))).dependencies;
+  const { orrery } = parentManifestSchema.parse(
+    JSON.parse(await readFile(join(parentFolder, "package.json"), "utf8")),
+  ).dependencies;
   return orrery.startsWith("file:") ? `file:${relative(project, resolve(parentFolder, orrery.slice(5)))}` : orrery;
 }
 

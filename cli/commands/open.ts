@@ -57,8 +57,8 @@ async function openReport(run: string | undefined, options: OpenOptions, { conso
   if (run === undefined) {
     throw fileInputError("report", "no run was specified.", "Write `orrery open report <experiment>[/<run-id>]`.");
   }
-  const { judgeRun: judge } = await import("../stages/judge/judge.ts"); // Imported lazily, because it loads slowly.
-  const { reports } = await judge(await findRun(resolve(options.results), run));
+  const { judgeRun } = await import("../stages/judge/judge.ts"); // Imported lazily, because it loads slowly.
+  const { reports } = await judgeRun(await findRun(resolve(options.results), run));
   console.result(reports.html, { report: reports.html });
   if (options.browser) openInBrowser(reports.html, console);
 }

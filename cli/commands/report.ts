@@ -6,7 +6,7 @@ import type { NamedOverlay } from "../../analysis/report/charts/time-series.ts";
 import { overlayOfRuns, type ReportFormat, reportFiles, writeIndex } from "../../analysis/report/write-reports.ts";
 import { findRun, runFolders } from "../../analysis/results/run-folders.ts";
 import { fileInputError } from "../../schema/errors.ts";
-import { printVerdict, judgeRun } from "../stages/judge/judge.ts";
+import { judgeRun, printVerdict } from "../stages/judge/judge.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import { openSession, type ResultsOptions, type Session } from "../terminal/session.ts";
 

@@ -75,7 +75,10 @@ async function foldersOf(
   return { runs: present, study: join(folder, studyTableFile) };
 }
 
-function parseArguments(args: readonly string[], name: QueryName | undefined): { runs: readonly string[]; sql: string } {
+function parseArguments(
+  args: readonly string[],
+  name: QueryName | undefined,
+): { runs: readonly string[]; sql: string } {
   if (name !== undefined) {
     return { runs: args, sql: namedQueries[name].sql };
   }
@@ -95,7 +98,9 @@ function rowsToObjects({ columns, rows }: SqlResult): Record<string, unknown>[] 
 }
 
 const textOf = (value: unknown): string =>
-  value === null || value === undefined ? "" : sanitizeForTerminal(typeof value === "object" ? JSON.stringify(value) : String(value));
+  value === null || value === undefined
+    ? ""
+    : sanitizeForTerminal(typeof value === "object" ? JSON.stringify(value) : String(value));
 
 function plainTable({ columns, rows }: SqlResult): string {
   const isNumber = (value: unknown): boolean => typeof value === "number";

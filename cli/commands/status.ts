@@ -6,7 +6,7 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import { endpointSchema } from "../../schema/run/spec.ts";
 import { type AnySystem, systems } from "../../schema/systems/index.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
-import { memberStatuses, formatMemberStatuses } from "../cluster/member-status.ts";
+import { formatMemberStatuses, memberStatuses } from "../cluster/member-status.ts";
 import { findStack, locateStack } from "../pulumi/find-stack.ts";
 import { type CommonOptions, deployedArgumentHelp, deployedCommand, openSession } from "../terminal/session.ts";
 

@@ -24,7 +24,11 @@ export const command = new Command()
     const { console, signals } = openSession(options);
     const port = Number(options.port);
     if (!Number.isInteger(port) || port < 0 || port > 65_535) {
-      throw fileInputError("--port", `${options.port} is not a valid port.`, "Use a number from 0 (any free port) to 65535.");
+      throw fileInputError(
+        "--port",
+        `${options.port} is not a valid port.`,
+        "Use a number from 0 (any free port) to 65535.",
+      );
     }
     const results = resolve(options.results);
     const initialRun = run === undefined ? await findActiveRun(results) : await requireRun(results, run);

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { createLogUpdate } from "log-update";
-import { RunFailure, fileInputError } from "../../schema/errors.ts";
+import { fileInputError, RunFailure } from "../../schema/errors.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import { findStack, onlyStack, locateStack } from "../pulumi/find-stack.ts";
+import { findStack, locateStack, onlyStack } from "../pulumi/find-stack.ts";
 import type { ExperimentStack } from "../pulumi/stack.ts";
 import { storedSettings } from "../pulumi/stack-file.ts";
 import { type ConductorClient, createConductorClient } from "../stages/load/conductor-client.ts";

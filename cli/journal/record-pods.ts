@@ -28,7 +28,12 @@ export async function recordPods(api: Api, namespace: string, journal: Pick<RunJ
 }
 
 /** Returns a function that polls the pods once and records any changes in the journal. */
-export function createPodRecorder(api: Api, namespace: string, { note }: Pick<RunJournal, "note">, sinceMs = Date.now()) {
+export function createPodRecorder(
+  api: Api,
+  namespace: string,
+  { note }: Pick<RunJournal, "note">,
+  sinceMs = Date.now(),
+) {
   const reported = new Set<string>();
   let known = "";
   return async (): Promise<void> => {

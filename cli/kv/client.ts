@@ -142,7 +142,12 @@ export class KvClient {
         return undefined;
       });
       if (member !== undefined) {
-        const answer = await send(member, call, signal, Math.max(responseTimeoutMs, Math.round(endMs - performance.now())));
+        const answer = await send(
+          member,
+          call,
+          signal,
+          Math.max(responseTimeoutMs, Math.round(endMs - performance.now())),
+        );
         if (answer.status !== notAppliedStatus || performance.now() > endMs) return answer;
       }
       await sleep(retryDelayMs, undefined, { signal });
@@ -158,9 +163,11 @@ export class KvClient {
   async #findMember(pod: string | undefined, signal: AbortSignal): Promise<Member> {
     const members = await this.#members();
     if (pod === undefined) {
-      return await Promise.any(members.map((member) => requireReady(member, signal))).catch(({ errors }: AggregateError) => {
-        throw new RunFailure(`no member is available: ${errors.map(errorText).join("; ") || noPodsMessage}`);
-      });
+      return await Promise.any(members.map((member) => requireReady(member, signal))).catch(
+        ({ errors }: AggregateError) => {
+          throw new RunFailure(`no member is available: ${errors.map(errorText).join("; ") || noPodsMessage}`);
+        },
+      );
     }
     const member = members.find((one) => one.pod === pod);
     if (member !== undefined) return member;
@@ -178,7 +185,8 @@ async function requireReady(member: Member, signal: AbortSignal): Promise<Member
 }
 
 /** Extracts the error message from a response body, or returns undefined if it has none. */
-export const parseErrorMessage = (text: string): string | undefined => errorSchema.safeParse(parseJsonOrText(text)).data?.error;
+export const parseErrorMessage = (text: string): string | undefined =>
+  errorSchema.safeParse(parseJsonOrText(text)).data?.error;
 
 const errorText = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 

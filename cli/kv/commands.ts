@@ -144,7 +144,11 @@ function logText({ member, compactedIndex, appliedIndex, digest, entries }: Memb
 }
 
 /** Executes one command, entered at the prompt or passed as command-line arguments. */
-export async function executeKvCommand(store: Store, [name = "", ...words]: readonly string[], call: KvCommandContext): Promise<KvCommandResult> {
+export async function executeKvCommand(
+  store: Store,
+  [name = "", ...words]: readonly string[],
+  call: KvCommandContext,
+): Promise<KvCommandResult> {
   const found = Object.hasOwn(commands, name) ? commands[name] : undefined;
   if (found === undefined) {
     throw fileInputError("", `there is no command "${name}".`, `Write ${commandNames.join(", ")}.`);

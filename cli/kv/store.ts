@@ -3,11 +3,11 @@ import { AppsV1Api, type KubeConfig } from "@kubernetes/client-node";
 import type { z } from "zod";
 import { httpPort } from "../../components/kv/kv-plan.ts";
 import { type MembersState, type membersRequestSchema, membersSchema } from "../../schema/actions/membership-api.ts";
-import { RunFailure, fileInputError } from "../../schema/errors.ts";
+import { fileInputError, RunFailure } from "../../schema/errors.ts";
 import type { PodCommand } from "../../schema/run/spec.ts";
-import { withClusterErrors, coreApi } from "../../targets/kube-client.ts";
+import { coreApi, withClusterErrors } from "../../targets/kube-client.ts";
 import { crashCommand, pauseCommand, resumeCommand } from "../../workloads/conductor/faults/processes.ts";
-import { sendProxiedRequest, conductorServicePort } from "../cluster/cluster-client.ts";
+import { conductorServicePort, sendProxiedRequest } from "../cluster/cluster-client.ts";
 import { type Forwarding, forwardPort } from "../cluster/forward.ts";
 import { runInPod } from "../cluster/pod-command.ts";
 import { type Member, parseErrorMessage } from "./client.ts";
@@ -36,7 +36,9 @@ export class DeployedStore {
    */
   static async find(config: KubeConfig, experiment: string): Promise<DeployedStore> {
     const api = config.makeApiClient(AppsV1Api);
-    const { items } = await withClusterErrors(config, () => api.listStatefulSetForAllNamespaces({ labelSelector: labels }));
+    const { items } = await withClusterErrors(config, () =>
+      api.listStatefulSetForAllNamespaces({ labelSelector: labels }),
+    );
     const namespaces = new Map(
       items.map(({ metadata }) => [metadata?.labels?.["app.kubernetes.io/instance"], metadata?.namespace]),
     );

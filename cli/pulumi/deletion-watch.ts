@@ -26,7 +26,9 @@ export function createStuckPodFinder(api: Api, namespaces: readonly string[], no
     const found = nodes.flatMap((object) => {
       const node = object.metadata?.name ?? "";
       const failure = notReadyProblem(object);
-      const pods = terminating.filter((pod) => pod.spec?.nodeName === node && (isOverdue(pod) || failure !== undefined));
+      const pods = terminating.filter(
+        (pod) => pod.spec?.nodeName === node && (isOverdue(pod) || failure !== undefined),
+      );
       if (pods.length === 0) return [];
       const commands = [...new Set(pods.map(({ metadata }) => metadata?.namespace))].map(
         (namespace) => `\`kubectl delete pods -n ${namespace} --field-selector spec.nodeName=${node} --force\``,

@@ -44,7 +44,11 @@ async function resolveName(argument: string, { set }: CommonOptions): Promise<st
     return set === undefined ? await nameOfExperiment(argument) : (await loadExperiment(argument, set)).experiment.name;
   }
   if (set === undefined) return argument;
-  throw fileInputError("--set", `applies to a file, but "${argument}" is a name.`, "Give the experiment file, or omit --set.");
+  throw fileInputError(
+    "--set",
+    `applies to a file, but "${argument}" is a name.`,
+    "Give the experiment file, or omit --set.",
+  );
 }
 
 /**

@@ -2,9 +2,9 @@ import { AppsV1Api } from "@kubernetes/client-node";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { RunFailure } from "../../schema/errors.ts";
 import { upgradedLabels } from "../../schema/network/member-pods.ts";
-import { withClusterErrors, coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
+import { coreApi, kubeConfigOf, withClusterErrors } from "../../targets/kube-client.ts";
 import { createStuckPodFinder, watchDeletion } from "./deletion-watch.ts";
-import { clusterAccessIn } from "./deployed-place.ts";
+import { clusterAccessIn } from "./deployed-location.ts";
 import { namespacesToDelete } from "./stack-recovery.ts";
 
 /** Looks up a namespace by name, and returns its UID and whether it is being deleted. */
@@ -66,7 +66,11 @@ export async function withDeletionDiagnostics(
   if (access === undefined) return await destroy();
   const names = namespacesToDelete(deployment).map(({ name }) => name);
   const finished = new AbortController();
-  const stuck = watchDeletion(createStuckPodFinder(coreApi(kubeConfigOf({ name: "", ...access })), names), warn, finished.signal);
+  const stuck = watchDeletion(
+    createStuckPodFinder(coreApi(kubeConfigOf({ name: "", ...access })), names),
+    warn,
+    finished.signal,
+  );
   await destroy()
     .finally(() => finished.abort())
     .catch(async (error: unknown) => {

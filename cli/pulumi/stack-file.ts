@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { parseDocument } from "yaml";
 import { z } from "zod";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
-import { EnvironmentError, messageOf, fileInputError } from "../../schema/errors.ts";
+import { EnvironmentError, fileInputError, messageOf } from "../../schema/errors.ts";
 import { yamlValue } from "../../schema/files/parse-yaml.ts";
 import { experimentFiles, type LoadedExperiment } from "../../schema/load.ts";
 import { ifMissing } from "../../toolchain/files.ts";

@@ -4,25 +4,25 @@ import type { EngineEvent } from "@pulumi/pulumi/automation/index.js";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { EnvironmentError, messageOf, RunFailure } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import { isPreviousDeploymentGone, requireDeletable } from "../../targets/deployed-place.ts";
+import { isPreviousDeploymentGone, requireDeletable } from "../../targets/stack-location.ts";
 import { imagesIn } from "../stages/deploy/refused-image.ts";
 import type { Console } from "../terminal/console.ts";
 import type { InterruptSignals } from "../terminal/interrupt.ts";
 import { restoreCheckpoint } from "./checkpoint.ts";
-import { clusterAccessIn, deployedLocationIn, withClusterAccess } from "./deployed-place.ts";
+import { clusterAccessIn, deployedLocationIn, withClusterAccess } from "./deployed-location.ts";
 import { hasNeverSucceeded, hasUnreadyMembers, historySchema } from "./first-deployment.ts";
-import { startNamespaceDeletion, withDeletionDiagnostics, hasUpgradedMembers, findNamespace } from "./namespaces.ts";
+import { findNamespace, hasUpgradedMembers, startNamespaceDeletion, withDeletionDiagnostics } from "./namespaces.ts";
 import { type PulumiSettings, runPulumi } from "./pulumi-command.ts";
-import { translatePulumiError, pulumiFailureText } from "./pulumi-errors.ts";
+import { pulumiFailureText, translatePulumiError } from "./pulumi-errors.ts";
 import { resourceTracker } from "./resource-tracker.ts";
 import { configureStack, requireOwnStackFile, type StackConfig, storedSettings } from "./stack-file.ts";
-import { type LockHolder, parseLockHolders, lockHolders, requireStaleLock } from "./stack-locks.ts";
+import { type LockHolder, lockHolders, parseLockHolders, requireStaleLock } from "./stack-locks.ts";
 import {
   isEmptyState,
-  terminatingObjects,
   namespaceIn,
   outputsIn,
   recoverState,
+  terminatingObjects,
   withFieldManagers,
 } from "./stack-recovery.ts";
 
@@ -159,8 +159,8 @@ export class ExperimentStack {
     if (!isLost && (await this.#isUpgraded(cluster))) await this.#refresh(signals);
     const refresh = isLost ? ["--refresh"] : [];
     const events: EngineEvent[] = [];
-    const { withInlineProgram: withProgram } = await import("./inline-program.ts"); // Imported lazily, because it loads slowly.
-    const text = await withProgram(loaded, (program) =>
+    const { withInlineProgram } = await import("./inline-program.ts"); // Imported lazily, because it loads slowly.
+    const text = await withInlineProgram(loaded, (program) =>
       this.#runOperation(["preview", "--diff", ...refresh, ...program], signals, (event) => void events.push(event)),
     );
     const counts = events.find(({ summaryEvent }) => summaryEvent !== undefined)?.summaryEvent?.resourceChanges ?? {};
@@ -193,11 +193,11 @@ export class ExperimentStack {
       await this.#refresh(signals);
       await this.#waitForDeletions(signals);
     }
-    const { withInlineProgram: withProgram } = await import("./inline-program.ts"); // Imported lazily, because it loads slowly.
+    const { withInlineProgram } = await import("./inline-program.ts"); // Imported lazily, because it loads slowly.
     const recordImages = ({ resourcePreEvent }: EngineEvent) => {
       for (const image of imagesIn(resourcePreEvent?.metadata.new?.inputs)) images?.add(image);
     };
-    await withProgram(loaded, (program) => this.#change("up", signals, recordImages, program));
+    await withInlineProgram(loaded, (program) => this.#change("up", signals, recordImages, program));
   }
 
   /**

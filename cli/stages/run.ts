@@ -60,7 +60,8 @@ export async function runOnce(
   await requireWritableProject();
   const run = newRunId(new Date());
   const journal = await openJournal(results, loaded, run, console);
-  const closePage = options.ui === true ? serveRunPage(results, `${loaded.experiment.name}/${run}`, session) : undefined;
+  const closePage =
+    options.ui === true ? serveRunPage(results, `${loaded.experiment.name}/${run}`, session) : undefined;
   let hasVerdict = false;
   try {
     // Prepare, plan, check. If one of them fails, the run has not started and leaves no record.
@@ -194,8 +195,8 @@ async function collectAndJudge(
   try {
     const folder = await collect(request, conductor, completed, nodes);
     // Imported lazily, because it loads slowly and is not needed earlier.
-    const { judgeRun: judge } = await import("./judge/judge.ts");
-    return await judge(folder);
+    const { judgeRun } = await import("./judge/judge.ts");
+    return await judgeRun(folder);
   } catch (error) {
     warnWhereResultsAre(request);
     const refused = fileError(error);

@@ -4,7 +4,12 @@ import { baseExperiment, reproducerObjectives } from "../../analysis/fault-searc
 import type { SearchPlan } from "../../analysis/fault-search/generate-schedule.ts";
 import type { SearchFinding } from "../../analysis/fault-search/minimize.ts";
 import { renderReproducerFile } from "../../analysis/fault-search/reproducer-file.ts";
-import { type BaseExperiment, describeSchedule, scheduleSettings, writtenFault } from "../../analysis/fault-search/schedule.ts";
+import {
+  type BaseExperiment,
+  describeSchedule,
+  scheduleSettings,
+  writtenFault,
+} from "../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../analysis/fault-search/search.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
 import type { Experiment } from "../../schema/experiment.ts";
@@ -29,7 +34,10 @@ const loadAfterMs = ({ recover }: FaultSearchRange, experiment: Experiment): num
   Math.max(Math.min(recover, defaultRecoverMs), recover - (recoveryWaitMs(experiment) ?? 0));
 
 /** Rebuilds the state of a fault search by replaying the runs in a study record. */
-export function restoreSearch({ break: range, seed, base }: FaultStudy, { runs }: Pick<StudyRecord, "runs">): FaultSearch {
+export function restoreSearch(
+  { break: range, seed, base }: FaultStudy,
+  { runs }: Pick<StudyRecord, "runs">,
+): FaultSearch {
   const { smaller } = baseExperiment(base.experiment);
   const plan: SearchPlan = {
     seed,

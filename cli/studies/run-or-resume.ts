@@ -22,14 +22,14 @@ export async function runOrResumeStudy(
   session: Session,
 ): Promise<{ readonly record: StudyRecord; readonly page: string }> {
   // Imported lazily, because it loads Pulumi, which is slow.
-  const { runStudy, isStudyComplete: isComplete, newStudyRecord: newRecord } = await import("./study.ts");
-  const { runSearch, isFaultStudy: searchesFaults } = await import("./fault-search.ts");
+  const { runStudy, isStudyComplete, newStudyRecord } = await import("./study.ts");
+  const { runSearch, isFaultStudy } = await import("./fault-search.ts");
   const { StudyRuns } = await import("./study-runs.ts");
-  const { withSupportedFaults: supportedSearch } = await import("./supported-search.ts");
-  const study = await supportedSearch(written, options, session);
+  const { withSupportedFaults } = await import("./supported-search.ts");
+  const study = await withSupportedFaults(written, options, session);
   const results = resolve(options.results);
   const earlier = await findResumableRecord(study, results, options);
-  let record = earlier !== undefined && !isComplete(study, earlier) ? earlier : newRecord(study, new Date());
+  let record = earlier !== undefined && !isStudyComplete(study, earlier) ? earlier : newStudyRecord(study, new Date());
   const folder = studyFolder(results, record);
   const runner = new StudyRuns(study, options, results, session, record === earlier ? earlier : undefined);
   const save = async (changed: StudyRecord): Promise<void> => {
@@ -40,13 +40,10 @@ export async function runOrResumeStudy(
   try {
     const { console } = session;
     const dependencies = { runner, save, console, now: () => new Date(), budgetMs: options.budget };
-    if (searchesFaults(study)) await runSearch(study, record, { ...dependencies, folder: options.found, file });
+    if (isFaultStudy(study)) await runSearch(study, record, { ...dependencies, folder: options.found, file });
     else await runStudy(study, record, dependencies);
     // Fault searches and experiments with twins (duplicated members) leave the network damaged, so it is destroyed.
-    await runner.close(
-      options.destroy === true || searchesFaults(study) || hasTwins(study),
-      record.wasDeployed === true,
-    );
+    await runner.close(options.destroy === true || isFaultStudy(study) || hasTwins(study), record.wasDeployed === true);
   } finally {
     session.console.settle();
     if (record.runs.length > 0) await writeStudyReports(folder, record);

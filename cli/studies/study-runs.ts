@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { toLoadedRun } from "../../analysis/compare/runs.ts";
 import { runFindingsOf, violationFindings } from "../../analysis/fault-search/run-findings.ts";
-import { type InputError, fileInputError } from "../../schema/errors.ts";
+import { fileInputError, type InputError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { isTwin } from "../../schema/network/validators.ts";
 import { twinShare } from "../../schema/run/spec.ts";
@@ -72,7 +72,9 @@ export class StudyRuns extends StackRuns implements StudyRunner {
    */
   async recover({ settings, loaded, run }: StudyStep): Promise<StudyRun | undefined> {
     const folder = join(this.results, loaded.experiment.name, run);
-    const outcome = existsSync(folder) ? await judgeRun(folder) : await this.#collect(await this.prepareRun(loaded, run));
+    const outcome = existsSync(folder)
+      ? await judgeRun(folder)
+      : await this.#collect(await this.prepareRun(loaded, run));
     return outcome && this.#studyRun(settings, outcome, { tookMs: null, deployed: false });
   }
 

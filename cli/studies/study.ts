@@ -1,5 +1,11 @@
 import { plural } from "../../analysis/report/format.ts";
-import { nextSettings, type RemainingWork, estimateRemainingWork, type PlannedCombination, fitToBudget } from "../../analysis/study/next-run.ts";
+import {
+  estimateRemainingWork,
+  fitToBudget,
+  nextSettings,
+  type PlannedCombination,
+  type RemainingWork,
+} from "../../analysis/study/next-run.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { hasTwins, type LoadedStudy, type StudyPoint } from "../../schema/study/load.ts";
 import { type StudyRecord, settingsText, studyRecordVersion } from "../../schema/study/record.ts";
@@ -39,7 +45,10 @@ export const isStudyComplete = (study: LoadedStudy, { runs, current }: StudyReco
 const planOf = (study: LoadedStudy) => ({
   ...study,
   deploysEveryRun: hasTwins(study),
-  points: study.points.map((point): StudyPoint & PlannedCombination => ({ ...point, deployment: deploymentKeyOf(point.loaded) })),
+  points: study.points.map((point): StudyPoint & PlannedCombination => ({
+    ...point,
+    deployment: deploymentKeyOf(point.loaded),
+  })),
 });
 
 /**
@@ -56,7 +65,10 @@ export async function runStudy(
   const startedMs = performance.now();
   const loadMs = ({ loaded }: StudyPoint): number => phasesMs(loaded);
   const fullPlan = planOf(study);
-  const plan = budgetMs === undefined ? fullPlan : fitToBudget(fullPlan, initialRecord.runs, { vary: study.vary, loadMs, budgetMs });
+  const plan =
+    budgetMs === undefined
+      ? fullPlan
+      : fitToBudget(fullPlan, initialRecord.runs, { vary: study.vary, loadMs, budgetMs });
   const runs = new RecordedRuns(study, initialRecord, dependencies);
   const left = (): RemainingWork => estimateRemainingWork(plan, runs.record.runs, loadMs);
   const isOverBudget = (): boolean => {

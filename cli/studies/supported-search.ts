@@ -16,7 +16,10 @@ export async function withSupportedFaults(
   session: Session,
 ): Promise<LoadedStudy> {
   if (study.break?.hasDefaultKinds !== true) return study;
-  const loaded = await study.experimentWith({ ...baseExperiment(study.base.experiment, study.break).settings, faults: "[]" });
+  const loaded = await study.experimentWith({
+    ...baseExperiment(study.base.experiment, study.break).settings,
+    faults: "[]",
+  });
   // Suppress info messages, because the first run prints the target anyway.
   const { chosen } = await findCluster(loaded, options, { ...session.console, info: () => {} });
   const { connection } = await startClusterAndBuildImages(chosen, await planFor(chosen, loaded), session);

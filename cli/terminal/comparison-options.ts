@@ -15,7 +15,11 @@ export const thresholdOption = [
   parseListOption,
 ] as const;
 
-export const metricOption = ["--metric <name>", "compare only these metrics; * is a wildcard", parseListOption] as const;
+export const metricOption = [
+  "--metric <name>",
+  "compare only these metrics; * is a wildcard",
+  parseListOption,
+] as const;
 
 export const allowOption = [
   "--allow <condition>",

@@ -243,6 +243,7 @@ const faultStyles = { planned: "dim", "under way": "yellow", proved: "green", "n
 
 function faultLine({ index, what, state, inMs, members, links }: LiveView["faults"][number], paint: Paint): string {
   const when = inMs > 0 ? `in ${Math.ceil(inMs / 1000)} s` : `${Math.floor(-inMs / 1000)} s ago`;
-  const targets = links > 0 ? ` on ${plural(links, "link")}` : members.length > 0 ? ` of ${formatNameList(members)}` : "";
+  const targets =
+    links > 0 ? ` on ${plural(links, "link")}` : members.length > 0 ? ` of ${formatNameList(members)}` : "";
   return `fault ${index + 1}   ${paint(faultStyles[state], state.padEnd(11))} ${what}${targets}, ${when}`;
 }

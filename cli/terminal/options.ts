@@ -1,7 +1,10 @@
 import { Command, InvalidArgumentError } from "commander";
 
 /** Parses a repeatable option that accepts comma-separated values. */
-export const parseListOption = (text: string, before: readonly string[] = []): string[] => [...before, ...text.split(",")];
+export const parseListOption = (text: string, before: readonly string[] = []): string[] => [
+  ...before,
+  ...text.split(","),
+];
 
 /** Parses an option that must be a positive integer. */
 export function parsePositiveInteger(text: string): number {

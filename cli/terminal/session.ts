@@ -3,7 +3,7 @@ import type { Changes } from "../../schema/load.ts";
 import { targetNames } from "../../targets/registry.ts";
 import { type Console, createConsole } from "./console.ts";
 import { type InterruptSignals, interruptSignals } from "./interrupt.ts";
-import { PairsCommand, createPairParser } from "./options.ts";
+import { createPairParser, PairsCommand } from "./options.ts";
 
 /** The console and interrupt signals that every command receives. */
 export interface Session {

@@ -5,16 +5,16 @@ import {
   comparisonCells,
   comparisonColumns,
   comparisonHeadline,
-  sortByFinding,
-  describeExcludedRun,
   comparisonNotes,
+  describeExcludedRun,
   describeSides,
   findingLabels,
+  sortByFinding,
 } from "../../analysis/compare/text.ts";
 import { overlaidFigures } from "../../analysis/report/charts/overlaid-runs.ts";
 import { upperFirst } from "../../analysis/report/format.ts";
 import type { Section } from "../../analysis/report/html/document.ts";
-import { type Html, html, emptyHtml, htmlTable } from "../../analysis/report/html/markup.ts";
+import { emptyHtml, type Html, html, htmlTable } from "../../analysis/report/html/markup.ts";
 import { type Analysis, analyseRun } from "../../analysis/summary.ts";
 import { InputError } from "../../schema/errors.ts";
 import type { Comparison, MetricOutcome } from "../../schema/results/comparison.ts";
@@ -63,7 +63,9 @@ ${runs.map((one) => html`<input type="hidden" name="run" value="${one.name}"><la
 </fieldset><button>Compare again</button></form>`,
     sections: [
       ...(whole.length === 0 ? [] : [curves]),
-      ...(comparison instanceof InputError ? [] : [{ id: "metrics", title: "Metrics", content: metricsSection(comparison) }]),
+      ...(comparison instanceof InputError
+        ? []
+        : [{ id: "metrics", title: "Metrics", content: metricsSection(comparison) }]),
     ],
   };
 }
@@ -123,7 +125,11 @@ function metricsSection(comparison: Comparison): Html {
   const [judged, shown] = [false, true].map((isShown) =>
     sortByFinding(comparison.metrics)
       .filter(({ finding }) => (finding === "shown") === isShown)
-      .map((one) => [one.metric, { state: findingStates[one.finding], text: findingLabels[one.finding] }, ...comparisonCells(one)]),
+      .map((one) => [
+        one.metric,
+        { state: findingStates[one.finding], text: findingLabels[one.finding] },
+        ...comparisonCells(one),
+      ]),
   );
   const tableOf = (caption: string, rows: typeof judged = []): Html =>
     rows.length === 0 ? emptyHtml : htmlTable(caption, ["metric", "finding", ...heads], rows);

@@ -1,5 +1,5 @@
 import { structuredPatch } from "diff";
-import { type Html, html, emptyHtml } from "../../analysis/report/html/markup.ts";
+import { emptyHtml, type Html, html } from "../../analysis/report/html/markup.ts";
 
 /** The source text of a run's experiment. */
 export interface WrittenExperiment {

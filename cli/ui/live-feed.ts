@@ -5,7 +5,7 @@ import type { Summary } from "../../schema/results/summary.ts";
 import { journalPath } from "../journal/journal.ts";
 import { JournalReader, journalLiveness } from "./follow-journal.ts";
 import type { Links } from "./links.ts";
-import { createRenderState, noActiveRunParts, type LivePageParts, renderLiveParts } from "./live-page.ts";
+import { createRenderState, type LivePageParts, noActiveRunParts, renderLiveParts } from "./live-page.ts";
 import type { RunName } from "./run-names.ts";
 
 interface FollowedRun {
@@ -59,7 +59,10 @@ export class LiveFeed {
 
   async #draw({ experiment, run }: RunName, key: string): Promise<LivePageParts> {
     const file = journalPath(this.#results, experiment, run);
-    const one: FollowedRun = this.#followed.get(key) ?? { journal: new JournalReader(file), memory: createRenderState() };
+    const one: FollowedRun = this.#followed.get(key) ?? {
+      journal: new JournalReader(file),
+      memory: createRenderState(),
+    };
     this.#followed.set(key, one);
     const state = await journalLiveness(file);
     await one.journal.read();

@@ -10,15 +10,19 @@ import {
   plural,
   upperFirst,
 } from "../../analysis/report/format.ts";
-import { verdictLabels, runOriginText } from "../../analysis/report/headline.ts";
+import { runOriginText, verdictLabels } from "../../analysis/report/headline.ts";
 import { linkRings } from "../../analysis/report/html/links-section.ts";
-import { type Html, html, emptyHtml, type StatusBadge, htmlTable } from "../../analysis/report/html/markup.ts";
-import { describeMemberHistory, topologyFigure, withMemberHistory } from "../../analysis/report/html/members-section.ts";
+import { emptyHtml, type Html, html, htmlTable, type StatusBadge } from "../../analysis/report/html/markup.ts";
+import {
+  describeMemberHistory,
+  topologyFigure,
+  withMemberHistory,
+} from "../../analysis/report/html/members-section.ts";
 import { formatNameList } from "../../schema/errors.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import type { RunSpec, RunStatus } from "../../schema/run/spec.ts";
 import { type LiveView, liveView, smoothRates } from "../terminal/live.ts";
-import type { JournalReader, JournalProgress } from "./follow-journal.ts";
+import type { JournalProgress, JournalReader } from "./follow-journal.ts";
 import { RenderThrottle } from "./render-throttle.ts";
 
 /** The titles of the page parts that change during a run, by ID, in page order. */
@@ -45,7 +49,11 @@ export interface WatchedRun {
   readonly memory: ReturnType<typeof createRenderState>;
 }
 
-export const createRenderState = () => ({ steady: smoothRates(), time: new RenderThrottle(), members: new RenderThrottle() });
+export const createRenderState = () => ({
+  steady: smoothRates(),
+  time: new RenderThrottle(),
+  members: new RenderThrottle(),
+});
 
 export const noActiveRunParts: LivePageParts = {
   state: html`<h1>No run in progress</h1>
@@ -60,7 +68,8 @@ export function renderLiveParts(watched: WatchedRun): LivePageParts {
   const { memory, journal } = watched;
   const { progress, timeSeries: seconds } = journal;
   const { spec, status } = progress;
-  const started = spec !== undefined && status !== undefined && status.startAtMs !== null ? { spec, status } : undefined;
+  const started =
+    spec !== undefined && status !== undefined && status.startAtMs !== null ? { spec, status } : undefined;
   const view = started && memory.steady(liveView(started.status, started.spec));
   const points = seconds.points(spec?.phases.warmupMs ?? 0);
   const heights = seconds.heights(spec?.phases.warmupMs ?? 0);
@@ -76,7 +85,10 @@ export function renderLiveParts(watched: WatchedRun): LivePageParts {
   };
 }
 
-function renderHeader({ experiment, run, journal, isSilent, summary, report }: WatchedRun, view: LiveView | undefined): Html {
+function renderHeader(
+  { experiment, run, journal, isSilent, summary, report }: WatchedRun,
+  view: LiveView | undefined,
+): Html {
   if (summary !== undefined) {
     const { sign, word } = verdictLabels[summary.verdict];
     return html`<header class="verdict ${summary.verdict}"><p class="origin">${runOriginText(summary)}</p>

@@ -10,7 +10,7 @@ import { sourceRoot } from "../../toolchain/source-root.ts";
 import { compareFolders } from "./compare-page.ts";
 import { experimentPage } from "./experiment-page.ts";
 import type { Links } from "./links.ts";
-import { LiveFeed, findActiveRun } from "./live-feed.ts";
+import { findActiveRun, LiveFeed } from "./live-feed.ts";
 import { partTitles } from "./live-page.ts";
 import { RunList } from "./run-list.ts";
 import { allRuns, type RunName, requireRun, resultFile, writtenExperiment } from "./run-names.ts";

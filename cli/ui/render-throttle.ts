@@ -1,4 +1,4 @@
-import { type Html, emptyHtml } from "../../analysis/report/html/markup.ts";
+import { emptyHtml, type Html } from "../../analysis/report/html/markup.ts";
 
 /** The maximum fraction of time to spend on rendering, so that the page does not disturb the run that it shows. */
 const maxRenderShare = 0.01;

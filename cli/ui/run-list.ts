@@ -10,7 +10,7 @@ import {
   uncollectedRuns,
 } from "../../analysis/results/run-folders.ts";
 import { readStudy } from "../../analysis/study/folders.ts";
-import { studyHeadline, type StudyOutcome, studyOutcome } from "../../analysis/study/outcome.ts";
+import { type StudyOutcome, studyHeadline, studyOutcome } from "../../analysis/study/outcome.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { type Summary, summarySchema } from "../../schema/results/summary.ts";
 import { journalPath } from "../journal/journal.ts";

@@ -1,11 +1,11 @@
 import { sparkline } from "../../analysis/report/charts/sparkline.ts";
 import { plural } from "../../analysis/report/format.ts";
-import { formatKeyFigure, verdictLabels, type KeyFigure } from "../../analysis/report/headline.ts";
+import { formatKeyFigure, type KeyFigure, verdictLabels } from "../../analysis/report/headline.ts";
 import type { Section } from "../../analysis/report/html/document.ts";
-import { type Html, html, emptyHtml, htmlTable } from "../../analysis/report/html/markup.ts";
+import { emptyHtml, type Html, html, htmlTable } from "../../analysis/report/html/markup.ts";
 import { verdicts } from "../../schema/results/summary.ts";
 import type { Links } from "./links.ts";
-import type { StoredRun, StoredStudy, ListedExperiment } from "./run-list.ts";
+import type { ListedExperiment, StoredRun, StoredStudy } from "./run-list.ts";
 
 /** The maximum number of runs in a sparkline. */
 const maxSparklineRuns = 60;

@@ -5,7 +5,7 @@ import { type Context, Hono } from "hono";
 import { secureHeaders } from "hono/secure-headers";
 import { InputError, messageOf } from "../../schema/errors.ts";
 import { listenLocally } from "../listen.ts";
-import { type Links, createLinks } from "./links.ts";
+import { createLinks, type Links } from "./links.ts";
 import { createRoutes } from "./pages.ts";
 
 export interface UiServerOptions {

@@ -57,7 +57,8 @@ export function createTimeSeries() {
       const width = Math.ceil(complete.length / maxPoints);
       return Array.from({ length: Math.floor(complete.length / Math.max(1, width)) }, (_, index) => {
         const own = complete.slice(index * width, (index + 1) * width);
-        const rate = (pick: (one: SecondBucket) => number): number => own.reduce((sum, one) => sum + pick(one), 0) / width;
+        const rate = (pick: (one: SecondBucket) => number): number =>
+          own.reduce((sum, one) => sum + pick(one), 0) / width;
         const p99s = own.flatMap(({ p99Ms }) => p99Ms ?? []);
         return {
           startMs: index * width * secondMs - warmupMs,

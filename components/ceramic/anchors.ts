@@ -1,6 +1,10 @@
 import type * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import { type CeramicSection, deploysAnchorService, usesUpstreamAnchorService } from "../../schema/systems/ceramic-network.ts";
+import {
+  type CeramicSection,
+  deploysAnchorService,
+  usesUpstreamAnchorService,
+} from "../../schema/systems/ceramic-network.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { groupKey } from "../kubernetes/identity.ts";
 import { ipRange, type PodTraffic, pods, tcp, toDns } from "../kubernetes/network-policy.ts";

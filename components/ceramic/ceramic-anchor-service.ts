@@ -43,7 +43,11 @@ const command = ["node", "--loader", "tsm", "./build/main.js"];
  * @param secret The name of the Secret with `key` (the key of the paying account) and `password` (which the service
  * logs)
  */
-export function anchorServiceProgram({ args }: CeramicScope, chainUrl: string, secret: pulumi.Input<string>): AnchorProgram {
+export function anchorServiceProgram(
+  { args }: CeramicScope,
+  chainUrl: string,
+  secret: pulumi.Input<string>,
+): AnchorProgram {
   const { network } = args.experiment;
   const { images } = args.target;
   const resourcesFor = (cpu: number, memory: number) =>
@@ -100,7 +104,10 @@ export function anchorServiceProgram({ args }: CeramicScope, chainUrl: string, s
         name: "objects",
         image: images("rclone"),
         args: ["serve", "s3", `--addr=127.0.0.1:${loopbackPorts.objects}`, "/data/objects"],
-        env: [fromSecret("PASSWORD", "password"), ...variables({ HOME: "/tmp", RCLONE_AUTH_KEY: '"ceramic,$(PASSWORD)"' })],
+        env: [
+          fromSecret("PASSWORD", "password"),
+          ...variables({ HOME: "/tmp", RCLONE_AUTH_KEY: '"ceramic,$(PASSWORD)"' }),
+        ],
         resources: resourcesFor(0.02, 128),
         volumeMounts: [{ name: "data", mountPath: "/data" }, tmp],
       }),

@@ -77,7 +77,14 @@ export interface PeerVolume extends SizedVolume {
 const databaseVolume = "postgres-data";
 
 /** Returns the volumes of each peer in a group, under the names that the pods use to mount them. */
-export function peerVolumes({ name: set, storage, storageClass, ipfs, index, postgres }: CeramicPeerGroup): PeerVolume[] {
+export function peerVolumes({
+  name: set,
+  storage,
+  storageClass,
+  ipfs,
+  index,
+  postgres,
+}: CeramicPeerGroup): PeerVolume[] {
   const group = `network.groups.${set}` as const;
   const volume = (claim: string, part: "" | ".ipfs" | ".postgres", bytes: number) => {
     return { set, claim, field: `${group}${part}.storage` as const, bytes };

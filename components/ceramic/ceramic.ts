@@ -11,7 +11,14 @@ import { networkProgram } from "../network-program.ts";
 import { adminIdentityOf } from "./admin.ts";
 import { createAnchors } from "./anchors.ts";
 import { createBootstrap } from "./bootstrap.ts";
-import { type CeramicPlan, type CeramicPeerGroup, peersWithIdentities, peersDocument, peerVolumes, planCeramic } from "./ceramic-plan.ts";
+import {
+  type CeramicPeerGroup,
+  type CeramicPlan,
+  peersDocument,
+  peersWithIdentities,
+  peerVolumes,
+  planCeramic,
+} from "./ceramic-plan.ts";
 import { derivePassword } from "./identity.ts";
 import { peerPod } from "./pod.ts";
 import { createPolicies } from "./policies.ts";
@@ -117,7 +124,8 @@ interface GroupParts {
  * Returns the peers of one group. Without the group label, a group's Service would also select the peers of other
  * groups.
  */
-const groupProgramOf = ({ peers }: CeramicScope, group: CeramicPeerGroup): Program => peers.only({ "orrery.dev/group": group.name });
+const groupProgramOf = ({ peers }: CeramicScope, group: CeramicPeerGroup): Program =>
+  peers.only({ "orrery.dev/group": group.name });
 
 function createGroup(scope: CeramicScope, group: CeramicPeerGroup, parts: GroupParts): k8s.apps.v1.StatefulSet {
   const { args } = scope;

@@ -15,7 +15,7 @@ import {
   variables,
 } from "../kubernetes/pod.ts";
 import { type PostgresContainerArgs, postgresContainer } from "../kubernetes/postgres.ts";
-import type { CeramicPlan, CeramicPeerGroup } from "./ceramic-plan.ts";
+import type { CeramicPeerGroup, CeramicPlan } from "./ceramic-plan.ts";
 import { anchorUrls, ceramicEnvironment, paths, ports } from "./settings.ts";
 
 type Container = k8s.types.input.core.v1.Container;
@@ -118,7 +118,10 @@ const livenessCheck = { httpGet: { path: "/api/v0/node/healthcheck?checkIpfs=fal
  * Returns the image with an explicit command. Upstream images have different entrypoints, but js-ceramic is always at
  * this path.
  */
-export const ceramicImageWithCommand = (image: string) => ({ image, command: ["/js-ceramic/packages/cli/bin/ceramic.js"] });
+export const ceramicImageWithCommand = (image: string) => ({
+  image,
+  command: ["/js-ceramic/packages/cli/bin/ceramic.js"],
+});
 
 function ceramicContainer(group: CeramicPeerGroup, { network, target, identity }: PeerPodInputs): Container {
   return containerOf({
@@ -261,7 +264,8 @@ export function resourcesOrDefaults(
   devMode: boolean,
 ): k8s.types.input.core.v1.ResourceRequirements {
   const omitsDefaults = devMode || configured.defaults === false;
-  const cpu = configured.cpu ?? (omitsDefaults ? undefined : Math.min(standard.cpu, configured.cpuLimit ?? standard.cpu));
+  const cpu =
+    configured.cpu ?? (omitsDefaults ? undefined : Math.min(standard.cpu, configured.cpuLimit ?? standard.cpu));
   const memory = configured.memory ?? (omitsDefaults ? undefined : standard.memory);
   const cpuLimit = configured.cpuLimit ?? (cpu === undefined ? undefined : Math.max(1, cpu * 2));
   const disk = configured.ephemeralStorage;

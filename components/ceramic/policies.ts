@@ -1,6 +1,6 @@
 import { deploysAnchorService, isPublicNetwork } from "../../schema/systems/ceramic-network.ts";
 import { selectorOf } from "../kubernetes/labels.ts";
-import { ipRange, createNetworkPolicy, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
+import { createNetworkPolicy, ipRange, pods, tcp, toDns } from "../kubernetes/network-policy.ts";
 import type { CeramicScope } from "./scope.ts";
 import { anchorService, anchorUrls, ports } from "./settings.ts";
 
@@ -59,6 +59,8 @@ function anchorEgressRules({ experiment }: CeramicScope["args"]) {
     ];
   }
   const { cas, chain } = anchorUrls(network);
-  const urls = [cas ?? (isPublicNetwork(network) ? publicAnchorService : []), chain ?? []].flat().map((url) => new URL(url));
+  const urls = [cas ?? (isPublicNetwork(network) ? publicAnchorService : []), chain ?? []]
+    .flat()
+    .map((url) => new URL(url));
   return urls.map((url) => ({ ports: tcp(Number(url.port) || (url.protocol === "https:" ? 443 : 80)) }));
 }

@@ -9,7 +9,7 @@ import { validatorsIn } from "../../schema/systems/custom-twins.ts";
 import { formatBytes } from "../../schema/units.ts";
 import { dataVolume } from "../kubernetes/pod.ts";
 import type { SizedVolume, StoredData } from "../kubernetes/stored-data.ts";
-import { expandPodCommand, type PlannedPod, type PodCommand } from "./pod-texts.ts";
+import { expandPodCommand, type PlannedPod, type PodCommand } from "./pod-command.ts";
 import { commonVariables, setupInputs } from "./setup-plan.ts";
 
 export type CustomNetworkSection = ExperimentOf<"custom">["network"];
@@ -42,7 +42,10 @@ const groupSectionsOf = (network: CustomNetworkSection) =>
     ...Object.entries(network.groups),
   ] as const satisfies readonly (readonly [string, object])[];
 
-const podListsOf = ([members, ...others]: readonly Pick<GroupPlan, "group" | "pods">[], { replicas }: CustomNetworkSection) => ({
+const podListsOf = (
+  [members, ...others]: readonly Pick<GroupPlan, "group" | "pods">[],
+  { replicas }: CustomNetworkSection,
+) => ({
   members: members?.pods.slice(0, replicas),
   twins: members?.pods.slice(replicas),
   groups: Object.fromEntries(others.map(({ group, pods }) => [group, pods])),
@@ -56,7 +59,11 @@ export const imageReferenceOf = (image: CustomNetworkSection["image"], images: (
  * Plans the groups of a network, starting with the member group. Placeholders in commands, arguments and variables are
  * expanded.
  */
-export function planGroups(network: CustomNetworkSection, namespace: string, images: (name: string) => string): GroupPlan[] {
+export function planGroups(
+  network: CustomNetworkSection,
+  namespace: string,
+  images: (name: string) => string,
+): GroupPlan[] {
   const places = groupSectionsOf(network).map(([group, section]) => {
     const set = statefulSetNameOf(group);
     const domain = `${set}.${namespace}.svc.cluster.local`;
@@ -128,7 +135,14 @@ export const customData = (network: CustomNetworkSection, namespace: string): St
     const section = group === memberGroup ? "network" : (`network.groups.${group}` as const);
     return volume === undefined
       ? []
-      : [{ field: `${section}.volume.storage`, bytes: volume.storage, set: statefulSetNameOf(group), claim: dataVolume }];
+      : [
+          {
+            field: `${section}.volume.storage`,
+            bytes: volume.storage,
+            set: statefulSetNameOf(group),
+            claim: dataVolume,
+          },
+        ];
   }),
 });
 

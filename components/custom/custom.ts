@@ -27,8 +27,8 @@ import { shortHash } from "../kubernetes/short-hash.ts";
 import type { ProgramPlace } from "../network-component.ts";
 import type { NetworkArgs, NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
-import { endpointsOf, type GroupPlan, planGroups, planSetup, type CustomNetworkSection } from "./custom-plan.ts";
-import { longValuesConfigMapName, longValueVariables, extractLongValues } from "./long-texts.ts";
+import { type CustomNetworkSection, endpointsOf, type GroupPlan, planGroups, planSetup } from "./custom-plan.ts";
+import { extractLongValues, longValuesConfigMapName, longValueVariables } from "./long-values.ts";
 import { createSetup, type GroupPod, ordinalVariable, startedConfigMapName, withStartContainer } from "./setup.ts";
 
 /**
@@ -64,7 +64,10 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const startsTogether = setup !== undefined || experiment.network.chain !== undefined;
     const versions = versionsOf(experiment).flatMap((section) => planGroups(section, namespace.name, String));
     const texts = Object.assign({}, ...versions.map((group) => extractLongValues(group).texts));
-    const needed = [record, Object.keys(texts).length > 0 && program.configMap("texts", longValuesConfigMapName, texts)];
+    const needed = [
+      record,
+      Object.keys(texts).length > 0 && program.configMap("texts", longValuesConfigMapName, texts),
+    ];
     const dependsOn = needed.flatMap((resource) => resource || []);
     const sets = groups.map((group, index) => {
       const short = extractLongValues(group);
@@ -144,7 +147,9 @@ const mountedFiles = ({ files }: GroupPlan): MountedFile[] =>
 function createFiles(network: Program, group: GroupPlan): k8s.core.v1.ConfigMap | undefined {
   const name = `${group.set}-files`;
   const mounted = mountedFiles(group);
-  return mounted.length === 0 ? undefined : network.only(groupLabel(group.group)).files(name, name, configMapDataOf(mounted));
+  return mounted.length === 0
+    ? undefined
+    : network.only(groupLabel(group.group)).files(name, name, configMapDataOf(mounted));
 }
 
 /**
@@ -219,7 +224,9 @@ function configMapDataOf(files: readonly MountedFile[]) {
  */
 function fileModesOf(files: readonly MountedFile[]) {
   if (!files.some(({ content }) => isExecutableContent(content))) return {};
-  return { items: files.map(({ key, content }) => ({ key, path: key, ...(isExecutableContent(content) && { mode: 0o555 }) })) };
+  return {
+    items: files.map(({ key, content }) => ({ key, path: key, ...(isExecutableContent(content) && { mode: 0o555 }) })),
+  };
 }
 
 type Environment = k8s.types.input.core.v1.EnvVar[];

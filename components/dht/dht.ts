@@ -25,7 +25,7 @@ import { postgresContainer, postgresPort } from "../kubernetes/postgres.ts";
 import { headless } from "../kubernetes/program.ts";
 import type { NetworkArgs, NetworkHandle } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
-import { dhtBootstrapName, dhtDatabaseName, fleetSetName, membersOf, ports, dhtServiceName } from "./dht-plan.ts";
+import { dhtBootstrapName, dhtDatabaseName, dhtServiceName, fleetSetName, membersOf, ports } from "./dht-plan.ts";
 
 type Fleet = NetworkArgs<"dht">["experiment"]["network"]["fleets"][number];
 
@@ -74,14 +74,22 @@ export class DhtNetwork extends pulumi.ComponentResource {
     const sets = network.fleets.map((fleet) => {
       const fleetProgram = members.only({ "orrery.dev/fleet": fleet.name });
       const pod = memberPod(parts, fleet, fleetProgram.selector);
-      if (fleet.count > 1) fleetProgram.disruptionBudget(`${fleet.name}-budget`, fleetSetName(fleet.name), { maxUnavailable: 1 });
-      return fleetProgram.members(fleet.name, fleetSetName(fleet.name), { service: memberService, replicas: fleet.count, pod });
+      if (fleet.count > 1)
+        fleetProgram.disruptionBudget(`${fleet.name}-budget`, fleetSetName(fleet.name), { maxUnavailable: 1 });
+      return fleetProgram.members(fleet.name, fleetSetName(fleet.name), {
+        service: memberService,
+        replicas: fleet.count,
+        pod,
+      });
     });
     const bootstrapService = bootstrapProgram.service("service", dhtBootstrapName, headlessPorts);
     const pod = memberPod(parts, undefined, bootstrapProgram.selector);
     const bootstrapSet = bootstrapProgram.single("node", dhtBootstrapName, { service: bootstrapService, pod });
     const storage = store.single("store", dhtDatabaseName, {
-      service: store.service("service", dhtDatabaseName, { ...headless, ports: servicePorts({ postgres: postgresPort }) }),
+      service: store.service("service", dhtDatabaseName, {
+        ...headless,
+        ports: servicePorts({ postgres: postgresPort }),
+      }),
       pod: databasePod(args, credentials.metadata.name),
       volumes: [{ name: dataVolume, size: formatBytes(network.storage), storageClass: target.storageClass }],
     });
@@ -115,7 +123,9 @@ export class DhtNetwork extends pulumi.ComponentResource {
       credentials: credentials.metadata.name,
       servicePorts: [ports.http],
       database: { selector: store.selector, port: postgresPort },
-      scrapeTargets: [{ selector: members.selector, service: dhtServiceName, portName: "http", port: ports.http, path: "/metrics" }],
+      scrapeTargets: [
+        { selector: members.selector, service: dhtServiceName, portName: "http", port: ports.http, path: "/metrics" },
+      ],
       ready: [...sets, bootstrapSet, storage],
     };
     this.registerOutputs({ endpoints: this.handle.endpoints });

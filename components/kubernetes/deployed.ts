@@ -151,7 +151,8 @@ export function keepClaimTemplates(deployed: Deployed): pulumi.ResourceTransform
     const { template } = props.spec;
     const pod = { ...template.spec };
     for (const list of ["initContainers", "containers"]) {
-      if (pod[list] !== undefined) pod[list] = pod[list].map((container: ContainerMounts) => renameMounts(container, names));
+      if (pod[list] !== undefined)
+        pod[list] = pod[list].map((container: ContainerMounts) => renameMounts(container, names));
     }
     return {
       props: { ...props, spec: { ...props.spec, volumeClaimTemplates, template: { ...template, spec: pod } } },

@@ -70,8 +70,7 @@ export function denyAll(
  * never matches a pod or a node, so it would exclude the API server of a self-hosted cluster and the proxy pods of GKE.
  */
 const matchesAllAddresses = (peers: Rule["from"]): peers is undefined =>
-  peers === undefined ||
-  (Array.isArray(peers) && peers.some((peer) => isDeepStrictEqual(peer, ipRange("0.0.0.0/0"))));
+  peers === undefined || (Array.isArray(peers) && peers.some((peer) => isDeepStrictEqual(peer, ipRange("0.0.0.0/0"))));
 
 /** Creates a NetworkPolicy that allows the given traffic for the selected pods. */
 export function createNetworkPolicy(

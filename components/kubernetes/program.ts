@@ -153,8 +153,14 @@ export class Program {
     const metadata = { ...this.metadata(name), annotations };
     // Pulumi's default of ten minutes is too short for hundreds of pods.
     const limit = `${600 + 2 * members.replicas}s`;
-    const timeoutOptions = members.replicas > 100 && { customTimeouts: { create: limit, update: limit, delete: limit } };
-    return new k8s.apps.v1.StatefulSet(this.#name(resource), { metadata, spec }, { ...this.#opts(opts), ...timeoutOptions });
+    const timeoutOptions = members.replicas > 100 && {
+      customTimeouts: { create: limit, update: limit, delete: limit },
+    };
+    return new k8s.apps.v1.StatefulSet(
+      this.#name(resource),
+      { metadata, spec },
+      { ...this.#opts(opts), ...timeoutOptions },
+    );
   }
 
   /** Creates a Deployment. */

@@ -22,7 +22,7 @@ import { headless } from "../kubernetes/program.ts";
 import type { NetworkArgs, NetworkHandle } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
 import { telemetryVariables, toCollector } from "../telemetry.ts";
-import { groupName, httpPort, peerPort, peersDocument, kvScalingInfo, setName } from "./kv-plan.ts";
+import { groupName, httpPort, kvScalingInfo, peerPort, peersDocument, setName } from "./kv-plan.ts";
 
 const identityPath = "/run/orrery/identity";
 const peersPath = "/etc/orrery";
@@ -58,7 +58,9 @@ export class KvNetwork extends pulumi.ComponentResource {
     const maxMemberCount = peakMemberCount(network.replicas, actions);
     const before = args.deployed?.configMaps[list]?.["peers.json"];
     // The peer list contains only public keys.
-    const document = pulumi.unsecret(key.apply((hex) => peersDocument(resizable, hex, network.replicas, maxMemberCount, before)));
+    const document = pulumi.unsecret(
+      key.apply((hex) => peersDocument(resizable, hex, network.replicas, maxMemberCount, before)),
+    );
     const peers = program.configMap("peers", list, { "peers.json": document });
     program.configMap("config", resizable.record, {}); // The conductor records the current membership here.
     const ports = { http: httpPort, peer: peerPort };

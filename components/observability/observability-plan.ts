@@ -5,7 +5,7 @@ import type { SizedVolume } from "../kubernetes/stored-data.ts";
 import { collectorConfig, jaegerConfig } from "./collector-config.ts";
 import { grafanaFiles } from "./dashboards.ts";
 import { collectorName, configPath, dataPath, ports, prometheusUrl, type ScrapeJob } from "./names.ts";
-import { type ObservabilityService, observabilitySelector, type ObservabilityScope } from "./part.ts";
+import { type ObservabilityScope, type ObservabilityService, observabilitySelector } from "./observability-service.ts";
 import { prometheusConfig } from "./prometheus-config.ts";
 
 const mebibyte = 2 ** 20;
@@ -40,7 +40,11 @@ function webUiClients({ target, observe }: ObservabilityScope) {
  *
  * @param nodesUrl The URL of the list of kubelets
  */
-export function planPrometheus(scope: ObservabilityScope, jobs: readonly ScrapeJob[], nodesUrl: string): ObservabilityService {
+export function planPrometheus(
+  scope: ObservabilityScope,
+  jobs: readonly ScrapeJob[],
+  nodesUrl: string,
+): ObservabilityService {
   const { observe, namespace } = scope;
   return {
     name: "prometheus",

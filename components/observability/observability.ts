@@ -9,7 +9,12 @@ import type { NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import type { TelemetryHandle } from "../telemetry.ts";
 import { collectorName, ports, type ScrapeJob } from "./names.ts";
 import { planCollector, planGrafana, planJaeger, planPrometheus } from "./observability-plan.ts";
-import { createObservabilityService, type ObservabilityArgs, observabilitySelector, type ObservabilityScope } from "./part.ts";
+import {
+  createObservabilityService,
+  type ObservabilityArgs,
+  type ObservabilityScope,
+  observabilitySelector,
+} from "./observability-service.ts";
 
 /**
  * The observability stack: an OpenTelemetry collector, Jaeger for traces, Prometheus for metrics, and Grafana. Only the
@@ -37,7 +42,8 @@ export class Observability extends pulumi.ComponentResource {
     super("orrery:observability:Observability", name, {}, opts);
     const { observe } = args;
     this.#scope = { ...args, name, parent: this };
-    if (observe.traces !== undefined) this.#ready.push(createObservabilityService(this.#scope, planJaeger(this.#scope)));
+    if (observe.traces !== undefined)
+      this.#ready.push(createObservabilityService(this.#scope, planJaeger(this.#scope)));
     if (hasCollector(observe)) this.#ready.push(createObservabilityService(this.#scope, planCollector(this.#scope)));
     this.telemetry = hasCollector(observe) ? telemetryOf(args) : undefined;
     createIngress(this.#scope);
@@ -120,12 +126,19 @@ function allowScraping({ name, experiment, namespace, parent }: ObservabilitySco
 }
 
 /** Allows the conductor to query Prometheus, to evaluate the PromQL expressions of objectives and faults. */
-function allowConductorQueries({ name, experiment, namespace, parent }: ObservabilityScope, conductor: Conductor): void {
+function allowConductorQueries(
+  { name, experiment, namespace, parent }: ObservabilityScope,
+  conductor: Conductor,
+): void {
   const selector = observabilitySelector(experiment, "prometheus");
   conductor.allow("to-prometheus", [{ to: [pods(selector)], ports: tcp(ports.prometheus) }]);
   const ingress = [{ from: [pods(conductor.scrapeTarget.selector)], ports: tcp(ports.prometheus) }];
   const labels = prometheusLabels(experiment);
-  createNetworkPolicy(`${name}-ask-prometheus`, { namespace: namespace.created, labels, selector, ingress, egress: [] }, { parent });
+  createNetworkPolicy(
+    `${name}-ask-prometheus`,
+    { namespace: namespace.created, labels, selector, ingress, egress: [] },
+    { parent },
+  );
 }
 
 const prometheusLabels = (instance: string) => labelsOf({ instance, name: "prometheus", component: "observability" });

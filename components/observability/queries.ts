@@ -1,4 +1,4 @@
-import { memberJobPattern, membersScrapedSeries as membersReadName } from "../../schema/results/telemetry-files.ts";
+import { memberJobPattern, membersScrapedSeries } from "../../schema/results/telemetry-files.ts";
 import type { Series } from "../../schema/systems/system.ts";
 
 /**
@@ -6,7 +6,7 @@ import type { Series } from "../../schema/systems/system.ts";
  * after the system.
  */
 export const membersScrapedQuery = (system: string) => ({
-  name: membersReadName,
+  name: membersScrapedSeries,
   query: `max by (pod) (up{job=~"${memberJobPattern(system)}"})`,
 });
 

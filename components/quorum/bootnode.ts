@@ -1,10 +1,18 @@
 import { replacedOnChange } from "../kubernetes/await.ts";
 import { selectorOf } from "../kubernetes/labels.ts";
 import { ipRange, pods, tcp, toDns, udp } from "../kubernetes/network-policy.ts";
-import { containerOf, httpProbes, podOf, readOnlyMounts, resources, secretVolume, variables } from "../kubernetes/pod.ts";
+import {
+  containerOf,
+  httpProbes,
+  podOf,
+  readOnlyMounts,
+  resources,
+  secretVolume,
+  variables,
+} from "../kubernetes/pod.ts";
 import { networkProgram } from "../network-program.ts";
 import { bootnodeService, ports } from "./quorum-plan.ts";
-import { agentInstaller, agentPath, clientImage, identityPath, runPath, type QuorumScope } from "./scope.ts";
+import { agentInstaller, agentPath, clientImage, identityPath, type QuorumScope, runPath } from "./scope.ts";
 
 const label = "quorum-bootnode";
 
@@ -38,7 +46,10 @@ export function createBootnode(scope: QuorumScope): void {
     ],
     resources: resources(0.02, 64 * 2 ** 20, 0.2),
     ...httpProbes,
-    volumeMounts: [...readOnlyMounts({ agent: agentPath, identity: identityPath }), { name: "run", mountPath: runPath }],
+    volumeMounts: [
+      ...readOnlyMounts({ agent: agentPath, identity: identityPath }),
+      { name: "run", mountPath: runPath },
+    ],
   });
   const pod = podOf({
     terminationGracePeriodSeconds: 5,

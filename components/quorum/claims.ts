@@ -6,7 +6,7 @@ import { formatBytes } from "../../schema/units.ts";
 import { patchForceAnnotation } from "../kubernetes/deployed.ts";
 import { labelsOf } from "../kubernetes/labels.ts";
 import { claimSpec } from "../kubernetes/pod.ts";
-import { nodeClaimName, volumeHostOf, type QuorumMember } from "./quorum-plan.ts";
+import { nodeClaimName, type QuorumMember, volumeHostOf } from "./quorum-plan.ts";
 import type { QuorumScope } from "./scope.ts";
 
 /** A node's ordinal and the name of its dedicated claim, which follows Kaleido's manifests. */

@@ -11,7 +11,14 @@ import {
   variables,
 } from "../kubernetes/pod.ts";
 import { ports } from "./quorum-plan.ts";
-import { dataPath, identityPath, memberNameVariable, networkPath, type QuorumScope, initContainerResources } from "./scope.ts";
+import {
+  dataPath,
+  identityPath,
+  initContainerResources,
+  memberNameVariable,
+  networkPath,
+  type QuorumScope,
+} from "./scope.ts";
 import { tesseraPaths } from "./tessera.ts";
 
 export const managerPath = tesseraPaths.run;

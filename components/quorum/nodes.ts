@@ -13,7 +13,7 @@ import {
   variables,
 } from "../kubernetes/pod.ts";
 import { createClaim, keepClaims, type NodeClaim } from "./claims.ts";
-import { managerContainers, managerInitContainers, managerAddressOf, managerPath, managerVolumes } from "./managers.ts";
+import { managerAddressOf, managerContainers, managerInitContainers, managerPath, managerVolumes } from "./managers.ts";
 import { ports, setName } from "./quorum-plan.ts";
 import {
   agentInstaller,
@@ -23,8 +23,8 @@ import {
   identityPath,
   memberNameVariable,
   networkPath,
-  runPath,
   type QuorumScope,
+  runPath,
 } from "./scope.ts";
 
 const genesisPath = "/etc/orrery/genesis";

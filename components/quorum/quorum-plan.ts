@@ -152,8 +152,14 @@ export const genesisName = (chain: string): string => `${setName}-genesis-${chai
  * Returns the hash under which this chain is already deployed, if any. Its genesis block may list fewer validators than
  * the network has now.
  */
-export const findDeployedChainHash = ({ configMaps }: Deployed, network: QuorumSection, seed: number): string | undefined =>
-  [legacyChainHashOf(network, seed), chainHashOf(network, seed)].find((chain) => configMaps[genesisName(chain)] !== undefined);
+export const findDeployedChainHash = (
+  { configMaps }: Deployed,
+  network: QuorumSection,
+  seed: number,
+): string | undefined =>
+  [legacyChainHashOf(network, seed), chainHashOf(network, seed)].find(
+    (chain) => configMaps[genesisName(chain)] !== undefined,
+  );
 
 /** Infers the settings of a deployed network from its configuration files, for deployments that have no data record. */
 function inferDeployedSettings(deployed: Deployed, network: QuorumSection, seed: number): Record<string, string> {
@@ -193,7 +199,9 @@ export function quorumData(network: QuorumSection, seed: number, pulls: boolean)
   const hosts =
     volumes === undefined ? [] : ordinals.map((node) => [`network.volumes.hosts.${node}`, volumeHostOf(volumes, node)]);
   const claims =
-    layout === "one-set" ? [{ claim: dataVolume, set: setName }] : ordinals.map((node) => ({ claim: nodeClaimName(node) }));
+    layout === "one-set"
+      ? [{ claim: dataVolume, set: setName }]
+      : ordinals.map((node) => ({ claim: nodeClaimName(node) }));
   return {
     madeWith: {
       ...genesisSettings(network, seed),

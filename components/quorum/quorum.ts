@@ -19,20 +19,20 @@ import { headless } from "../kubernetes/program.ts";
 import type { NetworkArgs, NetworkHandle } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
 import { bootnodeSelector, createBootnode } from "./bootnode.ts";
-import { deterministicRoot, buildGroupKeys } from "./keys.ts";
+import { buildGroupKeys, deterministicRoot } from "./keys.ts";
 import { createNodes } from "./nodes.ts";
 import {
-  chainHashOf,
-  type QuorumNetworkFiles,
-  findDeployedChainHash,
-  networkConfigMapName,
   buildNetworkFiles,
+  chainHashOf,
   enodeOf,
+  findDeployedChainHash,
   genesisName,
   managerUrl,
   membersOf,
+  networkConfigMapName,
   nodeService,
   ports,
+  type QuorumNetworkFiles,
   setName,
 } from "./quorum-plan.ts";
 import { createRacecourse } from "./racecourse.ts";
@@ -84,7 +84,9 @@ export class QuorumNetwork extends pulumi.ComponentResource {
     // The budget uses `maxUnavailable`, because `minAvailable` would count observers, which do not contribute to the
     // quorum.
     const validators = validatorCount(network);
-    nodes.disruptionBudget("quorum", setName, { maxUnavailable: validators - quorumSize(network.consensus, validators) });
+    nodes.disruptionBudget("quorum", setName, {
+      maxUnavailable: validators - quorumSize(network.consensus, validators),
+    });
     allowTraffic(scope);
     const pages = network.racecourse === undefined ? [] : [createRacecourse(scope, network.racecourse)];
 
@@ -183,7 +185,10 @@ function createNetworkConfigMap(
  * Creates the genesis ConfigMap. It is never updated, because nodes that join later need the same genesis block. A
  * different chain gets a different name.
  */
-function createGenesis({ args, nodes }: QuorumScope, documents: pulumi.Output<QuorumNetworkFiles>): k8s.core.v1.ConfigMap {
+function createGenesis(
+  { args, nodes }: QuorumScope,
+  documents: pulumi.Output<QuorumNetworkFiles>,
+): k8s.core.v1.ConfigMap {
   const { experiment, deployed = nothingDeployed } = args;
   const { network, seed } = experiment;
   const chain = findDeployedChainHash(deployed, network, seed) ?? chainHashOf(network, seed);

@@ -47,7 +47,8 @@ export const agentInstaller = ({ args }: QuorumScope): k8s.types.input.core.v1.C
   });
 
 /** Returns the client image, which must have geth and bootnode on its PATH. */
-export const clientImage = ({ args, network }: QuorumScope): string => network.image ?? args.target.images(network.client);
+export const clientImage = ({ args, network }: QuorumScope): string =>
+  network.image ?? args.target.images(network.client);
 
 /**
  * Returns an environment variable with a node name that ends in the node's ordinal. In a shared StatefulSet, that is

@@ -13,7 +13,14 @@ import { headless, Program } from "../kubernetes/program.ts";
 import { agentName } from "../names.ts";
 import type { NetworkHandle } from "../network-handle.ts";
 import { type Conductor, conductorSelector, grantInNamespace } from "./conductor.ts";
-import { agentArguments, agentPort, agentToken, allowProbes, type LinkFaultInjector, tokenPath } from "./fault-agents.ts";
+import {
+  agentArguments,
+  agentPort,
+  agentToken,
+  allowProbes,
+  type LinkFaultInjector,
+  tokenPath,
+} from "./fault-agents.ts";
 
 interface ChaosMeshArgs {
   readonly experiment: Experiment;

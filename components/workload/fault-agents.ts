@@ -100,7 +100,12 @@ export class FaultAgents extends pulumi.ComponentResource implements LinkFaultIn
     const owner = { instance: experiment, name: agentName, component: agentName };
     const agentNamespace = agentNamespaceOf(args.namespace);
     const labels = { ...selectorOf(owner) };
-    const namespace = securedNamespace(`${name}-namespace`, agentNamespace, { level: "privileged", labels }, { parent: this });
+    const namespace = securedNamespace(
+      `${name}-namespace`,
+      agentNamespace,
+      { level: "privileged", labels },
+      { parent: this },
+    );
     const inside = { parent: this };
     const program = new Program({ name, owner, namespace, opts: inside });
     denyAll(`${name}-deny-all`, { namespace: namespace.created, labels }, inside);
@@ -119,7 +124,9 @@ export class FaultAgents extends pulumi.ComponentResource implements LinkFaultIn
         dependsOn: [policy],
       },
     );
-    conductor.allow("to-link-agents", [{ to: [podsInNamespace(agentNamespace, program.selector)], ports: tcp(agentPort) }]);
+    conductor.allow("to-link-agents", [
+      { to: [podsInNamespace(agentNamespace, program.selector)], ports: tcp(agentPort) },
+    ]);
     const probes = allowProbes(name, network, labels, [], { parent: this });
     this.address = { host: `${agentName}.${agentNamespace}.svc.cluster.local`, port: agentPort };
     this.ready = [agents, service, probes];

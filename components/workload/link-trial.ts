@@ -17,7 +17,11 @@ const setLinkRequest = (id: number, change: object) => {
   const links = [{ from: "$POD_IP", ...unshapedLink, ...change }];
   return { id, set: { pods: [{ pod: "trial", uid: "$POD_UID", address: "$POD_IP", links, probes: null }] } };
 };
-const requests = [{ id: 0, hello: { token: "$TOKEN" } }, setLinkRequest(1, { cut: true }), setLinkRequest(2, { duplicate: 1 })];
+const requests = [
+  { id: 0, hello: { token: "$TOKEN" } },
+  setLinkRequest(1, { cut: true }),
+  setLinkRequest(2, { duplicate: 1 }),
+];
 const quotedRequests = requests.map((request) => JSON.stringify(JSON.stringify(request))).join(" ");
 const script = `until printf '%s\\n' ${quotedRequests} | busybox nc 127.0.0.1 ${agentPort} > /dev/termination-log; do sleep 0.1; done`;
 

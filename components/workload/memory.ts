@@ -47,7 +47,9 @@ export function driverMemory({ network, workload }: Experiment): { readonly cont
     "valueSize" in parameters ? Math.min(maxInFlightValueBytes, 2 * count * averageSize(parameters.valueSize)) : 0;
   const blocks = hasBlocks ? written * transactionBytes + seconds * members(network) * blockRecordBytesPerSecond : 0;
   const extraMemberBytes = Math.max(0, members(network) - 200) * memberBytes;
-  const heap = heapHeadroomFactor * (keys * keyBytes + seconds * weights.length * histogramBytesPerSecond + blocks + extraMemberBytes);
+  const heap =
+    heapHeadroomFactor *
+    (keys * keyBytes + seconds * weights.length * histogramBytesPerSecond + blocks + extraMemberBytes);
   const container = Math.max(minDriverBytes, baseBytes + count * operationBytes + values + heap);
   return { container: Math.ceil(container / mebibyte) * mebibyte, heap: Math.ceil(heap / mebibyte) * mebibyte };
 }

@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
-import { resizeActions, sortActionsByTime, peakMemberCount } from "../../schema/actions/actions.ts";
+import { peakMemberCount, resizeActions, sortActionsByTime } from "../../schema/actions/actions.ts";
 import type { Resizable } from "../../schema/actions/membership-api.ts";
 import { applyUpgrade, versionText } from "../../schema/actions/upgrades.ts";
 import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
 import { addedCheckersOf } from "../../schema/checkers/registry.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultNeed } from "../../schema/faults/definition.ts";
-import { shareMemberCount, faultTraits, kindNeeds } from "../../schema/faults/faults.ts";
+import { faultTraits, kindNeeds, shareMemberCount } from "../../schema/faults/faults.ts";
 import { linkFaults, shapeOf } from "../../schema/faults/link-faults.ts";
 import { type AwaitedEvent, faultOccurrences } from "../../schema/faults/timing.ts";
 import { planProfile } from "../../schema/links/profiles.ts";
@@ -92,7 +92,11 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
 }
 
 /** Converts the experiment's actions to the form that the conductor executes, in execution order. */
-function planActions(experiment: Experiment, { endpoints, programOf }: RunDeployment, firstIndex: number): PlannedFault[] {
+function planActions(
+  experiment: Experiment,
+  { endpoints, programOf }: RunDeployment,
+  firstIndex: number,
+): PlannedFault[] {
   const { network, actions } = experiment;
   const { isOtherProgram = () => false } = systemOf(network);
   const pods = endpoints.filter((member) => !isOtherProgram(member)).map(({ pod }) => pod);
@@ -142,7 +146,9 @@ export function allMembersDuringRun(
   { endpoints, resizable }: Members,
 ): readonly Endpoint[] {
   const maxMemberCount = peakMemberCount(systemOf(network).members(network), actions);
-  return maxMemberCount > endpoints.length && resizable !== undefined ? resizable.endpoints.slice(0, maxMemberCount) : endpoints;
+  return maxMemberCount > endpoints.length && resizable !== undefined
+    ? resizable.endpoints.slice(0, maxMemberCount)
+    : endpoints;
 }
 
 interface Members {
@@ -177,7 +183,8 @@ export const upgradesMembers = ({ actions }: Experiment): boolean =>
 export const changesNodes = (experiment: Experiment): boolean => faultsNeed(experiment, "privileged-agents");
 
 /** Returns the PromQL expressions of objectives and faults, which the conductor evaluates with Prometheus. */
-export const requiredExpressions = (experiment: Experiment): string[] => promqlExpressionsOf({ ...experiment, observe: {} });
+export const requiredExpressions = (experiment: Experiment): string[] =>
+  promqlExpressionsOf({ ...experiment, observe: {} });
 
 function profileOf({ network: { links } }: Experiment, { endpoints }: RunDeployment) {
   return links === undefined

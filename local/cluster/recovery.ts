@@ -36,7 +36,10 @@ export interface RecoveryOptions {
  *
  * @returns false if the cluster must be restarted
  */
-export async function waitForRecovery(poll: () => Promise<HealthSnapshot>, options: RecoveryOptions = {}): Promise<boolean> {
+export async function waitForRecovery(
+  poll: () => Promise<HealthSnapshot>,
+  options: RecoveryOptions = {},
+): Promise<boolean> {
   const { signal, onBusy, limits = recoveryLimits, intervalMs = 300 } = options;
   const startMs = performance.now();
   let processes: string | undefined;

@@ -13,7 +13,7 @@ import { cgroupLayout, createCgroups } from "./cgroups.ts";
 import { baseObjects, cniConfig, containerdConfig, corefile, kubeletConfig, kubeProxyConfig } from "./config.ts";
 import { prepareControlPlane } from "./control-plane.ts";
 import { annotateStorageClass } from "./file-systems.ts";
-import { isContainerdResponding, importArchives } from "./images.ts";
+import { importArchives, isContainerdResponding } from "./images.ts";
 import { enterCommand, startInit } from "./init.ts";
 import { writeKubeconfig } from "./kubeconfig.ts";
 import { machineTraits } from "./machine-traits.ts";

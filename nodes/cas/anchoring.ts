@@ -6,7 +6,7 @@ import { log } from "../shared/log.ts";
 import { encodeCborBlock } from "./blocks.ts";
 import { type AnchorChainClient, transactionCid } from "./chain.ts";
 import { merkleTree, type Witness } from "./merkle.ts";
-import type { AnchorRequest, AnchorQueue } from "./queue.ts";
+import type { AnchorQueue, AnchorRequest } from "./queue.ts";
 import { genesisCidOf } from "./stream-id.ts";
 
 const retryMs = 1_000;
@@ -16,7 +16,12 @@ const retryMs = 1_000;
  *
  * @param lingerMs How long to wait for more requests before a batch is closed
  */
-export async function anchorAll(queue: AnchorQueue, chain: AnchorChainClient, lingerMs: number, signal: AbortSignal): Promise<void> {
+export async function anchorAll(
+  queue: AnchorQueue,
+  chain: AnchorChainClient,
+  lingerMs: number,
+  signal: AbortSignal,
+): Promise<void> {
   while (!signal.aborted) {
     try {
       if (queue.pending().length === 0) await sleep(100, undefined, { signal });
@@ -46,7 +51,12 @@ export async function anchorBatch(queue: AnchorQueue, chain: AnchorChainClient, 
   const tree = await merkleTree(newest.map(({ cid }) => CID.parse(cid)));
   const chainId = await chain.id();
   const { txHash, blockNumber } = await chain.anchor(tree.root);
-  const proof = await encodeCborBlock({ chainId, root: tree.root, txHash: transactionCid(txHash), txType: "f(bytes32)" });
+  const proof = await encodeCborBlock({
+    chainId,
+    root: tree.root,
+    txHash: transactionCid(txHash),
+    txType: "f(bytes32)",
+  });
   const atMs = Date.now();
   const anchored = await Promise.all(
     newest.map(async (request, index) => {

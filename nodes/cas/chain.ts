@@ -61,7 +61,10 @@ export class AnchorChainClient {
 }
 
 const receiptSchema = z.object({ status: z.string(), blockNumber: z.string() }).nullable();
-const responseSchema = z.object({ result: z.unknown().optional(), error: z.object({ message: z.string() }).optional() });
+const responseSchema = z.object({
+  result: z.unknown().optional(),
+  error: z.object({ message: z.string() }).optional(),
+});
 
 /** Returns the CID of a transaction: its keccak-256 hash with the eth-tx codec. */
 export const transactionCid = (txHash: string): CID =>

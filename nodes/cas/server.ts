@@ -3,7 +3,7 @@ import { bodyLimit } from "hono/body-limit";
 import { CID } from "multiformats/cid";
 import { z } from "zod";
 import type { AnchorChainClient } from "./chain.ts";
-import type { AnchorRequest, AnchorQueue } from "./queue.ts";
+import type { AnchorQueue, AnchorRequest } from "./queue.ts";
 import { genesisCidOf } from "./stream-id.ts";
 
 const requestSchema = z.object({ streamId: z.string(), cid: z.string(), timestamp: z.string().optional() });

@@ -7,7 +7,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Peer, readPeers, requireEnvVariable } from "./peers.ts";
-import { bootstrapEdges, type BootstrapMethod, bootstrapMethods } from "./topology.ts";
+import { type BootstrapMethod, bootstrapEdges, bootstrapMethods } from "./topology.ts";
 
 const connectTimeoutMs = 240_000;
 const requestTimeoutMs = 30_000;
@@ -20,13 +20,19 @@ async function main(): Promise<number> {
   const n = Number(requireEnvVariable("BOOTSTRAP_N"));
   const seed = Number(process.env.BOOTSTRAP_SEED ?? "0");
   if (!bootstrapMethods.includes(method) || !Number.isInteger(n) || n < 1 || !Number.isInteger(seed)) {
-    log("BOOTSTRAP_METHOD, BOOTSTRAP_N or BOOTSTRAP_SEED cannot be used", { method, n, seed, methods: bootstrapMethods });
+    log("BOOTSTRAP_METHOD, BOOTSTRAP_N or BOOTSTRAP_SEED cannot be used", {
+      method,
+      n,
+      seed,
+      methods: bootstrapMethods,
+    });
     return 3;
   }
   const peers = await readPeers(requireEnvVariable("BOOTSTRAP_PEERS_PATH"));
   const until = Date.now() + connectTimeoutMs;
   await Promise.all(peers.map((peer) => waitForPeer(peer, until)));
-  for (const { from, to } of bootstrapEdges(method, n, peers.length, seed)) await connect(peers[from], peers[to], until);
+  for (const { from, to } of bootstrapEdges(method, n, peers.length, seed))
+    await connect(peers[from], peers[to], until);
   const isolated = await findIsolatedPeers(peers);
   log("done", { peers: peers.length, method, n, isolated });
   return isolated.length === 0 || peers.length < 2 ? 0 : 4;

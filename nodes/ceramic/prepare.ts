@@ -10,7 +10,7 @@
 import { access, readFile, rename, writeFile } from "node:fs/promises";
 import { type KeyPair, libp2pPrivateKey, openSshPrivateKey, peerKey } from "./identity.ts";
 import { type Peer, readPeers, requireEnvVariable } from "./peers.ts";
-import { bootstrapEdges, type BootstrapMethod } from "./topology.ts";
+import { type BootstrapMethod, bootstrapEdges } from "./topology.ts";
 
 interface DaemonConfig {
   readonly node: Readonly<Record<string, unknown>>;

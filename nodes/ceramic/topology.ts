@@ -21,10 +21,18 @@ export interface Edge {
  */
 export function bootstrapEdges(method: BootstrapMethod, n: number, peers: number, seed: number): Edge[] {
   const all = Array.from({ length: peers }, (_, index) => index);
-  return all.flatMap((from) => chooseTargets(method, from, Math.min(n, peers - 1), all, seed).map((to) => ({ from, to })));
+  return all.flatMap((from) =>
+    chooseTargets(method, from, Math.min(n, peers - 1), all, seed).map((to) => ({ from, to })),
+  );
 }
 
-function chooseTargets(method: BootstrapMethod, from: number, n: number, all: readonly number[], seed: number): number[] {
+function chooseTargets(
+  method: BootstrapMethod,
+  from: number,
+  n: number,
+  all: readonly number[],
+  seed: number,
+): number[] {
   switch (method) {
     case "ring":
       return Array.from({ length: n }, (_, step) => (from + step + 1) % all.length);

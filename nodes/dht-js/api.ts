@@ -54,7 +54,13 @@ type Handler = (request: IncomingMessage, response: ServerResponse, argument: st
 export function createDhtApi(lookups: DhtOperations, unready: () => string | undefined): RequestListener {
   const durations = new DurationMetrics();
 
-  const report = (request: IncomingMessage, response: ServerResponse, cid: string, step: string, outcome: DhtOperationResult) => {
+  const report = (
+    request: IncomingMessage,
+    response: ServerResponse,
+    cid: string,
+    step: string,
+    outcome: DhtOperationResult,
+  ) => {
     durations.add(step === "provide" ? "provide_duration" : "retrieval_ttfpr", schedulerOf(request), outcome);
     const measured = { Duration: Math.max(1, Math.round(outcome.durationMs * 1e6)), Error: outcome.failure };
     respond(response, 200, {

@@ -14,9 +14,9 @@ import { createLibp2p } from "libp2p";
 import type { CID } from "multiformats/cid";
 import { messageOf } from "../../schema/errors.ts";
 import { log } from "../shared/log.ts";
-import type { DhtOperations, DhtOperationResult } from "./api.ts";
+import type { DhtOperationResult, DhtOperations } from "./api.ts";
 import { memberId, memberKey } from "./identity.ts";
-import { LookupTracker } from "./route.ts";
+import { LookupTracker } from "./lookup-tracker.ts";
 import type { BootstrapPeer, DhtMemberSettings } from "./settings.ts";
 
 const provideTimeoutMs = 180_000;
@@ -100,7 +100,13 @@ export class Member implements DhtOperations {
     } catch (error) {
       failure = messageOf(error);
     }
-    return { durationMs: performance.now() - start, failure, peersAsked: route.peersQueried, hops: route.hops, records: 0 };
+    return {
+      durationMs: performance.now() - start,
+      failure,
+      peersAsked: route.peersQueried,
+      hops: route.hops,
+      records: 0,
+    };
   }
 
   /** Publishes the record once and returns the number of peers that stored it. */

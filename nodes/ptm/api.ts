@@ -4,10 +4,10 @@ import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
 import { log } from "../shared/log.ts";
 import { envelopeSchema } from "./envelope.ts";
+import { HttpError } from "./http-error.ts";
 import { fromBase64, toBase64 } from "./keys.ts";
 import type { Manager } from "./manager.ts";
 import type { Metrics } from "./metrics.ts";
-import { HttpError } from "./problem.ts";
 import type { PayloadStore } from "./store.ts";
 
 /** The API that the manager implements: Constellation's, or version 1 of Tessera's. */

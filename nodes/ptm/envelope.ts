@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import nacl from "tweetnacl";
 import { z } from "zod";
+import { HttpError } from "./http-error.ts";
 import { fromBase64, type KeyPair, toBase64 } from "./keys.ts";
-import { HttpError } from "./problem.ts";
 
 /**
  * A message between two members, encrypted with NaCl's box using the sender's private key and the receiver's public

@@ -1,10 +1,10 @@
 import { messageOf } from "../../schema/errors.ts";
-import { sealEnvelope, type Envelope, openEnvelope } from "./envelope.ts";
+import { type Envelope, openEnvelope, sealEnvelope } from "./envelope.ts";
+import { HttpError } from "./http-error.ts";
 import { fromBase64, type KeyPair, toBase64 } from "./keys.ts";
 import type { Metrics } from "./metrics.ts";
-import { hashOf, decryptPayload, type SealedPayload, seal, resealForParties, sealedSchema } from "./payload.ts";
+import { decryptPayload, hashOf, resealForParties, type SealedPayload, seal, sealedSchema } from "./payload.ts";
 import type { Peer, Peers } from "./peers.ts";
-import { HttpError } from "./problem.ts";
 import type { PayloadStore } from "./store.ts";
 
 /**

@@ -76,7 +76,11 @@ export function payloadFor(sealed: SealedPayload, party: string): SealedPayload 
  * @throws Error if the payload is not addressed to this key or was altered.
  */
 export function decryptPayload(sealed: SealedPayload, own: KeyPair): Uint8Array {
-  const payload = nacl.secretbox.open(fromBase64(sealed.cipherText), fromBase64(sealed.nonce), decryptPayloadKey(sealed, own));
+  const payload = nacl.secretbox.open(
+    fromBase64(sealed.cipherText),
+    fromBase64(sealed.nonce),
+    decryptPayloadKey(sealed, own),
+  );
   if (payload === null) {
     throw new Error("the encrypted payload was altered");
   }

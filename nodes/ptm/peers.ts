@@ -2,11 +2,11 @@ import { readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
-import { sealEnvelope, envelopeSchema, openEnvelope } from "./envelope.ts";
+import { envelopeSchema, openEnvelope, sealEnvelope } from "./envelope.ts";
+import { HttpError } from "./http-error.ts";
 import { type KeyPair, toBase64 } from "./keys.ts";
 import type { Metrics } from "./metrics.ts";
 import { hashOf, payloadFor, type SealedPayload } from "./payload.ts";
-import { HttpError } from "./problem.ts";
 
 const peersSchema = z.strictObject({
   peers: z

@@ -2,8 +2,8 @@ import { createHash, randomUUID } from "node:crypto";
 import { mkdir, open, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { messageOf } from "../../schema/errors.ts";
+import { HttpError } from "./http-error.ts";
 import { hashBytes, hashOf, type SealedPayload, sealedSchema } from "./payload.ts";
-import { HttpError } from "./problem.ts";
 
 /**
  * Stores payloads on disk, one file per payload, named after its hash. Each file starts with the SHA-256 of the

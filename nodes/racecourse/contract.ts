@@ -187,7 +187,10 @@ export async function sendCall(
  *
  * @throws CallRejectedError if the transaction was reverted because another one changed the race first
  */
-export async function findMinedTransaction(node: JsonRpcProvider, transaction: string): Promise<MinedTransaction | undefined> {
+export async function findMinedTransaction(
+  node: JsonRpcProvider,
+  transaction: string,
+): Promise<MinedTransaction | undefined> {
   const receipt = await node.send("eth_getTransactionReceipt", [transaction]);
   if (receipt === null) return undefined;
   if (Number(receipt.status) !== 1) throw new CallRejectedError(conflictMessage);

@@ -4,22 +4,22 @@ import { messageOf } from "../../schema/errors.ts";
 import { log } from "../shared/log.ts";
 import type { Accounts } from "./accounts.ts";
 import {
-  ContractMissingError,
-  findContract,
-  horses,
-  type ContractMethod,
-  type MinedTransaction,
-  findMinedTransaction,
-  type RaceEvent,
   CallRejectedError,
+  type ContractMethod,
+  ContractMissingError,
+  deployContract,
+  findContract,
+  findMinedTransaction,
+  horses,
+  type MinedTransaction,
+  type RaceEvent,
+  type RaceState,
   readEvents,
   readPoints,
   readRaceState,
-  type RaceState,
   sendCall,
-  deployContract,
 } from "./contract.ts";
-import { nodeWithHighestBlock, type NodeStatus, WatchedNode } from "./nodes.ts";
+import { type NodeStatus, nodeWithHighestBlock, WatchedNode } from "./nodes.ts";
 
 /** A temporary failure. The request may succeed later, and the message is shown to the player. */
 export class UnavailableError extends Error {}
@@ -129,7 +129,8 @@ export class RaceController {
       const transaction = await sendCall(node.rpc, wallet, contract, method, args);
       return await this.#waitUntilMined(transaction);
     } catch (error) {
-      if (error instanceof CallRejectedError || error instanceof UnavailableError || isRpcErrorResponse(error)) throw error;
+      if (error instanceof CallRejectedError || error instanceof UnavailableError || isRpcErrorResponse(error))
+        throw error;
       throw new UnavailableError("The node went away. Look, and try again.", { cause: error });
     }
   }
@@ -142,7 +143,8 @@ export class RaceController {
     const until = Date.now() + transactionTimeoutMs;
     while (Date.now() < until && !this.#stop.signal.aborted) {
       const node = nodeWithHighestBlock(this.#nodes);
-      const mined = node === undefined ? undefined : await findMinedTransaction(node.rpc, transaction).catch(ignoreTransientError);
+      const mined =
+        node === undefined ? undefined : await findMinedTransaction(node.rpc, transaction).catch(ignoreTransientError);
       if (mined !== undefined) return mined;
       await sleep(200);
     }

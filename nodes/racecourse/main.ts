@@ -9,7 +9,11 @@ import { parseSettings } from "./settings.ts";
 async function main(): Promise<void> {
   const settings = parseSettings(process.env);
   const accounts = deriveAccounts(await readFile(settings.RACECOURSE_KEY_FILE, "utf8"), settings.RACECOURSE_PLAYERS);
-  const course = new RaceController({ nodes: settings.RACECOURSE_NODES, accounts, pollMs: settings.RACECOURSE_POLL_MS });
+  const course = new RaceController({
+    nodes: settings.RACECOURSE_NODES,
+    accounts,
+    pollMs: settings.RACECOURSE_POLL_MS,
+  });
   course.start();
   const server = await startServer(course, settings.RACECOURSE_HTTP_PORT);
   log("info", "the racecourse serves", { port: server.port, nodes: settings.RACECOURSE_NODES });

@@ -47,7 +47,8 @@ export class WatchedNode {
     try {
       const height = await this.rpc.getBlockNumber();
       const peers = await this.#tryCall("net_peerCount");
-      const steady = this.status.up && this.#pollCount % identityRefreshPolls !== 0 ? this.status : await this.#identity();
+      const steady =
+        this.status.up && this.#pollCount % identityRefreshPolls !== 0 ? this.status : await this.#identity();
       this.#pollCount += 1;
       const { client, role, consensus } = steady;
       this.status = { name, up: true, height, peers: peers && Number(peers), client, role, consensus };

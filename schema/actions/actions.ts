@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type ValidationFinding, orMore, valueRange } from "../advice/fixes.ts";
+import { orMore, type ValidationFinding, valueRange } from "../advice/fixes.ts";
 import { blockEvents, normalizeTrigger } from "../faults/timing.ts";
 import { durationSchema } from "../units.ts";
 import { type Upgrade, versionsOf, versionText } from "./upgrades.ts";

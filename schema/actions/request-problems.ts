@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { type ValidationFinding, collectFindings, orMore } from "../advice/fixes.ts";
+import { collectFindings, orMore, type ValidationFinding } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
-import { shareMemberCount, targetMemberCount, faultTraits, type WrittenTarget } from "../faults/faults.ts";
+import { faultTraits, shareMemberCount, targetMemberCount, type WrittenTarget } from "../faults/faults.ts";
 import { recoveredAtMs } from "../faults/overlaps.ts";
 import { faultOccurrences } from "../faults/timing.ts";
 import { memberSelectionProblems } from "../links/problems.ts";
@@ -14,7 +14,10 @@ const clientSchema = z.object({
 });
 
 /** Returns a problem for each request action that cannot be sent or cannot get a response. */
-export function requestProblems({ network, workload, actions, faults }: Experiment, system: AnySystem): ValidationFinding[] {
+export function requestProblems(
+  { network, workload, actions, faults }: Experiment,
+  system: AnySystem,
+): ValidationFinding[] {
   const members = system.members(network);
   const { ports, connector } = clientSchema.parse(network.system === "custom" ? system.client?.(network) : {});
   const isAll = (target: WrittenTarget) =>

@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import { acceptsPlainText } from "../files/preserve-scalars.ts";
 import { childOf, isNode, type JsonSchema, schemaNodesAt } from "../json-schema.ts";
-import { type ValidationFinding, orMore, SuggestedValue, valueRange, yamlText } from "./fixes.ts";
+import { orMore, SuggestedValue, type ValidationFinding, valueRange, yamlText } from "./fixes.ts";
 
 type Issue = z.core.$ZodIssue;
 type Nodes = readonly JsonSchema[];

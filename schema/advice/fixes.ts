@@ -14,7 +14,11 @@ export function toProblem({ fix, ...finding }: ValidationFinding): Problem {
   const text = remedies
     .map((remedy) => (typeof remedy === "string" ? remedy : formatEdit(remedy, finding.path)))
     .join(", or ");
-  return { ...finding, fix: `${text.charAt(0).toUpperCase()}${text.slice(1)}.`, edits: edits.map(unwrapSuggestedValues) };
+  return {
+    ...finding,
+    fix: `${text.charAt(0).toUpperCase()}${text.slice(1)}.`,
+    edits: edits.map(unwrapSuggestedValues),
+  };
 }
 
 /** Formats an edit as a clause. The problem's own path, `problemPath`, is not repeated in the text. */
@@ -44,7 +48,8 @@ export type ValidationFinding = Omit<Problem, "fix"> & {
 };
 
 /** Returns the findings of the checks that failed. Write each check as `isWrong && {path, rule, fix}`. */
-export const collectFindings = (...checks: readonly (ValidationFinding | false)[]): ValidationFinding[] => checks.filter((check) => check !== false);
+export const collectFindings = (...checks: readonly (ValidationFinding | false)[]): ValidationFinding[] =>
+  checks.filter((check) => check !== false);
 
 /** A suggested value in an edit, with custom display text such as `5s or more`. */
 export class SuggestedValue {

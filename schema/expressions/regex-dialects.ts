@@ -5,7 +5,7 @@
  */
 
 import { patternError } from "./regex.ts";
-import { tokenCodePoint, PatternError, escapePattern, type Token, tokenize } from "./regex-syntax.ts";
+import { escapePattern, PatternError, type Token, tokenCodePoint, tokenize } from "./regex-syntax.ts";
 
 /** The meaning of a pattern in another tool. */
 export interface PatternInterpretation {
@@ -77,7 +77,9 @@ function fromLogQl(query: string): string | undefined {
       const texts = [...operands.matchAll(new RegExp(quoted, "g"))].map(([text]) =>
         text.startsWith("`") ? text.slice(1, -1) : text.slice(1, -1).replaceAll(/\\([\\"])/g, "$1"),
       );
-      const sources = texts.map((text) => (kind === "~" ? text : kind === "=" ? escapePattern(text) : fromWildcards(text)));
+      const sources = texts.map((text) =>
+        kind === "~" ? text : kind === "=" ? escapePattern(text) : fromWildcards(text),
+      );
       return { isWanted: sign === "|", source: sources.join("|") };
     },
   );
@@ -108,7 +110,9 @@ export function logPatternError(pattern: string): PatternError | undefined {
     return new PatternError("it is a LogQL query", fromLogQl(pattern));
   }
   const tokens = topLevelTokens(pattern);
-  if (tokens.some((token, index) => tokenCodePoint(token) === 10 && !/^([*?]|\{0)/.test(tokens[index + 1]?.text ?? ""))) {
+  if (
+    tokens.some((token, index) => tokenCodePoint(token) === 10 && !/^([*?]|\{0)/.test(tokens[index + 1]?.text ?? ""))
+  ) {
     const [firstLine] = pattern.split(/\n|\\n/);
     return new PatternError("it requires a line break, but lines are matched one at a time", firstLine);
   }

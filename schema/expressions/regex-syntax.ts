@@ -82,7 +82,10 @@ const foreignEscapes: Readonly<Record<string, string>> = {
 };
 
 /** Returns an error and a replacement for a token that an engine would accept with an unintended meaning. */
-function findTokenMistake({ text, inClass }: Token, groups: number): readonly [why: string, instead: string] | undefined {
+function findTokenMistake(
+  { text, inClass }: Token,
+  groups: number,
+): readonly [why: string, instead: string] | undefined {
   if (/^\[\[:[<>]:\]\]$/.test(text)) return ["is a word boundary only in BSD grep", "\\b"];
   if (!inClass && posixName.test(text)) return ["is a character class only inside brackets", `[${text}]`];
   if (/^\[[=.].+\]$/.test(text))

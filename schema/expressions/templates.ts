@@ -237,7 +237,9 @@ export const expressionField = (language: ExpressionLanguage, ...types: ResultTy
  * @param text The schema that validates the raw string
  */
 export const templateField = (language: ExpressionLanguage, text: z.ZodType<string> = plainText) =>
-  text.pipe(z.string().superRefine((text, context) => reportCompileError(context, () => compileTemplate(text, language))));
+  text.pipe(
+    z.string().superRefine((text, context) => reportCompileError(context, () => compileTemplate(text, language))),
+  );
 
 function reportCompileError(context: z.RefinementCtx, compile: () => unknown): void {
   try {

@@ -1,5 +1,5 @@
 import { sortActionsByTime } from "../actions/actions.ts";
-import { type ValidationFinding, collectFindings } from "../advice/fixes.ts";
+import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
 import type { AnySystem } from "../systems/index.ts";
 import { type BlockEvent, isBlockEvent } from "./timing.ts";

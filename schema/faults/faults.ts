@@ -109,7 +109,9 @@ export const memberFaultKinds = Object.keys(memberFaults) as [MemberFaultKind, .
 export const kindNeeds = (kind: FaultKind, need: FaultNeed): boolean =>
   faultTraits[kind].needs?.includes(need) === true;
 /** The member fault kinds that every system supports. */
-export const commonFaultKinds = memberFaultKinds.filter((one) => !kindNeeds(one, "volumes") && !kindNeeds(one, "neighbors"));
+export const commonFaultKinds = memberFaultKinds.filter(
+  (one) => !kindNeeds(one, "volumes") && !kindNeeds(one, "neighbors"),
+);
 /** Additional kinds for systems whose members have volumes. */
 export const volumeFaultKinds = memberFaultKinds.filter((kind) => kindNeeds(kind, "volumes"));
 

@@ -63,7 +63,8 @@ const linksSchema = (roles: Roles, validators?: Validators) => {
     });
 };
 
-const packetShareSchema = (what: string) => share.meta({ description: `Share of the packets that ${what}.`, examples: [0.05] });
+const packetShareSchema = (what: string) =>
+  share.meta({ description: `Share of the packets that ${what}.`, examples: [0.05] });
 
 interface LinkFaultDefinition<Fields extends z.core.$ZodShape> extends FaultDefinition<Fields> {
   /** The change to each affected link. The run specification and the evidence store this shape. */
@@ -153,7 +154,13 @@ export const linkFaultKinds = Object.keys(linkFaults) as [LinkFaultKind, ...Link
 function linkFault<Kind extends LinkFaultKind>(kind: Kind, links: ReturnType<typeof linksSchema>) {
   const fields: (typeof linkFaults)[Kind]["fields"] = linkFaults[kind].fields;
   return z
-    .strictObject({ ...faultTimingFields, for: faultDuration("Duration.", "10s"), kind: z.literal(kind), links, ...fields })
+    .strictObject({
+      ...faultTimingFields,
+      for: faultDuration("Duration.", "10s"),
+      kind: z.literal(kind),
+      links,
+      ...fields,
+    })
     .meta({ description: linkFaults[kind].description });
 }
 

@@ -1,6 +1,6 @@
-import { type ValidationFinding, collectFindings, orMore } from "../advice/fixes.ts";
-import { isTopologySelector, splitTopologySelector, formatTopologySelector } from "../placement/zones.ts";
-import { shareMemberCount, targetMemberCount, type FaultKind, faultTraits, type WrittenTarget } from "./faults.ts";
+import { collectFindings, orMore, type ValidationFinding } from "../advice/fixes.ts";
+import { formatTopologySelector, isTopologySelector, splitTopologySelector } from "../placement/zones.ts";
+import { type FaultKind, faultTraits, shareMemberCount, targetMemberCount, type WrittenTarget } from "./faults.ts";
 import { faultOccurrences, type Repeat } from "./timing.ts";
 
 interface Fault {

@@ -120,7 +120,9 @@ export const withDeadline = <Fault extends { readonly at: number; readonly for?:
 ): Fault => (fault.at === noDeadline ? { ...fault, at: Math.max(0, endMs - (fault.for ?? 0)) } : fault);
 
 /** Expands a repeating fault into its occurrences, each with its own start time. */
-export function faultOccurrences<Fault extends { readonly at: number; readonly repeat?: Repeat }>(fault: Fault): Fault[] {
+export function faultOccurrences<Fault extends { readonly at: number; readonly repeat?: Repeat }>(
+  fault: Fault,
+): Fault[] {
   const { every, times } = fault.repeat ?? { every: 0, times: 1 };
   return Array.from({ length: times }, (_, index) => ({ ...fault, at: fault.at + index * every }));
 }

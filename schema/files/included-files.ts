@@ -2,7 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { dirname, isAbsolute, resolve } from "node:path";
 import { type Document, isMap, isPair, isScalar, type Scalar, visit } from "yaml";
-import { InputError, messageOf, fileInputError } from "../errors.ts";
+import { fileInputError, InputError, messageOf } from "../errors.ts";
 import { bundleModule, compressModule, importsOnlyBuiltins } from "./bundled-module.ts";
 import { decodeText } from "./yaml-checks.ts";
 
@@ -91,7 +91,11 @@ function prepareConnectorModule(path: string, bytes: Buffer, at: string): string
       throw fileInputError(at, `${path} has ${size} bytes with its imports; the limit is ${maxBundleBytes}.`, fix);
     const compressed = compressModule(bundle);
     if (compressed.length <= maxModuleBytes) return compressed;
-    throw fileInputError(at, `${path} has ${compressed.length} bytes after compression; the limit is ${maxModuleBytes}.`, fix);
+    throw fileInputError(
+      at,
+      `${path} has ${compressed.length} bytes after compression; the limit is ${maxModuleBytes}.`,
+      fix,
+    );
   } catch (error) {
     if (error instanceof InputError) throw error;
     const fix = "Fix its imports, or install the packages next to it.";

@@ -9,7 +9,7 @@ import {
   visit,
   YAMLParseError,
 } from "yaml";
-import { InputError, messageOf, fileInputError } from "../errors.ts";
+import { fileInputError, InputError, messageOf } from "../errors.ts";
 import { yamlProblems } from "./yaml-checks.ts";
 
 type Options = ParseOptions & DocumentOptions & SchemaOptions;

@@ -34,7 +34,9 @@ export function preserveScalarSource(
     if (acceptsPlainText(schemaNodesAt(root, path))) return text;
     const digits = typeof found === "number" ? exactDigitsIfRounded(found, String(text)) : undefined;
     if (digits === undefined) return found;
-    const isExact = path.some((_, depth) => schemaNodesAt(root, path.slice(0, depth + 1)).some((node) => node.exactNumbers));
+    const isExact = path.some((_, depth) =>
+      schemaNodesAt(root, path.slice(0, depth + 1)).some((node) => node.exactNumbers),
+    );
     if (isExact) return bracedNumber(digits);
     if (Math.abs(Number(found)) > Number.MAX_SAFE_INTEGER) rounded(path, digits, Number(found));
     return found;

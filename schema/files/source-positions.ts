@@ -6,7 +6,10 @@ import type { Problem } from "../errors.ts";
 export type Locate = (path: Path) => string | undefined;
 
 /** Adds the source location to a problem. Uses `segments`, if present, because keys in `path` may contain dots. */
-export function withSourceLocation({ segments, ...problem }: Problem & { readonly segments?: Path }, locate: Locate): Problem {
+export function withSourceLocation(
+  { segments, ...problem }: Problem & { readonly segments?: Path },
+  locate: Locate,
+): Problem {
   const at = locate(segments ?? parsePath(problem.path));
   return { ...problem, ...(at === undefined ? {} : { at }) };
 }

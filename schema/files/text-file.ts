@@ -1,5 +1,5 @@
 import { createReadStream } from "node:fs";
-import { messageOf, fileInputError } from "../errors.ts";
+import { fileInputError, messageOf } from "../errors.ts";
 
 /**
  * The maximum size of a file to read. It allows for the experiment in a run folder, which has all included files
@@ -36,7 +36,8 @@ async function readWithLimit(stream: AsyncIterable<Buffer>, name: string): Promi
   let size = 0;
   for await (const chunk of stream) {
     size += chunk.length;
-    if (size > maxFileBytes) throw fileInputError(name, `it is larger than ${maxFileBytes / 2 ** 20} MiB.`, "Name the right file.");
+    if (size > maxFileBytes)
+      throw fileInputError(name, `it is larger than ${maxFileBytes / 2 ** 20} MiB.`, "Name the right file.");
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);

@@ -1,5 +1,5 @@
 import type { LineCounter, YAMLParseError } from "yaml";
-import { formatProblem, type Problem, fileInputError } from "../errors.ts";
+import { fileInputError, formatProblem, type Problem } from "../errors.ts";
 
 /**
  * Decodes a file as UTF-8, or as UTF-16 if it has that byte-order mark, as files saved on Windows may. Converts line

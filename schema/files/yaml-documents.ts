@@ -12,10 +12,10 @@ import {
   visit,
 } from "yaml";
 import { type Path, pathText } from "../advice/zod-issues.ts";
-import { InputError, messageOf, fileInputError } from "../errors.ts";
+import { fileInputError, InputError, messageOf } from "../errors.ts";
 import { includeFiles } from "./included-files.ts";
 import { parseYamlFile } from "./parse-yaml.ts";
-import { type Locate, createLocator } from "./source-positions.ts";
+import { createLocator, type Locate } from "./source-positions.ts";
 
 /** YAML tags that serialize numbers with their source text, so that `01234` stays `01234`. */
 const customTags = (tags: Tags): Tags =>

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { basename, resolve } from "node:path";
 import { z } from "zod";
-import { repoRelativePath, imageNameSlug } from "./folder-image.ts";
+import { imageNameSlug, repoRelativePath } from "./folder-image.ts";
 import { type PackagesImage, packagesImage } from "./packages-image.ts";
 
 const packageName = z.string().regex(/^[a-z0-9]+([.-][a-z0-9]+)*$/, {

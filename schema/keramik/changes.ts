@@ -1,7 +1,7 @@
 import { parsePath } from "../advice/zod-issues.ts";
 import { InputError } from "../errors.ts";
 import { schemaKeysAt, writtenJsonSchema } from "../json-schema.ts";
-import { type Resource, keramikSchemas } from "./resources.ts";
+import { keramikSchemas, type Resource } from "./resources.ts";
 
 /** The Keramik resources that make up one experiment. */
 export interface SelectedResources {

@@ -47,7 +47,10 @@ const limits = {
  * The experiment takes the Network's name, so that several Simulations can run on one deployed network. `users` is a
  * count per peer if the Simulation uses `runTime`, and a total for all peers if it uses the legacy `run_time`.
  */
-export function convertKeramik(network: KeramikNetwork, simulation: KeramikSimulation | undefined): ConvertedExperiment {
+export function convertKeramik(
+  network: KeramikNetwork,
+  simulation: KeramikSimulation | undefined,
+): ConvertedExperiment {
   const { replicas } = network.spec;
   const defaultIpfs = chooseDefaultIpfs(network.spec, simulation);
   const load = simulation === undefined ? defaultLoad() : loadOf(simulation, replicas);
@@ -237,7 +240,10 @@ const hasFeed = ({ operations }: CeramicScenario): boolean =>
   operations.create !== undefined || operations.update !== undefined;
 
 /** Returns the problems that prevent the Simulation from running on the Network. */
-function compatibilityProblems({ metadata, spec: network }: KeramikNetwork, simulation: KeramikSimulation): KeramikProblem[] {
+function compatibilityProblems(
+  { metadata, spec: network }: KeramikNetwork,
+  simulation: KeramikSimulation,
+): KeramikProblem[] {
   const { metadata: own, spec } = simulation;
   const { replicas } = network;
   const isKubo = groupsIn(network).some(({ ipfs }) => ipfs !== undefined && ipfsKindOf(ipfs) === "go");
@@ -356,7 +362,10 @@ export type DefaultIpfs = "rust" | "go" | "either";
  * Chooses the IPFS implementation for groups that specify none. Block scenarios need kubo and event scenarios need
  * ceramic-one. The two cannot be mixed, because their peers would not exchange data.
  */
-export function chooseDefaultIpfs({ ceramic }: KeramikNetwork["spec"], simulation: KeramikSimulation | undefined): DefaultIpfs {
+export function chooseDefaultIpfs(
+  { ceramic }: KeramikNetwork["spec"],
+  simulation: KeramikSimulation | undefined,
+): DefaultIpfs {
   const scenario: CeramicScenario | undefined = ceramicScenarios[simulation?.spec.scenario as CeramicScenarioName];
   if (scenario?.operations.recon_event !== undefined) return "rust";
   const isKubo = [ceramic ?? []].flat().some(({ ipfs }) => ipfs !== undefined && ipfsKindOf(ipfs) === "go");

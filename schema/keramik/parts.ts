@@ -50,7 +50,12 @@ const go = z.strictObject({ ...commonIpfsFields, commands: z.array(z.string()).o
  * legacy format.
  */
 export const ipfs = z
-  .strictObject({ kind: z.enum(["rust", "go"]).optional(), ...commonIpfsFields, rust: rust.optional(), go: go.optional() })
+  .strictObject({
+    kind: z.enum(["rust", "go"]).optional(),
+    ...commonIpfsFields,
+    rust: rust.optional(),
+    go: go.optional(),
+  })
   .superRefine((written, context) => {
     const ways = [written.kind, written.rust, written.go].filter((way) => way !== undefined);
     if (ways.length !== 1) {

@@ -1,13 +1,20 @@
 import type { z } from "zod";
-import { type Path, parseOptions, pathText, zodErrorToProblems, parsePath } from "../advice/zod-issues.ts";
-import { InputError, formatNameList, type Problem, fileInputError } from "../errors.ts";
+import { type Path, parseOptions, parsePath, pathText, zodErrorToProblems } from "../advice/zod-issues.ts";
+import { fileInputError, formatNameList, InputError, type Problem } from "../errors.ts";
 import { type Locate, withSourceLocation } from "../files/source-positions.ts";
 import { joinDocuments } from "../files/yaml-documents.ts";
 import { writtenJsonSchema } from "../json-schema.ts";
-import { type SelectedResources, applyKeramikOverrides } from "./changes.ts";
+import { applyKeramikOverrides, type SelectedResources } from "./changes.ts";
 import { type AssumedFields, convertKeramik, type KeramikProblem } from "./convert.ts";
 import type { KeramikNetwork } from "./network.ts";
-import { type KeramikKind, kindOf, type Resource, readAsKubernetes, keramikSchemas, resourceToYaml } from "./resources.ts";
+import {
+  type KeramikKind,
+  keramikSchemas,
+  kindOf,
+  type Resource,
+  readAsKubernetes,
+  resourceToYaml,
+} from "./resources.ts";
 
 /** Keramik resources converted to an experiment that has not been validated yet. */
 export interface KeramikExperiment {
@@ -57,7 +64,9 @@ export function readKeramik(
     files: [...new Set(used.map(({ document }) => document.file))],
     warnings: [
       ...converted.warnings.map(withLocation),
-      ...resources.filter((resource) => !used.includes(resource)).map((resource) => ignoredResourceWarning(resource, chosen)),
+      ...resources
+        .filter((resource) => !used.includes(resource))
+        .map((resource) => ignoredResourceWarning(resource, chosen)),
     ],
     translateProblem: (problem) => toKeramikProblem(problem, network, simulation),
   };
@@ -116,7 +125,9 @@ function validateResources(chosen: SelectedResources) {
     const written = readAsKubernetes(resource);
     const { data, error } = schema.safeParse(written, parseOptions);
     problems.push(
-      ...(error ? zodErrorToProblems(error, writtenJsonSchema(schema), written) : []).map((problem) => withSourceLocation(problem, locate)),
+      ...(error ? zodErrorToProblems(error, writtenJsonSchema(schema), written) : []).map((problem) =>
+        withSourceLocation(problem, locate),
+      ),
     );
     return data === undefined ? undefined : { value: data, locate };
   };
@@ -146,7 +157,11 @@ const origins: readonly (readonly [RegExp, "network" | "simulation", (...found: 
 /** Matches an experiment path in the message of a problem. */
 const sectionPath = /\b(?:network|workload|observe)(?:\.\w+|\[\d+\])+/g;
 
-function toKeramikProblem(problem: Problem, network: ValidatedResource<KeramikNetwork>, simulation: ValidatedResource<unknown> | undefined): Problem {
+function toKeramikProblem(
+  problem: Problem,
+  network: ValidatedResource<KeramikNetwork>,
+  simulation: ValidatedResource<unknown> | undefined,
+): Problem {
   const found = originOf(problem.path, network);
   if (found === undefined) return problem;
   const at = (found.document === "network" ? network : simulation)?.locate(found.segments);

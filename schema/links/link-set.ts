@@ -115,7 +115,8 @@ export function linksOf({ links, linkGroups }: LinkFaultFields): LinkSet | undef
   return set;
 }
 
-export const hasAffectedLinks = ({ links, linkGroups }: LinkFaultFields): boolean => (linkGroups ?? links) !== undefined;
+export const hasAffectedLinks = ({ links, linkGroups }: LinkFaultFields): boolean =>
+  (linkGroups ?? links) !== undefined;
 
 /**
  * Adds the list of individual links to a fault's evidence, unless it would be too long. The conductor itself keeps only

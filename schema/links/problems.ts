@@ -21,7 +21,13 @@ export function linkProblems(links: LinkChoice, network: Network, path: string):
   if (typeof links === "string") {
     return members >= minMembersByPattern[links]
       ? []
-      : [{ path, rule: `${links} needs ${minMembersByPattern[links]} members, and there are ${members}.`, fix: { [path]: "all" } }];
+      : [
+          {
+            path,
+            rule: `${links} needs ${minMembersByPattern[links]} members, and there are ${members}.`,
+            fix: { [path]: "all" },
+          },
+        ];
   }
   const ends = Object.entries(links).flatMap(([name, value]: [string, LinkEnd | readonly LinkEnd[]]) =>
     Array.isArray(value)

@@ -1,6 +1,11 @@
 import type { ValidationFinding } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
-import { hasEmptyAlternative, logPatternError, otherInterpretations, disambiguatePattern } from "../expressions/regex-dialects.ts";
+import {
+  disambiguatePattern,
+  hasEmptyAlternative,
+  logPatternError,
+  otherInterpretations,
+} from "../expressions/regex-dialects.ts";
 import { escapePattern } from "../expressions/regex-syntax.ts";
 
 const patternsIn = ({ objectives, faults }: Experiment): (readonly [path: string, pattern: string])[] => [

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type ValidationFinding, SuggestedValue } from "../advice/fixes.ts";
+import { SuggestedValue, type ValidationFinding } from "../advice/fixes.ts";
 import type { Edit } from "../errors.ts";
 import type { LinkEnd } from "../links/links.ts";
 import { maxMemberPods } from "./member-pods.ts";
@@ -135,7 +135,10 @@ export function validatorTargets(validators: Validators | undefined, defaultCoun
     .transform(({ role, count = defaultCount }, context) => {
       const all = role === "honest" ? honestOrdinals(validators) : [...twinOrdinals(validators), ...validators.twins];
       if (all.length >= (count ?? 1)) return { ordinals: all.slice(0, count) };
-      return addTargetIssue(context, `the network has ${all.length} pods with the role ${role}, as set by network.twins`);
+      return addTargetIssue(
+        context,
+        `the network has ${all.length} pods with the role ${role}, as set by network.twins`,
+      );
     });
   const weight = z
     .strictObject({
@@ -145,7 +148,9 @@ export function validatorTargets(validators: Validators | undefined, defaultCoun
     })
     .transform(({ weight }, context) => {
       const ordinals = selectByWeight(weight, validators);
-      return ordinals.length > 0 ? { ordinals } : addTargetIssue(context, `no member has ${weight} of the voting weight`);
+      return ordinals.length > 0
+        ? { ordinals }
+        : addTargetIssue(context, `no member has ${weight} of the voting weight`);
     });
   return [role, weight];
 }

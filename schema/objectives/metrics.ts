@@ -56,7 +56,9 @@ export const stagedMetricName = (metric: string, stage: string): string => `${me
 export function parseMetric(name: string, system: MeasuredSystem, checkers = checkersOf(system)): Metric | undefined {
   const [whole = name, stage] = name.split(" during ");
   const metric =
-    parseRunMetric(whole, system, checkers) ?? parseFamilyMetric(whole, system, checkers) ?? parseOperationMetric(whole, system);
+    parseRunMetric(whole, system, checkers) ??
+    parseFamilyMetric(whole, system, checkers) ??
+    parseOperationMetric(whole, system);
   if (stage === undefined || metric === undefined) return metric;
   const { subject, measure = "", checker } = metric;
   const hasStages = subject === "success_ratio" || (checker === undefined && stagedMeasures.includes(measure));
@@ -70,7 +72,11 @@ const entryOf = <Value>(record: Readonly<Record<string, Value>>, key: string): V
   Object.hasOwn(record, key) ? record[key] : undefined;
 
 /** Parses a run-level metric, which may be restricted to parts of the network. */
-function parseRunMetric(name: string, system: MeasuredSystem, checkers: readonly RegisteredChecker[]): Metric | undefined {
+function parseRunMetric(
+  name: string,
+  system: MeasuredSystem,
+  checkers: readonly RegisteredChecker[],
+): Metric | undefined {
   const [subject = "", ...scopes] = name.split(".");
   const ofSystem = entryOf(system.metrics, subject);
   const checker = ofSystem === undefined ? checkers.find(({ metrics }) => Object.hasOwn(metrics, subject)) : undefined;

@@ -6,7 +6,7 @@ import { logMetric, logPattern } from "../logs/member-logs.ts";
 import { promqlSchema } from "../observe/promql.ts";
 import { parseDuration, parseRate } from "../units.ts";
 import type { MetricKind } from "./metric-names.ts";
-import { stagedMetricName, metricForms, metricNames, parseMetric, runMetricsOf } from "./metrics.ts";
+import { metricForms, metricNames, parseMetric, runMetricsOf, stagedMetricName } from "./metrics.ts";
 
 const writtenBound = z.union([z.string(), z.number()]);
 

@@ -1,5 +1,5 @@
 import { sampleOf } from "../advice/field-advice.ts";
-import { type ValidationFinding, orMore } from "../advice/fixes.ts";
+import { orMore, type ValidationFinding } from "../advice/fixes.ts";
 import { rulesOfMetric } from "../checkers/experiment-rules.ts";
 import type { Edit } from "../errors.ts";
 import type { Experiment } from "../experiment.ts";
@@ -7,12 +7,17 @@ import { faultOccurrences } from "../faults/timing.ts";
 import { schemaNodesAt, writtenJsonSchema } from "../json-schema.ts";
 import { scrapeIntervalMs } from "../results/telemetry-files.ts";
 import type { AnySystem } from "../systems/index.ts";
-import { type ExpectedOperations, expectedOperations, minExpectedOperations, maxExpectedOperations } from "../workload/expected-load.ts";
-import { totalDurationMs, levelsOf, type TimeWindow, namedWindows } from "../workload/schedule.ts";
+import {
+  type ExpectedOperations,
+  expectedOperations,
+  maxExpectedOperations,
+  minExpectedOperations,
+} from "../workload/expected-load.ts";
+import { levelsOf, namedWindows, type TimeWindow, totalDurationMs } from "../workload/schedule.ts";
 import { type PercentileName, percentileNames } from "./metric-names.ts";
 import { parseMetric } from "./metrics.ts";
 import type { Objective } from "./objectives.ts";
-import { failoverRequirements, judgedOperations, operationsNeeded, failoverOperations } from "./sample-requirements.ts";
+import { failoverOperations, failoverRequirements, judgedOperations, operationsNeeded } from "./sample-requirements.ts";
 
 type Advice = Pick<ValidationFinding, "rule" | "fix">;
 
@@ -78,7 +83,11 @@ export const objectiveWarnings = (experiment: Experiment, system: AnySystem): Va
   });
 
 /** Returns a warning if an objective requires a higher rate than the load offers, which no network could reach. */
-function unreachableRateWarnings(experiment: Experiment, system: AnySystem, { metric, min, stage, place }: ObjectiveWithPath): Advice[] {
+function unreachableRateWarnings(
+  experiment: Experiment,
+  system: AnySystem,
+  { metric, min, stage, place }: ObjectiveWithPath,
+): Advice[] {
   const { operations, arrival } = experiment.workload;
   if (!("rate" in arrival) || min === undefined || parseMetric(metric, system)?.measure !== "rate") return [];
   const names = judgedOperations(metric, system, Object.keys(operations));
@@ -110,7 +119,11 @@ const collectObjectiveFindings = (
   });
 
 /** Returns the reasons why an objective would have no data, such as a missing operation, fault or measurement. */
-function missingDataProblems(experiment: Experiment, system: AnySystem, { metric, place }: ObjectiveWithPath): Advice[] {
+function missingDataProblems(
+  experiment: Experiment,
+  system: AnySystem,
+  { metric, place }: ObjectiveWithPath,
+): Advice[] {
   const { network, workload, faults, actions } = experiment;
   const sent = Object.keys(workload.operations);
   const judged = judgedOperations(metric, system, sent);
@@ -168,7 +181,11 @@ interface OperationShortfall {
   readonly advice: Advice;
 }
 
-function findOperationShortfall(experiment: Experiment, system: AnySystem, objective: ObjectiveWithPath): OperationShortfall | undefined {
+function findOperationShortfall(
+  experiment: Experiment,
+  system: AnySystem,
+  objective: ObjectiveWithPath,
+): OperationShortfall | undefined {
   const { metric } = objective;
   const neededOf = rulesOfMetric(parseMetric(metric, system))?.operationsNeeded;
   const { needed, expected, remedies } =
@@ -177,7 +194,12 @@ function findOperationShortfall(experiment: Experiment, system: AnySystem, objec
       : metric === "failover"
         ? failoverSampleSize(experiment, system)
         : percentileSampleSize(experiment, system, objective)) ?? {};
-  if (needed === undefined || expected === undefined || remedies === undefined || minExpectedOperations(expected) >= needed) {
+  if (
+    needed === undefined ||
+    expected === undefined ||
+    remedies === undefined ||
+    minExpectedOperations(expected) >= needed
+  ) {
     return undefined;
   }
   const isSure = maxExpectedOperations(expected) < needed && neededOf === undefined; // Older versions accepted such files.
@@ -247,7 +269,10 @@ function failoverSampleSize(experiment: Experiment, system: AnySystem): SampleSi
   return {
     needed: failoverRequirements.writesBefore,
     expected: expectedOperations(experiment, system, names, [{ fromMs: 0, toMs: beforeMs }]),
-    remedies: (factor) => [...longerPhaseEdits("warmup", factor * beforeMs - firstMs), ...higherRateEdits(experiment, factor)],
+    remedies: (factor) => [
+      ...longerPhaseEdits("warmup", factor * beforeMs - firstMs),
+      ...higherRateEdits(experiment, factor),
+    ],
   };
 }
 
@@ -272,7 +297,8 @@ const formatCount = (count: number): string => Math.round(count).toLocaleString(
 
 /** Returns a warning if the measure phase ends too soon after the last fault to confirm that it caused no outage. */
 function lateFaultWarnings({ workload: { phases }, faults, actions }: Experiment, { metric }: Objective): Advice[] {
-  const leftMs = phases.measure - Math.max(...[...faults, ...actions].map((one) => faultOccurrences(one).at(-1)?.at ?? 0));
+  const leftMs =
+    phases.measure - Math.max(...[...faults, ...actions].map((one) => faultOccurrences(one).at(-1)?.at ?? 0));
   return metric !== "failover" || leftMs >= failoverRequirements.onsetMs
     ? []
     : [

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { durationSchema, sizeSchema } from "../units.ts";
-import { promqlSchema, analyzePromql } from "./promql.ts";
+import { analyzePromql, promqlSchema } from "./promql.ts";
 import { replicationSchema } from "./replication.ts";
 
 const tracesSchema = z

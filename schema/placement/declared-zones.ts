@@ -1,8 +1,14 @@
-import { type ValidationFinding, collectFindings } from "../advice/fixes.ts";
+import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import { formatNameList } from "../errors.ts";
 import type { Experiment } from "../experiment.ts";
 import type { Toleration } from "./section.ts";
-import { mapTopologySelectors, resolveTopologySelector, type TopologySelector, splitTopologySelector, findTopologySelectors } from "./zones.ts";
+import {
+  findTopologySelectors,
+  mapTopologySelectors,
+  resolveTopologySelector,
+  splitTopologySelector,
+  type TopologySelector,
+} from "./zones.ts";
 
 type WithPlacement = Pick<Experiment, "placement">;
 
@@ -31,7 +37,9 @@ export const topologySelectorsOf = ({ faults, actions }: Pick<Experiment, "fault
       ? findTopologySelectors(fault.links, `faults[${index}].links`)
       : findTopologySelectors(fault.target, `faults[${index}].target`),
   ),
-  ...actions.flatMap(({ request }, index) => findTopologySelectors(request?.target, `actions[${index}].request.target`)),
+  ...actions.flatMap(({ request }, index) =>
+    findTopologySelectors(request?.target, `actions[${index}].request.target`),
+  ),
 ];
 
 /** True if faults select zones by the labels of nodes. */

@@ -79,7 +79,10 @@ export function formatTopologySelector(place: TopologySelector): string {
  * @param names The node or zone of each member, by ordinal
  * @returns The members, or the reason why there are none
  */
-export function resolveTopologySelector(place: TopologySelector, names: ReadonlyMap<number, string>): Ordinals | string {
+export function resolveTopologySelector(
+  place: TopologySelector,
+  names: ReadonlyMap<number, string>,
+): Ordinals | string {
   const [kind, which] = splitTopologySelector(place);
   const name = typeof which === "string" ? which : names.get(which.of);
   const ordinals = [...names].flatMap(([ordinal, own]) => (own === name ? ordinal : []));
@@ -91,16 +94,27 @@ export function resolveTopologySelector(place: TopologySelector, names: Readonly
 }
 
 /** Returns a deep copy of a value, such as a target or a link selection, with each topology selector replaced. */
-export function mapTopologySelectors<Value>(value: Value, replace: (place: TopologySelector, path: string) => unknown, path = ""): Value {
+export function mapTopologySelectors<Value>(
+  value: Value,
+  replace: (place: TopologySelector, path: string) => unknown,
+  path = "",
+): Value {
   if (isTopologySelector(value)) return replace(value, path) as Value;
-  if (Array.isArray(value)) return value.map((one, index) => mapTopologySelectors(one, replace, `${path}[${index}]`)) as Value;
+  if (Array.isArray(value))
+    return value.map((one, index) => mapTopologySelectors(one, replace, `${path}[${index}]`)) as Value;
   if (typeof value !== "object" || value === null) return value;
-  const entries = Object.entries(value).map(([key, one]) => [key, mapTopologySelectors(one, replace, `${path}.${key}`)]);
+  const entries = Object.entries(value).map(([key, one]) => [
+    key,
+    mapTopologySelectors(one, replace, `${path}.${key}`),
+  ]);
   return Object.fromEntries(entries);
 }
 
 /** Returns the topology selectors in a target or a link selection, with their paths. */
-export function findTopologySelectors(value: unknown, path = ""): { readonly place: TopologySelector; readonly path: string }[] {
+export function findTopologySelectors(
+  value: unknown,
+  path = "",
+): { readonly place: TopologySelector; readonly path: string }[] {
   const found: { place: TopologySelector; path: string }[] = [];
   mapTopologySelectors(value, (place, at) => found.push({ place, path: at }), path);
   return found;

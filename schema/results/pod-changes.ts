@@ -51,7 +51,10 @@ export function podChanges({ spec, conductor }: ConductorRecord): PodChange[] {
 }
 
 /** Returns the members that had no pod when the load started, except those that the experiment adds or starts later. */
-function missingAtStart({ spec, conductor: { startAtMs, faults } }: ConductorRecord, pods: readonly PodRecord[]): string[] {
+function missingAtStart(
+  { spec, conductor: { startAtMs, faults } }: ConductorRecord,
+  pods: readonly PodRecord[],
+): string[] {
   const first = spec.endpoints.filter(({ ordinal }) => ordinal < (spec.members ?? Number.POSITIVE_INFINITY));
   const added = faults.flatMap(({ kind, members }) =>
     faultTraits[kind].changes === "membership" || faultTraits[kind].startsLate ? members.map(({ pod }) => pod) : [],
@@ -79,7 +82,11 @@ function containerExitChanges({ pod, uid, ends }: PodRecord, faults: readonly Fa
   });
 }
 
-function podDeletionChanges(record: PodRecord, pods: readonly PodRecord[], faults: readonly FaultEvidence[]): PodChange[] {
+function podDeletionChanges(
+  record: PodRecord,
+  pods: readonly PodRecord[],
+  faults: readonly FaultEvidence[],
+): PodChange[] {
   const { pod, uid, revision, seenAtMs, goneAtMs: atMs, goneBecause: why } = record;
   if (atMs === null) return [];
   const next = pods.find((other) => other.pod === pod && other.seenAtMs >= atMs && other.uid !== uid);

@@ -119,7 +119,11 @@ const plannedLinkFault = z.strictObject({
 });
 
 /** A change of the number of members to `replicas`. */
-const plannedResize = z.strictObject({ ...plannedTimingFields, kind: z.literal("reconfigure"), replicas: z.int().min(1) });
+const plannedResize = z.strictObject({
+  ...plannedTimingFields,
+  kind: z.literal("reconfigure"),
+  replicas: z.int().min(1),
+});
 
 /** A rolling upgrade of members. */
 const plannedUpgrade = z.strictObject({

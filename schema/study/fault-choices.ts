@@ -89,7 +89,10 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
 /**
  * Returns true if the experiment is valid with the given faults, which are in their input form and include their times.
  */
-export function isValidWithFaults(experiment: Experiment, written: readonly Readonly<Record<string, unknown>>[]): boolean {
+export function isValidWithFaults(
+  experiment: Experiment,
+  written: readonly Readonly<Record<string, unknown>>[],
+): boolean {
   const { faults } = schemaFor(experiment.network.system, experiment.network, false).shape;
   const parsed = faults.safeParse(written);
   if (!parsed.success) return false;

@@ -74,7 +74,8 @@ export const runFindingsSchema = z.strictObject({
 export type RunFindings = z.output<typeof runFindingsSchema>;
 
 /** Returns true if a fault of a run was proved to have taken effect. */
-export const tookEffect = ({ atMs, isUnproved }: RunFindings["faults"][number]): boolean => atMs !== null && !isUnproved;
+export const tookEffect = ({ atMs, isUnproved }: RunFindings["faults"][number]): boolean =>
+  atMs !== null && !isUnproved;
 
 /** Returns true if the network survived a run: the run is conclusive, found no failure, and a fault took effect. */
 export const survived = (seen: RunFindings | undefined): boolean =>

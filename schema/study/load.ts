@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { basename, dirname, isAbsolute, join } from "node:path";
 import { isScalar } from "yaml";
 import { type Path, parseOptions, zodErrorToProblems } from "../advice/zod-issues.ts";
-import { InputError, type Problem, fileInputError } from "../errors.ts";
+import { fileInputError, InputError, type Problem } from "../errors.ts";
 import type { WrittenFaultKind } from "../faults/faults.ts";
 import { exactDigitsIfRounded, rawNumber } from "../files/exact-numbers.ts";
 import { parseYaml } from "../files/parse-yaml.ts";
@@ -14,9 +14,9 @@ import { writtenJsonSchema } from "../json-schema.ts";
 import { type Changes, type LoadedExperiment, loadExperiment } from "../load.ts";
 import { systemOf } from "../systems/index.ts";
 import { type FaultChoice, faultChoices, recoveryWaitMs } from "./fault-choices.ts";
-import { type FaultSearchSettings, defaultRecoverMs } from "./fault-search.ts";
-import { type SearchRange, searchRange } from "./quantities.ts";
+import { defaultRecoverMs, type FaultSearchSettings } from "./fault-search.ts";
 import { combinationsOf, type Settings, settingsText } from "./record.ts";
+import { type SearchRange, searchRange } from "./search-range.ts";
 import { type Study, studySchema } from "./study.ts";
 
 /** One combination of the values that vary. */
@@ -248,7 +248,8 @@ async function loadPoints(
         if (!(error instanceof InputError)) throw error;
         for (const problem of error.problems) {
           const segments = studyPathOf(problem.path, all, range);
-          const located = problem.at === "--set" ? withSourceLocation({ ...problem, segments }, document.locate) : problem;
+          const located =
+            problem.at === "--set" ? withSourceLocation({ ...problem, segments }, document.locate) : problem;
           const key = `${located.path}: ${located.rule}`;
           if (!problems.has(key))
             problems.set(key, { ...located, rule: `${located.rule.replace(/\.$/, "")} (with ${settingsText(all)}).` });

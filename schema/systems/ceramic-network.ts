@@ -122,7 +122,7 @@ export function ceramicGroups({ groups, replicas }: CeramicSection) {
 export const withChosenIpfs = (network: CeramicSection, pulls: boolean): CeramicSection => ({
   ...network,
   groups: network.groups.map(({ pulledIpfs, ...group }) => {
-    // A network that was deployed with kubo keeps it. `keepAssumed` signals this by changing `pulledIpfs.kind`.
+    // A network that was deployed with kubo keeps it. `keepDeployedDefaults` signals this by changing `pulledIpfs.kind`.
     const isPulled = pulls && pulledIpfs?.kind === "rust";
     return isPulled ? { ...group, ipfs: { ...pulledIpfs, storage: group.ipfs.storage } } : group;
   }),

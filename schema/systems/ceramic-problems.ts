@@ -1,6 +1,12 @@
 import type { z } from "zod";
-import { type ValidationFinding, orMore } from "../advice/fixes.ts";
-import { type CeramicSection, ceramicGroups, deploysAnchorService, isPublicNetwork, maxCeramicPeers } from "./ceramic-network.ts";
+import { orMore, type ValidationFinding } from "../advice/fixes.ts";
+import {
+  type CeramicSection,
+  ceramicGroups,
+  deploysAnchorService,
+  isPublicNetwork,
+  maxCeramicPeers,
+} from "./ceramic-network.ts";
 import type { ceramicParameters } from "./ceramic-workload.ts";
 import type { Load } from "./system.ts";
 
@@ -104,7 +110,10 @@ function anchorProblems({ networkType, casApiUrl, ethRpcUrl, cas }: CeramicSecti
 }
 
 /** Returns a problem for each operation that has no documents to work on or that the peers do not support. */
-export function ceramicLoadProblems({ groups }: CeramicSection, { operations, parameters }: CeramicLoad): ValidationFinding[] {
+export function ceramicLoadProblems(
+  { groups }: CeramicSection,
+  { operations, parameters }: CeramicLoad,
+): ValidationFinding[] {
   const problems: ValidationFinding[] = [];
   const documentOperation = ["update", "read", "query"].find((name) => operations[name] !== undefined);
   if (documentOperation !== undefined && parameters.documents === 0) {

@@ -45,7 +45,10 @@ export const ceramic = defineSystem({
       : undefined,
   network: ceramicNetwork,
   parameters: ceramicParameters,
-  timeAroundLoad: ({ anchors }) => ({ beforeMs: 0, afterMs: anchors === undefined ? 0 : anchors.wait * 1000 + anchorCheckMs }),
+  timeAroundLoad: ({ anchors }) => ({
+    beforeMs: 0,
+    afterMs: anchors === undefined ? 0 : anchors.wait * 1000 + anchorCheckMs,
+  }),
   members: ({ replicas }) => replicas,
   holders: ({ replicas }) => ({ peer: replicas }),
   cpuLimit: cpuLimitOf,

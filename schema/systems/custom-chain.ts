@@ -1,7 +1,7 @@
 import { z } from "zod";
-import { expressionField, ExpressionLanguage } from "../expressions/templates.ts";
+import { ExpressionLanguage, expressionField } from "../expressions/templates.ts";
 import { durationSchema } from "../units.ts";
-import { responseLanguage, checkRequest, requestFields, usesVariable } from "./custom-requests.ts";
+import { checkRequest, requestFields, responseLanguage, usesVariable } from "./custom-requests.ts";
 
 /** The expression environment of the request for a block. */
 export const blockLanguage = new ExpressionLanguage({ height: "int" });

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { expressionField, ExpressionLanguage, templateField } from "../expressions/templates.ts";
+import { ExpressionLanguage, expressionField, templateField } from "../expressions/templates.ts";
 import { bracedNumber, digitsInBraces } from "../files/exact-numbers.ts";
 import { durationSchema } from "../units.ts";
 
@@ -22,7 +22,10 @@ const requestKinds = [...methods, "call"] as const;
 /**
  * Returns the schema fields of a request whose templates use the given variables. A request sets exactly one method.
  */
-export const requestFields = (language: ExpressionLanguage, examples: { readonly path: string; readonly text: string }) => ({
+export const requestFields = (
+  language: ExpressionLanguage,
+  examples: { readonly path: string; readonly text: string },
+) => ({
   ...(Object.fromEntries(
     methods.map((method) => [
       method,

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type ValidationFinding, collectFindings } from "../advice/fixes.ts";
+import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
 import { twinsOfProblem, twinsOfSchema, type Validators, weightsSchema } from "../network/validators.ts";
 

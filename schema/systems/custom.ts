@@ -1,27 +1,27 @@
 import { z } from "zod";
 import { createUpgradeSchema } from "../actions/upgrades.ts";
-import { type ValidationFinding, orMore } from "../advice/fixes.ts";
+import { orMore, type ValidationFinding } from "../advice/fixes.ts";
 import { commonFaultKinds, volumeFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
 import { weightsSchema } from "../network/validators.ts";
 import { valueSizeSchema } from "../workload/value-sizes.ts";
 import { chainRequestsIn, chainSchema } from "./custom-chain.ts";
-import { fileWarnings, fileSizeProblems } from "./custom-files.ts";
+import { fileSizeProblems, fileWarnings } from "./custom-files.ts";
 import {
+  builtImageName,
   cpuLimitOf,
   environment,
   image,
-  builtImageName,
   type PodSection,
   podFields,
   portsFor,
   programFields,
   secretsOf,
 } from "./custom-pods.ts";
+import { programTextWarnings } from "./custom-program-warnings.ts";
 import { operationSchema, prepareSchema, roleSchema } from "./custom-requests.ts";
 import { setupProblems, setupSchema } from "./custom-setup.ts";
-import { programTextWarnings } from "./custom-texts.ts";
 import { membersSchema, twinProblems, twinsSchema, validatorsIn } from "./custom-twins.ts";
 import { defineSystem, keyDistribution, nodeSelectorTerms } from "./system.ts";
 

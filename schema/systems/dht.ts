@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type ValidationFinding, collectFindings, orLess, orMore } from "../advice/fixes.ts";
+import { collectFindings, orLess, orMore, type ValidationFinding } from "../advice/fixes.ts";
 import { commonFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
@@ -50,7 +50,13 @@ export const dht = defineSystem({
     /** The median time to publish a record. */
     provide_time: { kind: "duration", operations: ["provide"], merge: "largest", scopes: clients },
     /** The median time until a lookup received its first provider record. */
-    first_record_time: { kind: "duration", operations: ["find"], merge: "largest", scopes: clients, pairs: lookupRoles },
+    first_record_time: {
+      kind: "duration",
+      operations: ["find"],
+      merge: "largest",
+      scopes: clients,
+      pairs: lookupRoles,
+    },
     /** The fraction of lookups that found a record. */
     found_ratio: { kind: "ratio", operations: ["find"], merge: "share", scopes: clients, pairs: lookupRoles },
     /** The mean number of referrals to the farthest peer that a lookup queried. */

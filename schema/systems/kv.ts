@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type ValidationFinding, orLess, orMore } from "../advice/fixes.ts";
+import { orLess, orMore, type ValidationFinding } from "../advice/fixes.ts";
 import { commonFaultKinds, volumeFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
 import { cpuSchema, durationSchema, formatBytes, sizeSchema } from "../units.ts";

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type ValidationFinding, collectFindings, orMore } from "../advice/fixes.ts";
+import { collectFindings, orMore, type ValidationFinding } from "../advice/fixes.ts";
 import { commonFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
@@ -180,7 +180,10 @@ function maxLinkCount(network: MeshTopology): number {
  * Returns a problem if the update rate exceeds what a machine can handle. Each write crosses every link, and most links
  * in both directions.
  */
-function trafficProblems(network: MeshTopology, { parameters: { interval } }: Load<{ readonly interval: number }>): ValidationFinding[] {
+function trafficProblems(
+  network: MeshTopology,
+  { parameters: { interval } }: Load<{ readonly interval: number }>,
+): ValidationFinding[] {
   const { graph, peers } = network;
   const perWrite = 2 * maxLinkCount(network) - peers + 1;
   const perSecond = Math.round((peers * perWrite * 1000) / interval);

@@ -1,4 +1,4 @@
-import { type ValidationFinding, orLess, orMore } from "../advice/fixes.ts";
+import { orLess, orMore, type ValidationFinding } from "../advice/fixes.ts";
 import { formatBytes } from "../units.ts";
 import type { Load } from "./system.ts";
 
@@ -31,7 +31,10 @@ function maxPutBytes(gas: number): number {
 const putOperations = ["contract_call", "private_transfer"];
 
 /** Returns a problem if a transaction would need more gas than the block gas limit. */
-export function gasProblems(gasLimit: number, { operations, parameters }: Load<{ valueSize: number }>): ValidationFinding[] {
+export function gasProblems(
+  gasLimit: number,
+  { operations, parameters }: Load<{ valueSize: number }>,
+): ValidationFinding[] {
   const { valueSize } = parameters;
   const operation = putOperations.find((name) => operations[name] !== undefined);
   const gas = putGas(valueSize);

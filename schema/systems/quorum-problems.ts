@@ -1,13 +1,20 @@
-import { type ValidationFinding, collectFindings, orLess, orMore, SuggestedValue, valueRange } from "../advice/fixes.ts";
+import {
+  collectFindings,
+  orLess,
+  orMore,
+  SuggestedValue,
+  type ValidationFinding,
+  valueRange,
+} from "../advice/fixes.ts";
 import type { FaultKind } from "../faults/faults.ts";
 import { gasProblems } from "./quorum-gas-costs.ts";
 import {
-  supportedPrivacyModes,
   contractLimitMs,
   hasBootnode,
   maxPerNodeStatefulSets,
   type QuorumSection as Network,
   quorumSize,
+  supportedPrivacyModes,
   validatorCount,
 } from "./quorum-network.ts";
 import { racecourseProblems } from "./quorum-racecourse.ts";
@@ -72,7 +79,10 @@ export function networkProblems(section: Network): ValidationFinding[] {
           path: "network.volumes",
           rule: "a single StatefulSet for all nodes can only use the cluster's storage.",
           fix: [
-            { "network.layout": "set-per-node", ...(nodes > maxPerNodeStatefulSets ? { "network.nodes": maxPerNodeStatefulSets } : {}) },
+            {
+              "network.layout": "set-per-node",
+              ...(nodes > maxPerNodeStatefulSets ? { "network.nodes": maxPerNodeStatefulSets } : {}),
+            },
             { "network.volumes": null },
           ],
         },

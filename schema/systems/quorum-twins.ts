@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { type ValidationFinding, collectFindings } from "../advice/fixes.ts";
+import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import { twinsOfProblem, type Validators } from "../network/validators.ts";
 import { type QuorumSection, quorumNetwork, validatorCount } from "./quorum-network.ts";
 

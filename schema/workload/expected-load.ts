@@ -1,6 +1,6 @@
 import type { Experiment } from "../experiment.ts";
 import type { AnySystem } from "../systems/index.ts";
-import { totalDurationMs, levelsOf, type TimeWindow, scheduleOf } from "./schedule.ts";
+import { levelsOf, scheduleOf, type TimeWindow, totalDurationMs } from "./schedule.ts";
 
 /** The number of operations that a load is expected to send in a period, estimated from the experiment file. */
 export interface ExpectedOperations {
@@ -20,9 +20,11 @@ const upperBoundSigmas = 5;
 const lowerBoundSigmas = 3;
 
 /** Returns an upper bound that the number of operations practically never exceeds. */
-export const maxExpectedOperations = ({ count, deviation }: ExpectedOperations): number => count + upperBoundSigmas * deviation + 1;
+export const maxExpectedOperations = ({ count, deviation }: ExpectedOperations): number =>
+  count + upperBoundSigmas * deviation + 1;
 /** Returns a lower bound that the number of operations rarely falls below. */
-export const minExpectedOperations = ({ count, deviation }: ExpectedOperations): number => count - lowerBoundSigmas * deviation;
+export const minExpectedOperations = ({ count, deviation }: ExpectedOperations): number =>
+  count - lowerBoundSigmas * deviation;
 
 /**
  * Estimates how many operations with the given names are sent in the given time windows. Returns undefined if this is
@@ -61,5 +63,7 @@ export function expectedOperations(
 }
 
 /** Returns the maximum number of operations that a closed load can start, or undefined if it has no think time. */
-const maxClosedLoopOperations = ({ users, thinkTime }: { readonly users: number; readonly thinkTime: number }, ms: number) =>
-  thinkTime === 0 ? undefined : users * (ms / thinkTime + 1);
+const maxClosedLoopOperations = (
+  { users, thinkTime }: { readonly users: number; readonly thinkTime: number },
+  ms: number,
+) => (thinkTime === 0 ? undefined : users * (ms / thinkTime + 1));

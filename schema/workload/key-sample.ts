@@ -24,7 +24,10 @@ const maxSampleBytes = 128 * 2 ** 20;
  *
  * @param parameters The workload's keys per worker and value size, if the system has these parameters
  */
-export function sampledKeysPerWorker(workers: number, { keys, valueSize }: Readonly<Record<string, unknown>> = {}): number {
+export function sampledKeysPerWorker(
+  workers: number,
+  { keys, valueSize }: Readonly<Record<string, unknown>> = {},
+): number {
   if (valueSize === undefined) return Math.ceil(maxSampledKeys / workers);
   const size = averageSize(valueSize as ValueSizes);
   const half = typeof keys === "number" ? (workers * keys * size) / 2 : maxSampleBytes;

@@ -13,7 +13,7 @@ import { freePorts } from "../../test/support/ports.ts";
 import type { FakeCluster } from "../../test/support/stubs/fake-nodes.ts";
 import { SimulatedAgents } from "../../test/support/stubs/simulated-agents.ts";
 import { startKubeletProxy, startSharedStore } from "../../test/support/stubs/simulated-members.ts";
-import { spawnMeasured, type ProcessUsage } from "./measure.ts";
+import { type ProcessUsage, spawnMeasured } from "./measure.ts";
 
 export const simulatedRunId = "20260115-120000";
 

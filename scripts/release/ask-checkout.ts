@@ -7,7 +7,7 @@ import type { Argument, Command, Option } from "commander";
 import { parse } from "yaml";
 import { z } from "zod";
 import { isStudy } from "../../schema/study/study.ts";
-import { type JsonSchema, type Variation, variationsOf, applyVariation } from "./variations.ts";
+import { applyVariation, type JsonSchema, type Variation, variationsOf } from "./variations.ts";
 
 /**
  * Inspects the interface of a checkout and prints it as JSON. It runs as a separate process, because two versions of
@@ -43,8 +43,11 @@ const argumentText = (argument: Argument): string => {
 
 /** Loads and describes all CLI commands. */
 async function commands(): Promise<CommandDescription> {
-  const { loadVerb, verbNames } = await importFromCheckout("cli/command-list.ts", "cli/verbs.ts");
-  const loaded = await Promise.all(verbNames.map(async (name: string) => [name, describe(await loadVerb(name))]));
+  const list = await importFromCheckout("cli/command-list.ts", "cli/verbs.ts");
+  // Older checkouts call the commands "verbs".
+  const names: string[] = list.cliCommandNames ?? list.verbNames;
+  const loadCommand = list.loadCommand ?? list.loadVerb;
+  const loaded = await Promise.all(names.map(async (name) => [name, describe(await loadCommand(name))]));
   return { arguments: [], options: ["-V, --version"], commands: Object.fromEntries(loaded) };
 }
 

@@ -1,9 +1,9 @@
 import { type Check, doctor } from "../../toolchain/doctor.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
-import { runCheck } from "../attempt.ts";
 import { kubeConfigOf, serverVersion } from "../kube-client.ts";
 import { defaultKubeconfig } from "../kubeconfig.ts";
 import type { TargetSettings } from "../module.ts";
+import { runCheck } from "../run-check.ts";
 
 /** Checks that this machine has the tools for an external cluster, and that the cluster responds. */
 export async function contextPreflight({ context }: TargetSettings): Promise<readonly Check[]> {

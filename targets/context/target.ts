@@ -2,7 +2,7 @@ import { EnvironmentError } from "../../schema/errors.ts";
 import { requireImages } from "../images.ts";
 import type { TargetProgram, TargetTraits } from "../module.ts";
 import { traitsFromOptions } from "../options.ts";
-import { checkedProvider, queryClusterTraits, inClusterProvider } from "../program-parts.ts";
+import { checkedProvider, inClusterProvider, queryClusterTraits } from "../providers.ts";
 
 const traits: TargetProgram["traits"] = (options): TargetTraits => ({
   name: "context",

@@ -1,6 +1,6 @@
 import { type Check, check } from "../../toolchain/doctor.ts";
-import type { ResourceAmounts, FreeCapacity } from "./free-capacity.ts";
-import { type ResourceRequirements, type PodRequests, sum } from "./needs.ts";
+import type { FreeCapacity, ResourceAmounts } from "./free-capacity.ts";
+import { type PodRequests, type ResourceRequirements, sum } from "./resource-requirements.ts";
 
 /**
  * The oldest supported Kubernetes minor version. Orrery's objects use native sidecars and StatefulSet volume retention.
@@ -15,7 +15,12 @@ const cpuTolerance = 1e-9; // This absorbs floating-point error in sums of fract
  * @param targetArgs The CLI options that select this cluster, each preceded by a space
  * @param autoscales True if the cluster adds nodes on demand, so that a lack of capacity is only a warning
  */
-export function capacityChecks(needs: ResourceRequirements, capacity: FreeCapacity, targetArgs = "", autoscales = false): Check[] {
+export function capacityChecks(
+  needs: ResourceRequirements,
+  capacity: FreeCapacity,
+  targetArgs = "",
+  autoscales = false,
+): Check[] {
   const warnIfAutoscaling = (found: Check): Check =>
     autoscales && found.status === "fail"
       ? { ...found, status: "warn", fix: "The cluster's autoscaler must add nodes, or the deployment times out." }
@@ -47,12 +52,15 @@ function permissionCheck({ refused }: FreeCapacity): Check {
 
 function freeCapacityCheck({ pods }: ResourceRequirements, capacity: FreeCapacity, targetArgs: string): Check {
   const requested = { cpu: sum(pods.map(({ cpu }) => cpu)), memory: sum(pods.map(({ memory }) => memory)) };
-  const fits = requested.cpu <= capacity.cpu + cpuTolerance && requested.memory <= capacity.memory && pods.length <= capacity.pods;
+  const fits =
+    requested.cpu <= capacity.cpu + cpuTolerance && requested.memory <= capacity.memory && pods.length <= capacity.pods;
   const closed = capacity.closedNodes.map((node) => `; ${node}`).join("");
   const left = `${formatAmounts(capacity, Math.floor)}, ${capacity.pods} pods left on ${capacity.nodes} node(s)${closed}`;
   const needed = `${pods.length} pods with ${formatAmounts(requested, Math.ceil)}${fits ? "" : describeLargestPod(pods, requested.memory > capacity.memory ? "memory" : "cpu")}`;
   const held = capacity.holders.map((one) => `${one.experiment} holds ${formatAmounts(one, Math.ceil)}`);
-  const destroy = capacity.holders.map(({ experiment }) => `\`npx orrery destroy ${experiment}${targetArgs}\``).join(" or ");
+  const destroy = capacity.holders
+    .map(({ experiment }) => `\`npx orrery destroy ${experiment}${targetArgs}\``)
+    .join(" or ");
   const fix =
     "Request fewer resources (replicas, workers, cpu, memory in the experiment), or use a larger cluster. If it adds nodes on demand, pass --target-option autoscaling=true with --context.";
   return check(

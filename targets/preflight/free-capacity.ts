@@ -7,10 +7,10 @@ import {
   type V1Node,
   type V1Pod,
 } from "@kubernetes/client-node";
-import { instanceLabel, hasOrreryLabels } from "../../components/kubernetes/labels.ts";
+import { hasOrreryLabels, instanceLabel } from "../../components/kubernetes/labels.ts";
 import type { Toleration } from "../../schema/placement/section.ts";
-import { withClusterErrors, serverVersion } from "../kube-client.ts";
-import { quantityToNumber, type PodSpec, requestsOf, sum } from "./needs.ts";
+import { serverVersion, withClusterErrors } from "../kube-client.ts";
+import { type PodSpec, quantityToNumber, requestsOf, sum } from "./resource-requirements.ts";
 
 /** An amount of CPU, in cores, and memory, in bytes. */
 export interface ResourceAmounts {
@@ -82,7 +82,8 @@ export async function freeCapacityOf(
     return free.length > 0 && Number.isFinite(sum(free)) && { attachments: sum(free) + ownVolumes };
   };
   const used = amountsOf(others);
-  const allocatable = (resource: string) => sum(schedulable.map(({ status }) => quantityToNumber(status?.allocatable?.[resource])));
+  const allocatable = (resource: string) =>
+    sum(schedulable.map(({ status }) => quantityToNumber(status?.allocatable?.[resource])));
   return {
     version,
     nodes: schedulable.length,
@@ -162,7 +163,10 @@ export function usableNodes(nodes: readonly V1Node[], tolerations: readonly Tole
 }
 
 /** Returns the reason why a node cannot schedule pods with these tolerations, or undefined if it can. */
-export function unschedulableReason({ spec, status }: V1Node, tolerations: readonly Toleration[] = []): string | undefined {
+export function unschedulableReason(
+  { spec, status }: V1Node,
+  tolerations: readonly Toleration[] = [],
+): string | undefined {
   if (status?.conditions?.some((one) => one.type === "Ready" && one.status === "True") !== true) return "is not ready";
   if (spec?.unschedulable === true) return "is cordoned";
   const taint = spec?.taints?.find(

@@ -6,7 +6,7 @@ import {
   KubernetesObjectApi,
 } from "@kubernetes/client-node";
 import { type Check, check } from "../../toolchain/doctor.ts";
-import { withClusterErrors, coreApi, statusMessageOf } from "../kube-client.ts";
+import { coreApi, statusMessageOf, withClusterErrors } from "../kube-client.ts";
 import { unschedulableReason } from "./free-capacity.ts";
 
 /** The Kubernetes objects of the fault agents. */
@@ -29,12 +29,21 @@ const linkFaultAlternatives =
 export async function linkAgentCheck(config: KubeConfig, { namespace, inside }: AgentObjects): Promise<Check> {
   return await withClusterErrors(config, async () => {
     const objects = [namespace, ...inside];
-    const reasons = await Promise.all([ipFamilyProblems(config), operatingSystemProblems(config), dryRunRejections(config, objects)]);
+    const reasons = await Promise.all([
+      ipFamilyProblems(config),
+      operatingSystemProblems(config),
+      dryRunRejections(config, objects),
+    ]);
     const needed = "IPv4, Linux on each node, and a namespace for privileged pods";
     const instead = (await hasChaosMesh(config))
       ? "This cluster has Chaos Mesh, which can replace the fault agents: --target-option networkFaults=chaos-mesh (targets context and eks). Or"
       : "Ask an administrator to allow it,";
-    return checkOf(reasons.flat(), "the cluster admits the fault agents", needed, `${instead} ${linkFaultAlternatives}`);
+    return checkOf(
+      reasons.flat(),
+      "the cluster admits the fault agents",
+      needed,
+      `${instead} ${linkFaultAlternatives}`,
+    );
   });
 }
 
@@ -65,7 +74,12 @@ export async function chaosMeshCheck(config: KubeConfig, role: KubernetesObject)
     const missing = (await hasChaosMesh(config)) ? [] : ["the cluster does not serve chaos-mesh.org/v1alpha1"];
     const reasons = await Promise.all([ipFamilyProblems(config), missing, dryRunRejections(config, [role])]);
     const needed = "IPv4, Chaos Mesh, and permission to use it";
-    return checkOf(reasons.flat(), "Chaos Mesh changes links between pods", needed, `Install Chaos Mesh, ${linkFaultAlternatives}`);
+    return checkOf(
+      reasons.flat(),
+      "Chaos Mesh changes links between pods",
+      needed,
+      `Install Chaos Mesh, ${linkFaultAlternatives}`,
+    );
   });
 }
 

@@ -2,7 +2,7 @@ import { CoreV1Api, type KubeConfig, RbacAuthorizationV1Api, type V1ObjectMeta }
 import { instanceLabel } from "../../components/kubernetes/labels.ts";
 import { type Check, check } from "../../toolchain/doctor.ts";
 import { withClusterErrors } from "../kube-client.ts";
-import type { GraphObject } from "./needs.ts";
+import type { GraphObject } from "./resource-requirements.ts";
 
 /**
  * Checks that every object of an experiment has a unique name. Derived names can collide. For example, the fault agents

@@ -3,7 +3,7 @@ import { formatNameList } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultNeed } from "../../schema/faults/definition.ts";
 import { type FaultKind, kindNeeds } from "../../schema/faults/faults.ts";
-import { topologySelectorsOf, readsZoneLabels, tolerationsOf } from "../../schema/placement/declared-zones.ts";
+import { readsZoneLabels, tolerationsOf, topologySelectorsOf } from "../../schema/placement/declared-zones.ts";
 import { splitTopologySelector, zoneLabel } from "../../schema/placement/zones.ts";
 import { type Check, check } from "../../toolchain/doctor.ts";
 import { usableNodes } from "./free-capacity.ts";
@@ -77,7 +77,8 @@ function faultLocationChecks(experiment: Experiment, nodes: readonly V1Node[]): 
     const [kind, which] = splitTopologySelector(place);
     const exists = typeof which === "string" ? known[kind].includes(which) : known[kind].length > 0;
     if (exists || (kind === "zone" && !readsZoneLabels(experiment))) return [];
-    const found = known[kind].length === 0 ? `no node has a ${kind}` : `the ${kind}s are ${formatNameList(known[kind])}`;
+    const found =
+      known[kind].length === 0 ? `no node has a ${kind}` : `the ${kind}s are ${formatNameList(known[kind])}`;
     return check(path, false, found, typeof which === "string" ? `${kind} ${which}` : `a ${kind}`, fixes[kind]);
   });
 }

@@ -2,7 +2,7 @@ import { type KubeConfig, StorageV1Api, type V1PersistentVolume, type V1StorageC
 import { dedicatedFileSystemKey, volumeProvisioner } from "../../components/kubernetes/labels.ts";
 import { networkSelector } from "../../schema/network/member-pods.ts";
 import { type Check, check } from "../../toolchain/doctor.ts";
-import { withClusterErrors, coreApi } from "../kube-client.ts";
+import { coreApi, withClusterErrors } from "../kube-client.ts";
 
 /** Matches the names of provisioners whose volumes are folders on a node or a file server. */
 const folderProvisioners = /local-path|hostpath|\bnfs\b|\befs\b|azurefile|cephfs|filestore/;
@@ -46,7 +46,9 @@ export async function powerFaultCheck(config: KubeConfig, { namespace, storageCl
       return check(name, false, found, needed, fix);
     }
     const wanted = classes.items.find(({ metadata }) =>
-      storageClass === undefined ? metadata?.annotations?.[defaultClassAnnotation] === "true" : metadata?.name === storageClass,
+      storageClass === undefined
+        ? metadata?.annotations?.[defaultClassAnnotation] === "true"
+        : metadata?.name === storageClass,
     );
     const problem = wanted === undefined ? undefined : problemOf(wanted);
     return check(name, problem === undefined, problem?.found ?? "volumes are file systems", needed, problem?.fix ?? "");

@@ -7,7 +7,7 @@ import { writeReports } from "../../analysis/report/write-reports.ts";
 import { studyFolder, writeStudy } from "../../analysis/study/folders.ts";
 import { writeStudyReports } from "../../analysis/study/reports.ts";
 import { analyse } from "../../analysis/summary.ts";
-import { type UiServer, serveUi } from "../../cli/ui/server.ts";
+import { serveUi, type UiServer } from "../../cli/ui/server.ts";
 import { browser, seriousFindings } from "../support/browser.ts";
 import { linesUntil, writeJournal } from "../support/results/journals.ts";
 import { makeRunFolder } from "../support/results/results.ts";

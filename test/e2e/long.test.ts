@@ -9,7 +9,7 @@ import { enterCommand, findInit, readClusterPathVariable } from "../../local/clu
 import { leftoversOf } from "../../local/cluster/leftovers.ts";
 import { clusterPaths } from "../../local/cluster/paths.ts";
 import { loadExperiment } from "../../schema/load.ts";
-import { isValidWithFaults, faultChoices } from "../../schema/study/fault-choices.ts";
+import { faultChoices, isValidWithFaults } from "../../schema/study/fault-choices.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { execute, orrery } from "../support/cli.ts";
@@ -63,7 +63,8 @@ describe.skipIf(!cluster.available)(`${minutes} minutes of load and faults`, () 
       if (choice === undefined) break;
       const atMs = (turn + 1) * betweenFaultsMs;
       const fault = writtenFault({ choice, gap: "later", atMs, ...(choice.lasts && { forMs: 5_000 }) });
-      if (isValidWithFaults(experiment, [...faults, fault] as Parameters<typeof isValidWithFaults>[1])) faults.push(fault);
+      if (isValidWithFaults(experiment, [...faults, fault] as Parameters<typeof isValidWithFaults>[1]))
+        faults.push(fault);
     }
     const phases = { warmup: "5s", measure: `${minutes}m`, cooldown: "2s" };
     const { source } = await loadExperiment(example, {
@@ -151,7 +152,9 @@ async function footprint(): Promise<Footprint> {
   const { init } = await findInit(paths);
   if (init === undefined) throw new Error("the cluster does not run");
   const [enter = "", ...args] = enterCommand("nsenter", init);
-  const rules = await execute(enter, [...args, "iptables-save"], { env: { PATH: await readClusterPathVariable(init) } });
+  const rules = await execute(enter, [...args, "iptables-save"], {
+    env: { PATH: await readClusterPathVariable(init) },
+  });
   expect(rules.code, rules.stderr).toBe(0);
   const pids = found.flatMap(({ kind, what }) => (kind === "process" ? Number.parseInt(what, 10) : []));
   const [memory, descriptors] = await Promise.all([

@@ -11,7 +11,7 @@ import type { BuiltImage } from "../../images/archives.ts";
 import { buildImages } from "../../images/build.ts";
 import { dockerfileCheck } from "../../images/dockerfile.ts";
 import { pullImage, pushImages, verifyImages } from "../../images/registry.ts";
-import { listClusterImages, importImages } from "../../local/cluster/index.ts";
+import { importImages, listClusterImages } from "../../local/cluster/index.ts";
 import { EnvironmentError } from "../../schema/errors.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { imageTools, resolveTools, type Tools } from "../../toolchain/toolchain.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { z } from "zod";
 import { groupKey } from "../../components/kubernetes/identity.ts";
-import { identityOf, buildGroupKeys } from "../../components/quorum/keys.ts";
+import { buildGroupKeys, identityOf } from "../../components/quorum/keys.ts";
 import { buildNetworkFiles } from "../../components/quorum/quorum-plan.ts";
 import { quorum } from "../../schema/systems/quorum.ts";
 import { OrreryHome } from "../../toolchain/home.ts";

@@ -1,6 +1,6 @@
 import type { V1PersistentVolume, V1PersistentVolumeClaimSpec, V1StatefulSet } from "@kubernetes/client-node";
 import type { RenderedResource } from "../../stacks/render.ts";
-import { quantityToNumber } from "../../targets/preflight/needs.ts";
+import { quantityToNumber } from "../../targets/preflight/resource-requirements.ts";
 
 /**
  * Effects of a change of graphs on data, read from the Kubernetes objects alone: claims by name, and whatever must stay

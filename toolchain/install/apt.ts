@@ -98,7 +98,11 @@ export async function downloadPackages<Result>(
 const fetchedLists = new Map<string, string>();
 
 /** Implements {@link downloadPackages}. The caller must hold the apt lock. */
-async function downloadWhileLocked(context: PackageContext, names: readonly string[], dependencies: DependencyMode): Promise<string[]> {
+async function downloadWhileLocked(
+  context: PackageContext,
+  names: readonly string[],
+  dependencies: DependencyMode,
+): Promise<string[]> {
   const { home, signal } = context;
   const config = await prepareApt(home);
   const problem = fetchedLists.get(home.apt) ?? (await updateLists(context, config));

@@ -1,6 +1,6 @@
 import { mkdir, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { type Manifest, createToolFolder } from "../cache.ts";
+import { createToolFolder, type Manifest } from "../cache.ts";
 import { run } from "../exec.ts";
 import { ifMissing } from "../files.ts";
 import { findProgram } from "../find-program.ts";

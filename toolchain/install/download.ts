@@ -83,7 +83,9 @@ async function continueTransfer(request: Download, task: string): Promise<void> 
   if (response.status !== 200 && response.status !== 206) {
     await response.body?.cancel();
     const isTransient = response.status >= 500 || response.status === 429;
-    throw new NetworkError(`${request.url} answers ${response.status} ${response.statusText}`, { isTransient: isTransient });
+    throw new NetworkError(`${request.url} answers ${response.status} ${response.statusText}`, {
+      isTransient: isTransient,
+    });
   }
   const offset = response.status === 206 ? existingBytes : 0;
   const file = await open(request.path, offset > 0 ? "a" : "w");

@@ -3,7 +3,7 @@ import { mkdir, rename, rm, stat, symlink } from "node:fs/promises";
 import { availableParallelism, homedir } from "node:os";
 import { join } from "node:path";
 import { EnvironmentError } from "../../schema/errors.ts";
-import { type Manifest, createToolFolder } from "../cache.ts";
+import { createToolFolder, type Manifest } from "../cache.ts";
 import { type ExecOptions, run } from "../exec.ts";
 import { ifMissing } from "../files.ts";
 import { findProgram } from "../find-program.ts";
@@ -12,7 +12,7 @@ import { minimumFreeBytes, requireDiskSpace } from "../home.ts";
 import { withLock } from "../lock.ts";
 import { runTask } from "../progress.ts";
 import { type GoBuild, linkerFlags, type ToolContext, type ToolSpec, type VersionProbe } from "../tool-spec.ts";
-import { type CompileTracker, compileTrackerFromList, stalePackagesFormat } from "./compile-work.ts";
+import { type CompileTracker, compileTrackerFromList, stalePackagesFormat } from "./compile-progress.ts";
 import { applySubstitutes } from "./go-substitutes.ts";
 
 /**
@@ -86,7 +86,10 @@ export async function runGoInstall(
 export async function requireGo(home: OrreryHome, program: string): Promise<void> {
   const found = await findProgram(goProbe, goEnvironment(home, process.env), {});
   if (found.programs !== undefined) return;
-  throw new EnvironmentError(`${program} cannot be built, because ${found.reason}.`, `${installGoFix} Or start Docker.`);
+  throw new EnvironmentError(
+    `${program} cannot be built, because ${found.reason}.`,
+    `${installGoFix} Or start Docker.`,
+  );
 }
 
 /**

@@ -5,7 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { z } from "zod";
 import { EnvironmentError } from "../../schema/errors.ts";
 import { hostArchitecture } from "../architecture.ts";
-import { recreateFolder, lookUpCacheFolder, type Manifest, sealCacheFolder } from "../cache.ts";
+import { lookUpCacheFolder, type Manifest, recreateFolder, sealCacheFolder } from "../cache.ts";
 import { exec, run } from "../exec.ts";
 import { type OrreryHome, requireDiskSpace } from "../home.ts";
 import { withLock } from "../lock.ts";

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { chmod, copyFile, mkdir, mkdtemp, rename, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { Response } from "undici";
-import { type Manifest, createToolFolder } from "../cache.ts";
+import { createToolFolder, type Manifest } from "../cache.ts";
 import { run } from "../exec.ts";
 import { httpGet, NetworkError, unreachableReason } from "../network.ts";
 import { forPlatform, type ReleaseFile, type ToolContext, type ToolSpec } from "../tool-spec.ts";

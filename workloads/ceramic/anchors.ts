@@ -80,7 +80,11 @@ export async function checkAnchors(
   };
   const replicated = (await mapLimited(sample, readFromOtherPeer, concurrency)).flat();
   await waitForAnchors(replicated, waitMs, stop);
-  const replies = await mapLimited(replicated, ({ id, peer }) => peer.read(id, { limitMs: requestLimitMs }), concurrency);
+  const replies = await mapLimited(
+    replicated,
+    ({ id, peer }) => peer.read(id, { limitMs: requestLimitMs }),
+    concurrency,
+  );
   const kinds = replies.flatMap((reply) => (reply.ok ? [anchorStateOf(reply.value.anchorStatus)] : []));
   const countOf = (kind: AnchorState): number => kinds.filter((one) => one === kind).length;
   return {

@@ -2,7 +2,7 @@ import { encodeCar } from "../../nodes/shared/car.ts";
 import type { Connector, OperationContext, Outcome } from "../core/connector.ts";
 import { derivedSeed, Signer } from "./did.ts";
 import { modelDefinition, newContent } from "./documents.ts";
-import { type IpfsBlock, createBlock, IpfsPeer } from "./ipfs.ts";
+import { createBlock, type IpfsBlock, IpfsPeer } from "./ipfs.ts";
 import { outcomeOf } from "./peer.ts";
 import { mapLimited, peerOf, retryUntil, type SetupContext } from "./setup.ts";
 import { documentGenesis, modelGenesis, streamId, streamTypes } from "./streams.ts";

@@ -3,7 +3,7 @@ import { type Connector, type OperationContext, type Outcome, overruled } from "
 import type { Random } from "../core/random.ts";
 import type { CreatedDocument } from "./anchors.ts";
 import type { Author, AuthoredDocument, AuthorPool } from "./authors.ts";
-import { type Content, randomChange, indexedFields, modelDefinition, patchOf } from "./documents.ts";
+import { type Content, indexedFields, modelDefinition, patchOf, randomChange } from "./documents.ts";
 import { type CallOptions, type CeramicPeer, outcomeOf, type Reply, type StreamState } from "./peer.ts";
 import { newDocument, type SetupContext } from "./setup.ts";
 import { commitId, documentChange, modelGenesis, streamId, streamTypes } from "./streams.ts";
@@ -34,7 +34,9 @@ export class DocumentOperations {
   constructor(place: SetupContext, pool: AuthorPool, order: WriteOrder) {
     this.#setup = place;
     this.#order = order;
-    this.#keepsDocuments = Object.keys(place.spec.operations).some((name) => ["update", "read", "query"].includes(name));
+    this.#keepsDocuments = Object.keys(place.spec.operations).some((name) =>
+      ["update", "read", "query"].includes(name),
+    );
     this.#models = new Set(pool.authors.flatMap(({ models }) => Object.values(models)));
     const asAuthor =
       (work: (author: Author, context: OperationContext) => Promise<Outcome>) =>
@@ -175,7 +177,11 @@ export class DocumentOperations {
     if (content.name === undefined || content[field] === undefined || model === undefined) {
       return outcomeOf(author.peer, failure("malformed"));
     }
-    const reply = await author.peer.query(model, { name: content.name, [field]: content[field] }, callOptionsOf(context));
+    const reply = await author.peer.query(
+      model,
+      { name: content.name, [field]: content[field] },
+      callOptionsOf(context),
+    );
     const found = reply.ok && reply.value.some((one) => isDeepStrictEqual(one, content));
     return reply.ok && !found ? outcomeOf(author.peer, failure("wrong_answer")) : outcomeOf(author.peer, reply);
   }
@@ -221,7 +227,10 @@ function isOverruled({ commit, after }: Change, log: StreamState["log"]): boolea
   return log[place]?.type === anchorCommitType && log.every(({ cid }) => cid !== commit);
 }
 
-const callOptionsOf = ({ headers, remainingMs }: OperationContext): CallOptions => ({ headers, limitMs: remainingMs() });
+const callOptionsOf = ({ headers, remainingMs }: OperationContext): CallOptions => ({
+  headers,
+  limitMs: remainingMs(),
+});
 
 /**
  * Picks a random item. The list is never empty, because parameters that would leave an author without documents are

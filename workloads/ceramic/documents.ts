@@ -7,8 +7,19 @@ export type Content = Readonly<Record<string, unknown>>;
 const stringField = (length: number) => ({ type: "string", maxLength: length });
 const integerField = (maximum: number) => ({ type: "integer", minimum: 0, maximum });
 
-const small = { creator: stringField(80), radius: integerField(99), red: integerField(254), green: integerField(254), blue: integerField(254) };
-const large = { creator: stringField(80), name: stringField(100), description: stringField(250), tpe: integerField(1_000_000) };
+const small = {
+  creator: stringField(80),
+  radius: integerField(99),
+  red: integerField(254),
+  green: integerField(254),
+  blue: integerField(254),
+};
+const large = {
+  creator: stringField(80),
+  name: stringField(100),
+  description: stringField(250),
+  tpe: integerField(1_000_000),
+};
 /** The JSON Schema properties of each document shape. They match Keramik's models. */
 const properties = { small, large, kilobyte: { ...large, name: stringField(600), description: stringField(600) } };
 
@@ -50,7 +61,12 @@ export function newContent(shape: DocumentShape, creator: string, index: number,
     case "large":
       return { creator, name: randomString(random, 20), description: String(index), tpe: 10 * (index + 1) };
     case "kilobyte":
-      return { creator, name: randomString(random, 500), description: randomString(random, 500), tpe: 10 * (index + 1) };
+      return {
+        creator,
+        name: randomString(random, 500),
+        description: randomString(random, 500),
+        tpe: 10 * (index + 1),
+      };
   }
 }
 

@@ -108,7 +108,12 @@ function openedUs(date: string | string[] | undefined): number {
 }
 
 /** Opens a second stream briefly and processes the events that it delivers. */
-async function readCatchUpStream(feed: MemberFeed, order: WriteOrder, first: string, signal: AbortSignal): Promise<void> {
+async function readCatchUpStream(
+  feed: MemberFeed,
+  order: WriteOrder,
+  first: string,
+  signal: AbortSignal,
+): Promise<void> {
   const path = `/api/v0/feed/aggregation/documents?after=${feed.cursor ?? first}`;
   try {
     const response = await fetch(new URL(path, feed.endpoint.url), {

@@ -3,7 +3,7 @@ import type { CID } from "multiformats/cid";
 import { z } from "zod";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { MemberClient } from "../core/member-client.ts";
-import { type CallOptions, type Reply, parseReply } from "./peer.ts";
+import { type CallOptions, parseReply, type Reply } from "./peer.ts";
 import { cborCid } from "./streams.ts";
 
 const keySchema = z.object({ Key: z.string() });

@@ -79,7 +79,12 @@ function signerOf({ spec, parameters, admin, secret, worker }: SetupContext, ind
 }
 
 /** Returns the peer that an author of a worker always uses. */
-export function peerOf<Peer>({ parameters }: SetupContext, peers: readonly Peer[], worker: number, author: number): Peer {
+export function peerOf<Peer>(
+  { parameters }: SetupContext,
+  peers: readonly Peer[],
+  worker: number,
+  author: number,
+): Peer {
   const place = { first: 0, worker, spread: worker + author }[parameters.peers];
   return peers[place % peers.length] as Peer;
 }

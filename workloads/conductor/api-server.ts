@@ -56,7 +56,12 @@ export class ApiServer {
     this.#streams = new Agent({ connect: { timeout: requestTimeoutMs, ...tls } });
   }
 
-  async call(method: Dispatcher.HttpMethod, path: string, body?: unknown, type = "application/json"): Promise<ApiResponse> {
+  async call(
+    method: Dispatcher.HttpMethod,
+    path: string,
+    body?: unknown,
+    type = "application/json",
+  ): Promise<ApiResponse> {
     const content = body === undefined ? {} : { headers: { "content-type": type }, body: JSON.stringify(body) };
     const answer = await this.#send(path, { method, dispatcher: this.#calls, ...content });
     return { status: answer.statusCode, text: await answer.body.text() };
@@ -69,7 +74,11 @@ export class ApiServer {
    * @throws Error if the server rejects the request
    */
   async stream(path: string, what: string, signal: AbortSignal, idleTimeoutMs: number) {
-    const { statusCode, body } = await this.#send(path, { dispatcher: this.#streams, bodyTimeout: idleTimeoutMs }, signal);
+    const { statusCode, body } = await this.#send(
+      path,
+      { dispatcher: this.#streams, bodyTimeout: idleTimeoutMs },
+      signal,
+    );
     if (statusCode >= 300) parseApiResponse({ status: statusCode, text: await body.text() }, what);
     return body.setEncoding("utf8");
   }

@@ -43,7 +43,13 @@ export class ContainerLog {
   #hasGap = false;
 
   /** @param fromMs The time before which lines are ignored, in ms since the Unix epoch */
-  constructor(record: PodRecord, container: string, fromMs: number, source: LogSource, onLine: (line: LogLine) => void) {
+  constructor(
+    record: PodRecord,
+    container: string,
+    fromMs: number,
+    source: LogSource,
+    onLine: (line: LogLine) => void,
+  ) {
     this.#record = record;
     this.#container = container;
     this.#fromMs = fromMs;
@@ -138,7 +144,8 @@ export class ContainerLog {
     this.#unterminated = undefined;
     this.#cursor.advance(line);
     const atMs = Date.parse(line.at);
-    if (atMs >= this.#fromMs) this.#onLine({ atMs, pod: this.#record.pod, container: this.#container, text: line.text });
+    if (atMs >= this.#fromMs)
+      this.#onLine({ atMs, pod: this.#record.pod, container: this.#container, text: line.text });
   }
 
   #noteFileChange(): void {

@@ -77,7 +77,8 @@ export class EventWatch {
     const match = () => {
       const lines = waiting.splice(0);
       try {
-        if (lines.length > 0) isWritten = withTimeLimit(logMatchLimits.limitMs, () => lines.some((line) => matches(line)));
+        if (lines.length > 0)
+          isWritten = withTimeLimit(logMatchLimits.limitMs, () => lines.some((line) => matches(line)));
       } catch (error) {
         // The line may have matched, so a later match would start the fault at the wrong time.
         failure = `it is unknown whether a member wrote a line with /${pattern}/: ${messageOf(error)}; simplify the pattern`;

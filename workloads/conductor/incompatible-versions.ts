@@ -37,9 +37,13 @@ export class IncompatibleVersions {
     const isNewer = format !== undefined && formatBefore !== undefined && format > formatBefore;
     if (!(oneWay || isNewer) || before.length === 0) return;
     const { namespace } = this.#spec.pods;
-    const known = JSON.parse((await this.#kubernetes.configMapValue(namespace, dataRecordName, incompatibleVersionsKey)) ?? "{}");
+    const known = JSON.parse(
+      (await this.#kubernetes.configMapValue(namespace, dataRecordName, incompatibleVersionsKey)) ?? "{}",
+    );
     const outgrown = { ...known, ...Object.fromEntries(before.map((earlier) => [earlier, version])) };
-    await this.#kubernetes.changeConfigMap(namespace, dataRecordName, { [incompatibleVersionsKey]: JSON.stringify(outgrown) });
+    await this.#kubernetes.changeConfigMap(namespace, dataRecordName, {
+      [incompatibleVersionsKey]: JSON.stringify(outgrown),
+    });
     log("info", "earlier versions can no longer use the data", { version, before });
   }
 }

@@ -1,8 +1,8 @@
 import { zoneLabel } from "../../schema/placement/zones.ts";
 import type { PodCommand } from "../../schema/run/spec.ts";
 import { formatCpu } from "../../schema/units.ts";
-import { type ApiResponse, ApiServer, parseApiResponse, type KubernetesAccess } from "./api-server.ts";
-import { type ExecResult, readExecResult, type ExecOptions } from "./exec-result.ts";
+import { type ApiResponse, ApiServer, type KubernetesAccess, parseApiResponse } from "./api-server.ts";
+import { type ExecOptions, type ExecResult, readExecResult } from "./exec-result.ts";
 import {
   claimSchema,
   configMapSchema,
@@ -77,7 +77,9 @@ export class Kubernetes {
    */
   async pods(namespace: string): Promise<{ readonly pods: readonly PodObject[]; readonly version: string }> {
     const response = await this.#call("GET", `/api/v1/namespaces/${namespace}/pods`);
-    const { metadata, items } = podListSchema.and(versionedSchema).parse(parseApiResponse(response, `the pods of ${namespace}`));
+    const { metadata, items } = podListSchema
+      .and(versionedSchema)
+      .parse(parseApiResponse(response, `the pods of ${namespace}`));
     return { pods: items, version: metadata.resourceVersion };
   }
 
@@ -151,7 +153,9 @@ export class Kubernetes {
     const answers = await Promise.all(names.map((name) => this.#call("GET", claimPath(namespace, name))));
     const found = answers.filter(({ status }) => status !== 404);
     return new Map(
-      found.map((response) => claimSchema.parse(parseApiResponse(response, "a claim")).metadata).map(({ name, uid }) => [name, uid]),
+      found
+        .map((response) => claimSchema.parse(parseApiResponse(response, "a claim")).metadata)
+        .map(({ name, uid }) => [name, uid]),
     );
   }
 
@@ -196,7 +200,9 @@ export class Kubernetes {
   /** Returns one value of a ConfigMap, or undefined if the ConfigMap or the key does not exist. */
   async configMapValue(namespace: string, name: string, key: string): Promise<string | undefined> {
     const response = await this.#call("GET", `/api/v1/namespaces/${namespace}/configmaps/${name}`);
-    return response.status === 404 ? undefined : configMapSchema.parse(parseApiResponse(response, `ConfigMap ${name}`)).data?.[key];
+    return response.status === 404
+      ? undefined
+      : configMapSchema.parse(parseApiResponse(response, `ConfigMap ${name}`)).data?.[key];
   }
 
   /** Updates values of a ConfigMap. A null value removes its key. */
@@ -250,7 +256,10 @@ export class Kubernetes {
    */
   async setScale(namespace: string, set: string, { replicas, version }: Scale): Promise<void> {
     const body = { metadata: { resourceVersion: version }, spec: { replicas } };
-    parseApiResponse(await this.#call("PATCH", scalePath(namespace, set), body, mergePatch), `scaling StatefulSet ${set}`);
+    parseApiResponse(
+      await this.#call("PATCH", scalePath(namespace, set), body, mergePatch),
+      `scaling StatefulSet ${set}`,
+    );
   }
 
   /**
@@ -267,7 +276,9 @@ export class Kubernetes {
   /** Lists the NetworkChaos resources with these labels, including deleted ones that Chaos Mesh is still reverting. */
   async networkChaos(namespace: string, labels: LabelSelector): Promise<NetworkChaosState[]> {
     const path = `/apis/${networkChaosApi}/namespaces/${namespace}/networkchaos?${labelSelectorQuery(labels)}`;
-    const { items } = networkChaosListSchema.parse(parseApiResponse(await this.#call("GET", path), "the list of NetworkChaos"));
+    const { items } = networkChaosListSchema.parse(
+      parseApiResponse(await this.#call("GET", path), "the list of NetworkChaos"),
+    );
     return items.map(({ status }) => ({
       isInjected: status?.conditions?.some(({ type, status: is }) => type === "AllInjected" && is === "True") === true,
       failure: status?.experiment?.containerRecords
@@ -287,17 +298,21 @@ export class Kubernetes {
   /** Returns the kubelet address of every node. Nodes without an internal IP address are omitted. */
   async kubelets(): Promise<Kubelet[]> {
     const response = await this.#call("GET", "/api/v1/nodes");
-    return nodeListSchema.parse(parseApiResponse(response, "the list of nodes")).items.flatMap(({ metadata, status }) => {
-      const host = status.addresses?.find(({ type }) => type === "InternalIP")?.address;
-      const port = status.daemonEndpoints?.kubeletEndpoint?.Port ?? 10_250;
-      if (host === undefined) return [];
-      return { node: metadata.name, address: host.includes(":") ? `[${host}]:${port}` : `${host}:${port}` };
-    });
+    return nodeListSchema
+      .parse(parseApiResponse(response, "the list of nodes"))
+      .items.flatMap(({ metadata, status }) => {
+        const host = status.addresses?.find(({ type }) => type === "InternalIP")?.address;
+        const port = status.daemonEndpoints?.kubeletEndpoint?.Port ?? 10_250;
+        if (host === undefined) return [];
+        return { node: metadata.name, address: host.includes(":") ? `[${host}]:${port}` : `${host}:${port}` };
+      });
   }
 
   /** Returns the zone of each node that has a zone label. */
   async zones(): Promise<ReadonlyMap<string, string>> {
-    const { items } = nodeListSchema.parse(parseApiResponse(await this.#call("GET", "/api/v1/nodes"), "the list of nodes"));
+    const { items } = nodeListSchema.parse(
+      parseApiResponse(await this.#call("GET", "/api/v1/nodes"), "the list of nodes"),
+    );
     const zones = items.map(({ metadata: { name, labels } }) => [name, labels?.[zoneLabel]] as const);
     return new Map(zones.flatMap(([name, zone]) => (zone === undefined ? [] : [[name, zone]])));
   }
@@ -320,7 +335,8 @@ function labelSelectorQuery(labels: LabelSelector): URLSearchParams {
 const claimPath = (namespace: string, name: string): string =>
   `/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`;
 
-const statefulSetPath = (namespace: string, set: string): string => `/apis/apps/v1/namespaces/${namespace}/statefulsets/${set}`;
+const statefulSetPath = (namespace: string, set: string): string =>
+  `/apis/apps/v1/namespaces/${namespace}/statefulsets/${set}`;
 const scalePath = (namespace: string, set: string): string => `${statefulSetPath(namespace, set)}/scale`;
 
 const mergePatch = "application/merge-patch+json";

@@ -41,7 +41,7 @@ interface LogCollectionOptions {
 export function collectMemberLogs(
   { logs, pods: { namespace } }: RunSpec,
   pods: readonly PodRecord[],
-  store: Pick<RunStore, "growing" | "finish">,
+  store: Pick<RunStore, "partialPath" | "finish">,
   { kubernetes, now, notice }: LogCollectionOptions,
 ): () => Promise<ConductorResult["logs"]> {
   if (logs === undefined) return async () => undefined;

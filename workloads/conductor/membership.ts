@@ -223,7 +223,10 @@ export class MembershipController {
   #check(replicas: number): void {
     const { least, most } = this.#network;
     if (replicas < least || replicas > most) {
-      throw new RequestError(400, `there cannot be ${replicas} members; a network of this kind has ${least} to ${most}`);
+      throw new RequestError(
+        400,
+        `there cannot be ${replicas} members; a network of this kind has ${least} to ${most}`,
+      );
     }
   }
 

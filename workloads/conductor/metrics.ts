@@ -5,14 +5,15 @@ type Progress = NonNullable<RunStatus["workers"][number]["progress"]>;
 type Sample = readonly [labels: Readonly<Record<string, string | number>>, value: number];
 
 const seconds = (ms: number | null): number | null => (ms === null ? null : ms / 1000);
-const workerMetrics: readonly [name: string, type: string, help: string, of: (progress: Progress) => number | null][] = [
-  ["offered_total", "counter", "Operations due.", ({ offered }) => offered],
-  ["completed_total", "counter", "Operations completed.", ({ completed }) => completed],
-  ["failed_total", "counter", "Operations that failed.", ({ failed }) => failed],
-  ["in_flight", "gauge", "Operations in flight.", ({ inFlight }) => inFlight],
-  ["rate", "gauge", "Operations completed in the last second.", ({ ratePerSecond }) => ratePerSecond],
-  ["latency_p99_seconds", "gauge", "p99 latency of the last second.", ({ p99Ms }) => seconds(p99Ms)],
-];
+const workerMetrics: readonly [name: string, type: string, help: string, of: (progress: Progress) => number | null][] =
+  [
+    ["offered_total", "counter", "Operations due.", ({ offered }) => offered],
+    ["completed_total", "counter", "Operations completed.", ({ completed }) => completed],
+    ["failed_total", "counter", "Operations that failed.", ({ failed }) => failed],
+    ["in_flight", "gauge", "Operations in flight.", ({ inFlight }) => inFlight],
+    ["rate", "gauge", "Operations completed in the last second.", ({ ratePerSecond }) => ratePerSecond],
+    ["latency_p99_seconds", "gauge", "p99 latency of the last second.", ({ p99Ms }) => seconds(p99Ms)],
+  ];
 
 /**
  * Returns the conductor's state in the Prometheus text format. Run IDs, the only external label values, need no

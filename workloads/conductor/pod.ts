@@ -107,7 +107,8 @@ export const podSchema = z.object({
 export type PodObject = z.output<typeof podSchema>;
 
 /** Returns false for the helper containers that exist only to inject or measure faults. */
-export const isMemberContainer = ({ name }: { readonly name: string }) => name !== podShell.container && name !== linkProbesContainer;
+export const isMemberContainer = ({ name }: { readonly name: string }) =>
+  name !== podShell.container && name !== linkProbesContainer;
 
 interface Named {
   readonly name: string;
@@ -116,7 +117,9 @@ interface Named {
 type Lists<Key extends string, Item> = { readonly [key in Key]?: readonly Item[] | undefined } | undefined;
 
 /** Returns the containers that run as long as their pod: the regular ones, then the sidecars, which are init containers. */
-export const longRunningContainers = <Container extends Named>(spec: Lists<"containers" | "initContainers", Container>) => [
+export const longRunningContainers = <Container extends Named>(
+  spec: Lists<"containers" | "initContainers", Container>,
+) => [
   ...(spec?.containers ?? []),
   ...(spec?.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === "Always"),
 ];
@@ -189,7 +192,9 @@ export function podOf(pod: PodObject): Pod {
       request: parseCores(resources?.requests?.cpu),
       limit: parseCores(resources?.limits?.cpu),
     })),
-    appliedCpu: new Map(containers.map(({ name: one, resources }) => [one, parseCores(resources?.limits?.cpu) ?? Infinity])),
+    appliedCpu: new Map(
+      containers.map(({ name: one, resources }) => [one, parseCores(resources?.limits?.cpu) ?? Infinity]),
+    ),
   };
 }
 

@@ -3,7 +3,7 @@ export class RequestError extends Error {
   readonly status: 400 | 404 | 409 | 410 | 503;
   constructor(status: RequestError["status"], message: string) {
     super(message);
-    this.name = "Refused";
+    this.name = "RequestError";
     this.status = status;
   }
 }

@@ -23,8 +23,14 @@ export type ResizeStep =
  * their pods until the others have agreed to continue without them. Pods that were removed too early are restored if
  * the remaining members are too few for a majority, or fail to agree because some of them are not serving.
  */
-export function nextResizeStep({ scale, desired, group: { members, change, isAgreed }, isStuck }: ResizeState): ResizeStep {
-  const hasDesiredMembers = change === null && members.length === desired && members.every((ordinal) => ordinal < desired);
+export function nextResizeStep({
+  scale,
+  desired,
+  group: { members, change, isAgreed },
+  isStuck,
+}: ResizeState): ResizeStep {
+  const hasDesiredMembers =
+    change === null && members.length === desired && members.every((ordinal) => ordinal < desired);
   if (hasDesiredMembers && isAgreed) {
     return scale === desired ? { do: "nothing" } : { do: "scale", to: desired };
   }
@@ -41,6 +47,7 @@ export const lacksPods = ({ members, change }: ResizeState["group"], scale: numb
   requiredScale([...members, ...(change?.members ?? [])]) > scale;
 
 const majorityOf = (set: readonly number[]): number => Math.floor(set.length / 2) + 1;
-const countWithPods = (set: readonly number[], scale: number): number => set.filter((ordinal) => ordinal < scale).length;
+const countWithPods = (set: readonly number[], scale: number): number =>
+  set.filter((ordinal) => ordinal < scale).length;
 /** Returns the scale at which each of these ordinals has a pod. */
 const requiredScale = (ordinals: readonly number[]): number => Math.max(...ordinals, -1) + 1;

@@ -8,7 +8,7 @@ import { type Progress, type RunSpec, type RunStatus, runSpecSchema } from "../.
 import { barrierLimitMs } from "../../schema/run/time-limits.ts";
 import { EventWatch } from "./event-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
-import { podNoticesOf, findExternalChange } from "./interference.ts";
+import { findExternalChange, podNoticesOf } from "./interference.ts";
 import { collectMemberLogs } from "./member-logs.ts";
 import { awaitAgents } from "./network/await-agents.ts";
 import { checkPrometheus } from "./prometheus.ts";

@@ -78,7 +78,8 @@ export class Runs {
   async #open(name: string): Promise<Run | undefined> {
     const store = new RunStore(this.#dataFolder, name);
     const storedSpec = (await store.readFile(specFile))?.toString();
-    const spec = storedSpec ?? (await this.#dependencies.kubernetes.configMapValue(this.#namespace, `run-${name}`, specFile));
+    const spec =
+      storedSpec ?? (await this.#dependencies.kubernetes.configMapValue(this.#namespace, `run-${name}`, specFile));
     if (spec === undefined) {
       return undefined;
     }

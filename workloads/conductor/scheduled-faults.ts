@@ -10,9 +10,9 @@ import type { ConnectorModule } from "../core/connector.ts";
 import type { EventWatch } from "./event-watch.ts";
 import { createAgentFaultInjector } from "./faults/agent-faults.ts";
 import { executeFault, initialEvidence } from "./faults/execute-fault.ts";
+import { faultHandlers } from "./faults/handlers.ts";
 import { executeLinkFault } from "./faults/link-faults.ts";
 import { createPlacementResolver } from "./faults/locate.ts";
-import { faultHandlers } from "./faults/programs.ts";
 import { reconfigure, resizeTo } from "./faults/reconfigure.ts";
 import { createRoleQuery } from "./faults/role-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
@@ -219,7 +219,14 @@ export async function prepareFaults(
     storeEvidence(state, evidence);
     await saveState();
   };
-  const context = { spec, kubernetes, now, over, save, byAgent: createAgentFaultInjector(spec, linkAgentToken(runKey)) };
+  const context = {
+    spec,
+    kubernetes,
+    now,
+    over,
+    save,
+    byAgent: createAgentFaultInjector(spec, linkAgentToken(runKey)),
+  };
   await Promise.all([...kinds].map((kind) => faultHandlers[kind].prepare?.(context)));
   const results = await Promise.allSettled(
     faults.map((fault) => faultHandlers[fault.kind].holdBack?.(context, initialEvidence(fault, 0), fault)),

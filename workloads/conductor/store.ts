@@ -56,7 +56,7 @@ export interface StoredFile {
 
 /** How many completed runs a volume keeps. */
 export interface Retention {
-  readonly saveFile: number;
+  readonly keep: number;
   /** The number to keep while less than `scarceShare` of the volume is free. */
   readonly keepWhenScarce: number;
   readonly scarceShare: number;
@@ -94,13 +94,14 @@ export class RunStore {
   static async findExpired(dataFolder: string, retention: Retention, excluded: string): Promise<string[]> {
     const complete: { name: string; startAtMs: number }[] = [];
     for (const name of await RunStore.runs(dataFolder)) {
-      const state = name === excluded ? undefined : await new RunStore(dataFolder, name).readState().catch(ignoreParseError);
+      const state =
+        name === excluded ? undefined : await new RunStore(dataFolder, name).readState().catch(ignoreParseError);
       if (state?.complete === true) {
         complete.push({ name, startAtMs: state.startAtMs ?? state.firstJoinAtMs ?? 0 });
       }
     }
     const { bavail, blocks } = await statfs(dataFolder);
-    const keep = bavail < blocks * retention.scarceShare ? retention.keepWhenScarce : retention.saveFile;
+    const keep = bavail < blocks * retention.scarceShare ? retention.keepWhenScarce : retention.keep;
     return complete
       .sort((a, b) => a.startAtMs - b.startAtMs)
       .slice(0, Math.max(0, complete.length - keep))

@@ -184,7 +184,11 @@ export class ConductorClient {
   async #request(what: string, limitMs: number, signal: AbortSignal | undefined, options: Options): Promise<Reply> {
     return await this.#retry(what, limitMs, signal, async () => {
       const limit = AbortSignal.timeout(responseTimeoutMs);
-      const reply = await this.#requestOnce(what, signal === undefined ? limit : AbortSignal.any([limit, signal]), options);
+      const reply = await this.#requestOnce(
+        what,
+        signal === undefined ? limit : AbortSignal.any([limit, signal]),
+        options,
+      );
       if (reply.status < 300) {
         return reply;
       }

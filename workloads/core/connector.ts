@@ -1,7 +1,7 @@
 import { extname } from "node:path";
 import type { Measurements } from "../../schema/results/run-files.ts";
 import type { Endpoint, FaultEvidence, RunSpec } from "../../schema/run/spec.ts";
-import type { MemberResponse, MemberRequest } from "./exchange.ts";
+import type { MemberRequest, MemberResponse } from "./exchange.ts";
 import type { Random } from "./random.ts";
 import type { Tables } from "./tables.ts";
 

@@ -1,4 +1,4 @@
-import type { MemberResponse, Attempt, RetryDecision, Exchange, MemberRequest } from "./exchange.ts";
+import type { Attempt, Exchange, MemberRequest, MemberResponse, RetryDecision } from "./exchange.ts";
 import type { MemberClient } from "./member-client.ts";
 
 /**
@@ -101,7 +101,11 @@ export class Members {
     if (member === undefined) {
       return this.#unserved();
     }
-    return await this.#sendWithRetries(member, { request, declined: new Set(), attempts: 0, lingering: false }, remainingMs);
+    return await this.#sendWithRetries(
+      member,
+      { request, declined: new Set(), attempts: 0, lingering: false },
+      remainingMs,
+    );
   }
 
   async #requestMember(ordinal: number, request: MemberRequest, limitMs: number): Promise<Attempt> {

@@ -28,7 +28,7 @@ import { OperationStats } from "./operation-stats.ts";
 import type { BuiltInRecording, RecordingChecker } from "./recorder.ts";
 import { loadCheckers, startRecorders } from "./recorders.ts";
 import { type Tables, writeTable } from "./tables.ts";
-import { type StartTelemetry, loadTelemetry } from "./telemetry/load.ts";
+import { loadTelemetry, type StartTelemetry } from "./telemetry/load.ts";
 
 /** The input of one worker. */
 export interface WorkerTask {

@@ -13,8 +13,8 @@ import {
   compileHeight,
   compileList,
   compileValue,
-  statusText,
   responseVariablesOf,
+  statusText,
 } from "./parse-response.ts";
 import { secretHeaderValues } from "./requests.ts";
 import { findRpcError } from "./rpc-errors.ts";

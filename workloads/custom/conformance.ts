@@ -12,7 +12,7 @@ import { compileResponseParser, isRedirect, statusText } from "./parse-response.
 import { prepareNetwork } from "./prepare.ts";
 import { secretHeaderValues } from "./requests.ts";
 import { roleTimeoutMs } from "./role.ts";
-import { type SingleRequestSender, compileSingleRequest } from "./single-request.ts";
+import { compileSingleRequest, type SingleRequestSender } from "./single-request.ts";
 import { compileRoleDescription } from "./trial-requests.ts";
 
 /** The minimum request timeout. A member that has just started may need longer than the experiment's timeout. */
@@ -75,9 +75,7 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
         const advice = isRedirect(answer)
           ? ". Redirects are not followed: every member must answer this request itself"
           : "";
-        throw new Error(
-          compileExcerpt(secretHeaderValues(role))(status + messageOf(error), maxProblemLength) + advice,
-        );
+        throw new Error(compileExcerpt(secretHeaderValues(role))(status + messageOf(error), maxProblemLength) + advice);
       }
     };
   }
@@ -113,8 +111,7 @@ function compileAttempt(operation: Operation, ask: SingleRequestSender, endpoint
   return async (key, value = "") => {
     const answer = await ask(endpoint, { key, value });
     const parsed = parse(answer);
-    if ("code" in parsed)
-      throw new Error(excerpt(parsed.problem, maxProblemLength) + adviceOn(answer, parsed.code));
+    if ("code" in parsed) throw new Error(excerpt(parsed.problem, maxProblemLength) + adviceOn(answer, parsed.code));
     return parsed.found;
   };
 }

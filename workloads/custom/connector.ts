@@ -8,19 +8,19 @@ import { methodOf, type Operation } from "../../schema/systems/custom-requests.t
 import { keyDistribution } from "../../schema/systems/system.ts";
 import { plannedValueSizes } from "../../schema/workload/value-sizes.ts";
 import type { ConnectOptions, Connector, OperationContext, Outcome } from "../core/connector.ts";
-import type { MemberResponse, Attempt } from "../core/exchange.ts";
+import type { Attempt, MemberResponse } from "../core/exchange.ts";
 import { keyChoice } from "../core/key-distributions.ts";
 import { MemberClient } from "../core/member-client.ts";
 import { Members } from "../core/members.ts";
 import { seededRandom } from "../core/random.ts";
 import { createValueGenerator } from "../core/values.ts";
-import { LatencyTracker } from "./pace.ts";
+import { LatencyTracker } from "./latency-tracker.ts";
 import { clientSchema } from "./parameters.ts";
 import { compileResponseParser, compileTransaction, type ParsedResponse } from "./parse-response.ts";
 import { prepareNetwork } from "./prepare.ts";
-import { urlWithPort, compileRequest, secretHeaderValues } from "./requests.ts";
+import { compileRequest, secretHeaderValues, urlWithPort } from "./requests.ts";
 import { compileRetryDecision } from "./retry-decision.ts";
-import { UserConnectorClient, loadUserConnector } from "./user-connector.ts";
+import { loadUserConnector, UserConnectorClient } from "./user-connector.ts";
 
 export { blocks } from "./blocks.ts";
 export { role } from "./role.ts";
@@ -74,7 +74,11 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
       const members = spec.endpoints.map((endpoint) => new UserConnectorClient(endpoint, port, userConnector));
       return createConnectorSender(operation.call, members, first);
     }
-    return createHttpSender(operation, parse, membersAt(port, isLinearizableRead(operation) ? "/" : (ready?.get ?? "/")));
+    return createHttpSender(
+      operation,
+      parse,
+      membersAt(port, isLinearizableRead(operation) ? "/" : (ready?.get ?? "/")),
+    );
   };
   const compiled = Object.entries(operations).map(([name, operation]) => {
     const parse = compileResponseParser(operation);
@@ -122,7 +126,10 @@ interface Reply {
 
 type ResponseParser = (answer: MemberResponse) => ParsedResponse;
 
-type OperationSender = (values: { readonly key: string; readonly value: string }, context: SendContext) => Promise<Reply>;
+type OperationSender = (
+  values: { readonly key: string; readonly value: string },
+  context: SendContext,
+) => Promise<Reply>;
 interface SendContext extends Pick<OperationContext, "remainingMs">, Partial<Pick<OperationContext, "headers">> {
   /** The ordinal of the only member to try. By default, any member may serve the request. */
   readonly member?: number;
@@ -195,7 +202,9 @@ class CompiledOperation {
     const { outcome: answered, found } = this.#interpret(reply);
     const outcome = this.#withTransaction(answered, { key, value }, reply);
     if (writes === undefined && deletes === undefined) {
-      return outcome.ok && isLinearizableRead(this.described) ? { ...outcome, read: { key, value: found ?? null } } : outcome;
+      return outcome.ok && isLinearizableRead(this.described)
+        ? { ...outcome, read: { key, value: found ?? null } }
+        : outcome;
     }
     const { attempt, attempts, lingering } = reply;
     const refused = attempts === 0 || (attempts === 1 && attempt.kind === "failure" && !attempt.sent);

@@ -1,10 +1,10 @@
 import { messageOf } from "../../schema/errors.ts";
 import type { ResultTypes, Variables } from "../../schema/expressions/templates.ts";
 import { parseExactJson, stringifyExactJson } from "../../schema/files/exact-numbers.ts";
-import { responseLanguage, type Operation, transactionLanguage } from "../../schema/systems/custom-requests.ts";
+import { type Operation, responseLanguage, transactionLanguage } from "../../schema/systems/custom-requests.ts";
 import { type MemberResponse, parseJsonOrText } from "../core/exchange.ts";
 import { errorMessageOf } from "../core/failures.ts";
-import { countRpcCalls, findRpcError, countRpcResponses } from "./rpc-errors.ts";
+import { countRpcCalls, countRpcResponses, findRpcError } from "./rpc-errors.ts";
 
 /** Returns the expression variables for a response. The JSON body is parsed once, and only if an expression uses it. */
 export function responseVariablesOf({ status, body }: MemberResponse): Variables {
@@ -93,7 +93,12 @@ interface ResponseFailure {
 export type ParsedResponse = { readonly found?: string | null } | ResponseFailure;
 
 /** Returns a function that parses the responses to an operation. */
-export function compileResponseParser({ ok, absent, reads, json }: Operation): (answer: MemberResponse) => ParsedResponse {
+export function compileResponseParser({
+  ok,
+  absent,
+  reads,
+  json,
+}: Operation): (answer: MemberResponse) => ParsedResponse {
   const isOk = ok === undefined ? undefined : compileCondition(ok);
   const isAbsent = absent === undefined ? undefined : compileCondition(absent);
   const valueIn = reads === undefined ? undefined : compileValue(reads);

@@ -16,7 +16,9 @@ const undecidedStatuses = [301, 302, 408, 429, 500, 502, 503, 504];
  * Returns a function that decides whether to retry a response on another member. Unlisted errors, such as 400, 401,
  * 404, 409 and 412, concern the request itself, so all members would return them.
  */
-export function compileRetryDecision(parse: (answer: MemberResponse) => ParsedResponse): (answer: MemberResponse) => RetryDecision {
+export function compileRetryDecision(
+  parse: (answer: MemberResponse) => ParsedResponse,
+): (answer: MemberResponse) => RetryDecision {
   return (answer) => {
     const { status } = answer;
     const parsed = parse(answer);

@@ -3,7 +3,7 @@ import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { Member } from "../core/connector.ts";
 import { clientSchema } from "./parameters.ts";
 import { compileCondition, compileId, responseVariablesOf } from "./parse-response.ts";
-import { type SingleRequestSender, compileSingleRequest } from "./single-request.ts";
+import { compileSingleRequest, type SingleRequestSender } from "./single-request.ts";
 
 /** The timeout of a role query. A healthy member responds in time, and a hung member counts as down. */
 export const roleTimeoutMs = 500;
@@ -21,7 +21,10 @@ type RoleReportQuery = (endpoint: Endpoint) => Promise<RoleReport | undefined>;
 /**
  * The compiled role query and each member's latest report, cached per experiment. A conductor has only one experiment.
  */
-const roleQueries = new WeakMap<RunSpec["parameters"], { readonly ask: RoleReportQuery; readonly views: Map<string, RoleReport> }>();
+const roleQueries = new WeakMap<
+  RunSpec["parameters"],
+  { readonly ask: RoleReportQuery; readonly views: Map<string, RoleReport> }
+>();
 
 /**
  * Queries one member for its leader with the experiment's `role` request. Returns undefined if it does not respond in
@@ -56,7 +59,11 @@ export async function role(
  *
  * @param isReached Returns whether the member can reach another. A partitioned leader may keep claiming that it leads.
  */
-function leaderOf({ leader }: RoleReport, views: readonly RoleReport[], isReached: (view: RoleReport) => boolean): string | null {
+function leaderOf(
+  { leader }: RoleReport,
+  views: readonly RoleReport[],
+  isReached: (view: RoleReport) => boolean,
+): string | null {
   const leading = views
     .filter((view) => (typeof leader === "string" ? view.id === leader : view.leader === true))
     .filter(isReached);

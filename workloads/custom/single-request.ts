@@ -8,14 +8,17 @@ import type { Request } from "../../schema/systems/custom-requests.ts";
 import type { MemberResponse } from "../core/exchange.ts";
 import { createSocketConnector } from "../core/http-connection.ts";
 import type { clientSchema } from "./parameters.ts";
-import { urlWithPort, compileRequest } from "./requests.ts";
-import { UserConnectorClient, loadUserConnector } from "./user-connector.ts";
+import { compileRequest, urlWithPort } from "./requests.ts";
+import { loadUserConnector, UserConnectorClient } from "./user-connector.ts";
 
 /**
  * Sends one request to a member, over HTTP or through a user-defined connector. Throws an Error if there is no response
  * in time.
  */
-export type SingleRequestSender = (endpoint: Endpoint, values: Omit<CustomRequest, "signal">) => Promise<MemberResponse>;
+export type SingleRequestSender = (
+  endpoint: Endpoint,
+  values: Omit<CustomRequest, "signal">,
+) => Promise<MemberResponse>;
 
 /** Compiles a request that is sent to one member once, outside the load. */
 export function compileSingleRequest(
@@ -29,7 +32,8 @@ export function compileSingleRequest(
   if (call !== undefined && connector !== undefined) {
     const members = new Map<string, UserConnectorClient>();
     return async (endpoint, values) => {
-      const member = members.get(endpoint.pod) ?? new UserConnectorClient(endpoint, port, await loadUserConnector(connector));
+      const member =
+        members.get(endpoint.pod) ?? new UserConnectorClient(endpoint, port, await loadUserConnector(connector));
       members.set(endpoint.pod, member);
       return await member.invoke(call, values, AbortSignal.timeout(limitMs));
     };

@@ -26,7 +26,12 @@ export function trials(parameters: unknown): Trial[] {
     ...Object.entries(operations)
       .toSorted(([, one], [, other]) => Number(other.writes === true) - Number(one.writes === true))
       .flatMap(([name, operation]) =>
-        trial(name, operation, compileResultDescription(operation), compileRetryDecision(compileResponseParser(operation))),
+        trial(
+          name,
+          operation,
+          compileResultDescription(operation),
+          compileRetryDecision(compileResponseParser(operation)),
+        ),
       ),
   ];
 }

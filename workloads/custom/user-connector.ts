@@ -12,7 +12,7 @@ import type {
   CustomMember,
   CustomRequest,
 } from "../../schema/systems/custom-connector.ts";
-import type { MemberResponse, Attempt } from "../core/exchange.ts";
+import type { Attempt, MemberResponse } from "../core/exchange.ts";
 
 const connectTimeoutMs = 2_000; // The same timeout as for HTTP connections.
 

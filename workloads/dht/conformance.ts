@@ -87,7 +87,8 @@ const rules: Readonly<Record<string, (server: Server) => Promise<void>>> = {
   },
   "GET /peer returns the same peer id as the server's row in nodes_ecs": async (server) => {
     const { status, text } = await server.request("GET", "/peer");
-    if (!peerSchema.safeParse(parseJsonOrText(text)).success) throw new Error(`no id in ${status} ${text.slice(0, 200)}`);
+    if (!peerSchema.safeParse(parseJsonOrText(text)).success)
+      throw new Error(`no id in ${status} ${text.slice(0, 200)}`);
   },
   "POST /provide publishes base64 content and returns its CID": async (server) => {
     const content = randomBytes(1024);

@@ -7,8 +7,8 @@ import type { ConnectOptions, Connector, Member, OperationContext, Outcome } fro
 import type { Attempt } from "../core/exchange.ts";
 import { hashText, seededRandom } from "../core/random.ts";
 import type { Tables } from "../core/tables.ts";
-import { MeasurementStore } from "./ledger.ts";
-import { type DhtResponse, DhtMember, peerIdOf } from "./member.ts";
+import { MeasurementStore } from "./measurement-store.ts";
+import { DhtMember, type DhtResponse, peerIdOf } from "./member.ts";
 import { DhtSamples } from "./samples.ts";
 
 /** The workload parameters of schema/systems/dht.ts, resolved to bytes and milliseconds. */
@@ -111,7 +111,9 @@ export async function connect(spec: RunSpec, { credentials }: ConnectOptions): P
       if (ended?.missing !== undefined)
         log("error", "the database was unavailable at the end", { missing: ended.missing });
       const measured = samples.measurements([...new Set(members.map(({ client }) => client))]);
-      const note = [await diagnoseMissedLookups(missed), ended?.missing].filter((text) => text !== undefined).join("; ");
+      const note = [await diagnoseMissedLookups(missed), ended?.missing]
+        .filter((text) => text !== undefined)
+        .join("; ");
       const { found_ratio: found } = measured;
       return note === "" || found === undefined ? measured : { ...measured, found_ratio: { ...found, note } };
     },
@@ -157,7 +159,9 @@ function randomContent({ random, sequence }: OperationContext, run: string, size
 function outcomeOf({ endpoint: { ordinal: endpoint } }: DhtMember, response: DhtResponse | Attempt): Outcome {
   const failed = (code: string): Outcome => ({ ok: false, code, endpoint, attempts: 1 });
   if ("kind" in response) {
-    return response.kind === "failure" ? failed(response.code) : { ...failed(`http_${response.status}`), answer: response.body };
+    return response.kind === "failure"
+      ? failed(response.code)
+      : { ...failed(`http_${response.status}`), answer: response.body };
   }
   if (response.error === undefined) return { ok: true, endpoint, attempts: 1 };
   return { ...failed(response.error === "not found" ? "not_found" : "error"), message: response.error };

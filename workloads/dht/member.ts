@@ -66,7 +66,11 @@ export class DhtMember {
   }
 
   /** Sends a request. Returns the parsed response, or the raw attempt if the request failed. */
-  async #request(path: string, body: object, { headers, remainingMs }: OperationContext): Promise<DhtResponse | Attempt> {
+  async #request(
+    path: string,
+    body: object,
+    { headers, remainingMs }: OperationContext,
+  ): Promise<DhtResponse | Attempt> {
     const json = { "content-type": "application/json", "x-scheduler-id": this.#scheduler };
     const request = { method: "POST", path, headers: { ...headers, ...json }, body: JSON.stringify(body) } as const;
     const attempt = await this.#http.attempt(request, remainingMs());

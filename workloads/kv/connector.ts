@@ -6,7 +6,7 @@ import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import { keyDistribution } from "../../schema/systems/system.ts";
 import { plannedValueSizes, sizeAtQuantile } from "../../schema/workload/value-sizes.ts";
 import type { ConnectOptions, Connector, Member, OperationContext, Outcome } from "../core/connector.ts";
-import type { MemberResponse, Attempt, MemberRequest } from "../core/exchange.ts";
+import type { Attempt, MemberRequest, MemberResponse } from "../core/exchange.ts";
 import { createSocketConnector } from "../core/http-connection.ts";
 import { keyChoice } from "../core/key-distributions.ts";
 import { MemberClient } from "../core/member-client.ts";
@@ -52,7 +52,11 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
       },
       delete: async (context) => {
         const chosen = guarded.forWrite(written.forDelete(keyOf(context), context), context);
-        return writeOutcome(chosen, null, await sendOperation(members, { method: "DELETE", path: pathOf(chosen.key) }, context));
+        return writeOutcome(
+          chosen,
+          null,
+          await sendOperation(members, { method: "DELETE", path: pathOf(chosen.key) }, context),
+        );
       },
       get: async (context) => {
         const key = guarded.forRead(keyOf(context));
@@ -63,7 +67,11 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
       /** Reads one member's local value, which may be stale. */
       get_local: async (context) =>
         outcomeOf(
-          await sendOperation(members, { method: "GET", path: `${pathOf(guarded.forRead(keyOf(context)))}?local=true` }, context),
+          await sendOperation(
+            members,
+            { method: "GET", path: `${pathOf(guarded.forRead(keyOf(context)))}?local=true` },
+            context,
+          ),
         ),
     },
     requests: {
@@ -90,8 +98,11 @@ function createMemberPool({ endpoints, seed }: RunSpec, worker: number, valueByt
   return new Members(clients, seededRandom(seed, worker).below(endpoints.length));
 }
 
-const sendOperation = (members: Members, request: MemberRequest, { headers, remainingMs }: OperationContext): Promise<Asked> =>
-  members.request({ ...request, headers }, remainingMs);
+const sendOperation = (
+  members: Members,
+  request: MemberRequest,
+  { headers, remainingMs }: OperationContext,
+): Promise<Asked> => members.request({ ...request, headers }, remainingMs);
 
 /** @param value The value written, or null for a delete */
 function writeOutcome(chosen: ChosenKey, value: string | null, asked: Asked): Outcome {
@@ -156,7 +167,10 @@ const statusSchema = z.object({
 
 /** The timeout of a role query. A healthy member responds in time, and a hung member counts as down. */
 const roleTimeoutMs = 250;
-const roleQueryOptions = { limitMs: roleTimeoutMs, dispatcher: new Agent({ connections: 4, pipelining: 1, connect: createSocketConnector(roleTimeoutMs) }) };
+const roleQueryOptions = {
+  limitMs: roleTimeoutMs,
+  dispatcher: new Agent({ connections: 4, pipelining: 1, connect: createSocketConnector(roleTimeoutMs) }),
+};
 
 /**
  * Returns a member's role and leader from `GET /status`. Returns undefined if it does not respond within 250 ms or has

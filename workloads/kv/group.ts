@@ -21,7 +21,9 @@ const dispatcher = new Agent({ connections: 2, connect: createSocketConnector(st
 
 /** Returns the newest membership configuration that any member knows, preferring the leader's report. */
 export async function group(network: readonly Endpoint[]): Promise<Group | undefined> {
-  const asked = network.map((endpoint) => fetchStatus(endpoint, statusSchema, { dispatcher, limitMs: statusTimeoutMs }));
+  const asked = network.map((endpoint) =>
+    fetchStatus(endpoint, statusSchema, { dispatcher, limitMs: statusTimeoutMs }),
+  );
   const answers = (await Promise.all(asked)).filter((status) => status !== undefined);
   const newest = Math.max(...answers.map(({ configurationId }) => configurationId));
   const present = answers.filter(({ configurationId }) => configurationId === newest);
@@ -42,10 +44,14 @@ export async function group(network: readonly Endpoint[]): Promise<Group | undef
  * nodes/kv/src/store.
  */
 export async function dataFormat(endpoint: Endpoint): Promise<number | undefined> {
-  const status = await fetchStatus(endpoint, statusSchema.pick({ role: true, members: true }).partial({ members: true }), {
-    dispatcher,
-    limitMs: statusTimeoutMs,
-  });
+  const status = await fetchStatus(
+    endpoint,
+    statusSchema.pick({ role: true, members: true }).partial({ members: true }),
+    {
+      dispatcher,
+      limitMs: statusTimeoutMs,
+    },
+  );
   return status && (status.members === undefined ? 1 : 3);
 }
 

@@ -108,7 +108,8 @@ const rules: Readonly<Record<string, (peer: Peer) => Promise<void>>> = {
     if (written > planIntervals + 1) throw new Error(`it wrote ${written} times in ${planIntervals} intervals`);
   },
   "GET /report has how long writes of other peers took to come": async (peer) => {
-    const counted = ({ received }: PeerReport) => received.some(({ latency }) => latency.some(([, count]) => count > 0));
+    const counted = ({ received }: PeerReport) =>
+      received.some(({ latency }) => latency.some(([, count]) => count > 0));
     if (!counted(await runPlan(peer, counted))) throw new Error("no write of another peer came");
   },
 };

@@ -2,13 +2,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { delivery } from "../../checkers/delivery/checker.ts";
-import { trackedWriters, type PeerReport, PeerReports, peerReportSchema } from "../../checkers/delivery/reports.ts";
+import { type PeerReport, PeerReports, peerReportSchema, trackedWriters } from "../../checkers/delivery/reports.ts";
 import { SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { ConnectOptions, Connector, Member, OperationContext, Outcome } from "../core/connector.ts";
-import { parseJsonOrText, type MemberRequest } from "../core/exchange.ts";
+import { type MemberRequest, parseJsonOrText } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
 import { createValueGenerator } from "../core/values.ts";
 
@@ -190,14 +190,18 @@ async function sendPlanToAny(peers: readonly MemberClient[], body: string): Prom
   for (const peer of peers) {
     const result = await peer.attempt({ method: "PUT", path: "/plan", headers, body }, requestTimeoutMs);
     if (result.kind === "answer" && result.status < 300) return undefined;
-    const answer = result.kind === "answer" ? `answers ${result.status}: ${result.body}` : `cannot be reached: ${result.code}`;
+    const answer =
+      result.kind === "answer" ? `answers ${result.status}: ${result.body}` : `cannot be reached: ${result.code}`;
     reason = `${peer.endpoint.pod} ${answer}`;
   }
   return reason;
 }
 
 /** Fetches the reports of all peers, by ordinal. Peers that do not respond in time are omitted. */
-async function collectReports(peers: readonly MemberClient[], limit: AbortSignal): Promise<ReadonlyMap<number, PeerReport>> {
+async function collectReports(
+  peers: readonly MemberClient[],
+  limit: AbortSignal,
+): Promise<ReadonlyMap<number, PeerReport>> {
   const reports = new Map<number, PeerReport>();
   const writers = new Set(trackedWriters(peers).map(({ endpoint }) => endpoint.pod));
   const path = writers.size < peers.length ? `/report?writers=${[...writers].join(",")}` : "/report";

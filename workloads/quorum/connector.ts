@@ -14,7 +14,14 @@ import { InclusionTracker } from "./inclusions.ts";
 import { openPrivateNode, PayloadRejectedError, type PrivateNode } from "./privacy.ts";
 import { measureReference } from "./reference.ts";
 import { NodeRpc } from "./rpc.ts";
-import { type TransactionContent, rpcErrorCode, deadlineIn, publicRoute, Sender, type TransactionRoute } from "./sender.ts";
+import {
+  deadlineIn,
+  publicRoute,
+  rpcErrorCode,
+  Sender,
+  type TransactionContent,
+  type TransactionRoute,
+} from "./sender.ts";
 import { decodeGet, deployCode, encodeGet, encodePut, MissingContractError } from "./storage-contract.ts";
 import { fromHex } from "./transaction.ts";
 
@@ -200,7 +207,11 @@ class QuorumClient {
 
   async #openPair(node: PrivateNode): Promise<PrivatePair> {
     const content = deployment(await node.store(deployCode, setUpLimitMs));
-    const contract = await this.#deployContract(content, node.route, `the private contract of ${node.node.endpoint.pod}`);
+    const contract = await this.#deployContract(
+      content,
+      node.route,
+      `the private contract of ${node.node.endpoint.pod}`,
+    );
     return { node, contract: fromHex(contract) };
   }
 
@@ -222,7 +233,12 @@ class QuorumClient {
   }
 }
 
-const deployment = (data: Uint8Array): TransactionContent => ({ to: new Uint8Array(), value: 0n, data, gas: deployGas });
+const deployment = (data: Uint8Array): TransactionContent => ({
+  to: new Uint8Array(),
+  value: 0n,
+  data,
+  gas: deployGas,
+});
 
 const putContent = (to: Uint8Array, key: number, value: string): TransactionContent => {
   return { to, value: 0n, data: encodePut(BigInt(key), Buffer.from(value)), gas: putGas(value.length) };

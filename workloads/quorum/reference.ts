@@ -57,7 +57,8 @@ export async function measureReference(
   const measure = async (sender: MeasurementWindow["sender"], count: number): Promise<MeasurementWindow> => {
     const limitMs = Math.max(1, Math.ceil(Math.min(windowLimitMs, remainingMs())));
     const limit = AbortSignal.any([stop, AbortSignal.timeout(limitMs)]);
-    const send = sender === "raw" ? await prepareRaw(setup, count, limit) : () => sendWithConnector(setup, count, limitMs);
+    const send =
+      sender === "raw" ? await prepareRaw(setup, count, limit) : () => sendWithConnector(setup, count, limitMs);
     const cpuBefore = process.cpuUsage();
     const startMs = performance.now();
     await send();
@@ -114,7 +115,8 @@ async function prepareRaw({ chain, account, node }: ReferenceSetup, transfers: n
     return signTransaction({ ...content, nonce, gasPrice: chain.gasPrice }, account.key, chain.id).raw;
   });
   const all = Math.max(...nonces) + 1;
-  const mined = async () => Number(await node.call("eth_getTransactionCount", [account.address, "latest"], requestLimitMs));
+  const mined = async () =>
+    Number(await node.call("eth_getTransactionCount", [account.address, "latest"], requestLimitMs));
   return async (): Promise<void> => {
     for (let start = 0; start < raws.length; start += callsPerBatch) {
       await sendBatch(node.endpoint.url, raws.slice(start, start + callsPerBatch), limit);

@@ -112,7 +112,13 @@ export class Sender {
   }
 
   /** Sends a transaction with one nonce. The outcome's `code` is `nonce` if a retry with another nonce may succeed. */
-  async #attempt(account: Account, content: TransactionContent, route: TransactionRoute, first: NodeRpc, context: Deadline): Promise<Outcome> {
+  async #attempt(
+    account: Account,
+    content: TransactionContent,
+    route: TransactionRoute,
+    first: NodeRpc,
+    context: Deadline,
+  ): Promise<Outcome> {
     try {
       await account.ready(first);
     } catch (error) {
@@ -145,14 +151,22 @@ export class Sender {
     account.settled(nonce);
     const earlierMs = { inclusion: performance.now() - found.includedAtMs };
     const details = { endpoint, attempts, earlierMs, transaction: signed.hash };
-    return found.status === 1 ? { ok: true, event: signed.hash, ...details } : { ok: false, code: "reverted", ...details };
+    return found.status === 1
+      ? { ok: true, event: signed.hash, ...details }
+      : { ok: false, code: "reverted", ...details };
   }
 
   /**
    * Waits for a receipt, rebroadcasting the transaction to further nodes with exponential backoff. The node that
    * accepted the transaction may crash before it gossips it.
    */
-  async #awaitWithRebroadcast(receipt: Promise<Receipt | undefined>, signed: SignedTransaction, route: TransactionRoute, acceptingNode: number, { remainingMs }: Deadline) {
+  async #awaitWithRebroadcast(
+    receipt: Promise<Receipt | undefined>,
+    signed: SignedTransaction,
+    route: TransactionRoute,
+    acceptingNode: number,
+    { remainingMs }: Deadline,
+  ) {
     let pauseMs = firstRebroadcastMs;
     for (let turn = acceptingNode + 1; route.node === undefined && remainingMs() > pauseMs; turn += 1) {
       if (await resolvesWithin(receipt, pauseMs)) break;

@@ -62,7 +62,12 @@ function fieldsOf({ nonce, gasPrice, gas, to, value, data }: Transaction): Uint8
   return [numberBytes(BigInt(nonce)), numberBytes(gasPrice), numberBytes(BigInt(gas)), to, numberBytes(value), data];
 }
 
-function signAndEncode(fields: readonly Uint8Array[], unsigned: Uint8Array, key: Uint8Array, firstV: number): SignedTransaction {
+function signAndEncode(
+  fields: readonly Uint8Array[],
+  unsigned: Uint8Array,
+  key: Uint8Array,
+  firstV: number,
+): SignedTransaction {
   const signature = sign(keccak_256(unsigned), key, { prehash: false, format: "recovered" });
   const v = firstV + (signature[0] ?? 0);
   const [r, s] = [signature.subarray(1, 33), signature.subarray(33, 65)].map(withoutLeadingZeros);

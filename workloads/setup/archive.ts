@@ -83,7 +83,8 @@ export function packArchive(root: string, members: number, twins?: Twins): Buffe
     throw new Error(`setup wrote ${join(root, stray)}, which no member would receive. ${advice}`);
   folders.forEach(add);
   if (entries.length === folders.length) throw new Error(`setup wrote no files. ${advice}`);
-  if (bytes > setupLimits.files) throw createTooLargeError(setupLimits.files, "before compression", [...files.values()]);
+  if (bytes > setupLimits.files)
+    throw createTooLargeError(setupLimits.files, "before compression", [...files.values()]);
 
   const contents = Object.fromEntries([...files].map(([key, { source }]) => [key, fs.readFileSync(source)]));
   const compressed = gzipSync(

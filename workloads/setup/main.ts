@@ -9,7 +9,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { messageOf } from "../../schema/errors.ts";
 import { type StartStep, type StoreStep, setupPath, setupSecrets } from "../../schema/network/setup.ts";
 import { extractOnce, packArchive, unpackArchive } from "./archive.ts";
-import { waitForNames } from "./names.ts";
+import { waitForNames } from "./wait-for-dns.ts";
 
 /** A restarting pod waits only this long for DNS names, because other pods may be down once the network has started. */
 const restartWaitMs = 3_000;
@@ -17,10 +17,10 @@ const restartWaitMs = 3_000;
 async function storeResult({ namespace, members, inputs, twins }: StoreStep): Promise<void> {
   const parts = packArchive(setupPath, members, twins);
   // Import lazily, because these modules would slow down every member start.
-  const { inClusterAccess: inCluster } = await import("../conductor/api-server.ts");
+  const { inClusterAccess } = await import("../conductor/api-server.ts");
   const { Kubernetes } = await import("../conductor/kubernetes.ts");
   const { store } = await import("./store.ts");
-  await store(new Kubernetes(await inCluster(process.env)), namespace, inputs, parts);
+  await store(new Kubernetes(await inClusterAccess(process.env)), namespace, inputs, parts);
 }
 
 async function start({ services, startedFile, setup }: StartStep): Promise<void> {

@@ -1,5 +1,5 @@
-import { escapeHtml, type Html, html, emptyHtml } from "../html/markup.ts";
-import { type Caption, accessibleSvg, type LegendEntry, legend } from "./svg.ts";
+import { emptyHtml, escapeHtml, type Html, html } from "../html/markup.ts";
+import { accessibleSvg, type Caption, type LegendEntry, legend } from "./svg.ts";
 
 /** A bar in a row. Its ends are fractions of the chart width. */
 export interface Bar {
@@ -75,7 +75,9 @@ function pathsOf(rows: readonly Lane[], thickness: number): string[] {
       paths.set(attributes, (paths.get(attributes) ?? "") + bar);
     }
   }
-  return [...paths].sort(([a], [b]) => (a < b ? 1 : -1)).map(([attributes, path]) => `<path ${attributes} d="${path}"/>`);
+  return [...paths]
+    .sort(([a], [b]) => (a < b ? 1 : -1))
+    .map(([attributes, path]) => `<path ${attributes} d="${path}"/>`);
 }
 
 /** The number of colors in a scale. They are defined in html/style.ts. */

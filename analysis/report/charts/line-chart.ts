@@ -4,7 +4,7 @@ import { init, use } from "echarts/core";
 import { SVGRenderer } from "echarts/renderers";
 import { type Html, html } from "../html/markup.ts";
 import type { LaneChart } from "./lanes.ts";
-import { type Caption, accessibleSvg, type LegendEntry, legend } from "./svg.ts";
+import { accessibleSvg, type Caption, type LegendEntry, legend } from "./svg.ts";
 
 use([GraphChart, LineChart, GridComponent, MarkAreaComponent, MarkLineComponent, SVGRenderer]);
 
@@ -80,7 +80,11 @@ ${renderAtSize(chart, "narrow")}
 
 export const legendEntriesOf = ({ series, keys = [] }: Chart): LegendEntry[] => [
   ...series.map(
-    ({ name, color, dash, dots }): LegendEntry => ({ name, color, shape: dots === true ? "swatch" : (dash ?? "solid") }),
+    ({ name, color, dash, dots }): LegendEntry => ({
+      name,
+      color,
+      shape: dots === true ? "swatch" : (dash ?? "solid"),
+    }),
   ),
   ...keys,
 ];
@@ -99,7 +103,11 @@ function renderAtSize(chart: Chart, size: Size): Html {
 }
 
 /** Renders ECharts options to SVG. IDs are made unique in the page, and markup for interactivity is removed. */
-export function renderEchartsSvg(options: Options, size: { readonly width: number; readonly height: number }, id: string): string {
+export function renderEchartsSvg(
+  options: Options,
+  size: { readonly width: number; readonly height: number },
+  id: string,
+): string {
   const instance = init(null, null, { renderer: "svg", ssr: true, ...size });
   try {
     instance.setOption({ animation: false, textStyle: { fontFamily: "inherit", fontSize }, ...options });

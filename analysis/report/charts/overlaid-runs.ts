@@ -3,7 +3,15 @@ import { mergeTimeline } from "../../metrics/merge-workers.ts";
 import { formatRate } from "../format.ts";
 import { type Html, html } from "../html/markup.ts";
 import { chartFigure, type LineStyle, type Series, timeAxis } from "./line-chart.ts";
-import { curveOf, logLatencyAxis, timelineEndMs, stepPoints, lineStyles, midpointSeconds, percentileFigure } from "./time-series.ts";
+import {
+  curveOf,
+  lineStyles,
+  logLatencyAxis,
+  midpointSeconds,
+  percentileFigure,
+  stepPoints,
+  timelineEndMs,
+} from "./time-series.ts";
 
 const dashes = ["solid", "dashed", "dotted"] as const;
 

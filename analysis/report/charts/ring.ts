@@ -1,6 +1,6 @@
 import type { Html } from "../html/markup.ts";
 import { renderEchartsSvg } from "./line-chart.ts";
-import { type Caption, accessibleSvg } from "./svg.ts";
+import { accessibleSvg, type Caption } from "./svg.ts";
 
 /** A member on the ring. */
 interface RingMember {
@@ -54,5 +54,9 @@ export function renderRing(caption: Caption, members: readonly RingMember[], lin
         lineStyle: { color, width: lineWidth, type: isDashed ? "dashed" : "solid", opacity: 0.8 },
       })),
   };
-  return accessibleSvg(caption, `viewBox="0 0 ${width} ${height}"`, renderEchartsSvg({ series }, { width, height }, caption.id));
+  return accessibleSvg(
+    caption,
+    `viewBox="0 0 ${width} ${height}"`,
+    renderEchartsSvg({ series }, { width, height }, caption.id),
+  );
 }

@@ -6,7 +6,7 @@ import { type CurvePoint, percentileCurve } from "../../metrics/histogram.ts";
 import { aggregateByStage, type OperationTotals, type TimePoint } from "../../metrics/merge-workers.ts";
 import { hasNewLeader } from "../fault-text.ts";
 import { formatMs, formatRate, plural } from "../format.ts";
-import { type Html, html, emptyHtml, htmlTable } from "../html/markup.ts";
+import { emptyHtml, type Html, html, htmlTable } from "../html/markup.ts";
 import { type Axis, type Band, type Chart, chartFigure, type Mark, type Series, timeAxis } from "./line-chart.ts";
 import type { Caption, LegendEntry } from "./svg.ts";
 
@@ -165,7 +165,12 @@ function latencyOverTime(points: readonly TimePoint[], run: RunTimeline, events:
     y: logLatencyAxis(points.flatMap((point) => [point.p50Ms ?? [], point.p99Ms ?? []].flat())),
     series: [
       ...(hasP50 ? [p50] : []),
-      { name: "p99", color: "var(--line-1)", width: 2, points: points.map((point) => [midpointSeconds(point), point.p99Ms]) },
+      {
+        name: "p99",
+        color: "var(--line-1)",
+        width: 2,
+        points: points.map((point) => [midpointSeconds(point), point.p99Ms]),
+      },
     ],
     ...timeAnnotations(events, run, toMs),
   };
@@ -187,7 +192,11 @@ function faultSentence({ faults }: RunEvents, run: RunTimeline): string {
 }
 
 /** Returns the shading and vertical lines that mark the warm-up, the cool-down, failovers and fault events. */
-export function timeAnnotations(events: RunEvents, run: RunTimeline, endMs: number): Pick<Chart, "marks" | "bands" | "keys"> {
+export function timeAnnotations(
+  events: RunEvents,
+  run: RunTimeline,
+  endMs: number,
+): Pick<Chart, "marks" | "bands" | "keys"> {
   const at = (atMs: number): number => (atMs - run.measureFromMs) / 1000;
   const marks: Mark[] = [];
   const bands: Band[] = [];

@@ -23,7 +23,9 @@ const maxSpans = 12;
 export function traceFigures({ traces }: TracesFile, measureFromMs: number): Html {
   const shown = selectTraces(traces);
   const services = [...new Set(shown.flatMap(({ trace }) => trace.spans.map(({ service }) => service)))];
-  const colors = new Map(services.map((service, index) => [service, serviceColors[index % serviceColors.length] ?? serviceColors[0]]));
+  const colors = new Map(
+    services.map((service, index) => [service, serviceColors[index % serviceColors.length] ?? serviceColors[0]]),
+  );
   const keys: LegendEntry[] = [
     ...[...colors].map(([name, color]): LegendEntry => ({ name, color, shape: "swatch" })),
     { name: "failed", color: "var(--bad)", shape: "ring" },
@@ -45,7 +47,11 @@ function waterfall(
     const name = `${"· ".repeat(depthOf(span, spans))}${span.service} ${span.operation}`;
     const value = `${formatMs(span.durationUs / 1000)}${span.failed ? ", failed" : ""}`;
     const from = (span.startUs - startUs) / lengthUs;
-    const bar: Bar = { from, to: from + span.durationUs / lengthUs, color: colors.get(span.service) ?? serviceColors[0] };
+    const bar: Bar = {
+      from,
+      to: from + span.durationUs / lengthUs,
+      color: colors.get(span.service) ?? serviceColors[0],
+    };
     return {
       name,
       value,

@@ -1,7 +1,7 @@
 import type { PodRecord } from "../../../schema/network/member-pods.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
 import { formatTenths } from "../format.ts";
-import { type Html, emptyHtml } from "../html/markup.ts";
+import { emptyHtml, type Html } from "../html/markup.ts";
 import { renderLanes } from "./lanes.ts";
 import { timeTicks } from "./line-chart.ts";
 import { lineStyles } from "./time-series.ts";
@@ -26,7 +26,9 @@ export function versionFigure({ members }: Summary, measureFromMs: number, { fro
   return renderLanes({
     id: "versions",
     title: "Version of each member over time",
-    description: upgraded.map(([pod, all]) => `${pod}: ${all.map((one) => describeVersion(one, all)).join(", ")}.`).join(" "),
+    description: upgraded
+      .map(([pod, all]) => `${pod}: ${all.map((one) => describeVersion(one, all)).join(", ")}.`)
+      .join(" "),
     keys: versions.map((name) => ({ name, color: colorOf(name), shape: "swatch" })),
     ticks: timeTicks(fromMs, toMs),
     rows: [...pods].map(([pod, records]) => ({

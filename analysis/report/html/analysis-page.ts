@@ -11,7 +11,11 @@ export function renderAnalysis(run: string, completeRun: CompleteRun | null): st
   const header = html`<header><h1>Analysis of ${run}</h1>
 <p>The numbers of Keramik's analysis notebook, of the measure phase; a request there (path and method) is an operation
 here. The same by SQL: <code>orrery sql ${run} --query keramik-summary</code>.</p></header>`;
-  return renderDocument({ title: `Analysis of ${run}`, header, sections: completeRun === null ? [incompleteResultsSection] : sectionsOf(completeRun) });
+  return renderDocument({
+    title: `Analysis of ${run}`,
+    header,
+    sections: completeRun === null ? [incompleteResultsSection] : sectionsOf(completeRun),
+  });
 }
 
 const incompleteResultsSection: Section = {

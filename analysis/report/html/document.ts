@@ -1,4 +1,4 @@
-import { Html, html, emptyHtml } from "./markup.ts";
+import { emptyHtml, Html, html } from "./markup.ts";
 import { styleSheet } from "./style.ts";
 
 /** A section of a page, which is listed in the table of contents. */

@@ -1,9 +1,9 @@
 import type { Summary } from "../../../schema/results/summary.ts";
 import { type Chart, chartFigure } from "../charts/line-chart.ts";
 import { plural } from "../format.ts";
-import { formatKeyFigure, verdictLabels, type KeyFigure, keyFigures } from "../headline.ts";
+import { formatKeyFigure, type KeyFigure, keyFigures, verdictLabels } from "../headline.ts";
 import { renderDocument } from "./document.ts";
-import { type Html, html, emptyHtml, htmlTable } from "./markup.ts";
+import { emptyHtml, type Html, html, htmlTable } from "./markup.ts";
 
 /** The name of a run folder, and its summary if that is readable. */
 export interface StoredRun {

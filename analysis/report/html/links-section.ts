@@ -6,10 +6,10 @@ import type { CompleteRun } from "../../measured-run.ts";
 import { linkTolerances } from "../../metrics/link-aspects.ts";
 import { type RingLine, renderRing } from "../charts/ring.ts";
 import { type LegendEntry, legend } from "../charts/svg.ts";
-import { formatConfiguredAspect, faultText, formatMeasuredAspect, toleranceText } from "../fault-text.ts";
-import { linkChoiceText, formatRange, formatTenths, faultTargetText, maxListedMembers, plural } from "../format.ts";
+import { faultText, formatConfiguredAspect, formatMeasuredAspect, toleranceText } from "../fault-text.ts";
+import { faultTargetText, formatRange, formatTenths, linkChoiceText, maxListedMembers, plural } from "../format.ts";
 import type { Section } from "./document.ts";
-import { type Html, html, htmlMatrix, emptyHtml, htmlTable } from "./markup.ts";
+import { emptyHtml, type Html, html, htmlMatrix, htmlTable } from "./markup.ts";
 
 type Profile = NonNullable<NonNullable<Summary["links"]>["profile"]>;
 
@@ -121,7 +121,9 @@ const maxDrawnMembers = 24;
  */
 function sampleOf(sides: readonly (readonly Endpoint[])[]): Endpoint[] {
   const all = sides.reduce((sum, side) => sum + side.length, 0);
-  return sides.flatMap((side) => side.slice(0, Math.ceil((maxDrawnMembers * side.length) / all))).slice(0, maxListedMembers);
+  return sides
+    .flatMap((side) => side.slice(0, Math.ceil((maxDrawnMembers * side.length) / all)))
+    .slice(0, maxListedMembers);
 }
 
 /** Draws a ring of the members for each link fault, with the affected links highlighted. */

@@ -1,5 +1,6 @@
 /** Inserts a non-breaking space between each number and its unit. */
-const withNonBreakingUnits = (text: string): string => text.replaceAll(/(\d) (?=ms\b|s\b|min\b|%|[kM]bit)/g, "$1\u00a0");
+const withNonBreakingUnits = (text: string): string =>
+  text.replaceAll(/(\d) (?=ms\b|s\b|min\b|%|[kM]bit)/g, "$1\u00a0");
 
 /** Markup that is already escaped and safe to insert into a page. */
 export class Html {
@@ -18,7 +19,12 @@ export interface StatusBadge {
 type HtmlContent = Html | StatusBadge | string | number | readonly HtmlContent[];
 
 /** Symbols that distinguish the states without color. */
-export const statusSymbols: Readonly<Record<StatusBadge["state"], string>> = { good: "✓", bad: "✕", doubt: "!", open: "–" };
+export const statusSymbols: Readonly<Record<StatusBadge["state"], string>> = {
+  good: "✓",
+  bad: "✕",
+  doubt: "!",
+  open: "–",
+};
 
 const entities: Readonly<Record<string, string>> = {
   "&": "&amp;",

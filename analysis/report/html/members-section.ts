@@ -4,7 +4,7 @@ import { type Endpoint, type FaultEvidence, startOfFault } from "../../../schema
 import { type AnySystem, systems } from "../../../schema/systems/index.ts";
 import type { CompleteRun } from "../../measured-run.ts";
 import { type MemberHit, membersHit } from "../../metrics/links.ts";
-import { type MemberCell, type MemberGrid, type MemberRow, gridTimeRange } from "../../metrics/members.ts";
+import { gridTimeRange, type MemberCell, type MemberGrid, type MemberRow } from "../../metrics/members.ts";
 import type { PlacedRecord } from "../../metrics/placement.ts";
 import { type HeatMap, heatMap } from "../charts/lanes.ts";
 import { timeTicks } from "../charts/line-chart.ts";
@@ -22,7 +22,7 @@ import {
 } from "../format.ts";
 import { renderOutliers } from "../outliers.ts";
 import { placementTable } from "../placement-table.ts";
-import { collapseIfLong, type Html, html, htmlMatrix, emptyHtml, htmlTable } from "./markup.ts";
+import { collapseIfLong, emptyHtml, type Html, html, htmlMatrix, htmlTable } from "./markup.ts";
 
 /** The leadership of a member in a run, and the faults that affected it. */
 interface MemberHistory {

@@ -2,26 +2,26 @@ import { faultTraits } from "../../../schema/faults/faults.ts";
 import type { CheckerResult, Reason, Summary } from "../../../schema/results/summary.ts";
 import type { TracesFile } from "../../../schema/results/telemetry-files.ts";
 import type { CompleteRun } from "../../measured-run.ts";
-import { memberGrid, gridTimeRange } from "../../metrics/members.ts";
+import { gridTimeRange, memberGrid } from "../../metrics/members.ts";
 import { mergeTimeline } from "../../metrics/merge-workers.ts";
 import { placementOf } from "../../metrics/placement.ts";
 import type { OptionalResult } from "../../results/optional-files.ts";
 import type { Analysis } from "../../summary.ts";
 import { failureAdvice, orderedReasons } from "../advice.ts";
-import { distributionFigure, timelineEndMs, type NamedOverlay, timeFigures } from "../charts/time-series.ts";
+import { distributionFigure, type NamedOverlay, timeFigures, timelineEndMs } from "../charts/time-series.ts";
 import { traceFigures } from "../charts/trace-waterfall.ts";
 import { versionFigure } from "../charts/versions.ts";
 import { conclusion } from "../conclusion.ts";
 import { failureRows } from "../failures.ts";
 import { describeFaults } from "../fault-narrative.ts";
 import { formatCount, formatMs, formatRatio, plural, upperFirst } from "../format.ts";
-import { formatKeyFigure, verdictLabels, keyFigures, runOriginText } from "../headline.ts";
+import { formatKeyFigure, keyFigures, runOriginText, verdictLabels } from "../headline.ts";
 import { firstViolation } from "../requirements.ts";
 import { faultsTable, operationsTable, requirementsTable, type SummaryTable } from "../tables.ts";
 import { renderDocument, renderSection, type Section } from "./document.ts";
 import { linksSection } from "./links-section.ts";
-import { collapseIfLong, type Html, html, emptyHtml, type StatusBadge, htmlTable } from "./markup.ts";
-import { memberFigures, podTables, pairwiseMetricTables } from "./members-section.ts";
+import { collapseIfLong, emptyHtml, type Html, html, htmlTable, type StatusBadge } from "./markup.ts";
+import { memberFigures, pairwiseMetricTables, podTables } from "./members-section.ts";
 import { type Picture, pictureSection } from "./pictures.ts";
 import { applicationMetricsSection } from "./system-metrics-section.ts";
 
@@ -105,7 +105,9 @@ const withCode = (text: string): Html =>
   html`${text.split("`").map((part, position) => (position % 2 === 0 ? part : html`<code>${part}</code>`))}`;
 
 function figureRow(summary: Summary): Html {
-  const figures = keyFigures(summary).map((one) => html`<div><dt>${one.name}</dt><dd>${formatKeyFigure(one)}</dd></div>`);
+  const figures = keyFigures(summary).map(
+    (one) => html`<div><dt>${one.name}</dt><dd>${formatKeyFigure(one)}</dd></div>`,
+  );
   return figures.length === 0 ? emptyHtml : html`<dl class="figure-row">${figures}</dl>`;
 }
 

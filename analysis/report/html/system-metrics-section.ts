@@ -70,7 +70,8 @@ function chartOf({ id, title, promql, toMs }: ChartRequest, run: CompleteRun, su
   };
 }
 
-const formatRunTime = (atMs: number, { measureFromMs }: CompleteRun): string => `${((atMs - measureFromMs) / 1000).toFixed(1)} s`;
+const formatRunTime = (atMs: number, { measureFromMs }: CompleteRun): string =>
+  `${((atMs - measureFromMs) / 1000).toFixed(1)} s`;
 
 function faultBefore({ atMs }: LogLine, { faults }: Summary): Html | string {
   const last = faults.findLastIndex(({ actedAtMs }) => actedAtMs !== null && actedAtMs <= atMs);

@@ -6,7 +6,7 @@ import { kindNeeds, type WrittenFaultKind } from "../../../schema/faults/faults.
 import { linkFaults } from "../../../schema/faults/link-faults.ts";
 import { tolerationsOf } from "../../../schema/placement/declared-zones.ts";
 import { findImages } from "../../../targets/images.ts";
-import { withClusterErrors, coreApi, kubeConfigOf, serverVersion } from "../../../targets/kube-client.ts";
+import { coreApi, kubeConfigOf, serverVersion, withClusterErrors } from "../../../targets/kube-client.ts";
 import { usableNodes } from "../../../targets/preflight/free-capacity.ts";
 import { faultChecks, type NodeFacts } from "../../../targets/preflight/node-checks.ts";
 import { folderVolumesCheck, powerFaultCheck } from "../../../targets/preflight/volume-file-systems.ts";
@@ -43,7 +43,9 @@ export async function earlyFaultChecks(
   }
   if (needsFileSystems && (await targetProgram(name)).hasFolderVolumes) {
     const { storageClass } = await targetTraits(name, settings.options);
-    checks.push(await powerFaultCheck(kubeConfigOf(running), { namespace: namespaceOf(experiment.name), storageClass }));
+    checks.push(
+      await powerFaultCheck(kubeConfigOf(running), { namespace: namespaceOf(experiment.name), storageClass }),
+    );
   }
   return checks;
 }
@@ -98,7 +100,13 @@ export async function doctorLinkFaultChecks(
     check.status === "fail" && !isNeeded ? { ...check, status: "warn" } : check;
   const queue = downgradeUnlessNeeded(kernels.queue, experiment !== undefined && changesLinks(experiment));
   if (kernels.duplication.found === queue.found && queue.status !== "ok") return [queue];
-  return [queue, downgradeUnlessNeeded(kernels.duplication, experiment !== undefined && faultsNeed(experiment, "packet-duplication"))];
+  return [
+    queue,
+    downgradeUnlessNeeded(
+      kernels.duplication,
+      experiment !== undefined && faultsNeed(experiment, "packet-duplication"),
+    ),
+  ];
 }
 
 /** Returns the given fault kinds that the cluster does not support, each with the reason. */

@@ -4,7 +4,7 @@ import { ApiException, type CoreV1Api, type KubeConfig, type V1Pod } from "@kube
 import { z } from "zod";
 import type { ClusterTarget } from "../../../components/cluster-target.ts";
 import { linkTrialObjects, trialClient } from "../../../components/workload/link-trial.ts";
-import { withClusterErrors, coreApi, statusMessageOf } from "../../../targets/kube-client.ts";
+import { coreApi, statusMessageOf, withClusterErrors } from "../../../targets/kube-client.ts";
 
 /** The result of the link fault test on one node. It is `unknown` if the test could not run or was inconclusive. */
 export type LinkTrial =

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { namespaceOf } from "../../../components/names.ts";
-import { InputError, fileInputError } from "../../../schema/errors.ts";
+import { fileInputError, InputError } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { endpointSchema } from "../../../schema/run/spec.ts";
 import { systemOf } from "../../../schema/systems/index.ts";

@@ -9,7 +9,7 @@ import { systemOf } from "../../../schema/systems/index.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
 import { type ConnectorModule, loadConnector, type Trial } from "../../../workloads/core/connector.ts";
 import type { MemberResponse } from "../../../workloads/core/exchange.ts";
-import { sendProxiedRequest, type ProxiedResponse, type ProxiedRequest } from "../../cluster/cluster-client.ts";
+import { type ProxiedRequest, type ProxiedResponse, sendProxiedRequest } from "../../cluster/cluster-client.ts";
 import { readyPodsOf } from "../../cluster/pods.ts";
 
 const maxShownCharacters = 200;

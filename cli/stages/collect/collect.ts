@@ -7,7 +7,7 @@ import { retryClusterRequest } from "../../cluster/cluster-client.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";
 import { type RunRequest, retryOptions } from "../request.ts";
 import { describeEnvironment } from "./environment.ts";
-import { createTelemetryClient, collectTelemetryFiles } from "./telemetry.ts";
+import { collectTelemetryFiles, createTelemetryClient } from "./telemetry.ts";
 
 /** Downloads the results, metrics and traces of a completed run, and returns the run folder. */
 export async function collect(

@@ -6,15 +6,15 @@ import { promqlExpressionsOf } from "../../../schema/observe/observe.ts";
 import { analyzePromql } from "../../../schema/observe/promql.ts";
 import {
   type Evaluation,
-  scrapeIntervalMs,
   type MetricsFile,
   metricsFileSchema,
   metricsVersion,
+  scrapeIntervalMs,
   scrapeTimeoutMs,
 } from "../../../schema/results/telemetry-files.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
 import type { TimeWindow } from "../../../schema/workload/schedule.ts";
-import { type QueryRange, describeSelectorInput, type PrometheusQuery, queryRange, sampleTimes } from "./prometheus.ts";
+import { describeSelectorInput, type PrometheusQuery, type QueryRange, queryRange, sampleTimes } from "./prometheus.ts";
 
 /** Identifies a run for Prometheus and Jaeger queries. */
 export interface ObservedRun {
@@ -120,11 +120,18 @@ async function seriesOf(
  * Evaluates an objective's PromQL expression. A failure is recorded instead of thrown, so that the verdict can report
  * it.
  */
-async function evaluate(query: PrometheusQuery, expression: string, system: string, grid: QueryRange): Promise<Evaluation> {
+async function evaluate(
+  query: PrometheusQuery,
+  expression: string,
+  system: string,
+  grid: QueryRange,
+): Promise<Evaluation> {
   const { stepMs } = grid;
   try {
     const series = await queryRange(query, expression, grid);
-    const inputs = await Promise.all(analyzePromql(expression).selectors.map((one) => describeSelectorInput(query, one, system, grid)));
+    const inputs = await Promise.all(
+      analyzePromql(expression).selectors.map((one) => describeSelectorInput(query, one, system, grid)),
+    );
     return { expression, stepMs, series, inputs };
   } catch (error) {
     return { expression, stepMs, series: [], inputs: [], problem: messageOf(error) };

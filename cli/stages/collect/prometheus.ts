@@ -31,7 +31,11 @@ const rangeResponseSchema = z.object({
 });
 
 /** Evaluates an expression over a time range of any length, splitting it into several queries if necessary. */
-export async function queryRange(query: PrometheusQuery, expression: string, { fromMs, toMs, stepMs }: QueryRange): Promise<Series[]> {
+export async function queryRange(
+  query: PrometheusQuery,
+  expression: string,
+  { fromMs, toMs, stepMs }: QueryRange,
+): Promise<Series[]> {
   const found = new Map<string, Series>();
   for (let startMs = fromMs; startMs <= toMs; startMs += pointsPerQuery * stepMs) {
     const endMs = Math.min(toMs, startMs + (pointsPerQuery - 1) * stepMs);
@@ -60,7 +64,11 @@ const timesByPod = (series: readonly Series[]): Map<string, number[]> =>
   new Map([...Map.groupBy(series, ({ labels }) => labels.pod ?? "")].map(([pod, group]) => [pod, timesOf(group)]));
 
 /** Returns the series with the scrape times of a selector, by job and pod. */
-export async function sampleTimes(query: PrometheusQuery, { text, name }: Selector, grid: QueryRange): Promise<Series[]> {
+export async function sampleTimes(
+  query: PrometheusQuery,
+  { text, name }: Selector,
+  grid: QueryRange,
+): Promise<Series[]> {
   // A selector without a metric name can match several metrics, whose labels would collide in timestamp().
   if (name === undefined) return [];
   // NaN is not equal to itself, so it does not count as a sample; max() and min() would skip it silently.
@@ -70,7 +78,12 @@ export async function sampleTimes(query: PrometheusQuery, { text, name }: Select
 /**
  * Returns the scrape times of the samples that a selector matches, and the members that could have provided samples.
  */
-export async function describeSelectorInput(query: PrometheusQuery, selector: Selector, system: string, grid: QueryRange): Promise<Input> {
+export async function describeSelectorInput(
+  query: PrometheusQuery,
+  selector: Selector,
+  system: string,
+  grid: QueryRange,
+): Promise<Input> {
   const jobs = memberJobPattern(system);
   const up = `up{${[`job=~"${jobs}"`, ...selector.targetMatchers].join(",")}}`;
   const [sampled, failed, succeeded] = await Promise.all([
@@ -99,7 +112,9 @@ export async function describeSelectorInput(query: PrometheusQuery, selector: Se
 }
 
 async function similarNames(query: PrometheusQuery, name: string, jobs: string): Promise<Pick<Input, "similarNames">> {
-  const response = await query(`api/v1/label/__name__/values?${new URLSearchParams({ "match[]": `{job=~"${jobs}"}` })}`);
+  const response = await query(
+    `api/v1/label/__name__/values?${new URLSearchParams({ "match[]": `{job=~"${jobs}"}` })}`,
+  );
   const names = z.object({ data: z.array(z.string()) }).parse(response).data;
   return names.includes(name) ? {} : { similarNames: names.filter((other) => isSimilar(name, other)).slice(0, 3) };
 }

@@ -5,10 +5,10 @@ import { ports } from "../../../components/observability/names.ts";
 import { messageOf, RunFailure } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import {
+  maxStoredTraces,
   type Span,
   type TracesFile,
   tracesFileSchema,
-  maxStoredTraces,
   tracesVersion,
 } from "../../../schema/results/telemetry-files.ts";
 import { sendProxiedRequest } from "../../cluster/cluster-client.ts";
@@ -86,7 +86,11 @@ const jaegerResponseSchema = z.object({
 type JaegerTrace = z.output<typeof jaegerResponseSchema>["data"][number];
 
 /** Fetches a run's traces, polling until two consecutive responses have the same number of spans. */
-async function fetchTraces(client: TelemetryClient, { run, window }: ObservedRun, pauseMs: number): Promise<TracesFile> {
+async function fetchTraces(
+  client: TelemetryClient,
+  { run, window }: ObservedRun,
+  pauseMs: number,
+): Promise<TracesFile> {
   const query = new URLSearchParams({
     service: "orrery-driver",
     limit: String(maxStoredTraces),

@@ -3,7 +3,13 @@ import { maxListedMembers, plural } from "../../../analysis/report/format.ts";
 import { podShell } from "../../../schema/run/spec.ts";
 import { isReady } from "../../cluster/pods.ts";
 import type { Console } from "../../terminal/console.ts";
-import { describeProgramFailure, type ProgramAccess, type ProgramFailure, programFailures, type DeploymentSnapshot } from "./failing-program.ts";
+import {
+  type DeploymentSnapshot,
+  describeProgramFailure,
+  type ProgramAccess,
+  type ProgramFailure,
+  programFailures,
+} from "./failing-program.ts";
 import { imageRemedy } from "./refused-image.ts";
 
 /** A pod that is blocked from starting, or a workload whose pods cannot be created. */
@@ -62,7 +68,10 @@ export function createDeploymentPoller(
     for (const [message, same] of Object.entries(Object.groupBy(blockers, (blocker) => blocker.message))) {
       const [{ object, reason, program } = { object: "", reason: "" }, ...others] = same ?? [];
       const more = others.length === 0 ? "" : ` and ${plural(others.length, "other")}`;
-      const why = program === undefined ? `${reason}: ${message}` : await describeProgramFailure(access, program.pod, program.failure);
+      const why =
+        program === undefined
+          ? `${reason}: ${message}`
+          : await describeProgramFailure(access, program.pod, program.failure);
       console.warn(`${object}${more} cannot start: ${why}`);
     }
     const current = `${pods.filter(isUp).length} of ${plural(pods.length, "pod")} ready`;
@@ -95,7 +104,12 @@ function createBlockerFilter(): (blockers: readonly StartupBlocker[], nowMs: num
 }
 
 /** Finds the reasons why pods do not start, from pod statuses and from warning events about pods and workloads. */
-function findBlockers(pods: readonly V1Pod[], warnings: readonly CoreV1Event[], beganAtMs: number, nowMs: number): StartupBlocker[] {
+function findBlockers(
+  pods: readonly V1Pod[],
+  warnings: readonly CoreV1Event[],
+  beganAtMs: number,
+  nowMs: number,
+): StartupBlocker[] {
   const waiting = pods.filter((pod) => !isUp(pod));
   const failures = warnings.filter(({ reason }) => reason?.startsWith("Failed") || reason === "ProvisioningFailed");
   const ofPods = waiting.flatMap((pod): StartupBlocker[] => {
@@ -109,7 +123,9 @@ function findBlockers(pods: readonly V1Pod[], warnings: readonly CoreV1Event[], 
     return found === undefined ? [] : [{ object, reason: found.reason ?? "", message: found.message ?? "" }];
   });
   const ofOthers = failures
-    .filter((event) => event.involvedObject.kind !== "Pod" && seenAtMs(event) - firstSeenAtMs(event) >= minWarningDurationMs)
+    .filter(
+      (event) => event.involvedObject.kind !== "Pod" && seenAtMs(event) - firstSeenAtMs(event) >= minWarningDurationMs,
+    )
     .map(({ involvedObject: { kind, name }, reason = "", message = "" }) => ({
       object: `${kind} ${name}`,
       reason,

@@ -20,6 +20,10 @@ export async function failedSetupText(
   if (pod === undefined || failure === undefined || failure.reason === "Completed") return undefined;
   const log: ProgramAccess["log"] = (request) => access.log({ ...request, tailLines: shownLines });
   const remedy = `The image does not contain ${failure.missing}. Set \`setup.image\` to an image that has it, or correct \`setup.command\`.`;
-  const text = await describeProgramFailure({ ...access, log }, pod, failure.missing === undefined ? failure : { ...failure, remedy });
+  const text = await describeProgramFailure(
+    { ...access, log },
+    pod,
+    failure.missing === undefined ? failure : { ...failure, remedy },
+  );
   return `network.setup failed: ${text} Then run the command again.`;
 }

@@ -94,7 +94,11 @@ export async function failingProgramText(
 }
 
 /** Describes a program's failure, with its last log lines and a suggested fix. */
-export async function describeProgramFailure(access: ProgramAccess, pod: V1Pod, failure: ProgramFailure): Promise<string> {
+export async function describeProgramFailure(
+  access: ProgramAccess,
+  pod: V1Pod,
+  failure: ProgramFailure,
+): Promise<string> {
   const { found, state, container, remedy } = failure;
   const { metadata: { name = "", namespace = "" } = {} } = pod;
   const previous = state === "ended" && container.state?.waiting !== undefined;

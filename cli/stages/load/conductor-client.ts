@@ -22,12 +22,12 @@ import {
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import {
   type ClusterRetryOptions,
-  retryClusterRequest,
-  sendProxiedRequest,
   conductorServicePort,
-  type ProxiedResponse,
   type ProxiedPort,
+  type ProxiedResponse,
+  retryClusterRequest,
   ServiceUnreachable,
+  sendProxiedRequest,
 } from "../../cluster/cluster-client.ts";
 
 /** Returns a client for a run's conductor, authenticated with a token derived from the stack's root secret. */
@@ -38,7 +38,10 @@ export function createConductorClient(
   rootSecret: string,
 ): ConductorClient {
   const token = runToken(conductorKey(rootSecret), run);
-  return new ConductorClient(kubeConfigOf(connection), conductorServicePort(namespaceOf(experiment)), { id: run, token });
+  return new ConductorClient(kubeConfigOf(connection), conductorServicePort(namespaceOf(experiment)), {
+    id: run,
+    token,
+  });
 }
 
 /** The CLI's client for the conductor's HTTP API. */

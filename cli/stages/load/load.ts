@@ -49,7 +49,12 @@ export async function superviseLoad(request: RunRequest, { conductor, journal, d
   };
   try {
     const completed = await Promise.race([
-      followRun(journaledConductor(conductor, journal), { ...console, warn: journal.console.warn }, onStart, finished.signal),
+      followRun(
+        journaledConductor(conductor, journal),
+        { ...console, warn: journal.console.warn },
+        onStart,
+        finished.signal,
+      ),
       deployed.then(() => waitForCompletion(request, conductor)),
     ]);
     signals.command.throwIfAborted(); // an interrupted run also reports "complete"

@@ -71,7 +71,9 @@ export class NodeWatch {
     while (!stop.aborted) {
       const startedMs = performance.now();
       await this.poll();
-      await delay(pollIntervalMs + Math.min(pollIntervalMs, 5 * (performance.now() - startedMs)), undefined, { signal: stop }).catch(
+      await delay(pollIntervalMs + Math.min(pollIntervalMs, 5 * (performance.now() - startedMs)), undefined, {
+        signal: stop,
+      }).catch(
         () => undefined, // an abort ends the loop
       );
     }

@@ -1,7 +1,7 @@
 import type { DeploymentPlan } from "../../../components/plan.ts";
 import { versionsOf } from "../../../schema/actions/upgrades.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
-import { resourceRequirementsOf } from "../../../targets/preflight/needs.ts";
+import { resourceRequirementsOf } from "../../../targets/preflight/resource-requirements.ts";
 
 /** Returns the literal image references in an experiment, such as `image: mychain:dev`, including those of upgrades. */
 export async function imageReferencesOf({ experiment, traits }: DeploymentPlan): Promise<string[]> {

@@ -63,7 +63,11 @@ export async function startDeployedStack(
   const name = stackName(experiment, options);
   const stack = await ExperimentStack.open(name, target.pulumi, session.console);
   if (stack !== undefined) return { stack, target };
-  throw fileInputError(experiment, `there is no stack ${name}.`, "Specify where it was deployed with --target or --context.");
+  throw fileInputError(
+    experiment,
+    `there is no stack ${name}.`,
+    "Specify where it was deployed with --target or --context.",
+  );
 }
 
 /** Returns the configuration that points the Pulumi program to an experiment. Standard input is saved to a file first. */

@@ -1,5 +1,5 @@
 import type { DeploymentPlan } from "../../../components/plan.ts";
-import { InputError, fileInputError } from "../../../schema/errors.ts";
+import { fileInputError, InputError } from "../../../schema/errors.ts";
 import type { TargetSettings } from "../../../targets/module.ts";
 import { settingsProblems } from "../../../targets/options.ts";
 import { isTargetName, type TargetName, targetModule, targetNames } from "../../../targets/registry.ts";

@@ -258,7 +258,11 @@ export async function readRecordings(spec: RunSpec, recordings: BuiltInRecording
 type Conditions = Pick<SimulatedChain, "faults" | "objectives" | "recover" | "waive">;
 
 /** Judges observations, and adds the state of each property as the verdict has it. */
-export function judgeObserved(spec: ReturnType<typeof specOf>, observations: ChainObservations[], conditions: Conditions) {
+export function judgeObserved(
+  spec: ReturnType<typeof specOf>,
+  observations: ChainObservations[],
+  conditions: Conditions,
+) {
   const { recover, waive } = conditions;
   const objectives = conditions.objectives as Objective[];
   const experiment = { network: { system: "custom" }, objectives, recover, waive } as Experiment;

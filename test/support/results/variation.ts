@@ -74,7 +74,7 @@ export interface RecordedRuns {
 type RecordedRun = z.output<typeof recordedSchema>["runs"][number];
 
 function recorded(name: string): RecordedRuns {
-  const fixture = new URL(`../fixtures/${name}.json`, import.meta.url);
+  const fixture = new URL(`../../fixtures/${name}.json`, import.meta.url);
   const all = recordedSchema.parse(JSON.parse(readFileSync(fixture, "utf8"))).runs;
   return { all, served: all.filter(({ values }) => (values.success_ratio ?? 0) >= 0.9) };
 }

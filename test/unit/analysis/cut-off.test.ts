@@ -56,7 +56,12 @@ test("while every user waits for the member that is cut off, nobody knows that t
   const waiting = writesTo(3, false).filter(
     ({ intendedMs, endpoint }) => intendedMs < actedAtMs || intendedMs > electedAtMs + 3_000 || endpoint === 0,
   );
-  const [found] = measureFailovers(waiting, [isolated], 0, minorityPartitionsOf([isolated], { endpoints: endpointsOf(3) }));
+  const [found] = measureFailovers(
+    waiting,
+    [isolated],
+    0,
+    minorityPartitionsOf([isolated], { endpoints: endpointsOf(3) }),
+  );
   expect(found?.failoverMs).toBeGreaterThanOrEqual(electedAtMs + 3_000 - actedAtMs);
 });
 

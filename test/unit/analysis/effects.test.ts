@@ -38,7 +38,10 @@ describe("what a fault did", () => {
   });
 
   test("to writes: a halt is a gap even if reads succeed", async () => {
-    const { data, completeRun: whole } = await analysed({ ...cut, outage: { fromMs: 3_100, forMs: 3_000, manner: "refused" } });
+    const { data, completeRun: whole } = await analysed({
+      ...cut,
+      outage: { fromMs: 3_100, forMs: 3_000, manner: "refused" },
+    });
     const reads = collectWrites(data.workers, ["get"]);
     const during = ({ intendedMs }: TimedWrite) => Math.abs(intendedMs - (whole?.measureFromMs ?? 0) - 4_600) < 1_400;
     expect([...reads].filter(during).every(({ ok }) => ok)).toBe(true);

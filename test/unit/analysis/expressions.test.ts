@@ -56,7 +56,9 @@ test("the report draws them, with the faults", async () => {
 
 test("they are compared by the way that the objective bounds them, and can be asked in SQL", async () => {
   const analysis = await judged({ max: 1 }, [[0, "+Inf", 0.5]]);
-  expect(comparisonRulesOf([toLoadedRun(analysis).record], []).find(({ metric }) => metric === elections)).toMatchObject({
+  expect(
+    comparisonRulesOf([toLoadedRun(analysis).record], []).find(({ metric }) => metric === elections),
+  ).toMatchObject({
     kind: "value",
     better: "lower",
   });

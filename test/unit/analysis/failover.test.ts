@@ -4,12 +4,12 @@ import {
   disturbanceThreshold,
   type Failover,
   failoverOf,
-  measureFailovers,
   indexPendingWrites,
+  measureFailovers,
   type TimedWrite,
 } from "../../../analysis/metrics/failover.ts";
 import { longestHalt } from "../../../analysis/metrics/halt.ts";
-import { failoverRequirements, failoverOperations } from "../../../schema/objectives/sample-requirements.ts";
+import { failoverOperations, failoverRequirements } from "../../../schema/objectives/sample-requirements.ts";
 import type { FaultEvidence } from "../../../schema/run/spec.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";
 import { simulate, startAtMs } from "../../support/results/operation-results.ts";
@@ -19,7 +19,11 @@ import { analysed } from "./run.ts";
 const none = Number.POSITIVE_INFINITY;
 
 /** A write every `gapMs` for `forMs`, each answered after 4 ms or so, changed by `change`. */
-function steady(gapMs: number, forMs: number, change: (write: TimedWrite) => TimedWrite = (write) => write): TimedWrite[] {
+function steady(
+  gapMs: number,
+  forMs: number,
+  change: (write: TimedWrite) => TimedWrite = (write) => write,
+): TimedWrite[] {
   const random = uniformRandom(3);
   return Array.from({ length: Math.floor(forMs / gapMs) }, (_, index) => {
     const intendedMs = index * gapMs;
@@ -80,7 +84,8 @@ describe("failover of one fault", () => {
   });
 
   test("is none for one late write while others are served", () => {
-    const late = (write: TimedWrite): TimedWrite => (write.intendedMs === 12_600 ? { ...write, completedMs: 12_992 } : write);
+    const late = (write: TimedWrite): TimedWrite =>
+      write.intendedMs === 12_600 ? { ...write, completedMs: 12_992 } : write;
     expect(of(steady(100, 20_000, late), 8_000)).toMatchObject({ state: "none", failoverMs: null, delayed: 1 });
   });
 
@@ -135,7 +140,8 @@ describe("failover of one fault", () => {
   });
 
   test("counts a write that was due long before the act and hung, and reads no further than it has to", () => {
-    const hung = (write: TimedWrite): TimedWrite => (write.intendedMs === 1_000 ? { ...write, completedMs: 8_500 } : write);
+    const hung = (write: TimedWrite): TimedWrite =>
+      write.intendedMs === 1_000 ? { ...write, completedMs: 8_500 } : write;
     const writes = [...indexPendingWrites(steady(20, 60_000, hung))(8_000)];
     const unread = writes.values();
     expect(failoverOf(unread, 8_000, none, 100)).toMatchObject({ state: "recovered", delayed: 1 });

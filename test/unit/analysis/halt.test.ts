@@ -4,7 +4,11 @@ import { longestHalt } from "../../../analysis/metrics/halt.ts";
 import { analysed } from "./run.ts";
 
 /** Ten writes a second for a minute, each in the next block; none is made between two instants. */
-function blocks(periodMs: number, haltMs?: readonly [number, number], timeoutMs = Number.POSITIVE_INFINITY): TimedWrite[] {
+function blocks(
+  periodMs: number,
+  haltMs?: readonly [number, number],
+  timeoutMs = Number.POSITIVE_INFINITY,
+): TimedWrite[] {
   const [from, to] = haltMs ?? [0, 0];
   return Array.from({ length: 600 }, (_, index) => {
     const intendedMs = index * 100;

@@ -69,7 +69,10 @@ test.each([
 });
 
 test("a wrong bandwidth is put down to the machine only where it held up packets on plain links, too", () => {
-  const links: SimulatedLinks = { faults: [{ ...all, kind: "bandwidth", rate: "10Mbit/s" }], actual: () => unshapedLink };
+  const links: SimulatedLinks = {
+    faults: [{ ...all, kind: "bandwidth", rate: "10Mbit/s" }],
+    actual: () => unshapedLink,
+  };
   const stalled = withNetwork(links, ({ periods }) => ({
     periods: periods.map((period) => ({
       ...period,

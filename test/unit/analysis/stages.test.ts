@@ -10,7 +10,8 @@ test("the report has the figures of each stage", async () => {
     ...shortRun,
     editSpec: (spec) => ({ ...spec, arrival: { ...spec.arrival, levels } }),
   });
-  const stages = analysis.completeRun === null ? [] : aggregateByStage(analysis.completeRun.spec, analysis.completeRun.workers);
+  const stages =
+    analysis.completeRun === null ? [] : aggregateByStage(analysis.completeRun.spec, analysis.completeRun.workers);
   expect(stages.map(([, point]) => [point.startMs, point.widthMs, Math.round(point.offeredRate)])).toEqual([
     [0, 4_000, 100],
     [4_000, 6_000, 100],

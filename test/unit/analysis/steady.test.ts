@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { CompleteRun } from "../../../analysis/measured-run.ts";
 import { noiseFloorOf, noiseFloors, noiseRules } from "../../../analysis/metrics/noise.ts";
-import { mserCut, detectSteadyState } from "../../../analysis/metrics/steady-state.ts";
+import { detectSteadyState, mserCut } from "../../../analysis/metrics/steady-state.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";
 import type { RunOptions } from "../../support/results/results.ts";
 import { analysed } from "./run.ts";

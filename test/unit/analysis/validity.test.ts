@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { describe, expect, test } from "vitest";
-import { reasons } from "../../../analysis/checks/reasons.ts";
+import { reasons } from "../../../analysis/checks/check-texts.ts";
 import { dataChecks, executionChecks } from "../../../analysis/checks/validity.ts";
 import { fixes as chainFixes } from "../../../checkers/chain/run.ts";
 import { fixes as durabilityFixes } from "../../../checkers/durability/validity.ts";

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readStudy, writeStudy } from "../../../analysis/study/folders.ts";
-import { runSearch, isFaultStudy } from "../../../cli/studies/fault-search.ts";
+import { isFaultStudy, runSearch } from "../../../cli/studies/fault-search.ts";
 import type { StudyRunner, StudyStep } from "../../../cli/studies/recorded-runs.ts";
 import { isStudyComplete, newStudyRecord } from "../../../cli/studies/study.ts";
 import { parseExperiment } from "../../../schema/load.ts";

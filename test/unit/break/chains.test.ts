@@ -4,7 +4,7 @@ import { type FaultSchedule, scheduleSettings, writtenFault } from "../../../ana
 import { FaultSearch } from "../../../analysis/fault-search/search.ts";
 import { deploymentKeyOf } from "../../../cli/studies/stack-runs.ts";
 import { loadExperiment } from "../../../schema/load.ts";
-import { isValidWithFaults, faultChoices } from "../../../schema/study/fault-choices.ts";
+import { faultChoices, isValidWithFaults } from "../../../schema/study/fault-choices.ts";
 import { twinPartitions } from "../../../schema/study/twin-partitions.ts";
 import { SimulatedFaults, type Weakness } from "../../support/results/simulated-faults.ts";
 
@@ -71,7 +71,9 @@ test("a chain gets downtimes and late starts, all on one deployment", async () =
   expect(new Set(kills.map((kill) => "for" in kill))).toEqual(new Set([true, false]));
   expect(new Set(faults.filter(({ kind }) => kind === "start").map(({ place }) => place))).toEqual(new Set([0]));
   const empty: FaultSchedule = { faults: [], measureMs: 20_000, load: 1 };
-  const experiments = await Promise.all([empty, ...schedules].map((schedule) => load(scheduleSettings(schedule, frame))));
+  const experiments = await Promise.all(
+    [empty, ...schedules].map((schedule) => load(scheduleSettings(schedule, frame))),
+  );
   expect(new Set(experiments.map(deploymentKeyOf)).size).toBe(1);
 });
 

@@ -5,7 +5,7 @@ import { scheduleSettings } from "../../../analysis/fault-search/schedule.ts";
 import { propertiesOf } from "../../../schema/checkers/definition.ts";
 import { checkersOf } from "../../../schema/checkers/registry.ts";
 import { loadExperiment, parseExperiment } from "../../../schema/load.ts";
-import { isValidWithFaults, faultChoices } from "../../../schema/study/fault-choices.ts";
+import { faultChoices, isValidWithFaults } from "../../../schema/study/fault-choices.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
 
 /** Settings of a run in which the first fault that an experiment can take happens once. */

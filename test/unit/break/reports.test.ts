@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { failureRateUpperBound, ruledOutText, faultCoverageOf } from "../../../analysis/fault-search/coverage.ts";
+import { failureRateUpperBound, faultCoverageOf, ruledOutText } from "../../../analysis/fault-search/coverage.ts";
 import { runFindingsOf } from "../../../analysis/fault-search/run-findings.ts";
 import { studyOutcome, studyText } from "../../../analysis/study/outcome.ts";
 import { renderStudy } from "../../../analysis/study/page.ts";

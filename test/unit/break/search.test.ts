@@ -109,9 +109,7 @@ test("nothing is found where nothing breaks, and the time is used", () => {
   const found = search(new SimulatedFaults({}, 1), planFor(1, 20));
   expect(found.findings.size).toBe(0);
   expect(found.history.spentMs).toBeGreaterThan(17 * 60_000);
-  expect(new Set(found.history.runs.map(({ schedule }) => scheduleKey(schedule))).size).toBe(
-    found.history.runs.length,
-  );
+  expect(new Set(found.history.runs.map(({ schedule }) => scheduleKey(schedule))).size).toBe(found.history.runs.length);
 });
 
 test("runs of a busy machine say nothing, and their faults are tried again", () => {
@@ -138,9 +136,7 @@ test("the same results lead to the same runs, so that a search goes on wherever 
 });
 
 test("followers get a fair share of the faults, and pairs are not repeated while others are untried", () => {
-  const rows = search(new SimulatedFaults({}, 1), planFor(1, 15)).history.runs.map(
-    ({ schedule }) => schedule.faults,
-  );
+  const rows = search(new SimulatedFaults({}, 1), planFor(1, 15)).history.runs.map(({ schedule }) => schedule.faults);
   const hits = (role: string): number => rows.flat().filter(({ choice }) => choice.name.includes(role)).length;
   expect(hits("follower")).toBeGreaterThan(hits("leader") / 3);
   const pairs = rows.flatMap((row) =>

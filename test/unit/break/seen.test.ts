@@ -39,7 +39,10 @@ test("a run that ended early does not miss objectives on the load that it never 
     result: { ...one.result, phases: one.result.phases.slice(0, 2) },
   }));
   expect(runFindingsOf({ summary, completeRun: whole }).broken).toHaveLength(1);
-  expect(runFindingsOf({ summary, completeRun: { ...whole, workers } as never })).toMatchObject({ conclusive: false, broken: [] });
+  expect(runFindingsOf({ summary, completeRun: { ...whole, workers } as never })).toMatchObject({
+    conclusive: false,
+    broken: [],
+  });
 });
 
 test("a run with an unknown property is inconclusive, and one with a waived property names it", async () => {

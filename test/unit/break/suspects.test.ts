@@ -14,7 +14,9 @@ function suspectsOf(count: number, atMs: number | null, text = "", skipped = -1)
     schedule: { faults: times.map((ms) => ({ atMs: ms })) },
     seen: { faults, broken: [{ what: "crash", atMs, text }] },
   };
-  return suspectSequences(tried as unknown as ScheduledRun, "crash").map((some) => some.map((one) => one.atMs / 10_000).join(""));
+  return suspectSequences(tried as unknown as ScheduledRun, "crash").map((some) =>
+    some.map((one) => one.atMs / 10_000).join(""),
+  );
 }
 
 test("the fault at the time of the damage comes first, with the one before it", () => {

@@ -1,11 +1,13 @@
 import { expect, test } from "vitest";
 import { sampleGraph } from "../../../stacks/sample.ts";
-import { resourceRequirementsOf, sum } from "../../../targets/preflight/needs.ts";
+import { resourceRequirementsOf, sum } from "../../../targets/preflight/resource-requirements.ts";
 import { loadExample } from "../../support/experiments.ts";
 import { shell } from "../../support/graph.ts";
 
 const gibi = 2 ** 30;
-const needs = resourceRequirementsOf(await sampleGraph(await loadExample("ceramic", "ceramic-10.yaml"), { run: "sample" }));
+const needs = resourceRequirementsOf(
+  await sampleGraph(await loadExample("ceramic", "ceramic-10.yaml"), { run: "sample" }),
+);
 
 test("ten peers ask for what both their containers request, sidecar and init container included", () => {
   const byWorkload = Object.groupBy(needs.pods, (pod) => pod.workload);

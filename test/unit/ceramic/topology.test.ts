@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type Edge, bootstrapEdges, bootstrapMethods } from "../../../nodes/ceramic/topology.ts";
+import { bootstrapEdges, bootstrapMethods, type Edge } from "../../../nodes/ceramic/topology.ts";
 
 const pairs = (list: readonly Edge[]): string[] => list.map(({ from, to }) => `${from}-${to}`);
 const network = {

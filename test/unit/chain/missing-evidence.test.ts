@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { ChainObservations } from "../../../checkers/chain/read.ts";
-import { chainTables, type ChainTableName } from "../../../checkers/chain/tables.ts";
+import { type ChainTableName, chainTables } from "../../../checkers/chain/tables.ts";
 import {
   type Defect,
   type Disturbance,

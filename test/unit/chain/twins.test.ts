@@ -120,8 +120,10 @@ describe("the plan", () => {
   test("the search waives the separation of twins only in runs without that partition", () => {
     const experiment = experimentWith(oneTwin);
     const waivedWith = (choice: FaultChoice) =>
-      scheduleSettings({ faults: [{ choice, gap: "back", atMs: 1_000 }], measureMs: 20_000, load: 1 }, baseExperiment(experiment))
-        .waive;
+      scheduleSettings(
+        { faults: [{ choice, gap: "back", atMs: 1_000 }], measureMs: 20_000, load: 1 },
+        baseExperiment(experiment),
+      ).waive;
     const { true: [separating] = [], false: others = [] } = Object.groupBy(faultChoices(experiment), ({ fault }) =>
       String(fault.links === "twins"),
     );

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { openJournal, journalPath, journaledConductor } from "../../../cli/journal/journal.ts";
+import { journaledConductor, journalPath, openJournal } from "../../../cli/journal/journal.ts";
 import { createPodRecorder } from "../../../cli/journal/record-pods.ts";
 import { unmarkUncollected } from "../../../cli/journal/uncollected.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
@@ -24,7 +24,10 @@ test("what a command says and learns can be read while it runs, and its last wor
   journal.console.info("öffne den Stack");
   journal.console.live("3 resources done");
   const statuses = [statusAfter(1), statusAfter(2), statusAfter(16)];
-  const conductor = journaledConductor({ status: async () => statuses.shift(), spec: async () => journaledSpec }, journal);
+  const conductor = journaledConductor(
+    { status: async () => statuses.shift(), spec: async () => journaledSpec },
+    journal,
+  );
   await conductor.spec();
   while (statuses.length > 0) await conductor.status();
   await expect.poll(() => reader.read().then(() => reader.progress.status?.nowMs)).toBe(statusAfter(16).nowMs);

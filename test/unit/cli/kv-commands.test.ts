@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { KvClient } from "../../../cli/kv/client.ts";
-import { executeKvCommand, commandNames, helpText } from "../../../cli/kv/commands.ts";
+import { commandNames, executeKvCommand, helpText } from "../../../cli/kv/commands.ts";
 import { type StubMember, startStubNetwork } from "../workloads/support/stub-kv.ts";
 
 let members: StubMember[];

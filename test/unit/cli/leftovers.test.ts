@@ -9,7 +9,7 @@ import { stackRecords } from "../../../cli/pulumi/known-namespaces.ts";
 /** Decisions of `orrery gc`. test/e2e/error-recovery.test.ts has the deletion itself. */
 const now = new Date("2026-12-24T12:00:00Z");
 const at = (time: string) => new Date(`2026-12-24T${time}Z`);
-const idle = { newest: undefined, underWay: false };
+const idle = { newest: undefined, inProgress: false };
 const forgotten: NetworkFacts = { expires: undefined, records: [{ lastKnown: at("10:00") }], volumes: 0, runs: idle };
 const over: NetworkFacts = { expires: "2026-12-24T11:59:00.000Z", records: [undefined], volumes: 0, runs: idle };
 

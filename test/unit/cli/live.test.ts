@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, test } from "vitest";
-import { watchRun, type Screen } from "../../../cli/commands/watch.ts";
+import { type Screen, watchRun } from "../../../cli/commands/watch.ts";
 import { describeLive, type LiveStyle, liveView, renderLive, smoothRates } from "../../../cli/terminal/live.ts";
 import { RunFailure } from "../../../schema/errors.ts";
 import { unshapedLink } from "../../../schema/links/links.ts";

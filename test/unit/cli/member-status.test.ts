@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { memberStatuses, formatMemberStatuses } from "../../../cli/cluster/member-status.ts";
+import { formatMemberStatuses, memberStatuses } from "../../../cli/cluster/member-status.ts";
 
 const member = (ordinal: number, peerId?: string) => ({
   group: "g",

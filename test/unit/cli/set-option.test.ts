@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { loadCommand, commandGroups } from "../../../cli/command-list.ts";
+import { commandGroups, loadCommand } from "../../../cli/command-list.ts";
 import { findExperiment } from "../../../cli/pulumi/find-stack.ts";
 
 const takeExperiments = Object.values(commandGroups)

@@ -4,13 +4,13 @@ import { hostname, tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
-import { parseLockHolders, lockHolders, runningHolders } from "../../../cli/pulumi/stack-locks.ts";
+import { lockHolders, parseLockHolders, runningHolders } from "../../../cli/pulumi/stack-locks.ts";
 import {
-  terminatingObjects,
   namespaceIn,
   namespacesToDelete,
   outputsIn,
   recoverState,
+  terminatingObjects,
   withFieldManagers,
 } from "../../../cli/pulumi/stack-recovery.ts";
 

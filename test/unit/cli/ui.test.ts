@@ -8,7 +8,7 @@ import { analyse } from "../../../analysis/summary.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import { RunList } from "../../../cli/ui/run-list.ts";
 import { serveRunPage } from "../../../cli/ui/serve-run.ts";
-import { type UiServer, serveUi } from "../../../cli/ui/server.ts";
+import { serveUi, type UiServer } from "../../../cli/ui/server.ts";
 import { linesUntil, writeJournal } from "../../support/results/journals.ts";
 import { makeRunFolder } from "../../support/results/results.ts";
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { runFolders, uncollectedRuns } from "../../../analysis/results/run-folders.ts";
-import { findUncollected, unmarkUncollected, markUncollected } from "../../../cli/journal/uncollected.ts";
+import { findUncollected, markUncollected, unmarkUncollected } from "../../../cli/journal/uncollected.ts";
 import { ConductorClient } from "../../../cli/stages/load/conductor-client.ts";
 import { hasResults, mayHaveResults } from "../../../cli/stages/load/failed-run.ts";
 import { loadExperiment } from "../../../schema/load.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type CompareOptions, compareRuns, type ComparisonSide } from "../../../analysis/compare/compare.ts";
+import { type CompareOptions, type ComparisonSide, compareRuns } from "../../../analysis/compare/compare.ts";
 import type { Comparison } from "../../../schema/results/comparison.ts";
 import {
   binomialAtMost,

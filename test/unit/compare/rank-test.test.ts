@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
+  estimateShift,
   holmCorrection,
   normalCdf,
   normalQuantile,
   rankTest,
   shiftInterval,
-  estimateShift,
 } from "../../../analysis/compare/rank-test.ts";
 import { median } from "../../../analysis/metrics/numbers.ts";
 import { noisy } from "./support.ts";

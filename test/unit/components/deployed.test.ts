@@ -1,6 +1,11 @@
 import type { V1StatefulSetSpec } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
-import { type Deployed, parseDeployedObjects, nothingDeployed, findClaimTemplate } from "../../../components/kubernetes/deployed.ts";
+import {
+  type Deployed,
+  findClaimTemplate,
+  nothingDeployed,
+  parseDeployedObjects,
+} from "../../../components/kubernetes/deployed.ts";
 import { planDeployment } from "../../../components/plan.ts";
 import type { Experiment, WrittenExperiment } from "../../../schema/experiment.ts";
 import { defineExperiment, parseExperiment } from "../../../schema/load.ts";
@@ -170,5 +175,8 @@ test("volumes whose StatefulSet is gone keep their names", () => {
     kind: "PersistentVolumeClaim",
     ...template(name),
   }));
-  expect(findClaimTemplate(parseDeployedObjects(claims), "kv", "data")).toMatchObject({ name: "data-of-3", storage: "1Gi" });
+  expect(findClaimTemplate(parseDeployedObjects(claims), "kv", "data")).toMatchObject({
+    name: "data-of-3",
+    storage: "1Gi",
+  });
 });

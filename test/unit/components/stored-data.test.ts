@@ -1,6 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { dataChangesOf, compareData, type DataRecord, buildDataRecord } from "../../../components/kubernetes/stored-data.ts";
+import {
+  buildDataRecord,
+  compareData,
+  type DataRecord,
+  dataChangesOf,
+} from "../../../components/kubernetes/stored-data.ts";
 import { storedData } from "../../../components/systems.ts";
 import { incompatibleVersionsKey } from "../../../schema/actions/upgrades.ts";
 import { InputError } from "../../../schema/errors.ts";
@@ -40,7 +45,10 @@ test("a version of the members that cannot use the data any more would lose it",
   const old = dataOf("kv:1");
   const next = dataOf("kv:2");
   const newest = dataOf("kv:3");
-  const known = { ...buildDataRecord(old), [incompatibleVersionsKey]: JSON.stringify({ [old.version ?? ""]: next.version }) };
+  const known = {
+    ...buildDataRecord(old),
+    [incompatibleVersionsKey]: JSON.stringify({ [old.version ?? ""]: next.version }),
+  };
   expect([next, newest].flatMap((wanted) => dataChangesOf(known, wanted))).toEqual([]);
   const reason = "kv:2 changed the data on the volumes during a run, and kv:1 can no longer use it.";
   expect(dataChangesOf(known, old)).toMatchObject([{ field: "network.image", outcome: "lost", reason }]);

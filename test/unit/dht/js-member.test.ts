@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { importedPackages } from "../../../images/npm-packages.ts";
-import { createDhtApi, type DhtOperations, type DhtOperationResult } from "../../../nodes/dht-js/api.ts";
+import { createDhtApi, type DhtOperationResult, type DhtOperations } from "../../../nodes/dht-js/api.ts";
 import { memberId } from "../../../nodes/dht-js/identity.ts";
 import { readSettings } from "../../../nodes/dht-js/settings.ts";
 import { checkServer } from "../../../workloads/dht/conformance.ts";

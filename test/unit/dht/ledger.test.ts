@@ -1,6 +1,6 @@
 import type { Sql } from "postgres";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
-import { MeasurementStore, type MeasurementRow } from "../../../workloads/dht/ledger.ts";
+import { type MeasurementRow, MeasurementStore } from "../../../workloads/dht/measurement-store.ts";
 
 /** A database as far as a ledger talks to it: the newest row of each member, and the measurements that were written. */
 const database = {

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { imagesOf } from "../../../components/images.ts";
 import { contentTag } from "../../../images/archives.ts";
-import { buildFileOf, baseImagesIn } from "../../../images/build-file.ts";
+import { baseImagesIn, buildFileOf } from "../../../images/build-file.ts";
 import { writeContext } from "../../../images/contexts.ts";
 import { compilerImages, type ImageName, recipeOf } from "../../../images/table.ts";
 import { assembledImage, goProgramName } from "../../../schema/images/assembled-image.ts";

@@ -2,7 +2,7 @@ import { access, mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { buildFileOf, baseImagesIn, lastStageOf } from "../../../images/build-file.ts";
+import { baseImagesIn, buildFileOf, lastStageOf } from "../../../images/build-file.ts";
 import { writeContext } from "../../../images/contexts.ts";
 import { compilerImages, type ImageName, images, recipeOf, upstreamImage } from "../../../images/table.ts";
 import { assembledImage } from "../../../schema/images/assembled-image.ts";

@@ -8,10 +8,10 @@ import { bootScript } from "../../../local/cluster/boot-script.ts";
 import { parseCgroupLayout } from "../../../local/cluster/cgroups.ts";
 import {
   type ConfigInput,
-  linkFirewallRules,
   containerdConfig,
   kubeadmConfig,
   kubeletConfig,
+  linkFirewallRules,
 } from "../../../local/cluster/config.ts";
 import { hasCapSysResource } from "../../../local/cluster/machine-traits.ts";
 import { clusterPaths } from "../../../local/cluster/paths.ts";

@@ -5,9 +5,9 @@ import { Agent, request } from "undici";
 import { afterEach, expect, test } from "vitest";
 import { memberPublicKey } from "../../../components/kubernetes/identity.ts";
 import { readConfig } from "../../../nodes/ptm/config.ts";
-import { sealEnvelope, openEnvelope } from "../../../nodes/ptm/envelope.ts";
+import { openEnvelope, sealEnvelope } from "../../../nodes/ptm/envelope.ts";
 import { memberKeys } from "../../../nodes/ptm/keys.ts";
-import { hashOf, decryptPayload, payloadFor, seal } from "../../../nodes/ptm/payload.ts";
+import { decryptPayload, hashOf, payloadFor, seal } from "../../../nodes/ptm/payload.ts";
 import { groupKey, keyOf, PtmNetwork, type PtmProcess } from "../../support/chains/ptm.ts";
 
 let network: PtmNetwork | undefined;

@@ -2,15 +2,15 @@ import { AbiCoder, type JsonRpcProvider, keccak256, type Wallet } from "ethers";
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { deriveAccounts } from "../../../nodes/racecourse/accounts.ts";
 import {
+  CallRejectedError,
+  createRpcProvider,
+  deployContract,
   findContract,
   findMinedTransaction,
-  createRpcProvider,
-  CallRejectedError,
   readEvents,
   readPoints,
   readRaceState,
   sendCall,
-  deployContract,
 } from "../../../nodes/racecourse/contract.ts";
 import { type Chain, startChain } from "../../support/chains/anvil.ts";
 

@@ -7,7 +7,7 @@ import { InputError } from "../../../schema/errors.ts";
 import type { QuorumSection } from "../../../schema/systems/quorum-network.ts";
 import { type RenderedResource, render } from "../../../stacks/render.ts";
 import { sampleGraph, sampleTarget } from "../../../stacks/sample.ts";
-import { resourceRequirementsOf } from "../../../targets/preflight/needs.ts";
+import { resourceRequirementsOf } from "../../../targets/preflight/resource-requirements.ts";
 import { loadExample } from "../../support/experiments.ts";
 import { objectsOf } from "../../support/graph.ts";
 
@@ -169,7 +169,9 @@ describe("the graph of a quorum network", () => {
 
   test("volumes of its own ask no StorageClass of the cluster", async () => {
     const volumes = { path: "/data", hosts: ["one"] };
-    expect(resourceRequirementsOf(await graphOf({ layout: "set-per-node", nodes: 3, volumes })).storageClasses).toEqual([""]); // results
+    expect(resourceRequirementsOf(await graphOf({ layout: "set-per-node", nodes: 3, volumes })).storageClasses).toEqual(
+      [""],
+    ); // results
   });
 
   describe("where images can be pulled", () => {

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { groupKey } from "../../../components/kubernetes/identity.ts";
-import { dataChangesOf, buildDataRecord } from "../../../components/kubernetes/stored-data.ts";
+import { buildDataRecord, dataChangesOf } from "../../../components/kubernetes/stored-data.ts";
 import { buildGroupKeys } from "../../../components/quorum/keys.ts";
 import { buildNetworkFiles, quorumData } from "../../../components/quorum/quorum-plan.ts";
 import type { ExperimentOf, WrittenExperiment } from "../../../schema/experiment.ts";

@@ -4,7 +4,7 @@ import type { V1StatefulSet } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { z } from "zod";
 import { parseDeployedObjects } from "../../../components/kubernetes/deployed.ts";
-import { compareData, deployedDataRecord, buildDataRecord } from "../../../components/kubernetes/stored-data.ts";
+import { buildDataRecord, compareData, deployedDataRecord } from "../../../components/kubernetes/stored-data.ts";
 import { storedData } from "../../../components/systems.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";

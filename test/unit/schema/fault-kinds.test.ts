@@ -2,11 +2,11 @@ import { globSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { FaultTraits } from "../../../schema/faults/definition.ts";
 import {
+  commonFaultKinds,
   faultKinds,
   faultTraits,
   kindNeeds,
   memberFaultKinds,
-  commonFaultKinds,
   volumeFaultKinds,
 } from "../../../schema/faults/faults.ts";
 import { systemNames } from "../../../schema/systems/index.ts";

@@ -2,7 +2,11 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { compilePattern, patternError, withTimeLimit } from "../../../schema/expressions/regex.ts";
-import { logPatternError, otherInterpretations, disambiguatePattern } from "../../../schema/expressions/regex-dialects.ts";
+import {
+  disambiguatePattern,
+  logPatternError,
+  otherInterpretations,
+} from "../../../schema/expressions/regex-dialects.ts";
 import { ExpressionLanguage } from "../../../schema/expressions/templates.ts";
 import { parseExperiment } from "../../../schema/load.ts";
 import { lineMatcher, visibleText } from "../../../schema/logs/line-matcher.ts";

@@ -71,7 +71,10 @@ test("invalid runs are repeated and counted, and a combination without valid one
     new SimulatedRuns({ ...network, invalid: (run) => run % 5 === 0 }),
   );
   expect(some.runs.filter(({ verdict }) => verdict !== "invalid")).toHaveLength(18);
-  const none = await carryOut(newStudyRecord(study, new Date(0)), new SimulatedRuns({ ...network, invalid: () => true }));
+  const none = await carryOut(
+    newStudyRecord(study, new Date(0)),
+    new SimulatedRuns({ ...network, invalid: () => true }),
+  );
   expect(none.runs).toHaveLength(27);
   expect(isStudyComplete(study, none)).toBe(true);
 });
@@ -103,7 +106,12 @@ async function withForks(file: string, forks: (step: StudyStep, index: number) =
     };
   };
   const console = { info: () => undefined, warn: () => undefined };
-  const means = { runner: { make, takeUp: simulated.recover }, save: async () => undefined, console, now: clock() };
+  const means = {
+    runner: { execute: make, recover: simulated.recover },
+    save: async () => undefined,
+    console,
+    now: clock(),
+  };
   const record = await runStudy(loaded, newStudyRecord(loaded, new Date(0)), means);
   return { record, renewed: simulated.made.flatMap(({ needsNewNetwork }, index) => (needsNewNetwork ? index : [])) };
 }

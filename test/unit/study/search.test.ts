@@ -1,7 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { limitConfidence, type LimitSearchResult, search, type Trial, trialsOf } from "../../../analysis/study/limit-search.ts";
-import { searchRange } from "../../../schema/study/quantities.ts";
+import {
+  type LimitSearchResult,
+  limitConfidence,
+  search,
+  type Trial,
+  trialsOf,
+} from "../../../analysis/study/limit-search.ts";
 import type { StudyRun } from "../../../schema/study/record.ts";
+import { searchRange } from "../../../schema/study/search-range.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";
 
 const range = searchRange({ most: "workload.arrival.rate", from: "100/s", to: "20000/s", precision: 0.4, runs: 60 });
@@ -15,7 +21,10 @@ interface Network {
 }
 
 /** Searches the limit of a simulated network, of which a run in a hundred fails whatever the load. */
-function searchLimit({ limit, noise, random }: Network): { readonly result: LimitSearchResult; readonly trials: Trial[] } {
+function searchLimit({ limit, noise, random }: Network): {
+  readonly result: LimitSearchResult;
+  readonly trials: Trial[];
+} {
   const trials: Trial[] = [];
   for (;;) {
     const result = search(trials, range as NonNullable<typeof range>);

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { capacityChecks } from "../../../targets/preflight/capacity-checks.ts";
 import type { FreeCapacity } from "../../../targets/preflight/free-capacity.ts";
-import { resourceRequirementsOf, requestsOf, sum } from "../../../targets/preflight/needs.ts";
+import { requestsOf, resourceRequirementsOf, sum } from "../../../targets/preflight/resource-requirements.ts";
 import { loadExample } from "../../support/experiments.ts";
 import { shell } from "../../support/graph.ts";
 

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { requireSameCluster } from "../../../targets/deployed-place.ts";
+import { requireSameCluster } from "../../../targets/stack-location.ts";
 import { stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
 /** Updates that `pulumi up` itself refuses, without the command line. */

@@ -3,11 +3,11 @@ import { dirname } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { parse } from "yaml";
-import { withClusterAccess } from "../../../cli/pulumi/deployed-place.ts";
-import { eksLocationOf, withoutProfile } from "../../../eks/place.ts";
+import { withClusterAccess } from "../../../cli/pulumi/deployed-location.ts";
+import { eksLocationOf, withoutProfile } from "../../../eks/location.ts";
 import { eksProgram } from "../../../eks/target.ts";
 import { render } from "../../../stacks/render.ts";
-import { isSameAccess, requireDeletable } from "../../../targets/deployed-place.ts";
+import { isSameAccess, requireDeletable } from "../../../targets/stack-location.ts";
 import { deployedState, fakeHome } from "../../support/stubs/fake-pulumi.ts";
 import { stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 

@@ -126,7 +126,8 @@ describe("the ingress controller", async () => {
   test("is there only when somebody may reach it, and costs a load balancer", () => {
     expect(of("kubernetes:apps/v1:Deployment")).toEqual([]);
     expect(of("kubernetes:apps/v1:Deployment", open)).toHaveLength(1);
-    const cost = (ingressAccess: string[]) => estimateHourlyCost({ ...settings, ingressAccess }).map(({ what }) => what);
+    const cost = (ingressAccess: string[]) =>
+      estimateHourlyCost({ ...settings, ingressAccess }).map(({ what }) => what);
     expect(cost(["203.0.113.0/24"])).toContain("load balancer");
     expect(cost([])).not.toContain("load balancer");
   });
@@ -317,7 +318,8 @@ describe("the estimate", () => {
 
   test("for one stack has as many nodes as its pods need, and its volumes", () => {
     const asked = { objects: 0, pods: 0, cpu: 0, memory: 0, storage: 0 };
-    const perHour = (nodes: number) => estimateHourlyCost({ ...settings, instanceTypes: ["m7i.xlarge"], nodes, disk: 50 });
+    const perHour = (nodes: number) =>
+      estimateHourlyCost({ ...settings, instanceTypes: ["m7i.xlarge"], nodes, disk: 50 });
     const sum = (nodes: number) => perHour(nodes).reduce((all, line) => all + (line.perHour ?? 0), 0);
     expect(stackCost(asked)).toBeCloseTo(sum(3), 9);
     expect(stackCost({ ...asked, cpu: 16 })).toBeCloseTo(sum(5), 9); // of 3.7 free cores each

@@ -7,11 +7,7 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import type { V1Node, V1Pod } from "@kubernetes/client-node";
 import { expect, onTestFinished, test, vi } from "vitest";
-import {
-  linkFaultChecks,
-  doctorLinkFaultChecks,
-  unsupportedFaults,
-} from "../../../cli/stages/check/fault-support.ts";
+import { doctorLinkFaultChecks, linkFaultChecks, unsupportedFaults } from "../../../cli/stages/check/fault-support.ts";
 import { chooseTarget } from "../../../cli/stages/prepare/target.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { writeKubeconfig } from "../../support/stubs/stub-cluster.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { render } from "../../../stacks/render.ts";
-import { clusterProvider, inClusterProvider } from "../../../targets/program-parts.ts";
+import { clusterProvider, inClusterProvider } from "../../../targets/providers.ts";
 
 test.each([
   ["a context", () => clusterProvider("it", "/kubeconfig")],

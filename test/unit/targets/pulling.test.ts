@@ -36,9 +36,12 @@ test.each([
   ["tessera", { named: {}, built: [] }, { reference: upstreamImage("tessera") }],
   ["ceramic-one", { named: {}, built: [] }, { reference: upstreamImage("ceramic-one") }],
   ["own-node", { named: {}, built: [] }, undefined],
-] as const satisfies readonly [string, ImageSourceOptions, unknown][])("the image %s with %o", (name, facts, source) => {
-  expect(imageSource(name, facts)).toEqual(source);
-});
+] as const satisfies readonly [string, ImageSourceOptions, unknown][])(
+  "the image %s with %o",
+  (name, facts, source) => {
+    expect(imageSource(name, facts)).toEqual(source);
+  },
+);
 
 test("upstream's image of a processor that it does not run on is built", () => {
   vi.spyOn(process, "arch", "get").mockReturnValue("arm64");

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { withClusterErrors, coreApi, readKubeconfig } from "../../../targets/kube-client.ts";
+import { coreApi, readKubeconfig, withClusterErrors } from "../../../targets/kube-client.ts";
 import { Kubernetes } from "../../../workloads/conductor/kubernetes.ts";
 
 /** A stub API server. `statusOf` decides by the bearer token and the number of earlier requests. */

@@ -1,7 +1,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { compileTrackerFromList, createCompileTracker } from "../../../toolchain/install/compile-work.ts";
+import { compileTrackerFromList, createCompileTracker } from "../../../toolchain/install/compile-progress.ts";
 import { temporaryFolder } from "./support.ts";
 
 test("small packages at the beginning do not promise an early end", () => {
@@ -12,7 +12,13 @@ test("small packages at the beginning do not promise an early end", () => {
   const work = createCompileTracker(costs, 0);
   for (let index = 0; index < 9; index++) work.startPackage(`small${index}`, index * 1000);
   // Nine seconds for 9 % of the work: the last package takes 91.
-  expect(work.startPackage("big", 9000)).toEqual({ done: 9, total: 10, unit: "packages", etaMs: 91_000, detail: "big" });
+  expect(work.startPackage("big", 9000)).toEqual({
+    done: 9,
+    total: 10,
+    unit: "packages",
+    etaMs: 91_000,
+    detail: "big",
+  });
 });
 
 test("lines that name no package to compile are no step", async () => {

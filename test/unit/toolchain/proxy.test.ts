@@ -1,6 +1,6 @@
 import { createRequire } from "node:module";
 import { expect, test } from "vitest";
-import { noProxyEnv, localNodesCidr } from "../../../toolchain/proxy.ts";
+import { localNodesCidr, noProxyEnv } from "../../../toolchain/proxy.ts";
 import { execute } from "../../support/cli.ts";
 import { deadEndProxy } from "../../support/stubs/proxy.ts";
 
@@ -36,7 +36,9 @@ test.each(exceptions)("Pulumi's processes talk to each other without the proxy, 
 test("local clusters are reached without the proxy, and what the user excepts stays excepted", () => {
   const { NO_PROXY = "", no_proxy = "", ...others } = noProxyEnv({ no_proxy: "corp.test, 10.1.0.0/16" });
   expect(NO_PROXY).toBe(no_proxy);
-  expect(NO_PROXY.split(",")).toEqual(expect.arrayContaining(["corp.test", "10.1.0.0/16", localNodesCidr, "127.0.0.1"]));
+  expect(NO_PROXY.split(",")).toEqual(
+    expect.arrayContaining(["corp.test", "10.1.0.0/16", localNodesCidr, "127.0.0.1"]),
+  );
   expect(others).toEqual({});
   expect(noProxyEnv({ NO_PROXY, no_proxy })).toEqual({ NO_PROXY, no_proxy });
 });

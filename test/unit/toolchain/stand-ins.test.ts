@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { exec, run } from "../../../toolchain/exec.ts";
 import { goEnvironment } from "../../../toolchain/install/go-build.ts";
-import { removeUnusedApiGroups, applySubstitutes } from "../../../toolchain/install/go-substitutes.ts";
+import { applySubstitutes, removeUnusedApiGroups } from "../../../toolchain/install/go-substitutes.ts";
 import { temporaryFolder, temporaryHome } from "./support.ts";
 
 const hasGo = (await exec("sh", ["-c", "command -v go"])).code === 0;

@@ -2,7 +2,7 @@ import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { readCpuTimes, cpuSharesBetween, watchCpuSupply } from "../../../workloads/core/cpu-supply.ts";
+import { cpuSharesBetween, readCpuTimes, watchCpuSupply } from "../../../workloads/core/cpu-supply.ts";
 import { VirtualClock } from "./support/virtual-clock.ts";
 
 let root: string;

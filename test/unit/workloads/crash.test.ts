@@ -7,7 +7,7 @@ import type { Endpoint, FaultEvidence, PlannedMemberFault, RunSpec } from "../..
 import type { AgentFaultInjector } from "../../../workloads/conductor/faults/agent-faults.ts";
 import type { FaultContext } from "../../../workloads/conductor/faults/context.ts";
 import { executeFault } from "../../../workloads/conductor/faults/execute-fault.ts";
-import { faultHandlers } from "../../../workloads/conductor/faults/programs.ts";
+import { faultHandlers } from "../../../workloads/conductor/faults/handlers.ts";
 import { Kubernetes } from "../../../workloads/conductor/kubernetes.ts";
 import type { Pod } from "../../../workloads/conductor/pod.ts";
 import { FakeKubernetes } from "./support/fake-kubernetes.ts";
@@ -46,7 +46,14 @@ class Kubelet implements FaultKubernetes {
     const { uid, restarts } = this;
     const ready = this.state === "runs";
     const killed = this.state === "killed";
-    const other = { cpu: [], appliedCpu: new Map(), claims: ["data-kv-0"], revision: null, set: null, trouble: null };
+    const other = {
+      cpu: [],
+      appliedCpu: new Map(),
+      claims: ["data-kv-0"],
+      revision: null,
+      set: null,
+      startFailure: null,
+    };
     return {
       name,
       uid,

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { type ChosenKey, SampledKeys } from "../../../checkers/durability/sampled-keys.ts";
 import { sampledKeysPerWorker } from "../../../schema/workload/key-sample.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
-import { isFromEarlierRun, createValueGenerator } from "../../../workloads/core/values.ts";
+import { createValueGenerator, isFromEarlierRun } from "../../../workloads/core/values.ts";
 
 const spec = { workers: 1, arrival: { kind: "open", ratePerSecond: 100, process: "uniform" } } as const;
 

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { setupSecrets } from "../../../schema/network/setup.ts";
 import { extractOnce, packArchive, unpackArchive } from "../../../workloads/setup/archive.ts";
-import { waitForNames } from "../../../workloads/setup/names.ts";
 import { store } from "../../../workloads/setup/store.ts";
+import { waitForNames } from "../../../workloads/setup/wait-for-dns.ts";
 import { execute } from "../../support/cli.ts";
 
 let root: string;

@@ -27,7 +27,10 @@ export interface ActiveAgentFault {
 export type AgentFaultInjector = (pod: Pod, fault: AgentFault) => Promise<ActiveAgentFault>;
 
 /** Returns a function that injects faults through the run's agents. The function throws if the run has no agents. */
-export function createAgentFaultInjector({ memberAgents: service }: Pick<RunSpec, "memberAgents">, token: string): AgentFaultInjector {
+export function createAgentFaultInjector(
+  { memberAgents: service }: Pick<RunSpec, "memberAgents">,
+  token: string,
+): AgentFaultInjector {
   const directory = service && new AgentDirectory(service, token);
   return async ({ name, uid, node }, fault) => {
     if (directory === undefined) throw new Error("no agent of this run can reach it");

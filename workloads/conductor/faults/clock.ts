@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
-import { type MutableEvidence, type FaultContext, type FaultHandler, addObservation } from "./context.ts";
+import { addObservation, type FaultContext, type FaultHandler, type MutableEvidence } from "./context.ts";
 import { holdAgentFault } from "./hold.ts";
 
 /** Agents read clocks with a precision of 1 ms. A fault shifts a clock by at least ten times that. */
@@ -10,7 +10,9 @@ const toleranceMs = 2;
  * The clock offset of each process of a member from the true time, in ms: now (`aheadMs`) and before the fault
  * (`beforeMs`). `beforeMs` is null for a process that started later.
  */
-const clockReadingsSchema = z.array(z.object({ process: z.string(), beforeMs: z.number().nullable(), aheadMs: z.number() }));
+const clockReadingsSchema = z.array(
+  z.object({ process: z.string(), beforeMs: z.number().nullable(), aheadMs: z.number() }),
+);
 
 /**
  * Skews the clocks of members temporarily. The fault is verified from the time that each process reads: it must be
@@ -28,7 +30,9 @@ export const clockFault: FaultHandler = {
         const readClocks = async () => {
           const fromMs = context.now();
           const clocks = await seen(clockReadingsSchema);
-          const [least, most] = [fromMs - injectedAtMs, context.now() - requestedAtMs].map((ms) => offsetMs + drift * ms);
+          const [least, most] = [fromMs - injectedAtMs, context.now() - requestedAtMs].map(
+            (ms) => offsetMs + drift * ms,
+          );
           return { clocks, isAsAsked: clocks.every(({ aheadMs }) => isBetween(aheadMs, least, most)) };
         };
         const first = await readClocks();
@@ -79,5 +83,9 @@ function recordClocks(
   const seen = clocks.map(({ process, aheadMs }) => ({ when, atMs, process, aheadMs }));
   member.clocks = [...(member.clocks ?? []), ...seen];
   const offsetsText = clocks.map(({ process, aheadMs }) => `${process} by ${aheadMs.toFixed(1)} ms`).join(", ");
-  addObservation(evidence, context, `${when} the fault, clocks in ${member.pod} are ahead: ${offsetsText || "no process runs"}`);
+  addObservation(
+    evidence,
+    context,
+    `${when} the fault, clocks in ${member.pod} are ahead: ${offsetsText || "no process runs"}`,
+  );
 }

@@ -77,7 +77,12 @@ export interface FaultHandler {
     fault: PlannedMemberFault,
   ) => Promise<void>;
   /** Injects the fault. The evidence already contains the pods and the injection time, and has been saved. */
-  readonly act: (context: FaultContext, evidence: MutableEvidence, pods: readonly Pod[], watch: RoleWatch) => Promise<void>;
+  readonly act: (
+    context: FaultContext,
+    evidence: MutableEvidence,
+    pods: readonly Pod[],
+    watch: RoleWatch,
+  ) => Promise<void>;
   /**
    * Observes the effects until the fault or the run ends. Also called after a conductor restart, without a new call to
    * `act`.
@@ -97,7 +102,11 @@ export function addObservation(evidence: MutableEvidence, context: Pick<FaultCon
 }
 
 /** Records that a fault was active on a member until another fault crashed that member. */
-export function markEndedByCrash(evidence: MutableEvidence, context: FaultContext, member: MutableEvidence["members"][number]): void {
+export function markEndedByCrash(
+  evidence: MutableEvidence,
+  context: FaultContext,
+  member: MutableEvidence["members"][number],
+): void {
   member.endedByCrash = true;
   member.readyAtMs = context.now();
   addObservation(evidence, context, `another fault crashes ${member.pod}, which ends this one`);
@@ -121,7 +130,11 @@ export async function recordLeader(evidence: MutableEvidence, context: FaultCont
  *
  * @returns a function that checks the current leader once and records a change
  */
-export function createLeaderTracker(evidence: MutableEvidence, context: FaultContext, watch: RoleWatch): () => Promise<void> {
+export function createLeaderTracker(
+  evidence: MutableEvidence,
+  context: FaultContext,
+  watch: RoleWatch,
+): () => Promise<void> {
   let last = evidence.leaderAfter ?? evidence.leaderBefore;
   return async () => {
     const leader = watch.leader();

@@ -1,6 +1,6 @@
 import type { PlannedMemberFault } from "../../../schema/run/spec.ts";
 import type { FaultHandler } from "./context.ts";
-import { killFault, createKillAction } from "./kill.ts";
+import { createKillAction, killFault } from "./kill.ts";
 import { crashCommandAfter, formatExecResult } from "./processes.ts";
 
 type Damage = NonNullable<PlannedMemberFault["corrupt"]>;
@@ -73,7 +73,10 @@ export const corruptFault: FaultHandler = {
     if (wanted === undefined) throw new Error("the run does not say how to damage a file");
     const act = createKillAction(async ({ kubernetes, spec }, member, { name, volumePaths = [] }, onStopped) => {
       const command = crashCommandAfter(damageScript(wanted, volumePaths));
-      const end = await kubernetes.exec(spec.pods.namespace, name, command, { onOutput: onStopped, limitMs: corruptTimeoutMs });
+      const end = await kubernetes.exec(spec.pods.namespace, name, command, {
+        onOutput: onStopped,
+        limitMs: corruptTimeoutMs,
+      });
       const damaged = parseDamageOutput(end.output);
       if (damaged === undefined) evidence.reason = `${name} has no file with data that matches ${wanted.file}`;
       else if (damaged.before === damaged.after) evidence.reason = `${damaged.path} of ${name} could not be changed`;

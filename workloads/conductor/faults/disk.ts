@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
-import { type FaultHandler, addObservation } from "./context.ts";
+import { addObservation, type FaultHandler } from "./context.ts";
 import { holdAgentFault } from "./hold.ts";
 
 const pollMs = 200;

@@ -6,7 +6,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import { holdName, podShell } from "../../../schema/run/spec.ts";
-import { type MutableEvidence, type FaultContext, type FaultHandler, type BasicFaultContext, addObservation } from "./context.ts";
+import {
+  addObservation,
+  type BasicFaultContext,
+  type FaultContext,
+  type FaultHandler,
+  type MutableEvidence,
+} from "./context.ts";
 import { formatExecResult } from "./processes.ts";
 
 const pollMs = 100;
@@ -24,7 +30,11 @@ const releaseCommand = { container: holdName, command: [...podShell.command, "-c
 type Member = MutableEvidence["members"][number];
 
 /** Makes the replacement pods with these names wait until `untilMs`. Null removes the holds. */
-export async function setHolds({ kubernetes, spec }: BasicFaultContext, pods: readonly string[], untilMs: number | null) {
+export async function setHolds(
+  { kubernetes, spec }: BasicFaultContext,
+  pods: readonly string[],
+  untilMs: number | null,
+) {
   const expiry = untilMs === null ? null : `${Math.ceil(untilMs / 1000)}`;
   await kubernetes.changeConfigMap(spec.pods.namespace, holdName, Object.fromEntries(pods.map((pod) => [pod, expiry])));
 }
@@ -35,7 +45,10 @@ export async function setHolds({ kubernetes, spec }: BasicFaultContext, pods: re
  *
  * @returns the last time at which the member was known to be down, or null if it had already started
  */
-export async function releaseHold(context: BasicFaultContext, { pod: name, uid }: Pick<Member, "pod" | "uid">): Promise<number | null> {
+export async function releaseHold(
+  context: BasicFaultContext,
+  { pod: name, uid }: Pick<Member, "pod" | "uid">,
+): Promise<number | null> {
   const { kubernetes, spec, now, over } = context;
   const fromMs = now();
   let downAtMs: number | null = null;
@@ -69,7 +82,8 @@ export function withDowntime(program: FaultHandler): FaultHandler {
     act: async (context, evidence, pods, watch) => {
       if (evidence.forMs === undefined) return await program.act(context, evidence, pods, watch);
       const podWithoutHold = pods.find(({ hold }) => hold === undefined);
-      if (podWithoutHold !== undefined) throw new Error(`${podWithoutHold.name} has no init container ${holdName} to keep it down`);
+      if (podWithoutHold !== undefined)
+        throw new Error(`${podWithoutHold.name} has no init container ${holdName} to keep it down`);
       for (const member of evidence.members) member.down = { fromMs: null, untilMs: null };
       await context.save(evidence);
       const names = pods.map(({ name }) => name);
@@ -102,7 +116,11 @@ async function releaseOnTime(context: FaultContext, evidence: MutableEvidence): 
       const untilMs = await releaseHold(context, member);
       if (down.fromMs !== null && untilMs !== null && untilMs >= endsAtMs()) {
         down.untilMs = untilMs;
-        addObservation(evidence, context, `${member.pod} may start after ${Math.round(untilMs - down.fromMs)} ms of downtime`);
+        addObservation(
+          evidence,
+          context,
+          `${member.pod} may start after ${Math.round(untilMs - down.fromMs)} ms of downtime`,
+        );
       } else if (down.fromMs !== null) evidence.reason = `${member.pod} was not observed to stay down for ${forMs} ms`;
       await context.save(evidence);
     }),

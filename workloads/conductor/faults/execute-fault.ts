@@ -4,7 +4,13 @@ import { messageOf } from "../../../schema/errors.ts";
 import { targetMemberCount } from "../../../schema/faults/faults.ts";
 import type { FaultEvidence, PlannedFault, PlannedMemberFault } from "../../../schema/run/spec.ts";
 import type { Pod } from "../pod.ts";
-import { type MutableEvidence, type FaultContext, type FaultHandler, type FaultTimes, addObservation } from "./context.ts";
+import {
+  addObservation,
+  type FaultContext,
+  type FaultHandler,
+  type FaultTimes,
+  type MutableEvidence,
+} from "./context.ts";
 import { RoleWatch, roleSweepMs } from "./role-watch.ts";
 import { selectTargets } from "./select-targets.ts";
 
@@ -19,9 +25,13 @@ export async function withEvidence(
   earlier: FaultEvidence | undefined,
   execute: (evidence: MutableEvidence, watch: RoleWatch) => Promise<void>,
 ): Promise<void> {
-  const evidence: MutableEvidence = earlier === undefined ? initialEvidence(fault, plannedAtMs) : structuredClone(earlier);
+  const evidence: MutableEvidence =
+    earlier === undefined ? initialEvidence(fault, plannedAtMs) : structuredClone(earlier);
   if (evidence.actedAtMs === null) evidence.plannedAtMs = plannedAtMs;
-  await waitUntil((event?.fromMs ?? plannedAtMs) - roleWatchLeadMs - roleSweepMs(context.spec.endpoints.length), context);
+  await waitUntil(
+    (event?.fromMs ?? plannedAtMs) - roleWatchLeadMs - roleSweepMs(context.spec.endpoints.length),
+    context,
+  );
   await event?.near?.(); // Start polling roles as late as possible, because it adds load on the members.
   const watch = new RoleWatch(context.spec.endpoints, context.role, context.now);
   try {
@@ -64,7 +74,8 @@ export async function executeFault(
       if (evidence.members.length > 0) await handler.follow(context, evidence, watch);
     } finally {
       for (const { pod } of evidence.members) context.hit.delete(pod);
-      evidence.applied = evidence.members.filter(handler.hit).length === targetMemberCount(evidence.target ?? fault.target);
+      evidence.applied =
+        evidence.members.filter(handler.hit).length === targetMemberCount(evidence.target ?? fault.target);
     }
   });
 }

@@ -2,8 +2,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { messageOf } from "../../../schema/errors.ts";
 import type { Pod } from "../pod.ts";
-import type { AgentFault, ActiveAgentFault } from "./agent-faults.ts";
-import { type MutableEvidence, markEndedByCrash, type FaultContext, createLeaderTracker, addObservation } from "./context.ts";
+import type { ActiveAgentFault, AgentFault } from "./agent-faults.ts";
+import {
+  addObservation,
+  createLeaderTracker,
+  type FaultContext,
+  type MutableEvidence,
+  markEndedByCrash,
+} from "./context.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
 const pollMs = 20;
@@ -14,7 +20,12 @@ type Member = MutableEvidence["members"][number];
 export interface HeldFault {
   readonly fault: AgentFault;
   /** Queries the agent for the effects on a member until `endsAtMs`, or until `cut` aborts. */
-  readonly during: (member: Member, seen: ActiveAgentFault["seen"], endsAtMs: number, cut: AbortSignal) => Promise<void>;
+  readonly during: (
+    member: Member,
+    seen: ActiveAgentFault["seen"],
+    endsAtMs: number,
+    cut: AbortSignal,
+  ) => Promise<void>;
   /** Ends the fault through the agent and records the effects that the agent observed. */
   readonly end: (member: Member, release: ActiveAgentFault["release"]) => Promise<void>;
 }
@@ -39,7 +50,12 @@ export async function holdAgentFault(
   await Promise.all([members.finally(() => over.abort()), watchLeader()]);
 }
 
-async function holdFaultOnPod(context: FaultContext, evidence: MutableEvidence, pod: Pod, held: HeldFault): Promise<void> {
+async function holdFaultOnPod(
+  context: FaultContext,
+  evidence: MutableEvidence,
+  pod: Pod,
+  held: HeldFault,
+): Promise<void> {
   const member = evidence.members.find(({ uid }) => uid === pod.uid);
   const endsAtMs = (evidence.actedAtMs ?? context.now()) + (evidence.forMs ?? 0);
   let hasFailed = false;

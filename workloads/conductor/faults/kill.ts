@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
 import { faultTraits } from "../../../schema/faults/faults.ts";
 import type { Pod } from "../pod.ts";
-import { type MutableEvidence, type FaultContext, type FaultHandler, recordLeader, addObservation } from "./context.ts";
+import { addObservation, type FaultContext, type FaultHandler, type MutableEvidence, recordLeader } from "./context.ts";
 import { crashCommand, formatExecResult } from "./processes.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
@@ -26,7 +26,10 @@ const crashTimeoutMs = (members: number): number => 10_000 + 2_000 * Math.max(0,
 export const killFault: FaultHandler = {
   act: createKillAction(async ({ kubernetes, spec, hit }, _, { name }, onStopped) =>
     formatExecResult(
-      await kubernetes.exec(spec.pods.namespace, name, crashCommand, { onOutput: onStopped, limitMs: crashTimeoutMs(hit.size) }),
+      await kubernetes.exec(spec.pods.namespace, name, crashCommand, {
+        onOutput: onStopped,
+        limitMs: crashTimeoutMs(hit.size),
+      }),
     ),
   ),
   follow: createRecoveryFollower(recordReplacement),
@@ -58,7 +61,11 @@ export function createKillAction(crashBy: CrashMethod): FaultHandler["act"] {
 async function deletePod(context: FaultContext, evidence: MutableEvidence, pod: Pod): Promise<void> {
   try {
     const deleted = await context.kubernetes.delete(context.spec.pods.namespace, pod);
-    addObservation(evidence, context, `pod ${pod.name} ${deleted ? "is being deleted" : "was already replaced or gone"}`);
+    addObservation(
+      evidence,
+      context,
+      `pod ${pod.name} ${deleted ? "is being deleted" : "was already replaced or gone"}`,
+    );
   } catch (error) {
     evidence.reason = messageOf(error);
     addObservation(evidence, context, `pod ${pod.name} could not be deleted: ${evidence.reason}`);
@@ -70,7 +77,12 @@ async function deletePod(context: FaultContext, evidence: MutableEvidence, pod: 
  * to a deleted pod and waits two seconds even if the grace period is 0, and it restarts killed processes if the pod is
  * not deleted. The processes are therefore stopped first, and killed once the kubelet starts to terminate the pod.
  */
-async function crashAndDelete(context: FaultContext, evidence: MutableEvidence, pod: Pod, crashBy: CrashMethod): Promise<void> {
+async function crashAndDelete(
+  context: FaultContext,
+  evidence: MutableEvidence,
+  pod: Pod,
+  crashBy: CrashMethod,
+): Promise<void> {
   const { namespace } = context.spec.pods;
   const member = evidence.members.find(({ uid }) => uid === pod.uid);
   if (member === undefined) return;
@@ -108,7 +120,12 @@ export function createRecoveryFollower(updateMember: UpdateMemberEvidence): Faul
   return (context, evidence, watch) => followRecovery(context, evidence, watch, updateMember);
 }
 
-async function followRecovery(context: FaultContext, evidence: MutableEvidence, watch: RoleWatch, updateMember: UpdateMemberEvidence): Promise<void> {
+async function followRecovery(
+  context: FaultContext,
+  evidence: MutableEvidence,
+  watch: RoleWatch,
+  updateMember: UpdateMemberEvidence,
+): Promise<void> {
   // A member that starts late was already unresponsive before the injection.
   const silent = new Set(faultTraits[evidence.kind].startsLate ? evidence.members.map(({ pod }) => pod) : []);
   const actedAtMs = evidence.actedAtMs ?? context.now();
@@ -149,7 +166,11 @@ function recordReplacement(member: Member, pod: Pod | undefined, nowMs: number):
   member.readyAtMs = pod.ready ? nowMs : null;
 }
 
-async function pollPods(context: FaultContext, evidence: MutableEvidence, updateMember: UpdateMemberEvidence): Promise<void> {
+async function pollPods(
+  context: FaultContext,
+  evidence: MutableEvidence,
+  updateMember: UpdateMemberEvidence,
+): Promise<void> {
   const { namespace } = context.spec.pods;
   const watched = evidence.members.length > maxPolledPods && context.watchedPod;
   const before = JSON.stringify(evidence.members);

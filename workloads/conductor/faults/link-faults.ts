@@ -4,7 +4,13 @@ import type { FaultEvidence, PlannedLinkFault } from "../../../schema/run/spec.t
 import { seededRandom } from "../../core/random.ts";
 import { chooseLinks } from "../network/choose-links.ts";
 import type { LinkControl } from "../network/control.ts";
-import { type MutableEvidence, type FaultContext, type FaultTimes, createLeaderTracker, addObservation } from "./context.ts";
+import {
+  addObservation,
+  createLeaderTracker,
+  type FaultContext,
+  type FaultTimes,
+  type MutableEvidence,
+} from "./context.ts";
 import { withEvidence } from "./execute-fault.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
@@ -25,14 +31,17 @@ export async function executeLinkFault(
   earlier: FaultEvidence | undefined,
 ): Promise<void> {
   if (earlier !== undefined) {
-    await context.save(earlier.healedAtMs == null ? { ...earlier, applied: false, reason: interruptedReason } : earlier);
+    await context.save(
+      earlier.healedAtMs == null ? { ...earlier, applied: false, reason: interruptedReason } : earlier,
+    );
     return;
   }
   await withEvidence(fault, times, context, undefined, async (evidence, watch) => {
     evidence.healedAtMs = null;
     const links = await findLinks({ ...fault, links: evidence.choice ?? fault.links }, times, context, watch);
     if (typeof links === "string") evidence.reason = links;
-    else if (context.links !== undefined) await holdLinkFault(fault, links, context.links, { context, evidence, watch });
+    else if (context.links !== undefined)
+      await holdLinkFault(fault, links, context.links, { context, evidence, watch });
   });
 }
 

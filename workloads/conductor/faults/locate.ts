@@ -1,5 +1,10 @@
 import type { PodRecord } from "../../../schema/network/member-pods.ts";
-import { mapTopologySelectors, resolveTopologySelector, type TopologySelector, findTopologySelectors } from "../../../schema/placement/zones.ts";
+import {
+  findTopologySelectors,
+  mapTopologySelectors,
+  resolveTopologySelector,
+  type TopologySelector,
+} from "../../../schema/placement/zones.ts";
 import type { Endpoint, FaultEvidence } from "../../../schema/run/spec.ts";
 import type { Kubernetes } from "../kubernetes.ts";
 
@@ -14,7 +19,11 @@ export type PlacementResolver = (fault: Selection) => Promise<Selection>;
 
 /** @param pods The records of the run's pods. The array grows during the run. */
 export const createPlacementResolver =
-  (endpoints: readonly Endpoint[], pods: readonly PodRecord[], kubernetes: Pick<Kubernetes, "zones">): PlacementResolver =>
+  (
+    endpoints: readonly Endpoint[],
+    pods: readonly PodRecord[],
+    kubernetes: Pick<Kubernetes, "zones">,
+  ): PlacementResolver =>
   async ({ target, choice }) => {
     const selection = { ...(target && { target }), ...(choice && { choice }) };
     const places = findTopologySelectors(selection);

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { messageOf } from "../../../schema/errors.ts";
 import { killedExitCode, type Pod } from "../pod.ts";
-import { type MutableEvidence, type FaultContext, type FaultHandler, addObservation } from "./context.ts";
+import { addObservation, type FaultContext, type FaultHandler, type MutableEvidence } from "./context.ts";
 import { createRecoveryFollower } from "./kill.ts";
 
 /** The termination reason that the kubelet reports for a container that ran out of memory. */

@@ -1,8 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
 import type { Pod } from "../pod.ts";
-import { type MutableEvidence, markEndedByCrash, type FaultContext, type FaultHandler, recordLeader, addObservation } from "./context.ts";
-import { timedPauseCommand, formatExecResult } from "./processes.ts";
+import {
+  addObservation,
+  type FaultContext,
+  type FaultHandler,
+  type MutableEvidence,
+  markEndedByCrash,
+  recordLeader,
+} from "./context.ts";
+import { formatExecResult, timedPauseCommand } from "./processes.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
 const pollMs = 20;
@@ -43,7 +50,9 @@ async function freeze(context: FaultContext, evidence: MutableEvidence, pod: Pod
     markEndedByCrash(evidence, context, member);
   });
   try {
-    const end = await context.kubernetes.exec(namespace, pod.name, timedPauseCommand(forMs), { limitMs: forMs + execGraceMs });
+    const end = await context.kubernetes.exec(namespace, pod.name, timedPauseCommand(forMs), {
+      limitMs: forMs + execGraceMs,
+    });
     const after = await context.kubernetes.pod(namespace, pod.name);
     if (member.endedByCrash) return;
     addObservation(evidence, context, `processes of ${pod.name}: ${formatExecResult(end)}`);

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import type { FaultContext, FaultHandler } from "./context.ts";
-import { killFault, createKillAction } from "./kill.ts";
+import { createKillAction, killFault } from "./kill.ts";
 
 const powerEffectsSchema = z.object({ volumes: z.array(z.strictObject({ name: z.string(), isCut: z.boolean() })) });
 
@@ -18,7 +18,9 @@ export const powerFault: FaultHandler = {
     onStopped();
     const { volumes } = await hit.release(powerEffectsSchema);
     member.volumes = volumes;
-    const volumeResults = volumes.map(({ name, isCut }) => `${name} ${isCut ? "was" : "was not"} shut down and mounted anew`);
+    const volumeResults = volumes.map(
+      ({ name, isCut }) => `${name} ${isCut ? "was" : "was not"} shut down and mounted anew`,
+    );
     return `killed; ${volumeResults.join(", ")}`;
   }),
   follow: killFault.follow,

@@ -4,7 +4,13 @@ import { messageOf } from "../../../schema/errors.ts";
 import type { FaultEvidence, PlannedResize } from "../../../schema/run/spec.ts";
 import type { MembershipController } from "../membership.ts";
 import { RequestError } from "../request-error.ts";
-import { type MutableEvidence, type FaultContext, type FaultTimes, createLeaderTracker, addObservation } from "./context.ts";
+import {
+  addObservation,
+  createLeaderTracker,
+  type FaultContext,
+  type FaultTimes,
+  type MutableEvidence,
+} from "./context.ts";
 import { withEvidence } from "./execute-fault.ts";
 
 const pollMs = 200;
@@ -89,7 +95,8 @@ async function recordMembershipChange(
         readyAtMs: null,
       }));
   }
-  if (change !== null && change.waitsFor !== null) addObservation(evidence, context, `the change waits: ${change.waitsFor}`);
+  if (change !== null && change.waitsFor !== null)
+    addObservation(evidence, context, `the change waits: ${change.waitsFor}`);
   for (const member of evidence.members) {
     const isDone = change === null && member.ordinal < replicas === members.includes(member.ordinal);
     if (isDone) member.readyAtMs ??= nowMs;

@@ -3,7 +3,7 @@ import { messageOf } from "../../../schema/errors.ts";
 import type { Endpoint, FaultEvidence, PlannedRequest, RunSpec } from "../../../schema/run/spec.ts";
 import { compileExcerpt } from "../../core/failures.ts";
 import { clientSchema } from "../../custom/parameters.ts";
-import { compileResponseParser, statusText, responseVariablesOf } from "../../custom/parse-response.ts";
+import { compileResponseParser, responseVariablesOf, statusText } from "../../custom/parse-response.ts";
 import { secretHeaderValues } from "../../custom/requests.ts";
 import { findRpcError } from "../../custom/rpc-errors.ts";
 import { compileSingleRequest } from "../../custom/single-request.ts";

@@ -1,5 +1,5 @@
 import { messageOf } from "../../../schema/errors.ts";
-import { type MutableEvidence, type FaultContext, type FaultHandler, addObservation } from "./context.ts";
+import { addObservation, type FaultContext, type FaultHandler, type MutableEvidence } from "./context.ts";
 
 /**
  * Disconnects members from their neighbors and connects them to other peers, using the system's connector. The fault is
@@ -15,7 +15,11 @@ export const rewireFault: FaultHandler = {
   unverifiedReason: "the members were not seen with other neighbours",
 };
 
-async function rewireMember(context: FaultContext, evidence: MutableEvidence, member: MutableEvidence["members"][number]): Promise<void> {
+async function rewireMember(
+  context: FaultContext,
+  evidence: MutableEvidence,
+  member: MutableEvidence["members"][number],
+): Promise<void> {
   const endpoint = context.spec.endpoints.find(({ pod }) => pod === member.pod);
   if (endpoint === undefined || context.rewire === undefined) {
     throw new Error(`members of ${context.spec.system} cannot be given other neighbours`);

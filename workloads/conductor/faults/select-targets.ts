@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { faultsOverlap } from "../../../schema/faults/overlaps.ts";
 import { isBlockEvent } from "../../../schema/faults/timing.ts";
-import { isTopologySelector, formatTopologySelector } from "../../../schema/placement/zones.ts";
+import { formatTopologySelector, isTopologySelector } from "../../../schema/placement/zones.ts";
 import type { Endpoint, PlannedFault, PlannedMemberFault, PlannedRequest } from "../../../schema/run/spec.ts";
 import { seededRandom, shuffled } from "../../core/random.ts";
 import { rolesText } from "../network/choose-links.ts";

@@ -1,7 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
 import type { ContainerCpu, Pod } from "../pod.ts";
-import { type MutableEvidence, markEndedByCrash, type FaultContext, type FaultHandler, addObservation } from "./context.ts";
+import {
+  addObservation,
+  type FaultContext,
+  type FaultHandler,
+  type MutableEvidence,
+  markEndedByCrash,
+} from "./context.ts";
 
 const pollMs = 200;
 /** The timeout for a CPU change. A kubelet normally resizes a running container within seconds. */

@@ -1,6 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { FaultEvidence, PlannedMemberFault } from "../../../schema/run/spec.ts";
-import { type MutableEvidence, type FaultContext, type FaultHandler, type BasicFaultContext, addObservation } from "./context.ts";
+import {
+  addObservation,
+  type BasicFaultContext,
+  type FaultContext,
+  type FaultHandler,
+  type MutableEvidence,
+} from "./context.ts";
 import { holdExpiryMs, releaseHold, setHolds } from "./downtime.ts";
 import { killFault } from "./kill.ts";
 import { deleteClaims, findNewClaims, hasNewClaims } from "./wipe.ts";
@@ -34,7 +40,11 @@ export const startFault: FaultHandler = {
   unverifiedReason: "the members did not become ready after their start",
 };
 
-async function holdBack(context: BasicFaultContext & Pick<FaultContext, "save">, evidence: MutableEvidence, fault: PlannedMemberFault) {
+async function holdBack(
+  context: BasicFaultContext & Pick<FaultContext, "save">,
+  evidence: MutableEvidence,
+  fault: PlannedMemberFault,
+) {
   const { kubernetes, spec, now, over } = context;
   const { namespace } = spec.pods;
   const ordinals = "ordinals" in fault.target ? fault.target.ordinals : [];

@@ -5,7 +5,13 @@ import type { FaultEvidence, PlannedUpgrade } from "../../../schema/run/spec.ts"
 import type { IncompatibleVersions } from "../incompatible-versions.ts";
 import type { Kubernetes } from "../kubernetes.ts";
 import type { Pod } from "../pod.ts";
-import { type MutableEvidence, type FaultContext, type FaultTimes, createLeaderTracker, addObservation } from "./context.ts";
+import {
+  addObservation,
+  createLeaderTracker,
+  type FaultContext,
+  type FaultTimes,
+  type MutableEvidence,
+} from "./context.ts";
 import { withEvidence } from "./execute-fault.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
@@ -50,7 +56,10 @@ export async function executeUpgrade(
 }
 
 /** Returns the StatefulSet position of each planned pod that exists, last member first. */
-async function findPodPositions({ pods }: PlannedUpgrade, { kubernetes, spec }: UpgradeContext): Promise<PodPosition[]> {
+async function findPodPositions(
+  { pods }: PlannedUpgrade,
+  { kubernetes, spec }: UpgradeContext,
+): Promise<PodPosition[]> {
   const found = await Promise.all(pods.map((pod) => kubernetes.pod(spec.pods.namespace, pod)));
   return found.flatMap((pod) => {
     const index = Number(/\d+$/.exec(pod?.name ?? "")?.[0]);
@@ -140,7 +149,8 @@ class Rollout {
       if (!isOld || !pod.ready) member.goneAtMs ??= this.#context.now();
       if (pod === undefined || isOld || pod.revision !== revision) return "it was not replaced";
       member.replacementUid = pod.uid;
-      if (pod.startFailure !== null) throw new MemberStartError(`${name} does not serve with ${image}: ${pod.startFailure}`);
+      if (pod.startFailure !== null)
+        throw new MemberStartError(`${name} does not serve with ${image}: ${pod.startFailure}`);
       return pod.ready ? done : "it was replaced and not ready";
     });
     member.readyAtMs = this.#context.now();

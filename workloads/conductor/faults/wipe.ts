@@ -1,5 +1,11 @@
 import { messageOf } from "../../../schema/errors.ts";
-import { type MutableEvidence, type FaultContext, type FaultHandler, type BasicFaultContext, addObservation } from "./context.ts";
+import {
+  addObservation,
+  type BasicFaultContext,
+  type FaultContext,
+  type FaultHandler,
+  type MutableEvidence,
+} from "./context.ts";
 import { killFault } from "./kill.ts";
 
 /**

@@ -135,7 +135,10 @@ export class AgentConnection {
   request(request: object): Promise<Reply> {
     const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
-      const limit = setTimeout(() => this.#settle(id, new Error(`no answer in ${responseTimeoutMs} ms`)), responseTimeoutMs);
+      const limit = setTimeout(
+        () => this.#settle(id, new Error(`no answer in ${responseTimeoutMs} ms`)),
+        responseTimeoutMs,
+      );
       this.#waiting.set(id, (reply) => {
         clearTimeout(limit);
         if (reply instanceof Error) reject(reply);

@@ -1,5 +1,5 @@
 import { lookup } from "node:dns/promises";
-import { messageOf, formatNameList } from "../../../schema/errors.ts";
+import { formatNameList, messageOf } from "../../../schema/errors.ts";
 import { AgentConnection } from "./agent-connection.ts";
 
 export interface AgentService {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { linkAgentToken } from "../../../schema/derived-keys.ts";
-import { messageOf, formatNameList } from "../../../schema/errors.ts";
+import { formatNameList, messageOf } from "../../../schema/errors.ts";
 import { kindNeeds } from "../../../schema/faults/faults.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { RunDependencies } from "../scheduled-faults.ts";
@@ -50,7 +50,8 @@ export async function awaitAgents(
     const attempts = [...byNode].map(([node, nodePods]) =>
       directory.connect(node, forLinks === undefined).then(
         (agent) => void agent.close(),
-        (error: unknown) => `${messageOf(error)} (node of ${formatNameList(nodePods.map(({ metadata }) => metadata.name))})`,
+        (error: unknown) =>
+          `${messageOf(error)} (node of ${formatNameList(nodePods.map(({ metadata }) => metadata.name))})`,
       ),
     );
     return (await Promise.all(attempts)).filter((problem) => problem !== undefined);

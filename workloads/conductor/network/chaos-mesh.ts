@@ -94,7 +94,12 @@ export class ChaosMesh {
  *
  * @param forMs The time after which Chaos Mesh ends the fault, even if the conductor has died
  */
-export function networkChaosSpecs(namespace: string, links: readonly Link[], shape: LinkShape, forMs: number): object[] {
+export function networkChaosSpecs(
+  namespace: string,
+  links: readonly Link[],
+  shape: LinkShape,
+  forMs: number,
+): object[] {
   const receivers = [...Map.groupBy(links, ({ from }) => from)].map(
     ([from, own]) => [from, own.map(({ to }) => to).sort()] as const,
   );

@@ -1,6 +1,6 @@
 import { LinkSet } from "../../../schema/links/link-set.ts";
 import type { LinkChoice, LinkEnd } from "../../../schema/links/links.ts";
-import { isTopologySelector, formatTopologySelector } from "../../../schema/placement/zones.ts";
+import { formatTopologySelector, isTopologySelector } from "../../../schema/placement/zones.ts";
 import { type Random, shuffled } from "../../core/random.ts";
 
 /** The attributes of a member that link selection uses. */

@@ -12,7 +12,7 @@ import { AgentDirectory } from "./agent-directory.ts";
 import { Agents } from "./agents.ts";
 import type { ChaosMesh } from "./chaos-mesh.ts";
 import { DesiredLinks } from "./desired-links.ts";
-import { LinkFailures, failureGraceMs } from "./failures.ts";
+import { failureGraceMs, LinkFailures } from "./failures.ts";
 import { ProbePeriod, probeRate } from "./period.ts";
 import { ProbeSample } from "./probe-sample.ts";
 

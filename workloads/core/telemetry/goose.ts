@@ -84,8 +84,9 @@ export class GooseMetrics implements LoadObserver {
     const name = spec.system;
     const transaction = (operation: string) => ({ scenario_name: name, tx_name: operation });
     const request = (operation: string) => requests[operation] ?? { method: "CALL", path: operation };
-    const ofEach = (labelsOf: (operation: string) => Attributes, samplesOf: (operation: OperationCounters) => Sample[]) => () =>
-      [...this.#operations].flatMap(([operation, record]) => labelled(samplesOf(record), labelsOf(operation)));
+    const ofEach =
+      (labelsOf: (operation: string) => Attributes, samplesOf: (operation: OperationCounters) => Sample[]) => () =>
+        [...this.#operations].flatMap(([operation, record]) => labelled(samplesOf(record), labelsOf(operation)));
     const results = ({ success, fail }: OperationCounters): Sample[] => [
       [success, { result: "success" }],
       [fail, { result: "fail" }],

@@ -8,11 +8,11 @@ import { ATTR_SERVICE_NAME } from "@opentelemetry/semantic-conventions";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import type { WorkerResult } from "../../../schema/results/run-files.ts";
-import type { StartSpan, LoadObserver } from "../load.ts";
+import type { LoadObserver, StartSpan } from "../load.ts";
 import { combineObservers } from "../observers.ts";
+import { reportExportResults } from "./export-results.ts";
 import { GooseMetrics } from "./goose.ts";
 import { DriverMetrics } from "./metrics.ts";
-import { reportExportResults } from "./tally.ts";
 import type { TelemetryTask } from "./task.ts";
 import { createSpanStarter } from "./traces.ts";
 
@@ -80,7 +80,11 @@ export function startTelemetry(task: TelemetryTask): Telemetry {
 
 type ExportListener<Batch> = (batch: Batch, error?: Error) => void;
 
-function createProviders(task: TelemetryTask, noteSpans: ExportListener<readonly unknown[]>, noteMetrics: ExportListener<unknown>) {
+function createProviders(
+  task: TelemetryTask,
+  noteSpans: ExportListener<readonly unknown[]>,
+  noteMetrics: ExportListener<unknown>,
+) {
   const { spec, worker, pod, node } = task;
   const to = (signal: "traces" | "metrics") => ({
     url: `${spec.telemetry.endpoint.replace(/\/$/, "")}/v1/${signal}`,

@@ -1,6 +1,6 @@
 import { type HrTime, ROOT_CONTEXT, SpanKind, SpanStatusCode, type Tracer } from "@opentelemetry/api";
 import { ATTR_DB_OPERATION_NAME, ATTR_DB_SYSTEM_NAME, ATTR_ERROR_TYPE } from "@opentelemetry/semantic-conventions";
-import type { StartSpan, Completed } from "../load.ts";
+import type { Completed, StartSpan } from "../load.ts";
 import { seededRandom } from "../random.ts";
 import type { TelemetryTask } from "./task.ts";
 

@@ -15,7 +15,9 @@ test.each([
   ["nothing was", [kind(600, 0)], 1],
   ["no delete was: all of these, and then ten writes", [kind(600, 300), kind(60, 0)], 70 / 660],
   ["nothing of the one kind there is", [kind(0, 0), kind(9, 0)], 1],
-])("the smallest loss that shows where %s", (_, kinds, share) => expect(minDetectableLoss(kinds)).toBeCloseTo(share, 9));
+])("the smallest loss that shows where %s", (_, kinds, share) =>
+  expect(minDetectableLoss(kinds)).toBeCloseTo(share, 9),
+);
 
 test("a loss that is said to show does so in 999 of 1,000 cases, whichever writes were lost", () => {
   for (const [all, readBack] of [

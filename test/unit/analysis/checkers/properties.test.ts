@@ -17,17 +17,21 @@ const held = { held: { order: "9 blocks were read.", size: "9 blocks were measur
 const notChecked = { notChecked: { order: "there is one block" } };
 const notApplicable = { notApplicable: ["order"] };
 const doubt = { unknown: [{ property: "order", text: "a block was unreadable.", fix: "Run again." }] };
-const generalDoubt = { unknown: [{ text: "no block was read.", fix: "Run again." }] };
+const generalGap = { unknown: [{ text: "no block was read.", fix: "Run again." }] };
 const violation = { metrics: { swaps: 2 }, violations: [{ kind: "swap", text: "block 3 came before block 2" }] };
 const atMost = (max: number, metric = "swaps"): Requirements["objectives"] => [{ metric, kind: "count", max }];
 
 function outcome(result: Partial<BuiltInJudgement>, requirements: Partial<Requirements> = {}, declared = checker) {
-  return evaluateChecker(declared, { metrics: {}, coverage: "Covered.", ...result }, { objectives: [], ...requirements });
+  return evaluateChecker(
+    declared,
+    { metrics: {}, coverage: "Covered.", ...result },
+    { objectives: [], ...requirements },
+  );
 }
 const orderOf = (...args: Parameters<typeof outcome>) =>
   outcome(...args).properties.find(({ name }) => name === "order");
 
-test("a property without evidence is unknown, and a doubt says so", () => {
+test("a property without evidence is unknown, and a gap says so", () => {
   const { properties, judgement } = outcome({ held: { size: "9 blocks were measured" } });
   expect(properties.map(({ state }) => state)).toEqual(["unknown", "held"]);
   expect(judgement.unknown).toMatchObject([{ property: "order", text: expect.stringContaining("no evidence") }]);
@@ -47,15 +51,15 @@ test("a property that held has its title and its evidence as a clause", () => {
 test.each<[string, Partial<BuiltInJudgement>, string | undefined]>([
   ["notChecked overrides evidence", { ...held, ...notChecked }, "not-checked"],
   ["notApplicable overrides both", { ...held, ...notChecked, ...notApplicable }, undefined],
-  ["a doubt overrides all three", { ...held, ...notChecked, ...notApplicable, ...doubt }, "unknown"],
-  ["a doubt without a property overrides evidence", { ...held, ...generalDoubt }, "unknown"],
-  ["a doubt without a property does not make a property apply", { ...notApplicable, ...generalDoubt }, undefined],
+  ["a gap overrides all three", { ...held, ...notChecked, ...notApplicable, ...doubt }, "unknown"],
+  ["a gap without a property overrides evidence", { ...held, ...generalGap }, "unknown"],
+  ["a gap without a property does not make a property apply", { ...notApplicable, ...generalGap }, undefined],
   ["a violation overrides everything", { ...held, ...notApplicable, ...doubt, ...violation }, "violated"],
 ])("%s", (_, result, state) => {
   expect(orderOf(result)?.state).toBe(state);
 });
 
-test("a violation or a doubt does not affect the other property", () => {
+test("a violation or a gap does not affect the other property", () => {
   expect(outcome({ ...held, ...violation, ...doubt }).properties[1]).toMatchObject({ name: "size", state: "held" });
 });
 
@@ -95,13 +99,13 @@ describe("a waiver", () => {
   test("removes the doubts about its property only", () => {
     expect(outcome({ ...held, ...doubt }, { waive: ["order"] }).judgement.unknown).toEqual([]);
     expect(outcome({ ...held, ...doubt }, { waive: ["size"] }).judgement.unknown).toEqual(doubt.unknown);
-    expect(outcome(generalDoubt, { waive: ["order"] }).judgement.unknown).toEqual(generalDoubt.unknown);
+    expect(outcome(generalGap, { waive: ["order"] }).judgement.unknown).toEqual(generalGap.unknown);
   });
 
   test("of all properties removes every doubt, unless an objective uses a metric of the checker", () => {
     const waive = ["order", "size"];
-    expect(outcome(generalDoubt, { waive }).judgement.unknown).toEqual([]);
-    expect(outcome(generalDoubt, { waive, objectives: atMost(9, "bytes") }).judgement.unknown).toHaveLength(1);
+    expect(outcome(generalGap, { waive }).judgement.unknown).toEqual([]);
+    expect(outcome(generalGap, { waive, objectives: atMost(9, "bytes") }).judgement.unknown).toHaveLength(1);
   });
 });
 
@@ -122,9 +126,9 @@ describe("undeclared names", () => {
 });
 
 test("a checker with metrics only has no row, and keeps its doubts", () => {
-  const { properties, judgement } = outcome(generalDoubt, {}, { ...checker, properties: {} });
+  const { properties, judgement } = outcome(generalGap, {}, { ...checker, properties: {} });
   expect(properties).toEqual([]);
-  expect(judgement.unknown).toEqual(generalDoubt.unknown);
+  expect(judgement.unknown).toEqual(generalGap.unknown);
 });
 
 test.each<[Partial<BuiltInJudgement>, string, string]>([
@@ -132,7 +136,7 @@ test.each<[Partial<BuiltInJudgement>, string, string]>([
   [{ coverage: "" }, "held", "the checker reported no violation"],
   [{ held: { blocks: "9 blocks were read" } }, "held", "9 blocks were read"],
   [{ notChecked: { blocks: "there is one block" } }, "not-checked", "there is one block"],
-  [generalDoubt, "unknown", "no block was read"],
+  [generalGap, "unknown", "no block was read"],
 ])("a checker without `properties` that returns %j", (result, state, text) => {
   const { properties } = outcome(result, {}, { name: "blocks", title: "Blocks", metrics: {} });
   expect(properties).toEqual([{ name: "blocks", checker: "blocks", title: "Blocks", state, text }]);

@@ -5,7 +5,7 @@ import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
 import { describe, expect, test } from "vitest";
 import type { WorkerData } from "../../../../analysis/results/read.ts";
 import { replicationColumns } from "../../../../checkers/replication/columns.ts";
-import { replicationMetrics, replicationOf } from "../../../../checkers/replication/spread.ts";
+import { replicationMetrics, replicationOf } from "../../../../checkers/replication/replication-times.ts";
 import type { Summary } from "../../../../schema/results/summary.ts";
 import type { RunSpec } from "../../../../schema/run/spec.ts";
 import { logNormal, uniformRandom } from "../../../support/random.ts";

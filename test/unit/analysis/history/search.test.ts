@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type KeyAccess, initialValue, isLinearizable } from "../../../../checkers/linearizability/search.ts";
+import { initialValue, isLinearizable, type KeyAccess } from "../../../../checkers/linearizability/search.ts";
 
 const never = Number.POSITIVE_INFINITY;
 const put = (value: number | null, startUs: number, endUs: number, repeats = false): KeyAccess => ({
@@ -10,8 +10,14 @@ const put = (value: number | null, startUs: number, endUs: number, repeats = fal
   endUs,
   repeats,
 });
-const get = (value: number | null, startUs: number, endUs: number): KeyAccess => ({ kind: "read", value, startUs, endUs });
-const judge = (accesses: readonly KeyAccess[], steps = 1e6) => isLinearizable(accesses, initialValue(accesses), { steps });
+const get = (value: number | null, startUs: number, endUs: number): KeyAccess => ({
+  kind: "read",
+  value,
+  startUs,
+  endUs,
+});
+const judge = (accesses: readonly KeyAccess[], steps = 1e6) =>
+  isLinearizable(accesses, initialValue(accesses), { steps });
 
 describe("histories with a known answer", () => {
   test.each<[string, KeyAccess[]]>([

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type KeyAccess, initialValue, isLinearizable } from "../../../../checkers/linearizability/search.ts";
-import { shortestProof } from "../../../../checkers/linearizability/shortest.ts";
+import { shortestProof } from "../../../../checkers/linearizability/minimal-proof.ts";
+import { initialValue, isLinearizable, type KeyAccess } from "../../../../checkers/linearizability/search.ts";
 import { type Served, simulateRegister } from "../../../support/results/register.ts";
 
 const plenty = () => ({ steps: 1e8 });

@@ -109,14 +109,26 @@ export const driverCases: Cases = {
   },
   "machine-starved": {
     fails: [
-      ["the node had no CPU left", { ...longOutage, editWorker: supply({ nodeBusy: validityThresholds.maxNodeBusy + 0.01 }) }],
+      [
+        "the node had no CPU left",
+        { ...longOutage, editWorker: supply({ nodeBusy: validityThresholds.maxNodeBusy + 0.01 }) },
+      ],
       [
         "the hypervisor kept it",
         { ...longOutage, editWorker: supply({ nodeStolen: validityThresholds.maxNodeStolen + 0.01 }) },
       ],
-      ["drivers waited for a CPU", { ...longOutage, editWorker: supply({ waited: validityThresholds.maxCpuWait + 0.01 }) }],
-      ["drivers were throttled", { ...longOutage, editWorker: supply({ throttled: validityThresholds.maxThrottled + 0.01 }) }],
-      ["their event loops stalled", { ...longOutage, editWorker: supply({ loopBusy: validityThresholds.maxLoopBusy + 0.01 }) }],
+      [
+        "drivers waited for a CPU",
+        { ...longOutage, editWorker: supply({ waited: validityThresholds.maxCpuWait + 0.01 }) },
+      ],
+      [
+        "drivers were throttled",
+        { ...longOutage, editWorker: supply({ throttled: validityThresholds.maxThrottled + 0.01 }) },
+      ],
+      [
+        "their event loops stalled",
+        { ...longOutage, editWorker: supply({ loopBusy: validityThresholds.maxLoopBusy + 0.01 }) },
+      ],
       ["for most of the outage", { ...longOutage, editWorker: supply({ nodeBusy: 1 }, 6_000, 10_000) }],
       ["a percentile is missed", { ...missedBySlowNetwork, editWorker: supply({ nodeBusy: 1 }) }],
       [

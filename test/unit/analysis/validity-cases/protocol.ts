@@ -132,7 +132,9 @@ export const protocolCases: Cases = {
     warns: [
       [
         "it acted late",
-        { editConductor: fault(({ plannedAtMs }) => ({ actedAtMs: plannedAtMs + validityThresholds.faultDelayMs + 1 })) },
+        {
+          editConductor: fault(({ plannedAtMs }) => ({ actedAtMs: plannedAtMs + validityThresholds.faultDelayMs + 1 })),
+        },
       ],
       ["the member was down much longer", keptDown(2_001 + validityThresholds.downtimeOverrunMs)],
       ["the pod never came back", { editConductor: member({ readyAtMs: null }) }],

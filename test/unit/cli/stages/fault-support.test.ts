@@ -56,7 +56,10 @@ async function searchOnArm(range: string) {
     ["kv", "driver", "shell", "fault-agent"].map((name) => [name, `example.org/${name}:1`]),
   );
   const options = { context: "it", image, targetOption: { networkFaults: "chaos-mesh" } };
-  const study = await withSupportedFaults(written, options, { console, signals: { command: signal, children: signal } });
+  const study = await withSupportedFaults(written, options, {
+    console,
+    signals: { command: signal, children: signal },
+  });
   return { written, study, warnings };
 }
 

@@ -62,7 +62,9 @@ test("objectives are evaluated after the scrapes that follow the run, and a fail
 });
 
 const inputFor = (expression: string, query: PrometheusQuery) =>
-  Promise.all(analyzePromql(expression).selectors.map((selector) => describeSelectorInput(query, selector, "kv", grid)));
+  Promise.all(
+    analyzePromql(expression).selectors.map((selector) => describeSelectorInput(query, selector, "kv", grid)),
+  );
 
 test("the input of a selector lists the members that it can match, scraped or not", async () => {
   const query = stub((expression) => {

@@ -1,6 +1,6 @@
 import { ApiException, type V1Node, type V1Pod } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
-import { memberStatuses, formatMemberStatuses } from "../../../../cli/cluster/member-status.ts";
+import { formatMemberStatuses, memberStatuses } from "../../../../cli/cluster/member-status.ts";
 import { nodeFailureBetween } from "../../../../cli/cluster/node-health.ts";
 import { createStuckPodFinder } from "../../../../cli/pulumi/deletion-watch.ts";
 import { NodeWatch } from "../../../../cli/stages/load/node-watch.ts";

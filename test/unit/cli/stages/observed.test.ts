@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type TelemetryClient, collectTelemetryFiles } from "../../../../cli/stages/collect/telemetry.ts";
+import { collectTelemetryFiles, type TelemetryClient } from "../../../../cli/stages/collect/telemetry.ts";
 import type { Experiment } from "../../../../schema/experiment.ts";
 import { metricsFileSchema, tracesFileSchema } from "../../../../schema/results/telemetry-files.ts";
 import { loadExample } from "../../../support/experiments.ts";
@@ -144,7 +144,8 @@ test("a series that cannot be had does not take the others along, unless there i
   const refuse: TelemetryClient = async () => {
     throw new Error("found duplicate series");
   };
-  const some: TelemetryClient = async (part, path) => (path.includes("container_cpu_usage") ? refuse(part, path) : noSeries);
+  const some: TelemetryClient = async (part, path) =>
+    path.includes("container_cpu_usage") ? refuse(part, path) : noSeries;
   expect(Object.keys(await collectTelemetryFiles(some, watched, run, warn))).toEqual(["metrics.json"]);
   expect(await collectTelemetryFiles(refuse, watched, run, warn)).toEqual({});
   expect(warnings).toEqual([

@@ -2,7 +2,7 @@ import { access, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { stringify } from "yaml";
-import { withClusterAccess } from "../../../../cli/pulumi/deployed-place.ts";
+import { withClusterAccess } from "../../../../cli/pulumi/deployed-location.ts";
 import { findExperiment, findStack, withStoredOptions } from "../../../../cli/pulumi/find-stack.ts";
 import { destroyAfterRuns } from "../../../../cli/stages/clean-up/clean-up.ts";
 import { chooseTarget } from "../../../../cli/stages/prepare/target.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { run } from "../../../../toolchain/exec.ts";
 import type { MutableEvidence } from "../../../../workloads/conductor/faults/context.ts";
-import { corruptFault, parseDamageOutput, damageScript } from "../../../../workloads/conductor/faults/corrupt.ts";
+import { corruptFault, damageScript, parseDamageOutput } from "../../../../workloads/conductor/faults/corrupt.ts";
 
 /** The script reads /proc. */
 const onLinux = test.skipIf(process.platform !== "linux");

@@ -4,8 +4,8 @@ import { type FaultEvidence, holdName, type PlannedMemberFault, type RunSpec } f
 import type { AgentFaultInjector } from "../../../../workloads/conductor/faults/agent-faults.ts";
 import type { FaultContext } from "../../../../workloads/conductor/faults/context.ts";
 import { executeFault, initialEvidence } from "../../../../workloads/conductor/faults/execute-fault.ts";
+import { faultHandlers } from "../../../../workloads/conductor/faults/handlers.ts";
 import { crashCommand } from "../../../../workloads/conductor/faults/processes.ts";
-import { faultHandlers } from "../../../../workloads/conductor/faults/programs.ts";
 import type { Pod } from "../../../../workloads/conductor/pod.ts";
 import { prepareFaults, type RunDependencies } from "../../../../workloads/conductor/scheduled-faults.ts";
 import type { RunState } from "../../../../workloads/conductor/store.ts";

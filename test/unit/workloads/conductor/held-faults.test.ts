@@ -1,6 +1,10 @@
 import { describe, expect, test } from "vitest";
 import type { Endpoint, FaultEvidence, PlannedMemberFault, RunSpec } from "../../../../schema/run/spec.ts";
-import { type AgentFault, createAgentFaultInjector, type AgentFaultInjector } from "../../../../workloads/conductor/faults/agent-faults.ts";
+import {
+  type AgentFault,
+  type AgentFaultInjector,
+  createAgentFaultInjector,
+} from "../../../../workloads/conductor/faults/agent-faults.ts";
 import { clockFault } from "../../../../workloads/conductor/faults/clock.ts";
 import type { FaultContext } from "../../../../workloads/conductor/faults/context.ts";
 import { diskFault } from "../../../../workloads/conductor/faults/disk.ts";

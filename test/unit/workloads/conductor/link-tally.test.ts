@@ -72,7 +72,11 @@ test.each([
   const period = new ProbePeriod({ number: 0, fromAtMs: 0, faults: [], pods, links: [{ link, shape }] });
   const sequence = numbers.slice(firstLost);
   period.addReport(sender, { ...report, sent: { "198.18.0.2": { 0: 130 } } }, names);
-  period.addReport(receiver, { ...report, received: [{ from: "198.18.0.1", period: 0, sequence, us: sequence }] }, names);
+  period.addReport(
+    receiver,
+    { ...report, received: [{ from: "198.18.0.1", period: 0, sequence, us: sequence }] },
+    names,
+  );
   period.end(3_000, after);
   expect(period.result().links).toEqual([expect.objectContaining({ sent, received: sequence.length })]);
 });

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { FaultEvidence, PlannedUpgrade, RunSpec } from "../../../../schema/run/spec.ts";
 import { createAgentFaultInjector } from "../../../../workloads/conductor/faults/agent-faults.ts";
-import { type UpgradeContext, executeUpgrade } from "../../../../workloads/conductor/faults/upgrade.ts";
+import { executeUpgrade, type UpgradeContext } from "../../../../workloads/conductor/faults/upgrade.ts";
 import { IncompatibleVersions } from "../../../../workloads/conductor/incompatible-versions.ts";
 import { Kubernetes } from "../../../../workloads/conductor/kubernetes.ts";
 import { FakeKubernetes } from "../support/fake-kubernetes.ts";

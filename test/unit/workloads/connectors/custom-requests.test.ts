@@ -10,7 +10,7 @@ import { runSpecSchema } from "../../../../schema/run/spec.ts";
 import { seededRandom } from "../../../../workloads/core/random.ts";
 import { checkServer } from "../../../../workloads/custom/conformance.ts";
 import { connect, role } from "../../../../workloads/custom/connector.ts";
-import { LatencyTracker } from "../../../../workloads/custom/pace.ts";
+import { LatencyTracker } from "../../../../workloads/custom/latency-tracker.ts";
 
 type Handler = (body: string, response: ServerResponse, ordinal: number, request: IncomingMessage) => unknown;
 

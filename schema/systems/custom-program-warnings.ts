@@ -1,4 +1,4 @@
-import { type ValidationFinding, SuggestedValue, yamlText } from "../advice/fixes.ts";
+import { SuggestedValue, type ValidationFinding, yamlText } from "../advice/fixes.ts";
 import { restartLoopWarnings } from "../logs/restart-loops.ts";
 import { type PodSection, podLanguage } from "./custom-pods.ts";
 
@@ -65,7 +65,9 @@ function unsetVariableWarning(section: string, name: string): ValidationFinding 
 
 function warningsFor({ path, text, isScript }: ProgramText): ValidationFinding[] {
   const findings: ValidationFinding[] = [];
-  const shown = (value: string, reason: string) => ({ [path]: new SuggestedValue(value, `${yamlText(value)} ${reason}`) });
+  const shown = (value: string, reason: string) => ({
+    [path]: new SuggestedValue(value, `${yamlText(value)} ${reason}`),
+  });
   const [inBraces] = text.match(foreignTemplate) ?? [];
   if (inBraces !== undefined) {
     const rule = `the program gets ${inBraces.slice(1, -1)}, since {{ and }} stand for single braces.`;
@@ -84,7 +86,8 @@ function warningsFor({ path, text, isScript }: ProgramText): ValidationFinding[]
     const fix = shown(escaped, "for both");
     findings.push({ path, rule: "Kubernetes replaces $$ with $.", fix });
   }
-  const [unexpanded, name = ""] = variable.exec(text.replaceAll(dollarPlaceholder, ""))?.filter((part) => part !== undefined) ?? [];
+  const [unexpanded, name = ""] =
+    variable.exec(text.replaceAll(dollarPlaceholder, ""))?.filter((part) => part !== undefined) ?? [];
   if (unexpanded !== undefined && !isScript) {
     const fix = `Write $(${name}) for a variable from env, or set the value: --set ${path}=<value>. If the program expands it itself, write $${unexpanded}.`;
     findings.push({ path, rule: `the program gets ${unexpanded} literally, because no shell expands this text.`, fix });

@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { type ProgressStep, startEta } from "../progress.ts";
 
 /** The `go list` template that prints each package to be compiled, with its dependency count, folder and files. */
-export const stalePackagesFormat = '{{if .Stale}}{{.ImportPath}}\t{{len .Deps}}\t{{.Dir}}\t{{join .GoFiles "\t"}}{{end}}';
+export const stalePackagesFormat =
+  '{{if .Stale}}{{.ImportPath}}\t{{len .Deps}}\t{{.Dir}}\t{{join .GoFiles "\t"}}{{end}}';
 
 /**
  * The compile cost of starting the compiler for a package and of reading each dependency, as equivalent bytes of

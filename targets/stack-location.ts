@@ -7,7 +7,7 @@ import type { TargetConnection } from "../components/cluster-target.ts";
 import { EnvironmentError, InputError } from "../schema/errors.ts";
 import { yamlValue } from "../schema/files/parse-yaml.ts";
 import { OrreryHome } from "../toolchain/home.ts";
-import { withClusterErrors, coreApi, kubeConfigOf, namespaceUid, readKubeconfig } from "./kube-client.ts";
+import { coreApi, kubeConfigOf, namespaceUid, readKubeconfig, withClusterErrors } from "./kube-client.ts";
 import { isKubeconfigText } from "./kubeconfig.ts";
 
 /** A kubeconfig and a context in it, which together select a cluster. */
@@ -39,7 +39,10 @@ export const isSameAccess = (one: ClusterAccess, other: ClusterAccess): boolean 
  * @throws InputError if the stack is still deployed on the other cluster
  * @throws EnvironmentError if the other cluster does not respond
  */
-export async function isPreviousDeploymentGone({ stack, namespace, access }: StackLocation, chosen: ClusterAccess): Promise<boolean> {
+export async function isPreviousDeploymentGone(
+  { stack, namespace, access }: StackLocation,
+  chosen: ClusterAccess,
+): Promise<boolean> {
   if (isSameAccess(access, chosen)) return false;
   const here = configOf(chosen);
   if ((await namespaceUid(here, namespace.name)) === namespace.uid) return false;
@@ -114,7 +117,11 @@ export async function requireSameCluster(place: StackLocation, chosen: ClusterAc
   const before = readKubeconfig(place.access.kubeconfig);
   const now = configOf(chosen);
   before.setCurrentContext(place.access.context);
-  if (isDeepStrictEqual(clusterEntryOf(place.access), clusterEntryOf(chosen)) || (await isPreviousDeploymentGone(place, chosen))) return;
+  if (
+    isDeepStrictEqual(clusterEntryOf(place.access), clusterEntryOf(chosen)) ||
+    (await isPreviousDeploymentGone(place, chosen))
+  )
+    return;
   throw new EnvironmentError(
     `Stack ${place.stack} was deployed with ${describeAccess(place.access, before)}. Pulumi would treat ${describeAccess(chosen, now)} as another cluster and delete the deployed resources.`,
     "Use the original context, or run `npx orrery up`, which can update the connection settings.",

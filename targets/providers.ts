@@ -4,8 +4,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { z } from "zod";
 import type { ClusterTarget, TargetConnection } from "../components/cluster-target.ts";
 import { EnvironmentError } from "../schema/errors.ts";
-import type { StackLocation } from "./deployed-place.ts";
 import { defaultKubeconfig } from "./kubeconfig.ts";
+import type { StackLocation } from "./stack-location.ts";
 
 const providerSettings = {
   /**
@@ -36,7 +36,7 @@ export async function checkedProvider(
   const place = await stackLocationInState();
   if (place !== undefined && !(place.access.kubeconfig === kubeconfig && place.access.context === context)) {
     // The import is lazy because the Kubernetes client is slow to load.
-    const { requireSameCluster } = await import("./deployed-place.ts");
+    const { requireSameCluster } = await import("./stack-location.ts");
     await requireSameCluster(place, { kubeconfig, context });
   }
   return clusterProvider(context, kubeconfig);

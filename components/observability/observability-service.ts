@@ -68,7 +68,10 @@ export const observabilitySelector = (instance: string, part: string) =>
  *
  * @returns the StatefulSet, which is ready when the service accepts requests
  */
-export function createObservabilityService(scope: ObservabilityScope, part: ObservabilityService): k8s.apps.v1.StatefulSet {
+export function createObservabilityService(
+  scope: ObservabilityScope,
+  part: ObservabilityService,
+): k8s.apps.v1.StatefulSet {
   const { name, experiment, namespace, target, parent } = scope;
   const owner = { instance: experiment, name: part.name, component: "observability" };
   const program = new Program({ name: `${name}-${part.name}`, owner, namespace, opts: { parent } });

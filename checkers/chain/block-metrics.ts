@@ -1,8 +1,8 @@
 import { median } from "../../analysis/metrics/numbers.ts";
 import { formatTenths, plural } from "../../analysis/report/format.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
-import { type ChainRun, type ChainFindings, podNameOf, formatRunTime } from "./run.ts";
-import { never, faultReleaseTimes } from "./wait.ts";
+import { type ChainFindings, type ChainRun, formatRunTime, podNameOf } from "./run.ts";
+import { faultReleaseTimes, never } from "./settle-period.ts";
 
 /**
  * Measures the block time and the longest gap between final blocks. A gap that extends past the measure phase is
@@ -65,7 +65,12 @@ export function measureReorgs(run: ChainRun, { metrics, tables }: ChainFindings)
     heads: [`${terms.reorg} at member`, "time:", `from ${terms.height}:`, "depth:"],
     rows: reorgs
       .slice(0, 5)
-      .map(({ member, atMs, height, depth }) => [podNameOf(run, member), formatRunTime(run, atMs), String(height), String(depth)]),
+      .map(({ member, atMs, height, depth }) => [
+        podNameOf(run, member),
+        formatRunTime(run, atMs),
+        String(height),
+        String(depth),
+      ]),
   });
   return [`the deepest ${terms.reorg} replaced ${plural(metrics.reorg_depth, terms.block, terms.blocks)}`];
 }

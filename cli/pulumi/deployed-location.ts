@@ -1,6 +1,6 @@
 import { z } from "zod";
-import { type ClusterAccess, type StackLocation, isSameAccess } from "../../targets/deployed-place.ts";
-import { namespaceIn, type StateResource, resourcesIn } from "./stack-recovery.ts";
+import { type ClusterAccess, isSameAccess, type StackLocation } from "../../targets/stack-location.ts";
+import { namespaceIn, resourcesIn, type StateResource } from "./stack-recovery.ts";
 
 const accessSchema = z.object({ kubeconfig: z.string(), context: z.string() });
 

@@ -1,4 +1,4 @@
-import { type KeyAccess, type SearchBudget, isLinearizable } from "./search.ts";
+import { isLinearizable, type KeyAccess, type SearchBudget } from "./search.ts";
 
 /**
  * Returns a minimal subset of a history that proves it is not linearizable, sorted by start time. Removing any access
@@ -7,7 +7,11 @@ import { type KeyAccess, type SearchBudget, isLinearizable } from "./search.ts";
  * @param accesses A history that is not linearizable.
  * @param budget If the budget runs out, the result may not be minimal.
  */
-export function shortestProof(accesses: readonly KeyAccess[], initial: number | null, budget: SearchBudget): readonly KeyAccess[] {
+export function shortestProof(
+  accesses: readonly KeyAccess[],
+  initial: number | null,
+  budget: SearchBudget,
+): readonly KeyAccess[] {
   const proves = (part: readonly KeyAccess[]): boolean =>
     isLinearizable(part, initial, budget) === false && isSelfContained(part, accesses, budget);
   const prefix = shortestPrefix(accesses, proves);

@@ -3,7 +3,7 @@ import { heightsOfBlocks } from "./final-blocks.ts";
 import { HeightTimeline } from "./heights.ts";
 import type { ChainObservations } from "./read.ts";
 import { fixes } from "./run.ts";
-import { chainTables, type ChainTableName } from "./tables.ts";
+import { type ChainTableName, chainTables } from "./tables.ts";
 
 /**
  * The number of duplicate head hashes to tolerate. A reorg between two requests can turn a former head into an empty
@@ -15,7 +15,11 @@ const maxRepeatedHeads = 2;
  * Detects a misconfigured `chain` section in the experiment. Observations made with it prove neither agreement nor a
  * fork.
  */
-export function whyMisconfigured({ startHeight, chain_heads: heads, chain_blocks: blocks }: ChainObservations): EvidenceGap | undefined {
+export function whyMisconfigured({
+  startHeight,
+  chain_heads: heads,
+  chain_blocks: blocks,
+}: ChainObservations): EvidenceGap | undefined {
   if (startHeight === null) {
     const text = `no member reported its height: ${heads.texts.problem[0] ?? "none was asked"}.`;
     return { text, fix: fixes.section };

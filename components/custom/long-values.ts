@@ -43,4 +43,7 @@ export function extractLongValues(group: GroupPlan): GroupPlan & { readonly text
 
 /** Returns the environment variables that hold the long strings. They must precede the variables that refer to them. */
 export const longValueVariables = (texts: Readonly<Record<string, string>>) =>
-  Object.keys(texts).map((name) => ({ name, valueFrom: { configMapKeyRef: { name: longValuesConfigMapName, key: name } } }));
+  Object.keys(texts).map((name) => ({
+    name,
+    valueFrom: { configMapKeyRef: { name: longValuesConfigMapName, key: name } },
+  }));

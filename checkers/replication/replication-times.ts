@@ -163,7 +163,10 @@ export function replicationSummary(replication: ReplicationStats): NonNullable<S
 }
 
 /** Returns the `nodes` field of the run summary. */
-export function nodeSummaries({ members }: ReplicationStats, writes: NetworkWriteStats | null): NonNullable<Summary["nodes"]> {
+export function nodeSummaries(
+  { members }: ReplicationStats,
+  writes: NetworkWriteStats | null,
+): NonNullable<Summary["nodes"]> {
   return members.map(({ endpoint, accepted, persisted, events, inTime, unknown, percentiles }, memberIndex) => {
     const memberWrites = writes?.members[memberIndex];
     return {
@@ -186,7 +189,11 @@ export function nodeSummaries({ members }: ReplicationStats, writes: NetworkWrit
  * @param writes If given, `writes.persisted_ratio` is added, in which an unacknowledged write counts as not persisted.
  * @param atBest Counts writes with an unknown state as seen.
  */
-export function replicationMetrics(replication: ReplicationStats, writes: NetworkWriteStats | null, atBest = false): Record<string, number> {
+export function replicationMetrics(
+  replication: ReplicationStats,
+  writes: NetworkWriteStats | null,
+  atBest = false,
+): Record<string, number> {
   const { all, majority, members } = replication;
   const kept = ({ persisted, persistedUnknown }: Pick<ReplicationStats, "persisted" | "persistedUnknown">): number =>
     persisted + (atBest ? persistedUnknown : 0);
