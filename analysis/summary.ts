@@ -5,12 +5,10 @@ import { failoverOperations } from "../schema/objectives/sample-requirements.ts"
 import { podChanges } from "../schema/results/pod-changes.ts";
 import {
   type ObjectiveResult,
-  type PropertyResult,
   type Reason,
   type Summary,
   summarySchema,
   summaryVersion,
-  type Verdict,
 } from "../schema/results/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import { hasViolation, runCheckers, toCheckerResult, withViolations } from "./checkers/run-checkers.ts";
@@ -34,6 +32,7 @@ import { judgeObjectives } from "./objectives.ts";
 import { formatMs } from "./report/format.ts";
 import { type RunData, readRun, type WorkerData } from "./results/read.ts";
 import { haveSameOutcome, isStoredVerdictValid, readSummary } from "./stored-summary.ts";
+import { verdictOf } from "./verdict.ts";
 import { writeAtomically } from "./write-atomically.ts";
 
 /** The contents of a run folder, and the results computed from them. */
@@ -279,19 +278,4 @@ function operationsOf({ spec, totals, metrics }: CompleteRun): Summary["operatio
       },
     ]),
   );
-}
-
-/**
- * Returns the verdict. A run passes only if it is valid, meets every objective, and has no violated or unknown
- * property.
- */
-export function verdictOf(
-  reasons: readonly Reason[],
-  objectives: readonly ObjectiveResult[],
-  properties: readonly PropertyResult[],
-): Verdict {
-  if (reasons.length > 0) return "invalid";
-  const isViolated = properties.some(({ state, allowed }) => state === "violated" && !allowed);
-  if (isViolated || objectives.some(({ met }) => !met)) return "fail";
-  return properties.some(({ state }) => state === "unknown") ? "invalid" : "pass";
 }

@@ -6,7 +6,8 @@ import { checkExperiment, type ExperimentRunner } from "../ci/job-experiment.ts"
 import { matchFiles, readBaselines } from "../ci/job-inputs.ts";
 import { jobText, publishJob, type ReportPaths, writeJobReports } from "../ci/job-reports.ts";
 import { type FileResult, noResult, worstVerdict } from "../ci/job-result.ts";
-import { exitCodes, fileInputError, formatProblem, messageOf } from "../schema/errors.ts";
+import { fileInputError, formatProblem, messageOf } from "../schema/errors.ts";
+import { exitCodes } from "../schema/exit-codes.ts";
 import { readTextFile } from "../schema/files/text-file.ts";
 import type { LoadedExperiment } from "../schema/load.ts";
 import { type LoadedStudy, loadStudy } from "../schema/study/load.ts";

@@ -1,7 +1,8 @@
 import { Command, CommanderError } from "commander";
 import { findConfigFile } from "../components/config-file.ts";
 import manifest from "../package.json" with { type: "json" };
-import { EnvironmentError, exitCodes, InputError, RunFailure } from "../schema/errors.ts";
+import { EnvironmentError, InputError, RunFailure } from "../schema/errors.ts";
+import { exitCodes } from "../schema/exit-codes.ts";
 import { fileError } from "../toolchain/file-errors.ts";
 import { disableGlobalProxy } from "../toolchain/proxy.ts";
 import { cliCommandNames, commandGroups, loadCommand } from "./command-list.ts";

@@ -66,17 +66,6 @@ export class RunFailure extends Error {
   }
 }
 
-/** Exit codes of the `orrery` command; the driver uses `pass`, `badInput` and `infrastructure`. */
-export const exitCodes = {
-  pass: 0,
-  fail: 1,
-  invalid: 2,
-  badInput: 3,
-  infrastructure: 4,
-  inconclusive: 5,
-  interrupted: 130,
-} as const;
-
 /** Joins up to three names, followed by the number of remaining names. */
 export const formatNameList = (names: readonly string[]): string =>
   names.length <= 3 ? names.join(", ") : `${names.slice(0, 3).join(", ")} and ${names.length - 3} more`;

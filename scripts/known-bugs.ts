@@ -12,7 +12,7 @@ import { dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { findStudy, readStudy } from "../analysis/study/folders.ts";
 import { registerBuiltInCheckers } from "../checkers/index.ts";
-import { exitCodes } from "../schema/errors.ts";
+import { exitCodes } from "../schema/exit-codes.ts";
 import { loadExperiment } from "../schema/load.ts";
 import { faultChoices } from "../schema/study/fault-choices.ts";
 import type { StudyRecord } from "../schema/study/record.ts";

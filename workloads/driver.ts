@@ -3,7 +3,8 @@ import { dirname } from "node:path";
 import { z } from "zod";
 import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { log } from "../nodes/shared/log.ts";
-import { exitCodes, messageOf } from "../schema/errors.ts";
+import { messageOf } from "../schema/errors.ts";
+import { exitCodes } from "../schema/exit-codes.ts";
 import { runSpecSchema } from "../schema/run/spec.ts";
 import { runWorker, type WorkerTask } from "./core/worker.ts";
 

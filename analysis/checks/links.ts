@@ -3,7 +3,7 @@ import type { LinkAspect, NetworkEvidence } from "../../schema/links/links.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
 import type { RunExecution } from "../measured-run.ts";
 import { compareLinks, type LinkComparison, linkAspectRules, linkTolerances } from "../metrics/link-aspects.ts";
-import { type LinkChange, linkOutcomesOf, profileChange } from "../metrics/link-outcomes.ts";
+import { type LinkChange, linkChangeFromProfile, linkOutcomesOf } from "../metrics/link-outcomes.ts";
 import { type LinkPeriod, type LinkReading, linkKey, linkPeriods, podsReplaced } from "../metrics/links.ts";
 import { aspectFormats, formatAspect } from "../report/fault-text.ts";
 import { faultName, formatCount, formatMs, formatTenths, plural } from "../report/format.ts";
@@ -38,7 +38,7 @@ export const linksCheck: ValidityCheck<RunExecution> = ({ spec, conductor }, fou
       : [],
   );
   if (profile !== undefined) {
-    changes.push({ name: `the profile ${profile.name}`, ...profileChange(profile) });
+    changes.push({ name: `the profile ${profile.name}`, ...linkChangeFromProfile(profile) });
   }
   checkTolerances(comparisons, measureFromMs, found);
   if (periods.every(({ miscounted }) => miscounted.pods.length === 0)) {

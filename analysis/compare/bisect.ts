@@ -3,7 +3,7 @@ import { type CompareOptions, compareRuns } from "./compare.ts";
 import { defaultSignificanceOptions } from "./significance.ts";
 
 /** Executes the given number of valid runs of a version and returns their records. */
-export type RunVersion = (version: string, runs: number) => Promise<readonly RunRecord[]>;
+export type VersionRunner = (version: string, runs: number) => Promise<readonly RunRecord[]>;
 
 /** Settings of a bisection. */
 export interface BisectOptions extends CompareOptions {
@@ -47,7 +47,7 @@ const maxComparisonsPerVersion = 3;
  */
 export async function bisect(
   versions: readonly string[],
-  runVersion: RunVersion,
+  runVersion: VersionRunner,
   options: BisectOptions,
 ): Promise<BisectResult> {
   const steps: BisectStep[] = [];
@@ -98,7 +98,7 @@ function nextVersion(good: number, bad: number, unclear: ReadonlySet<number>): n
  */
 function createVersionComparer(
   good: string,
-  runVersion: RunVersion,
+  runVersion: VersionRunner,
   options: BisectOptions,
 ): (version: string) => Promise<BisectStep> {
   const known = new Map<string, readonly RunRecord[]>();

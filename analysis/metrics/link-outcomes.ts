@@ -15,7 +15,7 @@ export interface LinkChange {
   readonly links?: LinkSet | undefined;
 }
 
-export const profileChange = ({ shapes }: LinkProfile): LinkChange => ({
+export const linkChangeFromProfile = ({ shapes }: LinkProfile): LinkChange => ({
   shapes: Object.values(shapes).flatMap((to) => Object.values(to)),
 });
 
@@ -122,7 +122,7 @@ export function linksSummary({ spec, conductor }: RunExecution) {
             profile: {
               name: profile.name,
               regions: profile.regions,
-              measured: linkOutcomesOf(profileChange(profile), alone),
+              measured: linkOutcomesOf(linkChangeFromProfile(profile), alone),
               // Probes that a killed pod did not receive do not affect delays, so no links are excluded.
               delays: regionDelays(profile, network === undefined ? [] : linkPeriods(network, [])),
             },

@@ -110,7 +110,7 @@ const objectiveCases = (summary: Summary): JunitCase[] =>
       : { name, outcome: "failed", message: measured, text: reason };
   });
 
-/** Converts a property into a test case. A violation that an objective allows passes, like the run. */
+/** Converts a property into a test case. The case passes if an objective allows the violation. */
 function propertyCase(property: PropertyResult, summary: Summary): JunitCase {
   const { state, text } = property;
   const name = `${property.name}: ${property.title}`;

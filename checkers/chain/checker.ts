@@ -2,7 +2,7 @@ import type { MeasuredSystem } from "../../schema/checkers/measured-system.ts";
 import { anyPercentile, splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { BuiltInChecker } from "../checker.ts";
 import { defaultSettleMs, finishLimitMs } from "./poll-timing.ts";
-import type { ChainObservations } from "./read.ts";
+import type { ChainObservations } from "./read-observations.ts";
 import { chainTables } from "./tables.ts";
 import { chainTerms, propertyTitles } from "./terms.ts";
 
@@ -146,6 +146,6 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
       throw new Error(`the system ${system} sets hasBlocks, but its connector exports no blocks().`);
     return (await import("./record.ts")).record(worker, settings, reader);
   },
-  read: async (files) => (await import("./read.ts")).readChainObservations(files),
+  read: async (files) => (await import("./read-observations.ts")).readChainObservations(files),
   judge: async (run) => run.spec.chain && (await import("./judge.ts")).judge(run, run.spec.chain),
 };

@@ -1,4 +1,4 @@
-import type { ChainTable } from "./read.ts";
+import type { ChainTable } from "./read-observations.ts";
 import type { ChainRun } from "./run.ts";
 import { noEntryPrefix } from "./tables.ts";
 

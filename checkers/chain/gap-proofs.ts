@@ -30,8 +30,8 @@ export class GapProofs {
   }
 
   /**
-   * Examines the heights below each block that has become final. Gaps that cannot be decided yet are retried on the
-   * next call.
+   * Checks whether the chain really skipped the empty heights below each newly final block. A gap without enough
+   * evidence is checked again on the next call.
    */
   async proveAll(): Promise<void> {
     const { gapTops } = this.#blocks;

@@ -1,5 +1,5 @@
 import { rejoinGraceMs } from "./poll-timing.ts";
-import type { ChainTable } from "./read.ts";
+import type { ChainTable } from "./read-observations.ts";
 
 /** The state and heights of one member, valid from `atMs` until the next sample. */
 export interface HeightSample {

@@ -3,8 +3,8 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Clock } from "../../workloads/core/clock.ts";
 import { type Block, type BlockReader, NoBlockError } from "../../workloads/core/connector.ts";
 import type { BlockIndex } from "./block-index.ts";
+import type { ChainLog } from "./observation-log.ts";
 import { type ChainWalk, type QueuedRead, type ReadBlock, ReadQueue } from "./read-queue.ts";
-import type { ChainLog } from "./rows.ts";
 
 /** The maximum number of concurrent block requests to one member. */
 export const maxConcurrentReads = 4;

@@ -4,7 +4,7 @@ import { sleepUntil } from "../../workloads/core/clock.ts";
 import { UnreadableResponseError } from "../../workloads/core/connector.ts";
 import { GapProofs } from "./gap-proofs.ts";
 import { type BlocksContext, MemberBlocks, maxGapLength, noBlock, type WatchedMember } from "./member-blocks.ts";
-import type { ChainLog } from "./rows.ts";
+import type { ChainLog } from "./observation-log.ts";
 
 /** The interval at which the latest block is reread while the head does not change. */
 const verifyIntervalUs = 2_000_000;

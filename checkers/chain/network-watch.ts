@@ -4,8 +4,8 @@ import type { DriverWorker } from "../../workloads/core/recorder.ts";
 import { BlockIndex } from "./block-index.ts";
 import { noBlock } from "./member-blocks.ts";
 import { MemberWatch, type WatchContext } from "./member-watch.ts";
+import type { ChainLog } from "./observation-log.ts";
 import { pollIntervalMs, rejoinGraceMs } from "./poll-timing.ts";
-import type { ChainLog } from "./rows.ts";
 
 /** The number of blocks from before the run that are also compared. */
 const earlierBlocks = 20;

@@ -1,7 +1,7 @@
 import type { EvidenceGap } from "../../analysis/checkers/judgement.ts";
 import { heightsOfBlocks } from "./final-blocks.ts";
 import { HeightTimeline } from "./heights.ts";
-import type { ChainObservations } from "./read.ts";
+import type { ChainObservations } from "./read-observations.ts";
 import { fixes } from "./run.ts";
 import { type ChainTableName, chainTables } from "./tables.ts";
 

@@ -6,9 +6,9 @@ import { BlockIndex } from "./block-index.ts";
 import { rereadEntries } from "./log-reread.ts";
 import type { MemberWatch } from "./member-watch.ts";
 import { NetworkWatch } from "./network-watch.ts";
+import { type ChainLog, newChainLog } from "./observation-log.ts";
 import { finishLimitMs } from "./poll-timing.ts";
-import type { WatchSummary } from "./read.ts";
-import { type ChainLog, newChainLog } from "./rows.ts";
+import type { WatchSummary } from "./read-observations.ts";
 import { termsOf } from "./terms.ts";
 import { TransactionWatch } from "./transaction-watch.ts";
 

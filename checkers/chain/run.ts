@@ -4,7 +4,7 @@ import { formatCount, formatTenths } from "../../analysis/report/format.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import type { HeightTimeline, PeakHeight } from "./heights.ts";
-import type { ChainObservations } from "./read.ts";
+import type { ChainObservations } from "./read-observations.ts";
 import type { ChainProperty, ChainTerms } from "./terms.ts";
 
 /** The run data that all chain checks share. `spec.endpoints` contains only the honest members. */

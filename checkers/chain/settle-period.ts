@@ -1,6 +1,6 @@
 import { hasAffectedLinks } from "../../schema/links/link-set.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
-import type { ChainObservations } from "./read.ts";
+import type { ChainObservations } from "./read-observations.ts";
 import type { ChainRun } from "./run.ts";
 
 export const never = Number.POSITIVE_INFINITY;

@@ -1,6 +1,6 @@
 import { FloatList } from "../../analysis/metrics/numbers.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
-import type { ChainObservations } from "./read.ts";
+import type { ChainObservations } from "./read-observations.ts";
 import type { ChainRun } from "./run.ts";
 import { hasWaitedInFull, never, settleMidpointMs, whyWaitIsInconclusive } from "./settle-period.ts";
 

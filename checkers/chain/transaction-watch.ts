@@ -1,7 +1,7 @@
 import { hash as digest } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import type { Completed } from "../../workloads/core/load.ts";
-import type { ChainLog } from "./rows.ts";
+import type { ChainLog } from "./observation-log.ts";
 
 const maxIdLength = 100;
 /** The number of recent blocks whose transaction lists are kept for comparison between members. */

@@ -1,7 +1,7 @@
 import type { BuiltInJudgement } from "../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { readPeerTables } from "./read.ts";
-import { peersSection } from "./section.ts";
+import { peersSection } from "./report-section.ts";
 
 /**
  * Adds the report section. The metrics are not computed here, because they are merged from the workers' measurements by

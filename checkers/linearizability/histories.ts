@@ -37,8 +37,8 @@ export interface HistoryCheckResult {
   readonly keys: number;
   readonly accesses: number;
   /**
-   * The number of reads of keys that had a value at some point. Reads of other keys return nothing however the network
-   * behaves.
+   * The number of reads that count as evidence. Reads of keys that never had a value do not count, because they
+   * cannot reveal a violation.
    */
   readonly compared: number;
   /** The number of keys whose history is not linearizable. */

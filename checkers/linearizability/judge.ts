@@ -4,7 +4,7 @@ import { formatCount, plural } from "../../analysis/report/format.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { checkHistories, type HistoryCheckResult } from "./histories.ts";
 import { historySummary, linearizableShare, operationText, proofText, whyUnchecked } from "./proof.ts";
-import { historySection } from "./section.ts";
+import { historySection } from "./report-section.ts";
 
 export const fixes = {
   moreKeys:

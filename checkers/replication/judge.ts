@@ -16,7 +16,7 @@ import {
   replicationSummary,
   timesToAllMembers,
 } from "./replication-times.ts";
-import { replicationSection, replicationTable } from "./section.ts";
+import { replicationSection, replicationTable } from "./report-section.ts";
 import { checkReplicationValidity } from "./validity.ts";
 import { computeWriteStats, type NetworkWriteStats, writeMetrics } from "./writes.ts";
 

@@ -81,7 +81,7 @@ export function replicationOf(
     deadlineMs,
     majoritySize,
     all: timesToAllMembers(writes),
-    majority: summarizeTimes(writes.map(({ times }) => timeToReach(times, majoritySize))),
+    majority: summarizeTimes(writes.map(({ times }) => timeToReachMembers(times, majoritySize))),
     ...persistence(writes),
     members,
     writes,
@@ -91,10 +91,10 @@ export function replicationOf(
 
 /** Returns the distribution of the time until these writes were visible on every member. */
 export const timesToAllMembers = (writes: readonly TrackedWrite[]): ReplicationTimes =>
-  summarizeTimes(writes.map(({ times }) => timeToReach(times, times.length)));
+  summarizeTimes(writes.map(({ times }) => timeToReachMembers(times, times.length)));
 
 /** Returns the time until `count` members had the write, or NaN if that depends on a member whose state is unknown. */
-function timeToReach(row: readonly number[], count: number): number {
+function timeToReachMembers(row: readonly number[], count: number): number {
   const known = row.filter((time) => !Number.isNaN(time)).sort((a, b) => a - b);
   const atWorst = known[count - 1] ?? Number.POSITIVE_INFINITY;
   const unknown = row.length - known.length;

@@ -1,6 +1,6 @@
 import { relative, resolve } from "node:path";
 import { fileInputError } from "../../schema/errors.ts";
-import { isNetworkField } from "../../schema/keramik/changes.ts";
+import { isNetworkField } from "../../schema/keramik/overrides.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { stackName } from "../pulumi/find-stack.ts";
 import { projectFolder } from "../pulumi/project.ts";

@@ -4,7 +4,8 @@ import { Command } from "commander";
 import { baselineNames, createBaseline, readBaseline, writeBaseline } from "../../analysis/compare/baseline.ts";
 import { failingChecks, requireComparable } from "../../analysis/compare/compare.ts";
 import { readRuns } from "../../analysis/compare/comparison-input.ts";
-import { exitCodes, fileInputError } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
+import { exitCodes } from "../../schema/exit-codes.ts";
 import type { Baseline } from "../../schema/results/comparison.ts";
 import { openSession, type ResultsOptions, type Session } from "../terminal/session.ts";
 

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
-import { exitCodes, fileInputError } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
+import { exitCodes } from "../../schema/exit-codes.ts";
 import { findUncollected, unmarkUncollected } from "../journal/uncollected.ts";
 import { openSession, type ResultsOptions, targetCommand } from "../terminal/session.ts";
 

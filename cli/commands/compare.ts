@@ -6,7 +6,8 @@ import { renderComparison, renderComparisonMarkdown } from "../../analysis/compa
 import { compareStudies } from "../../analysis/study/compare.ts";
 import { findStudy, readStudy } from "../../analysis/study/folders.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
-import { exitCodes, fileInputError } from "../../schema/errors.ts";
+import { fileInputError } from "../../schema/errors.ts";
+import { exitCodes } from "../../schema/exit-codes.ts";
 import type { Comparison, ComparisonOutcome } from "../../schema/results/comparison.ts";
 import {
   allowOption,

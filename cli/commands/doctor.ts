@@ -1,6 +1,7 @@
 import { styleText } from "node:util";
 import { dockerfileCheck } from "../../images/dockerfile.ts";
-import { EnvironmentError, exitCodes, fileInputError } from "../../schema/errors.ts";
+import { EnvironmentError, fileInputError } from "../../schema/errors.ts";
+import { exitCodes } from "../../schema/exit-codes.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { kubeConfigOf } from "../../targets/kube-client.ts";
 import type { Check } from "../../toolchain/doctor.ts";

@@ -10,7 +10,8 @@ import { type PushedImage, pushImages, type Registry, verifyImages } from "../..
 import { generateSbom } from "../../images/sbom.ts";
 import { type ImageName, type ImageSpec, images, isImageName } from "../../images/table.ts";
 import { versionsOf } from "../../schema/actions/upgrades.ts";
-import { EnvironmentError, exitCodes, fileInputError, InputError } from "../../schema/errors.ts";
+import { EnvironmentError, fileInputError, InputError } from "../../schema/errors.ts";
+import { exitCodes } from "../../schema/exit-codes.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { formatBytes } from "../../schema/units.ts";

@@ -1,7 +1,8 @@
 import { relative } from "node:path";
 import { InvalidArgumentError, Option } from "commander";
 import { studyOutcome, studyText } from "../../analysis/study/outcome.ts";
-import { exitCodes, formatProblem } from "../../schema/errors.ts";
+import { formatProblem } from "../../schema/errors.ts";
+import { exitCodes } from "../../schema/exit-codes.ts";
 import { loadStudy } from "../../schema/study/load.ts";
 import { studyJson } from "../../schema/study/record.ts";
 import { parseDuration } from "../../schema/units.ts";

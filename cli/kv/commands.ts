@@ -31,8 +31,8 @@ interface Command {
 const key = z.string().min(1, "a key must not be empty");
 const value = z.string();
 /**
- * Accepts a pod name or a port from the OmniPaxos demo. There, member p listens on port 800p; its pod here is `kv-<p -
- * 1>`.
+ * Accepts a pod name or, for compatibility with the OmniPaxos demo, a port: 8001 means `kv-0`, 8002 means `kv-1`, and
+ * so on.
  */
 const member = z
   .string()

@@ -5,7 +5,8 @@
 import { resolve } from "node:path";
 import type { TargetConnection } from "../../components/cluster-target.ts";
 import { namespaceOf } from "../../components/names.ts";
-import { EnvironmentError, exitCodes, messageOf, RunFailure } from "../../schema/errors.ts";
+import { EnvironmentError, messageOf, RunFailure } from "../../schema/errors.ts";
+import { exitCodes } from "../../schema/exit-codes.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import type { NodeObservations } from "../../schema/results/node-incidents.ts";
 import type { RunStatus } from "../../schema/run/spec.ts";

@@ -58,7 +58,7 @@ export interface RegisteredChecker extends Omit<CheckerDefinition, "violations">
   };
   /** A run of a fault search is inconclusive if a property of this checker was not checked, unless it is waived. */
   readonly isRequiredBySearch?: true;
-  /** Returns the operations that a metric judges. @default the system's `judged` entry for the metric, or all operations */
+  /** Returns the operations that a metric covers. @default the system's `judged` entry for the metric, or all operations */
   judgedOperations?(metric: ParsedMetric, system: MeasuredSystem): readonly string[] | undefined;
   /** Explains why `orrery compare` shows a metric without judging it, unless the user requests that metric. */
   whyNotCompared?(metric: ParsedMetric): string | undefined;

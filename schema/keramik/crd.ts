@@ -1,6 +1,6 @@
 import { z } from "zod";
+import { keramikVersion } from "./common-fields.ts";
 import { networkSpecs } from "./network.ts";
-import { keramikVersion } from "./parts.ts";
 import { simulationSpecs } from "./simulation.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { bootstrap, ceramicSpec, ignoredSection, keramikVersion, metadata, nodeSelectorTerm } from "./parts.ts";
+import { bootstrap, ceramicSpec, ignoredSection, keramikVersion, metadata, nodeSelectorTerm } from "./common-fields.ts";
 
 /**
  * The fields of Keramik's `Network.spec` except `ceramic`, which is a list in the current format and an object in the

@@ -4,9 +4,9 @@ import { fileInputError, formatNameList, InputError, type Problem } from "../err
 import { type Locate, withSourceLocation } from "../files/source-positions.ts";
 import { joinDocuments } from "../files/yaml-documents.ts";
 import { writtenJsonSchema } from "../json-schema.ts";
-import { applyKeramikOverrides, type SelectedResources } from "./changes.ts";
 import { type AssumedFields, convertKeramik, type KeramikProblem } from "./convert.ts";
 import type { KeramikNetwork } from "./network.ts";
+import { applyKeramikOverrides, type SelectedResources } from "./overrides.ts";
 import {
   type KeramikKind,
   keramikSchemas,

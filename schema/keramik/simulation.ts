@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { ceramicScenarios } from "../systems/ceramic-workload.ts";
-import { keramikVersion, metadata, pullPolicy } from "./parts.ts";
+import { keramikVersion, metadata, pullPolicy } from "./common-fields.ts";
 
 const scenarioNames = Object.keys(ceramicScenarios);
 

@@ -35,7 +35,7 @@ export const twinsOfSchema = z
  *
  * @param more The edit that adds members to a network that is too small
  */
-export const twinsOfProblem = (of: readonly number[], members: number, more: Edit): ValidationFinding | false =>
+export const twinOrdinalsProblem = (of: readonly number[], members: number, more: Edit): ValidationFinding | false =>
   (new Set(of).size < of.length || of.some((ordinal) => ordinal >= members) || members - of.length < 2) && {
     path: "network.twins.of",
     rule: `it must name distinct members from 0 to ${members - 1}, and leave at least two honest members to compare.`,

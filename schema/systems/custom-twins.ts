@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
-import { twinsOfProblem, twinsOfSchema, type Validators, weightsSchema } from "../network/validators.ts";
+import { twinOrdinalsProblem, twinsOfSchema, type Validators, weightsSchema } from "../network/validators.ts";
 
 export const twinsSchema = z
   .strictObject({
@@ -57,7 +57,7 @@ export function twinProblems({ replicas, weights, twins, setup, chain }: Section
         rule: `it needs one weight for each of the ${replicas} members, and they cannot all be 0.`,
         fix: { "network.weights": Array.from({ length: replicas }, () => 1) },
       },
-    twins !== undefined && twinsOfProblem(twins.of, replicas, { "network.replicas": 4 }),
+    twins !== undefined && twinOrdinalsProblem(twins.of, replicas, { "network.replicas": 4 }),
     twins !== undefined &&
       (setup === undefined || chain === undefined) && {
         path: "network.twins",

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
-import { twinsOfProblem, type Validators } from "../network/validators.ts";
+import { twinOrdinalsProblem, type Validators } from "../network/validators.ts";
 import { type QuorumSection, quorumNetwork, validatorCount } from "./quorum-network.ts";
 
 const { shape } = quorumNetwork;
@@ -24,7 +24,7 @@ export function twinProblems(section: QuorumSection): ValidationFinding[] {
   const more = { "network.nodes": Math.max(4, nodes), ...(section.validators && { "network.validators": null }) };
   const withoutTwins = { "network.twins": null };
   return collectFindings(
-    twinsOfProblem(twins.of, validatorCount(section), more),
+    twinOrdinalsProblem(twins.of, validatorCount(section), more),
     consensus === "raft" && {
       path: "network.twins",
       rule: "raft does not tolerate Byzantine members, and its nodes do not vote with signatures.",

@@ -20,7 +20,7 @@ export interface MeasurementRow {
 
 const retryMs = 1_000;
 /** The fraction of the time limit of `finish` that is used for writing. The rest is for reading the tables. */
-const writingShare = 0.8;
+const writeTimeFraction = 0.8;
 
 /**
  * Writes measurements to the network's database. They are buffered in memory while the database is down, so a restart
@@ -71,7 +71,7 @@ export class MeasurementStore {
   async finish(limitMs: number): Promise<{ readonly tables: Tables; readonly missing?: string }> {
     const endMs = performance.now() + limitMs;
     this.#ending = true;
-    await Promise.race([this.#written, sleep(limitMs * writingShare, undefined, { ref: false })]);
+    await Promise.race([this.#written, sleep(limitMs * writeTimeFraction, undefined, { ref: false })]);
     const unwritten = this.#waiting.length;
     const missing = unwritten === 0 ? [] : [`measurements that could not be written to the database: ${unwritten}`];
     const late = sleep(endMs - performance.now(), undefined, { ref: false }).then(() => {

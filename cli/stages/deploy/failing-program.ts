@@ -212,7 +212,7 @@ function exitFailureOf(container: V1ContainerStatus, sinceMs: number): ProgramFa
 /**
  * Returns a failure for a program that has been running for too long without becoming ready. It uses elapsed time
  * rather than event counts, because Kubernetes drops most events when there are many. A program that listens only on
- * 127.0.0.1 gets the same time, because some do so while they initialize their data.
+ * 127.0.0.1 does not fail earlier, because some programs do that while they initialize their data.
  */
 function readinessFailureOf(
   container: V1ContainerStatus,

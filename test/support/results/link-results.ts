@@ -15,7 +15,7 @@ import type { ConductorResult } from "../../../schema/results/run-files.ts";
 import type { FaultEvidence, PlannedLinkFault, RunSpec } from "../../../schema/run/spec.ts";
 import { chooseLinks } from "../../../workloads/conductor/network/choose-links.ts";
 import { DesiredLinks } from "../../../workloads/conductor/network/desired-links.ts";
-import { ProbePeriod, probeRate } from "../../../workloads/conductor/network/period.ts";
+import { ProbePeriod, probeRate } from "../../../workloads/conductor/network/probe-period.ts";
 import { ProbeSample } from "../../../workloads/conductor/network/probe-sample.ts";
 import { LinkTally } from "../../../workloads/conductor/network/tally.ts";
 import { type Random, seededRandom } from "../../../workloads/core/random.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { judgeObjectives } from "../../../analysis/objectives.ts";
-import { verdictOf } from "../../../analysis/summary.ts";
+import { verdictOf } from "../../../analysis/verdict.ts";
 import type { Objective } from "../../../schema/objectives/objectives.ts";
 import type { ObjectiveResult, Reason } from "../../../schema/results/summary.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { ChainObservations } from "../../../checkers/chain/read.ts";
+import type { ChainObservations } from "../../../checkers/chain/read-observations.ts";
 import { type ChainTableName, chainTables } from "../../../checkers/chain/tables.ts";
 import {
   type Defect,

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { type BisectOptions, bisect, type RunVersion } from "../../../analysis/compare/bisect.ts";
+import { type BisectOptions, bisect, type VersionRunner } from "../../../analysis/compare/bisect.ts";
 import type { RunRecord } from "../../../schema/results/comparison.ts";
 import { noisy, runsOf } from "./support.ts";
 
@@ -11,7 +11,7 @@ const options: BisectOptions = { runs: 6, maxRuns: 20, resamples: 200 };
 /** Runs of versions whose medians are these, varying by so much; and how many were made of each. */
 function network(medians: readonly number[], variation: number) {
   const made = new Map<string, number>();
-  const runVersion: RunVersion = async (version, count) => {
+  const runVersion: VersionRunner = async (version, count) => {
     const before = made.get(version) ?? 0;
     made.set(version, before + count);
     const index = Number(version.slice(1));

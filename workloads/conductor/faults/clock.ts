@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { addObservation, type FaultContext, type FaultHandler, type MutableEvidence } from "./context.ts";
-import { holdAgentFault } from "./hold.ts";
+import { holdAgentFault } from "./timed-agent-fault.ts";
 
 /** Agents read clocks with a precision of 1 ms. A fault shifts a clock by at least ten times that. */
 const toleranceMs = 2;

@@ -3,7 +3,7 @@ import type { ConnectorModule } from "../../core/connector.ts";
 import type { Kubernetes } from "../kubernetes.ts";
 import type { Pod } from "../pod.ts";
 import type { AgentFaultInjector } from "./agent-faults.ts";
-import type { PlacementResolver } from "./locate.ts";
+import type { PlacementResolver } from "./resolve-placement.ts";
 import type { RoleQuery, RoleWatch } from "./role-watch.ts";
 
 /** The dependencies and shared state that a fault needs to execute. */

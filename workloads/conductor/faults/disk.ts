@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { addObservation, type FaultHandler } from "./context.ts";
-import { holdAgentFault } from "./hold.ts";
+import { holdAgentFault } from "./timed-agent-fault.ts";
 
 const pollMs = 200;
 

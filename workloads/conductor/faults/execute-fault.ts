@@ -18,7 +18,7 @@ import { selectTargets } from "./select-targets.ts";
 const roleWatchLeadMs = 1_000;
 
 /** Waits until a fault is due, runs it while the members' roles are polled, and saves the evidence. */
-export async function withEvidence(
+export async function runAndRecordEvidence(
   fault: PlannedFault,
   { plannedAtMs, event }: FaultTimes,
   context: FaultContext,
@@ -67,7 +67,7 @@ export async function executeFault(
   earlier: FaultEvidence | undefined,
 ): Promise<void> {
   for (const { pod } of earlier?.members ?? []) context.hit.add(pod);
-  await withEvidence(fault, times, context, earlier, async (evidence, watch) => {
+  await runAndRecordEvidence(fault, times, context, earlier, async (evidence, watch) => {
     try {
       if (evidence.actedAtMs === null) await injectFault(handler, fault, times, context, evidence, watch);
       else addObservation(evidence, context, "the conductor was started again and goes on watching");

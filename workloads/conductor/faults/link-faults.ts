@@ -11,7 +11,7 @@ import {
   type FaultTimes,
   type MutableEvidence,
 } from "./context.ts";
-import { withEvidence } from "./execute-fault.ts";
+import { runAndRecordEvidence } from "./execute-fault.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
 const pollMs = 20;
@@ -36,7 +36,7 @@ export async function executeLinkFault(
     );
     return;
   }
-  await withEvidence(fault, times, context, undefined, async (evidence, watch) => {
+  await runAndRecordEvidence(fault, times, context, undefined, async (evidence, watch) => {
     evidence.healedAtMs = null;
     const links = await findLinks({ ...fault, links: evidence.choice ?? fault.links }, times, context, watch);
     if (typeof links === "string") evidence.reason = links;

@@ -11,7 +11,7 @@ import {
   type FaultTimes,
   type MutableEvidence,
 } from "./context.ts";
-import { withEvidence } from "./execute-fault.ts";
+import { runAndRecordEvidence } from "./execute-fault.ts";
 
 const pollMs = 200;
 
@@ -31,7 +31,7 @@ export async function reconfigure(
   context: MembersContext,
   earlier: FaultEvidence | undefined,
 ): Promise<void> {
-  await withEvidence(fault, times, context, earlier, async (evidence, watch) => {
+  await runAndRecordEvidence(fault, times, context, earlier, async (evidence, watch) => {
     const { members, spec, over } = context;
     if (members === undefined) throw new Error(`the members of ${spec.system} cannot change while it serves`);
     evidence.leaderBefore ??= watch.leader() ?? null;

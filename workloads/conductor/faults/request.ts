@@ -8,7 +8,7 @@ import { secretHeaderValues } from "../../custom/requests.ts";
 import { findRpcError } from "../../custom/rpc-errors.ts";
 import { compileSingleRequest } from "../../custom/single-request.ts";
 import type { FaultContext, FaultTimes } from "./context.ts";
-import { withEvidence } from "./execute-fault.ts";
+import { runAndRecordEvidence } from "./execute-fault.ts";
 import { selectTargets } from "./select-targets.ts";
 
 const maxResponseLength = 400;
@@ -27,7 +27,7 @@ export async function sendRequest(
 ): Promise<void> {
   if (earlier !== undefined) return;
   const send = compileSend(action, context.spec);
-  await withEvidence(action, times, context, undefined, async (evidence, watch) => {
+  await runAndRecordEvidence(action, times, context, undefined, async (evidence, watch) => {
     const { target = action.target } = evidence;
     // A request must not stop faults from selecting the same members, so it marks them in a copy of the set.
     const members = await selectTargets({ ...action, target }, times, { ...context, hit: new Set(context.hit) }, watch);

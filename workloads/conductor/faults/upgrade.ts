@@ -12,7 +12,7 @@ import {
   type FaultTimes,
   type MutableEvidence,
 } from "./context.ts";
-import { withEvidence } from "./execute-fault.ts";
+import { runAndRecordEvidence } from "./execute-fault.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
 const pollMs = 200;
@@ -45,7 +45,7 @@ export async function executeUpgrade(
   context: UpgradeContext,
   earlier: FaultEvidence | undefined,
 ): Promise<void> {
-  await withEvidence(fault, times, context, earlier, async (evidence, watch) => {
+  await runAndRecordEvidence(fault, times, context, earlier, async (evidence, watch) => {
     const places = await findPodPositions(fault, context);
     const upgrade = new Rollout(fault, times, context, evidence, watch);
     await upgrade.updateTemplates(places);

@@ -13,7 +13,7 @@ import { Agents } from "./agents.ts";
 import type { ChaosMesh } from "./chaos-mesh.ts";
 import { DesiredLinks } from "./desired-links.ts";
 import { failureGraceMs, LinkFailures } from "./failures.ts";
-import { ProbePeriod, probeRate } from "./period.ts";
+import { ProbePeriod, probeRate } from "./probe-period.ts";
 import { ProbeSample } from "./probe-sample.ts";
 
 const tickMs = 500;

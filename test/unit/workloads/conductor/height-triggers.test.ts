@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import type { BlockEvent } from "../../../../schema/faults/timing.ts";
 import type { Endpoint, FaultEvidence, PlannedMemberFault, RunSpec } from "../../../../schema/run/spec.ts";
 import { createAgentFaultInjector } from "../../../../workloads/conductor/faults/agent-faults.ts";
-import { initialEvidence, withEvidence } from "../../../../workloads/conductor/faults/execute-fault.ts";
+import { initialEvidence, runAndRecordEvidence } from "../../../../workloads/conductor/faults/execute-fault.ts";
 import { HeightWatch } from "../../../../workloads/conductor/height-watch.ts";
 import { ScheduledFaults } from "../../../../workloads/conductor/scheduled-faults.ts";
 import { initialRunState } from "../../../../workloads/conductor/store.ts";
@@ -47,7 +47,7 @@ function chain(nowMs: number, ...heads: (number | undefined)[]) {
       },
     };
     const times = { plannedAtMs: deadlineMs, latestAtMs: deadlineMs, event };
-    const done = withEvidence(fault, times, context, undefined, async (evidence) => {
+    const done = runAndRecordEvidence(fault, times, context, undefined, async (evidence) => {
       await beforeAct();
       Object.assign(evidence, { actedAtMs: state.nowMs, applied: true });
     });

@@ -1,7 +1,7 @@
 import { queryObjects } from "node:v8";
 import { expect, test } from "vitest";
 import { unshapedLink } from "../../../../schema/links/links.ts";
-import { ProbePeriod } from "../../../../workloads/conductor/network/period.ts";
+import { ProbePeriod } from "../../../../workloads/conductor/network/probe-period.ts";
 import { LinkTally } from "../../../../workloads/conductor/network/tally.ts";
 
 const link = { from: "kv-0", to: "kv-1" };

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { createInterface } from "node:readline";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { RunSpec } from "../../../../schema/run/spec.ts";
-import { createPlacementResolver } from "../../../../workloads/conductor/faults/locate.ts";
+import { createPlacementResolver } from "../../../../workloads/conductor/faults/resolve-placement.ts";
 import { AgentDirectory } from "../../../../workloads/conductor/network/agent-directory.ts";
 import { awaitAgents } from "../../../../workloads/conductor/network/await-agents.ts";
 import { podRecord } from "../../../support/results/conductor-results.ts";

@@ -29,7 +29,7 @@ const watchSummarySchema = z.strictObject({
   unreadHeight: z.int().optional(),
   /** The first height at which members reported different parents for the same block hash. */
   ambiguousHeight: z.int().optional(),
-  /** The first range of heights at which a member lacked blocks that its later blocks build on. */
+  /** The first range of heights that was missing from the middle of a member's chain. */
   hole: z.strictObject({ member: z.int(), from: z.int(), to: z.int() }).optional(),
   /** The height of a final block whose ancestors no member could return anymore. */
   unlinkedHeight: z.int().optional(),
