@@ -1,6 +1,6 @@
 import type { BuiltInViolationKind, RegisteredChecker } from "../schema/checkers/definition.ts";
 import type { Experiment } from "../schema/experiment.ts";
-import type { LogLine } from "../schema/logs/member-logs.ts";
+import type { LogLine } from "../schema/logs/log-format.ts";
 import type { Objective } from "../schema/objectives/objectives.ts";
 import type { ConductorResult } from "../schema/results/run-files.ts";
 import type { PropertyResult } from "../schema/results/summary.ts";
@@ -9,10 +9,10 @@ import type { RunSpec } from "../schema/run/spec.ts";
 import type { BuiltInJudgement, Violation } from "./checkers/judgement.ts";
 import type { RunFailover } from "./metrics/failover.ts";
 import type { FaultEffect } from "./metrics/fault-effects.ts";
-import type { Halt } from "./metrics/halt.ts";
+import type { Halt } from "./metrics/longest-halt.ts";
 import type { OperationTotals } from "./metrics/merge-workers.ts";
 import type { MatchingLines } from "./results/log-lines.ts";
-import type { WorkerData } from "./results/read.ts";
+import type { WorkerData } from "./results/read-run.ts";
 
 /** A run's specification and the conductor's record, which suffice to verify that the run was executed as planned. */
 export interface RunExecution {

@@ -1,5 +1,5 @@
 import { type CompareOptions, compareRuns } from "../analysis/compare/compare.ts";
-import { comparisonHeadline, renderComparisonMarkdown } from "../analysis/compare/text.ts";
+import { comparisonHeadline, renderComparisonMarkdown } from "../analysis/compare/render-comparison.ts";
 import { conclusion } from "../analysis/report/conclusion.ts";
 import { plural, upperFirst } from "../analysis/report/format.ts";
 import { renderMarkdown } from "../analysis/report/markdown.ts";

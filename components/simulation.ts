@@ -2,7 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { dataRecordName } from "../schema/actions/upgrades.ts";
 import type { Experiment } from "../schema/experiment.ts";
-import { keepsLogs } from "../schema/logs/member-logs.ts";
+import { keepsLogs } from "../schema/logs/log-format.ts";
 import { declaredZones, readsZoneLabels } from "../schema/placement/declared-zones.ts";
 import { type Endpoint, holdName } from "../schema/run/spec.ts";
 import { systemOf } from "../schema/systems/index.ts";

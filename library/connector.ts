@@ -12,4 +12,4 @@ export type {
   Outcome,
 } from "../workloads/core/connector.ts";
 export { MemberClient } from "../workloads/core/member-client.ts";
-export { Members } from "../workloads/core/members.ts";
+export { Members } from "../workloads/core/member-routing.ts";

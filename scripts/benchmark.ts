@@ -3,7 +3,7 @@ import { glob, mkdtemp, rm } from "node:fs/promises";
 import { cpus, tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { readRun } from "../analysis/results/read.ts";
+import { readRun } from "../analysis/results/read-run.ts";
 import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { resolveTools } from "../toolchain/toolchain.ts";

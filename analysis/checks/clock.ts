@@ -3,7 +3,7 @@ import type { RunSpec } from "../../schema/run/spec.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { formatCount, formatMs } from "../report/format.ts";
 import { forEachOperation } from "../results/events.ts";
-import type { WorkerData } from "../results/read.ts";
+import type { WorkerData } from "../results/read-run.ts";
 import type { CheckFindings, ValidityCheck } from "./check.ts";
 import { reasons } from "./check-texts.ts";
 import { validityThresholds } from "./thresholds.ts";

@@ -13,7 +13,7 @@ import { failureCountOf } from "../metrics/merge-workers.ts";
 import { FloatList, nearestRank } from "../metrics/numbers.ts";
 import { faultName, formatCount, formatMs, plural } from "../report/format.ts";
 import { forEachOperation, type LoggedOperation } from "../results/events.ts";
-import type { WorkerData } from "../results/read.ts";
+import type { WorkerData } from "../results/read-run.ts";
 import type { CheckFindings, ValidityCheck } from "./check.ts";
 import { reasons } from "./check-texts.ts";
 import { validityThresholds } from "./thresholds.ts";

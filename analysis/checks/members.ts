@@ -4,7 +4,7 @@ import { podChanges } from "../../schema/results/pod-changes.ts";
 import type { RunExecution } from "../measured-run.ts";
 import { firstPods, placementOf } from "../metrics/placement.ts";
 import { formatMs, plural } from "../report/format.ts";
-import type { RunData } from "../results/read.ts";
+import type { RunData } from "../results/read-run.ts";
 import type { ValidityCheck } from "./check.ts";
 import { reasons } from "./check-texts.ts";
 

@@ -2,7 +2,7 @@ import { formatNameList } from "../../schema/errors.ts";
 import type { Objective } from "../../schema/objectives/objectives.ts";
 import { analyzePromql, type ExpressionTraits } from "../../schema/observe/promql.ts";
 import { type Evaluation, scrapeIntervalMs } from "../../schema/results/telemetry-files.ts";
-import { type TimeWindow, totalDurationMs } from "../../schema/workload/schedule.ts";
+import { type TimeWindow, totalDurationMs } from "../../schema/workload/rate-over-time.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { impliedRestartObjectives } from "../metrics/pod-changes.ts";
 import {

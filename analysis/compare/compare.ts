@@ -15,7 +15,7 @@ import {
   displayOnlyReason,
   matchesPattern,
   type Threshold,
-} from "./metrics.ts";
+} from "./metric-thresholds.ts";
 import {
   compareSamples,
   defaultSignificanceOptions,

@@ -1,6 +1,6 @@
 import type { MetricComparison, MetricOutcome } from "../../schema/results/comparison.ts";
 import { median } from "../metrics/numbers.ts";
-import type { ComparisonRule } from "./metrics.ts";
+import type { ComparisonRule } from "./metric-thresholds.ts";
 import {
   estimateShift,
   holmCorrection,

@@ -1,7 +1,7 @@
 import { failoverRequirements } from "../../schema/objectives/sample-requirements.ts";
 import { endOfFault, type FaultEvidence } from "../../schema/run/spec.ts";
 import { LoggedOperation } from "../results/events.ts";
-import type { WorkerData } from "../results/read.ts";
+import type { WorkerData } from "../results/read-run.ts";
 import { FloatList, nearestRank } from "./numbers.ts";
 import { type MinorityPartition, type SentWrite, writesOfMajority } from "./partitioned-writes.ts";
 import { lazyRows, type Rows, rowsScheduledFrom, sortRowsBy } from "./rows.ts";

@@ -1,11 +1,11 @@
 import { failoverRequirements } from "../../schema/objectives/sample-requirements.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { endOfFault, type FaultEvidence } from "../../schema/run/spec.ts";
-import type { TimeWindow } from "../../schema/workload/schedule.ts";
+import type { TimeWindow } from "../../schema/workload/rate-over-time.ts";
 import { forEachOperation } from "../results/events.ts";
-import type { WorkerData } from "../results/read.ts";
+import type { WorkerData } from "../results/read-run.ts";
 import { type Failover, failoverOf, indexPendingWrites, type TimedWrite, unknownFailover } from "./failover.ts";
-import { acknowledgementGaps, type Halt } from "./halt.ts";
+import { acknowledgementGaps, type Halt } from "./longest-halt.ts";
 import { concatFloats, FloatList, longestGap } from "./numbers.ts";
 import type { Rows } from "./rows.ts";
 

@@ -1,7 +1,7 @@
 import type { PercentileName } from "../../schema/objectives/metric-names.ts";
 import { type Metric, parseMetric } from "../../schema/objectives/metrics.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { namedWindows, type TimeWindow } from "../../schema/workload/schedule.ts";
+import { namedWindows, type TimeWindow } from "../../schema/workload/rate-over-time.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import { forEachOperation, type LoggedOperation } from "../results/events.ts";
 

@@ -3,8 +3,8 @@ import type { Baseline } from "../../schema/results/comparison.ts";
 import { type FailureGroup, mergeFailures } from "../../schema/results/failures.ts";
 import type { OperationResult } from "../../schema/results/run-files.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import type { Segment } from "../../schema/workload/schedule.ts";
-import type { WorkerData } from "../results/read.ts";
+import type { Segment } from "../../schema/workload/rate-over-time.ts";
+import type { WorkerData } from "../results/read-run.ts";
 import { mergeHistograms, percentilesMs } from "./histogram.ts";
 
 /** The counters of one operation in the measure phase, summed over all workers. */

@@ -1,6 +1,6 @@
 import type { PercentileName } from "../../schema/objectives/metric-names.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
-import type { TimeWindow } from "../../schema/workload/schedule.ts";
+import type { TimeWindow } from "../../schema/workload/rate-over-time.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import { parseLatencyMetric, visitMeasuredOperations } from "./measured-operations.ts";
 import { FloatList, nearestRank } from "./numbers.ts";

@@ -1,7 +1,7 @@
 import type { PodRecord } from "../../schema/network/member-pods.ts";
 import { declaredZones } from "../../schema/placement/declared-zones.ts";
 import type { MemberLocation } from "../../schema/placement/zones.ts";
-import type { RunData } from "../results/read.ts";
+import type { RunData } from "../results/read-run.ts";
 
 /**
  * A pod of the network with its node and zone. `ordinal` is null for a pod that is not a member, such as a bootnode.

@@ -6,7 +6,7 @@ import {
   membersScrapedSeries,
   scrapeIntervalMs,
 } from "../../schema/results/telemetry-files.ts";
-import type { TimeWindow } from "../../schema/workload/schedule.ts";
+import type { TimeWindow } from "../../schema/workload/rate-over-time.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import { isWithin, stageTimeRanges } from "./measured-operations.ts";
 import { sortedFloats } from "./numbers.ts";

@@ -1,4 +1,4 @@
-import { logMetric } from "../../schema/logs/member-logs.ts";
+import { logMetric } from "../../schema/logs/log-format.ts";
 import { parseMetric } from "../../schema/objectives/metrics.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import type { CompleteRun, MeasuredRun } from "../measured-run.ts";

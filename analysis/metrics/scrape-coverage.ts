@@ -1,7 +1,7 @@
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { podChanges } from "../../schema/results/pod-changes.ts";
 import { type Evaluation, scrapeIntervalMs, scrapeTimeoutMs } from "../../schema/results/telemetry-files.ts";
-import type { TimeWindow } from "../../schema/workload/schedule.ts";
+import type { TimeWindow } from "../../schema/workload/rate-over-time.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import { endOfRun, isBetween } from "./promql.ts";
 

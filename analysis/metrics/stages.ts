@@ -1,7 +1,7 @@
 import { type Metric, parseMetric } from "../../schema/objectives/metrics.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { totalDurationMs } from "../../schema/workload/schedule.ts";
+import { totalDurationMs } from "../../schema/workload/rate-over-time.ts";
 import type { MeasuredRun } from "../measured-run.ts";
 import { isWithin, stageTimeRanges, visitMeasuredOperations } from "./measured-operations.ts";
 import { FloatList, nearestRank } from "./numbers.ts";

@@ -7,7 +7,7 @@ import { readTraces } from "../results/optional-files.ts";
 import { readSummary } from "../stored-summary.ts";
 import type { Analysis } from "../summary.ts";
 import { writeAtomically } from "../write-atomically.ts";
-import type { NamedOverlay } from "./charts/time-series.ts";
+import type { NamedOverlay } from "./charts/run-charts.ts";
 import { renderAnalysis } from "./html/analysis-page.ts";
 import { renderIndex } from "./html/index-page.ts";
 import { readPictures } from "./html/pictures.ts";

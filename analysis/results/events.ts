@@ -1,5 +1,5 @@
 import { eventColumns } from "../../schema/results/run-files.ts";
-import { type IntegerColumn, readTable } from "./columns.ts";
+import { type IntegerColumn, readTable } from "./read-parquet.ts";
 
 /**
  * The event log of one worker in columnar form, with one row per operation. Times are in epoch microseconds on the

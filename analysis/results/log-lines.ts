@@ -5,7 +5,7 @@ import { messageOf } from "../../schema/errors.ts";
 import { withTimeLimit } from "../../schema/expressions/regex.ts";
 import { otherInterpretations, type PatternInterpretation } from "../../schema/expressions/regex-dialects.ts";
 import { lineMatcher, visibleText } from "../../schema/logs/line-matcher.ts";
-import { type LogLine, logFile, logLineSchema } from "../../schema/logs/member-logs.ts";
+import { type LogLine, logFile, logLineSchema } from "../../schema/logs/log-format.ts";
 
 /** The lines that a pattern matches. */
 export interface MatchingLines {

@@ -8,7 +8,7 @@ import { eventColumns, type WorkerResult } from "../../schema/results/run-files.
 import { clockDriftMs } from "../checks/clock.ts";
 import { failureCountOf } from "../metrics/merge-workers.ts";
 import { placementOf } from "../metrics/placement.ts";
-import { type RunData, readRun } from "../results/read.ts";
+import { type RunData, readRun } from "../results/read-run.ts";
 import { sqlTables, systemTables } from "./columns.ts";
 
 type Cell = string | number | boolean | null;

@@ -8,7 +8,7 @@ import {
   settingsText,
 } from "../../schema/study/record.ts";
 import { parseAxisValues } from "../../schema/study/search-range.ts";
-import type { ComparisonRule } from "../compare/metrics.ts";
+import type { ComparisonRule } from "../compare/metric-thresholds.ts";
 import { median } from "../metrics/numbers.ts";
 import {
   type Axis,

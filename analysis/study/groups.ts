@@ -1,5 +1,5 @@
 import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
-import type { ComparisonRule } from "../compare/metrics.ts";
+import type { ComparisonRule } from "../compare/metric-thresholds.ts";
 import { median } from "../metrics/numbers.ts";
 import { formatMetric } from "../report/format.ts";
 import { formatSettingValue, groupsOf, limitCauseText, limitConfidenceText } from "./outcome.ts";

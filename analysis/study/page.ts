@@ -1,6 +1,6 @@
 import type { Summary } from "../../schema/results/summary.ts";
 import { failuresOf, type StudyRecord, type StudyRun } from "../../schema/study/record.ts";
-import type { ComparisonRule } from "../compare/metrics.ts";
+import type { ComparisonRule } from "../compare/metric-thresholds.ts";
 import { faultSearchSections } from "../fault-search/report-sections.ts";
 import { formatMetric, plural } from "../report/format.ts";
 import { verdictLabels } from "../report/headline.ts";

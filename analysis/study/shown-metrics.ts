@@ -1,5 +1,5 @@
 import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
-import { type ComparisonRule, comparisonRulesOf } from "../compare/metrics.ts";
+import { type ComparisonRule, comparisonRulesOf } from "../compare/metric-thresholds.ts";
 
 /** The maximum number of metrics in the tables and the main charts. */
 const maxKeyMetrics = 6;

@@ -1,6 +1,6 @@
 import type { BuiltInJudgement } from "../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
-import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/machine.ts";
+import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/cpu-starvation.ts";
 import { formatCount, formatMs, formatTenths } from "../../analysis/report/format.ts";
 import { honestMembers, isTwin } from "../../schema/network/validators.ts";
 import { splitMetric } from "../../schema/objectives/metric-names.ts";

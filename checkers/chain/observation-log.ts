@@ -1,4 +1,4 @@
-import { writeParquet } from "../../workloads/core/tables.ts";
+import { writeParquet } from "../../workloads/core/write-parquet.ts";
 import { type ChainTableName, type ColumnOf, chainTables } from "./tables.ts";
 
 const rowsPerChunk = 8_192;

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import type { WorkerFiles } from "../../analysis/checkers/stored-observations.ts";
-import { readTable } from "../../analysis/results/columns.ts";
+import { readTable } from "../../analysis/results/read-parquet.ts";
 import { type ChainTableName, type ColumnOf, chainTables } from "./tables.ts";
 
 const watchSummarySchema = z.strictObject({

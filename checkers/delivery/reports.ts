@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Measurements } from "../../schema/results/run-files.ts";
 import { endOfFault, type FaultEvidence, type RunSpec } from "../../schema/run/spec.ts";
-import type { Tables } from "../../workloads/core/tables.ts";
+import type { Tables } from "../../workloads/core/write-parquet.ts";
 import { delivery } from "./checker.ts";
 import { maxPairwisePeers, peerTables } from "./tables.ts";
 

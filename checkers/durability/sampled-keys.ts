@@ -1,6 +1,6 @@
 import type { RunSpec } from "../../schema/run/spec.ts";
 import { sampledKeysPerWorker, sampledShare } from "../../schema/workload/key-sample.ts";
-import { scheduleOf } from "../../schema/workload/schedule.ts";
+import { scheduleOf } from "../../schema/workload/rate-over-time.ts";
 import type { OperationContext, WriteEffect } from "../../workloads/core/connector.ts";
 import type { Random } from "../../workloads/core/random.ts";
 

@@ -1,4 +1,4 @@
-import type { WorkerData } from "../../analysis/results/read.ts";
+import type { WorkerData } from "../../analysis/results/read-run.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { detectableLoss } from "../../schema/workload/key-sample.ts";
 

@@ -2,7 +2,7 @@ import type { BuiltInJudgement, EvidenceGap } from "../../analysis/checkers/judg
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatCount, plural } from "../../analysis/report/format.ts";
 import { effectOf } from "../../analysis/results/events.ts";
-import type { WorkerData } from "../../analysis/results/read.ts";
+import type { WorkerData } from "../../analysis/results/read-run.ts";
 import { detectableLoss } from "../../schema/workload/key-sample.ts";
 import { countRevealingKeys } from "./revealing-keys.ts";
 import { findSilentMembers } from "./silent-members.ts";

@@ -1,5 +1,5 @@
 import { type AccessColumns, effectOf } from "../../analysis/results/events.ts";
-import type { WorkerData } from "../../analysis/results/read.ts";
+import type { WorkerData } from "../../analysis/results/read-run.ts";
 import { shortestProof } from "./minimal-proof.ts";
 import { initialValue, isLinearizable, type KeyAccess, type SearchBudget } from "./search.ts";
 

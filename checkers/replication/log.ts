@@ -1,4 +1,4 @@
-import { writeParquet } from "../../workloads/core/tables.ts";
+import { writeParquet } from "../../workloads/core/write-parquet.ts";
 import { replicationColumns } from "./columns.ts";
 import type { Sighting } from "./member-watch.ts";
 

@@ -1,5 +1,5 @@
 import type { WorkerFiles } from "../../analysis/checkers/stored-observations.ts";
-import { type IntegerColumn, readTable } from "../../analysis/results/columns.ts";
+import { type IntegerColumn, readTable } from "../../analysis/results/read-parquet.ts";
 import { honestMembers } from "../../schema/network/validators.ts";
 import { replicationColumns } from "./columns.ts";
 

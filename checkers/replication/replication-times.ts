@@ -1,7 +1,7 @@
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { byPercentile } from "../../analysis/metrics/histogram.ts";
 import { forEachOperation } from "../../analysis/results/events.ts";
-import type { WorkerData } from "../../analysis/results/read.ts";
+import type { WorkerData } from "../../analysis/results/read-run.ts";
 import { type PercentileName, percentileNames } from "../../schema/objectives/metric-names.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 import type { Summary } from "../../schema/results/summary.ts";

@@ -3,7 +3,7 @@ import { CheckFindings } from "../../analysis/checks/check.ts";
 import { validityThresholds } from "../../analysis/checks/thresholds.ts";
 import { formatCount, formatMs, formatRatio, plural } from "../../analysis/report/format.ts";
 import { forEachOperation, type LoggedOperation } from "../../analysis/results/events.ts";
-import type { WorkerData } from "../../analysis/results/read.ts";
+import type { WorkerData } from "../../analysis/results/read-run.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { parseMetric } from "../../schema/objectives/metrics.ts";
 import type { Objective } from "../../schema/objectives/objectives.ts";

@@ -1,7 +1,7 @@
 import { byPercentile } from "../../analysis/metrics/histogram.ts";
 import { concatFloats, FloatList, nearestRank } from "../../analysis/metrics/numbers.ts";
 import { forEachOperation } from "../../analysis/results/events.ts";
-import type { WorkerData } from "../../analysis/results/read.ts";
+import type { WorkerData } from "../../analysis/results/read-run.ts";
 import type { PercentileName } from "../../schema/objectives/metric-names.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 import type { Summary } from "../../schema/results/summary.ts";

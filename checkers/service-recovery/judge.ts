@@ -1,5 +1,5 @@
 import type { BuiltInJudgement, EvidenceGap } from "../../analysis/checkers/judgement.ts";
-import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/machine.ts";
+import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/cpu-starvation.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatMs, plural, upperFirst } from "../../analysis/report/format.ts";
 import { podChanges } from "../../schema/results/pod-changes.ts";

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { type BisectResult, type BisectStep, bisect } from "../../analysis/compare/bisect.ts";
-import { parseThreshold } from "../../analysis/compare/metrics.ts";
+import { parseThreshold } from "../../analysis/compare/metric-thresholds.ts";
 import { readRunRecord } from "../../analysis/compare/runs.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import { exitCodes } from "../../schema/exit-codes.ts";

@@ -2,7 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
 import { Command } from "commander";
 import { type CompareNamedOptions, compareNamed } from "../../analysis/compare/comparison-input.ts";
-import { renderComparison, renderComparisonMarkdown } from "../../analysis/compare/text.ts";
+import { renderComparison, renderComparisonMarkdown } from "../../analysis/compare/render-comparison.ts";
 import { compareStudies } from "../../analysis/study/compare.ts";
 import { findStudy, readStudy } from "../../analysis/study/folders.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";

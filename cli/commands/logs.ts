@@ -1,11 +1,11 @@
 import { resolve } from "node:path";
 import { Command } from "commander";
 import { readLogLines, sourceNames } from "../../analysis/results/log-lines.ts";
-import { measureStartMs } from "../../analysis/results/read.ts";
+import { measureStartMs } from "../../analysis/results/read-run.ts";
 import { findRun } from "../../analysis/results/run-folders.ts";
 import { fileInputError } from "../../schema/errors.ts";
 import { visibleText } from "../../schema/logs/line-matcher.ts";
-import type { LogLine } from "../../schema/logs/member-logs.ts";
+import type { LogLine } from "../../schema/logs/log-format.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
 
 /** `orrery logs <run>`: prints the member logs of a run in time order. */

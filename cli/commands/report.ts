@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { basename, join, relative, resolve } from "node:path";
 import { Command, Option } from "commander";
 import { isBaselineName, overlayOfBaseline, readBaseline } from "../../analysis/compare/baseline.ts";
-import type { NamedOverlay } from "../../analysis/report/charts/time-series.ts";
+import type { NamedOverlay } from "../../analysis/report/charts/run-charts.ts";
 import { overlayOfRuns, type ReportFormat, reportFiles, writeIndex } from "../../analysis/report/write-reports.ts";
 import { findRun, runFolders } from "../../analysis/results/run-folders.ts";
 import { fileInputError } from "../../schema/errors.ts";

@@ -6,10 +6,10 @@ import { type MembersState, type membersRequestSchema, membersSchema } from "../
 import { fileInputError, RunFailure } from "../../schema/errors.ts";
 import type { PodCommand } from "../../schema/run/spec.ts";
 import { coreApi, withClusterErrors } from "../../targets/kube-client.ts";
-import { crashCommand, pauseCommand, resumeCommand } from "../../workloads/conductor/faults/processes.ts";
-import { conductorServicePort, sendProxiedRequest } from "../cluster/cluster-client.ts";
+import { crashCommand, pauseCommand, resumeCommand } from "../../workloads/conductor/faults/signal-scripts.ts";
 import { type Forwarding, forwardPort } from "../cluster/forward.ts";
 import { runInPod } from "../cluster/pod-command.ts";
+import { conductorServicePort, sendProxiedRequest } from "../cluster/proxied-request.ts";
 import { type Member, parseErrorMessage } from "./client.ts";
 
 const labels = "app.kubernetes.io/part-of=orrery,app.kubernetes.io/name=kv";

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import type { ClusterRetryOptions } from "../cluster/cluster-client.ts";
+import type { ClusterRetryOptions } from "../cluster/retry.ts";
 import type { RunJournal } from "../journal/journal.ts";
 import type { ExperimentStack } from "../pulumi/stack.ts";
 import type { Session } from "../terminal/session.ts";

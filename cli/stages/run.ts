@@ -12,7 +12,7 @@ import type { NodeObservations } from "../../schema/results/node-incidents.ts";
 import type { RunStatus } from "../../schema/run/spec.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import { fileError, requireWritable } from "../../toolchain/file-errors.ts";
-import { retryClusterRequest } from "../cluster/cluster-client.ts";
+import { retryClusterRequest } from "../cluster/retry.ts";
 import { openJournal } from "../journal/journal.ts";
 import { recordPods } from "../journal/record-pods.ts";
 import { unmarkUncollected } from "../journal/uncollected.ts";

@@ -9,7 +9,7 @@ import { twinShare } from "../../schema/run/spec.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
 import type { Settings, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { ServiceUnreachable } from "../cluster/cluster-client.ts";
+import { ServiceUnreachable } from "../cluster/retry.ts";
 import { unmarkUncollected } from "../journal/uncollected.ts";
 import { withStoredOptions } from "../pulumi/find-stack.ts";
 import { requirePreflight } from "../stages/check/preflight.ts";

@@ -1,5 +1,5 @@
 import type { CompareOptions } from "../../analysis/compare/compare.ts";
-import { parseThreshold } from "../../analysis/compare/metrics.ts";
+import { parseThreshold } from "../../analysis/compare/metric-thresholds.ts";
 import { parseListOption } from "./options.ts";
 
 /** Options of the commands that compare runs with a baseline. */

@@ -1,6 +1,5 @@
 import { basename } from "node:path";
 import { compareSides, type LoadedSide } from "../../analysis/compare/comparison-input.ts";
-import { toLoadedRun } from "../../analysis/compare/runs.ts";
 import {
   comparisonCells,
   comparisonColumns,
@@ -10,7 +9,8 @@ import {
   describeSides,
   findingLabels,
   sortByFinding,
-} from "../../analysis/compare/text.ts";
+} from "../../analysis/compare/render-comparison.ts";
+import { toLoadedRun } from "../../analysis/compare/runs.ts";
 import { overlaidFigures } from "../../analysis/report/charts/overlaid-runs.ts";
 import { upperFirst } from "../../analysis/report/format.ts";
 import type { Section } from "../../analysis/report/html/document.ts";

@@ -1,6 +1,6 @@
 import { type HeightSample, heightsChart } from "../../analysis/report/charts/block-heights.ts";
 import { chartFigure } from "../../analysis/report/charts/line-chart.ts";
-import { timeCharts } from "../../analysis/report/charts/time-series.ts";
+import { timeCharts } from "../../analysis/report/charts/run-charts.ts";
 import {
   formatCount,
   formatMs,

@@ -1,7 +1,7 @@
 import type { Experiment } from "../../schema/experiment.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { sampledKeysPerWorker } from "../../schema/workload/key-sample.ts";
-import { levelsOf, scheduleOf } from "../../schema/workload/schedule.ts";
+import { levelsOf, scheduleOf } from "../../schema/workload/rate-over-time.ts";
 import { averageSize } from "../../schema/workload/value-sizes.ts";
 
 const mebibyte = 2 ** 20;

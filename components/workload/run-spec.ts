@@ -10,7 +10,7 @@ import { faultTraits, kindNeeds, shareMemberCount } from "../../schema/faults/fa
 import { linkFaults, shapeOf } from "../../schema/faults/link-faults.ts";
 import { type AwaitedEvent, faultOccurrences } from "../../schema/faults/timing.ts";
 import { planProfile } from "../../schema/links/profiles.ts";
-import { keepsLogs, logLimitBytes } from "../../schema/logs/member-logs.ts";
+import { keepsLogs, logLimitBytes } from "../../schema/logs/log-format.ts";
 import { promqlExpressionsOf } from "../../schema/observe/observe.ts";
 import { withDeclaredZones } from "../../schema/placement/declared-zones.ts";
 import {
@@ -22,7 +22,7 @@ import {
 } from "../../schema/run/spec.ts";
 import { overheadLimitMs } from "../../schema/run/time-limits.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import { levelsOf } from "../../schema/workload/schedule.ts";
+import { levelsOf } from "../../schema/workload/rate-over-time.ts";
 import { prometheusUrl } from "../observability/names.ts";
 
 /** The addresses and members of the deployment that a run executes in. */

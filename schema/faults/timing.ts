@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { logPattern } from "../logs/member-logs.ts";
+import { logPattern } from "../logs/log-format.ts";
 import { promqlSchema } from "../observe/promql.ts";
 import { durationSchema } from "../units.ts";
 

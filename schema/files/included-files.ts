@@ -4,7 +4,7 @@ import { dirname, isAbsolute, resolve } from "node:path";
 import { type Document, isMap, isPair, isScalar, type Scalar, visit } from "yaml";
 import { fileInputError, InputError, messageOf } from "../errors.ts";
 import { bundleModule, compressModule, importsOnlyBuiltins } from "./bundled-module.ts";
-import { decodeText } from "./yaml-checks.ts";
+import { decodeText } from "./yaml-syntax-errors.ts";
 
 /** The size limit of a ConfigMap. */
 const maxIncludedBytes = 2 ** 20;

@@ -10,7 +10,7 @@ import {
   YAMLParseError,
 } from "yaml";
 import { fileInputError, InputError, messageOf } from "../errors.ts";
-import { yamlProblems } from "./yaml-checks.ts";
+import { yamlProblems } from "./yaml-syntax-errors.ts";
 
 type Options = ParseOptions & DocumentOptions & SchemaOptions;
 

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { SuggestedValue } from "../advice/fixes.ts";
 import { closestName, suggestionText } from "../advice/suggestion.ts";
 import type { MeasuredSystem } from "../checkers/measured-system.ts";
-import { logMetric, logPattern } from "../logs/member-logs.ts";
+import { logMetric, logPattern } from "../logs/log-format.ts";
 import { promqlSchema } from "../observe/promql.ts";
 import { parseDuration, parseRate } from "../units.ts";
 import type { MetricKind } from "./metric-names.ts";

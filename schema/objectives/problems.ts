@@ -13,7 +13,7 @@ import {
   maxExpectedOperations,
   minExpectedOperations,
 } from "../workload/expected-load.ts";
-import { levelsOf, namedWindows, type TimeWindow, totalDurationMs } from "../workload/schedule.ts";
+import { levelsOf, namedWindows, type TimeWindow, totalDurationMs } from "../workload/rate-over-time.ts";
 import { type PercentileName, percentileNames } from "./metric-names.ts";
 import { parseMetric } from "./metrics.ts";
 import type { Objective } from "./objectives.ts";

@@ -15,7 +15,7 @@ import { nodeIncidentSchema } from "./node-incidents.ts";
  * - `conductor.json` ({@link conductorResultSchema}): the start time, workers, fault evidence and network pods.
  * - `environment.json` ({@link environmentSchema}).
  * - `traces.json` and `metrics.json` (see telemetry-files.ts), if the experiment enables traces or Prometheus.
- * - `logs.jsonl` (see schema/logs/member-logs.ts), if the experiment stores member logs.
+ * - `logs.jsonl` (see schema/logs/log-format.ts), if the experiment stores member logs.
  * - `summary.json` (see summary.ts) and `report.html`, which analysis/ generates from the files above.
  */
 export const workerResultVersion = "orrery/worker/v1";

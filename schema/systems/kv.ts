@@ -4,7 +4,7 @@ import { commonFaultKinds, volumeFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
 import { cpuSchema, durationSchema, formatBytes, sizeSchema } from "../units.ts";
 import { sampledKeysPerWorker, sampledShare } from "../workload/key-sample.ts";
-import { levelsOf, scheduleOf } from "../workload/schedule.ts";
+import { levelsOf, scheduleOf } from "../workload/rate-over-time.ts";
 import { averageSize, type ValueSizes, valueSizeSchema } from "../workload/value-sizes.ts";
 import { defineSystem, keyDistribution, type Load, nodeSelectorTerms } from "./system.ts";
 

@@ -7,7 +7,7 @@ import type { FaultKind, MemberFaultKind } from "../faults/faults.ts";
 import type { networkLinks } from "../links/profiles.ts";
 import type { Validators } from "../network/validators.ts";
 import type { Endpoint } from "../run/spec.ts";
-import type { ArrivalSettings } from "../workload/schedule.ts";
+import type { ArrivalSettings } from "../workload/rate-over-time.ts";
 
 /** The `workload` section as passed to a system's validation functions. Durations are in milliseconds. */
 export interface Load<Parameters = unknown> {

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { durationSchema, rateSchema } from "../units.ts";
-import { highestLevel, type Peaks, type Segment } from "./schedule.ts";
+import { highestLevel, type Peaks, type Segment } from "./rate-over-time.ts";
 
 const rate = rateSchema({ min: "0.1/s", max: "200000/s" });
 const users = z.int().min(1).max(10_000);

@@ -1,6 +1,6 @@
 import type { Experiment } from "../experiment.ts";
 import type { AnySystem } from "../systems/index.ts";
-import { levelsOf, scheduleOf, type TimeWindow, totalDurationMs } from "./schedule.ts";
+import { levelsOf, scheduleOf, type TimeWindow, totalDurationMs } from "./rate-over-time.ts";
 
 /** The number of operations that a load is expected to send in a period, estimated from the experiment file. */
 export interface ExpectedOperations {

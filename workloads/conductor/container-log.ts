@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import type { LogLine } from "../../schema/logs/member-logs.ts";
+import type { LogLine } from "../../schema/logs/log-format.ts";
 import type { PodRecord } from "../../schema/network/member-pods.ts";
 import type { LoggedLine, LogRequest } from "./kubernetes-objects.ts";
 import { LogCursor } from "./log-cursor.ts";

@@ -3,7 +3,7 @@ import { messageOf } from "../../schema/errors.ts";
 import { withTimeLimit } from "../../schema/expressions/regex.ts";
 import type { BlockEvent } from "../../schema/faults/timing.ts";
 import { lineMatcher } from "../../schema/logs/line-matcher.ts";
-import type { LogLine } from "../../schema/logs/member-logs.ts";
+import type { LogLine } from "../../schema/logs/log-format.ts";
 import type { PlannedFault, Progress } from "../../schema/run/spec.ts";
 import { instantValues } from "./prometheus.ts";
 

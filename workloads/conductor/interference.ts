@@ -1,7 +1,7 @@
 import { formatNameList } from "../../schema/errors.ts";
 import { podChanges } from "../../schema/results/pod-changes.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import type { RunState } from "./store.ts";
+import type { RunState } from "./result-store.ts";
 
 /** Groups pods with the same message into one line, because a failed node affects many pods at once. */
 const groupByMessage = (all: readonly { readonly pod: string; readonly what: string }[]): string[] =>

@@ -6,16 +6,16 @@ import { withLinkList } from "../../schema/links/link-set.ts";
 import { type ConductorResult, conductorResultSchema, conductorResultVersion } from "../../schema/results/run-files.ts";
 import { type Progress, type RunSpec, type RunStatus, runSpecSchema } from "../../schema/run/spec.ts";
 import { barrierLimitMs } from "../../schema/run/time-limits.ts";
+import { collectMemberLogs } from "./collect-member-logs.ts";
 import { EventWatch } from "./event-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
 import { findExternalChange, podNoticesOf } from "./interference.ts";
-import { collectMemberLogs } from "./member-logs.ts";
 import { awaitAgents } from "./network/await-agents.ts";
 import { checkPrometheus } from "./prometheus.ts";
 import { RequestError } from "./request-error.ts";
+import { initialRunState, type RunState, type RunStore } from "./result-store.ts";
 import { runDeadlineMs, runDurationMs } from "./run-times.ts";
 import { prepareFaults, type RunDependencies, ScheduledFaults } from "./scheduled-faults.ts";
-import { initialRunState, type RunState, type RunStore } from "./store.ts";
 
 /**
  * The delay between the last worker joining and the start. Each worker needs it to learn the start time and measure its

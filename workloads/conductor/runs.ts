@@ -1,8 +1,8 @@
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
+import { RunStore } from "./result-store.ts";
 import { Run } from "./run.ts";
 import type { RunDependencies } from "./scheduled-faults.ts";
-import { RunStore } from "./store.ts";
 
 const specFile = "spec.json";
 

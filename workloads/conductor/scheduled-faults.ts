@@ -25,8 +25,8 @@ import { ChaosMesh } from "./network/chaos-mesh.ts";
 import { LinkControl } from "./network/control.ts";
 import { canReleaseLinks } from "./network/release.ts";
 import { PodWatch } from "./pod-watch.ts";
+import type { RunState } from "./result-store.ts";
 import { SerialQueue } from "./serial-queue.ts";
-import type { RunState } from "./store.ts";
 
 /** How long before the start the link profile is applied. */
 const profileLeadMs = 1_000;

@@ -12,9 +12,9 @@ import type { Kubernetes } from "./kubernetes.ts";
 import type { MembershipController } from "./membership.ts";
 import { metricsText } from "./metrics.ts";
 import { RequestError } from "./request-error.ts";
+import { isDiskFullError } from "./result-store.ts";
 import type { Run } from "./run.ts";
 import type { Runs } from "./runs.ts";
-import { isDiskFullError } from "./store.ts";
 import { isRunToken } from "./token.ts";
 
 export interface ServerOptions {

@@ -3,7 +3,7 @@ import type { Measurements } from "../../schema/results/run-files.ts";
 import type { Endpoint, FaultEvidence, RunSpec } from "../../schema/run/spec.ts";
 import type { MemberRequest, MemberResponse } from "./exchange.ts";
 import type { Random } from "./random.ts";
-import type { Tables } from "./tables.ts";
+import type { Tables } from "./write-parquet.ts";
 
 /** The context of one operation. */
 export interface OperationContext {

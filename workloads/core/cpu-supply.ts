@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { performance } from "node:perf_hooks";
 import type { WorkerResult } from "../../schema/results/run-files.ts";
 import { type Clock, sleepUntil } from "./clock.ts";
-import { readCpu, tryReadText } from "./health.ts";
+import { readCpu, tryReadText } from "./driver-overload.ts";
 
 type CpuSupplySamples = NonNullable<WorkerResult["health"]["supply"]>;
 

@@ -1,8 +1,8 @@
 import { eventColumns } from "../../schema/results/run-files.ts";
 import type { Outcome } from "./connector.ts";
 import type { Completed } from "./load.ts";
-import { writeParquet } from "./tables.ts";
 import { isFromEarlierRun } from "./values.ts";
+import { writeParquet } from "./write-parquet.ts";
 
 const chunkRows = 65_536;
 

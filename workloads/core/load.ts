@@ -1,10 +1,10 @@
 import type { RunSpec } from "../../schema/run/spec.ts";
-import { nextTimeAbove, scheduleOf } from "../../schema/workload/schedule.ts";
-import { intendedTimes, type OpenArrival, usersOf } from "./arrival.ts";
+import { nextTimeAbove, scheduleOf } from "../../schema/workload/rate-over-time.ts";
 import { type Clock, sleepUntil } from "./clock.ts";
 import type { Connector, FollowUp, OperationContext, Outcome } from "./connector.ts";
 import { weightedChoice } from "./key-distributions.ts";
 import { type Random, seededRandom } from "./random.ts";
+import { intendedTimes, type OpenArrival, usersOf } from "./send-times.ts";
 
 /** A completed operation. Times are integers in µs since the Unix epoch. */
 export interface Completed {

@@ -17,18 +17,18 @@ import { type ClockOffset, ConductorClient } from "./conductor-client.ts";
 import { type Connector, loadConnector } from "./connector.ts";
 import { coolDown } from "./cooldown.ts";
 import { watchCpuSupply } from "./cpu-supply.ts";
+import { cpuBetween, EventLoopWatch, readCpu } from "./driver-overload.ts";
 import { EventLog } from "./event-log.ts";
 import { readSecretValues } from "./failures.ts";
-import { cpuBetween, EventLoopWatch, readCpu } from "./health.ts";
 import { summaryMs } from "./histogram.ts";
-import { measureIdleNoise } from "./idle.ts";
+import { measureIdleNoise } from "./idle-noise.ts";
 import { type Completed, Load, type LoadObserver } from "./load.ts";
 import { combineObservers } from "./observers.ts";
 import { OperationStats } from "./operation-stats.ts";
 import type { BuiltInRecording, RecordingChecker } from "./recorder.ts";
 import { loadCheckers, startRecorders } from "./recorders.ts";
-import { type Tables, writeTable } from "./tables.ts";
 import { loadTelemetry, type StartTelemetry } from "./telemetry/load.ts";
+import { type Tables, writeTable } from "./write-parquet.ts";
 
 /** The input of one worker. */
 export interface WorkerTask {

@@ -11,7 +11,7 @@ import type { ConnectOptions, Connector, OperationContext, Outcome } from "../co
 import type { Attempt, MemberResponse } from "../core/exchange.ts";
 import { keyChoice } from "../core/key-distributions.ts";
 import { MemberClient } from "../core/member-client.ts";
-import { Members } from "../core/members.ts";
+import { Members } from "../core/member-routing.ts";
 import { seededRandom } from "../core/random.ts";
 import { createValueGenerator } from "../core/values.ts";
 import { LatencyTracker } from "./latency-tracker.ts";

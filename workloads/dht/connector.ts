@@ -6,7 +6,7 @@ import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { ConnectOptions, Connector, Member, OperationContext, Outcome } from "../core/connector.ts";
 import type { Attempt } from "../core/exchange.ts";
 import { hashText, seededRandom } from "../core/random.ts";
-import type { Tables } from "../core/tables.ts";
+import type { Tables } from "../core/write-parquet.ts";
 import { MeasurementStore } from "./measurement-store.ts";
 import { DhtMember, type DhtResponse, peerIdOf } from "./member.ts";
 import { DhtSamples } from "./samples.ts";

@@ -3,7 +3,7 @@ import postgres from "postgres";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { dhtTables } from "../../schema/systems/dht-tables.ts";
-import type { Tables } from "../core/tables.ts";
+import type { Tables } from "../core/write-parquet.ts";
 
 /** A measurement, as stored in the provides_ecs and retrievals_ecs tables. */
 export interface MeasurementRow {

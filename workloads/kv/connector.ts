@@ -10,7 +10,7 @@ import type { Attempt, MemberRequest, MemberResponse } from "../core/exchange.ts
 import { createSocketConnector } from "../core/http-connection.ts";
 import { keyChoice } from "../core/key-distributions.ts";
 import { MemberClient } from "../core/member-client.ts";
-import { type Asked, Members } from "../core/members.ts";
+import { type Asked, Members } from "../core/member-routing.ts";
 import { seededRandom } from "../core/random.ts";
 import { createValueGenerator } from "../core/values.ts";
 import { followFeed } from "./feed.ts";

@@ -1,7 +1,7 @@
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import { median } from "../../metrics/numbers.ts";
 import { type Chart, type Series, timeAxis } from "./line-chart.ts";
-import { type RunEvents, type RunTimeline, timeAnnotations } from "./time-series.ts";
+import { type RunEvents, type RunTimeline, timeAnnotations } from "./run-charts.ts";
 
 /**
  * The block height of each member at a time after the start of the measure phase. A height is null if the member did

@@ -11,7 +11,7 @@ import {
   percentileFigure,
   stepPoints,
   timelineEndMs,
-} from "./time-series.ts";
+} from "./run-charts.ts";
 
 const dashes = ["solid", "dashed", "dotted"] as const;
 

@@ -4,7 +4,7 @@ import { formatTenths } from "../format.ts";
 import { emptyHtml, type Html } from "../html/markup.ts";
 import { renderLanes } from "./lanes.ts";
 import { timeTicks } from "./line-chart.ts";
-import { lineStyles } from "./time-series.ts";
+import { lineStyles } from "./run-charts.ts";
 
 /** The time range of a figure, in milliseconds since the start of the measure phase. */
 interface VisibleRange {

@@ -8,7 +8,7 @@ import { placementOf } from "../../metrics/placement.ts";
 import type { OptionalResult } from "../../results/optional-files.ts";
 import type { Analysis } from "../../summary.ts";
 import { failureAdvice, orderedReasons } from "../advice.ts";
-import { distributionFigure, type NamedOverlay, timeFigures, timelineEndMs } from "../charts/time-series.ts";
+import { distributionFigure, type NamedOverlay, timeFigures, timelineEndMs } from "../charts/run-charts.ts";
 import { traceFigures } from "../charts/trace-waterfall.ts";
 import { versionFigure } from "../charts/versions.ts";
 import { conclusion } from "../conclusion.ts";

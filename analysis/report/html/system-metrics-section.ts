@@ -1,9 +1,9 @@
-import type { LogLine } from "../../../schema/logs/member-logs.ts";
+import type { LogLine } from "../../../schema/logs/log-format.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
 import type { CompleteRun } from "../../measured-run.ts";
 import { parseSampleValue, seriesOf } from "../../metrics/promql.ts";
 import { type Chart, chartFigure, timeAxis } from "../charts/line-chart.ts";
-import { lineStyles, timeAnnotations } from "../charts/time-series.ts";
+import { lineStyles, timeAnnotations } from "../charts/run-charts.ts";
 import { formatMetric, plural } from "../format.ts";
 import type { Section } from "./document.ts";
 import { type Html, html, htmlTable } from "./markup.ts";

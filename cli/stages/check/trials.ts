@@ -9,8 +9,8 @@ import { systemOf } from "../../../schema/systems/index.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
 import { type ConnectorModule, loadConnector, type Trial } from "../../../workloads/core/connector.ts";
 import type { MemberResponse } from "../../../workloads/core/exchange.ts";
-import { type ProxiedRequest, type ProxiedResponse, sendProxiedRequest } from "../../cluster/cluster-client.ts";
 import { readyPodsOf } from "../../cluster/pods.ts";
+import { type ProxiedRequest, type ProxiedResponse, sendProxiedRequest } from "../../cluster/proxied-request.ts";
 
 const maxShownCharacters = 200;
 

@@ -3,7 +3,7 @@ import { namespaceOf } from "../../../components/names.ts";
 import type { NodeObservations } from "../../../schema/results/node-incidents.ts";
 import type { RunStatus } from "../../../schema/run/spec.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
-import { retryClusterRequest } from "../../cluster/cluster-client.ts";
+import { retryClusterRequest } from "../../cluster/retry.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";
 import { type RunRequest, retryOptions } from "../request.ts";
 import { describeEnvironment } from "./environment.ts";

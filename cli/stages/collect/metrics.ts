@@ -13,7 +13,7 @@ import {
   scrapeTimeoutMs,
 } from "../../../schema/results/telemetry-files.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
-import type { TimeWindow } from "../../../schema/workload/schedule.ts";
+import type { TimeWindow } from "../../../schema/workload/rate-over-time.ts";
 import { describeSelectorInput, type PrometheusQuery, type QueryRange, queryRange, sampleTimes } from "./prometheus.ts";
 
 /** Identifies a run for Prometheus and Jaeger queries. */

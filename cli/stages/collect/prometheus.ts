@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Selector } from "../../../schema/observe/promql.ts";
 import { type Evaluation, memberJobPattern } from "../../../schema/results/telemetry-files.ts";
-import type { TimeWindow } from "../../../schema/workload/schedule.ts";
+import type { TimeWindow } from "../../../schema/workload/rate-over-time.ts";
 
 /** Sends a GET request to Prometheus and returns the parsed response. */
 export type PrometheusQuery = (path: string) => Promise<unknown>;

@@ -11,7 +11,7 @@ import {
   tracesFileSchema,
   tracesVersion,
 } from "../../../schema/results/telemetry-files.ts";
-import { sendProxiedRequest } from "../../cluster/cluster-client.ts";
+import { sendProxiedRequest } from "../../cluster/proxied-request.ts";
 import { collectMetrics, type ObservedRun } from "./metrics.ts";
 
 /** Sends a GET request to Prometheus or Jaeger and returns the parsed response. */

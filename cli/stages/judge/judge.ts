@@ -1,5 +1,5 @@
 import { relative } from "node:path";
-import type { NamedOverlay } from "../../../analysis/report/charts/time-series.ts";
+import type { NamedOverlay } from "../../../analysis/report/charts/run-charts.ts";
 import { isFailingProperty } from "../../../analysis/report/requirements.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
 import { writeReports } from "../../../analysis/report/write-reports.ts";

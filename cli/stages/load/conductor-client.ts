@@ -21,14 +21,12 @@ import {
 } from "../../../schema/run/spec.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import {
-  type ClusterRetryOptions,
   conductorServicePort,
   type ProxiedPort,
   type ProxiedResponse,
-  retryClusterRequest,
-  ServiceUnreachable,
   sendProxiedRequest,
-} from "../../cluster/cluster-client.ts";
+} from "../../cluster/proxied-request.ts";
+import { type ClusterRetryOptions, retryClusterRequest, ServiceUnreachable } from "../../cluster/retry.ts";
 
 /** Returns a client for a run's conductor, authenticated with a token derived from the stack's root secret. */
 export function createConductorClient(

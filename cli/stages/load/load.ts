@@ -5,7 +5,7 @@ import { messageOf, RunFailure } from "../../../schema/errors.ts";
 import { incidentText } from "../../../schema/results/node-incidents.ts";
 import type { RunStatus } from "../../../schema/run/spec.ts";
 import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
-import { retryClusterRequest } from "../../cluster/cluster-client.ts";
+import { retryClusterRequest } from "../../cluster/retry.ts";
 import { journaledConductor, type RunJournal } from "../../journal/journal.ts";
 import { unmarkUncollected } from "../../journal/uncollected.ts";
 import { type RunRequest, retryOptions, warnWhereResultsAre } from "../request.ts";

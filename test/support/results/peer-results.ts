@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { peerTables } from "../../../checkers/delivery/tables.ts";
-import { writeTable } from "../../../workloads/core/tables.ts";
+import { writeTable } from "../../../workloads/core/write-parquet.ts";
 import { uniformRandom } from "../random.ts";
 
 /** Peers in a ring, each also connected with the one five further on, and a time in which a half was cut off. */

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { comparisonRulesOf } from "../../../analysis/compare/metrics.ts";
+import { comparisonRulesOf } from "../../../analysis/compare/metric-thresholds.ts";
 import { toLoadedRun } from "../../../analysis/compare/runs.ts";
 import { renderReport } from "../../../analysis/report/html/run-page.ts";
 import { ResultsDatabase } from "../../../analysis/sql/database.ts";

@@ -8,7 +8,7 @@ import {
   measureFailovers,
   type TimedWrite,
 } from "../../../analysis/metrics/failover.ts";
-import { longestHalt } from "../../../analysis/metrics/halt.ts";
+import { longestHalt } from "../../../analysis/metrics/longest-halt.ts";
 import { failoverOperations, failoverRequirements } from "../../../schema/objectives/sample-requirements.ts";
 import type { FaultEvidence } from "../../../schema/run/spec.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";

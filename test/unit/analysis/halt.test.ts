@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { TimedWrite } from "../../../analysis/metrics/failover.ts";
-import { longestHalt } from "../../../analysis/metrics/halt.ts";
+import { longestHalt } from "../../../analysis/metrics/longest-halt.ts";
 import { analysed } from "./run.ts";
 
 /** Ten writes a second for a minute, each in the next block; none is made between two instants. */

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { readRunRecord } from "../../../analysis/compare/runs.ts";
 import { writeReports } from "../../../analysis/report/write-reports.ts";
-import { readRun } from "../../../analysis/results/read.ts";
+import { readRun } from "../../../analysis/results/read-run.ts";
 import { analyse } from "../../../analysis/summary.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
 import { cutFile, editJson, makeRunFolder, type RunOptions } from "../../support/results/results.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { DuckDBInstance } from "@duckdb/node-api";
 import { describe, expect, test } from "vitest";
 import { checksumFile, checksumText } from "../../../analysis/results/checksums.ts";
-import { readRun } from "../../../analysis/results/read.ts";
+import { readRun } from "../../../analysis/results/read-run.ts";
 import { InputError } from "../../../schema/errors.ts";
 import { cutFile, editJson, makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 import { analysed, failedChecks, shortRun, temporaryFolder } from "./run.ts";

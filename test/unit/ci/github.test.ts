@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import { type ServerType, serve } from "@hono/node-server";
 import { Hono } from "hono";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { postPreview } from "../../../ci/github.ts";
+import { postPreview } from "../../../ci/pull-request-comment.ts";
 import { EnvironmentError, InputError } from "../../../schema/errors.ts";
 import type { Preview } from "../../../schema/results/preview.ts";
 import { previewOf } from "./sample.ts";

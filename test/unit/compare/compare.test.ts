@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { compareRuns } from "../../../analysis/compare/compare.ts";
-import { parseThreshold } from "../../../analysis/compare/metrics.ts";
+import { parseThreshold } from "../../../analysis/compare/metric-thresholds.ts";
 import { minRunsForSignificance, noetherRuns } from "../../../analysis/compare/runs-needed.ts";
 import { InputError } from "../../../schema/errors.ts";
 import type { RunRecord } from "../../../schema/results/comparison.ts";

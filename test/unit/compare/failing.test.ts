@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { compareRuns } from "../../../analysis/compare/compare.ts";
+import { renderComparison } from "../../../analysis/compare/render-comparison.ts";
 import { readRunRecord, toLoadedRun as recordOfRun } from "../../../analysis/compare/runs.ts";
-import { renderComparison } from "../../../analysis/compare/text.ts";
 import { addChecker } from "../../../schema/checkers/registry.ts";
 import type { RunRecord } from "../../../schema/results/comparison.ts";
 import { makeRunFolder, type RunOptions } from "../../support/results/results.ts";

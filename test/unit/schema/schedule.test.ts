@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { levelsOf, namedWindows, nextTimeAbove, scheduleOf } from "../../../schema/workload/schedule.ts";
+import { levelsOf, namedWindows, nextTimeAbove, scheduleOf } from "../../../schema/workload/rate-over-time.ts";
 
 const phases = { warmup: 2_000, measure: 20_000 };
 const ramp = [

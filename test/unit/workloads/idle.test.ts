@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { measureIdleNoise } from "../../../workloads/core/idle.ts";
+import { measureIdleNoise } from "../../../workloads/core/idle-noise.ts";
 import { VirtualClock } from "./support/virtual-clock.ts";
 
 const never = new AbortController().signal;

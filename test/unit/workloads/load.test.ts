@@ -3,11 +3,11 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeHistogram, percentilesMs } from "../../../analysis/metrics/histogram.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
-import { intendedTimes, usersOf } from "../../../workloads/core/arrival.ts";
 import type { OperationContext, Outcome } from "../../../workloads/core/connector.ts";
 import { EventLog } from "../../../workloads/core/event-log.ts";
 import { type Completed, Load, type LoadPlan, maxInFlightOf } from "../../../workloads/core/load.ts";
 import { OperationStats } from "../../../workloads/core/operation-stats.ts";
+import { intendedTimes, usersOf } from "../../../workloads/core/send-times.ts";
 import { VirtualClock } from "./support/virtual-clock.ts";
 
 const open = (ratePerSecond: number, process: "uniform" | "poisson" = "uniform") =>

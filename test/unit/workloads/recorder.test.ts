@@ -8,8 +8,8 @@ import { decodeHistogram, mergeHistograms, percentilesMs } from "../../../analys
 import { readEvents } from "../../../analysis/results/events.ts";
 import { eventColumns } from "../../../schema/results/run-files.ts";
 import type { Outcome } from "../../../workloads/core/connector.ts";
+import { cpuBetween, readCpu } from "../../../workloads/core/driver-overload.ts";
 import { EventLog } from "../../../workloads/core/event-log.ts";
-import { cpuBetween, readCpu } from "../../../workloads/core/health.ts";
 import { emptyHistogram, encodeHistogram, maxTrackableUs, recordUs } from "../../../workloads/core/histogram.ts";
 import type { Completed } from "../../../workloads/core/load.ts";
 import { OperationStats } from "../../../workloads/core/operation-stats.ts";

@@ -1,7 +1,7 @@
 import type { PlannedMemberFault } from "../../../schema/run/spec.ts";
 import type { FaultHandler } from "./context.ts";
 import { createKillAction, killFault } from "./kill.ts";
-import { crashCommandAfter, formatExecResult } from "./processes.ts";
+import { crashCommandAfter, formatExecResult } from "./signal-scripts.ts";
 
 type Damage = NonNullable<PlannedMemberFault["corrupt"]>;
 

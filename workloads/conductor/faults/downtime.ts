@@ -13,7 +13,7 @@ import {
   type FaultHandler,
   type MutableEvidence,
 } from "./context.ts";
-import { formatExecResult } from "./processes.ts";
+import { formatExecResult } from "./signal-scripts.ts";
 
 const pollMs = 100;
 /**

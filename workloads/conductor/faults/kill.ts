@@ -3,8 +3,8 @@ import { messageOf } from "../../../schema/errors.ts";
 import { faultTraits } from "../../../schema/faults/faults.ts";
 import type { Pod } from "../pod.ts";
 import { addObservation, type FaultContext, type FaultHandler, type MutableEvidence, recordLeader } from "./context.ts";
-import { crashCommand, formatExecResult } from "./processes.ts";
 import type { RoleWatch } from "./role-watch.ts";
+import { crashCommand, formatExecResult } from "./signal-scripts.ts";
 
 const pollMs = 20;
 const podPollMs = 100;

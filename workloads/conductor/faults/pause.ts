@@ -9,8 +9,8 @@ import {
   markEndedByCrash,
   recordLeader,
 } from "./context.ts";
-import { formatExecResult, timedPauseCommand } from "./processes.ts";
 import type { RoleWatch } from "./role-watch.ts";
+import { formatExecResult, timedPauseCommand } from "./signal-scripts.ts";
 
 const pollMs = 20;
 /** The time allowed to open and close the exec session, in addition to the pause itself. */

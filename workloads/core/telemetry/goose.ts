@@ -1,8 +1,8 @@
 import type { Attributes, Meter } from "@opentelemetry/api";
 import type { Histogram } from "hdr-histogram-js";
-import { usersOf } from "../arrival.ts";
 import { emptyHistogram, recordUs } from "../histogram.ts";
 import type { Completed, LoadObserver } from "../load.ts";
+import { usersOf } from "../send-times.ts";
 import type { TelemetryTask } from "./task.ts";
 
 const percentiles = [0.5, 0.75, 0.9, 0.95, 0.99, 0.999];

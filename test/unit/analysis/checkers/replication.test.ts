@@ -3,7 +3,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { asyncBufferFromFile, parquetReadObjects } from "hyparquet";
 import { describe, expect, test } from "vitest";
-import type { WorkerData } from "../../../../analysis/results/read.ts";
+import type { WorkerData } from "../../../../analysis/results/read-run.ts";
 import { replicationColumns } from "../../../../checkers/replication/columns.ts";
 import { replicationMetrics, replicationOf } from "../../../../checkers/replication/replication-times.ts";
 import type { Summary } from "../../../../schema/results/summary.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { compareRuns } from "../../../../analysis/compare/compare.ts";
-import { displayOnlyReason } from "../../../../analysis/compare/metrics.ts";
+import { displayOnlyReason } from "../../../../analysis/compare/metric-thresholds.ts";
 import { parseMetric } from "../../../../schema/objectives/metrics.ts";
 import type { RunRecord } from "../../../../schema/results/comparison.ts";
 import { systems } from "../../../../schema/systems/index.ts";

@@ -7,7 +7,7 @@ import { renderJunit } from "../../../../analysis/report/junit.ts";
 import { renderMarkdown } from "../../../../analysis/report/markdown.ts";
 import { failureNamesOf, requirementsOf } from "../../../../analysis/report/requirements.ts";
 import { renderSummary } from "../../../../analysis/report/terminal.ts";
-import { logMetric } from "../../../../schema/logs/member-logs.ts";
+import { logMetric } from "../../../../schema/logs/log-format.ts";
 import type {
   CheckerResult,
   ObjectiveResult,

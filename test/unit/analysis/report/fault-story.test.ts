@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { timeAnnotations } from "../../../../analysis/report/charts/time-series.ts";
+import { timeAnnotations } from "../../../../analysis/report/charts/run-charts.ts";
 import { describeFaults } from "../../../../analysis/report/fault-narrative.ts";
 import { faultsTable } from "../../../../analysis/report/tables.ts";
 import { summaryWithOutage } from "../run.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { type RunEvents, timeAnnotations } from "../../../../analysis/report/charts/time-series.ts";
+import { type RunEvents, timeAnnotations } from "../../../../analysis/report/charts/run-charts.ts";
 import { traceFigures } from "../../../../analysis/report/charts/trace-waterfall.ts";
 import { renderIndex } from "../../../../analysis/report/html/index-page.ts";
 import type { Summary } from "../../../../schema/results/summary.ts";

@@ -4,7 +4,7 @@ import type { ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { retryClusterRequest } from "../../../../cli/cluster/cluster-client.ts";
+import { retryClusterRequest } from "../../../../cli/cluster/retry.ts";
 import { ConductorClient } from "../../../../cli/stages/load/conductor-client.ts";
 import { coreApi } from "../../../../targets/kube-client.ts";
 import { stubApiServer } from "../../../support/stubs/https-server.ts";

@@ -87,7 +87,7 @@ describe("every error text", () => {
     "load.ts",
     "documents.ts",
     "included-files.ts",
-    "yaml-text.ts",
+    "yaml-syntax-errors.ts",
     "zod-issues.ts",
     "schema/keramik/",
     "quorum-changes.ts",

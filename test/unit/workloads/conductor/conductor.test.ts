@@ -4,7 +4,7 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type PlannedFault, runTokenHeader, timeReplySchema } from "../../../../schema/run/spec.ts";
-import { RunStore } from "../../../../workloads/conductor/store.ts";
+import { RunStore } from "../../../../workloads/conductor/result-store.ts";
 import { Stage, tokenOf, until } from "../support/processes.ts";
 
 let stage: Stage;

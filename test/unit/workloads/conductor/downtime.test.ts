@@ -5,10 +5,10 @@ import type { AgentFaultInjector } from "../../../../workloads/conductor/faults/
 import type { FaultContext } from "../../../../workloads/conductor/faults/context.ts";
 import { executeFault, initialEvidence } from "../../../../workloads/conductor/faults/execute-fault.ts";
 import { faultHandlers } from "../../../../workloads/conductor/faults/handlers.ts";
-import { crashCommand } from "../../../../workloads/conductor/faults/processes.ts";
+import { crashCommand } from "../../../../workloads/conductor/faults/signal-scripts.ts";
 import type { Pod } from "../../../../workloads/conductor/pod.ts";
+import type { RunState } from "../../../../workloads/conductor/result-store.ts";
 import { prepareFaults, type RunDependencies } from "../../../../workloads/conductor/scheduled-faults.ts";
-import type { RunState } from "../../../../workloads/conductor/store.ts";
 
 const target = { ordinals: [0] };
 const planned = (kind: PlannedMemberFault["kind"], more: Partial<PlannedMemberFault> = {}): PlannedMemberFault => ({

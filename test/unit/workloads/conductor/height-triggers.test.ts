@@ -5,8 +5,8 @@ import type { Endpoint, FaultEvidence, PlannedMemberFault, RunSpec } from "../..
 import { createAgentFaultInjector } from "../../../../workloads/conductor/faults/agent-faults.ts";
 import { initialEvidence, runAndRecordEvidence } from "../../../../workloads/conductor/faults/execute-fault.ts";
 import { HeightWatch } from "../../../../workloads/conductor/height-watch.ts";
+import { initialRunState } from "../../../../workloads/conductor/result-store.ts";
 import { ScheduledFaults } from "../../../../workloads/conductor/scheduled-faults.ts";
-import { initialRunState } from "../../../../workloads/conductor/store.ts";
 
 const endpoints = [0, 1, 2].map((ordinal) => ({ group: "node", ordinal, pod: `node-${ordinal}`, url: "http://node" }));
 const measureAtMs = 10_000;

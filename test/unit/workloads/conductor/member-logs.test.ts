@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { LogLine } from "../../../../schema/logs/member-logs.ts";
+import type { LogLine } from "../../../../schema/logs/log-format.ts";
 import type { PodRecord } from "../../../../schema/network/member-pods.ts";
-import { MemberLogs, type MemberLogsDependencies } from "../../../../workloads/conductor/member-logs.ts";
+import { MemberLogs, type MemberLogsDependencies } from "../../../../workloads/conductor/collect-member-logs.ts";
 import { loggedLines } from "../../../../workloads/conductor/response-lines.ts";
 import { podRecord } from "../../../support/results/conductor-results.ts";
 

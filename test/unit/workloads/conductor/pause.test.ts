@@ -6,7 +6,7 @@ import { createAgentFaultInjector } from "../../../../workloads/conductor/faults
 import type { FaultContext } from "../../../../workloads/conductor/faults/context.ts";
 import { executeFault } from "../../../../workloads/conductor/faults/execute-fault.ts";
 import { pauseFault } from "../../../../workloads/conductor/faults/pause.ts";
-import { timedPauseCommand } from "../../../../workloads/conductor/faults/processes.ts";
+import { timedPauseCommand } from "../../../../workloads/conductor/faults/signal-scripts.ts";
 import type { Pod } from "../../../../workloads/conductor/pod.ts";
 import type { Member } from "../../../../workloads/core/connector.ts";
 

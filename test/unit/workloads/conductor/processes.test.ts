@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { sendSignal } from "../../../../local/cluster/processes.ts";
-import { crashCommand, timedPauseCommand } from "../../../../workloads/conductor/faults/processes.ts";
+import { crashCommand, timedPauseCommand } from "../../../../workloads/conductor/faults/signal-scripts.ts";
 
 const namespaces = ["--user", "--map-root-user", "--pid", "--fork", "--kill-child", "--mount-proc"];
 /** macOS has no namespaces, and Ubuntu 24.04 denies them to ordinary users. */

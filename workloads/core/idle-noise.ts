@@ -3,7 +3,7 @@ import { messageOf } from "../../schema/errors.ts";
 import type { WorkerResult } from "../../schema/results/run-files.ts";
 import { type Clock, sleepUntil } from "./clock.ts";
 import type { ConductorClient } from "./conductor-client.ts";
-import { EventLoopWatch } from "./health.ts";
+import { EventLoopWatch } from "./driver-overload.ts";
 import { emptyHistogram, recordUs, summaryMs } from "./histogram.ts";
 
 const pauseUs = 10_000;

@@ -1,13 +1,13 @@
 import { createWriteStream, statSync, type WriteStream } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../schema/errors.ts";
-import { type LogLine, logFile } from "../../schema/logs/member-logs.ts";
+import { type LogLine, logFile } from "../../schema/logs/log-format.ts";
 import type { PodRecord } from "../../schema/network/member-pods.ts";
 import type { ConductorResult } from "../../schema/results/run-files.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import { ContainerLog, type LogSource } from "./container-log.ts";
 import type { Kubernetes } from "./kubernetes.ts";
-import type { RunStore } from "./store.ts";
+import type { RunStore } from "./result-store.ts";
 
 /** The interval for checking for new pods, and the delay before a log request is retried. */
 const pauseMs = 500;

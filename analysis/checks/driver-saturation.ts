@@ -1,14 +1,14 @@
 import type { PercentileName } from "../../schema/objectives/metric-names.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import { scheduleOf } from "../../schema/workload/schedule.ts";
+import { scheduleOf } from "../../schema/workload/rate-over-time.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { byPercentile, mergeHistograms, percentilesMs } from "../metrics/histogram.ts";
 import { parseLatencyMetric } from "../metrics/measured-operations.ts";
 import { FloatList, nearestRank } from "../metrics/numbers.ts";
 import { formatCount, formatMs, formatRatio } from "../report/format.ts";
 import { forEachOperation } from "../results/events.ts";
-import type { WorkerData } from "../results/read.ts";
+import type { WorkerData } from "../results/read-run.ts";
 import type { CheckFindings, ValidityCheck } from "./check.ts";
 import { reasons } from "./check-texts.ts";
 import { validityThresholds } from "./thresholds.ts";

@@ -5,7 +5,7 @@ import { parseLatencyMetric } from "../metrics/measured-operations.ts";
 import { judgeObjectives } from "../objectives.ts";
 import { formatRatio } from "../report/format.ts";
 import { forEachOperation, type LoggedOperation } from "../results/events.ts";
-import type { WorkerData } from "../results/read.ts";
+import type { WorkerData } from "../results/read-run.ts";
 import type { CheckFindings, ValidityCheck } from "./check.ts";
 import { reasons } from "./check-texts.ts";
 import { validityThresholds } from "./thresholds.ts";

@@ -1,5 +1,5 @@
 import type { RunSpec } from "../../schema/run/spec.ts";
-import { scheduleOf } from "../../schema/workload/schedule.ts";
+import { scheduleOf } from "../../schema/workload/rate-over-time.ts";
 import { seededRandom } from "./random.ts";
 
 type Arrival = RunSpec["arrival"];

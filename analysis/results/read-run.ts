@@ -4,7 +4,7 @@ import { z } from "zod";
 import { fileInputError, InputError, messageOf } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { parseExperiment } from "../../schema/load.ts";
-import { type LogLine, logFile } from "../../schema/logs/member-logs.ts";
+import { type LogLine, logFile } from "../../schema/logs/log-format.ts";
 import { crashReport } from "../../schema/logs/restart-loops.ts";
 import {
   type ConductorResult,
