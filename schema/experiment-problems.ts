@@ -1,6 +1,7 @@
 import { actionProblems, resizeActions } from "./actions/actions.ts";
 import { requestProblems } from "./actions/request-problems.ts";
-import { collectFindings, orLess, orMore, toProblem, type ValidationFinding } from "./advice/fixes.ts";
+import { collectFindings, orLess, orMore, type ValidationFinding } from "./advice/fixes.ts";
+import { toProblem } from "./advice/format-fix.ts";
 import { experimentRulesOf } from "./checkers/experiment-rules.ts";
 import { waiverProblems } from "./checkers/waivers.ts";
 import type { Problem } from "./errors.ts";

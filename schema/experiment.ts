@@ -160,8 +160,13 @@ function withDefaultDeadlines({ workload, faults, actions }: TimedSections): obj
   return { faults: faults.map(fill), actions: actions.map(fill) };
 }
 
-/** Registers the system of a package, so that its experiments can be loaded. */
+/**
+ * Registers the system of a package, so that its experiments can be loaded.
+ *
+ * @throws Error if the definition lacks a part that its schema needs
+ */
 export function addSystem(definition: Definition & { readonly system: string }): void {
+  experimentSchemaOf(definition);
   Object.assign(systems, { [definition.system]: definition });
 }
 

@@ -1,4 +1,4 @@
-import { yamlText } from "../schema/advice/fixes.ts";
+import { yamlText } from "../schema/advice/format-fix.ts";
 import { experimentSchema } from "../schema/experiment.ts";
 import { isNode, type JsonSchema, writtenJsonSchema } from "../schema/json-schema.ts";
 import { metricForms } from "../schema/objectives/metrics.ts";

@@ -187,7 +187,7 @@ export const suites = {
     level: "all",
     include: e2e("corrupt"),
     setup: ["cluster"],
-    covers: ["workloads/conductor/faults/{corrupt,processes}.ts"],
+    covers: ["workloads/conductor/faults/{corrupt,signal-scripts}.ts"],
   },
   kv: {
     level: "all",

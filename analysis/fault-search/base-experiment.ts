@@ -1,4 +1,4 @@
-import { yamlText } from "../../schema/advice/fixes.ts";
+import { yamlText } from "../../schema/advice/format-fix.ts";
 import type { ViolationKind } from "../../schema/checkers/definition.ts";
 import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
 import { checkersOf, strictViolationOf, violationKinds } from "../../schema/checkers/registry.ts";

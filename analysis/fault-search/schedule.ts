@@ -1,4 +1,4 @@
-import { yamlText } from "../../schema/advice/fixes.ts";
+import { yamlText } from "../../schema/advice/format-fix.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultChoice, WrittenFault } from "../../schema/study/fault-choices.ts";
 import type { Settings } from "../../schema/study/record.ts";

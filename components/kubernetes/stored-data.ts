@@ -1,5 +1,5 @@
 import { dataRecordName, incompatibleVersionsKey } from "../../schema/actions/upgrades.ts";
-import { yamlText } from "../../schema/advice/fixes.ts";
+import { yamlText } from "../../schema/advice/format-fix.ts";
 import type { Problem } from "../../schema/errors.ts";
 import { setupRecordName } from "../../schema/network/setup.ts";
 import type { DataChange } from "../../schema/results/preview.ts";

@@ -1,7 +1,8 @@
 import type { z } from "zod";
 import { acceptsPlainText } from "../files/preserve-scalars.ts";
 import { childOf, isNode, type JsonSchema, schemaNodesAt } from "../json-schema.ts";
-import { orMore, SuggestedValue, type ValidationFinding, valueRange, yamlText } from "./fixes.ts";
+import { orMore, SuggestedValue, type ValidationFinding, valueRange } from "./fixes.ts";
+import { yamlText } from "./format-fix.ts";
 
 type Issue = z.core.$ZodIssue;
 type Nodes = readonly JsonSchema[];

@@ -2,7 +2,7 @@ import type { z } from "zod";
 import type { Problem } from "../errors.ts";
 import { type JsonSchema, schemaKeysAt } from "../json-schema.ts";
 import { fieldAdvice } from "./field-advice.ts";
-import { toProblem } from "./fixes.ts";
+import { toProblem } from "./format-fix.ts";
 
 export type Path = readonly PropertyKey[];
 

@@ -1,6 +1,7 @@
 import { Environment, type ParseResult } from "@marcbachmann/cel-js";
 import { z } from "zod";
-import { SuggestedValue, yamlText } from "../advice/fixes.ts";
+import { SuggestedValue } from "../advice/fixes.ts";
+import { yamlText } from "../advice/format-fix.ts";
 import { closestName, suggestionText } from "../advice/suggestion.ts";
 import { messageOf } from "../errors.ts";
 import { parseExactJson } from "../files/exact-numbers.ts";

@@ -1,4 +1,4 @@
-import { yamlText } from "../advice/fixes.ts";
+import { yamlText } from "../advice/format-fix.ts";
 import { experimentRulesOf } from "../checkers/experiment-rules.ts";
 import { InputError } from "../errors.ts";
 import { type Experiment, schemaFor } from "../experiment.ts";

@@ -1,4 +1,5 @@
-import { SuggestedValue, type ValidationFinding, yamlText } from "../advice/fixes.ts";
+import { SuggestedValue, type ValidationFinding } from "../advice/fixes.ts";
+import { yamlText } from "../advice/format-fix.ts";
 import { restartLoopWarnings } from "../logs/restart-loops.ts";
 import { type PodSection, podLanguage } from "./custom-pods.ts";
 

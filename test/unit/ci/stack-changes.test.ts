@@ -103,6 +103,8 @@ test("a change of Orrery's own code shows: the base commit renders its stacks it
   const request = JSON.stringify({ experiments: [example], targets: ["local"], cluster: false });
   const program = `import { changesSince } from "./ci/changes.ts";
     import { stackChanges } from "./ci/stack-changes.ts";
+    import { registerBuiltInCheckers } from "./checkers/index.ts";
+    registerBuiltInCheckers();
     const [{ before, after }] = await stackChanges(process.cwd(), await changesSince(process.cwd(), "main"), ${request});
     console.log(JSON.stringify([before, after].map((graph) => JSON.stringify(graph).includes('"name":"store"'))));`;
   const { stdout, stderr } = await execute(process.execPath, ["--input-type=module", "--eval", program], {

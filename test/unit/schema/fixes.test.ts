@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { toProblem } from "../../../schema/advice/fixes.ts";
+import { toProblem } from "../../../schema/advice/format-fix.ts";
 import { linkProblems } from "../../../schema/links/problems.ts";
 
 test("a role that no member has is refused where there is no other role to propose, too", () => {
