@@ -68,4 +68,6 @@ export interface ScrapeTarget {
   readonly portName: string;
   readonly port: number;
   readonly path: string;
+  /** The value of the label `container` on all scraped series, for pods with several programs. */
+  readonly container?: string;
 }

@@ -3,6 +3,14 @@ import { compileTemplate } from "../../schema/expressions/templates.ts";
 import { validatorFields } from "../../schema/network/validators.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { podCount } from "../../schema/systems/custom.ts";
+import {
+  type ContainerSection,
+  containersOf,
+  initContainerName,
+  memberGroup,
+  placeOfGroup,
+  podPortsOf,
+} from "../../schema/systems/custom-containers.ts";
 import { builtImageName, type PodSection, portOf, portsFor } from "../../schema/systems/custom-pods.ts";
 import { setupLanguage } from "../../schema/systems/custom-setup.ts";
 import { validatorsIn } from "../../schema/systems/custom-twins.ts";
@@ -14,19 +22,32 @@ import { commonVariables, setupInputs } from "./setup-plan.ts";
 
 export type CustomNetworkSection = ExperimentOf<"custom">["network"];
 
-/** The name of the main group, whose pods serve the workload's operations. */
-export const memberGroup = "member";
+/** A container of a group's pods, with its placeholders expanded. */
+export interface ContainerPlan
+  extends PodCommand,
+    Pick<
+      ContainerSection,
+      "name" | "files" | "cpu" | "cpuLimit" | "memory" | "readOnlyRootFilesystem" | "ready" | "metrics"
+    > {
+  readonly image: string;
+  /** The ports that this container listens on. */
+  readonly ownPorts: ContainerSection["ports"];
+  /** The place where this container mounts the pod's volume. */
+  readonly mount: ContainerSection["volume"];
+}
 
-/** A group of identical pods, deployed as one StatefulSet and its Service. */
-export interface GroupPlan extends Omit<PodSection, "volume" | "ports" | keyof PodCommand>, PodCommand {
-  /** TCP ports by name. */
+/** A group of identical pods, deployed as one StatefulSet and its Service. It extends the plan of the first container. */
+export interface GroupPlan extends ContainerPlan, Pick<PodSection, "runAsUser"> {
+  /** The containers after the first. */
+  readonly further: readonly ContainerPlan[];
+  readonly init: readonly ContainerPlan[];
+  /** The TCP ports of all containers, by name. */
   readonly ports: Readonly<Record<string, number>>;
   readonly udpPorts: Readonly<Record<string, number>>;
   readonly group: string;
   /** Name of the StatefulSet and the Service. */
   readonly set: string;
   readonly replicas: number;
-  readonly image: string;
   /** The DNS suffix of the group's pods. Each pod's host name is `<pod>.<domain>`. */
   readonly domain: string;
   readonly pods: readonly PlannedPod[];
@@ -55,6 +76,20 @@ const podListsOf = (
 export const imageReferenceOf = (image: CustomNetworkSection["image"], images: (name: string) => string): string =>
   typeof image === "string" ? image : images(builtImageName(image));
 
+/** Returns a pod's init containers. Each is a copy of the first container that runs another command and serves nothing. */
+const initContainersOf = ({ init = [] }: PodSection, first: ContainerSection): ContainerSection[] =>
+  init.map(({ image = first.image, command }, index) => ({
+    ...first,
+    name: initContainerName(index),
+    place: `${first.place}.init[${index}]`,
+    image,
+    command,
+    args: undefined,
+    ports: {},
+    ready: undefined,
+    metrics: undefined,
+  }));
+
 /**
  * Plans the groups of a network, starting with the member group. Placeholders in commands, arguments and variables are
  * expanded.
@@ -74,14 +109,22 @@ export function planGroups(
   });
   const variables = podListsOf(places, network);
   return places.map(({ section, ...place }) => {
-    const owner = place.group === memberGroup ? "network" : `network.groups.${place.group}`;
+    const planContainer = (container: ContainerSection): ContainerPlan => ({
+      ...container,
+      image: imageReferenceOf(container.image ?? section.image ?? network.image, images),
+      ownPorts: container.ports,
+      mount: container.volume,
+      ...expandPodCommand(container, container.place, place.pods, variables),
+    });
+    const [first, ...further] = containersOf(section, place.group);
     return {
       ...section,
+      ...planContainer(first),
       ...place,
-      image: imageReferenceOf(section.image ?? network.image, images),
-      ports: portsFor("TCP", section.ports),
-      udpPorts: portsFor("UDP", section.ports),
-      ...expandPodCommand(section, owner, place.pods, variables),
+      further: further.map(planContainer),
+      init: initContainersOf(section, first).map(planContainer),
+      ports: portsFor("TCP", podPortsOf(section)),
+      udpPorts: portsFor("UDP", podPortsOf(section)),
       volume: section.volume && { path: section.volume.path, size: formatBytes(section.volume.storage) },
     };
   });
@@ -132,7 +175,7 @@ export const customData = (network: CustomNetworkSection, namespace: string): St
   madeWith: {},
   setup: planSetup(network, namespace)?.inputs,
   volumes: groupSectionsOf(network).flatMap(([group, { volume }]): SizedVolume[] => {
-    const section = group === memberGroup ? "network" : (`network.groups.${group}` as const);
+    const section = placeOfGroup(group);
     return volume === undefined
       ? []
       : [

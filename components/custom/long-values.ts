@@ -1,5 +1,5 @@
 import { shortHash } from "../kubernetes/short-hash.ts";
-import type { GroupPlan } from "./custom-plan.ts";
+import type { ContainerPlan } from "./custom-plan.ts";
 
 /** The name of the ConfigMap that holds the long argument and variable values of all groups and versions. */
 export const longValuesConfigMapName = "member-texts";
@@ -11,14 +11,16 @@ export const longValuesConfigMapName = "member-texts";
 const minLongValueLength = 8_192;
 
 /**
- * Moves long strings, such as the list of all members, out of a group's command, arguments and variables. Otherwise
+ * Moves long strings, such as the list of all members, out of a container's command, arguments and variables. Otherwise
  * every pod object would contain them, and the API server's storage and traffic would grow quadratically with the
  * number of members. The kubelet substitutes each string back from a variable, so the program receives the same
  * arguments.
  *
- * @returns the group with variable references in place of the strings, and the strings by variable name
+ * @returns the container with variable references in place of the strings, and the strings by variable name
  */
-export function extractLongValues(group: GroupPlan): GroupPlan & { readonly texts: Readonly<Record<string, string>> } {
+export function extractLongValues(
+  container: ContainerPlan,
+): ContainerPlan & { readonly texts: Readonly<Record<string, string>> } {
   const texts: Record<string, string> = {};
   // The kubelet does not expand a value from a ConfigMap, so references and escapes stay in the pod.
   const shorten = (text: string): string =>
@@ -28,14 +30,14 @@ export function extractLongValues(group: GroupPlan): GroupPlan & { readonly text
       texts[name] = part;
       return `$(${name})`;
     });
-  const env = Object.entries(group.env).map(([name, value]) => [
+  const env = Object.entries(container.env).map(([name, value]) => [
     name,
     typeof value === "string" ? shorten(value) : value,
   ]);
   return {
-    ...group,
-    command: group.command?.map(shorten),
-    args: group.args?.map(shorten),
+    ...container,
+    command: container.command?.map(shorten),
+    args: container.args?.map(shorten),
     env: Object.fromEntries(env),
     texts,
   };

@@ -16,18 +16,7 @@ import { Program } from "../kubernetes/program.ts";
 import type { NetworkArgs } from "../network-handle.ts";
 import { grantInNamespace } from "../workload/conductor.ts";
 import { type GroupPlan, imageReferenceOf, type SetupPlan } from "./custom-plan.ts";
-
-type Container = k8s.types.input.core.v1.Container;
-
-/** A partial pod spec for a group, with only the user's container. */
-export interface GroupPod {
-  readonly securityContext: k8s.types.input.core.v1.PodSecurityContext;
-  readonly volumes: k8s.types.input.core.v1.Volume[];
-  readonly container: Omit<Container, "volumeMounts"> & {
-    readonly volumeMounts: k8s.types.input.core.v1.VolumeMount[];
-  };
-  readonly initContainers?: Container[];
-}
+import { type GroupPod, ordinalVariable, type UserContainer } from "./group-pod.ts";
 
 /** The name of the ConfigMap that is created once all pods have become ready for the first time. */
 export const startedConfigMapName = "members-started";
@@ -88,6 +77,7 @@ export function createSetup(
     terminationGracePeriodSeconds: 1,
     serviceAccountName: setupName,
     securityContext: pod.securityContext,
+    ...(pod.imagePullSecrets && { imagePullSecrets: pod.imagePullSecrets }),
     volumes: [
       ...pod.volumes,
       { name: dataVolume, emptyDir: {} },
@@ -157,27 +147,26 @@ export function withStartContainer(
     ...(setup && { setup: { archive: paths.archive, ...own } }),
   };
   const { volumeMounts } = pod.container;
-  const start = containerOf({
-    ...setupStepContainer("start", settings, target),
-    env: [ordinalVariable],
+  const start = {
+    ...containerOf({ ...setupStepContainer("start", settings, target), env: [ordinalVariable] }),
     volumeMounts: [
       ...readOnlyMounts(setup === undefined ? { started: paths.started } : paths),
       ...(setup === undefined ? [] : [setupResult.mount]),
       ...volumeMounts.filter(({ name }) => name === dataVolume && own?.copyTo !== undefined),
     ],
-  });
+  };
   const volumes = [...pod.volumes, { name: "started", configMap: { name: startedConfigMapName, optional: true } }];
-  if (setup === undefined) return { ...pod, volumes, initContainers: [start] };
+  if (setup === undefined) return { ...pod, volumes, initContainers: [start, ...pod.initContainers] };
   const archive = { name: "archive", projected: { sources: setupSecrets.map((name) => ({ secret: { name } })) } };
+  const withResult = (container: UserContainer): UserContainer => ({
+    ...container,
+    volumeMounts: [...container.volumeMounts, { ...setupResult.mount, readOnly: true }],
+  });
   return {
     ...pod,
     volumes: [...volumes, archive, setupResult.volume],
-    initContainers: [start],
-    container: { ...pod.container, volumeMounts: [...volumeMounts, { ...setupResult.mount, readOnly: true }] },
+    initContainers: [start, ...pod.initContainers.map(withResult)],
+    container: withResult(pod.container),
+    further: pod.further.map(withResult),
   };
 }
-
-export const ordinalVariable = {
-  name: podVariables.ordinal,
-  valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } },
-};

@@ -6,13 +6,16 @@ import * as pulumi from "@pulumi/pulumi";
  *
  * @param name The prefix of the Pulumi resource names
  * @param metadata The metadata of the copy
+ * @param type The type of the copy. Default: `Opaque`.
  */
 export function copySecret(
   path: string,
   name: string,
   metadata: k8s.types.input.meta.v1.ObjectMeta,
   parent: pulumi.Resource,
+  type?: string,
 ): k8s.core.v1.Secret {
   const { data } = k8s.core.v1.Secret.get(`${name}-users-secret`, path, { parent });
-  return new k8s.core.v1.Secret(`${name}-secret`, { metadata, data: pulumi.secret(data) }, { parent });
+  const args = { metadata, ...(type !== undefined && { type }), data: pulumi.secret(data) };
+  return new k8s.core.v1.Secret(`${name}-secret`, args, { parent });
 }

@@ -31,7 +31,7 @@ export function prometheusConfig(namespace: string, jobs: readonly ScrapeJob[], 
  * Returns the job that scrapes the pods behind a Service port. The first segment of a pod's DNS name becomes the `pod`
  * label.
  */
-function podJob(namespace: string, { name, service, portName, path, honorLabels }: ScrapeJob) {
+function podJob(namespace: string, { name, service, portName, path, container, honorLabels }: ScrapeJob) {
   return {
     job_name: name,
     metrics_path: path,
@@ -43,7 +43,10 @@ function podJob(namespace: string, { name, service, portName, path, honorLabels 
         refresh_interval: "5s",
       },
     ],
-    relabel_configs: [{ source_labels: ["__address__"], regex: "([^.]+)\\..*", target_label: "pod" }],
+    relabel_configs: [
+      { source_labels: ["__address__"], regex: "([^.]+)\\..*", target_label: "pod" },
+      ...(container === undefined ? [] : [{ target_label: "container", replacement: container }]),
+    ],
   };
 }
 

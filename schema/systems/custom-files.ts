@@ -22,8 +22,8 @@ export function isExecutableContent(content: FileContent): boolean {
 }
 
 /** Returns a problem if the files together exceed the ConfigMap size limit. */
-export function fileSizeProblems(path: string, files: Files): ValidationFinding[] {
-  const bytes = Object.values(files).reduce((sum, content) => sum + bytesOf(content).length, 0);
+export function fileSizeProblems(path: string, contents: readonly FileContent[]): ValidationFinding[] {
+  const bytes = contents.reduce((sum, content) => sum + bytesOf(content).length, 0);
   const rule = `the files total ${bytes} bytes, and the Kubernetes limit is ${maxConfigMapBytes}.`;
   return bytes > maxConfigMapBytes ? [{ path, rule, fix: "Put the largest into the image." }] : [];
 }

@@ -4,10 +4,15 @@ import { plainText } from "../files/plain-text.ts";
 import { assembledImage, assemblySchema } from "../images/assembled-image.ts";
 import { folderImage } from "../images/folder-image.ts";
 import { cpuSchema, sizeSchema } from "../units.ts";
-import { type NeededSecret, secretPath } from "./system.ts";
+import { secretPath } from "./system.ts";
 
 /** The environment variable for each per-pod placeholder. Kubernetes substitutes its value when the pod starts. */
-export const podVariables = { name: "ORRERY_POD", host: "ORRERY_HOST", ordinal: "ORRERY_ORDINAL" } as const;
+export const podVariables = {
+  name: "ORRERY_POD",
+  host: "ORRERY_HOST",
+  ordinal: "ORRERY_ORDINAL",
+  ip: "ORRERY_POD_IP", // Expressions cannot use it, because it is unknown until the pod starts.
+} as const;
 
 /** The template variables that list pods, each as `{name, host, ordinal}`. `groups` lists its pods by group name. */
 export const podLists = {
@@ -67,7 +72,7 @@ export const programFields = {
     .optional()
     .meta({
       description:
-        "Arguments. {name}, {host} and {ordinal} refer to the current pod; {members.map(m, m.host).join(',')} lists all members.",
+        "Arguments. {name}, {host}, {ordinal} and {ip} refer to the current pod; {members.map(m, m.host).join(',')} lists all members.",
       examples: [["--id={ordinal}"]],
     }),
 };
@@ -86,8 +91,13 @@ const port = z.union([
     .refine((text) => !(Number.parseInt(text, 10) > 65_535), { error: "the highest port is 65535" }),
 ]);
 
-/** The fields shared by the members and all other pod groups. */
-export const podFields = {
+const portsByName = z.record(z.string().regex(/^[a-z]([a-z0-9-]{0,13}[a-z0-9])?$/), port);
+
+/** A relative path that stays inside its folder. */
+export const innerPathPattern = /^(?!\/)(?!(.*\/)?\.\.?(\/|$)).*[^/]$/;
+
+/** The fields that describe a pod and its first container. */
+const firstContainerFields = {
   ...programFields,
   env: environment.default({}).meta({
     description:
@@ -102,8 +112,7 @@ export const podFields = {
         "Files by container path: literal text, `!file <path>` for a file relative to the experiment, or base64-encoded bytes.",
       examples: [{ "/etc/node.conf": "port=8080" }],
     }),
-  ports: z
-    .record(z.string().regex(/^[a-z]([a-z0-9-]{0,13}[a-z0-9])?$/), port)
+  ports: portsByName
     .refine((ports) => Object.keys(ports).length > 0, { error: "name at least the port that receives operations" })
     .meta({
       description: "Ports by name: a number for TCP, or `<number>/udp`. Operations use the first TCP port.",
@@ -167,6 +176,82 @@ export const podFields = {
     }),
 };
 
+const containerName = z.string().regex(/^[a-z]([a-z0-9-]{0,28}[a-z0-9])?$/, {
+  error: "a name is lower-case letters, digits and dashes, and begins with a letter",
+});
+
+const furtherImage = image.optional().meta({
+  description: "Image, in any form of `network.image`. Default: the image of the pod's first container.",
+  examples: ["registry.example/client:1.2"],
+});
+
+const furtherContainer = z.strictObject({
+  image: furtherImage,
+  ...programFields,
+  env: firstContainerFields.env,
+  files: firstContainerFields.files,
+  ports: portsByName.default({}).meta({
+    description: "Ports by name: a number for TCP, or `<number>/udp`. Names and numbers are unique within the pod.",
+    examples: [{ beacon: 9596 }],
+  }),
+  volume: z
+    .strictObject({
+      path: absolutePath.meta({ description: "Mount path in the container.", examples: ["/data"] }),
+      folder: z
+        .string()
+        .regex(innerPathPattern, { error: "a folder is a relative path inside the volume" })
+        .optional()
+        .meta({ description: "Folder of the volume to mount. Default: the entire volume.", examples: ["beacon"] }),
+    })
+    .optional()
+    .meta({ description: "Mounts the pod's volume, or a folder of it.", examples: [{ path: "/data" }] }),
+  cpu: firstContainerFields.cpu.meta({ description: "CPU request of the container." }),
+  cpuLimit: firstContainerFields.cpuLimit.meta({
+    description: "CPU limit of the container. Default: twice the request, and at least 20m.",
+    examples: ["1"],
+  }),
+  memory: firstContainerFields.memory.meta({ description: "Memory request and limit of the container." }),
+  readOnlyRootFilesystem: firstContainerFields.readOnlyRootFilesystem,
+  ready: firstContainerFields.ready.meta({
+    description:
+      "Readiness check. By default, the container is ready when its first TCP port accepts connections, or when it runs if it has none.",
+    examples: [{ get: "/health" }],
+  }),
+  metrics: firstContainerFields.metrics,
+});
+
+const initContainer = z.strictObject({
+  image: furtherImage,
+  command: z
+    .array(podText)
+    .min(1)
+    .meta({ description: "Command and arguments, with placeholders.", examples: [["sh", "/init.sh"]] }),
+});
+
+/** The fields shared by the members and all other pod groups. */
+export const podFields = {
+  ...firstContainerFields,
+  containerName: containerName.optional().meta({
+    description: "Name of the pod's first container. Default: `member`, or the name of the group.",
+    examples: ["execution"],
+  }),
+  containers: z
+    .record(containerName, furtherContainer)
+    .optional()
+    .meta({
+      description: "Further containers of each pod, by name. A pod is ready when all its containers are.",
+      examples: [{ consensus: { image: "registry.example/client:1.2", ports: { beacon: 9596 } } }],
+    }),
+  init: z
+    .array(initContainer)
+    .optional()
+    .meta({
+      description:
+        "Init containers, which run in order whenever a pod is created. They have the variables, files, volume and resources of the first container.",
+      examples: [[{ command: ["sh", "/init.sh"] }]],
+    }),
+};
+
 export const cpuLimitOf = ({ cpu, cpuLimit }: Pick<PodSection, "cpu" | "cpuLimit">): number =>
   cpuLimit ?? Math.max(0.02, 2 * cpu);
 
@@ -184,19 +269,4 @@ export const portOf = (ports: Readonly<Record<string, number>>, name: string | u
 
 export type PodSection = z.output<z.ZodObject<typeof podFields>>;
 
-/** Returns the Secrets that the pods read, each with its required key. */
-export const secretsOf = (pods: readonly Pick<PodSection, "env">[]): NeededSecret[] =>
-  pods.flatMap(({ env }) =>
-    Object.entries(env).flatMap(([name, value]) =>
-      typeof value === "string" || value === null
-        ? []
-        : [
-            {
-              setting: `env.${name}`,
-              path: value.secret,
-              holds: `a value under the key ${value.key}`,
-              isUsable: (data) => Object.hasOwn(data, value.key),
-            },
-          ],
-    ),
-  );
+export type FurtherContainer = z.output<typeof furtherContainer>;

@@ -3,6 +3,8 @@ import { yamlText } from "../advice/format-fix.ts";
 import { restartLoopWarnings } from "../logs/restart-loops.ts";
 import { type PodSection, podLanguage } from "./custom-pods.ts";
 
+type Program = Pick<PodSection, "command" | "args" | "env" | "files">;
+
 /** A command word, argument or environment value that is passed to a program. */
 interface ProgramText {
   readonly path: string;
@@ -26,7 +28,7 @@ const processId = /(?<!\$)\$\$(?![\w${(])/g;
 /**
  * Returns warnings about pod commands, arguments and variables that the program would probably not receive as intended.
  */
-export function programTextWarnings(section: string, pod: PodSection): ValidationFinding[] {
+export function programTextWarnings(section: string, pod: Program): ValidationFinding[] {
   const empty = Object.entries(pod.env).flatMap(([name, value]) =>
     value === null ? [unsetVariableWarning(section, name)] : [],
   );
@@ -34,7 +36,7 @@ export function programTextWarnings(section: string, pod: PodSection): Validatio
 }
 
 /** Returns the command line and the shell scripts of a pod. */
-function scriptsOf(section: string, { command, args = [], files }: PodSection) {
+function scriptsOf(section: string, { command, args = [], files }: Program) {
   const scripts = Object.entries(files).flatMap(([name, text]) =>
     typeof text === "string" && (name.endsWith(".sh") || /^#!.*sh\b/.test(text))
       ? { path: `${section}.files.${name}`, segments: [...section.split("."), "files", name], text }
@@ -44,7 +46,7 @@ function scriptsOf(section: string, { command, args = [], files }: PodSection) {
   return [{ path, text: [...(command ?? []), ...args].join(" ") }, ...scripts];
 }
 
-function textsOf(section: string, { command = [], args = [], env }: PodSection): ProgramText[] {
+function textsOf(section: string, { command = [], args = [], env }: Program): ProgramText[] {
   const isScript = [...command, ...args].some((word) => /^-\w*c$/.test(word)); // Matches sh -c or bash -ec.
   const words = Object.entries({ command, args }).flatMap(([field, texts]) =>
     texts.map((text, index) => ({ path: `${section}.${field}[${index}]`, text, isScript })),

@@ -2,6 +2,7 @@ import { z } from "zod";
 import type { ValidationFinding } from "../advice/fixes.ts";
 import { ExpressionLanguage, templateField } from "../expressions/templates.ts";
 import { setupPath } from "../network/setup.ts";
+import type { ContainerSection } from "./custom-containers.ts";
 import { absolutePath, image, type PodSection, podLists } from "./custom-pods.ts";
 
 /** The setup command runs once for the entire network, so its placeholders cannot refer to a current pod. */
@@ -38,18 +39,19 @@ const isInside = (path: string, folder: string): boolean =>
 /** Returns problems for a `copyTo` outside the volume, and for mounts that would collide with the setup result. */
 export function setupProblems(
   { setup, volume }: Pick<PodSection, "volume"> & { readonly setup?: z.output<typeof setupSchema> | undefined },
-  groups: readonly (readonly [place: string, pods: PodSection])[],
+  containers: readonly ContainerSection[],
 ): ValidationFinding[] {
   if (setup === undefined) return [];
-  const problems = groups.flatMap(([place, pods]): ValidationFinding[] =>
-    Object.entries({ files: Object.keys(pods.files), volume: [pods.volume?.path ?? ""] }).flatMap(([field, paths]) =>
-      paths
-        .filter((path) => isInside(path, setupPath))
-        .map((path) => ({
-          path: `${place}.${field}`,
-          rule: `${path} collides with the result of setup, which is mounted at ${setupPath}.`,
-          fix: `Use a path outside ${setupPath}.`,
-        })),
+  const problems = containers.flatMap(({ place, ...container }): ValidationFinding[] =>
+    Object.entries({ files: Object.keys(container.files), volume: [container.volume?.path ?? ""] }).flatMap(
+      ([field, paths]) =>
+        paths
+          .filter((path) => isInside(path, setupPath))
+          .map((path) => ({
+            path: `${place}.${field}`,
+            rule: `${path} collides with the result of setup, which is mounted at ${setupPath}.`,
+            fix: `Use a path outside ${setupPath}.`,
+          })),
     ),
   );
   const { copyTo } = setup;

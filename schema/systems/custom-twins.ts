@@ -2,16 +2,13 @@ import { z } from "zod";
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
 import { twinOrdinalsProblem, twinsOfSchema, type Validators, weightsSchema } from "../network/validators.ts";
+import { innerPathPattern } from "./custom-pods.ts";
 
 export const twinsSchema = z
   .strictObject({
     of: twinsOfSchema,
     share: z
-      .array(
-        z
-          .string()
-          .regex(/^(?!\/)(?!(.*\/)?\.\.?(\/|$)).*[^/]$/, { error: "a shared path is relative to the member's folder" }),
-      )
+      .array(z.string().regex(innerPathPattern, { error: "a shared path is relative to the member's folder" }))
       .min(1)
       .optional()
       .meta({

@@ -1,29 +1,28 @@
 import { z } from "zod";
 import { createUpgradeSchema } from "../actions/upgrades.ts";
-import { orMore, type ValidationFinding } from "../advice/fixes.ts";
+import type { ValidationFinding } from "../advice/fixes.ts";
 import { commonFaultKinds, volumeFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
 import { weightsSchema } from "../network/validators.ts";
 import { valueSizeSchema } from "../workload/value-sizes.ts";
 import { chainRequestsIn, chainSchema } from "./custom-chain.ts";
-import { fileSizeProblems, fileWarnings } from "./custom-files.ts";
 import {
-  builtImageName,
-  cpuLimitOf,
-  environment,
-  image,
-  type PodSection,
-  podFields,
-  portsFor,
-  programFields,
-  secretsOf,
-} from "./custom-pods.ts";
-import { programTextWarnings } from "./custom-program-warnings.ts";
+  containerImagesIn,
+  containerNamesIn,
+  containerProblems,
+  containersIn,
+  containersOf,
+  containerWarnings,
+  memberGroup,
+  neededSecretsIn,
+  podPortsOf,
+} from "./custom-containers.ts";
+import { builtImageName, cpuLimitOf, environment, image, podFields, portsFor, programFields } from "./custom-pods.ts";
 import { operationSchema, prepareSchema, roleSchema } from "./custom-requests.ts";
 import { setupProblems, setupSchema } from "./custom-setup.ts";
 import { membersSchema, twinProblems, twinsSchema, validatorsIn } from "./custom-twins.ts";
-import { defineSystem, keyDistribution, nodeSelectorTerms } from "./system.ts";
+import { defineSystem, keyDistribution, nodeSelectorTerms, secretPath } from "./system.ts";
 
 const operationName = z.string().regex(/^[a-z][a-z0-9_]{0,31}$/, {
   error: "a name is lower-case letters, digits and _, and begins with a letter",
@@ -38,6 +37,10 @@ const network = z
     system: z.literal("custom"),
     ...podFields,
     image,
+    pullSecret: secretPath.optional().meta({
+      description: "Secret with registry credentials, as <namespace>/<name>, for all pods that run your images.",
+      examples: ["default/registry"],
+    }),
     replicas: membersSchema,
     setup: setupSchema.optional(),
     weights: weightsSchema.optional(),
@@ -153,9 +156,9 @@ export const custom = defineSystem({
     })
     .prefault({})
     .meta({ description: "The keys and values that operations use." }),
-  client: ({ operations, ports, ready, role, connector, chain, prepare }) => ({
+  client: ({ operations, ports, containers, ready, role, connector, chain, prepare }) => ({
     operations,
-    ports: portsFor("TCP", ports),
+    ports: portsFor("TCP", podPortsOf({ ports, containers })),
     ready,
     role,
     connector,
@@ -169,11 +172,12 @@ export const custom = defineSystem({
   members: podCount,
   holders: (section) =>
     section.role === undefined ? { member: podCount(section) } : { leader: 1, follower: podCount(section) - 1 },
-  cpuLimit: cpuLimitOf,
-  secrets: (section) => secretsOf([section, ...Object.values(section.groups)]),
-  images: ({ image, groups, setup }) => [
+  containers: containerNamesIn,
+  cpuLimit: (section) => Math.max(...containersOf(section, memberGroup).map(cpuLimitOf)),
+  secrets: neededSecretsIn,
+  images: (section) => [
     ...new Set(
-      [image, ...Object.values(groups).map((group) => group.image), setup?.image].flatMap((one) =>
+      [...containerImagesIn(section), section.setup?.image].flatMap((one) =>
         typeof one === "object" ? [builtImageName(one)] : [],
       ),
     ),
@@ -183,23 +187,10 @@ export const custom = defineSystem({
     ...callProblems(section),
     ...transactionProblems(section),
     ...twinProblems(section),
-    ...setupProblems(section, podsIn(section)),
-    ...podsIn(section).flatMap(([place, { files }]) => fileSizeProblems(`${place}.files`, files)),
-    ...podsIn(section)
-      .filter(([, pods]) => cpuLimitOf(pods) < pods.cpu)
-      .map(([place, pods]) => ({
-        path: `${place}.cpuLimit`,
-        rule: `the limit of ${cpuLimitOf(pods)} cores is below the request of ${pods.cpu} in \`cpu\`.`,
-        fix: [{ [`${place}.cpuLimit`]: orMore(`${Math.round(1_000 * pods.cpu)}m`) }, "lower `cpu`"],
-      })),
+    ...setupProblems(section, containersIn(section)),
+    ...containerProblems(section),
   ],
-  warnings: (section) => [
-    ...podsIn(section).flatMap(([place, pods]) => [
-      ...programTextWarnings(place, pods),
-      ...fileWarnings(`${place}.files`, pods.files),
-    ]),
-    ...roundingWarnings(section),
-  ],
+  warnings: (section) => [...containerWarnings(section), ...roundingWarnings(section)],
 });
 
 /** The CEL library's own `bytes.json()` uses `JSON.parse`, and cannot be replaced. */
@@ -212,12 +203,6 @@ const roundingWarnings = (section: Section): ValidationFinding[] =>
       fix: "Write text.json(), which keeps them exact.",
     }));
 
-/** Returns the sections of all pod groups, with their paths. */
-const podsIn = (section: Section): (readonly [place: string, pods: PodSection])[] => [
-  ["network", section],
-  ...Object.entries(section.groups).map(([name, group]) => [`network.groups.${name}`, group] as const),
-];
-
 /** Returns every request that the `network` section defines, with its path. */
 const requestsIn = ({ role, operations, chain, prepare }: Section) => [
   ["prepare", prepare] as const,
@@ -229,17 +214,18 @@ const requestsIn = ({ role, operations, chain, prepare }: Section) => [
 /** Finds requests, readiness checks and metrics that have no TCP port. */
 function portProblems(section: Section): ValidationFinding[] {
   const named = [
-    ...podsIn(section).flatMap(([place, { ready, metrics, ports }]) => [
+    ...containersIn(section).flatMap(({ place, ready, metrics, ports }) => [
       [`${place}.ready`, ready, ports] as const,
       [`${place}.metrics`, metrics, ports] as const,
     ]),
-    ...requestsIn(section).map(([place, request]) => [`network.${place}`, request, section.ports] as const),
+    ...requestsIn(section).map(([place, request]) => [`network.${place}`, request, podPortsOf(section)] as const),
   ];
   return named.flatMap(([place, one, ports]): ValidationFinding[] => {
     const names = Object.keys(portsFor("TCP", ports));
     if (one === undefined || names.includes(one.port ?? names[0] ?? "")) return [];
     if (names.length === 0) {
-      return [{ path: place, rule: "it needs a TCP port, and all ports are UDP.", fix: "Add a TCP port to `ports`." }];
+      const found = Object.keys(ports).length === 0 ? "the container has no ports" : "all ports are UDP";
+      return [{ path: place, rule: `it needs a TCP port, and ${found}.`, fix: "Add a TCP port to `ports`." }];
     }
     const rule = Object.hasOwn(ports, one.port ?? "")
       ? `"${one.port}" is a UDP port, and a TCP port is required.`

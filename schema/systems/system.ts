@@ -168,6 +168,11 @@ export interface SystemDefinition<
    * Returns the maximum number of members that can hold each role at the same time. No member holds an omitted role.
    */
   readonly holders: (network: z.output<Network>) => Readonly<Record<string, number>>;
+  /**
+   * Returns the names of the containers that run the programs of a member, or of a pod of the named group, in the order
+   * of the pod spec. Faults and upgrades can name a container only if the system has this function.
+   */
+  readonly containers?: (network: z.output<Network>, group?: string) => readonly string[];
   /** Returns the highest CPU limit of a member's containers, in cores, or 0 if there is no limit. */
   readonly cpuLimit: (network: z.output<Network>) => number;
   /**
