@@ -56,8 +56,8 @@ function measure(weakness: Weakness, seed: number) {
     search.add(network.make(next));
     const finding = search.findings.get("lost-writes");
     if (finding === undefined) continue;
-    times.foundMs = Math.min(times.foundMs, search.history.spentMs);
-    if (finding.schedule.faults.length <= 2 && finding.counted.broke > 0) times.shortMs = search.history.spentMs;
+    times.foundMs = Math.min(times.foundMs, search.pastRuns.spentMs);
+    if (finding.schedule.faults.length <= 2 && finding.counted.broke > 0) times.shortMs = search.pastRuns.spentMs;
   }
   return times;
 }

@@ -9,7 +9,7 @@ import type { FaultSchedule } from "./schedule.ts";
  * replaying the results resumes an interrupted search.
  */
 export class FaultSearch {
-  readonly history = new SearchHistory();
+  readonly pastRuns = new SearchHistory();
   /** The latest state of each finding, by kind of failure. */
   readonly findings = new Map<string, SearchFinding>();
   /** The findings whose minimization has started. */
@@ -32,41 +32,41 @@ export class FaultSearch {
   /** Records the result of running the schedule in {@link next}. */
   add(result: SearchRun): void {
     this.#next = this.#steps.next(result);
-    for (const { run, schedule, seen } of this.history.runs) {
+    for (const { run, schedule, seen } of this.pastRuns.runs) {
       for (const { what, text } of seen.broken) {
         // New findings are recorded immediately, before their minimization starts.
         if (this.findings.has(what)) continue;
-        this.findings.set(what, { what, text, run, schedule, counted: this.history.count(schedule, what) });
+        this.findings.set(what, { what, text, run, schedule, counted: this.pastRuns.count(schedule, what) });
       }
     }
   }
 
   *#search(): SearchSteps<void> {
     const random = createSeededRandom(this.#plan.seed);
-    const { history: experience, findings } = this;
+    const { pastRuns, findings } = this;
     for (;;) {
       const open = this.#nextToMinimize();
       if (open !== undefined) {
         this.#minimized.add(open.what);
         const report = (finding: SearchFinding) => void findings.set(finding.what, finding);
-        yield* new ScheduleMinimizer(open.what, this.#plan, experience, report).minimize(open.sight);
+        yield* new ScheduleMinimizer(open.what, this.#plan, pastRuns, report).minimize(open.sight);
         continue;
       }
-      const schedule = generateSchedule(this.#plan, experience, random);
-      const isOver = experience.spentMs + schedule.measureMs + experience.overheadMs > this.#plan.forMs;
-      if (schedule.faults.length === 0 || (isOver && experience.runs.length > 0)) return;
-      experience.add(schedule, yield schedule);
+      const schedule = generateSchedule(this.#plan, pastRuns, random);
+      const isOver = pastRuns.spentMs + schedule.measureMs + pastRuns.overheadMs > this.#plan.forMs;
+      if (schedule.faults.length === 0 || (isOver && pastRuns.runs.length > 0)) return;
+      pastRuns.add(schedule, yield schedule);
     }
   }
 
   /** Returns a finding that has not been minimized yet, with the run that triggered it with the fewest faults. */
   #nextToMinimize() {
-    const [first] = this.history.runs.flatMap(({ seen }) =>
+    const [first] = this.pastRuns.runs.flatMap(({ seen }) =>
       seen.broken.filter(({ what }) => !this.#minimized.has(what)),
     );
     if (first === undefined) return undefined;
     const { what } = first;
-    const failingRuns = this.history.runs.filter(({ seen }) => seen.broken.some((broken) => broken.what === what));
+    const failingRuns = this.pastRuns.runs.filter(({ seen }) => seen.broken.some((broken) => broken.what === what));
     const [sight] = failingRuns.sort((a, b) => a.schedule.faults.length - b.schedule.faults.length);
     return sight && { what, sight };
   }

@@ -87,12 +87,12 @@ export async function runSearch(
   const search = restoreSearch(study, runs.record);
   const frame = baseExperiment(study.base.experiment, study.break);
   for (let next = search.next; next !== undefined; next = search.next) {
-    if (performance.now() + next.measureMs + search.history.overheadMs > endMs) {
+    if (performance.now() + next.measureMs + search.pastRuns.overheadMs > endMs) {
       dependencies.console.info("the time budget is used up; run the same command to continue");
       break;
     }
-    const leftMs = Math.max(0, study.break.for - search.history.spentMs);
-    const last = search.history.runs.at(-1);
+    const leftMs = Math.max(0, study.break.for - search.pastRuns.spentMs);
+    const last = search.pastRuns.runs.at(-1);
     const isUsable =
       last?.seen.conclusive === true && last.seen.broken.length === 0 && last.schedule.members === next.members;
     const text = `${formatSeconds(leftMs / 1000)} left: ${describeSchedule(next)}`;

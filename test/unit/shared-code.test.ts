@@ -33,6 +33,9 @@ test("shared code knows no system by name", async () => {
 const formats = [
   "schema/results/summary.ts",
   "schema/results/run-files.ts",
+  "schema/results/violation-names.ts",
+  "schema/checkers/measured-system.ts",
+  "schema/systems/system.ts",
   "schema/run/spec.ts",
   "schema/observe/observe.ts",
   "schema/observe/replication.ts",

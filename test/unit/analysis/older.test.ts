@@ -46,7 +46,7 @@ describe("the verdict that a run got", () => {
     await cutFile(folder, "spec.json");
     const analysis = await analyse(folder);
     await writeReports(folder, analysis);
-    expect(analysis).toMatchObject({ summary: { verdict: "pass" }, anew: { verdict: "invalid" } });
+    expect(analysis).toMatchObject({ summary: { verdict: "pass" }, recomputed: { verdict: "invalid" } });
     expect(await bytesOf(folder)).toEqual(before);
   });
 
@@ -57,7 +57,7 @@ describe("the verdict that a run got", () => {
     await rm(join(folder, "summary.json"));
     const earlier: Summary = { ...summary, verdict: "pass", valid: true, reasons: [] };
     await writeFile(join(folder, "summary.json"), JSON.stringify(earlier));
-    expect(await analyse(folder)).toMatchObject({ summary: earlier, anew: summary });
+    expect(await analyse(folder)).toMatchObject({ summary: earlier, recomputed: summary });
     expect(JSON.parse(await readFile(join(folder, "summary.json"), "utf8"))).toEqual(earlier);
     expect((await readRunRecord(folder)).against).toEqual([]);
   });

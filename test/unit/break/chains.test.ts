@@ -30,7 +30,7 @@ async function search(settings: Record<string, string>, weaknesses: Record<strin
   for (let next = found.next; next !== undefined; next = found.next) found.add(network.make(next));
   return {
     found,
-    schedules: found.history.runs.map(({ schedule }) => schedule),
+    schedules: found.pastRuns.runs.map(({ schedule }) => schedule),
     frame: baseExperiment(experiment, { choices, recover: 60_000 }),
   };
 }
@@ -58,7 +58,7 @@ test("the first run separates the twins, and a fork is shortened to that partiti
   const fork: Weakness = (faults) =>
     faults.find(({ name, atMs, backMs }) => name === "partition twins" && backMs - atMs > 7_000)?.atMs;
   const { found } = await search(withTwins("[0, 1]"), { "forked-chain": fork }, 10);
-  expect(found.history.runs[0]?.seen.broken).toHaveLength(1);
+  expect(found.pastRuns.runs[0]?.seen.broken).toHaveLength(1);
   expect(found.findings.get("forked-chain")?.schedule.faults.map((fault) => writtenFault(fault))).toEqual([
     { at: "3s", for: "10s", kind: "partition", links: "twins" },
   ]);

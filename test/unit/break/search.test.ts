@@ -108,15 +108,17 @@ test("faults that broke the network in each of eight runs happen once", () => {
 test("nothing is found where nothing breaks, and the time is used", () => {
   const found = search(new SimulatedFaults({}, 1), planFor(1, 20));
   expect(found.findings.size).toBe(0);
-  expect(found.history.spentMs).toBeGreaterThan(17 * 60_000);
-  expect(new Set(found.history.runs.map(({ schedule }) => scheduleKey(schedule))).size).toBe(found.history.runs.length);
+  expect(found.pastRuns.spentMs).toBeGreaterThan(17 * 60_000);
+  expect(new Set(found.pastRuns.runs.map(({ schedule }) => scheduleKey(schedule))).size).toBe(
+    found.pastRuns.runs.length,
+  );
 });
 
 test("runs of a busy machine say nothing, and their faults are tried again", () => {
   const isBusy = (run: number): boolean => run < 3;
   const cut: Weakness = (faults) => faults.find(({ name }) => name === "partition leader")?.atMs;
   const found = search(new SimulatedFaults({ "no-recovery": cut }, 2, isBusy), planFor(2, 20));
-  const { runs } = found.history;
+  const { runs } = found.pastRuns;
   expect(runs.slice(0, 3).every(({ seen }) => !seen.conclusive && seen.broken.length === 0)).toBe(true);
   expect(found.findings.get("no-recovery")?.counted.inconclusive).toBe(0);
 });
@@ -125,18 +127,18 @@ test("the same results lead to the same runs, so that a search goes on wherever 
   const network = new SimulatedFaults({ "lost-writes": secondKill }, 3);
   const whole = search(network, planFor(3, 20));
   const again = new FaultSearch(planFor(3, 20));
-  const asked = whole.history.runs.map((run) => {
+  const asked = whole.pastRuns.runs.map((run) => {
     const { next } = again;
     again.add(run);
     return next as FaultSchedule;
   });
-  expect(asked.map(scheduleKey)).toEqual(whole.history.runs.map(({ schedule }) => scheduleKey(schedule)));
+  expect(asked.map(scheduleKey)).toEqual(whole.pastRuns.runs.map(({ schedule }) => scheduleKey(schedule)));
   expect(again.next).toBeUndefined();
   expect([...again.findings]).toEqual([...whole.findings]);
 });
 
 test("followers get a fair share of the faults, and pairs are not repeated while others are untried", () => {
-  const rows = search(new SimulatedFaults({}, 1), planFor(1, 15)).history.runs.map(({ schedule }) => schedule.faults);
+  const rows = search(new SimulatedFaults({}, 1), planFor(1, 15)).pastRuns.runs.map(({ schedule }) => schedule.faults);
   const hits = (role: string): number => rows.flat().filter(({ choice }) => choice.name.includes(role)).length;
   expect(hits("follower")).toBeGreaterThan(hits("leader") / 3);
   const pairs = rows.flatMap((row) =>
@@ -148,7 +150,7 @@ test("followers get a fair share of the faults, and pairs are not repeated while
 });
 
 test("the run after a finding repeats the last fault before the damage, with the one before it", () => {
-  const { runs } = search(new SimulatedFaults({ "lost-writes": secondKill }, 1), planFor(1, 60)).history;
+  const { runs } = search(new SimulatedFaults({ "lost-writes": secondKill }, 1), planFor(1, 60)).pastRuns;
   const next = runs[runs.findIndex(({ seen }) => seen.broken.length > 0) + 1];
   expect(next?.schedule.faults).toHaveLength(2);
   expect(next?.schedule.faults[1]?.choice.name).toBe("kill leader");

@@ -32,7 +32,7 @@ test("what a command says and learns can be read while it runs, and its last wor
   while (statuses.length > 0) await conductor.status();
   await expect.poll(() => reader.read().then(() => reader.progress.status?.nowMs)).toBe(statusAfter(16).nowMs);
   expect(reader.progress).toMatchObject({
-    remarks: [{ text: "öffne den Stack" }],
+    messages: [{ text: "öffne den Stack" }],
     doing: "3 resources done",
     spec: journaledSpec,
     status: statusAfter(16),

@@ -56,5 +56,7 @@ test("requests of the command itself go directly where Node heeds the proxy", as
   const answer = async (first: string) =>
     (await execute(process.execPath, ["--input-type=module", "-e", script(first)], { env })).stdout;
   expect(await answer("")).toBe("none");
-  expect(await answer('import { requestDirectly } from "./toolchain/proxy.ts"; requestDirectly();')).toBe("direct");
+  expect(await answer('import { disableGlobalProxy } from "./toolchain/proxy.ts"; disableGlobalProxy();')).toBe(
+    "direct",
+  );
 });

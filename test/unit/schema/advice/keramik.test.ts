@@ -78,7 +78,7 @@ test.each(mistakes)("%#: what is said helps", (wrong, says, mended) => {
 test("every error text of schema/keramik has an example here", () => {
   const told = mistakes.flatMap(([wrong]) => toldOf(wrong)).map(({ rule }) => rule);
   const missing = errorTexts("schema/keramik")
-    .filter(({ place }) => !/(changes|missing-network)\.ts/.test(place)) // about what a command is given, with tests of their own
+    .filter(({ place }) => !/(overrides|missing-network)\.ts/.test(place)) // about what a command is given, with tests of their own
     .filter(({ pattern }) => !pattern.test("it is ignored: this run uses the Simulation in a.yaml.")) // of two files
     .filter(({ pattern }) => !told.some((rule) => pattern.test(rule)));
   expect(missing.map(({ place, pattern }) => `${place} ${pattern.source}`)).toEqual([]);
