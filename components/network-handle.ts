@@ -30,7 +30,7 @@ export interface ComponentArgs<Described> {
 export interface NetworkHandle {
   readonly system: string;
   readonly namespace: pulumi.Output<string>;
-  /** The members that serve operations, in ordinal order. */
+  /** The members that serve operations and the pods of the groups that the experiment uses, in ordinal order. */
   readonly endpoints: pulumi.Output<readonly Endpoint[]>;
   /**
    * The information that the conductor needs to scale the network. Present only if the membership can change at run

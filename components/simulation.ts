@@ -3,7 +3,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { dataRecordName } from "../schema/actions/upgrades.ts";
 import type { Experiment } from "../schema/experiment.ts";
 import { keepsLogs } from "../schema/logs/log-format.ts";
+import { withoutGroupPods } from "../schema/network/groups.ts";
 import { declaredZones, readsZoneLabels } from "../schema/placement/declared-zones.ts";
+import { endpointGroups, groupPodCount } from "../schema/placement/endpoint-groups.ts";
 import { type Endpoint, holdName } from "../schema/run/spec.ts";
 import { systemOf } from "../schema/systems/index.ts";
 import type { ClusterTarget } from "./cluster-target.ts";
@@ -127,6 +129,7 @@ export class Simulation extends pulumi.ComponentResource {
       { ...inside, transformations: additions },
     );
     const members = systemOf(experiment.network).members(experiment.network);
+    const endpointCount = members + groupPodCount(experiment);
     const conductor = new Conductor(
       "conductor",
       {
@@ -134,7 +137,7 @@ export class Simulation extends pulumi.ComponentResource {
         namespace,
         target,
         network,
-        members,
+        members: endpointCount,
         rootSecret,
         keepsLogs: keepsLogs(experiment),
         wipes: faultsNeed(experiment, "volume-deletion"),
@@ -158,7 +161,7 @@ export class Simulation extends pulumi.ComponentResource {
               target,
               conductor,
               network,
-              members,
+              members: endpointCount,
               changesNodes: changesNodes(experiment),
             },
             { parent: this },
@@ -187,14 +190,14 @@ export class Simulation extends pulumi.ComponentResource {
 
     this.namespace = namespace.created;
     this.conductor = { service: conductorName, port: conductorPort };
-    const zones = declaredZones(experiment, members);
+    const zones = declaredZones(experiment, members, endpointGroups(experiment));
     this.members = network.endpoints.apply((all) =>
       all.map((member) => (zones?.has(member.ordinal) ? { ...member, zone: zones.get(member.ordinal) } : member)),
     );
     this.readyReplicas = pulumi
       .all(network.ready.filter((one) => k8s.apps.v1.StatefulSet.isInstance(one)).map(({ status }) => status))
       .apply((sets) => sets.reduce((sum, status) => sum + (status?.readyReplicas ?? 0), 0));
-    this.endpoints = network.endpoints.apply((members) => members.map((member) => member.url));
+    this.endpoints = network.endpoints.apply((all) => withoutGroupPods(all).map((member) => member.url));
     this.registerOutputs({ namespace: this.namespace, endpoints: this.endpoints });
   }
 }

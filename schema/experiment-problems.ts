@@ -14,24 +14,33 @@ import { linkProblems, memberSelectionProblems } from "./links/problems.ts";
 import { logProblems, logWarnings } from "./logs/problems.ts";
 import { objectiveProblems, objectiveWarnings } from "./objectives/problems.ts";
 import { analyzePromql } from "./observe/promql.ts";
-import { placementProblems, withDeclaredZones } from "./placement/declared-zones.ts";
+import { placementProblems, withOrdinals } from "./placement/declared-zones.ts";
+import {
+  type ExperimentWithOrdinals,
+  groupPodCount,
+  groupSelectorProblems,
+  withGroupOrdinals,
+} from "./placement/endpoint-groups.ts";
 import { type AnySystem, systemOf } from "./systems/index.ts";
 
 /** Returns the problems that involve several fields of an experiment that has passed schema validation. */
 export function crossFieldProblems(written: Experiment): Problem[] {
   const system = systemOf(written.network);
   const misplaced = placementProblems(written, system.members(written.network));
-  const experiment = misplaced.length > 0 ? written : withDeclaredZones(written, system.members(written.network));
+  const experiment =
+    misplaced.length > 0 ? withGroupOrdinals(written) : withOrdinals(written, system.members(written.network));
+  const pods = { ...membersOf(written, system), groupPods: groupPodCount(written) };
   const { network, workload, faults, actions } = experiment;
   const findings = [
     ...misplaced,
+    ...groupSelectorProblems(written),
     ...system.problems(network),
     ...system.loadProblems(network, workload),
     ...(system.faultProblems?.(network, faults) ?? []),
     ...faults.flatMap((fault, index) => [
       ...timeProblems(faultOccurrences(fault).at(-1) ?? fault, `faults[${index}]`, workload.phases),
       ...eventProblems(fault, index, system, workload),
-      ...targetProblems(experiment, system, index),
+      ...targetProblems(experiment, system, pods, index),
     ]),
     ...actionProblems({ network, actions, members: system.members(network), resizable: system.resizable }),
     ...actions.flatMap((action, index) => timeProblems(action, `actions[${index}]`, workload.phases)),
@@ -39,7 +48,7 @@ export function crossFieldProblems(written: Experiment): Problem[] {
     ...requestProblems(experiment, system),
     ...linkResizeProblems(experiment),
     ...stageProblems(workload),
-    ...(network.links === undefined ? [] : linkProblems("all", membersOf(experiment, system), "network.links")),
+    ...(network.links === undefined ? [] : linkProblems("all", pods, "network.links")),
     ...lateStartProblems(faults, system.members(network)),
     ...groupFaultsByTrigger(faults).flatMap((timeline) => faultOverlapProblems(timeline, system.members(network))),
     ...objectiveProblems(experiment, system),
@@ -51,7 +60,7 @@ export function crossFieldProblems(written: Experiment): Problem[] {
   return findings.map(toProblem);
 }
 
-type Fault = Experiment["faults"][number];
+type Fault = ExperimentWithOrdinals["faults"][number];
 
 /** Returns a problem if a fault or action starts or ends after the measure phase. */
 function timeProblems(
@@ -137,10 +146,14 @@ const membersOf = ({ network }: Experiment, system: AnySystem) => ({
 });
 
 /** Returns a problem if a fault would target no member or have no effect. */
-function targetProblems(experiment: Experiment, system: AnySystem, index: number): ValidationFinding[] {
+function targetProblems(
+  experiment: ExperimentWithOrdinals,
+  system: AnySystem,
+  network: Parameters<typeof linkProblems>[1],
+  index: number,
+): ValidationFinding[] {
   const fault = experiment.faults[index] as Fault;
   const place = `faults[${index}]`;
-  const network = membersOf(experiment, system);
   if ("links" in fault && typeof fault.links === "object" && "alternate" in fault.links && fault.repeat === undefined) {
     const fix = { [`${place}.repeat`]: { every: `${fault.for}ms`, times: 2 } };
     return [{ path: `${place}.links`, rule: "the copies alternate only if the fault repeats.", fix }];

@@ -52,6 +52,7 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
   const network: D["network"] = definition.network;
   const parameters: D["parameters"] = definition.parameters;
   const { upgrade = imageUpgradeSchema } = definition as D & Partial<Pick<AnySystem, "upgrade">>;
+  const hasGroups = "groups" in definition;
   const schema = z.strictObject({
     schema: z.literal(experimentSchemaVersion, {
       error: (issue) => `${JSON.stringify(issue.input)} is not a version this program reads`,
@@ -88,7 +89,7 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
       })
       .meta({ description: "The load to send to the network." }),
     faults: z
-      .array(faultSchema(definition.roles, definition.faults, definition.validators))
+      .array(faultSchema(definition.roles, definition.faults, definition.validators, hasGroups))
       .max(256)
       .default([])
       .meta({ description: "Faults to inject during the run." }),
@@ -105,7 +106,7 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
         "End the run as soon as a checker sees a violation during the load, such as a fork. Lost writes are detected only after the load.",
     }),
     actions: z
-      .array(actionSchema(upgrade, requestActionSchema(definition.roles)))
+      .array(actionSchema(upgrade, requestActionSchema(definition.roles, hasGroups)))
       .max(64)
       .default([])
       .meta({

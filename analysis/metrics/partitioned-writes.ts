@@ -1,4 +1,5 @@
 import { linksOf } from "../../schema/links/link-set.ts";
+import { withoutGroupPods } from "../../schema/network/groups.ts";
 import type { FaultEvidence, RunSpec } from "../../schema/run/spec.ts";
 import { FloatList } from "./numbers.ts";
 import { pickRows, type Rows } from "./rows.ts";
@@ -27,7 +28,7 @@ export function minorityPartitionsOf(
   faults: readonly FaultEvidence[],
   { endpoints, members = endpoints.length }: Pick<RunSpec, "endpoints" | "members">,
 ): MinorityPartition[] {
-  const all = endpoints.filter(({ ordinal }) => ordinal < members);
+  const all = withoutGroupPods(endpoints).filter(({ ordinal }) => ordinal < members);
   return faults.flatMap(({ actedAtMs, healedAtMs, shape, ...fault }) => {
     const links = linksOf(fault);
     if (actedAtMs === null || links === undefined || shape?.cut !== true) return [];

@@ -1,10 +1,12 @@
+import { withoutGroupPods } from "../../schema/network/groups.ts";
 import type { PodRecord } from "../../schema/network/member-pods.ts";
 import { declaredZones } from "../../schema/placement/declared-zones.ts";
+import { endpointGroups } from "../../schema/placement/endpoint-groups.ts";
 import type { MemberLocation } from "../../schema/placement/zones.ts";
 import type { RunData } from "../results/read-run.ts";
 
 /**
- * A pod of the network with its node and zone. `ordinal` is null for a pod that is not a member, such as a bootnode.
+ * A pod of the network with its node and zone. `ordinal` is null for a pod that is not an endpoint, such as a bootnode.
  */
 export type PlacedRecord = PodRecord & MemberLocation & { readonly ordinal: number | null };
 
@@ -16,7 +18,9 @@ export function placementOf({
   environment,
 }: Pick<RunData, "spec" | "experiment" | "conductor" | "environment">): PlacedRecord[] {
   const ordinals = new Map(spec?.endpoints.map(({ pod, ordinal }) => [pod, ordinal]));
-  const declared = declaredZones(experiment ?? {}, ordinals.size);
+  const members = withoutGroupPods(spec?.endpoints ?? []).length;
+  const groups = experiment && members < ordinals.size ? endpointGroups(experiment) : [];
+  const declared = declaredZones(experiment ?? {}, members, groups);
   const labelled = new Map(environment?.nodes.map(({ name, zone }) => [name, zone]));
   return (conductor?.members?.pods ?? []).map((record) => {
     const ordinal = ordinals.get(record.pod) ?? null;

@@ -14,6 +14,7 @@ import type { ProgramPlace } from "../network-component.ts";
 import type { NetworkArgs, NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
 import { type CustomNetworkSection, endpointsOf, type GroupPlan, planGroups, planSetup } from "./custom-plan.ts";
+import { planGroupEndpoints } from "./group-endpoints.ts";
 import {
   configMapDataOf,
   filesHashOf,
@@ -89,12 +90,14 @@ export class CustomNetwork extends pulumi.ComponentResource {
       egress: [toDns, { to: [network], ports: [...tcpPorts, ...udpPorts] }],
     });
 
+    const memberPorts = Object.values(members.ports);
+    const ofGroups = planGroupEndpoints(experiment, groups);
     this.handle = {
       system: "custom",
       namespace: namespace.created,
-      endpoints: pulumi.output(endpointsOf(members, experiment.network)),
+      endpoints: pulumi.output([...endpointsOf(members, experiment.network), ...ofGroups.endpoints]),
       podSelector: program.selector,
-      servicePorts: Object.values(members.ports),
+      servicePorts: [...memberPorts, ...new Set(ofGroups.ports.filter((port) => !memberPorts.includes(port)))],
       scrapeTargets: groups.flatMap((group) => scrapeTargetsOf(program, group)),
       ready: [...sets, ...started],
     };

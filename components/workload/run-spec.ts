@@ -11,8 +11,10 @@ import { linkFaults, shapeOf } from "../../schema/faults/link-faults.ts";
 import { type AwaitedEvent, faultOccurrences } from "../../schema/faults/timing.ts";
 import { planProfile } from "../../schema/links/profiles.ts";
 import { keepsLogs, logLimitBytes } from "../../schema/logs/log-format.ts";
+import { withoutGroupPods } from "../../schema/network/groups.ts";
 import { promqlExpressionsOf } from "../../schema/observe/observe.ts";
-import { withDeclaredZones } from "../../schema/placement/declared-zones.ts";
+import { withOrdinals } from "../../schema/placement/declared-zones.ts";
+import { type ExperimentWithOrdinals, endpointGroups } from "../../schema/placement/endpoint-groups.ts";
 import {
   type Endpoint,
   type PlannedFault,
@@ -46,11 +48,12 @@ export interface RunDeployment {
 
 /** Builds the specification of one run, which the drivers and the conductor read. */
 export function planRun(written: Experiment, run: string, place: RunDeployment): RunSpec {
-  const experiment = withDeclaredZones(written, systemOf(written.network).members(written.network));
+  const experiment = withOrdinals(written, systemOf(written.network).members(written.network));
   const { workload, actions } = experiment;
   const faults = experiment.faults.flatMap((fault) => faultOccurrences(fault).map(resolveAlternatingLinks));
   const checkers = addedCheckersOf(systemOf(experiment.network)).map(({ name }) => name);
   const expressions = requiredExpressions(experiment);
+  const groups = endpointGroups(written).map(({ name, client }) => [name, client]);
   return {
     schema: runSpecVersion,
     run,
@@ -67,7 +70,11 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
     },
     timeoutMs: workload.timeout,
     afterLoadMs: afterLoadMs(experiment),
-    parameters: { ...workload.parameters, ...systemOf(experiment.network).client?.(experiment.network) },
+    parameters: {
+      ...workload.parameters,
+      ...systemOf(experiment.network).client?.(experiment.network),
+      ...(groups.length > 0 && { groups: Object.fromEntries(groups) }),
+    },
     endpoints: [...place.endpoints],
     pods: { namespace: place.namespace, selector: { ...place.podSelector } },
     faults: [
@@ -93,13 +100,15 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
 
 /** Converts the experiment's actions to the form that the conductor executes, in execution order. */
 function planActions(
-  experiment: Experiment,
+  experiment: ExperimentWithOrdinals,
   { endpoints, programOf }: RunDeployment,
   firstIndex: number,
 ): PlannedFault[] {
   const { network, actions } = experiment;
   const { isOtherProgram = () => false } = systemOf(network);
-  const pods = endpoints.filter((member) => !isOtherProgram(member)).map(({ pod }) => pod);
+  const pods = withoutGroupPods(endpoints)
+    .filter((member) => !isOtherProgram(member))
+    .map(({ pod }) => pod);
   const before = [versionText(network)];
   return sortActionsByTime(actions).map(({ at: atMs, when, reconfigure, upgrade, request }, place) => {
     const start = { index: firstIndex + place, atMs, ...(when && { when }) };
@@ -204,13 +213,15 @@ function profileOf({ network: { links } }: Experiment, { endpoints }: RunDeploym
 const planEvent = (event: AwaitedEvent, writes: readonly string[]): NonNullable<PlannedFault["when"]> =>
   "writes" in event ? { operations: [...writes], succeeded: event.writes } : event;
 
+type Fault = ExperimentWithOrdinals["faults"][number];
+
 /** Resolves which of its two member groups an alternating link fault isolates in the given repetition. */
-function resolveAlternatingLinks(fault: Experiment["faults"][number], turn: number): Experiment["faults"][number] {
+function resolveAlternatingLinks(fault: Fault, turn: number): Fault {
   if (!("links" in fault) || typeof fault.links !== "object" || !("alternate" in fault.links)) return fault;
   return { ...fault, links: { isolate: turn % 2 === 0 ? fault.links.isolate : fault.links.alternate } };
 }
 
-function planFault(fault: Experiment["faults"][number], index: number, experiment: Experiment): PlannedFault {
+function planFault(fault: Fault, index: number, experiment: ExperimentWithOrdinals): PlannedFault {
   const { writes } = systemOf(experiment.network);
   const start = { atMs: fault.at, ...(fault.when && { when: planEvent(fault.when, writes) }) };
   if ("links" in fault) {
@@ -222,13 +233,13 @@ function planFault(fault: Experiment["faults"][number], index: number, experimen
   return { index, kind, ...start, ...parameters, target: planTarget(target, index, experiment) };
 }
 
-type MemberFault = Extract<Experiment["faults"][number], { readonly target: unknown }>;
+type MemberFault = Extract<Fault, { readonly target: unknown }>;
 
 /**
  * Resolves a `share` target to ordinals, chosen by the seed. Members that another fault targets explicitly are chosen
  * last.
  */
-function planTarget(target: MemberFault["target"], index: number, { network, seed, faults }: Experiment) {
+function planTarget(target: MemberFault["target"], index: number, { network, seed, faults }: ExperimentWithOrdinals) {
   if (!("share" in target)) return { ...target };
   const members = systemOf(network).members(network);
   const named = new Set(

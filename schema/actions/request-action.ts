@@ -18,10 +18,10 @@ export const singleRequestSchema = z
   .superRefine((written, context) => checkRequest(written, context, headLanguage));
 
 /** Returns the schema of an action's `request` field for a system with the given roles. */
-export const requestActionSchema = (roles: readonly [string, ...string[]]) =>
+export const requestActionSchema = (roles: readonly [string, ...string[]], hasGroups = false) =>
   singleRequestSchema
     .safeExtend({
-      target: targetSchema(roles).meta({ description: "Members that receive the request." }),
+      target: targetSchema(roles, undefined, hasGroups).meta({ description: "Members that receive the request." }),
       timeout: durationSchema({ min: "10ms", max: "1m" })
         .prefault("10s")
         .meta({ description: "Time to wait for each response. The request is never resent." }),

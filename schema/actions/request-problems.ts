@@ -1,10 +1,10 @@
 import { z } from "zod";
 import { collectFindings, orMore, type ValidationFinding } from "../advice/fixes.ts";
-import type { Experiment } from "../experiment.ts";
-import { faultTraits, shareMemberCount, targetMemberCount, type WrittenTarget } from "../faults/faults.ts";
-import { recoveredAtMs } from "../faults/overlaps.ts";
+import { faultTraits, type WrittenTarget } from "../faults/faults.ts";
+import { hitMemberCount, recoveredAtMs } from "../faults/overlaps.ts";
 import { faultOccurrences } from "../faults/timing.ts";
 import { memberSelectionProblems } from "../links/problems.ts";
+import type { ExperimentWithOrdinals } from "../placement/endpoint-groups.ts";
 import type { AnySystem } from "../systems/index.ts";
 
 /** The ports and the connector that a request can refer to. Only custom networks have them. */
@@ -15,17 +15,17 @@ const clientSchema = z.object({
 
 /** Returns a problem for each request action that cannot be sent or cannot get a response. */
 export function requestProblems(
-  { network, workload, actions, faults }: Experiment,
+  { network, workload, actions, faults }: ExperimentWithOrdinals,
   system: AnySystem,
 ): ValidationFinding[] {
   const members = system.members(network);
   const { ports, connector } = clientSchema.parse(network.system === "custom" ? system.client?.(network) : {});
-  const isAll = (target: WrittenTarget) =>
-    ("share" in target ? shareMemberCount(target.share, members) : targetMemberCount(target)) >= members;
+  const covers = (all: WrittenTarget, some: WrittenTarget) =>
+    hitMemberCount(all, members) >= members && hitMemberCount(some, members) > 0;
   const intersect = (one: WrittenTarget, other: WrittenTarget) =>
     "ordinals" in one && "ordinals" in other
       ? one.ordinals.some((ordinal) => other.ordinals.includes(ordinal))
-      : isAll(one) || isAll(other);
+      : covers(one, other) || covers(other, one);
   return actions.flatMap(({ at, when, request }, index) => {
     if (request === undefined) return [];
     const path = `actions[${index}].request`;

@@ -1,6 +1,7 @@
 import { sortActionsByTime } from "../actions/actions.ts";
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
+import type { ExperimentWithOrdinals } from "../placement/endpoint-groups.ts";
 import type { AnySystem } from "../systems/index.ts";
 import { type BlockEvent, isBlockEvent } from "./timing.ts";
 
@@ -46,7 +47,7 @@ function isOrderedAfter(one: BlockEvent | undefined, before: BlockEvent | undefi
  * trigger. Overlaps between groups are detected later, from the evidence. To preserve the indexes of the file, each
  * group replaces the faults of other groups with an empty link fault, which never conflicts.
  */
-export function groupFaultsByTrigger(faults: Experiment["faults"]) {
+export function groupFaultsByTrigger(faults: ExperimentWithOrdinals["faults"]) {
   const blockOf = ({ when }: (typeof faults)[number]) => (isBlockEvent(when) ? JSON.stringify(when) : undefined);
   return [...new Set(faults.map(blockOf))].map((block) =>
     faults.map((fault) => (blockOf(fault) !== block ? { links: [] } : { ...fault, at: block ? 0 : fault.at })),

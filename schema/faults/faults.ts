@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { groupSelectorSchema } from "../network/groups.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
 import { type Validators, validatorTargets } from "../network/validators.ts";
 import { type TopologySelector, topologySelectorSchemas } from "../placement/zones.ts";
@@ -14,8 +15,8 @@ const count = z
   .default(1)
   .meta({ description: "Number of members with this role, chosen by the experiment's seed.", unit: "members" });
 
-/** The members that a fault targets: by role, by ordinal, as a share of all members, or by node or zone. */
-export const targetSchema = (roles: readonly [string, ...string[]], validators?: Validators) =>
+/** The members that a fault targets: by role, by ordinal, as a share of all members, by node or zone, or by group. */
+export const targetSchema = (roles: readonly [string, ...string[]], validators?: Validators, hasGroups = false) =>
   z.union(
     [
       z.strictObject({
@@ -45,9 +46,10 @@ export const targetSchema = (roles: readonly [string, ...string[]], validators?:
         .transform(({ ordinal }) => ({ ordinals: [ordinal] })),
       ...validatorTargets(validators, 1),
       ...topologySelectorSchemas,
+      ...(hasGroups ? [groupSelectorSchema] : []),
     ],
     {
-      error: `a target is {role: ${roles.join(" | ")}, count: 1}, {ordinals: [0]}, {share: 1}, {node: {of: 0}} or {zone: a}`,
+      error: `a target is {role: ${roles.join(" | ")}, count: 1}, {ordinals: [0]}, {share: 1}, ${hasGroups ? "{group: sentry}, " : ""}{node: {of: 0}} or {zone: a}`,
     },
   );
 
@@ -136,12 +138,13 @@ export const faultSchema = (
   roles: readonly [string, ...string[]],
   kinds: readonly MemberFaultKind[],
   validators?: Validators,
+  hasGroups = false,
 ) => {
   type Schema = { [Kind in MemberFaultKind]: ReturnType<typeof memberFault<Kind>> }[MemberFaultKind];
-  const target = targetSchema(roles, validators);
+  const target = targetSchema(roles, validators, hasGroups);
   const schemas = kinds.map((kind) => memberFault(kind, target)) as unknown as [Schema, ...Schema[]];
   return z
-    .discriminatedUnion("kind", [...schemas, ...linkFaultSchemas(roles, validators)], {
+    .discriminatedUnion("kind", [...schemas, ...linkFaultSchemas(roles, validators, hasGroups)], {
       error: ({ input }) => {
         if (typeof input !== "object" || input === null) return undefined;
         const { kind } = input as { readonly kind?: unknown };

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { type LinkShape, linkPatterns, unshapedLink } from "../links/links.ts";
+import { groupSelectorSchema } from "../network/groups.ts";
 import { twinLinks, type Validators, validatorTargets } from "../network/validators.ts";
 import { topologySelectorSchemas } from "../placement/zones.ts";
 import { bitRateSchema, durationSchema } from "../units.ts";
@@ -10,8 +11,28 @@ type Roles = readonly [string, ...string[]];
 
 const share = z.number().min(0.001).max(1);
 
+const byOrdinals = z.strictObject({
+  ordinals: z
+    .array(z.int().min(0).max(9_999))
+    .min(1)
+    .meta({ description: "Members by their ordinals.", examples: [[0, 2]] }),
+});
+
+/** Returns the schemas of the link ends that can contain the pods of groups. */
+const groupEndSchemas = (validators?: Validators) => [
+  groupSelectorSchema,
+  z
+    .array(z.union([byOrdinals, groupSelectorSchema, ...validatorTargets(validators)]))
+    .min(1)
+    .max(64)
+    .meta({
+      description: "Members and pods of groups that form one end together.",
+      examples: [[{ ordinals: [0, 1] }, { group: "sentry", ordinals: [0] }]],
+    }),
+];
+
 /** Returns the schema that selects the members at one end of the affected links. */
-const linkEndSchema = (roles: Roles, validators?: Validators) =>
+const linkEndSchema = (roles: Roles, validators?: Validators, hasGroups = false) =>
   z.union([
     z.strictObject({
       role: z.enum(roles).meta({ description: "Role held when the fault starts.", examples: [roles[0]] }),
@@ -20,23 +41,19 @@ const linkEndSchema = (roles: Roles, validators?: Validators) =>
         unit: "members",
       }),
     }),
-    z.strictObject({
-      ordinals: z
-        .array(z.int().min(0).max(9_999))
-        .min(1)
-        .meta({ description: "Members by their ordinals.", examples: [[0, 2]] }),
-    }),
+    byOrdinals,
     z.strictObject({
       share: share.meta({ description: "Share of all members, drawn by the experiment's seed.", examples: [0.3] }),
     }),
     z.literal("others").meta({ description: "All members that are not at the other end." }),
     ...validatorTargets(validators),
     ...topologySelectorSchemas,
+    ...(hasGroups ? groupEndSchemas(validators) : []),
   ]);
 
 /** Returns the schema that selects the links that a fault affects. */
-const linksSchema = (roles: Roles, validators?: Validators) => {
-  const end = linkEndSchema(roles, validators);
+const linksSchema = (roles: Roles, validators?: Validators, hasGroups = false) => {
+  const end = linkEndSchema(roles, validators, hasGroups);
   return z
     .union(
       [
@@ -53,7 +70,7 @@ const linksSchema = (roles: Roles, validators?: Validators) => {
         ...twinLinks(validators),
       ],
       {
-        error: `links are ${linkPatterns.join(", ")}, {isolate: …}, {between: […, …]} or {from: …, to: …}, where an end is {role: ${roles.join(" | ")}}, {ordinals: [0, 2]}, {share: 0.3}, {node: {of: 0}}, {zone: a} or others`,
+        error: `links are ${linkPatterns.join(", ")}, {isolate: …}, {between: […, …]} or {from: …, to: …}, where an end is {role: ${roles.join(" | ")}}, {ordinals: [0, 2]}, {share: 0.3}, ${hasGroups ? "{group: sentry}, a list of ordinals and groups, " : ""}{node: {of: 0}}, {zone: a} or others`,
       },
     )
     .prefault("all")
@@ -165,9 +182,9 @@ function linkFault<Kind extends LinkFaultKind>(kind: Kind, links: ReturnType<typ
 }
 
 /** Returns the schemas of all link faults for a system with the given roles. */
-export function linkFaultSchemas(roles: Roles, validators?: Validators) {
+export function linkFaultSchemas(roles: Roles, validators?: Validators, hasGroups = false) {
   type Schema = { [Kind in LinkFaultKind]: ReturnType<typeof linkFault<Kind>> }[LinkFaultKind];
-  const links = linksSchema(roles, validators);
+  const links = linksSchema(roles, validators, hasGroups);
   return linkFaultKinds.map((kind) => linkFault(kind, links)) as unknown as [Schema, ...Schema[]];
 }
 

@@ -29,8 +29,13 @@ export const recoveredAtMs = (fault: Pick<Fault, "at" | "for">): number => fault
 export const faultsOverlap = (one: Pick<Fault, "at" | "for">, other: Pick<Fault, "at" | "for">): boolean =>
   one.at < recoveredAtMs(other) && other.at < recoveredAtMs(one);
 
-const countOf = ({ target }: Fault, members: number): number =>
-  "share" in target ? shareMemberCount(target.share, members) : targetMemberCount(target);
+/** Returns the number of members in a target. The pods of groups have higher ordinals and do not count. */
+export function hitMemberCount(target: WrittenTarget, members: number): number {
+  if ("share" in target) return shareMemberCount(target.share, members);
+  return targetMemberCount(
+    "ordinals" in target ? { ordinals: target.ordinals.filter((one) => one < members) } : target,
+  );
+}
 
 const ordinalsOf = ({ target }: Fault): readonly number[] => ("ordinals" in target ? target.ordinals : []);
 
@@ -56,7 +61,7 @@ export function lateStartProblems(written: readonly (Fault | LinkFault)[], membe
     const target = `faults[${position}].target`;
     const repeat = `faults[${position}].repeat`;
     const fix = { [target]: { ordinals: [members - 1] } };
-    late += countOf(fault, members);
+    late += hitMemberCount(fault.target, members);
     return collectFindings(
       "role" in fault.target && { path: target, rule: "a member that has not started has no role.", fix },
       isTopologySelector(fault.target) && {
@@ -100,7 +105,7 @@ export function faultOverlapProblems(written: readonly (Fault | LinkFault)[], me
         freeAt(other, fault) > fault.at,
     );
     const same = activeFaults.find((other) => fixedTargets(other).some((one) => fixedTargets(fault).includes(one)));
-    const hit = [fault, ...activeFaults].reduce((sum, one) => sum + countOf(one, members), 0);
+    const hit = [fault, ...activeFaults].reduce((sum, one) => sum + hitMemberCount(one.target, members), 0);
     if (activeFaults.length === 0 || (same === undefined && hit <= members)) return [];
     const until = Math.max(...activeFaults.map((other) => freeAt(other, fault)));
     const rule =

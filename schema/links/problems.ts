@@ -4,6 +4,8 @@ import type { LinkChoice, LinkEnd } from "./links.ts";
 
 interface Network {
   readonly members: number;
+  /** The number of pods of groups that are endpoints. @default 0 */
+  readonly groupPods?: number;
   /** The maximum number of members that can hold each role at the same time. */
   readonly holders: Readonly<Record<string, number>>;
 }
@@ -13,13 +15,14 @@ const minMembersByPattern = { all: 2, halves: 2, bridge: 3, ring: 4 } as const;
 
 /** Returns the problems of a link selection that does not fit the network. */
 export function linkProblems(links: LinkChoice, network: Network, path: string): ValidationFinding[] {
-  const { members } = network;
-  if (members < 2) {
+  const { members, groupPods = 0 } = network;
+  const pods = members + groupPods;
+  if (pods < 2) {
     const owner = path.replace("].links", "]"); // This is the entire fault, or `network.links`.
     return [{ path, rule: "the network has one member, so there are no links.", fix: { [owner]: null } }];
   }
   if (typeof links === "string") {
-    return members >= minMembersByPattern[links]
+    return (links === "all" ? pods : members) >= minMembersByPattern[links]
       ? []
       : [
           {
@@ -41,7 +44,7 @@ export function linkProblems(links: LinkChoice, network: Network, path: string):
     problems.push({ path, rule: "others are those not named, and none is named.", fix: { [path]: "all" } });
   }
   const [only] = ends;
-  if ("isolate" in links && only !== undefined && maxSelectedMembers(only.end, network) >= members) {
+  if ("isolate" in links && only !== undefined && maxSelectedMembers(only.end, network) >= pods) {
     problems.push({ path, rule: "all members are named, so no other is left.", fix: { [path]: "all" } });
   }
   return problems;
@@ -61,11 +64,9 @@ export function memberSelectionProblems(
   path: string,
 ): ValidationFinding[] {
   if ("share" in chosen || isTopologySelector(chosen)) return [];
-  if ("ordinals" in chosen) {
-    const missing = chosen.ordinals.filter((ordinal) => ordinal >= members);
-    const rule = `there is no member ${missing.join(", ")} among ${members}, which are 0 to ${members - 1}.`;
-    return missing.length === 0 ? [] : [{ path: `${path}.ordinals`, rule, fix: { [`${path}.ordinals`]: [0] } }];
-  }
+  // Ordinals with a place come from a zone, a group or a list of ends, which have their own checks.
+  if ("ordinals" in chosen)
+    return chosen.place === undefined ? missingOrdinalProblems(chosen.ordinals, members, "member", path) : [];
   const maxHolders = holders[chosen.role] ?? 0;
   if (maxHolders === 0) {
     const held = Object.keys(holders).filter((role) => (holders[role] ?? 0) > 0);
@@ -75,4 +76,16 @@ export function memberSelectionProblems(
   const rule = `${chosen.count} members cannot be hit: at most ${maxHolders} can be a ${chosen.role} at one time.`;
   const fix = { [`${path}.count`]: valueRange(1, maxHolders) };
   return (chosen.count ?? 1) <= maxHolders ? [] : [{ path: `${path}.count`, rule, fix }];
+}
+
+/** Returns a problem if an ordinal is not below `size`. */
+export function missingOrdinalProblems(
+  ordinals: readonly number[],
+  size: number,
+  noun: string,
+  path: string,
+): ValidationFinding[] {
+  const missing = ordinals.filter((ordinal) => ordinal >= size);
+  const rule = `there is no ${noun} ${missing.join(", ")} among ${size}, which are 0 to ${size - 1}.`;
+  return missing.length === 0 ? [] : [{ path: `${path}.ordinals`, rule, fix: { [`${path}.ordinals`]: [0] } }];
 }

@@ -63,10 +63,12 @@ export function validatorFields(ordinal: number, validators: Validators) {
 /** Returns whether a pod is a twin or the member that a twin duplicates. */
 export const isTwin = ({ twin }: { readonly twin?: number | undefined }): boolean => twin !== undefined;
 
-/** Returns the members that are neither a twin nor have one. Only these get load and are judged. */
-export const honestMembers = <Member extends { readonly twin?: number | undefined }>(
+/** Returns the members that are neither a twin nor have one, without the pods of groups. */
+export const honestMembers = <
+  Member extends { readonly twin?: number | undefined; readonly groupOrdinal?: number | undefined },
+>(
   members: readonly Member[],
-): Member[] => members.filter((member) => !isTwin(member));
+): Member[] => members.filter((member) => !isTwin(member) && member.groupOrdinal === undefined);
 
 /** Selects members, heaviest first, while their combined weight stays under `numerator / denominator` of the total. */
 function selectUnderWeight(numerator: number, denominator: number, validators: Validators): number[] {

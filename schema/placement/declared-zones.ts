@@ -1,7 +1,10 @@
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import { formatNameList } from "../errors.ts";
 import type { Experiment } from "../experiment.ts";
+import type { EndpointGroup } from "../network/groups.ts";
+import { type ExperimentWithOrdinals, endpointGroups, ordinalsInRun, withGroupOrdinals } from "./endpoint-groups.ts";
 import type { Toleration } from "./section.ts";
+import { mapSelections, selectionsOf } from "./selections.ts";
 import {
   findTopologySelectors,
   mapTopologySelectors,
@@ -19,51 +22,50 @@ export const tolerationsOf = ({ placement }: WithPlacement): Toleration[] =>
     operator: one.operator ?? (one.value === undefined ? "Exists" : "Equal"),
   }));
 
-/** Returns the declared zone of each member by ordinal, or undefined if the experiment declares no zones. */
-export function declaredZones({ placement }: WithPlacement, members: number): ReadonlyMap<number, string> | undefined {
+/**
+ * Returns the declared zone of each pod by ordinal, or undefined if the experiment declares no zones. A list of zones is
+ * assigned in turn to the members, and again from its start to the pods of each group.
+ */
+export function declaredZones(
+  { placement }: WithPlacement,
+  members: number,
+  groups: readonly EndpointGroup[] = [],
+): ReadonlyMap<number, string> | undefined {
   const { zones } = placement ?? {};
   if (zones === undefined) return undefined;
-  return new Map(
-    Array.isArray(zones)
-      ? Array.from({ length: members }, (_, ordinal) => [ordinal, zones[ordinal % zones.length] ?? ""] as const)
-      : Object.entries(zones).flatMap(([zone, ordinals]) => ordinals.map((ordinal) => [ordinal, zone] as const)),
-  );
+  if (!Array.isArray(zones)) return new Map(listedZones(zones, groups));
+  const sets = [Array.from({ length: members }, (_, ordinal) => ordinal), ...groups.map(({ ordinals }) => ordinals)];
+  return new Map(sets.flatMap((set) => set.map((ordinal, turn) => [ordinal, zones[turn % zones.length] ?? ""])));
 }
 
+type ZoneLists = Exclude<NonNullable<Experiment["placement"]>["zones"], string[] | undefined>;
+
+/** Returns the ordinal and the zone of each listed pod. */
+const listedZones = (zones: ZoneLists, groups: readonly EndpointGroup[]) =>
+  Object.entries(zones).flatMap(([zone, items]) =>
+    items
+      .flatMap((item) => (typeof item === "number" ? item : ordinalsInRun(item, groups)))
+      .map((ordinal) => [ordinal, zone] as const),
+  );
+
 /** Returns the nodes and zones that faults and actions select, with their paths. */
-export const topologySelectorsOf = ({ faults, actions }: Pick<Experiment, "faults" | "actions">) => [
-  ...faults.flatMap((fault, index) =>
-    "links" in fault
-      ? findTopologySelectors(fault.links, `faults[${index}].links`)
-      : findTopologySelectors(fault.target, `faults[${index}].target`),
-  ),
-  ...actions.flatMap(({ request }, index) =>
-    findTopologySelectors(request?.target, `actions[${index}].request.target`),
-  ),
-];
+export const topologySelectorsOf = (experiment: Pick<Experiment, "faults" | "actions">) =>
+  selectionsOf(experiment).flatMap(({ selection, path }) => findTopologySelectors(selection, path));
 
 /** True if faults select zones by the labels of nodes. */
 export const readsZoneLabels = (experiment: Experiment): boolean =>
   experiment.placement?.zones === undefined && topologySelectorsOf(experiment).some(({ place }) => "zone" in place);
 
-/** Replaces declared zones in faults and actions with the ordinals of their members. */
-export function withDeclaredZones(experiment: Experiment, members: number): Experiment {
-  const zones = declaredZones(experiment, members);
+/** Replaces groups and declared zones in faults and actions with the ordinals of their pods. */
+export function withOrdinals(written: Experiment, members: number): ExperimentWithOrdinals {
+  const experiment = withGroupOrdinals(written);
+  const zones = declaredZones(written, members, endpointGroups(written));
   if (zones === undefined) return experiment;
   const resolve = (place: TopologySelector) => {
     const inside = "zone" in place ? resolveTopologySelector(place, zones) : place;
     return typeof inside === "string" ? place : inside;
   };
-  const faults = experiment.faults.map((fault) =>
-    "links" in fault
-      ? { ...fault, links: mapTopologySelectors(fault.links, resolve) }
-      : { ...fault, target: mapTopologySelectors(fault.target, resolve) },
-  );
-  const actions = experiment.actions.map(({ request, ...action }) => ({
-    ...action,
-    ...(request && { request: { ...request, target: mapTopologySelectors(request.target, resolve) } }),
-  }));
-  return { ...experiment, faults, actions } as Experiment;
+  return mapSelections(experiment, (selection) => mapTopologySelectors(selection, resolve));
 }
 
 /**
@@ -72,8 +74,11 @@ export function withDeclaredZones(experiment: Experiment, members: number): Expe
  */
 export function placementProblems(experiment: Experiment, members: number): ValidationFinding[] {
   const { zones: written = [], tolerations = [] } = experiment.placement ?? {};
-  const listed = Array.isArray(written) ? [] : Object.values(written).flat();
-  const zones = declaredZones(experiment, members);
+  const items = Array.isArray(written) ? [] : Object.values(written).flat();
+  const listed = items.filter((item) => typeof item === "number");
+  const groups = endpointGroups(experiment);
+  const groupPods = items.flatMap((item) => (typeof item === "number" ? [] : ordinalsInRun(item, groups)));
+  const zones = declaredZones(experiment, members, groups);
   const names = [...new Set(zones?.values())];
   const wrong = new Set(listed.filter((ordinal, index) => ordinal >= members || listed.indexOf(ordinal) < index));
   return [
@@ -82,6 +87,11 @@ export function placementProblems(experiment: Experiment, members: number): Vali
         path: "placement.zones",
         rule: `each ordinal must be from 0 to ${members - 1} and in one zone only, which is not true of ${formatNameList([...wrong].map(String))}.`,
         fix: ["correct these ordinals", { "placement.zones": Object.keys(written) }],
+      },
+      new Set(groupPods).size < groupPods.length && {
+        path: "placement.zones",
+        rule: "a pod of a group is listed more than once.",
+        fix: ["list each pod in one zone only", { "placement.zones": Object.keys(written) }],
       },
     ),
     ...tolerations.flatMap(({ key, operator, value }, index) =>

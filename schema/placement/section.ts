@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { groupSelectorSchema } from "../network/groups.ts";
 
 const zoneName = z
   .string()
@@ -40,7 +41,7 @@ export const placementSchema = z
           z.record(
             zoneName,
             z
-              .array(z.int().min(0).max(9_999))
+              .array(z.union([z.int().min(0).max(9_999), groupSelectorSchema.omit({ count: true })]))
               .min(1)
               .meta({ examples: [[0]] }),
           ),
@@ -50,7 +51,7 @@ export const placementSchema = z
       .optional()
       .meta({
         description:
-          "Zones that faults can target on any cluster: names that members are assigned to in turn, or the ordinals in each zone. They do not affect scheduling. Default: the zone labels of the nodes.",
+          "Zones that faults can target on any cluster: names that members are assigned to in turn, or the ordinals and groups in each zone. They do not affect scheduling. Default: the zone labels of the nodes.",
         examples: [["a", "b"], { a: [0], b: [1] }],
       }),
     tolerations: z

@@ -53,7 +53,7 @@ export const topologySelectorSchemas = [
 ] as const;
 export type TopologySelector = z.output<(typeof topologySelectorSchemas)[number]>;
 
-/** Members by their ordinals. `place` names the node or zone that they were selected by, such as `zone a`. */
+/** Members by their ordinals. `place` names the node, zone or group that they were selected by, such as `zone a`. */
 export const ordinalsSchema = z.strictObject({
   ordinals: z.array(z.int().min(0)).min(1),
   place: z.string().optional(),

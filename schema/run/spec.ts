@@ -25,6 +25,10 @@ export const endpointSchema = z.strictObject({
   twin: z.int().min(0).optional(),
   /** The voting weight in a network with twins; 0 for the additional pods. */
   weight: z.number().min(0).optional(),
+  /** Present only for a pod of a group, which is not a member: the pod's ordinal within its group. */
+  groupOrdinal: z.int().min(0).optional(),
+  /** True for a pod of a group whose blocks are compared with those of the members. */
+  followsChain: z.literal(true).optional(),
   /** The member's zone from `placement.zones`. Present only in the stack output. */
   zone: z.string().optional(),
   /** Additional public attributes of the member, such as the URLs of other interfaces or its public identity. */
@@ -196,6 +200,7 @@ export const runSpecSchema = z.strictObject({
   afterLoadMs: z.number().min(0).optional(),
   /** The system-specific load parameters, resolved by the system's schema. */
   parameters: z.record(z.string(), z.unknown()),
+  /** The members, then their twins, then the pods of groups. schema/network/groups.ts has the filters. */
   endpoints: z.array(endpointSchema).min(1),
   /** The namespace and labels that faults use to find the network's pods. */
   pods: z.strictObject({

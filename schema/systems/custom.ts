@@ -18,6 +18,7 @@ import {
   neededSecretsIn,
   podPortsOf,
 } from "./custom-containers.ts";
+import { podGroupsOf } from "./custom-groups.ts";
 import { builtImageName, cpuLimitOf, environment, image, podFields, portsFor, programFields } from "./custom-pods.ts";
 import { operationSchema, prepareSchema, roleSchema } from "./custom-requests.ts";
 import { setupProblems, setupSchema } from "./custom-setup.ts";
@@ -170,6 +171,7 @@ export const custom = defineSystem({
     settle: chain?.settle,
   }),
   members: podCount,
+  groups: podGroupsOf,
   holders: (section) =>
     section.role === undefined ? { member: podCount(section) } : { leader: 1, follower: podCount(section) - 1 },
   containers: containerNamesIn,

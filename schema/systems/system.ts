@@ -5,6 +5,7 @@ import type { MeasuredSystem } from "../checkers/measured-system.ts";
 import type { Edit, Problem } from "../errors.ts";
 import type { FaultKind, MemberFaultKind } from "../faults/faults.ts";
 import type { networkLinks } from "../links/profiles.ts";
+import type { PodGroup } from "../network/groups.ts";
 import type { Validators } from "../network/validators.ts";
 import type { Endpoint } from "../run/spec.ts";
 import type { ArrivalSettings } from "../workload/rate-over-time.ts";
@@ -152,6 +153,8 @@ export interface SystemDefinition<
   readonly finality?: (network: z.output<Network>) => { readonly depth: number; readonly settle?: number | undefined };
   /** Lets faults select members by voting weight and as twins. `described` provides the values of an experiment. */
   readonly validators?: Validators;
+  /** Returns the groups of pods that run in addition to the members. Faults can then select `{group: <name>}`. */
+  readonly groups?: (network: z.output<Network>) => readonly PodGroup[];
   /** The member fault kinds that the system supports. Every system supports all link faults. */
   readonly faults: readonly MemberFaultKind[];
   /** The schema of an upgrade action. By default, an upgrade changes the section's `image`. */

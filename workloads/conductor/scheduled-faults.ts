@@ -4,6 +4,7 @@ import { linkAgentToken } from "../../schema/derived-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { isBlockEvent } from "../../schema/faults/timing.ts";
 import type { NetworkEvidence } from "../../schema/links/links.ts";
+import { podsWithChain } from "../../schema/network/groups.ts";
 import type { WatchedPods } from "../../schema/network/member-pods.ts";
 import type { FaultEvidence, PlannedFault, RunSpec } from "../../schema/run/spec.ts";
 import type { ConnectorModule } from "../core/connector.ts";
@@ -126,7 +127,8 @@ export class ScheduledFaults {
     };
     const measureAtMs = startAtMs + phases.warmupMs;
     const reader = faults.some(({ when }) => isBlockEvent(when)) ? blocks?.(parameters) : undefined;
-    const heights = reader && new HeightWatch((member) => reader.head(member), endpoints, measureAtMs, shared);
+    const heights =
+      reader && new HeightWatch((member) => reader.head(member), podsWithChain(endpoints), measureAtMs, shared);
     const triggerOf = (when: PlannedFault["when"], limitMs: number, stored: FaultEvidence) => {
       const save = this.#saveEvidence;
       if (isBlockEvent(when)) {

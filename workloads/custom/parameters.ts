@@ -2,13 +2,19 @@ import { z } from "zod";
 import { chainRequests } from "../../schema/systems/custom-chain.ts";
 import { plannedOperationSchema, prepareSchema, roleSchema } from "../../schema/systems/custom-requests.ts";
 
-/** The run parameters that describe a custom network's API. See `client` in schema/systems/custom.ts. */
-export const clientSchema = z.object({
-  operations: z.record(z.string(), plannedOperationSchema),
+/** The settings in which a group can differ from the members. See schema/systems/custom-groups.ts. */
+const podClientSchema = z.object({
   ports: z.record(z.string(), z.int()),
   ready: z.object({ get: z.string(), port: z.string().optional() }).optional(),
+  chain: chainRequests.optional(),
+});
+
+/** The run parameters that describe a custom network's API. See `client` in schema/systems/custom.ts. */
+export const clientSchema = podClientSchema.extend({
+  operations: z.record(z.string(), plannedOperationSchema),
   prepare: prepareSchema.optional(),
   role: roleSchema.optional(),
-  chain: chainRequests.optional(),
   connector: z.string().optional(),
+  /** Present if the pods of groups are endpoints. */
+  groups: z.record(z.string(), podClientSchema).optional(),
 });

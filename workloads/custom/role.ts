@@ -1,4 +1,5 @@
 import type { z } from "zod";
+import { isGroupPod } from "../../schema/network/groups.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { Member } from "../core/connector.ts";
 import { clientSchema } from "./parameters.ts";
@@ -47,6 +48,7 @@ export async function role(
     known.views.delete(pod);
     return undefined;
   }
+  if (isGroupPod(endpoint)) return { pod, ordinal, role: endpoint.group };
   known.views.set(pod, view);
   if (!("role" in parameters) || parameters.role === undefined) return { pod, ordinal, role: "member" };
   const leader = leaderOf(view, [...known.views.values()], (other) => other === view || reaches(other.pod));
@@ -73,14 +75,18 @@ function leaderOf(
 function compileRoleQuery(client: Client): RoleReportQuery {
   const { role: question } = client;
   const ask = compileRoleRequest(client);
+  const groups = new Map(
+    Object.keys(client.groups ?? {}).map((group) => [group, compileGroupRequest(client, group)] as const),
+  );
   const [id, leader] =
     question?.id === undefined
       ? [undefined, question && compileCondition(question.leader)]
       : [compileId(question.id), compileId(question.leader)];
   return async (endpoint) => {
     try {
-      const answer = responseVariablesOf(await ask(endpoint, { key: "", value: "" }));
-      const { pod } = endpoint;
+      const { pod, group } = endpoint;
+      const answer = responseVariablesOf(await (groups.get(group) ?? ask)(endpoint, { key: "", value: "" }));
+      if (isGroupPod(endpoint)) return { pod, leader: false };
       return { pod, ...(id === undefined ? {} : { id: id(answer) }), leader: leader?.(answer) ?? false };
     } catch {
       return undefined; // The member is down, or its response does not match the experiment's expressions.
@@ -98,4 +104,10 @@ function compileRoleRequest(client: Client): SingleRequestSender {
   const called = [reads, chain?.head].find((request) => request?.call !== undefined);
   const asked = question ?? called ?? { get: ready?.get ?? "/", port: ready?.port, headers: {} };
   return compileSingleRequest(asked, client, roleTimeoutMs);
+}
+
+/** Compiles a request that any live pod of a group responds to. Such a pod has no role. */
+function compileGroupRequest(client: Client, group: string): SingleRequestSender {
+  const { ready, chain } = client.groups?.[group] ?? {};
+  return compileRoleRequest({ ...client, role: undefined, operations: {}, ready, chain });
 }

@@ -23,17 +23,18 @@ export type SingleRequestSender = (
 /** Compiles a request that is sent to one member once, outside the load. */
 export function compileSingleRequest(
   definition: Request,
-  { ports, connector }: Pick<z.output<typeof clientSchema>, "ports" | "connector">,
+  { ports, connector, groups }: Pick<z.output<typeof clientSchema>, "ports" | "connector" | "groups">,
   limitMs: number,
   language?: ExpressionLanguage,
 ): SingleRequestSender {
-  const port = portOf(ports, definition.port);
+  const portAt = ({ group }: Endpoint) => portOf(groups?.[group]?.ports ?? ports, definition.port);
   const { call } = definition;
   if (call !== undefined && connector !== undefined) {
     const members = new Map<string, UserConnectorClient>();
     return async (endpoint, values) => {
       const member =
-        members.get(endpoint.pod) ?? new UserConnectorClient(endpoint, port, await loadUserConnector(connector));
+        members.get(endpoint.pod) ??
+        new UserConnectorClient(endpoint, portAt(endpoint), await loadUserConnector(connector));
       members.set(endpoint.pod, member);
       return await member.invoke(call, values, AbortSignal.timeout(limitMs));
     };
@@ -49,7 +50,7 @@ export function compileSingleRequest(
       limitMs,
     );
     try {
-      const answer = await request(new URL(path, urlWithPort(endpoint, port)), {
+      const answer = await request(new URL(path, urlWithPort(endpoint, portAt(endpoint))), {
         method,
         headers,
         ...(typeof body === "function" ? { body: body() } : {}),

@@ -6,6 +6,7 @@ import {
   isUnshaped,
   type Link,
   type LinkShape,
+  linkChoiceSchema,
   type MeasuredLink,
   type NetworkEvidence,
   unshapedLink,
@@ -54,7 +55,7 @@ export function planLinkFaults({ faults = [] }: SimulatedLinks, first: number): 
     const fault = schema.parse(written);
     if (!("links" in fault)) return [];
     const { kind, at: atMs, for: forMs, links } = fault;
-    return { index: first + position, kind, atMs, forMs, links, shape: shapeOf(fault) };
+    return { index: first + position, kind, atMs, forMs, links: linkChoiceSchema.parse(links), shape: shapeOf(fault) };
   });
 }
 

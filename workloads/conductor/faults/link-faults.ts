@@ -101,7 +101,7 @@ async function findLinks(
   while (now() < latestAtMs && !over.aborted) {
     if (watch.complete) {
       const roles = new Map(watch.members().map(({ pod, role }) => [pod, role]));
-      const members = spec.endpoints.map(({ pod, ordinal }) => ({ pod, ordinal, role: roles.get(pod) ?? "unknown" }));
+      const members = spec.endpoints.map((endpoint) => ({ ...endpoint, role: roles.get(endpoint.pod) ?? "unknown" }));
       links = chooseLinks(fault.links, members, seededRandom(spec.seed, fault.index, linkStream));
       if (typeof links !== "string") return links;
     }

@@ -1,5 +1,6 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
+import { withoutGroupPods } from "../../../schema/network/groups.ts";
 import type { Endpoint, RunSpec } from "../../../schema/run/spec.ts";
 import type { ConnectorModule, Member } from "../../core/connector.ts";
 import type { LinkControl } from "../network/control.ts";
@@ -43,6 +44,8 @@ export const createRoleQuery =
 export class RoleWatch {
   readonly #views = new Map<string, Member | undefined>();
   readonly #size: number;
+  /** The number of members, of which a leader needs a majority. The pods of groups are polled but have no vote. */
+  readonly #voters: number;
   readonly #loops: Promise<void>[];
   readonly #query: (endpoint: Endpoint) => Promise<Member | undefined>;
   readonly #focused = new Set<string>();
@@ -50,10 +53,12 @@ export class RoleWatch {
   #lastSilentAtMs = new Map<string, number>();
 
   constructor(endpoints: readonly Endpoint[], role: RoleQuery, now: () => number) {
+    const members = withoutGroupPods(endpoints);
     this.#size = endpoints.length;
+    this.#voters = members.length;
     setMaxListeners(0, this.#ended.signal);
     this.#query = async (endpoint) => {
-      const member = await role(endpoint, endpoints);
+      const member = await role(endpoint, members);
       this.#views.set(endpoint.pod, member);
       if (member === undefined) this.#lastSilentAtMs.set(endpoint.pod, now());
       return member;
@@ -114,7 +119,7 @@ export class RoleWatch {
     return members.find(
       (candidate) =>
         candidate.leader === candidate.pod &&
-        members.filter((member) => member.leader === candidate.pod).length > (candidate.members ?? this.#size) / 2,
+        members.filter((member) => member.leader === candidate.pod).length > (candidate.members ?? this.#voters) / 2,
     )?.pod;
   }
 

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { faultsOverlap } from "../../../schema/faults/overlaps.ts";
 import { isBlockEvent } from "../../../schema/faults/timing.ts";
+import { isGroupPod, withoutGroupPods } from "../../../schema/network/groups.ts";
 import { formatTopologySelector, isTopologySelector } from "../../../schema/placement/zones.ts";
 import type { Endpoint, PlannedFault, PlannedMemberFault, PlannedRequest } from "../../../schema/run/spec.ts";
 import { seededRandom, shuffled } from "../../core/random.ts";
@@ -44,11 +45,11 @@ export async function selectTargets(
         for (const { pod } of selected) context.hit.add(pod);
         return selected.map((endpoint) => ({
           endpoint,
-          role: roles.get(endpoint.pod) ?? "member",
+          role: isGroupPod(endpoint) ? endpoint.group : (roles.get(endpoint.pod) ?? "member"),
         }));
       }
     } else {
-      const holders = endpoints
+      const holders = withoutGroupPods(endpoints)
         .map((endpoint) => ({ endpoint, role: roles.get(endpoint.pod) ?? "" }))
         .filter(({ role }) => role === target.role);
       if (watch.complete && holders.length >= target.count) {

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { FaultEvidence, PlannedMemberFault } from "../../../schema/run/spec.ts";
+import { isGroupPod } from "../../../schema/network/groups.ts";
+import type { Endpoint, FaultEvidence, PlannedMemberFault } from "../../../schema/run/spec.ts";
 import {
   addObservation,
   type BasicFaultContext,
@@ -50,13 +51,14 @@ async function holdBack(
   const ordinals = "ordinals" in fault.target ? fault.target.ordinals : [];
   const limitMs = now() + replaceTimeoutMs;
   evidence.members = [];
-  const replace = async ({ pod: name, ordinal }: { readonly pod: string; readonly ordinal: number }) => {
+  const replace = async (endpoint: Endpoint) => {
+    const { pod: name, ordinal } = endpoint;
     const pod = await kubernetes.pod(namespace, name);
     if (pod?.hold === undefined) throw new Error(`there is no pod ${name} with an init container to keep it down`);
     const member: MutableEvidence["members"][number] = {
       pod: name,
       ordinal,
-      role: "member",
+      role: isGroupPod(endpoint) ? endpoint.group : "member",
       uid: pod.uid,
       down: { fromMs: null, untilMs: null },
       goneAtMs: null,

@@ -1,5 +1,6 @@
 import { LinkSet } from "../../../schema/links/link-set.ts";
 import type { LinkChoice, LinkEnd } from "../../../schema/links/links.ts";
+import { withoutGroupPods } from "../../../schema/network/groups.ts";
 import { formatTopologySelector, isTopologySelector } from "../../../schema/placement/zones.ts";
 import { type Random, shuffled } from "../../core/random.ts";
 
@@ -8,6 +9,8 @@ export interface LinkCandidate {
   readonly pod: string;
   readonly ordinal: number;
   readonly role: string;
+  /** Present for a pod of a group. Only ordinals, "others" and "all" select such a pod. */
+  readonly groupOrdinal?: number | undefined;
 }
 
 /**
@@ -16,7 +19,8 @@ export interface LinkCandidate {
  * @returns the links, or the reason why none can be selected yet. A member may take the requested role later.
  */
 export function chooseLinks(choice: LinkChoice, members: readonly LinkCandidate[], random: Random): LinkSet | string {
-  if (typeof choice === "string") return patterns[choice](members, random);
+  if (typeof choice === "string")
+    return patterns[choice](choice === "all" ? members : withoutGroupPods(members), random);
   const [one, other] =
     "isolate" in choice
       ? [choice.isolate, "others" as const]
@@ -71,10 +75,11 @@ function resolveEnds(
 }
 
 /** Returns the members that one end selects, undefined for "others", or an error message. */
-function resolveEnd(end: LinkEnd, members: Group, random: Random): Group | string | undefined {
+function resolveEnd(end: LinkEnd, pods: Group, random: Random): Group | string | undefined {
   if (end === "others") return undefined;
   if (isTopologySelector(end)) return `the members in ${formatTopologySelector(end)} are not known`;
-  if ("ordinals" in end) return members.filter(({ ordinal }) => end.ordinals.includes(ordinal));
+  if ("ordinals" in end) return pods.filter(({ ordinal }) => end.ordinals.includes(ordinal));
+  const members = withoutGroupPods(pods);
   if ("share" in end) return shuffled(members, random).slice(0, Math.max(1, Math.round(end.share * members.length)));
   const holders = members.filter(({ role }) => role === end.role);
   return holders.length < (end.count ?? 1)

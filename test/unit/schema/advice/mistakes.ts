@@ -64,6 +64,9 @@ const chain = (changes: object) => ({
     ...changes,
   },
 });
+const sentries = (fields: object = {}) => ({
+  "network.groups": { sentry: { replicas: 2, ports: { http: 8080 }, ...fields } },
+});
 const twins = (section: object) => ({ ...chain({}), "network.setup": { command: ["keys"] }, "network.twins": section });
 const request = (fields: object) => ({ "network.operations.get": { get: "/kv/{key}", reads: "body", ...fields } });
 
@@ -415,6 +418,13 @@ export const mistakes: readonly Mistake[] = [
   ["ceramic", { "workload.operations": { recon_event: 1 } }],
   ["ceramic", { "workload.parameters.anchors": { wait: 60 } }],
   ["custom", { "network.cpuLimit": "100m" }],
+  // schema/placement/endpoint-groups.ts
+  ["custom", { ...sentries(), faults: [kill({ group: "relay" })] }],
+  ["custom", { ...sentries(), faults: [kill({ group: "sentry", ordinals: [2] })] }],
+  ["custom", { ...sentries(), faults: [kill({ group: "sentry", count: 3 })] }],
+  ["custom", { ...sentries(), faults: [kill({ group: "sentry", count: 1, ordinals: [0] })] }],
+  ["custom", { ...sentries(), faults: [cut({ isolate: [{ group: "sentry" }, { ordinals: [7] }] })] }],
+  ["custom", { ...sentries(), placement: { zones: { a: [{ group: "sentry" }], b: [{ group: "sentry" }] } } }],
   // schema/placement/declared-zones.ts
   ["kv", { placement: { zones: "a" } }, { placement: { zones: ["a"] } }],
   [
