@@ -8,6 +8,7 @@ import { unpackPackages } from "../toolchain/install/packages.ts";
 import type { ImageBuildContext } from "./archive.ts";
 import { condaPrefix } from "./conda.ts";
 import { hashFiles } from "./folder.ts";
+import { npmBuildScript, withNode } from "./npm-programs.ts";
 
 /** The script that builds a Go program, relative to the project. */
 export const goInstallScript = "images/go-install.sh";
@@ -15,13 +16,30 @@ export const goInstallScript = "images/go-install.sh";
 /** Scripts refer to these programs by absolute path in the `#!` line, so having them on the PATH is not enough. */
 const interpreters = ["bin/sh", "usr/bin/env"];
 
-/** Returns the recipe of an image that an experiment describes with `go`, `packages`, `conda` and `files`. */
-export function assembledRecipe({ go, conda, files = {}, ...others }: Assembly) {
-  // Programs from conda-forge link against the system's C library.
-  const packages = conda === undefined ? others.packages : [...new Set(["libc6", ...(others.packages ?? [])])];
+/** The Docker stage that compiles the native add-ons of npm packages. */
+const npmStage = `FROM \${NODE} AS npm
+RUN apt-get update && apt-get install --yes --no-install-recommends g++ make python3
+COPY ${npmBuildScript} /
+COPY npm /npm
+RUN sh /npm-build.sh /npm`;
+
+/** Returns the distribution packages of an image, including the libraries that its other programs link against. */
+function packagesOf({ packages, conda, cgo, npm }: Assembly): readonly string[] | undefined {
+  const libraries = [
+    ...(conda === undefined ? [] : ["libc6"]),
+    ...(cgo ? ["libc6", "libstdc++6"] : []),
+    ...(npm === undefined ? [] : ["libc6", "libstdc++6", "libatomic1"]),
+  ];
+  return libraries.length === 0 ? packages : [...new Set([...libraries, ...(packages ?? [])])];
+}
+
+/** Returns the recipe of an image that an experiment describes with `go`, `npm`, `packages`, `conda` and `files`. */
+export function assembledRecipe(assembly: Assembly) {
+  const { go, cgo, npm, conda, files = {} } = assembly;
+  const packages = packagesOf(assembly);
   const root = "root-of-image";
   const local = Object.entries(files).map(([path, from], index) => ({ path, from, to: `local/${index}` }));
-  const compile = `COPY ${goInstallScript} /\nRUN sh /go-install.sh ${go} /${root}/usr/local/bin`;
+  const compile = `COPY ${goInstallScript} /\nRUN sh /go-install.sh ${go} /${root}/usr/local/bin${cgo ? " cgo" : ""}`;
   return {
     description: "programs and files that an experiment names",
     buildFile: "assembled.Containerfile",
@@ -29,10 +47,11 @@ export function assembledRecipe({ go, conda, files = {}, ...others }: Assembly) 
     values: {
       BUILDER: `\${${go === undefined ? "NODE" : "GO"}}`,
       INTERPRETERS: interpreters.join(" "),
-      COMPILE: go === undefined ? "" : compile,
+      COMPILE: [...(go === undefined ? [] : [compile]), ...(npm === undefined ? [] : [npmStage])].join("\n\n"),
       // The members' user owns the files, so that it can read files with owner-only permissions.
       FILES: [
         ...(conda === undefined ? [] : [`COPY conda ${condaPrefix}`]),
+        ...(npm === undefined ? [] : ["COPY --from=npm /npm/ /"]),
         ...local.map(({ path, to }) => `COPY --chown=65532:65532 ${to} ${path}`),
       ].join("\n"),
     },
@@ -40,8 +59,11 @@ export function assembledRecipe({ go, conda, files = {}, ...others }: Assembly) 
       ...local.map(({ from, to }) => ({ kind: "local", from, to }) as const),
       ...(packages === undefined ? [] : [{ kind: "distribution", packages, complete: true, to: root } as const]),
       ...(conda === undefined ? [] : [{ kind: "conda", packages: conda, to: "conda" } as const]),
+      ...(npm === undefined ? [] : [{ kind: "npm-programs", packages: withNode(npm), to: "npm" } as const]),
       { kind: "busybox", to: root } as const,
-      ...(go === undefined ? [] : [{ kind: "go", program: go, to: `${root}/usr/local/bin` } as const]),
+      ...(go === undefined
+        ? []
+        : [{ kind: "go", program: go, ...(cgo && { cgo }), to: `${root}/usr/local/bin` } as const]),
     ],
   };
 }

@@ -74,7 +74,7 @@ export async function requireCompilers(home: OrreryHome, names: readonly ImageNa
     const spec = recipeOf(name);
     const crates = spec.parts.flatMap((part) => (part.kind === "cargo" ? [part.crate] : []));
     for (const crate of new Set(crates)) await requireRust(crate);
-    for (const part of spec.parts) if (part.kind === "go") await requireGo(home, part.program);
+    for (const part of spec.parts) if (part.kind === "go") await requireGo(home, part.program, part.cgo);
   }
 }
 

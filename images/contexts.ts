@@ -52,7 +52,7 @@ export async function writeContexts(
     await rm(target, { recursive: true, force: true });
     await mkdir(target, { recursive: true });
     await writeContext(name, target, work);
-    const compiles = recipeOf(name).parts.every(({ kind }) => kind !== "conda");
+    const compiles = recipeOf(name).parts.every(({ kind }) => kind !== "conda" && kind !== "npm-programs");
     list.push({ name, tag: await contentTag(name, arch), arch, compiles });
   }
   await writeFile(join(folder, listFile), `${JSON.stringify(list, null, 2)}\n`);

@@ -94,22 +94,45 @@ async function ensureInstalled(part: NpmProject, { home, signal, architecture }:
 }
 
 async function install(part: NpmProject, cwd: string, cpu: string, signal: AbortSignal | undefined): Promise<void> {
-  const npm = async (args: readonly string[], what: string, fix: string): Promise<void> => {
-    const quiet = ["--no-audit", "--no-fund", "--no-update-notifier"];
-    await run("npm", [...args, ...quiet], { cwd, signal }).catch((error: Error) => {
-      signal?.throwIfAborted();
-      throw new EnvironmentError(`${what}: ${error.message}`, fix, { cause: error });
-    });
-  };
-  await npm(
-    ["ci", "--ignore-scripts", "--omit=dev", "--os=linux", `--cpu=${cpu}`], // Install for the image's platform.
-    `The packages of ${part.project} cannot be installed`,
-    "Check that npm can reach its registry (npm ping), then try again.",
-  );
+  await runNpm(["ci", ...downloadFlags(cpu)], {
+    cwd,
+    signal,
+    what: `The packages of ${part.project} cannot be installed`,
+    fix: "Check that npm can reach its registry (npm ping), then try again.",
+  });
   for (const name of part.rebuild ?? []) {
     const what = `The native part of ${name} (${part.project}) can be neither downloaded nor compiled`;
     const fix =
       "Install a C++ compiler, make and Python 3 (Debian: build-essential, python3), or use published images.";
-    await npm(["rebuild", name, "--foreground-scripts"], what, fix);
+    await runNpm(["rebuild", name, "--foreground-scripts"], { cwd, signal, what, fix });
   }
+}
+
+/** Returns the flags with which npm installs packages for an image's platform, without running their scripts. */
+export const downloadFlags = (cpu: string): string[] => [
+  "--ignore-scripts",
+  "--omit=dev",
+  "--os=linux",
+  `--cpu=${cpu}`,
+];
+
+/** Where npm runs, and the problem and the fix to report if it fails. */
+export interface NpmStep {
+  readonly cwd: string;
+  readonly signal: AbortSignal | undefined;
+  readonly what: string;
+  readonly fix: string;
+}
+
+/**
+ * Runs npm and returns its standard output.
+ *
+ * @throws EnvironmentError if npm fails
+ */
+export async function runNpm(args: readonly string[], { cwd, signal, what, fix }: NpmStep): Promise<string> {
+  const quiet = ["--no-audit", "--no-fund", "--no-update-notifier"];
+  return await run("npm", [...args, ...quiet], { cwd, signal }).catch((error: Error) => {
+    signal?.throwIfAborted();
+    throw new EnvironmentError(`${what}: ${error.message}`, fix, { cause: error });
+  });
 }

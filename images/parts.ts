@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { createReadStream, existsSync } from "node:fs";
-import { cp, mkdir, readdir, readFile, readlink, realpath, stat, symlink } from "node:fs/promises";
+import { cp, mkdir, readdir, readlink, realpath, stat, symlink } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
@@ -15,6 +15,7 @@ import { goInstallScript, hashUserFiles, placeBusybox } from "./assembled.ts";
 import { cargoBuild } from "./cargo.ts";
 import { dockerCondaOverrides, placeConda } from "./conda.ts";
 import { packagesImportedBy } from "./npm-packages.ts";
+import { buildNpmPrograms, defaultNodeVersion, downloadNpmPrograms, npmBuildScript } from "./npm-programs.ts";
 import { copyNpmProject, projectFingerprint } from "./npm-project.ts";
 import type { ImagePart } from "./table.ts";
 
@@ -60,7 +61,7 @@ export async function partFingerprint(part: ImagePart): Promise<string> {
     case "local":
       return await hashUserFiles(part.from);
     case "go":
-      return `${part.program} ${await hashTree(join(sourceRoot, goInstallScript))}`;
+      return `${part.program}${part.cgo ? " cgo" : ""} ${await hashTree(join(sourceRoot, goInstallScript))}`;
     case "conda":
       return part.packages.join(" ");
     case "busybox":
@@ -76,10 +77,10 @@ export async function partFingerprint(part: ImagePart): Promise<string> {
     }
     case "npm-project":
       return await projectFingerprint(part);
-    case "node": {
-      const manifest = JSON.parse(await readFile(join(sourceRoot, "package.json"), "utf8"));
-      return String(manifest.optionalDependencies[`node-linux-${process.arch}`]);
-    }
+    case "npm-programs":
+      return `${part.packages.join(" ")} ${await hashTree(join(sourceRoot, npmBuildScript))}`;
+    case "node":
+      return defaultNodeVersion();
     case "distribution":
       return [
         unpackedName(part.packages, part.complete),
@@ -99,7 +100,9 @@ export async function addPartToContext(part: ImagePart, folder: string, context:
     case "npm":
       return await copyPart(part, to);
     case "go":
-      return await runGoInstall(join(sourceRoot, goInstallScript), part.program, to, context);
+      return await runGoInstall(join(sourceRoot, goInstallScript), part, to, context);
+    case "npm-programs":
+      return await buildNpmPrograms(part.packages, to, context);
     case "conda":
       return await placeConda(part.packages, to, context);
     case "busybox":
@@ -147,6 +150,9 @@ export async function addPartSourcesToContext(part: ImagePart, folder: string, w
         if (existsSync(from)) await cp(from, join(folder, path), { recursive: true, filter: isCopiedToImage });
       }
       return;
+    case "npm-programs":
+      await cp(join(sourceRoot, npmBuildScript), join(folder, npmBuildScript));
+      return await downloadNpmPrograms(part.packages, join(folder, part.to), work);
     case "npm-project": // Docker builds the native addons for the image's platform.
       return await copyNpmProject({ ...part, rebuild: [] }, join(folder, part.to), work);
     case "busybox": // Every assembled image has this part, and its Containerfile runs the script.

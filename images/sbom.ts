@@ -4,6 +4,7 @@ import { Enums, Models, Serialize, Spec } from "@cyclonedx/cyclonedx-library";
 import { PackageURL } from "packageurl-js";
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
+import { splitNpmPackage } from "../schema/images/assembled-image.ts";
 import { type ExecOptions, missingProgramHandler, run } from "../toolchain/exec.ts";
 import { distribution, unpackedPackages, unpackPackages } from "../toolchain/install/packages.ts";
 import { rustUser } from "../toolchain/rust-user.ts";
@@ -80,6 +81,8 @@ async function partComponents(part: ImagePart, context: ImageBuildContext): Prom
         const [name = "", version = ""] = one.split("=");
         return { type: "conda", name, version };
       });
+    case "npm-programs":
+      return part.packages.map(splitNpmPackage).map(({ name, version }) => npmComponent(name, version, undefined));
     case "busybox":
       return await partComponents({ ...part, kind: "distribution", packages: ["busybox-static"] }, context);
     case "tool":

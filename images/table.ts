@@ -22,7 +22,9 @@ export type ImagePart =
   /** A user's file or folder, given by its absolute path. */
   | { readonly kind: "local"; readonly from: string; readonly to: string }
   /** A program from the Go module proxy, as `<package>@<version>`; `to` is its folder. */
-  | { readonly kind: "go"; readonly program: string; readonly to: string }
+  | { readonly kind: "go"; readonly program: string; readonly cgo?: true; readonly to: string }
+  /** Node.js and packages from npm, each as `<name>@<version>`; `to` is copied to the root of the image. */
+  | { readonly kind: "npm-programs"; readonly packages: readonly string[]; readonly to: string }
   /** Packages from conda-forge, each as `<name>=<version>`, with their dependencies. */
   | { readonly kind: "conda"; readonly packages: readonly string[]; readonly to: string }
   /** A shell and the usual commands; `to` is the root of the image. */

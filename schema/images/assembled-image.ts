@@ -19,11 +19,18 @@ const condaPackage = z
     error: "a conda package is a name and a version, such as etcd=3.4.16",
   })
   .meta({ examples: ["etcd=3.4.16"] });
+const npmPackage = z
+  .string()
+  .max(300)
+  .regex(/^(@[a-z0-9][\w.-]*\/)?[a-z0-9][\w.-]*@\d+\.\d+\.\d+(-[\w.-]+)?$/, {
+    error: "an npm package is a name and an exact version, such as ganache@7.9.2",
+  })
+  .meta({ examples: ["ganache@7.9.2"] });
 const imagePath = z.string().regex(/^(\/(?!\.\.?(\/|$))[\w.+@-]+)+$/, {
   error: "a path in an image is absolute, and its names consist of letters, digits and . _ + @ -",
 });
 
-/** An image that Orrery assembles from a Go program, distribution packages and local files. */
+/** An image that Orrery assembles from a Go program, packages and local files. */
 export const assemblySchema = z
   .strictObject({
     pull: z
@@ -38,6 +45,19 @@ export const assemblySchema = z
       description: "Go program to build, as `go install` does, into /usr/local/bin.",
       examples: ["github.com/cometbft/cometbft/cmd/cometbft@v0.38.21"],
     }),
+    cgo: z.boolean().optional().meta({
+      description: "Set to true to build the Go program with cgo, if it contains C or C++ code.",
+    }),
+    npm: z
+      .array(npmPackage)
+      .min(1)
+      .max(20)
+      .optional()
+      .meta({
+        description:
+          "Packages from npm, with Node.js and their programs on the PATH. `node@<version>` selects Node.js.",
+        examples: [["ganache@7.9.2"]],
+      }),
     packages: z
       .array(packageName)
       .min(1)
@@ -61,10 +81,19 @@ export const assemblySchema = z
         examples: [{ "/usr/local/bin/node": "./build/node" }],
       }),
   })
-  .refine(({ go, packages, conda, files = {} }) => (go ?? packages ?? conda ?? Object.keys(files)[0]) !== undefined, {
-    error: "an image that is not a plain reference needs go, packages, conda or files",
-    params: { value: { go: "example.com/cmd/node@v1.2.3" } },
-    abort: true,
+  .refine(
+    ({ go, npm, packages, conda, files = {} }) =>
+      (go ?? npm ?? packages ?? conda ?? Object.keys(files)[0]) !== undefined,
+    {
+      error: "an image that is not a plain reference needs go, npm, packages, conda or files",
+      params: { value: { go: "example.com/cmd/node@v1.2.3" } },
+      abort: true,
+    },
+  )
+  .refine(({ go, cgo }) => cgo !== true || go !== undefined, {
+    error: "cgo applies only to a Go program, and this image has no go",
+    path: ["cgo"],
+    params: { value: false },
   });
 
 export type Assembly = z.output<typeof assemblySchema>;
@@ -76,19 +105,28 @@ export type AssembledImage = `custom__${string}`;
 const assemblies = new Map<string, Assembly>();
 
 /** Registers an assembly and returns the name of its image. The name is the same in every checkout of a repository. */
-export function assembledImage({ pull, go, packages, conda, files = {} }: Assembly): AssembledImage | PackagesImage {
+export function assembledImage(assembly: Assembly): AssembledImage | PackagesImage {
+  const { pull, go, cgo, npm, packages, conda, files = {} } = assembly;
   const sources = Object.keys(files)
     .sort()
     .map((path) => [path, resolve(files[path] ?? "")] as const);
-  if (packages !== undefined && (pull ?? go ?? conda ?? sources[0]) === undefined) return packagesImage(packages);
-  const identity = [pull, go, packages?.toSorted(), sources.map(([path, from]) => [path, repoRelativePath(from)])];
+  if (packages !== undefined && (pull ?? go ?? npm ?? conda ?? sources[0]) === undefined)
+    return packagesImage(packages);
+  const identity: unknown[] = [
+    pull,
+    go,
+    packages?.toSorted(),
+    sources.map(([path, from]) => [path, repoRelativePath(from)]),
+  ];
   if (conda !== undefined) identity.push(conda.toSorted());
-  const word = imageNameSlug(
-    go === undefined ? (sources[0]?.[0] ?? conda?.[0]?.split("=")[0] ?? packages?.[0] ?? "") : goProgramName(go),
-  );
+  if (npm !== undefined) identity.push({ npm });
+  if (cgo) identity.push({ cgo });
+  const npmName = npm?.map((one) => splitNpmPackage(one).name).find((one) => one !== "node") ?? npm?.[0];
+  const otherName = sources[0]?.[0] ?? npmName ?? conda?.[0]?.split("=")[0] ?? packages?.[0] ?? "";
+  const word = imageNameSlug(go === undefined ? otherName : goProgramName(go));
   const name =
     `custom__${word}-${createHash("sha256").update(JSON.stringify(identity)).digest("hex").slice(0, 8)}` as const;
-  assemblies.set(name, { pull, go, packages, ...(conda && { conda }), files: Object.fromEntries(sources) });
+  assemblies.set(name, { ...assembly, files: Object.fromEntries(sources) });
   return name;
 }
 
@@ -96,6 +134,12 @@ export const isAssembledImage = (name: string): name is AssembledImage => name.s
 
 /** Returns the assembly of an image, or undefined if this process has not read an experiment that describes it. */
 export const assemblyOf = (name: string): Assembly | undefined => assemblies.get(name);
+
+/** Splits `<name>@<version>`, where the name may start with a scope such as `@example/`. */
+export function splitNpmPackage(written: string): { name: string; version: string } {
+  const at = written.lastIndexOf("@");
+  return { name: written.slice(0, at), version: written.slice(at + 1) };
+}
 
 /** Returns the name that `go install` gives a program: the last element of its path that is not a major version. */
 export const goProgramName = (program: string): string => basename(program.replace(/(\/v([2-9]|[1-9]\d+))?@.*/, ""));

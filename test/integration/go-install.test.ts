@@ -1,4 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -10,7 +10,11 @@ import { runGoInstall } from "../../toolchain/install/go-build.ts";
 let folder: string;
 
 /** Publishes version 1.0.0 of a module in the folder that serves as the module proxy. */
-async function publish(name: string, directives: string, files: Readonly<Record<string, string>>): Promise<void> {
+async function publish(
+  name: string,
+  directives: string,
+  files: Readonly<Record<string, string | Buffer>>,
+): Promise<void> {
   const cwd = join(folder, name);
   const versions = join(folder, "proxy/example.com", name, "@v");
   const mod = `module example.com/${name === "fork" ? "patched" : name}\ngo 1.21\n${directives}\n`;
@@ -42,17 +46,30 @@ import ("os"; "example.com/sibling"; "example.com/patched")
 func main() { os.Stdout.WriteString(sibling.Name + " " + patched.Name) }`;
   await publish("plain", requires, { "cmd/node/main.go": source });
   await publish("replacing", `${requires}\n${replaces}`, { "cmd/node/main.go": source });
+
+  await writeFile(join(folder, "answer.c"), "int answer(void) { return 42; }");
+  await run("gcc", ["-shared", "-fPIC", "-o", "libanswer.so", "answer.c"], { cwd: folder });
+  await publish("native", "", {
+    "cmd/node/libanswer.so": await readFile(join(folder, "libanswer.so")),
+    "cmd/node/main.go": `package main
+// #cgo LDFLAGS: -Wl,-rpath,\${SRCDIR} -L\${SRCDIR} -lanswer
+// int answer(void);
+import "C"
+import ("os"; "strconv")
+func main() { os.Stdout.WriteString(strconv.Itoa(int(C.answer()))) }`,
+  });
 });
 afterAll(async () => {
   vi.unstubAllEnvs();
   await rm(folder, { recursive: true, force: true });
 });
 
-async function install(program: string): Promise<string> {
+async function install(program: string, cgo = false): Promise<string> {
   const home = OrreryHome.fromEnvironment();
-  const bin = await mkdtemp(join(folder, "bin-"));
+  const bin = join(await mkdtemp(join(folder, "root-")), "bin");
   await home.prepare();
-  await runGoInstall(resolve(goInstallScript), program, bin, { home });
+  await runGoInstall(resolve(goInstallScript), { program, cgo }, bin, { home });
+  await rm(join(folder, "modules"), { recursive: true }); // An image does not contain the module cache.
   return await run(join(bin, "node"), []);
 }
 
@@ -62,6 +79,12 @@ test("a program is built from the module proxy", async () => {
 
 test("replacements by modules apply, and replacements by folders outside the module are dropped", async () => {
   expect(await install("example.com/replacing/cmd/node@v1.0.0")).toBe("sibling fork");
+});
+
+test("a program with C code needs cgo, and keeps the shared library of its module", async () => {
+  const program = "example.com/native/cmd/node@v1.0.0";
+  await expect(install(program)).rejects.toThrow("build constraints exclude all Go files");
+  expect(await install(program, true)).toBe("42");
 });
 
 test("a version that does not exist is an error with Go's message", async () => {

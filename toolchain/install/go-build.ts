@@ -57,21 +57,21 @@ export async function buildWithGo(
  * Runs a script that builds a program from the module proxy into a folder. It shares the caches of the other Go builds.
  *
  * @param program `<package>@<version>`
- * @throws EnvironmentError if Go is missing or too old, or the build fails
+ * @throws EnvironmentError if a compiler is missing or too old, or the build fails
  */
 export async function runGoInstall(
   script: string,
-  program: string,
+  { program, cgo }: { readonly program: string; readonly cgo?: boolean },
   folder: string,
   { home, signal, onCompile }: Pick<ToolContext, "home" | "signal"> & { readonly onCompile?: (name: string) => void },
 ): Promise<void> {
-  await requireGo(home, program);
+  await requireGo(home, program, cgo);
   await requireBuildSpace({ home, environment: process.env }, 300);
   const env = goEnvironment(home, process.env);
   const onLine = (line: string) => /^(go: downloading .+|\S+)$/.test(line) && onCompile?.(line);
   const build = async () => {
     await mkdir(env.GOTMPDIR as string, { recursive: true });
-    await run("sh", [script, program, folder], { env, signal, onLine });
+    await run("sh", [script, program, folder, ...(cgo ? ["cgo"] : [])], { env, signal, onLine });
   };
   await withLock(join(home.locks, "go-build"), build, { signal }).catch((error: Error) =>
     failBuild({ signal }, { output: program }, error),
@@ -79,17 +79,18 @@ export async function runGoInstall(
 }
 
 /**
- * Checks that Go is available to build a program.
+ * Checks that Go is available to build a program, and also a C compiler if the program uses cgo.
  *
- * @throws EnvironmentError if Go is missing or too old
+ * @throws EnvironmentError if a compiler is missing or too old
  */
-export async function requireGo(home: OrreryHome, program: string): Promise<void> {
-  const found = await findProgram(goProbe, goEnvironment(home, process.env), {});
-  if (found.programs !== undefined) return;
-  throw new EnvironmentError(
-    `${program} cannot be built, because ${found.reason}.`,
-    `${installGoFix} Or start Docker.`,
-  );
+export async function requireGo(home: OrreryHome, program: string, cgo = false): Promise<void> {
+  const require = async (probe: VersionProbe, fix: string): Promise<void> => {
+    const found = await findProgram(probe, goEnvironment(home, process.env), {});
+    if (found.programs !== undefined) return;
+    throw new EnvironmentError(`${program} cannot be built, because ${found.reason}.`, `${fix} Or start Docker.`);
+  };
+  await require(goProbe, installGoFix);
+  if (cgo) await require(cCompilerProbe(process.env), "Install a C and C++ compiler (Debian: build-essential).");
 }
 
 /**
@@ -229,6 +230,12 @@ export async function requireBuildSpace(
 /** The version probe for the go command. */
 export const goProbe = { command: ["go", "version"], pattern: /go(\d+\.\d+(?:\.\d+)?)/, min: oldestGo } as const;
 
+const cCompilerProbe = (environment: NodeJS.ProcessEnv): VersionProbe => ({
+  command: [environment.CC || "gcc", "--version"],
+  pattern: /(\d+\.\d+\.\d+)/,
+  min: "5.0.0",
+});
+
 /**
  * Checks that Go is available, and also a C compiler if the build uses cgo.
  *
@@ -244,11 +251,9 @@ async function requireCompilers(context: ToolContext, name: string, spec: ToolSp
   };
   await require(goProbe, installGoFix);
   if (!spec.build?.some(({ cgo }) => cgo)) return;
-  await require({
-    command: [context.environment.CC || "gcc", "--version"],
-    pattern: /(\d+\.\d+\.\d+)/,
-    min: "5.0.0",
-  }, "Install a C compiler with the static C library (packages gcc and libc6-dev; gcc and glibc-static on Fedora).");
+  await require(cCompilerProbe(
+    context.environment,
+  ), "Install a C compiler with the static C library (packages gcc and libc6-dev; gcc and glibc-static on Fedora).");
 }
 
 function failBuild({ signal }: Pick<ToolContext, "signal">, build: Pick<GoBuild, "output">, error: Error): never {

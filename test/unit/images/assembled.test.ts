@@ -55,6 +55,19 @@ test("packages alone keep their image, and each other description has an image o
   expect(new Set([...others, ...files].map(assembledImage)).size).toBe(8);
 });
 
+test("descriptions without npm or cgo keep the names under which they are deployed", () => {
+  const image = { pull: "ethereum/client-go:v1.13.15", go: "github.com/ethereum/go-ethereum/cmd/geth@v1.13.15" };
+  expect(assembledImage(image)).toBe("custom__geth-41c5b963");
+  expect(assembledImage({ ...image, cgo: false })).toBe("custom__geth-41c5b963");
+});
+
+test("cgo makes a different image, which has the C and C++ libraries", async () => {
+  const name = assembledImage({ go, cgo: true });
+  expect(name).not.toBe(assembledImage({ go }));
+  expect(await buildFileOf(name)).toMatch(/install libc6 libstdc\+\+6 .*go-install\.sh \S+ \S+ cgo\n/s);
+  expect(recipeOf(name).parts).toContainEqual(expect.objectContaining({ kind: "go", cgo: true }));
+});
+
 test.each([{ packages: ["curl"] }, { go }, { conda: ["etcd=3.4.16"] }, { files: { "/node": "node" } }])(
   "both builders give the image %j a shell",
   async (image) => {

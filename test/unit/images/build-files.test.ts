@@ -13,6 +13,7 @@ const names = [
   ...(Object.keys(images) as ImageName[]),
   packagesImage(["etcd-server", "curl"]),
   assembledImage({ go: "example.com/node@v1.0.0" }),
+  assembledImage({ go: "example.com/node@v1.0.0", cgo: true, npm: ["ganache@7.9.2"] }),
 ];
 
 /** What a stage copies from the build context. */

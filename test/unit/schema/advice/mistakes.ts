@@ -78,6 +78,8 @@ export const mistakes: readonly Mistake[] = [
   ["custom", { "network.image": 7 }],
   ["custom", { "network.image": { go: "example.com/node@latest" } }],
   ["custom", { "network.image": { conda: ["etcd"] } }],
+  ["custom", { "network.image": { npm: ["ganache@^7.9.2"] } }],
+  ["custom", { "network.image": { packages: ["curl"], cgo: true } }],
   ["custom", { "network.image": { pull: "example/node:1" } }],
   ["custom", { "network.image": { files: { node: "./node" } } }, { "network.image": { files: { "/node": "./node" } } }],
   ...[

@@ -1,0 +1,15 @@
+#!/bin/sh
+# Usage: npm-build.sh <folder>
+# Runs the install scripts of the packages in <folder>/node_modules, in Docker or on this machine. Native add-ons are
+# compiled for the Node.js in that folder, instead of being downloaded from outside the registry.
+set -eu
+cd "$1"
+node=$(echo "$PWD"/node_modules/node-linux-*)
+
+# npm's own node-gyp is used, because older copies among the packages fail with Python 3.12.
+rm -f node_modules/.bin/node-gyp
+npm_config_nodedir="$node" npm_config_build_from_source=true \
+  npm rebuild --no-bin-links --ignore-scripts=false --no-update-notifier
+
+rm -rf package.json package-lock.json "$node/include" "$node/share"
+find node_modules -path '*/build/Release/*' \( -name .deps -o -name '*.o' -o -name '*.a' \) -prune -exec rm -rf {} +
