@@ -16,6 +16,8 @@ export type StorageTraits = Pick<ClusterTarget, "storageClass" | "pullsImages">;
 export interface ProgramPlace {
   readonly namespace: string;
   readonly images: ClusterTarget["images"];
+  /** The name of the container, if the upgrade names one. */
+  readonly container?: string | undefined;
 }
 
 /** The Pulumi side of a system, which deploys its network. `Described` is the type of the system's experiments. */
@@ -35,7 +37,7 @@ export interface NetworkComponent<Described> {
   /** Returns true if any of the network's containers runs as root. Defaults to false. */
   readonly runsAsRoot?: (experiment: Described) => boolean;
   /**
-   * Returns the fields of a member's first container that upgrade it to another `network` section. By default, upgrades
+   * Returns the fields of a member's container that upgrade it to another `network` section. By default, upgrades
    * change only the image.
    */
   readonly program?: (

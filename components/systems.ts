@@ -108,7 +108,7 @@ export const createClusterScopedObjects = (
  */
 export function upgradePatchBuilder(experiment: Experiment, place: ProgramPlace): RunDeployment["programOf"] {
   const { program } = componentOf(experiment);
-  return program && ((network) => program(experiment, network, place));
+  return program && ((network, container) => program(experiment, network, { ...place, container }));
 }
 
 /** Returns the strictest Pod Security Standard that all pods of an experiment meet. */

@@ -134,11 +134,13 @@ function checkVersions(
   found: CheckFindings,
 ): void {
   const name = faultName(planned);
-  const { image } = planned.program;
+  const { image, name: upgraded } = planned.program;
+  const isNew = (container: { name: string; image: string }) =>
+    container.image === image && container.name === (upgraded ?? container.name);
   const pods = conductor.members?.pods ?? [];
   for (const { pod, uid, replacementUid } of members) {
     const [before, after] = [uid, replacementUid].map((one) => pods.find((record) => record.uid === one));
-    const isSeen = after?.readyAtMs != null && after.containers.some((container) => container.image === image);
+    const isSeen = after?.readyAtMs != null && after.containers.some(isNew);
     if (!isSeen || after.revision === before?.revision) {
       found.failure(`${name}: ${pod} was not seen to serve with ${image}.`, fixes.look);
     }

@@ -13,7 +13,14 @@ import { headless, type Program } from "../kubernetes/program.ts";
 import type { ProgramPlace } from "../network-component.ts";
 import type { NetworkArgs, NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
-import { type CustomNetworkSection, endpointsOf, type GroupPlan, planGroups, planSetup } from "./custom-plan.ts";
+import {
+  type ContainerPlan,
+  type CustomNetworkSection,
+  endpointsOf,
+  type GroupPlan,
+  planGroups,
+  planSetup,
+} from "./custom-plan.ts";
 import { planGroupEndpoints } from "./group-endpoints.ts";
 import {
   configMapDataOf,
@@ -123,16 +130,25 @@ function copyPullSecret(name: string, { pullSecret }: CustomNetworkSection, prog
 
 /**
  * Returns the container patch that upgrades a member to another `network` section. It replaces the image, command,
- * arguments and environment completely.
+ * arguments and environment completely. Init containers follow the first container, whose variables they have.
  */
 export function customUpgradePatch(
   experiment: ExperimentOf<"custom">,
   network: CustomNetworkSection,
-  { namespace, images }: ProgramPlace,
+  { namespace, images, container }: ProgramPlace,
 ): PlannedUpgrade["program"] {
   const [members] = planGroups(network, namespace, images) as [GroupPlan];
-  const { image, command = null, args = null, env } = programOf(members, members, secretCopies(experiment));
-  return { image, command, args, env: [{ $patch: "replace" }, ...env] };
+  const patchOf = (plan: ContainerPlan) => {
+    const { image, command = null, args = null, env } = programOf(plan, members, secretCopies(experiment));
+    return { image, command, args, env: [{ $patch: "replace" }, ...env] };
+  };
+  const namedPatchOf = (plan: ContainerPlan) => ({ name: plan.name, ...patchOf(plan) });
+  const further = members.further.find(({ name }) => name === container);
+  if (further !== undefined) return namedPatchOf(further);
+  return {
+    ...(members.further.length === 0 ? patchOf(members) : namedPatchOf(members)),
+    ...(members.init.length > 0 && { initContainers: members.init.map(namedPatchOf) }),
+  };
 }
 
 /** Returns a Prometheus scrape target for each container of a group that exposes metrics. */

@@ -1,4 +1,4 @@
-import { dataRecordName, incompatibleVersionsKey } from "../../schema/actions/upgrades.ts";
+import { dataRecordName, incompatibleVersionsKey, programsInVersion } from "../../schema/actions/upgrades.ts";
 import { yamlText } from "../../schema/advice/format-fix.ts";
 import type { Problem } from "../../schema/errors.ts";
 import { setupRecordName } from "../../schema/network/setup.ts";
@@ -160,17 +160,31 @@ export const withDeployedClaimNames = (deployed: Deployed, data: StoredData): St
  */
 export function dataChangesOf(known: DataRecord, wanted: StoredData): DataChange[] {
   const incompatibleVersions: Readonly<Record<string, string>> = JSON.parse(known[incompatibleVersionsKey] ?? "{}");
-  const { version = "" } = wanted;
-  const newer = incompatibleVersions[version];
+  const { version = "{}" } = wanted;
   const unset = Object.keys(known).length === 0 ? {} : wanted.unrecorded;
-  const fields = [
+  const downgrade = Object.entries(incompatibleVersions)
+    .map(([older, newer]) => downgradeChanges(version, older, newer))
+    .find((changes) => changes.length > 0);
+  return [
     ...compareData({ ...unset, ...known }, buildDataRecord(wanted, unset)),
     ...setupChanges(known[setupRecordName], wanted.setup),
+    ...(downgrade ?? []),
   ];
-  if (newer === undefined) return fields;
-  const [before, after] = [newer, version].map((text) => yamlText(JSON.parse(text).image ?? "the usual image"));
-  const reason = `${before} changed the data on the volumes during a run, and ${after} can no longer use it.`;
-  return [...fields, { field: "network.image", before: before ?? "", after: after ?? "", outcome: "lost", reason }];
+}
+
+/** Returns the changes if `wanted` undoes a one-way upgrade. Containers that the upgrade left alone do not matter. */
+function downgradeChanges(wanted: string, older: string, newer: string): DataChange[] {
+  const wantedPrograms = programsInVersion(wanted);
+  const newerPrograms = programsInVersion(newer);
+  const differs = (one: unknown, other: unknown) => JSON.stringify(one) !== JSON.stringify(other);
+  const upgraded = [...programsInVersion(older)].filter(([place, old]) => differs(old, newerPrograms.get(place)));
+  if (upgraded.some(([place, old]) => differs(old, wantedPrograms.get(place)))) return [];
+  return upgraded.map(([place, old]) => {
+    const before = yamlText(newerPrograms.get(place)?.image ?? "the usual image");
+    const after = yamlText(old.image ?? "the usual image");
+    const reason = `${before} changed the data on the volumes during a run, and ${after} can no longer use it.`;
+    return { field: `${place}.image`, before, after, outcome: "lost", reason };
+  });
 }
 
 /**

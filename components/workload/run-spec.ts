@@ -41,7 +41,7 @@ export interface RunDeployment {
   /** The address of the agents that inject member faults, if any. */
   readonly memberAgents?: RunSpec["memberAgents"];
   /** Returns the members' container patch for another `network` section. If omitted, upgrades change only the image. */
-  readonly programOf?: ((network: Experiment["network"]) => PlannedUpgrade["program"]) | undefined;
+  readonly programOf?: ((network: Experiment["network"], container?: string) => PlannedUpgrade["program"]) | undefined;
   /** The collector that receives the drivers' OpenTelemetry data, if any. */
   readonly telemetry?: Pick<NonNullable<RunSpec["telemetry"]>, "endpoint" | "sampleRatio"> | undefined;
 }
@@ -110,6 +110,7 @@ function planActions(
     .filter((member) => !isOtherProgram(member))
     .map(({ pod }) => pod);
   const before = [versionText(network)];
+  let section = network;
   return sortActionsByTime(actions).map(({ at: atMs, when, reconfigure, upgrade, request }, place) => {
     const start = { index: firstIndex + place, atMs, ...(when && { when }) };
     if (request !== undefined) {
@@ -124,7 +125,7 @@ function planActions(
     }
     if (upgrade === undefined) return { kind: "reconfigure", ...start, replicas: reconfigure?.replicas ?? 0 };
     const { members, oneWay } = upgrade;
-    const section = applyUpgrade(network, upgrade);
+    section = applyUpgrade(network, upgrade, section);
     const version = versionText(section);
     const earlier = before.filter((one) => one !== version);
     before.push(version);
@@ -135,7 +136,7 @@ function planActions(
       oneWay,
       version,
       before: earlier,
-      program: programOf?.(section) ?? { image: String(upgrade.image) },
+      program: programOf?.(section, upgrade.container) ?? { image: String(upgrade.image) },
       ...(members !== undefined && { members }),
     };
   });

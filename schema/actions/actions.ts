@@ -71,6 +71,8 @@ interface ActionContext {
   readonly network: object;
   readonly actions: readonly Action[];
   readonly members: number;
+  /** The names of the members' containers. Empty if upgrades cannot name a container. */
+  readonly containers: readonly string[];
   /** The minimum and maximum number of members. Undefined if the network cannot be resized while it is serving. */
   readonly resizable: { readonly least: number; readonly most: number } | undefined;
 }
@@ -120,18 +122,33 @@ function resizeProblems({ actions, members, resizable }: ActionContext): Validat
   });
 }
 
-function upgradeProblems({ network, actions, ...changed }: ActionContext): ValidationFinding[] {
+function upgradeProblems({ network, actions, containers, ...changed }: ActionContext): ValidationFinding[] {
   const members = peakMemberCount(changed.members, actions);
   const ordered = sortActionsByTime(actions).filter(({ upgrade }) => upgrade !== undefined);
   const versions = versionsOf({ network, actions: ordered }).map(versionText);
-  return ordered.flatMap(({ index, upgrade }, position): ValidationFinding[] => {
-    const path = `actions[${index}].upgrade`;
-    const { members: count = members } = upgrade ?? {};
+  const steps = ordered.map(({ index, upgrade }) => ({
+    path: `actions[${index}].upgrade`,
+    index,
+    container: upgrade?.container ?? containers[0],
+    count: upgrade?.members ?? members,
+  }));
+  return steps.flatMap(({ path, index, container, count }, position): ValidationFinding[] => {
+    if (container !== undefined && !containers.includes(container)) {
+      const fix = containers.map((name) => ({ [`${path}.container`]: name }));
+      return [{ path: `${path}.container`, rule: `the members have no container ${container} to upgrade.`, fix }];
+    }
     if (count > members) {
       const rule = `cannot upgrade ${count} members: the network has ${members}.`;
       return [{ path: `${path}.members`, rule, fix: { [`${path}.members`]: valueRange(1, members) } }];
     }
-    const previouslyUpgraded = ordered[position - 1]?.upgrade?.members ?? members;
+    // Members share one pod template, so a replaced member gets the latest version of every container.
+    const latest = new Map(steps.slice(0, position).map((step) => [step.container, step]));
+    const partial = [...latest.values()].find((step) => step.container !== container && step.count < count);
+    if (partial !== undefined) {
+      const rule = `it would also upgrade container ${partial.container} in more members than actions[${partial.index}] does.`;
+      return [{ path, rule, fix: [{ [`${path}.members`]: partial.count }, { [`${partial.path}.members`]: count }] }];
+    }
+    const previouslyUpgraded = steps[position - 1]?.count ?? members;
     const isSame = versions[position] === versions[position + 1] && count <= previouslyUpgraded;
     return isSame
       ? [{ path, rule: "the members already run this version at that time.", fix: { [`actions[${index}]`]: null } }]

@@ -29,7 +29,17 @@ interface ProgramChange {
 }
 
 /** An upgrade of any system. */
-export type Upgrade = ProgramChange & { readonly members?: number | undefined; readonly oneWay: boolean };
+export type Upgrade = ProgramChange & {
+  /** The container to change. Default: the first. */
+  readonly container?: string | undefined;
+  readonly members?: number | undefined;
+  readonly oneWay: boolean;
+};
+
+/** The programs that a `network` section describes: that of the first container, and those of further containers. */
+interface Programs extends ProgramChange {
+  readonly containers?: Readonly<Record<string, ProgramChange>> | undefined;
+}
 
 /** Returns an upgrade schema with the given system-specific fields. */
 export const createUpgradeSchema = <const Fields extends z.core.$ZodShape>(fields: Fields) =>
@@ -54,14 +64,32 @@ export const imageUpgradeSchema = createUpgradeSchema({
 export const dataRecordName = "stored-data";
 export const incompatibleVersionsKey = "outgrown";
 
-/** Returns the `network` section with an upgrade applied. */
+/** Returns the programs of the further containers. Those without an image run the first container's. */
+const furtherProgramsOf = ({ image, containers = {} }: Programs): Map<string, ProgramChange> =>
+  new Map(Object.entries(containers).map(([name, one]) => [name, { ...one, image: one.image ?? image }]));
+
+const withChange = <Program extends ProgramChange>(program: Program, change: ProgramChange): Program => ({
+  ...program,
+  ...change,
+  ...(change.env === undefined ? {} : { env: { ...program.env, ...change.env } }),
+});
+
+/**
+ * Returns the `network` section with an upgrade applied. The upgrade changes one container, relative to `network`.
+ *
+ * @param current The section after the earlier upgrades. All other containers keep their version from it.
+ */
 export function applyUpgrade<Network extends object>(
   network: Network,
-  { members: _, oneWay, ...change }: Upgrade,
+  { members: _, oneWay, container = "", ...change }: Upgrade,
+  current: Network = network,
 ): Network {
-  const { env: before }: ProgramChange = network;
-  const { env } = change;
-  return { ...network, ...change, ...(env === undefined ? {} : { env: { ...before, ...env } }) };
+  const containers = Object.fromEntries(furtherProgramsOf(current));
+  const further = furtherProgramsOf(network).get(container);
+  if (further !== undefined) {
+    return { ...current, containers: { ...containers, [container]: withChange(further, change) } };
+  }
+  return { ...withChange(network, change), ...(Object.keys(containers).length > 0 && { containers }) };
 }
 
 /** The parts of an experiment that determine which versions its members run. */
@@ -71,13 +99,28 @@ interface Upgradable {
 }
 
 /** Returns the `network` section as deployed, followed by the section after each upgrade. */
-export const versionsOf = <One extends Upgradable>({ network, actions }: One): One["network"][] => [
-  network,
-  ...actions.flatMap(({ upgrade }) => (upgrade === undefined ? [] : [applyUpgrade(network, upgrade)])),
-];
+export function versionsOf<One extends Upgradable>({ network, actions }: One): One["network"][] {
+  const versions = [network];
+  for (const { upgrade } of actions) {
+    if (upgrade !== undefined) versions.push(applyUpgrade(network, upgrade, versions.at(-1)));
+  }
+  return versions;
+}
+
+const programFieldsOf = ({ image, command, args, env }: ProgramChange) => ({ image, command, args, env });
 
 /** Serializes the program fields of a `network` section. Equal versions produce equal strings. */
 export function versionText(network: object): string {
-  const { image, command, args, env }: ProgramChange = network;
-  return JSON.stringify({ image, command, args, env });
+  const further = [...furtherProgramsOf(network)].map(([name, program]) => [name, programFieldsOf(program)]);
+  return JSON.stringify({
+    ...programFieldsOf(network),
+    ...(further.length > 0 && { containers: Object.fromEntries(further) }),
+  });
+}
+
+/** Returns the programs in a {@link versionText}, by the path of their section in the experiment. */
+export function programsInVersion(text: string): Map<string, ProgramChange> {
+  const { containers = {}, ...first }: Programs = JSON.parse(text);
+  const further = Object.entries(containers).map(([name, one]) => [`network.containers.${name}`, one] as const);
+  return new Map([["network", first], ...further]);
 }

@@ -139,8 +139,14 @@ const plannedUpgrade = z.strictObject({
    */
   pods: z.array(z.string()).min(1),
   members: z.int().min(1).optional(),
-  /** The new fields of each pod's first container, as a Kubernetes strategic merge patch. */
-  program: z.looseObject({ image: z.string() }),
+  /** The new fields of one container of each pod, as a Kubernetes strategic merge patch. */
+  program: z.looseObject({
+    image: z.string(),
+    /** The name of the container. Default: the first container. */
+    name: z.string().optional(),
+    /** The patches of the init containers that share fields with the container. */
+    initContainers: z.array(z.looseObject({ name: z.string() })).optional(),
+  }),
   /** The name of this version in the stored-data record, and the names of the earlier versions. */
   version: z.string(),
   before: z.array(z.string()),

@@ -122,6 +122,14 @@ export const custom = defineSystem({
     };
   },
   upgrade: createUpgradeSchema({
+    container: z
+      .string()
+      .min(1)
+      .optional()
+      .meta({
+        description: "Container of the members that gets the new version. Default: the first.",
+        examples: ["consensus"],
+      }),
     ...programFields,
     image: image.optional(),
     env: environment.optional().meta({

@@ -45,12 +45,19 @@ export function versionFigure({ members }: Summary, measureFromMs: number, { fro
   });
 }
 
-/** Returns the image of the member's program, with a numbered suffix for revisions that changed only the settings. */
-function versionOf({ containers, revision }: PodRecord, records: readonly PodRecord[]): string {
-  const image = containers[0]?.image ?? "";
-  const revisions = [
-    ...new Set(records.filter((one) => one.containers[0]?.image === image).map((one) => one.revision)),
-  ];
-  const place = revisions.indexOf(revision);
-  return place === 0 ? image : `${image}, settings ${place + 1}`;
+/**
+ * Returns the images of the containers whose image changed, or else that of the first container. Revisions that changed
+ * only the settings get a numbered suffix.
+ */
+function versionOf(record: PodRecord, records: readonly PodRecord[]): string {
+  const all = records.flatMap(({ containers }) => containers);
+  const hasChanged = (name: string, image: string) => all.some((other) => other.name === name && other.image !== image);
+  const imagesOf = ({ containers }: PodRecord): string => {
+    const changed = containers.filter(({ name, image }) => hasChanged(name, image));
+    return (changed.length > 0 ? changed : containers.slice(0, 1)).map(({ image }) => image).join(" and ");
+  };
+  const images = imagesOf(record);
+  const revisions = [...new Set(records.filter((one) => imagesOf(one) === images).map((one) => one.revision))];
+  const place = revisions.indexOf(record.revision);
+  return place === 0 ? images : `${images}, settings ${place + 1}`;
 }

@@ -125,7 +125,7 @@ export async function secretChecks(config: KubeConfig, experiment: Experiment): 
     return {
       name: `secret ${path}`,
       status: usable ? "ok" : "fail",
-      found: items.length === 0 ? "none" : usable ? "a key" : "a first key in an unexpected format",
+      found: items.length === 0 ? "none" : usable ? "a key" : "other content",
       needed: holds,
       fix: usable ? "" : `Create the Secret, or omit network.${setting}.`,
     };

@@ -120,7 +120,8 @@ export async function describeProgramFailure(
       ? await unreadyRemedy(access, name, spec)
       : logErrorFixes.find(([reason]) => reason.test(log ?? ""))?.[1]) ??
     "Fix its settings.";
-  return `its program (${spec?.image}) ${found}.${lines}\n  ${advice}`;
+  const isFirst = container.name === pod.spec?.containers[0]?.name;
+  return `its program (${spec?.image}${isFirst ? "" : ` in container ${container.name}`}) ${found}.${lines}\n  ${advice}`;
 }
 
 const containerOf = ({ spec }: V1Pod, { container }: ProgramFailure): V1Container | undefined =>

@@ -1,5 +1,4 @@
 import type { DeploymentPlan } from "../../../components/plan.ts";
-import { versionsOf } from "../../../schema/actions/upgrades.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { resourceRequirementsOf } from "../../../targets/preflight/resource-requirements.ts";
 
@@ -7,7 +6,8 @@ import { resourceRequirementsOf } from "../../../targets/preflight/resource-requ
 export async function imageReferencesOf({ experiment, traits }: DeploymentPlan): Promise<string[]> {
   const namedImage = "orrery.dev/named:sample";
   const graph = await sampleGraph(experiment, { target: { ...traits, images: () => namedImage } });
-  const versions: readonly Readonly<Record<string, unknown>>[] = versionsOf(experiment);
-  const upgrades = versions.flatMap(({ image }) => (typeof image === "string" ? [image] : []));
+  const upgrades = experiment.actions.flatMap(({ upgrade }) =>
+    typeof upgrade?.image === "string" ? upgrade.image : [],
+  );
   return [...new Set([...resourceRequirementsOf(graph).images, ...upgrades])].filter((image) => image !== namedImage);
 }

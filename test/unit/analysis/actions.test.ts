@@ -1,8 +1,10 @@
 import { expect, test } from "vitest";
+import { versionFigure } from "../../../analysis/report/charts/versions.ts";
 import { describeFaults } from "../../../analysis/report/fault-narrative.ts";
 import { renderReport } from "../../../analysis/report/html/run-page.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
 import type { ConductorResult } from "../../../schema/results/run-files.ts";
+import type { Summary } from "../../../schema/results/summary.ts";
 import type { FaultEvidence } from "../../../schema/run/spec.ts";
 import { podRecord } from "../../support/results/conductor-results.ts";
 import { analysed } from "./run.ts";
@@ -78,7 +80,7 @@ function upgradedTo(seen: typeof next, conductor: ConductorResult): ConductorRes
   };
 }
 
-const upgradedRun = (seen: typeof next) =>
+const upgradedRun = (seen: typeof next, container?: string) =>
   analysed({
     killAtMs: null,
     editExperiment: (written) => ({
@@ -94,7 +96,7 @@ const upgradedRun = (seen: typeof next) =>
           atMs: 4_000,
           pods: ["kv-2", "kv-1", "kv-0"],
           members: 1,
-          program: { image: next.image },
+          program: { image: next.image, name: container },
           version: "2",
           before: ["1"],
           oneWay: false,
@@ -121,6 +123,23 @@ test.each([
   const { summary } = await upgradedRun(seen);
   const text = "Fault 1 (upgrade): kv-2 was not seen to serve with orrery/kv:2.";
   expect(summary.reasons).toMatchObject([{ check: "faults", text }]);
+});
+
+test("an upgrade of one container is not proved by the image of another", async () => {
+  expect((await upgradedRun(next, "kv")).summary.reasons).toEqual([]);
+  const text = "Fault 1 (upgrade): kv-2 was not seen to serve with orrery/kv:2.";
+  expect((await upgradedRun(next, "side")).summary.reasons).toMatchObject([{ check: "faults", text }]);
+});
+
+test("the figure of versions names the image that changed, in whichever container", async () => {
+  const { summary } = await upgradedRun(next);
+  const first = { name: "first", image: "unchanged:1", digest: null, endedBefore: 0 };
+  const pods = summary.members?.pods.map((pod) => ({ ...pod, containers: [first, ...pod.containers] }));
+  const figure = versionFigure({ ...summary, members: { ...summary.members, pods } } as Summary, 0, {
+    fromMs: 0,
+    toMs: 1,
+  });
+  expect(JSON.stringify(figure)).toMatch(/kv-2: orrery\/kv:1 from [^,]+, orrery\/kv:2 from/);
 });
 
 /** A run in which a request was sent to two members 4 s into the measure phase. */

@@ -98,10 +98,11 @@ class Rollout {
     for (const set of new Set(places.map((place) => place.set))) {
       await this.#retry(`${set} could not be given the new version`, async () => {
         const { spec: now } = await kubernetes.statefulSet(namespace, set);
-        const containers = [{ name: now.template.spec.containers[0]?.name, ...this.#fault.program }];
+        const { initContainers, ...program } = this.#fault.program;
+        const containers = [{ name: now.template.spec.containers[0]?.name, ...program }];
         await kubernetes.changeStatefulSet(namespace, set, {
           metadata: { labels: upgradedLabels },
-          spec: { ...partitionStrategy(now.replicas), template: { spec: { containers } } },
+          spec: { ...partitionStrategy(now.replicas), template: { spec: { containers, initContainers } } },
         });
         return done;
       });

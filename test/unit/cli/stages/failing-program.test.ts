@@ -50,6 +50,11 @@ test("a program that ends again and again is told with its last lines, and the s
   expect(await textFor("exec /app/run.sh: no such file or directory")).toContain("interpreter");
 });
 
+test("a failing container other than the first is named", async () => {
+  const containers = ["execution", "member"].map((name) => ({ name, image }));
+  expect(await textFor("", [{ ...pod(5), spec: { containers } }])).toContain(`(${image} in container member) exited`);
+});
+
 test("a few crashes at the start are normal, and those of an earlier deployment are over", async () => {
   expect(await textFor("", [pod(4)])).toBeUndefined();
   expect(await textFor("", [pod(9)], "registry.test/node:2")).toBeUndefined();

@@ -32,6 +32,6 @@ async function checked(key: string | undefined) {
 
 test("an admin's key is looked for before anything is made", async () => {
   expect(await checked("ab".repeat(32))).toEqual(["ok: a key"]);
-  expect(await checked("secret")).toEqual(["fail: a first key in an unexpected format"]);
+  expect(await checked("secret")).toEqual(["fail: other content"]);
   expect(await checked(undefined)).toEqual(["fail: none"]);
 });

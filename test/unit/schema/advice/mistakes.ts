@@ -419,7 +419,26 @@ export const mistakes: readonly Mistake[] = [
   ["ceramic", { "workload.operations": { query: 1 }, "workload.parameters.shapes": ["small"] }],
   ["ceramic", { "workload.operations": { recon_event: 1 } }],
   ["ceramic", { "workload.parameters.anchors": { wait: 60 } }],
+  // schema/systems/custom-containers.ts, and upgrades of containers
   ["custom", { "network.cpuLimit": "100m" }],
+  ["custom", { "network.containers": { shell: {} } }, { "network.containers": { side: {} } }],
+  ["custom", { "network.containers": { member: {} } }, { "network.containerName": "first" }],
+  ["custom", { "network.containerName": "First" }, { "network.containerName": "first" }],
+  ["custom", { "network.containers": { side: { ports: { http: 1 } } } }, { "network.containers.side.ports": {} }],
+  ["custom", { "network.containers": { side: { volume: { path: "/data" } } } }],
+  [
+    "custom",
+    { "network.volume": { path: "/data" }, "network.containers": { side: { volume: { path: "/a", folder: "../a" } } } },
+    { "network.containers.side.volume.folder": "a" },
+  ],
+  ["custom", upgrades({ container: "side", image: "side:2" })],
+  [
+    "custom",
+    {
+      "network.containers": { side: {} },
+      ...upgrades({ image: "store:2", members: 1 }, { container: "side", image: "side:2" }),
+    },
+  ],
   // schema/placement/endpoint-groups.ts
   ["custom", { ...sentries(), faults: [kill({ group: "relay" })] }],
   ["custom", { ...sentries(), faults: [kill({ group: "sentry", ordinals: [2] })] }],

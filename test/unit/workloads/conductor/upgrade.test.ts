@@ -78,6 +78,14 @@ test("members get the new version one after the other, the last one first, in th
   expect(cluster.configMaps.get("stored-data")).toEqual({ name: "kv" });
 });
 
+test("the patch names the upgraded container, and has the init containers in their own list", async () => {
+  const initContainers = [{ name: "init-0", image: "node:two" }];
+  await upgraded("node:two", { members: 1, program: { name: "side", image: "node:two", initContainers } });
+  expect(cluster.statefulSet.changes[0]?.body.spec?.template).toEqual({
+    spec: { containers: [{ name: "side", image: "node:two" }], initContainers },
+  });
+});
+
 test("it stops half-way, and goes back", async () => {
   expect(await upgraded("node:two", { members: 1 })).toMatchObject({ applied: true, members: [{ pod: "kv-2" }] });
   expect(await upgraded("node:one")).toMatchObject({ applied: true, members: [{ pod: "kv-2" }] });

@@ -1,0 +1,122 @@
+import { expect, test } from "vitest";
+import { stringify } from "yaml";
+import { InputError } from "../../../schema/errors.ts";
+import { parseExperiment } from "../../../schema/load.ts";
+import { systemOf } from "../../../schema/systems/index.ts";
+import { changed, experiments } from "./advice/mistakes.ts";
+
+function load(network: object, more: Record<string, unknown> = {}) {
+  const fields = Object.entries(network).map(([field, value]) => [`network.${field}`, value]);
+  return parseExperiment(stringify(changed(experiments.custom, { ...Object.fromEntries(fields), ...more })), "x.yaml");
+}
+
+function problemsOf(...written: Parameters<typeof load>): string[] {
+  try {
+    load(...written);
+    return [];
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return error.problems.map(({ path, rule }) => `${path}: ${rule}`);
+  }
+}
+
+const side = (fields: object) => ({ containers: { side: fields } });
+const halfOfLimit = { "/a": "x".repeat(600_000) };
+
+test.each<readonly [network: object, problem: string]>([
+  ...["shell", "link-probes", "orrery-start", "orrery-hold", "init-0"].flatMap((name) => [
+    [{ containers: { [name]: {} } }, `network.containers.${name}: the name ${name} is reserved`] as const,
+    [{ containerName: name }, `network.containerName: the name ${name} is reserved`] as const,
+  ]),
+  [
+    { groups: { boot: { ports: { a: 1 }, containers: { boot: {} } } } },
+    "network.groups.boot.containers.boot: the pod's",
+  ],
+  [
+    side({ ports: { http: 1 } }),
+    "network.containers.side.ports.http: container member of the same pod already has a port named http.",
+  ],
+  [
+    side({ ports: { api: 8080 } }),
+    "network.containers.side.ports.api: container member of the same pod already has port 8080.",
+  ],
+  [
+    side({ ready: { get: "/" } }),
+    "network.containers.side.ready: it needs a TCP port, and the container has no ports.",
+  ],
+  [
+    side({ ports: { api: 1 }, ready: { get: "/", port: "http" } }),
+    "network.containers.side.ready.port: there is no port",
+  ],
+  [side({ metrics: {} }), "network.containers.side.metrics: it needs a TCP port"],
+  [side({ cpuLimit: "100m" }), "network.containers.side.cpuLimit: the limit"],
+  [side({ volume: { path: "/data" } }), "network.containers.side.volume: the pod has no volume"],
+  [
+    { ...side({ files: { "/setup/a": "a" } }), setup: { command: ["keys"] } },
+    "network.containers.side.files: /setup/a collides",
+  ],
+])("%j is refused", (network, problem) => {
+  expect(problemsOf(network)).toEqual([expect.stringContaining(problem)]);
+});
+
+test("the files of all containers of a pod count towards one limit", () => {
+  expect(problemsOf(side({ files: halfOfLimit }))).toEqual([]);
+  expect(problemsOf({ ...side({ files: halfOfLimit }), files: halfOfLimit })).toEqual([
+    expect.stringContaining("the files total 1200000 bytes"),
+  ]);
+});
+
+test("a request can name the port of any container, and TCP and UDP can share a number", () => {
+  expect(problemsOf(side({ ports: { api: 1, gossip: "8080/udp" } }), { "network.operations.get.port": "api" })).toEqual(
+    [],
+  );
+});
+
+test("the commands, variables and files of further containers and init containers get the usual warnings", () => {
+  const { warnings } = load({
+    ...side({ args: ["$HOME"], env: { EMPTY: null }, files: { "/run.sh": "#!/bin/sh\r\n" } }),
+    init: [{ command: ["echo", "$HOME"] }],
+  });
+  expect(warnings.map(({ path }) => path)).toEqual(
+    expect.arrayContaining([
+      "network.containers.side.env.EMPTY",
+      "network.containers.side.args[0]",
+      "network.containers.side.files./run.sh",
+      "network.init[0].command[1]",
+    ]),
+  );
+});
+
+test("the system reports the names, CPU limits, images and Secrets of all containers", () => {
+  const { network } = load({
+    ...side({ image: { packages: ["nginx"] }, cpuLimit: "3", env: { KEY: { secret: "default/side", key: "k" } } }),
+    init: [{ image: { packages: ["jq"] }, command: ["jq"] }],
+    groups: { boot: { ports: { peer: 1 }, containers: { relay: {} } } },
+    pullSecret: "default/registry",
+  }).experiment;
+  const system = systemOf(network);
+  expect([undefined, "boot", "unknown"].map((group) => system.containers?.(network, group))).toEqual([
+    ["member", "side"],
+    ["boot", "relay"],
+    [],
+  ]);
+  expect(system.cpuLimit(network)).toBe(3);
+  expect(system.images(network, true)).toEqual([expect.stringContaining("nginx"), expect.stringContaining("jq")]);
+  const [variable, pull] = system.secrets?.(network) ?? [];
+  expect(variable).toMatchObject({ setting: "containers.side.env.KEY", path: "default/side" });
+  expect(pull).toMatchObject({ setting: "pullSecret", path: "default/registry" });
+  expect([pull?.isUsable({ ".dockerconfigjson": "e30=" }), pull?.isUsable({ token: "e30=" })]).toEqual([true, false]);
+});
+
+test("an upgrade names an existing container, changes it, and does not spread a partial upgrade of another", () => {
+  const upgrades = (...changes: object[]) =>
+    problemsOf(side({}), { actions: changes.map((upgrade, index) => ({ at: `${5 + index}s`, upgrade })) });
+  const ofSide = { container: "side", image: "side:2" };
+  expect(upgrades({ container: "member", image: "store:2" }, ofSide)).toEqual([]);
+  expect(upgrades({ image: "store:2", members: 1 }, { ...ofSide, members: 1 })).toEqual([]);
+  expect(upgrades({ ...ofSide, container: "shell" })).toEqual([expect.stringContaining("no container shell")]);
+  expect(upgrades({ container: "side" })).toEqual([expect.stringContaining("already run this version")]);
+  expect(upgrades({ image: "store:2", members: 1 }, ofSide)).toEqual([
+    "actions[1].upgrade: it would also upgrade container member in more members than actions[0] does.",
+  ]);
+});
