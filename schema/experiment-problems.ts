@@ -11,6 +11,7 @@ import { faultTraits } from "./faults/faults.ts";
 import { faultOverlapProblems, lateStartProblems } from "./faults/overlaps.ts";
 import { faultOccurrences } from "./faults/timing.ts";
 import { linkProblems, memberSelectionProblems } from "./links/problems.ts";
+import { relayWarnings } from "./links/relays.ts";
 import { logProblems, logWarnings } from "./logs/problems.ts";
 import { objectiveProblems, objectiveWarnings } from "./objectives/problems.ts";
 import { analyzePromql } from "./observe/promql.ts";
@@ -211,6 +212,7 @@ export function experimentWarnings(experiment: Experiment): readonly Problem[] {
     ...system.warnings(network, workload),
     ...objectiveWarnings(experiment, system),
     ...logWarnings(experiment),
+    ...relayWarnings(experiment),
     ...newerSyntaxWarnings(experiment),
   ].map(toProblem);
 }

@@ -50,6 +50,7 @@ export const reasons = {
     quieter:
       "Run it again with less other work on the machine: the fault agent delays packets, and needs a free CPU to release them on time.",
     longer: "Let the fault last longer or make it stronger; a few seconds give each link about a hundred probes.",
+    relays: "Put the group on a side of the partition, or set `relays: false` if it carries no traffic between pods.",
     restarted: "Check whether the conductor restarted during the run, then run again.",
     restore: "Check that the fault agents are running, or redeploy the network before the next run.",
   },

@@ -5,7 +5,7 @@ import type { RunExecution } from "../measured-run.ts";
 import { compareLinks, type LinkComparison, linkAspectRules, linkTolerances } from "../metrics/link-aspects.ts";
 import { type LinkChange, linkChangeFromProfile, linkOutcomesOf } from "../metrics/link-outcomes.ts";
 import { type LinkPeriod, type LinkReading, linkKey, linkPeriods, podsReplaced } from "../metrics/links.ts";
-import { aspectFormats, formatAspect } from "../report/fault-text.ts";
+import { aspectFormats, formatAspect, relayText } from "../report/fault-text.ts";
 import { faultName, formatCount, formatMs, formatTenths, plural } from "../report/format.ts";
 import type { CheckFindings, ValidityCheck } from "./check.ts";
 import { reasons } from "./check-texts.ts";
@@ -48,6 +48,7 @@ export const linksCheck: ValidityCheck<RunExecution> = ({ spec, conductor }, fou
   checkUnshapedLinks(periods, measureFromMs, found);
   if (profile !== undefined) checkProfile(network, profile.name, measureFromMs, found);
   checkAgents(network, faults, found);
+  checkRelays(faults, found);
   return `${network.changedBy === undefined ? "" : `${network.changedBy} changed the links. `}${describeProbes(periods, comparisons, spec.endpoints.length)}`;
 };
 
@@ -213,6 +214,15 @@ function checkProfile({ periods }: NetworkEvidence, name: string, measureFromMs:
 
 const hasShapedLinks = ({ links }: NetworkEvidence["periods"][number]): boolean =>
   links.some(({ shape }) => shape !== undefined);
+
+/** Warns about partitions that other pods may have bridged. Probes verify only the direct links. */
+function checkRelays(faults: readonly FaultEvidence[], found: CheckFindings): void {
+  for (const fault of faults) {
+    if (fault.relayGroups === undefined) continue;
+    const text = `${faultName(fault)} may not have separated its sides: ${relayText(fault.relayGroups)}.`;
+    found.warning(text, fixes.relays);
+  }
+}
 
 /** Reports the problems that the fault agents and the conductor recorded. */
 function checkAgents(

@@ -95,7 +95,7 @@ export function membersHit(fault: FaultEvidence, pods: readonly string[]): Membe
   const { members, shape, replicas, healedAtMs = null } = fault;
   if (replicas !== undefined) return [];
   if (links === undefined) return members.map(({ pod, readyAtMs }) => ({ pod, backAtMs: readyAtMs }));
-  if (shape?.cut !== true) return [];
+  if (shape?.cut !== true || fault.relayGroups !== undefined) return [];
   return pods
     .filter((pod) => links.countFrom(pod) + links.countTo(pod) === 2 * (pods.length - 1))
     .map((pod) => ({ pod, backAtMs: healedAtMs }));

@@ -31,7 +31,7 @@ export function minorityPartitionsOf(
   const all = withoutGroupPods(endpoints).filter(({ ordinal }) => ordinal < members);
   return faults.flatMap(({ actedAtMs, healedAtMs, shape, ...fault }) => {
     const links = linksOf(fault);
-    if (actedAtMs === null || links === undefined || shape?.cut !== true) return [];
+    if (actedAtMs === null || links === undefined || shape?.cut !== true || fault.relayGroups !== undefined) return [];
     const left = new Set(all);
     const groups = all.map((first) => {
       const group = left.delete(first) ? [first] : [];

@@ -1,7 +1,7 @@
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import type { Summary } from "../../schema/results/summary.ts";
-import { faultText, hasNewLeader, heightText } from "./fault-text.ts";
+import { faultText, hasNewLeader, heightText, relayText } from "./fault-text.ts";
 import { formatCount, formatMs, placesText, plural } from "./format.ts";
 
 type Fault = Summary["faults"][number];
@@ -19,6 +19,7 @@ function describeFault(fault: Fault, summary: Summary): string {
   if (!fault.applied) return `there is no evidence that it took effect (${faultText(fault).replace(/:$/, "")})`;
   return [
     `${describeAction(fault)}${heightText(fault)}${startText(fault, summary)}${sampleText(fault)}`,
+    ...(fault.relayGroups === undefined ? [] : [relayText(fault.relayGroups)]),
     ...(hasNewLeader(fault) ? [`${fault.leaderAfter} became the leader`] : []),
     ...describeEffect(fault),
   ].join("; ");

@@ -81,19 +81,20 @@ export function toleranceText({ aspect, tolerance, probes }: LinkOutcome): strin
 }
 
 /** Returns whether a fault is verified, which means that it was applied and that its links measured as configured. */
-export function faultVerificationOf({ applied, measured = [] }: Summary["faults"][number]): {
+export function faultVerificationOf({ applied, measured = [], relayGroups }: Summary["faults"][number]): {
   isProved: boolean;
   text: string;
 } {
-  const isOff = measured.some(({ state }) => state === "off");
-  const isUnmeasured = measured.length > 0 && measured.every(({ probes }) => probes === 0);
-  const hasTooFewProbes = measured.some(({ state }) => state === "unproven");
-  const doubt = isOff
-    ? "not as requested"
-    : isUnmeasured
-      ? "not measured"
-      : hasTooFewProbes
-        ? "too few probes"
-        : undefined;
+  const doubts = {
+    "not as requested": measured.some(({ state }) => state === "off"),
+    "not measured": measured.length > 0 && measured.every(({ probes }) => probes === 0),
+    "too few probes": measured.some(({ state }) => state === "unproven"),
+    "may be bridged": relayGroups !== undefined,
+  };
+  const [doubt] = Object.entries(doubts).find(([, applies]) => applies) ?? [];
   return { isProved: applied && doubt === undefined, text: applied ? (doubt ?? "proved") : "not applied" };
 }
+
+/** Describes the groups that may have bridged a partition. */
+export const relayText = (groups: readonly string[]): string =>
+  `pods of ${groups.length === 1 ? "the group" : "the groups"} ${groups.join(", ")} were on neither side and may have relayed traffic`;

@@ -56,7 +56,8 @@ export const fixes = {
   slow: "If finality takes longer than the wait, increase network.chain.settle.",
   halt: "Increase network.chain.settle or measure longer, so that a halt can be distinguished from a slow block. If the load cannot make the chain grow, add recovery to `waive`.",
   twin: "Start the partition earlier, or start the twin late, shortly before it: a twin can stall while it is connected to its member.",
-  separate: "Add a partition with `links: twins` that lasts long enough for several blocks to become final.",
+  separate:
+    "Add a partition with `links: twins` that lasts long enough for several blocks to become final. Put every group on a side, or set its `relays: false`.",
   unique: "Make each transaction unique, for example with {value}.",
   settle: "If the member only needs more time, increase network.chain.settle; otherwise read its log.",
   logs: "Read the members' logs.",

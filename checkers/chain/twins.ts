@@ -1,7 +1,9 @@
 import type { EvidenceGap } from "../../analysis/checkers/judgement.ts";
 import { median } from "../../analysis/metrics/numbers.ts";
 import { formatRatio, formatTenths, plural } from "../../analysis/report/format.ts";
+import { formatNameList } from "../../schema/errors.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
+import { isGroupPod } from "../../schema/network/groups.ts";
 import { type Endpoint, type FaultEvidence, twinShare } from "../../schema/run/spec.ts";
 import { type FinalBlocks, heightsOfBlocks } from "./final-blocks.ts";
 import { HeightTimeline } from "./heights.ts";
@@ -62,20 +64,31 @@ function judgePair(run: ChainRun, member: Endpoint, copy: Endpoint, copies: Twin
   const cuts = run.faults.filter((fault) => fault.actedAtMs !== null && fault.shape?.cut && isCut(fault, member, copy));
   if (cuts.length === 0) return doubt("no partition separated the copies", fixes.separate);
   // Partitions can overlap, so a copy's side consists of the members that no concurrent partition cuts off from it.
-  const sideOf = (one: Endpoint, other: Endpoint, { actedAtMs, healedAtMs }: FaultEvidence): Endpoint[] => {
+  const reaches = (honest: Endpoint, pod: Endpoint, { actedAtMs, healedAtMs }: FaultEvidence): boolean => {
     const middleMs = ((actedAtMs ?? 0) + (healedAtMs ?? run.all.endMs)) / 2;
     const active = run.faults.filter(
       (fault) => fault.shape?.cut && (fault.actedAtMs ?? never) <= middleMs && middleMs < (fault.healedAtMs ?? never),
     );
-    const reaches = (honest: Endpoint, pod: Endpoint) => !active.some((fault) => isCut(fault, honest, pod));
-    return run.spec.endpoints.filter((honest) => reaches(honest, one) && !reaches(honest, other));
+    return !active.some((fault) => isCut(fault, honest, pod));
   };
+  const sideOf = (one: Endpoint, other: Endpoint, cut: FaultEvidence): Endpoint[] =>
+    run.spec.endpoints.filter((honest) => reaches(honest, one, cut) && !reaches(honest, other, cut));
   const hasSide = (one: Endpoint, other: Endpoint) => (cut: FaultEvidence) => sideOf(one, other, cut).length > 0;
   const splits = cuts.filter(hasSide(member, copy)).filter(hasSide(copy, member));
   const alternates = splits.length === 0 && cuts.some(hasSide(member, copy)) && cuts.some(hasSide(copy, member));
   if (splits.length === 0 && !alternates)
     return doubt("the partition did not leave each copy with honest members of its own", fixes.separate);
-  const candidates = alternates ? cuts : splits;
+  const relaysOf = (cut: FaultEvidence): string[] => [
+    ...(cut.relayGroups ?? []).map((name) => `the group ${name}`),
+    ...run.spec.endpoints
+      .filter((one) => !isGroupPod(one) && reaches(one, member, cut) && reaches(one, copy, cut))
+      .map(({ pod }) => pod),
+  ];
+  const candidates = (alternates ? cuts : splits).filter((cut) => alternates || relaysOf(cut).length === 0);
+  if (candidates.length === 0) {
+    const relays = formatNameList([...new Set(splits.flatMap(relaysOf))]);
+    return doubt(`the partition may have been bridged by ${relays}`, fixes.separate);
+  }
   const whyBehind = (cut: FaultEvidence) => copies.whyNotFollowing(member, cut) ?? copies.whyNotFollowing(copy, cut);
   const followed = candidates.filter((cut) => whyBehind(cut) === undefined);
   const [first] = candidates as [FaultEvidence];

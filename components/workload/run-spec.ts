@@ -10,6 +10,7 @@ import { faultTraits, kindNeeds, shareMemberCount } from "../../schema/faults/fa
 import { linkFaults, shapeOf } from "../../schema/faults/link-faults.ts";
 import { type AwaitedEvent, faultOccurrences } from "../../schema/faults/timing.ts";
 import { planProfile } from "../../schema/links/profiles.ts";
+import { relayGroupsOf } from "../../schema/links/relays.ts";
 import { keepsLogs, logLimitBytes } from "../../schema/logs/log-format.ts";
 import { withoutGroupPods } from "../../schema/network/groups.ts";
 import { promqlExpressionsOf } from "../../schema/observe/observe.ts";
@@ -53,6 +54,7 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
   const faults = experiment.faults.flatMap((fault) => faultOccurrences(fault).map(resolveAlternatingLinks));
   const checkers = addedCheckersOf(systemOf(experiment.network)).map(({ name }) => name);
   const expressions = requiredExpressions(experiment);
+  const relayGroups = faults.some(({ kind }) => kind === "partition") ? relayGroupsOf(written) : [];
   const groups = endpointGroups(written).map(({ name, client }) => [name, client]);
   return {
     schema: runSpecVersion,
@@ -88,6 +90,7 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
     ...(checkers.length > 0 && { checkers }),
     ...(experiment.stopOnViolation && { stopOnViolation: true }),
     ...(place.linkAgents === undefined ? {} : { linkAgents: { ...place.linkAgents, ...profileOf(experiment, place) } }),
+    ...(relayGroups.length > 0 && { relayGroups }),
     ...(place.memberAgents && { memberAgents: place.memberAgents }),
     ...(keepsLogs(experiment) && { logs: { limitBytes: logLimitBytes } }),
     conductorUrl: place.conductorUrl,

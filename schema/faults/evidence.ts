@@ -33,6 +33,8 @@ export const faultEvidenceSchema = z.strictObject({
   links: z.array(linkSchema).optional(),
   /** The same links in a compact form; absent in older results. */
   linkGroups: linkGroupsSchema.optional(),
+  /** The groups that had pods on neither side of a partition and may have relayed traffic. Absent if there were none. */
+  relayGroups: z.array(z.string()).optional(),
   /** The time when the links were restored, or null if they have not been. */
   healedAtMs: z.number().nullable().optional(),
   forMs: faultForMs,

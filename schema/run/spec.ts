@@ -217,6 +217,8 @@ export const runSpecSchema = z.strictObject({
   /** The number of members at the start and the end of the run. Present if the run changes the membership. */
   members: z.int().min(1).optional(),
   linkAgents: linkAgents.optional(),
+  /** The groups whose pods may relay traffic around a partition. Absent if there are none, or if no link is cut. */
+  relayGroups: z.array(z.string()).optional(),
   /**
    * The DNS name that resolves to the fault agents on all nodes, and their port. Present if member faults need them.
    */

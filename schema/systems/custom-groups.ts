@@ -4,6 +4,7 @@ import { cpuLimitOf, type PodSection, portsFor } from "./custom-pods.ts";
 
 interface GroupSection extends PodSection {
   readonly replicas: number;
+  readonly relays?: boolean | undefined;
 }
 
 interface Section extends PodSection {
@@ -28,6 +29,7 @@ export const podGroupsOf = (section: Section): PodGroup[] =>
     replicas: group.replicas,
     followsChain: false,
     receivesLoad: false,
+    relays: group.relays,
     hasVolume: group.volume !== undefined,
     cpuLimit: Math.max(...containersOf(group, name).map(cpuLimitOf)),
     client: {

@@ -32,6 +32,14 @@ const groupName = z.string().regex(/^(?!member$)[a-z]([a-z0-9-]{0,28}[a-z0-9])?$
   error: "a name is lower-case letters, digits and dashes, begins with a letter, and is not member",
 });
 const replicas = z.int().min(1).max(maxMemberPods).default(1).meta({ description: "Pods.", unit: "pods" });
+const relays = z
+  .boolean()
+  .optional()
+  .meta({
+    description:
+      "Whether the group carries traffic between other pods. If true, link faults include its pods. Unless false, a partition that leaves one of them on neither side is not proved.",
+    examples: [false],
+  });
 
 const network = z
   .strictObject({
@@ -47,7 +55,7 @@ const network = z
     weights: weightsSchema.optional(),
     twins: twinsSchema.optional(),
     groups: z
-      .record(groupName, z.strictObject({ ...podFields, image: image.optional(), replicas }))
+      .record(groupName, z.strictObject({ ...podFields, image: image.optional(), replicas, relays }))
       .default({})
       .meta({
         description: "Auxiliary pods, such as bootnodes, that receive no load. They use the members' image by default.",

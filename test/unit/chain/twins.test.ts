@@ -208,6 +208,12 @@ describe("the judgement", () => {
       [cut([0, 1, 3], [4, 2]), cut([4], [2])],
       "did not leave each copy with honest members",
     ],
+    ["a member is on neither side", [cut([0, 1], [4, 2])], "may have been bridged by"],
+    [
+      "a group is on neither side",
+      [{ ...cut([0, 1, 3], [4, 2]), relayGroups: ["sentry"] }],
+      "may have been bridged by the group sentry",
+    ],
     [
       "the partition is too short for a block",
       [cut([0, 1, 3], [4, 2], 5_000, 5_500)],

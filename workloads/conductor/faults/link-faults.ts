@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { LinkSet } from "../../../schema/links/link-set.ts";
 import type { FaultEvidence, PlannedLinkFault } from "../../../schema/run/spec.ts";
 import { seededRandom } from "../../core/random.ts";
-import { chooseLinks } from "../network/choose-links.ts";
+import { chooseLinks, relaysAround } from "../network/choose-links.ts";
 import type { LinkControl } from "../network/control.ts";
 import {
   addObservation,
@@ -64,6 +64,8 @@ async function holdLinkFault(
   { context, evidence, watch }: ObservedFault,
 ): Promise<void> {
   evidence.linkGroups = links.groups;
+  const relayGroups = shape.cut ? relaysAround(links, context.spec) : [];
+  if (relayGroups.length > 0) evidence.relayGroups = relayGroups;
   evidence.leaderBefore = watch.leader() ?? null;
   evidence.actedAtMs = context.now();
   await context.save(evidence);

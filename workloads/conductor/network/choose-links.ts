@@ -2,6 +2,7 @@ import { LinkSet } from "../../../schema/links/link-set.ts";
 import type { LinkChoice, LinkEnd } from "../../../schema/links/links.ts";
 import { withoutGroupPods } from "../../../schema/network/groups.ts";
 import { formatTopologySelector, isTopologySelector } from "../../../schema/placement/zones.ts";
+import type { RunSpec } from "../../../schema/run/spec.ts";
 import { type Random, shuffled } from "../../core/random.ts";
 
 /** The attributes of a member that link selection uses. */
@@ -93,3 +94,15 @@ export const rolesText = (members: readonly Pick<LinkCandidate, "pod" | "role">[
     ? members.map(({ pod, role }) => `${pod} is ${role}`)
     : [...Map.groupBy(members, ({ role }) => role)].map(([role, same]) => `${same.length} × ${role}`)
   ).join(", ");
+
+/** Returns the relaying groups that have a pod at neither end of the links. Pods that are not endpoints are at no end. */
+export function relaysAround(
+  links: LinkSet,
+  { relayGroups = [], endpoints }: Pick<RunSpec, "relayGroups" | "endpoints">,
+): string[] {
+  const affected = new Set(links.pods);
+  return relayGroups.filter((name) => {
+    const pods = endpoints.filter(({ group }) => group === name);
+    return pods.length === 0 || pods.some(({ pod }) => !affected.has(pod));
+  });
+}

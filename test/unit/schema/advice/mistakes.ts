@@ -472,6 +472,21 @@ export const mistakes: readonly Mistake[] = [
   ["mesh", { "workload.parameters.entries": 10_000, "workload.parameters.valueSize": "64Ki", "network.memory": "4Gi" }],
   ["mesh", { "network.peers": 4, faults: [{ at: "5s", kind: "rewire", target: { ordinals: [0] } }] }],
 
+  // schema/links/relays.ts
+  [
+    "custom",
+    {
+      "network.groups": { sentry: { ports: { peer: 9000 } } },
+      faults: [{ at: "5s", for: "5s", kind: "partition", links: { isolate: { ordinals: [0] } } }],
+    },
+  ],
+  [
+    "kv",
+    {
+      faults: [{ at: "5s", for: "5s", kind: "partition", links: { between: [{ ordinals: [0] }, { ordinals: [1] }] } }],
+    },
+  ],
+
   // waivers
   ["kv", { waive: ["agreement"] }, { waive: ["durability"] }],
   ["kv", { waive: ["durability"], ...objective("lost_writes", { max: 0 }) }],
