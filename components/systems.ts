@@ -6,7 +6,8 @@ import { CeramicNetwork } from "./ceramic/ceramic.ts";
 import { ceramicData } from "./ceramic/ceramic-plan.ts";
 import { ceramicImageWithCommand } from "./ceramic/pod.ts";
 import { CustomNetwork, customUpgradePatch } from "./custom/custom.ts";
-import { type CustomNetworkSection, customData, runsAsRoot } from "./custom/custom-plan.ts";
+import { customData } from "./custom/custom-data.ts";
+import { type CustomNetworkSection, runsAsRoot } from "./custom/custom-plan.ts";
 import { DhtNetwork } from "./dht/dht.ts";
 import { dhtData } from "./dht/dht-plan.ts";
 import type { Deployed } from "./kubernetes/deployed.ts";
@@ -118,7 +119,7 @@ export const securityLevelOf = (experiment: Experiment): SecurityLevel =>
 /** Describes all data that an experiment stores on volumes, for both the network and the observability stack. */
 export function storedData(experiment: Experiment, target: StorageTraits): StoredData {
   const { name, network, observe } = experiment;
-  const { madeWith, volumes, foundIn, setup } = componentOf(experiment).data?.(experiment, target) ?? {
+  const { madeWith, volumes, foundIn, setup, afterStart } = componentOf(experiment).data?.(experiment, target) ?? {
     madeWith: {},
     volumes: [],
   };
@@ -131,6 +132,7 @@ export function storedData(experiment: Experiment, target: StorageTraits): Store
     },
     version: versionText(network),
     ...(setup !== undefined && { setup }),
+    ...(afterStart !== undefined && { afterStart }),
     volumes: [...volumes, ...observabilityVolumes(observe)],
     foundIn: (deployed) => ({ ...inferNameAndSystem(deployed), ...foundIn?.(deployed) }),
   };

@@ -1,5 +1,4 @@
 import type { ExperimentOf } from "../../schema/experiment.ts";
-import { compileTemplate } from "../../schema/expressions/templates.ts";
 import { validatorFields } from "../../schema/network/validators.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { podCount } from "../../schema/systems/custom.ts";
@@ -8,17 +7,12 @@ import {
   containersOf,
   initContainerName,
   memberGroup,
-  placeOfGroup,
   podPortsOf,
 } from "../../schema/systems/custom-containers.ts";
 import { builtImageName, type PodSection, portOf, portsFor } from "../../schema/systems/custom-pods.ts";
-import { setupLanguage } from "../../schema/systems/custom-setup.ts";
 import { validatorsIn } from "../../schema/systems/custom-twins.ts";
 import { formatBytes } from "../../schema/units.ts";
-import { dataVolume } from "../kubernetes/pod.ts";
-import type { SizedVolume, StoredData } from "../kubernetes/stored-data.ts";
 import { expandPodCommand, type PlannedPod, type PodCommand } from "./pod-command.ts";
-import { commonVariables, setupInputs } from "./setup-plan.ts";
 
 export type CustomNetworkSection = ExperimentOf<"custom">["network"];
 
@@ -54,16 +48,17 @@ export interface GroupPlan extends ContainerPlan, Pick<PodSection, "runAsUser"> 
   readonly volume: { readonly path: string; readonly size: string } | undefined;
 }
 
-const statefulSetNameOf = (group: string): string => (group === memberGroup ? memberGroup : `${memberGroup}-${group}`);
+export const statefulSetNameOf = (group: string): string =>
+  group === memberGroup ? memberGroup : `${memberGroup}-${group}`;
 
 /** Returns the name and configuration of every group, starting with the member group. */
-const groupSectionsOf = (network: CustomNetworkSection) =>
+export const groupSectionsOf = (network: CustomNetworkSection) =>
   [
     [memberGroup, { ...network, replicas: podCount(network) }],
     ...Object.entries(network.groups),
   ] as const satisfies readonly (readonly [string, object])[];
 
-const podListsOf = (
+export const podListsOf = (
   [members, ...others]: readonly Pick<GroupPlan, "group" | "pods">[],
   { replicas }: CustomNetworkSection,
 ) => ({
@@ -130,33 +125,6 @@ export function planGroups(
   });
 }
 
-export type SetupPlan = NonNullable<ReturnType<typeof planSetup>>;
-
-/** Plans the setup command, if the network has one. `inputs` is the JSON text that is recorded with the result. */
-export function planSetup(network: CustomNetworkSection, namespace: string) {
-  if (network.setup === undefined) return undefined;
-  const groups = planGroups(network, namespace, String); // The setup result does not depend on the images.
-  const [members] = groups as [GroupPlan];
-  const command = network.setup.command.map((text) =>
-    compileTemplate(text, setupLanguage)(podListsOf(groups, network)),
-  );
-  const env = commonVariables(members.env);
-  const { replicas, weights, twins } = network;
-  const inputs = JSON.stringify({
-    ...setupInputs({ ...members, replicas, command, env }),
-    ...(weights && { "network.weights": weights.join(", ") }),
-    ...(twins && { "network.twins": JSON.stringify(twins) }),
-  });
-  const hosts = members.pods.map(({ host }) => host);
-  const lists = {
-    MEMBERS: hosts.slice(0, replicas),
-    TWINS: hosts.slice(replicas),
-    WEIGHTS: validatorsIn(network).weights,
-  };
-  const given = Object.fromEntries(Object.entries(lists).map(([name, list]) => [`ORRERY_${name}`, list.join(" ")]));
-  return { ...network.setup, command, env: { ...given, ...env }, inputs, members, twins };
-}
-
 /** Returns the endpoints of the member group's pods. */
 export const endpointsOf = ({ group, pods, ports }: GroupPlan, network: CustomNetworkSection): Endpoint[] =>
   pods.map(({ name: pod, host }, ordinal) => ({
@@ -166,28 +134,6 @@ export const endpointsOf = ({ group, pods, ports }: GroupPlan, network: CustomNe
     ...validatorFields(ordinal, validatorsIn(network)),
     url: `http://${host}:${portOf(ports, undefined)}`,
   }));
-
-/**
- * Returns the volumes of all groups. `madeWith` is empty because Orrery cannot know which settings a custom network's
- * data depends on.
- */
-export const customData = (network: CustomNetworkSection, namespace: string): StoredData => ({
-  madeWith: {},
-  setup: planSetup(network, namespace)?.inputs,
-  volumes: groupSectionsOf(network).flatMap(([group, { volume }]): SizedVolume[] => {
-    const section = placeOfGroup(group);
-    return volume === undefined
-      ? []
-      : [
-          {
-            field: `${section}.volume.storage`,
-            bytes: volume.storage,
-            set: statefulSetNameOf(group),
-            claim: dataVolume,
-          },
-        ];
-  }),
-});
 
 /** Returns true if any group runs as root, which the restricted Pod Security Standard forbids. */
 export const runsAsRoot = (network: CustomNetworkSection): boolean =>

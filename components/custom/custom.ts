@@ -13,13 +13,13 @@ import { headless, type Program } from "../kubernetes/program.ts";
 import type { ProgramPlace } from "../network-component.ts";
 import type { NetworkArgs, NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
+import { createAfterStart, createStartTimeCheck } from "./after-start.ts";
 import {
   type ContainerPlan,
   type CustomNetworkSection,
   endpointsOf,
   type GroupPlan,
   planGroups,
-  planSetup,
 } from "./custom-plan.ts";
 import { planGroupEndpoints } from "./group-endpoints.ts";
 import {
@@ -34,12 +34,14 @@ import {
 } from "./group-pod.ts";
 import { extractLongValues, longValuesConfigMapName } from "./long-values.ts";
 import { createSetup, startedConfigMapName, withStartContainer } from "./setup.ts";
+import { startTimeSource } from "./setup-job.ts";
+import { planAfterStart, planSetup } from "./setup-plan.ts";
 
 /**
  * A network whose members run a user-supplied image, with optional groups of supporting pods.
  *
  * It creates a NetworkPolicy and, for each group, a StatefulSet, a headless Service, a PodDisruptionBudget, and a
- * ConfigMap if the group has files. With `setup`, it also creates a Job that runs the setup command.
+ * ConfigMap if the group has files. It also creates a Job each for `setup`, the start time and `afterStart`, if the network has them.
  * Cost per pod: the CPU, memory and storage in the experiment's `network` section.
  */
 export class CustomNetwork extends pulumi.ComponentResource {
@@ -59,14 +61,15 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const pullSecret = copyPullSecret(name, experiment.network, program, this);
     const files = groups.map((group) => createFiles(program, group));
     const setup = planSetup(experiment.network, namespace.name);
-    const membersPod = groupPod(members, { secrets, pullSecret, files: `${members.set}-files` });
-    const record =
-      setup &&
-      createSetup(`${name}-setup`, args, setup, {
-        pod: { ...membersPod, container: { ...membersPod.container, env: userVariables(setup.env, secrets) } },
-        needs: files.flatMap((one) => one ?? []),
-        parent: this,
-      });
+    const references = { secrets, pullSecret, envFrom: setup?.startsInSeconds === undefined ? [] : [startTimeSource] };
+    const membersPod = groupPod(members, { ...references, files: `${members.set}-files` });
+    const jobParts = ({ env }: Pick<GroupPlan, "env">, needs: readonly pulumi.Resource[]) => ({
+      pod: { ...membersPod, container: { ...membersPod.container, env: userVariables(env, secrets) } },
+      needs,
+      parent: this,
+    });
+    const configuration = files.flatMap((one) => one ?? []);
+    const record = setup && createSetup(`${name}-setup`, args, setup, jobParts(setup, configuration));
     const startsTogether = setup !== undefined || experiment.network.chain !== undefined;
     const versions = versionsOf(experiment).flatMap((section) => planGroups(section, namespace.name, String));
     const containers = versions.flatMap((group) => [group, ...group.further, ...group.init]);
@@ -77,7 +80,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
     ];
     const dependsOn = needed.flatMap((resource) => resource || []);
     const sets = groups.map((group, index) => {
-      const pod = groupPod(group, { secrets, pullSecret, files: files[index]?.metadata.name ?? "" });
+      const pod = groupPod(group, { ...references, files: files[index]?.metadata.name ?? "" });
       const started = startsTogether ? withStartContainer(pod, group, groups, setup, target) : pod;
       return createGroup(program, group, started, target, { dependsOn });
     });
@@ -89,13 +92,24 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const tcpPorts = tcp(...numbers("ports"));
     const udpPorts = udp(...numbers("udpPorts"));
     const network = pods(program.selector);
-    program.allow("traffic", {
+    const traffic = program.allow("traffic", {
       ingress: [
         { from: [network, ...callers.map(pods), ipRange(target.apiServerCidr)], ports: tcpPorts },
         ...(udpPorts.length === 0 ? [] : [{ from: [network], ports: udpPorts }]),
       ],
       egress: [toDns, { to: [network], ports: [...tcpPorts, ...udpPorts] }],
     });
+
+    const ready: pulumi.Resource[] = [...sets, ...started];
+    if (setup?.startsInSeconds !== undefined) {
+      const parts = { groups, needs: [...ready], parent: this };
+      ready.push(createStartTimeCheck(`${name}-start-time`, args, setup.startsInSeconds, parts));
+    }
+    const afterStart = planAfterStart(experiment.network, namespace.name);
+    if (afterStart !== undefined) {
+      const parts = { ...jobParts(afterStart, [...ready, traffic]), network: program, groups, setup };
+      ready.push(createAfterStart(`${name}-after-start`, args, afterStart, parts));
+    }
 
     const memberPorts = Object.values(members.ports);
     const ofGroups = planGroupEndpoints(experiment, groups);
@@ -106,7 +120,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
       podSelector: program.selector,
       servicePorts: [...memberPorts, ...new Set(ofGroups.ports.filter((port) => !memberPorts.includes(port)))],
       scrapeTargets: groups.flatMap((group) => scrapeTargetsOf(program, group)),
-      ready: [...sets, ...started],
+      ready,
     };
     this.registerOutputs({ endpoints: this.handle.endpoints });
   }

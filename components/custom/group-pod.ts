@@ -46,14 +46,19 @@ export interface PodReferences {
   readonly pullSecret: pulumi.Input<string> | undefined;
   /** The ConfigMap with the group's files, if it has any. */
   readonly files: pulumi.Input<string>;
+  /** The objects with variables whose values are known only during the deployment. */
+  readonly envFrom: k8s.types.input.core.v1.EnvFromSource[];
 }
 
 /** Returns the security context, volumes and containers of a group's pod. */
-export function groupPod(group: GroupPlan, { secrets, pullSecret, files }: PodReferences): GroupPod {
+export function groupPod(group: GroupPlan, { secrets, pullSecret, files, envFrom }: PodReferences): GroupPod {
   const { runAsUser } = group;
   const mounted = filesOfGroup(group);
   const security = runAsUser === undefined ? {} : { runAsUser, runAsNonRoot: runAsUser !== 0 };
-  const render = (container: ContainerPlan) => containerFor(container, group, secrets);
+  const render = (container: ContainerPlan) => ({
+    ...containerFor(container, group, secrets),
+    ...(envFrom.length > 0 && { envFrom }),
+  });
   return {
     securityContext: { ...restrictedPod, ...security },
     ...(pullSecret !== undefined && { imagePullSecrets: [{ name: pullSecret }] }),

@@ -1,5 +1,6 @@
 import { messageOf } from "../../schema/errors.ts";
 import { compileTemplate, type Variables } from "../../schema/expressions/templates.ts";
+import { startTimeVariable } from "../../schema/network/setup.ts";
 import { type PodSection, podLanguage, podVariables } from "../../schema/systems/custom-pods.ts";
 import { ConfigError } from "../kubernetes/config-error.ts";
 
@@ -67,7 +68,12 @@ export function expandPodCommand(
       "its value differs between pods, so a shell must start the program, and the image's entrypoint is not known.";
     throw new ConfigError("network", path, text, rule, `Set ${owner}.command to the image's entrypoint.`);
   }
-  const variables = new Set([...Object.values(podVariables), ...Object.keys(env), ...perPodEnv.keys()]);
+  const variables = new Set([
+    ...Object.values(podVariables),
+    startTimeVariable,
+    ...Object.keys(env),
+    ...perPodEnv.keys(),
+  ]);
   const script = startScript(pods, perPodEnv, [...command, ...(args ?? [])], variables);
   if (Buffer.byteLength(script) >= maxArgumentBytes) {
     const rule = `its values for all ${pods.length} pods take 128 KiB or more, which is the limit for texts that differ between pods.`;

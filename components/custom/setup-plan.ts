@@ -1,56 +1,121 @@
-import { posix } from "node:path";
+import { compileTemplate } from "../../schema/expressions/templates.ts";
+import { afterStartName, setupName, startTimeVariable, stepContainerName } from "../../schema/network/setup.ts";
+import { memberGroup } from "../../schema/systems/custom-containers.ts";
 import { podVariables } from "../../schema/systems/custom-pods.ts";
-import { shortHash } from "../kubernetes/short-hash.ts";
+import { type SetupCommand, setupLanguage } from "../../schema/systems/custom-setup.ts";
+import { validatorsIn } from "../../schema/systems/custom-twins.ts";
+import { type CustomNetworkSection, type GroupPlan, planGroups, podListsOf } from "./custom-plan.ts";
+import { setupInputs } from "./setup-inputs.ts";
 
-type Values = Readonly<Record<string, unknown>>;
+const defaultStartsInSeconds = 60;
 
-/** The setup command and the files and variables that it can read, with all placeholders expanded. */
-interface Setup {
-  readonly command: readonly string[];
-  readonly files: Values;
-  readonly env: Values;
-  readonly replicas: number;
+/** A command that runs once for the entire network, with its placeholders expanded. */
+export interface CommandPlan extends SetupCommand {
+  /** The name of the container. */
+  readonly name: string;
+  /** The path of the command's section in the experiment. */
+  readonly place: string;
+}
+
+export type SetupPlan = NonNullable<ReturnType<typeof planSetup>>;
+export type AfterStartPlan = NonNullable<ReturnType<typeof planAfterStart>>;
+
+/** Plans the setup commands, if the network has any. `inputs` is the JSON text that is recorded with the result. */
+export function planSetup(network: CustomNetworkSection, namespace: string) {
+  const { setup, replicas, weights, twins } = network;
+  if (setup === undefined) return undefined;
+  const { command = [], image } = setup;
+  const written = setup.steps?.map((step, index) => ({
+    ...step,
+    image: step.image ?? image,
+    name: stepContainerName(index),
+    place: `network.setup.steps[${index}]`,
+  })) ?? [{ command, image, name: setupName, place: "network.setup" }];
+  const { commands, env, members, named } = planCommands(network, namespace, written);
+  const groupSizes = Object.keys(setup.groups ?? {})
+    .toSorted()
+    .map((group) => [group, network.groups[group]?.replicas ?? 0] as const);
+  const startsInSeconds = startsInSecondsOf(network);
+  const inputs = JSON.stringify({
+    ...sortedByKey({ ...named, "network.replicas": String(replicas) }),
+    ...(weights && { "network.weights": weights.join(", ") }),
+    ...(twins && { "network.twins": JSON.stringify(twins) }),
+    ...Object.fromEntries(groupSizes.map(([group, pods]) => [`network.groups.${group}.replicas`, String(pods)])),
+    ...(startsInSeconds !== undefined && { "network.setup.startsIn": `${startsInSeconds}s` }),
+  });
+  return {
+    commands,
+    env,
+    inputs,
+    members,
+    twins,
+    startsInSeconds,
+    /** The number of pods in each group, other than the members, that has private folders. */
+    groupSizes: setup.groups && Object.fromEntries(groupSizes),
+    /** The members and the groups that have private folders, each with the destination of the copy. */
+    privateFolders: new Map(Object.entries({ ...setup.groups, [memberGroup]: { copyTo: setup.copyTo } })),
+  };
+}
+
+/** Plans the `afterStart` command, if the network has one. `inputs` is the JSON text that is recorded after it succeeds. */
+export function planAfterStart(network: CustomNetworkSection, namespace: string) {
+  if (network.afterStart === undefined) return undefined;
+  const written = { ...network.afterStart, name: afterStartName, place: "network.afterStart" };
+  const { commands, env, members, named } = planCommands(network, namespace, [written]);
+  const [command] = commands as [CommandPlan];
+  const inputs = JSON.stringify(sortedByKey(named));
+  return { command, env, inputs, members, timeoutSeconds: Math.ceil(written.timeout / 1_000) };
+}
+
+/**
+ * Returns the time from the beginning of setup to the start time, or undefined if the network has no start time. The load
+ * waits for the start time, so steps get one by default only if the network refers to it.
+ */
+function startsInSecondsOf(network: CustomNetworkSection): number | undefined {
+  const { startsIn, steps } = network.setup ?? {};
+  if (startsIn !== undefined) return Math.ceil(startsIn / 1_000);
+  return steps !== undefined && JSON.stringify(network).includes(startTimeVariable)
+    ? defaultStartsInSeconds
+    : undefined;
+}
+
+/** Expands commands, and returns them with their variables and the hashes of the fields that they name. */
+function planCommands(network: CustomNetworkSection, namespace: string, written: readonly CommandPlan[]) {
+  const groups = planGroups(network, namespace, String); // The results do not depend on the images.
+  const [members] = groups as [GroupPlan];
+  const lists = podListsOf(groups, network);
+  const commands = written.map((one) => ({
+    ...one,
+    command: one.command.map((text) => compileTemplate(text, setupLanguage)(lists)),
+  }));
+  const env = commonVariables(members.env);
+  const named = commands.flatMap(({ place, command }) =>
+    Object.entries(setupInputs({ field: `${place}.command`, command, files: members.files, env })),
+  );
+  return { commands, members, env: { ...networkVariables(network, lists), ...env }, named: Object.fromEntries(named) };
+}
+
+/** Returns the variables that describe the network. Each is a list, separated by spaces. */
+function networkVariables(network: CustomNetworkSection, { members, twins, groups }: ReturnType<typeof podListsOf>) {
+  const hostsOf = (pods: GroupPlan["pods"] = []) => pods.map(({ host }) => host).join(" ");
+  const groupHosts = Object.keys(network.setup?.groups ?? {}).map(
+    (group) => [`ORRERY_GROUP_${group.toUpperCase().replaceAll("-", "_")}`, hostsOf(groups[group])] as const,
+  );
+  return {
+    ORRERY_MEMBERS: hostsOf(members),
+    ORRERY_TWINS: hostsOf(twins),
+    ORRERY_WEIGHTS: validatorsIn(network).weights.join(" "),
+    ...Object.fromEntries(groupHosts),
+  };
 }
 
 /** Returns the variables that have the same value in every member. */
-export const commonVariables = <Value>(env: Readonly<Record<string, Value>>): Record<string, Value> =>
+const commonVariables = <Value>(env: Readonly<Record<string, Value>>): Record<string, Value> =>
   Object.fromEntries(
     Object.entries(env).filter(
       ([, value]) => !Object.values(podVariables).some((name) => `${value}`.includes(`$(${name})`)),
     ),
   );
 
-const escapeRegExp = (word: string): string => word.replaceAll(/\W/g, "\\$&");
-
-/**
- * Returns a pattern that matches references to a file: its path, its bare name, one of its parent folders, or an import
- * of it as a module.
- */
-function fileReferencePattern(path: string): RegExp {
-  const { dir, base, name } = posix.parse(path);
-  const folders = dir.split("/").map((_, index, all) => all.slice(0, index + 1).join("/"));
-  const paths = [path, base, ...folders.filter((folder) => folder.length > 1)].map(escapeRegExp).join("|");
-  return new RegExp(`(?<![\\w-]/?)(${paths})(?!/?\\.?[\\w-])|(import|from|require|-m)\\W+${escapeRegExp(name)}\\b`);
-}
-
-/**
- * Lists the fields that the setup result depends on, each with its value or a hash. A file or variable is included only
- * if the command refers to it, directly or through another included one. Configuration that only the members read can
- * therefore change.
- */
-export function setupInputs({ command, files, env, replicas }: Setup): Record<string, string> {
-  const inputs = new Map([["network.replicas", String(replicas)]]);
-  const visit = (field: string, value: unknown): void => {
-    if (inputs.has(field)) return;
-    inputs.set(field, `sha256:${shortHash(value, 16)}`);
-    if (typeof value !== "string") return;
-    for (const [path, content] of Object.entries(files)) {
-      if (fileReferencePattern(path).test(value)) visit(`network.files.${path}`, content);
-    }
-    for (const [name, one] of Object.entries(env)) {
-      if (new RegExp(`\\b${name}\\b`).test(value)) visit(`network.env.${name}`, one);
-    }
-  };
-  visit("network.setup.command", command.join("\0"));
-  return Object.fromEntries([...inputs].toSorted(([a], [b]) => (a < b ? -1 : 1)));
-}
+const sortedByKey = (record: Readonly<Record<string, string>>): Record<string, string> =>
+  Object.fromEntries(Object.entries(record).toSorted(([a], [b]) => (a < b ? -1 : 1)));

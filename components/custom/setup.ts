@@ -2,157 +2,184 @@ import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 import {
   type StartStep,
-  type StoreStep,
+  setupFolders,
   setupName,
   setupPath,
   setupRecordName,
   setupSecrets,
+  startTimeSecret,
+  startTimeVariable,
 } from "../../schema/network/setup.ts";
-import { cpuLimitOf, podVariables } from "../../schema/systems/custom-pods.ts";
+import { podShell } from "../../schema/run/spec.ts";
+import { memberGroup } from "../../schema/systems/custom-containers.ts";
+import { podVariables } from "../../schema/systems/custom-pods.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { toApiServer } from "../kubernetes/network-policy.ts";
-import { containerOf, dataVolume, podOf, readOnlyMounts } from "../kubernetes/pod.ts";
+import { containerOf, dataVolume, readOnlyMounts } from "../kubernetes/pod.ts";
 import { Program } from "../kubernetes/program.ts";
 import type { NetworkArgs } from "../network-handle.ts";
 import { grantInNamespace } from "../workload/conductor.ts";
-import { type GroupPlan, imageReferenceOf, type SetupPlan } from "./custom-plan.ts";
+import type { GroupPlan } from "./custom-plan.ts";
 import { type GroupPod, ordinalVariable, type UserContainer } from "./group-pod.ts";
+import {
+  commandContainer,
+  commandPod,
+  jobOf,
+  ownContainer,
+  setupResult,
+  setupToken,
+  shortLivedResources,
+  startTimeSource,
+} from "./setup-job.ts";
+import type { SetupPlan } from "./setup-plan.ts";
 
 /** The name of the ConfigMap that is created once all pods have become ready for the first time. */
 export const startedConfigMapName = "members-started";
 
-const setupResult = { volume: { name: "setup", emptyDir: {} }, mount: { name: "setup", mountPath: setupPath } };
 const paths = { archive: "/run/orrery/archive", started: "/run/orrery/started" };
 
-/** Returns the resources of a short-lived container: minimal requests, and the given limits in cores and bytes. */
-const shortLivedResources = (cpu: number, memory: number) => ({
-  requests: { cpu: "10m", memory: "8Mi" },
-  limits: { cpu: String(Math.ceil(cpu)), memory: `${Math.ceil(memory / 2 ** 20)}Mi` },
-});
+/** What a Job that runs the user's commands is made from. */
+export interface JobParts {
+  /** The members' pod, with the variables of the commands. */
+  readonly pod: GroupPod;
+  /** The resources that must be ready before the Job starts. */
+  readonly needs: readonly pulumi.Resource[];
+  readonly parent: pulumi.Resource;
+}
 
-const setupStepContainer = (name: "store" | "start", settings: StoreStep | StartStep, target: ClusterTarget) => ({
-  name: `orrery-${name}`,
-  image: target.images("driver"),
-  args: ["workloads/setup/main.ts", name, JSON.stringify(settings)],
-  resources: shortLivedResources(1, 384 * 2 ** 20),
-  terminationMessagePolicy: "FallbackToLogsOnError",
-});
+/** Returns the resource builder for a Job. Its pod has labels of its own, so that it is not taken for a member. */
+export const jobProgram = (
+  name: string,
+  label: string,
+  { experiment, namespace }: NetworkArgs<"custom">,
+  parent: pulumi.Resource,
+): Program =>
+  new Program({
+    name,
+    owner: { instance: experiment.name, name: label, component: label },
+    namespace,
+    opts: { parent },
+  });
 
 /**
- * Creates the Job that runs the setup command and stores its result in Secrets, which Pulumi never reads.
+ * Creates the Job that runs the setup commands and stores their result in Secrets, which Pulumi never reads.
  *
- * @param pod The members' pod, with the variables that they all share
- * @param needs Resources that the pod mounts
  * @returns the record of the inputs, which is created only after the Job has succeeded
  */
 export function createSetup(
   name: string,
-  { experiment, namespace, target, deployed }: NetworkArgs<"custom">,
-  { command, image, inputs, members, twins }: SetupPlan,
-  { pod, needs, parent }: { pod: GroupPod; needs: readonly pulumi.Resource[]; parent: pulumi.Resource },
+  args: NetworkArgs<"custom">,
+  plan: SetupPlan,
+  { pod, needs, parent }: JobParts,
 ): pulumi.Resource {
-  const owner = { instance: experiment.name, name: setupName, component: setupName };
-  const program = new Program({ name, owner, namespace, opts: { parent } });
+  const program = jobProgram(name, setupName, args, parent);
   const metadata = program.metadata(setupName);
   const account = new k8s.core.v1.ServiceAccount(
     `${name}-account`,
     { metadata, automountServiceAccountToken: false },
     { parent },
   );
+  const hasStartTime = plan.startsInSeconds !== undefined;
+  const secrets = hasStartTime ? [...setupSecrets, startTimeSecret] : setupSecrets;
   const rules = [
-    { apiGroups: [""], resources: ["secrets"], resourceNames: setupSecrets, verbs: ["get", "create", "patch"] },
+    { apiGroups: [""], resources: ["secrets"], resourceNames: secrets, verbs: ["get", "create", "patch"] },
     { apiGroups: [""], resources: ["configmaps"], resourceNames: [setupRecordName], verbs: ["get"] },
+    ...(hasStartTime ? [{ apiGroups: [""], resources: ["pods"], verbs: ["list"] }] : []),
   ];
   const binding = grantInNamespace(name, metadata, rules, account.metadata.name, { parent });
-  const policy = program.allow("traffic", { ingress: [], egress: toApiServer(target) });
-
-  const { args: _, ports: __, readinessProbe: ___, ...container } = pod.container;
-  const folders = ["shared", ...members.pods.map(({ ordinal }) => ordinal)].map((one) => `${setupPath}/${one}`);
-  const token = [
-    { serviceAccountToken: { path: "token" } },
-    { configMap: { name: "kube-root-ca.crt", items: [{ key: "ca.crt", path: "ca.crt" }] } },
-  ];
-  const spec = podOf({
-    restartPolicy: "Never",
-    terminationGracePeriodSeconds: 1,
-    serviceAccountName: setupName,
-    securityContext: pod.securityContext,
-    ...(pod.imagePullSecrets && { imagePullSecrets: pod.imagePullSecrets }),
-    volumes: [
-      ...pod.volumes,
-      { name: dataVolume, emptyDir: {} },
-      setupResult.volume,
-      { name: "token", projected: { sources: token } },
-    ],
-    initContainers: [
-      containerOf({
-        name: "folders",
-        image: target.images("shell"),
-        command: ["/bin/busybox", "mkdir", "-p", ...folders],
-        resources: shortLivedResources(1, 16 * 2 ** 20),
-        volumeMounts: [setupResult.mount],
-      }),
-      {
-        ...container,
-        name: setupName,
-        ...(image !== undefined && { image: imageReferenceOf(image, target.images) }),
-        command,
-        resources: shortLivedResources(cpuLimitOf(members), Math.max(members.memory, 256 * 2 ** 20)),
-        volumeMounts: [...container.volumeMounts, setupResult.mount],
-        terminationMessagePolicy: "FallbackToLogsOnError", // A plain `pulumi up` prints the termination message.
-      },
-    ],
-    containers: [
-      containerOf({
-        ...setupStepContainer("store", { namespace: namespace.name, members: members.replicas, inputs, twins }, target),
-        // Only this container mounts the ServiceAccount token. The user's command cannot read it.
-        volumeMounts: readOnlyMounts({ setup: setupPath, token: "/var/run/secrets/kubernetes.io/serviceaccount" }),
-      }),
-    ],
+  const policy = program.allow("traffic", { ingress: [], egress: toApiServer(args.target) });
+  const job = new k8s.batch.v1.Job(name, jobOf(metadata, { labels: program.labels }, setupPod(args, plan, pod)), {
+    parent,
+    dependsOn: [binding, policy, ...needs],
+    // A permitted change, such as a new image, must not run the setup commands again.
+    ...(args.deployed?.configMaps[setupRecordName] !== undefined && { ignoreChanges: ["spec"] }),
   });
-  const job = new k8s.batch.v1.Job(
-    name,
+  return program.configMap("record", setupRecordName, { [setupRecordName]: plan.inputs }, { dependsOn: [job] });
+}
+
+function setupPod({ namespace, target }: NetworkArgs<"custom">, plan: SetupPlan, pod: GroupPod) {
+  const { commands, inputs, members, twins, groupSizes: groups, startsInSeconds } = plan;
+  const folders = setupFolders(members.replicas, groups).map((folder) => `${setupPath}/${folder}`);
+  const createFolders = containerOf({
+    name: "folders",
+    image: target.images("shell"),
+    command: ["/bin/busybox", "mkdir", "-p", ...folders],
+    resources: shortLivedResources(1, 16 * 2 ** 20),
+    volumeMounts: [setupResult.mount],
+  });
+  const steps = commands.map((command) => {
+    const container = commandContainer(pod, command, members, target);
+    return { ...container, volumeMounts: [...container.volumeMounts, setupResult.mount] };
+  });
+  const store = {
+    ...ownContainer("store", { namespace: namespace.name, members: members.replicas, inputs, twins, groups }, target),
+    volumeMounts: [...readOnlyMounts({ setup: setupPath }), ...setupToken.mounts],
+  };
+  const clock = startsInSeconds === undefined ? [] : clockContainers(namespace.name, startsInSeconds, target);
+  return commandPod(
+    pod,
     {
-      // The next update replaces a failed Job.
-      metadata: { ...metadata, annotations: { "pulumi.com/replaceUnready": "true" } },
-      spec: { backoffLimit: 0, template: { metadata: { labels: program.labels }, spec } },
+      serviceAccountName: setupToken.account,
+      initContainers: [createFolders, ...clock, ...steps],
+      containers: [store],
     },
-    {
-      parent,
-      dependsOn: [binding, policy, ...needs],
-      // A permitted change, such as a new image, must not run the setup command again.
-      ...(deployed?.configMaps[setupRecordName] !== undefined && { ignoreChanges: ["spec"] }),
-    },
+    [setupResult.volume, setupToken.volume],
   );
-  return program.configMap("record", setupRecordName, { [setupRecordName]: inputs }, { dependsOn: [job] });
+}
+
+/**
+ * Returns the containers that choose the start time. The kubelet caches Secrets and could still have the time of a failed
+ * attempt, so the second container verifies the value that all later containers receive.
+ */
+function clockContainers(namespace: string, startsInSeconds: number, target: ClusterTarget) {
+  const file = "/tmp/.orrery-start-time";
+  const tmp = { name: "tmp", mountPath: "/tmp" };
+  const script = `[ -f "$0" ] || exit 0
+read -r chosen < "$0"
+[ "$chosen" = "$${startTimeVariable}" ] || { echo "the node has not received the new start time yet" >&2; exit 1; }`;
+  return [
+    {
+      ...ownContainer("clock", { namespace, startsInSeconds, file }, target),
+      volumeMounts: [tmp, ...setupToken.mounts],
+    },
+    containerOf({
+      name: "orrery-verify-clock",
+      image: target.images("shell"),
+      command: [...podShell.command, "-c", script, file],
+      envFrom: [startTimeSource],
+      resources: shortLivedResources(1, 16 * 2 ** 20),
+      volumeMounts: [tmp],
+    }),
+  ];
 }
 
 /**
  * Adds the init container that unpacks the pod's part of the setup result and waits until the names of all pods resolve. No other
  * container mounts the archive, which has the keys of all members.
  *
+ * @param group The pod's group, or undefined if the pod belongs to none
  * @param groups All groups, starting with the members
  */
 export function withStartContainer(
   pod: GroupPod,
-  group: GroupPlan,
+  group: GroupPlan | undefined,
   groups: readonly GroupPlan[],
   setup: SetupPlan | undefined,
   target: ClusterTarget,
 ): GroupPod {
-  const own = group === groups[0] ? { ordinal: `$(${podVariables.ordinal})`, copyTo: setup?.copyTo } : undefined;
+  const own = group && setup && privateFolderOf(group, setup);
   const settings: StartStep = {
     services: Object.fromEntries(groups.map(({ domain, replicas }) => [domain, replicas])),
     startedFile: `${paths.started}/started`,
     ...(setup && { setup: { archive: paths.archive, ...own } }),
   };
-  const { volumeMounts } = pod.container;
   const start = {
-    ...containerOf({ ...setupStepContainer("start", settings, target), env: [ordinalVariable] }),
+    ...ownContainer("start", settings, target),
+    env: [ordinalVariable],
     volumeMounts: [
       ...readOnlyMounts(setup === undefined ? { started: paths.started } : paths),
       ...(setup === undefined ? [] : [setupResult.mount]),
-      ...volumeMounts.filter(({ name }) => name === dataVolume && own?.copyTo !== undefined),
+      ...pod.container.volumeMounts.filter(({ name }) => name === dataVolume && own?.copyTo !== undefined),
     ],
   };
   const volumes = [...pod.volumes, { name: "started", configMap: { name: startedConfigMapName, optional: true } }];
@@ -169,4 +196,11 @@ export function withStartContainer(
     container: withResult(pod.container),
     further: pod.further.map(withResult),
   };
+}
+
+/** Returns the settings that select a pod's private folder, or undefined if the pods of its group have none. */
+function privateFolderOf({ group }: GroupPlan, { privateFolders }: SetupPlan) {
+  const folder = privateFolders.get(group);
+  const ordinal = `$(${podVariables.ordinal})`;
+  return folder && { ordinal, ...(group !== memberGroup && { group }), copyTo: folder.copyTo };
 }

@@ -1,7 +1,7 @@
 import { dataRecordName, incompatibleVersionsKey, programsInVersion } from "../../schema/actions/upgrades.ts";
 import { yamlText } from "../../schema/advice/format-fix.ts";
 import type { Problem } from "../../schema/errors.ts";
-import { setupRecordName } from "../../schema/network/setup.ts";
+import { afterStartName, setupRecordName } from "../../schema/network/setup.ts";
 import type { DataChange } from "../../schema/results/preview.ts";
 import { formatBytes, parseBytes } from "../../schema/units.ts";
 import { type Claim, type Deployed, findClaimTemplate } from "./deployed.ts";
@@ -38,6 +38,8 @@ export interface StoredData {
   readonly version?: string;
   /** The inputs of the network's setup command, as a JSON object of values or hashes by field. */
   readonly setup?: string | undefined;
+  /** The inputs of the command that runs once after the start, in the format of `setup`. */
+  readonly afterStart?: string | undefined;
   /** Infers the values of `madeWith` from the objects of a deployment that has no {@link DataRecord}. */
   readonly foundIn?: (deployed: Deployed) => Readonly<Record<string, string>>;
 }
@@ -79,11 +81,26 @@ export function deployedDataRecord(deployed: Deployed, { volumes, foundIn }: Sto
 
 /**
  * Returns the record of the setup that the deployed data was created with. It is empty until a setup has succeeded, unless the
- * members already have volumes that were created without one.
+ * members already have volumes that were created without one. It includes the record of `afterStart` once that has succeeded.
  */
 export function deployedSetupRecord(deployed: Deployed, { setup, volumes }: StoredData): DataRecord {
   const hasData = volumes.some((one) => one.field.startsWith("network.") && deployedClaim(deployed, one));
-  return deployed.configMaps[setupRecordName] ?? (setup !== undefined && hasData ? { [setupRecordName]: "{}" } : {});
+  const unrecorded = setup !== undefined && hasData ? { [setupRecordName]: "{}" } : {};
+  return { ...(deployed.configMaps[setupRecordName] ?? unrecorded), ...deployed.configMaps[afterStartName] };
+}
+
+function afterStartChanges(known: string | undefined, wanted = "{}"): DataChange[] {
+  if (known === undefined) return [];
+  const old: DataRecord = JSON.parse(known);
+  const now: DataRecord = JSON.parse(wanted);
+  const changed = Object.keys({ ...old, ...now }).filter((field) => old[field] !== now[field]);
+  return (wanted === "{}" ? ["network.afterStart"] : changed).map((field) => ({
+    field,
+    before: "the deployed version",
+    after: "this version",
+    outcome: "lost",
+    reason: "afterStart runs once, and the network's data was created with the deployed version.",
+  }));
 }
 
 function setupChanges(known: string | undefined, wanted = "{}"): DataChange[] {
@@ -109,7 +126,7 @@ function setupChanges(known: string | undefined, wanted = "{}"): DataChange[] {
       "the members' data depends on the stored result of setup.",
     );
   }
-  const shown = (value: string | undefined, hashed: string) => (/^\d+$/.test(value ?? "") ? String(value) : hashed);
+  const shown = (value: string | undefined, hashed: string) => (/^\d+s?$/.test(value ?? "") ? String(value) : hashed);
   return Object.keys({ ...old, ...now }).flatMap((field) => {
     const before = shown(old[field], "the deployed version");
     const after = shown(now[field], "this version");
@@ -168,6 +185,7 @@ export function dataChangesOf(known: DataRecord, wanted: StoredData): DataChange
   return [
     ...compareData({ ...unset, ...known }, buildDataRecord(wanted, unset)),
     ...setupChanges(known[setupRecordName], wanted.setup),
+    ...afterStartChanges(known[afterStartName], wanted.afterStart),
     ...(downgrade ?? []),
   ];
 }

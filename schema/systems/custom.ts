@@ -21,7 +21,7 @@ import {
 import { podGroupsOf } from "./custom-groups.ts";
 import { builtImageName, cpuLimitOf, environment, image, podFields, portsFor, programFields } from "./custom-pods.ts";
 import { operationSchema, prepareSchema, roleSchema } from "./custom-requests.ts";
-import { setupProblems, setupSchema } from "./custom-setup.ts";
+import { afterStartSchema, setupImagesIn, setupProblems, setupSchema } from "./custom-setup.ts";
 import { membersSchema, twinProblems, twinsSchema, validatorsIn } from "./custom-twins.ts";
 import { defineSystem, keyDistribution, nodeSelectorTerms, secretPath } from "./system.ts";
 
@@ -52,6 +52,7 @@ const network = z
     }),
     replicas: membersSchema,
     setup: setupSchema.optional(),
+    afterStart: afterStartSchema.optional(),
     weights: weightsSchema.optional(),
     twins: twinsSchema.optional(),
     groups: z
@@ -195,7 +196,7 @@ export const custom = defineSystem({
   secrets: neededSecretsIn,
   images: (section) => [
     ...new Set(
-      [...containerImagesIn(section), section.setup?.image].flatMap((one) =>
+      [...containerImagesIn(section), ...setupImagesIn(section)].flatMap((one) =>
         typeof one === "object" ? [builtImageName(one)] : [],
       ),
     ),

@@ -38,7 +38,7 @@ export type ContainerCpu = NonNullable<FaultEvidence["members"][number]["cpu"]>[
 
 const containerState = z
   .object({
-    running: z.object({}).optional(),
+    running: z.object({ startedAt: z.string().optional() }).optional(),
     waiting: z.object({ reason: z.string().optional(), message: z.string().optional() }).optional(),
     terminated: z.object({ exitCode: z.int(), reason: z.string().optional() }).optional(),
   })

@@ -7,7 +7,7 @@ import * as fs from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { decode, encode } from "@ipld/dag-cbor";
-import { setupLimits, setupSecrets, type Twins } from "../../schema/network/setup.ts";
+import { type StoreStep, setupFolders, setupLimits, setupSecrets, type Twins } from "../../schema/network/setup.ts";
 
 /** A file if it has `content`, a symbolic link if it has `target`, and otherwise a folder. Parents precede their children. */
 interface Entry<Content = Uint8Array> {
@@ -46,13 +46,13 @@ function createTooLargeError(limit: number, state: string, files: readonly Store
 }
 
 /**
- * Packs the shared folder and the members' folders.
+ * Packs the shared folder and the private folders of members and groups.
  *
  * @returns one part for each Secret. The last parts can be empty.
  * @throws Error if the result is empty, too large, or has files that no member would receive
  */
-export function packArchive(root: string, members: number, twins?: Twins): Buffer[] {
-  const folders = ["shared", ...Array.from({ length: members }, (_, ordinal) => String(ordinal))];
+export function packArchive(root: string, members: number, twins?: Twins, groups: StoreStep["groups"] = {}): Buffer[] {
+  const folders = setupFolders(members, groups);
   const entries: Entry<string>[] = [];
   const files = new Map<string, StoredFile>();
   let bytes = 0;
@@ -77,12 +77,15 @@ export function packArchive(root: string, members: number, twins?: Twins): Buffe
     else if (stats.isSymbolicLink()) entries.push({ path, mode, target: fs.readlinkSync(source) });
     else throw new Error(`${source} is a socket, pipe or device, which cannot be stored. Delete it.`);
   };
-  const advice = `Write to ${root}/shared/ and ${root}/0/ to ${root}/${members - 1}/, and use /tmp for other files.`;
-  const stray = fs.readdirSync(root).find((name) => !folders.includes(name));
+  const advice = folderAdvice(root, members, groups);
+  const inGroups = Object.keys(groups).flatMap((group) =>
+    fs.readdirSync(join(root, group)).map((name) => `${group}/${name}`),
+  );
+  const stray = [...fs.readdirSync(root), ...inGroups].find((path) => !folders.includes(path));
   if (stray !== undefined)
     throw new Error(`setup wrote ${join(root, stray)}, which no member would receive. ${advice}`);
-  folders.forEach(add);
-  if (entries.length === folders.length) throw new Error(`setup wrote no files. ${advice}`);
+  for (const folder of folders) if (!folder.includes("/")) add(folder);
+  if (entries.every(({ path }) => folders.includes(path))) throw new Error(`setup wrote no files. ${advice}`);
   if (bytes > setupLimits.files)
     throw createTooLargeError(setupLimits.files, "before compression", [...files.values()]);
 
@@ -98,6 +101,12 @@ export function packArchive(root: string, members: number, twins?: Twins): Buffe
     throw createTooLargeError(capacity, "after compression", sizes);
   }
   return setupSecrets.map((_, index) => archive.subarray(index * part, (index + 1) * part));
+}
+
+function folderAdvice(root: string, members: number, groups: Readonly<Record<string, number>>): string {
+  const range = (folder: string, pods: number) => `${folder}/0/${pods === 1 ? "" : ` to ${folder}/${pods - 1}/`}`;
+  const ranges = [range(root, members), ...Object.entries(groups).map(([name, pods]) => range(join(root, name), pods))];
+  return `Write to ${root}/shared/ and ${ranges.join(" and ")}, and use /tmp for other files. A group has folders only if network.setup.groups lists it.`;
 }
 
 /** Replaces the shared paths in the folder of each twin with those of its member. */

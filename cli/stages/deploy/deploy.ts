@@ -48,7 +48,8 @@ export async function deploy(
     await stack.up(connection, loaded, { ...signals, children }, images);
   } catch (error) {
     const reason = startupFailure.signal.aborted ? startupFailure.signal.reason : error;
-    if (signals.command.aborted || !("setup" in loaded.experiment.network)) throw reason;
+    const hasJobs = ["setup", "afterStart"].some((field) => field in loaded.experiment.network);
+    if (signals.command.aborted || !hasJobs) throw reason;
     const { core, namespace, access } = clusterOf(deployment);
     // Ignore this error, because `reason` already reports the cause.
     const { items } = await core.listNamespacedPod({ namespace }).catch(() => ({ items: [] }));

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { endpointsOf, type GroupPlan, planGroups, planSetup } from "../../../components/custom/custom-plan.ts";
+import { endpointsOf, type GroupPlan, planGroups } from "../../../components/custom/custom-plan.ts";
+import { planSetup } from "../../../components/custom/setup-plan.ts";
 import { planRun } from "../../../components/workload/run-spec.ts";
 import type { ExperimentOf, WrittenExperiment } from "../../../schema/experiment.ts";
 import { defineExperiment } from "../../../schema/load.ts";

@@ -1,6 +1,6 @@
 import type { V1Job, V1NetworkPolicy, V1Service, V1StatefulSet } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
-import { setupInputs } from "../../../components/custom/setup-plan.ts";
+import { setupInputs } from "../../../components/custom/setup-inputs.ts";
 import { imagesOf } from "../../../components/images.ts";
 import { parseDeployedObjects } from "../../../components/kubernetes/deployed.ts";
 import { planDeployment } from "../../../components/plan.ts";
@@ -183,7 +183,7 @@ test.each([
   ["cat /node.conf.old", "/node.conf", false],
   ["tool node init", "/node.py", false],
 ])("the command %j depends on %s: %s", (text, path, counts) => {
-  const inputs = setupInputs({ command: [text], files: { [path]: "" }, env: {}, replicas: 1 });
+  const inputs = setupInputs({ field: "command", command: [text], files: { [path]: "" }, env: {} });
   expect(`network.files.${path}` in inputs).toBe(counts);
 });
 

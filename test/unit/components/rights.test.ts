@@ -43,7 +43,7 @@ test("accounts have the rights that the manual lists, and no others", async () =
     ...[...systemNames(), "custom-upgrade", "kv-observed"].map((name) => () => graphOf(`${name}.yaml`, {})),
     () => graphOf("kv.yaml", { faults: "[{at: 5s, kind: wipe, target: {role: follower}}]", "observe.logs": "true" }),
     () => graphOf("kv.yaml", { faults: "[{at: 5s, kind: kill, target: {zone: a}}]" }),
-    () => graphOf("custom.yaml", { "network.setup": "{command: [init]}" }),
+    () => graphOf("custom.yaml", { "network.setup": "{command: [init], startsIn: 30s}" }),
     () => graphOf("kv-partition.yaml", {}, { networkFaults: "chaos-mesh" }),
   ];
   const found = new Set<string>();

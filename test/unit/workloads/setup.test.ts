@@ -47,6 +47,30 @@ describe("the archive", () => {
     expect(fs.readFileSync(at("out/config/key"), "utf8")).toBe("one");
   });
 
+  describe("with a group", () => {
+    const packedWithGroup = () => packArchive(at("in"), members, undefined, { boot: 2 });
+    beforeEach(() => {
+      for (const folder of ["boot/0", "boot/1"]) fs.mkdirSync(at(`in/${folder}`), { recursive: true });
+    });
+
+    test.each(["1", "boot/1"])("gives the pod of %s only its own folder", (folder) => {
+      for (const one of ["1", "boot/0", "boot/1"]) write(`in/${one}/key`, one);
+      extractOnce(unpackArchive(packedWithGroup()), folder, at("out"), at("marker"));
+      expect(fs.readdirSync(at("out"))).toEqual(["key"]);
+      expect(fs.readFileSync(at("out/key"), "utf8")).toBe(folder);
+    });
+
+    test.each([
+      ["in/boot/2/key", /boot\/2, which no member would receive.*boot\/0\/ to \S+boot\/1\//],
+      ["in/boot/key", /boot\/key, which no member would receive/],
+      ["in/other/0/key", /only if network\.setup\.groups lists it/],
+      ["elsewhere", /wrote no files/],
+    ])("is refused with %s", (path, message) => {
+      write(path, "key");
+      expect(packedWithGroup).toThrow(message);
+    });
+  });
+
   describe("of a twin", () => {
     const filesOfTwin = (share?: string[]) => {
       extractOnce(unpackArchive(packArchive(at("in"), members, { of: [1], share })), "10", at("out"), at("marker"));

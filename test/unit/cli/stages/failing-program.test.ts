@@ -151,3 +151,36 @@ test("a setup command that the image lacks points to setup.image", async () => {
   const access = { log: async () => "", run: async () => "" };
   expect(await failedSetupText(access, [setup], 0)).toContain("The image does not contain sh. Set `setup.image`");
 });
+
+function jobPod(job: string, container: string, state: V1ContainerState): V1Pod {
+  const status = { name: container, image, imageID: "", ready: false, restartCount: 0, state };
+  return {
+    metadata: {
+      labels: { "app.kubernetes.io/name": job },
+      annotations: { "orrery.dev/timeout-seconds": "60" },
+      creationTimestamp: new Date(1_000),
+    },
+    spec: { initContainers: ["folders", "step-0", "step-1"].map((name) => ({ name, image })), containers: [] },
+    status: container.startsWith("step") ? { initContainerStatuses: [status] } : { containerStatuses: [status] },
+  };
+}
+const jobAccess = { log: async () => "the output", run: async () => "" };
+const failed = { terminated: { exitCode: 1, finishedAt: new Date(2_000), message: "member-0 was late\n" } };
+
+test.each([
+  ["setup", "step-1", /^network\.setup\.steps\[1\] failed: .*exit code 1\.\s+\| the output/],
+  ["setup", "orrery-await", /^the check of the start time failed: member-0 was late$/],
+  ["after-start", "after-start", /^network\.afterStart failed: .*exit code 1\.\s+\| the output/],
+])("a failure of the Job %s in %s is reported, unless it preceded the deployment", async (job, container, text) => {
+  const pods = [jobPod("setup", "orrery-store", { running: {} }), jobPod(job, container, failed)];
+  expect(await failedSetupText(jobAccess, pods, 0)).toMatch(text);
+  expect(await failedSetupText(jobAccess, pods, 3_000)).toBeUndefined();
+});
+
+test("a running afterStart command is reported only after its timeout", async () => {
+  const pods = [jobPod("after-start", "after-start", { running: {} })];
+  expect(await failedSetupText(jobAccess, pods, 0, 30_000)).toBeUndefined();
+  expect(await failedSetupText(jobAccess, pods, 0, 61_000)).toMatch(
+    /in 60 s\.\s+\| the output\s+.*afterStart\.timeout/,
+  );
+});

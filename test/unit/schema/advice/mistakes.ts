@@ -106,6 +106,18 @@ export const mistakes: readonly Mistake[] = [
   ["custom", { "network.ports": { peer: "1/udp" } }, { "network.ports": { peer: "1/udp", http: 80 } }],
   ["custom", { "network.ports.peer": "1/udp", "network.ready": { get: "/", port: "peer" } }],
   ["custom", { "network.setup": { command: ["init"], copyTo: "/data" } }],
+  ["custom", { "network.setup": {} }],
+  ["custom", { "network.setup": { command: ["init"], steps: [{ command: ["init"] }] } }],
+  ["custom", { "network.setup": { command: ["init"], groups: { boot: {} } } }],
+  ...["shared", "boot"].map(
+    (name): Mistake => [
+      "custom",
+      {
+        "network.groups": { [name]: { ports: { peer: 1 } } },
+        "network.setup": { command: ["init"], groups: { [name]: { copyTo: "/data" } } },
+      },
+    ],
+  ),
   [
     "custom",
     { "network.setup": { command: ["init"] }, "network.volume": { path: "/setup" } },

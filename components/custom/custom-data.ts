@@ -1,0 +1,28 @@
+import { placeOfGroup } from "../../schema/systems/custom-containers.ts";
+import { dataVolume } from "../kubernetes/pod.ts";
+import type { SizedVolume, StoredData } from "../kubernetes/stored-data.ts";
+import { type CustomNetworkSection, groupSectionsOf, statefulSetNameOf } from "./custom-plan.ts";
+import { planAfterStart, planSetup } from "./setup-plan.ts";
+
+/**
+ * Returns the volumes of all groups. `madeWith` is empty because Orrery cannot know which settings a custom network's
+ * data depends on.
+ */
+export const customData = (network: CustomNetworkSection, namespace: string): StoredData => ({
+  madeWith: {},
+  setup: planSetup(network, namespace)?.inputs,
+  afterStart: planAfterStart(network, namespace)?.inputs,
+  volumes: groupSectionsOf(network).flatMap(([group, { volume }]): SizedVolume[] => {
+    const section = placeOfGroup(group);
+    return volume === undefined
+      ? []
+      : [
+          {
+            field: `${section}.volume.storage`,
+            bytes: volume.storage,
+            set: statefulSetNameOf(group),
+            claim: dataVolume,
+          },
+        ];
+  }),
+});
