@@ -7,6 +7,7 @@ import { waiverProblems } from "./checkers/waivers.ts";
 import type { Problem } from "./errors.ts";
 import type { Experiment } from "./experiment.ts";
 import { blockTriggerProblems, groupFaultsByTrigger } from "./faults/block-trigger-problems.ts";
+import { faultContainerProblems } from "./faults/container-problems.ts";
 import { faultTraits } from "./faults/faults.ts";
 import { faultOverlapProblems, lateStartProblems } from "./faults/overlaps.ts";
 import { faultOccurrences } from "./faults/timing.ts";
@@ -43,6 +44,7 @@ export function crossFieldProblems(written: Experiment): Problem[] {
       ...eventProblems(fault, index, system, workload),
       ...targetProblems(experiment, system, pods, index),
     ]),
+    ...faultContainerProblems(written.faults, (group) => system.containers?.(network, group)),
     ...actionProblems({
       network,
       actions,

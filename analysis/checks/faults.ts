@@ -1,4 +1,5 @@
 import { formatNameList } from "../../schema/errors.ts";
+import { containerDowntimeMs } from "../../schema/faults/evidence.ts";
 import { faultTraits, targetMemberCount } from "../../schema/faults/faults.ts";
 import { isBlockEvent } from "../../schema/faults/timing.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
@@ -60,6 +61,7 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
     checkTarget(planned, evidence, found);
     if (planned.forMs === undefined || faultTraits[planned.kind].isReplaced) checkRestart(planned, evidence, found);
     else checkDuration(planned, evidence, found);
+    checkRestartDelay(planned, evidence, found);
   }
   if (isBlockEvent(planned.when)) checkHeight(evidence, found);
   if (isResolvedAtRunTime(planned)) checkCollisions(evidence, run, found);
@@ -187,6 +189,18 @@ function checkRestart(planned: PlannedMemberFault, { members }: FaultEvidence, f
   if (unready.length > 0) {
     const text = `${name}: ${formatNameList(unready)} ${unready.length === 1 ? "was" : "were"} not ready again before the run ended.`;
     found.warning(text, fixes.measureLonger);
+  }
+}
+
+/** Warns if Kubernetes restarted a single container much later than the fault allowed it to start. */
+function checkRestartDelay(planned: PlannedMemberFault, evidence: FaultEvidence, found: CheckFindings): void {
+  for (const member of evidence.members) {
+    const downMs = containerDowntimeMs(member);
+    if (downMs === undefined || member.restartedAtMs == null) continue;
+    const delayMs = member.restartedAtMs - (member.down?.untilMs ?? member.goneAtMs ?? 0);
+    if (delayMs <= validityThresholds.downtimeOverrunMs) continue;
+    const text = `${faultName(planned)}: container ${planned.container} of ${member.pod} was down for ${formatMs(downMs)}, because Kubernetes delayed its restart by ${formatMs(delayMs)}.`;
+    found.warning(text, fixes.backOff);
   }
 }
 

@@ -1,4 +1,4 @@
-import { faultTraits } from "../../schema/faults/faults.ts";
+import { replacesPods } from "../../schema/faults/faults.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import {
   type Link,
@@ -107,7 +107,7 @@ export function podsReplaced(
   { fromAtMs, toAtMs }: Pick<Period, "fromAtMs" | "toAtMs">,
 ): ReadonlySet<string> {
   const away = faults.flatMap((fault) =>
-    faultTraits[fault.kind].isReplaced && (startOfFault(fault) ?? Number.POSITIVE_INFINITY) <= toAtMs
+    replacesPods(fault) && (startOfFault(fault) ?? Number.POSITIVE_INFINITY) <= toAtMs
       ? fault.members.filter(({ readyAtMs }) => (readyAtMs ?? Number.POSITIVE_INFINITY) >= fromAtMs)
       : [],
   );

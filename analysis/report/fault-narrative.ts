@@ -1,8 +1,9 @@
+import { containerDowntimeMs } from "../../schema/faults/evidence.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { faultText, hasNewLeader, heightText, relayText } from "./fault-text.ts";
-import { formatCount, formatMs, placesText, plural } from "./format.ts";
+import { formatCount, formatMs, formatRange, placesText, plural } from "./format.ts";
 
 type Fault = Summary["faults"][number];
 
@@ -27,7 +28,7 @@ function describeFault(fault: Fault, summary: Summary): string {
 
 /** Describes what a fault did, such as `the leader was killed` or `8 links were cut`. */
 function describeAction(fault: Fault): string {
-  const { members, target, kind, replicas, image, answers, forMs, leaderBefore } = fault;
+  const { members, target, kind, replicas, image, answers, forMs, leaderBefore, container } = fault;
   const role = target !== undefined && "role" in target ? target.role : "member";
   if (image !== undefined) return `${countWithVerb(members.length, "member")} switched to ${image}`;
   if (replicas !== undefined) return `the network was scaled to ${plural(replicas, "member")}`;
@@ -37,17 +38,28 @@ function describeAction(fault: Fault): string {
   const links = linksOf(fault)?.size;
   if (links !== undefined) return `${countWithVerb(links, "link", place)} ${done}`;
   const [first, second] = members;
-  if (first === undefined || second !== undefined) return `${countWithVerb(members.length, role, place)} ${done}`;
-  const isLeader = first.role === "leader" || first.pod === leaderBefore;
-  return `${isLeader ? "the leader" : memberText(first)}${place} was ${done}`;
+  const isSingle = first !== undefined && second === undefined;
+  if (!isSingle && container === undefined) return `${countWithVerb(members.length, role, place)} ${done}`;
+  const who = isSingle ? memberText(first, leaderBefore) : plural(members.length, role);
+  if (container === undefined) return `${who}${place} was ${done}`;
+  return `container ${container} of ${who}${place} was ${done}${restartText(fault)}`;
+}
+
+/** Reports the measured downtime of a killed container, which includes the time that Kubernetes took to restart it. */
+function restartText({ members }: Fault): string {
+  const downtimes = members.flatMap((member) => containerDowntimeMs(member) ?? []);
+  if (downtimes.length === 0) return "";
+  return ` (down for ${formatRange(formatMs(Math.min(...downtimes)), formatMs(Math.max(...downtimes)))})`;
 }
 
 const countWithVerb = (count: number, noun: string, place = ""): string =>
   `${plural(count, noun)}${place} ${count === 1 ? "was" : "were"}`;
 
 /** Names a member with its role, unless the role is generic or unknown. */
-const memberText = ({ role, pod }: Fault["members"][number]): string =>
-  role === "member" || role === "unknown" ? pod : `${role} ${pod}`;
+function memberText({ role, pod }: Fault["members"][number], leader: string | null): string {
+  if (role === "leader" || pod === leader) return "the leader";
+  return role === "member" || role === "unknown" ? pod : `${role} ${pod}`;
+}
 
 function startText({ actedAtMs }: Fault, { started, phases }: Summary): string {
   if (actedAtMs === null || started === null || phases === null) return "";

@@ -25,13 +25,14 @@ export const formatAspect = (aspect: LinkAspect, value: number): string => aspec
  * `clock 5 min behind` or `disk, syncs fail`.
  */
 export function faultText(
-  fault: Pick<FaultEvidence, "kind" | "shape" | "replicas" | "image" | keyof typeof storedParameters>,
+  fault: Pick<FaultEvidence, "kind" | "shape" | "replicas" | "image" | "container" | keyof typeof storedParameters>,
 ): string {
-  const { kind, shape, replicas, image } = fault;
+  const { kind, shape, replicas, image, container } = fault;
   if (image !== undefined) return `${kind} to ${image}:`;
   if (replicas !== undefined) return `${kind} to ${plural(replicas, "member")}`;
   if (shape !== undefined && !shape.cut) return `${kind} ${shapeText(shape)}`;
-  return faultTraits[kind].label?.(fault, { ms: formatMs, ratio: formatRatio }) ?? kind;
+  const label = faultTraits[kind].label?.(fault, { ms: formatMs, ratio: formatRatio }) ?? kind;
+  return container === undefined ? label : `${label} (container ${container})`;
 }
 
 /** Returns a suffix such as ` at height 20` for a fault that started at a block, and otherwise an empty string. */

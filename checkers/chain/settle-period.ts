@@ -15,7 +15,10 @@ export function faultReleaseTimes(faults: readonly FaultEvidence[], ordinal?: nu
       return target && "ordinals" in target && target.ordinals.includes(ordinal ?? -1) ? never : [];
     if (hasAffectedLinks(fault)) return healedAtMs ?? never;
     const hit = members.filter((member) => member.ordinal === (ordinal ?? member.ordinal));
-    return hit.map(({ goneAtMs }) => Math.max(actedAtMs, goneAtMs ?? 0) + forMs);
+    return hit.map(({ goneAtMs, restartedAtMs }) =>
+      // The kubelet's back-off can keep a single container down for longer than the fault requested.
+      restartedAtMs === undefined ? Math.max(actedAtMs, goneAtMs ?? 0) + forMs : (restartedAtMs ?? never),
+    );
   });
 }
 

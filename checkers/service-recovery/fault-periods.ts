@@ -27,8 +27,9 @@ export function faultPeriods({ faults, members }: RunExecution["conductor"]): Fa
 /** Returns the time at which a fault stopped affecting its members, even if some of them never became ready again. */
 function releasedAtMs(fault: FaultEvidence, createdAtMs: ReadonlyMap<string, number>): number {
   const { kind, applied, forMs = 0, members } = fault;
-  const ends = members.map(({ readyAtMs, goneAtMs, replacementUid, down }) => {
+  const ends = members.map(({ readyAtMs, goneAtMs, replacementUid, restartedAtMs, down }) => {
     if (readyAtMs !== null) return readyAtMs;
+    if (restartedAtMs !== undefined) return restartedAtMs ?? never;
     if (down !== undefined && down.untilMs === null) return never;
     if (faultTraits[kind].isReplaced || down !== undefined)
       return Math.max(createdAtMs.get(replacementUid ?? "") ?? never, down?.untilMs ?? 0);

@@ -3,6 +3,7 @@ import {
   changesNodes,
   faultsNeed,
   hasAgentMemberFaults,
+  holdsContainers,
   holdsMembers,
 } from "../../components/workload/run-spec.ts";
 import { versionsOf } from "../../schema/actions/upgrades.ts";
@@ -20,6 +21,7 @@ export const deploymentKeyOf = ({ experiment }: Pick<LoadedExperiment, "experime
     experiment.observe,
     changesLinks(experiment),
     holdsMembers(experiment),
+    holdsContainers(experiment),
     hasAgentMemberFaults(experiment),
     changesNodes(experiment),
     faultsNeed(experiment, "own-file-system"),

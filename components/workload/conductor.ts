@@ -45,6 +45,8 @@ export interface ConductorArgs {
   readonly wipes?: boolean;
   /** True if the conductor may prevent stopped members from restarting. @default false */
   readonly holds?: boolean;
+  /** True if the conductor may keep a single container down, which it does by patching the pod. @default false */
+  readonly holdsContainers?: boolean;
   /** True if the conductor may upgrade members to another version. @default false */
   readonly upgrades?: boolean;
   /** True if the conductor reads the nodes' zone labels, which requires a ClusterRole. @default false */
@@ -111,6 +113,7 @@ export class Conductor extends pulumi.ComponentResource {
       ...(args.holds === true
         ? [{ apiGroups: [""], resources: ["configmaps"], resourceNames: [holdName], verbs: ["patch"] }]
         : []),
+      ...(args.holdsContainers === true ? [{ apiGroups: [""], resources: ["pods"], verbs: ["patch"] }] : []),
       ...(args.upgrades === true ? upgradeRules : []),
       ...(args.keepsLogs === true ? [{ apiGroups: [""], resources: ["pods/log"], verbs: ["get"] }] : []),
     ];

@@ -6,7 +6,7 @@ import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
 import { addedCheckersOf } from "../../schema/checkers/registry.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultNeed } from "../../schema/faults/definition.ts";
-import { faultTraits, kindNeeds, shareMemberCount } from "../../schema/faults/faults.ts";
+import { faultTraits, kindNeeds, replacesPods, shareMemberCount } from "../../schema/faults/faults.ts";
 import { linkFaults, shapeOf } from "../../schema/faults/link-faults.ts";
 import { type AwaitedEvent, faultOccurrences } from "../../schema/faults/timing.ts";
 import { planProfile } from "../../schema/links/profiles.ts";
@@ -183,7 +183,13 @@ export const faultsNeed = (experiment: Experiment, need: FaultNeed): boolean =>
 /** Returns true if a fault keeps members down, which requires an init container in their pods. */
 export const holdsMembers = (experiment: Experiment): boolean =>
   faultKindsOf(experiment).some((kind) => faultTraits[kind].startsLate) ||
-  experiment.faults.some((fault) => faultTraits[fault.kind].isReplaced && "for" in fault && fault.for !== undefined);
+  experiment.faults.some((fault) => replacesPods(fault) && "for" in fault && fault.for !== undefined);
+
+/** Returns true if a fault keeps a single container down, which requires the permission to patch pods. */
+export const holdsContainers = ({ faults }: Experiment): boolean =>
+  faults.some(
+    (fault) => faultTraits[fault.kind].isReplaced && !replacesPods(fault) && "for" in fault && fault.for !== undefined,
+  );
 
 /** Returns true if the experiment has member faults that the node-level agents inject. */
 export const hasAgentMemberFaults = (experiment: Experiment): boolean => faultsNeed(experiment, "agents");
@@ -232,9 +238,11 @@ function planFault(fault: Fault, index: number, experiment: ExperimentWithOrdina
     const { kind, links } = fault;
     return { index, kind, ...start, forMs: fault.for, links, shape: shapeOf(fault) };
   }
-  const { kind, target, at: _at, when: _when, repeat: _repeat, for: forMs, ...fields } = { for: undefined, ...fault };
+  const { container, ...written } = fault;
+  const { kind, target, at: _at, when: _when, repeat: _repeat, for: forMs, ...fields } = { for: undefined, ...written };
   const parameters = { ...(forMs !== undefined && { forMs }), ...(faultTraits[kind].plan?.(fields) ?? fields) };
-  return { index, kind, ...start, ...parameters, target: planTarget(target, index, experiment) };
+  const selected = { target: planTarget(target, index, experiment), ...(container !== undefined && { container }) };
+  return { index, kind, ...start, ...parameters, ...selected };
 }
 
 type MemberFault = Extract<Fault, { readonly target: unknown }>;

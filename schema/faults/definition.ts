@@ -26,7 +26,7 @@ export interface FaultTraits {
   readonly canLoseData: boolean;
   /** The member does not respond during the fault. */
   readonly isAway?: boolean;
-  /** A new pod replaces the member's pod. */
+  /** A new pod replaces the member's pod, unless the fault names a container. */
   readonly isReplaced?: boolean;
   /** The member restarts without its in-memory state, or without its volumes as well. */
   readonly erases?: "memory" | "volumes";
@@ -58,6 +58,8 @@ export interface FaultDefinition<Fields extends Shape = Shape> extends FaultTrai
 }
 
 export interface MemberFaultDefinition<Fields extends Shape, Stored extends Shape> extends FaultDefinition<Fields> {
+  /** Why the fault cannot be limited to one container. Without this field, the fault accepts `container`. */
+  readonly hitsWholePod?: string;
   /** The parameters as the run specification and the evidence store them. `for` is always stored, as `forMs`. */
   readonly stored?: Stored;
   /** Converts the fields to the stored parameters. Without this function, the fields are stored unchanged. */

@@ -26,6 +26,8 @@ export const faultEvidenceSchema = z.strictObject({
   kind: z.enum(faultKinds),
   /** The targeted members, for member faults. A node or zone is replaced by its members when the fault is injected. */
   target: faultTarget.optional(),
+  /** The only container that the fault targets in each pod. Absent if it targets all containers. */
+  container: z.string().optional(),
   /** The requested link selection, for link faults. */
   choice: linkChoiceSchema.optional(),
   shape: linkShapeSchema.optional(),
@@ -72,6 +74,16 @@ export const faultEvidenceSchema = z.strictObject({
        * it was not confirmed.
        */
       down: z.strictObject({ fromMs: z.number().nullable(), untilMs: z.number().nullable() }).optional(),
+      /**
+       * The numbers of running and stopped processes in each container of the pod while a kill or a pause of one
+       * container had stopped its target.
+       */
+      processes: z.array(z.strictObject({ container: z.string(), running: z.int(), stopped: z.int() })).optional(),
+      /**
+       * The time when a container that was killed alone had started again, or null if this was not observed. It
+       * includes the kubelet's restart back-off.
+       */
+      restartedAtMs: z.number().nullable().optional(),
       /** True if another fault crashed the member, which ended this fault at `readyAtMs`. */
       endedByCrash: z.boolean().optional(),
       /** True if the member's processes were stopped and resumed in the same container. Present only for pauses. */
@@ -105,7 +117,7 @@ export const faultEvidenceSchema = z.strictObject({
       /** The container's exit code, and the number of OOM kills in the pod. Only cgroup v2 counts OOM kills. */
       exitCode: z.int().optional(),
       oomKills: z.int().optional(),
-      /** The member's container restart count before the fault, for slowdowns and out-of-memory faults. */
+      /** The member's container restart count before the fault, for faults that keep the pod. */
       restarts: z.int().optional(),
       /**
        * The time when the fault took effect. For a kill, the pod was gone. For a pause, the member stopped responding.
@@ -147,4 +159,10 @@ export function endOfFault(fault: FaultEvidence): number | null {
     (hasAffectedLinks(fault) ? [healedAtMs ?? null] : members.map(({ readyAtMs }) => readyAtMs));
   const seen = ends.flatMap((atMs) => atMs ?? []);
   return seen.length === 0 || seen.length < ends.length ? null : Math.max(...seen);
+}
+
+/** Returns how long a container that was killed alone was down, or undefined if its restart was not observed. */
+export function containerDowntimeMs(member: FaultEvidence["members"][number]): number | undefined {
+  const fromMs = member.down?.fromMs ?? member.goneAtMs;
+  return member.restartedAtMs == null || fromMs === null ? undefined : member.restartedAtMs - fromMs;
 }

@@ -110,6 +110,11 @@ export const memberFaultKinds = Object.keys(memberFaults) as [MemberFaultKind, .
 
 export const kindNeeds = (kind: FaultKind, need: FaultNeed): boolean =>
   faultTraits[kind].needs?.includes(need) === true;
+/** Returns true if a fault replaces the pods of its members. A single container restarts in the same pod. */
+export const replacesPods = (fault: { readonly kind: FaultKind; readonly container?: string | undefined }): boolean =>
+  faultTraits[fault.kind].isReplaced === true && fault.container === undefined;
+/** The member fault kinds that accept `container`. */
+export const containerFaultKinds = memberFaultKinds.filter((kind) => faultTraits[kind].hitsWholePod === undefined);
 /** The member fault kinds that every system supports. */
 export const commonFaultKinds = memberFaultKinds.filter(
   (one) => !kindNeeds(one, "volumes") && !kindNeeds(one, "neighbors"),
@@ -127,10 +132,18 @@ const stored: Stored = Object.assign({}, ...memberFaultKinds.map((kind) => fault
 /** The parameters of member faults in the run specification and the evidence. Each is present only for its kind. */
 export const storedParameters = z.object(stored).partial().shape;
 
+const container = z
+  .string()
+  .min(1)
+  .optional()
+  .meta({
+    description: `The only container to hit in each pod, for ${containerFaultKinds.join(", ")} in a custom network. Default: all containers.`,
+  });
+
 function memberFault<Kind extends MemberFaultKind>(kind: Kind, target: ReturnType<typeof targetSchema>) {
   const fields: Members[Kind]["fields"] = memberFaults[kind].fields;
   const { description } = memberFaults[kind];
-  return z.strictObject({ ...faultTimingFields, ...fields, kind: z.literal(kind), target }).meta({ description });
+  return z.strictObject({ ...faultTimingFields, ...fields, kind: z.literal(kind), target, container }).meta({ description });
 }
 
 /** The schema of a fault for a system with these roles and member faults. Every system supports all link faults. */

@@ -1,6 +1,6 @@
 import { collectFindings, orMore, type ValidationFinding } from "../advice/fixes.ts";
 import { formatTopologySelector, isTopologySelector, splitTopologySelector } from "../placement/zones.ts";
-import { type FaultKind, faultTraits, shareMemberCount, targetMemberCount, type WrittenTarget } from "./faults.ts";
+import { type FaultKind, faultTraits, replacesPods, shareMemberCount, targetMemberCount, type WrittenTarget } from "./faults.ts";
 import { faultOccurrences, type Repeat } from "./timing.ts";
 
 interface Fault {
@@ -13,6 +13,7 @@ interface Fault {
   readonly for?: number | undefined;
   readonly repeat?: Repeat;
   readonly target: WrittenTarget;
+  readonly container?: string | undefined;
 }
 
 /** Link faults may overlap other faults. */
@@ -50,8 +51,8 @@ function fixedTargets(fault: Fault): readonly (number | string)[] {
 const verificationMs = 2_000;
 
 /** Returns true if the second fault replaces a member's pod and thereby ends the first fault. */
-const isEndedBy = (first: Fault, { kind }: Fault): boolean =>
-  faultTraits[first.kind].endsWithPod === true && faultTraits[kind].isReplaced === true;
+const isEndedBy = (first: Fault, second: Fault): boolean =>
+  faultTraits[first.kind].endsWithPod === true && replacesPods(second);
 
 /** Returns a problem for each late start that cannot be prepared before the load. */
 export function lateStartProblems(written: readonly (Fault | LinkFault)[], members: number): ValidationFinding[] {

@@ -1,4 +1,4 @@
-import { faultTraits } from "../faults/faults.ts";
+import { faultTraits, replacesPods } from "../faults/faults.ts";
 import type { PodRecord } from "../network/member-pods.ts";
 import type { FaultEvidence, RunSpec } from "../run/spec.ts";
 import type { ConductorResult } from "./run-files.ts";
@@ -67,16 +67,26 @@ function missingAtStart(
   );
 }
 
-function containerExitChanges({ pod, uid, ends }: PodRecord, faults: readonly FaultEvidence[]): PodChange[] {
-  return ends.map(({ container, atMs, exitCode, reason }) => {
-    const isHit = faults.some(({ kind, actedAtMs, members }) =>
-      members.some(
-        (member) =>
-          faultTraits[kind].changes !== "version" && // An upgrade does not excuse a crash of the new version.
-          (member.uid === uid || member.replacementUid === uid) &&
-          isBetween(atMs, actedAtMs, member.readyAtMs === null ? null : member.readyAtMs + faultExitGraceMs),
-      ),
-    );
+/** Returns the container exits in a pod that are attributed to a fault. */
+function exitsCausedBy({ kind, container, actedAtMs, members }: FaultEvidence, { uid, ends }: PodRecord) {
+  const { changes, erases } = faultTraits[kind];
+  if (changes === "version") return []; // An upgrade does not excuse a crash of the new version.
+  const hit = members.filter((member) => member.uid === uid || member.replacementUid === uid);
+  const during = ends.filter(({ atMs }) =>
+    hit.some(({ readyAtMs }) => isBetween(atMs, actedAtMs, readyAtMs === null ? null : readyAtMs + faultExitGraceMs)),
+  );
+  if (container === undefined) return during;
+  const own = during.filter((end) => end.container === container);
+  // A fault that kills one container causes one exit. A further exit is a crash of the restarted program.
+  return erases === undefined ? own : own.slice(0, 1);
+}
+
+function containerExitChanges(record: PodRecord, faults: readonly FaultEvidence[]): PodChange[] {
+  const { pod, ends } = record;
+  const caused = new Set(faults.flatMap((fault) => exitsCausedBy(fault, record)));
+  return ends.map((end) => {
+    const { container, atMs, exitCode, reason } = end;
+    const isHit = caused.has(end);
     const by = isHit ? "fault" : lostContainerReasons.includes(reason) ? "others" : "itself";
     return { pod, atMs, by, what: `container ${container} ended: ${reason}, exit code ${exitCode}` };
   });
@@ -91,10 +101,11 @@ function podDeletionChanges(
   if (atMs === null) return [];
   const next = pods.find((other) => other.pod === pod && other.seenAtMs >= atMs && other.uid !== uid);
   const hasNewRevision = next !== undefined && next.revision !== revision;
-  const isIntended = faults.some(({ kind, actedAtMs, replicas = 0, members }) => {
-    const { isReplaced, changes } = faultTraits[kind];
+  const isIntended = faults.some((fault) => {
+    const { kind, actedAtMs, replicas = 0, members } = fault;
+    const { changes } = faultTraits[kind];
     const isHit = (member: FaultEvidence["members"][number]): boolean =>
-      isReplaced
+      replacesPods(fault)
         ? member.uid === uid
         : changes === "membership" && member.pod === pod && member.ordinal >= replicas && seenAtMs <= (actedAtMs ?? 0);
     return isBetween(atMs, actedAtMs, null) && members.some(isHit);

@@ -111,6 +111,8 @@ const plannedMemberFault = z.strictObject({
   kind: z.enum(memberFaultKinds),
   ...storedParameters,
   target: faultTarget,
+  /** The only container to hit in each pod. */
+  container: z.string().optional(),
 });
 
 /** A fault that targets the links between members. */

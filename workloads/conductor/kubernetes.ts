@@ -180,6 +180,17 @@ export class Kubernetes {
   }
 
   /**
+   * Changes the image of one container of a pod. The kubelet then stops that container and starts it with the new image.
+   *
+   * @throws Error if the API server rejects the change, for example because a pod with another UID has the name
+   */
+  async setImage(namespace: string, { name, uid }: Pod, container: string, image: string): Promise<void> {
+    const patch = { metadata: { uid }, spec: { containers: [{ name: container, image }] } };
+    const response = await this.#call("PATCH", `/api/v1/namespaces/${namespace}/pods/${name}`, patch, strategicMerge);
+    parseApiResponse(response, `changing the image of container ${container} of pod ${name}`);
+  }
+
+  /**
    * Runs a command in a container, like `kubectl exec`, and waits until it exits.
    *
    * @returns the output, and the reason if the command failed. A closed connection counts as a normal exit, because the

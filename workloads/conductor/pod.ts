@@ -31,6 +31,32 @@ export interface Pod {
   readonly volumePaths?: readonly string[];
   /** The CPU limits that the kubelet has applied, in cores by container. */
   readonly appliedCpu: ReadonlyMap<string, number>;
+  /** The state of each container, excluding sidecars. */
+  readonly containers?: readonly Container[];
+  /** The container that {@link narrowToContainer} selected. */
+  readonly selected?: Container;
+}
+
+/** The state of one container. The fields that it shares with {@link Pod} describe this container alone. */
+export interface Container extends Pick<Pod, "name" | "killed" | "ended" | "exitCode" | "restarts"> {
+  /** The image in the pod spec. */
+  readonly image: string;
+  readonly isRunning: boolean;
+}
+
+/**
+ * Returns a view of a pod whose restarts, exits and CPU settings are those of one container. Readiness remains that of
+ * the whole pod. Without a name, the pod is returned unchanged.
+ *
+ * @throws Error if the pod has no such container
+ */
+export function narrowToContainer(pod: Pod, name: string | undefined): Pod {
+  if (name === undefined) return pod;
+  const selected = pod.containers?.find((container) => container.name === name);
+  if (selected === undefined) throw new Error(`pod ${pod.name} has no container ${name}`);
+  const { killed, ended, exitCode, restarts } = selected;
+  const cpu = pod.cpu.filter(({ container }) => container === name);
+  return { ...pod, selected, killed, ended, exitCode, restarts, cpu };
 }
 
 /** A container's CPU request and limit in cores. Each is null if it is not set. */
@@ -160,10 +186,20 @@ function startFailureOf({ name, state, lastState }: z.output<typeof containerSta
   return `container ${name} does not start: ${[reason, ended ?? message].filter(Boolean).join(", ")}`;
 }
 
+/** Returns the restarts and the last termination of a set of containers. */
+function exitsOf(statuses: readonly z.output<typeof containerStatus>[]) {
+  const ends = statuses.flatMap(({ state, lastState }) => state?.terminated ?? lastState?.terminated ?? []);
+  return {
+    restarts: statuses.reduce((sum, { restartCount = 0 }) => sum + restartCount, 0),
+    ended: ends.find(({ reason }) => reason)?.reason,
+    exitCode: ends[0]?.exitCode,
+    killed: statuses.some(({ state }) => state?.terminated?.exitCode === killedExitCode),
+  };
+}
+
 export function podOf(pod: PodObject): Pod {
   const { metadata, spec, status } = pod;
   const containers = (status?.containerStatuses ?? []).filter(isMemberContainer);
-  const ends = containers.flatMap(({ state, lastState }) => state?.terminated ?? lastState?.terminated ?? []);
   const held = status?.initContainerStatuses?.find(({ name }) => name === holdName)?.state;
   const hold = held?.running ? "running" : held?.terminated ? "ended" : "pending";
   const claimed = (spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim }) =>
@@ -182,10 +218,11 @@ export function podOf(pod: PodObject): Pod {
     set: metadata.ownerReferences?.find(({ kind }) => kind === "StatefulSet")?.name ?? null,
     startFailure:
       [...(status?.initContainerStatuses ?? []), ...containers].map(startFailureOf).find((one) => one !== null) ?? null,
-    restarts: containers.reduce((sum, { restartCount = 0 }) => sum + restartCount, 0),
-    ended: ends.find(({ reason }) => reason)?.reason,
-    exitCode: ends[0]?.exitCode,
-    killed: containers.some(({ state }) => state?.terminated?.exitCode === killedExitCode),
+    ...exitsOf(containers),
+    containers: spec.containers.filter(isMemberContainer).map(({ name, image = "" }) => {
+      const own = containers.filter((one) => one.name === name);
+      return { name, image, isRunning: own[0]?.state?.running !== undefined, ...exitsOf(own) };
+    }),
     claims: (spec.volumes ?? []).flatMap(({ persistentVolumeClaim: claim }) => claim?.claimName ?? []),
     cpu: spec.containers.filter(isMemberContainer).map(({ name: container, resources }) => ({
       container,

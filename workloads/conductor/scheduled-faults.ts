@@ -11,7 +11,7 @@ import type { ConnectorModule } from "../core/connector.ts";
 import type { EventWatch } from "./event-watch.ts";
 import { createAgentFaultInjector } from "./faults/agent-faults.ts";
 import { executeFault, initialEvidence } from "./faults/execute-fault.ts";
-import { faultHandlers } from "./faults/handlers.ts";
+import { faultHandlers, handlerOf } from "./faults/handlers.ts";
 import { executeLinkFault } from "./faults/link-faults.ts";
 import { reconfigure, resizeTo } from "./faults/reconfigure.ts";
 import { createPlacementResolver } from "./faults/resolve-placement.ts";
@@ -158,7 +158,7 @@ export class ScheduledFaults {
         await sendRequest(fault, times, context, earlier);
       } else if ("links" in fault) await executeLinkFault(fault, times, { ...context, links: this.#links }, earlier);
       else {
-        const handler = faultHandlers[fault.kind];
+        const handler = handlerOf(fault);
         await executeFault(handler, fault, times, context, handler.holdBack ? stored : earlier);
       }
     });

@@ -1,3 +1,4 @@
+import type { FaultEvidence } from "../../../schema/faults/evidence.ts";
 import { faultTraits } from "../../../schema/faults/faults.ts";
 import type { CheckerResult, Reason, Summary } from "../../../schema/results/summary.ts";
 import type { TracesFile } from "../../../schema/results/telemetry-files.ts";
@@ -167,11 +168,7 @@ function faultsSection(summary: Summary): Section | null {
       ms == null || actedAtMs === null ? [] : [[actedAtMs + ms, what]];
     const events: FaultEvent[] = [
       [actedAtMs, fault.leaderBefore === null ? "injected" : `injected; leader was ${fault.leaderBefore}`],
-      ...fault.members.flatMap(({ pod, goneAtMs, readyAtMs, down, endedByCrash }): FaultEvent[] => [
-        [goneAtMs, `${pod} ${faultTraits[fault.kind].state}`],
-        ...(down === undefined ? [] : [[down.untilMs, `${pod} allowed to start`] satisfies FaultEvent]),
-        [readyAtMs, `${pod} ${endedByCrash ? "crashed by another fault" : faultTraits[fault.kind].back}`],
-      ]),
+      ...fault.members.flatMap((member) => memberEvents(fault, member)),
       ...(fault.answers ?? []).map(({ atMs, pod, text }): FaultEvent => [atMs, `${pod} ${text}`]),
       ...leaderEvents(fault),
       ...fault.observations.map(({ atMs, what }): FaultEvent => [atMs, what]),
@@ -196,6 +193,18 @@ ${duringFaultsTable(summary)}
 ${history}
 <p class="note">Failover is the time from the injection to the first acknowledged write that started after the last failed or late write. Recovery is measured the same way from the end of the fault. Writes to members that a fault cut off from the majority do not count for failover; they do count as disturbed writes.</p>`;
   return { id: "faults", title: "Faults", content };
+}
+
+/** Returns the events of one member that a fault hit. A single container is named as `<pod>/<container>`. */
+function memberEvents({ kind, container }: FaultEvidence, member: FaultEvidence["members"][number]): FaultEvent[] {
+  const { pod, goneAtMs, readyAtMs, restartedAtMs, down, endedByCrash } = member;
+  const name = container === undefined ? pod : `${pod}/${container}`;
+  return [
+    [goneAtMs, `${name} ${faultTraits[kind].state}`],
+    ...(down === undefined ? [] : [[down.untilMs, `${name} allowed to start`] satisfies FaultEvent]),
+    ...(restartedAtMs === undefined ? [] : [[restartedAtMs, `${name} restarted`] satisfies FaultEvent]),
+    [readyAtMs, `${name} ${endedByCrash ? "crashed by another fault" : faultTraits[kind].back}`],
+  ];
 }
 
 /** Returns the leader election event of a fault. A new leader is expected only if the fault took the leader down. */

@@ -20,7 +20,8 @@ export interface ActiveAgentFault {
 }
 
 /**
- * Injects a fault into a pod through the fault agent on the pod's node.
+ * Injects a fault into a pod through the fault agent on the pod's node. If the pod is narrowed to one container, the
+ * fault hits only that container.
  *
  * @throws Error if the fault cannot be injected
  */
@@ -32,14 +33,14 @@ export function createAgentFaultInjector(
   token: string,
 ): AgentFaultInjector {
   const directory = service && new AgentDirectory(service, token);
-  return async ({ name, uid, node }, fault) => {
+  return async ({ name, uid, node, selected }, fault) => {
     if (directory === undefined) throw new Error("no agent of this run can reach it");
     if (node === undefined) throw new Error(`${name} has no node`);
     const agent = await directory.connect(node, true);
     const ask = async <Effects>(request: object, schema: z.ZodType<Effects>) =>
       z.object({ seen: schema }).parse(await agent.request(request)).seen;
     try {
-      await ask({ hit: { uid, fault } }, z.unknown());
+      await ask({ hit: { uid, container: selected?.name, fault } }, z.unknown());
     } catch (error) {
       agent.close();
       throw error;

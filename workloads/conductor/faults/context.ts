@@ -1,7 +1,7 @@
 import type { FaultEvidence, PlannedMemberFault, RunSpec } from "../../../schema/run/spec.ts";
 import type { ConnectorModule } from "../../core/connector.ts";
 import type { Kubernetes } from "../kubernetes.ts";
-import type { Pod } from "../pod.ts";
+import { narrowToContainer, type Pod } from "../pod.ts";
 import type { AgentFaultInjector } from "./agent-faults.ts";
 import type { PlacementResolver } from "./resolve-placement.ts";
 import type { RoleQuery, RoleWatch } from "./role-watch.ts";
@@ -11,7 +11,7 @@ export interface FaultContext {
   readonly spec: RunSpec;
   readonly kubernetes: Pick<
     Kubernetes,
-    "pod" | "lastState" | "delete" | "exec" | "resize" | "claims" | "deleteClaim" | "changeConfigMap"
+    "pod" | "lastState" | "delete" | "exec" | "resize" | "setImage" | "claims" | "deleteClaim" | "changeConfigMap"
   >;
   readonly role: RoleQuery;
   readonly rewire?: ConnectorModule["rewire"];
@@ -92,6 +92,16 @@ export interface FaultHandler {
   readonly hit: (member: MutableEvidence["members"][number]) => boolean;
   /** The reason to report if the fault was injected but could not be verified on every member. */
   readonly unverifiedReason: string;
+}
+
+/** Reads a pod from the API server, narrowed to the fault's container if the fault names one. */
+export async function readTargetPod(
+  { kubernetes, spec }: BasicFaultContext,
+  { container }: Pick<FaultEvidence, "container">,
+  name: string,
+): Promise<Pod | undefined> {
+  const pod = await kubernetes.pod(spec.pods.namespace, name);
+  return pod && narrowToContainer(pod, container);
 }
 
 /** Adds an observation to the evidence, unless it repeats the previous one. */

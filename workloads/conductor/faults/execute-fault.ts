@@ -10,6 +10,7 @@ import {
   type FaultHandler,
   type FaultTimes,
   type MutableEvidence,
+  readTargetPod,
 } from "./context.ts";
 import { RoleWatch, roleSweepMs } from "./role-watch.ts";
 import { selectTargets } from "./select-targets.ts";
@@ -122,11 +123,15 @@ async function injectFault(
   }
   const { namespace } = context.spec.pods;
   const pods: Pod[] = [];
-  const found = await Promise.all(victims.map(({ endpoint }) => context.kubernetes.pod(namespace, endpoint.pod)));
+  const found = await Promise.all(victims.map(({ endpoint }) => readTargetPod(context, evidence, endpoint.pod)));
   for (const [index, { endpoint, role }] of victims.entries()) {
     const pod = found[index];
     if (pod === undefined) {
       evidence.reason = `there is no pod ${endpoint.pod} in ${namespace}`;
+      return;
+    }
+    if (pod.selected?.isRunning === false) {
+      evidence.reason = `container ${pod.selected.name} of ${pod.name} was not running`;
       return;
     }
     pods.push(pod);

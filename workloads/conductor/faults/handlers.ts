@@ -1,10 +1,12 @@
 import type { MemberFaultKind } from "../../../schema/faults/faults.ts";
+import type { PlannedMemberFault } from "../../../schema/run/spec.ts";
 import { clockFault } from "./clock.ts";
 import type { FaultHandler } from "./context.ts";
 import { corruptFault } from "./corrupt.ts";
 import { diskFault } from "./disk.ts";
 import { withDowntime } from "./downtime.ts";
 import { killFault } from "./kill.ts";
+import { killContainerFault } from "./kill-container.ts";
 import { memoryFault } from "./memory.ts";
 import { pauseFault } from "./pause.ts";
 import { powerFault } from "./power.ts";
@@ -28,3 +30,7 @@ export const faultHandlers: FaultHandlers = {
   memory: memoryFault,
   start: startFault,
 };
+
+/** Returns the handler of a fault. Only a kill needs another procedure for one container than for the whole pod. */
+export const handlerOf = ({ kind, container }: PlannedMemberFault): FaultHandler =>
+  kind === "kill" && container !== undefined ? killContainerFault : faultHandlers[kind];

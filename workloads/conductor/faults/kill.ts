@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
 import { faultTraits } from "../../../schema/faults/faults.ts";
-import type { Pod } from "../pod.ts";
+import { narrowToContainer, type Pod } from "../pod.ts";
 import { addObservation, type FaultContext, type FaultHandler, type MutableEvidence, recordLeader } from "./context.ts";
 import type { RoleWatch } from "./role-watch.ts";
 import { crashCommand, formatExecResult } from "./signal-scripts.ts";
@@ -17,7 +17,7 @@ const maxPolledPods = 5;
  * Returns the timeout for the crash command. It grows with the number of members, because a node starts many exec
  * sessions slowly.
  */
-const crashTimeoutMs = (members: number): number => 10_000 + 2_000 * Math.max(0, members - 1);
+export const crashTimeoutMs = (members: number): number => 10_000 + 2_000 * Math.max(0, members - 1);
 
 /**
  * Crashes members and deletes their pods. The fault is verified when every target pod has crashed and been replaced. It
@@ -182,7 +182,7 @@ async function pollPods(
       addObservation(evidence, context, `pod ${member.pod} could not be looked at: ${messageOf(error)}`);
       continue;
     }
-    updateMember(member, pod, context.now());
+    updateMember(member, pod && narrowToContainer(pod, evidence.container), context.now());
   }
   if (JSON.stringify(evidence.members) !== before) await context.save(evidence);
 }

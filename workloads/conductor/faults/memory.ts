@@ -3,11 +3,13 @@ import { messageOf } from "../../../schema/errors.ts";
 import { killedExitCode, type Pod } from "../pod.ts";
 import { addObservation, type FaultContext, type FaultHandler, type MutableEvidence } from "./context.ts";
 import { createRecoveryFollower } from "./kill.ts";
+import { recordContainerRestart } from "./kill-container.ts";
 
 /** The termination reason that the kubelet reports for a container that ran out of memory. */
 const oomKilledReason = "OOMKilled";
 
 const follow = createRecoveryFollower((member, pod, nowMs) => {
+  if (pod?.selected !== undefined) return recordContainerRestart(member, pod, nowMs);
   const { restarts = 0 } = member;
   if (pod?.uid !== member.uid || !(pod.killed || pod.restarts > restarts)) return;
   member.goneAtMs ??= nowMs;
@@ -26,7 +28,9 @@ export const memoryFault: FaultHandler = {
   act: async (context, evidence, pods, watch) => {
     for (const pod of pods) {
       const member = evidence.members.find(({ uid }) => uid === pod.uid);
-      if (member !== undefined) member.restarts = pod.restarts;
+      if (member === undefined) continue;
+      member.restarts = pod.restarts;
+      if (pod.selected !== undefined) member.restartedAtMs = null;
     }
     // Save the restart counts first, because verification needs them after a conductor restart.
     await context.save(evidence);

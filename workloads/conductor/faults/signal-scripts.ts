@@ -30,6 +30,23 @@ set -- $victims
 [ $# -gt 0 ] || { echo "there is no process that can be stopped" >&2; exit 1; }
 `;
 
+/** Waits until the kubelet sends SIGTERM to one of the stopped processes in the arguments, for at most five seconds. */
+export const awaitTerminationScript = `
+asked() { # true when SIGTERM, which is signal 15, waits for one of them
+  for pid; do
+    while read -r key signals; do
+      case $key in SigPnd: | ShdPnd:) [ $((0x$signals & 1 << 14)) = 0 ] || return 0 ;; esac
+    done < "/proc/$pid/status"
+  done
+  return 1
+}
+tries=0
+until asked "$@" 2> /dev/null || [ $tries -ge 95 ]; do
+  tries=$((tries + 1))
+  if [ $tries -le 50 ]; then sleep 0.01; else sleep 0.1; fi # a kubelet that takes this long needs the CPU
+done
+`;
+
 /**
  * Returns a command that crashes a pod's processes with SIGKILL, so they cannot flush data or shut down gracefully.
  *
@@ -44,19 +61,7 @@ set -- $victims
 export const crashCommandAfter = (whileStopped: string): PodCommand =>
   shellCommand(`${stopProcessesScript}${whileStopped}
 echo "stopped $#"
-asked() { # true when SIGTERM, which is signal 15, waits for one of them
-  for pid; do
-    while read -r key signals; do
-      case $key in SigPnd: | ShdPnd:) [ $((0x$signals & 1 << 14)) = 0 ] || return 0 ;; esac
-    done < "/proc/$pid/status"
-  done
-  return 1
-}
-tries=0
-until asked "$@" 2> /dev/null || [ $tries -ge 95 ]; do
-  tries=$((tries + 1))
-  if [ $tries -le 50 ]; then sleep 0.01; else sleep 0.1; fi # a kubelet that takes this long needs the CPU
-done
+${awaitTerminationScript}
 kill -KILL "$@"
 echo "killed $#"
 [ -z "$shell" ] || kill -KILL $shell
@@ -84,6 +89,6 @@ export const resumeCommand: PodCommand = shellCommand("kill -CONT -1");
 export const formatExecResult = ({ output, failure }: ExecResult): string =>
   [output.trim(), failure].filter(Boolean).join(": ").replaceAll("\n", ", ") || "the connection broke off";
 
-function shellCommand(text: string): PodCommand {
+export function shellCommand(text: string): PodCommand {
   return { container: podShell.container, command: [...podShell.command, "-c", text] };
 }

@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../schema/errors.ts";
-import type { ContainerCpu, Pod } from "../pod.ts";
+import { type ContainerCpu, narrowToContainer, type Pod } from "../pod.ts";
 import {
   addObservation,
   type FaultContext,
   type FaultHandler,
   type MutableEvidence,
   markEndedByCrash,
+  readTargetPod,
 } from "./context.ts";
 
 const pollMs = 200;
@@ -26,7 +27,8 @@ export const slowFault: FaultHandler = {
     const { cpu, forMs = 0 } = evidence;
     const endsAtMs = (evidence.actedAtMs ?? context.now()) + forMs;
     for (const member of evidence.members) {
-      context.lasting?.set(member.uid, async ({ restarts }) => {
+      context.lasting?.set(member.uid, async (pod) => {
+        const { restarts } = narrowToContainer(pod, evidence.container);
         const isSlow = member.goneAtMs !== null && member.readyAtMs === null && restarts === member.restarts;
         if (isSlow) markEndedByCrash(evidence, context, member); // The next pod has the limits of the template.
       });
@@ -50,7 +52,8 @@ async function limitCpu(context: FaultContext, evidence: MutableEvidence, pod: P
   const { cpu = 0 } = evidence;
   const above = pod.cpu.filter(({ limit }) => limit !== null && limit > cpu);
   if (member === undefined || above.length === 0) {
-    evidence.reason = `no container of ${pod.name} has a CPU limit above ${cpu} cores`;
+    const which = evidence.container === undefined ? "" : ` named ${evidence.container}`;
+    evidence.reason = `no container${which} of ${pod.name} has a CPU limit above ${cpu} cores`;
     return;
   }
   member.restarts = pod.restarts;
@@ -111,7 +114,7 @@ async function waitForCpuLimits(
   while (waiting().length > 0 && context.now() < untilMs) {
     for (const member of waiting()) {
       // On an error, retry at the next poll.
-      const pod = await context.kubernetes.pod(context.spec.pods.namespace, member.pod).catch(() => undefined);
+      const pod = await readTargetPod(context, evidence, member.pod).catch(() => undefined);
       if (pod === undefined) continue;
       if (pod.uid !== member.uid || pod.restarts !== (member.restarts ?? pod.restarts)) {
         restarted.add(member);

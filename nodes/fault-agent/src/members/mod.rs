@@ -27,6 +27,8 @@ use processes::Member;
 pub struct Wanted {
     /// UID of the member's pod.
     uid: String,
+    /// The name of the only container to hit. Without it, the fault hits all containers of the member.
+    container: Option<String>,
     fault: Fault,
 }
 
@@ -68,9 +70,9 @@ pub fn finish(processes: &Path) {
 }
 
 /// Gives a member the fault.
-pub fn hit(processes: &Path, Wanted { uid, fault }: Wanted, pulses: &Pulses) -> Result<Box<dyn Hit>, String> {
-    let member = Member::find(processes, uid)?;
-    match fault {
+pub fn hit(processes: &Path, wanted: Wanted, pulses: &Pulses) -> Result<Box<dyn Hit>, String> {
+    let member = Member::find(processes, wanted.uid, wanted.container)?;
+    match wanted.fault {
         Fault::Clock(settings) => clock::hit(member, settings, pulses),
         Fault::Disk(settings) => disk::hit(member, settings, pulses),
         Fault::Memory => memory::hit(member),

@@ -258,6 +258,7 @@ pub fn finish(processes: &Path) {
         let member = Member {
             processes: processes.to_owned(),
             uid: begun.uid.clone(),
+            container: None,
         };
         drop(PowerFailure {
             member,

@@ -11,18 +11,23 @@ pub struct Member {
     /// The kernel's folder of processes.
     pub processes: PathBuf,
     pub uid: String,
+    /// The name of the only container whose processes count.
+    pub container: Option<String>,
 }
 
 impl Member {
     /// # Errors
     /// When no process of it is found.
-    pub fn find(processes: &Path, uid: String) -> Result<Self, String> {
+    pub fn find(processes: &Path, uid: String, container: Option<String>) -> Result<Self, String> {
         let member = Self {
             processes: processes.to_owned(),
             uid,
+            container,
         };
         if member.pids()?.is_empty() {
-            return Err(format!("this node has no process of a pod with UID {}", member.uid));
+            let (uid, container) = (member.uid, member.container);
+            let part = container.map_or_else(String::new, |name| format!("container {name} of "));
+            return Err(format!("this node has no process of {part}a pod with UID {uid}"));
         }
         Ok(member)
     }
@@ -47,10 +52,43 @@ impl Member {
 
     fn has(&self, pid: i32) -> bool {
         // The systemd driver writes UIDs with underscores.
-        self.read(pid, "cgroup").replace('_', "-").contains(&self.uid) && !HELPERS.contains(&self.name(pid).as_str())
+        self.read(pid, "cgroup").replace('_', "-").contains(&self.uid)
+            && !HELPERS.contains(&self.name(pid).as_str())
+            && self.container.as_ref().is_none_or(|name| self.is_in(pid, name))
+    }
+
+    /// The kubelet mounts each container's termination log from a folder that has the container's name. Unlike the
+    /// container's ID, this path stays the same across restarts.
+    fn is_in(&self, pid: i32, container: &str) -> bool {
+        let folder = format!("/{}/containers/{container}/", self.uid);
+        self.read(pid, "mountinfo").contains(&folder)
     }
 
     fn read(&self, pid: i32, name: &str) -> String {
         fs::read_to_string(self.file(pid, name)).unwrap_or_default() // processes end meanwhile
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_container_has_only_the_processes_that_mount_its_termination_log() {
+        let processes = std::env::temp_dir().join(format!("orrery-processes-{}", std::process::id()));
+        for (pid, container) in [("7", "node"), ("8", "node-2")] {
+            let folder = processes.join(pid);
+            let mount = format!("9 1 8:1 /kubelet/pods/a-b/containers/{container}/1f /dev/termination-log rw");
+            fs::create_dir_all(&folder).unwrap();
+            fs::write(folder.join("cgroup"), "0::/kubepods-poda_b.slice/1f.scope").unwrap();
+            fs::write(folder.join("mountinfo"), mount).unwrap();
+        }
+        let pids = |name: Option<&str>| Member::find(&processes, "a-b".into(), name.map(Into::into))?.pids();
+        let found = [pids(None), pids(Some("node")), pids(Some("other"))];
+        fs::remove_dir_all(&processes).unwrap();
+        let [all, node, other] = found;
+        assert_eq!(all.unwrap().len(), 2);
+        assert_eq!(node.unwrap(), [7]);
+        assert!(other.unwrap_err().contains("no process of container other"));
     }
 }
