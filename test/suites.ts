@@ -189,6 +189,12 @@ export const suites = {
     setup: ["cluster"],
     covers: ["workloads/conductor/faults/{corrupt,signal-scripts}.ts"],
   },
+  "container-faults": {
+    level: "all",
+    include: e2e("container-faults"),
+    setup: ["cluster"],
+    covers: ["workloads/conductor/faults/{container-scripts,kill-container,pause}.ts", "nodes/fault-agent/src/members"],
+  },
   kv: {
     level: "all",
     include: e2e("kv-members", "kv-demos", "ui"),

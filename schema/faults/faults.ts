@@ -143,7 +143,9 @@ const container = z
 function memberFault<Kind extends MemberFaultKind>(kind: Kind, target: ReturnType<typeof targetSchema>) {
   const fields: Members[Kind]["fields"] = memberFaults[kind].fields;
   const { description } = memberFaults[kind];
-  return z.strictObject({ ...faultTimingFields, ...fields, kind: z.literal(kind), target, container }).meta({ description });
+  return z
+    .strictObject({ ...faultTimingFields, ...fields, kind: z.literal(kind), target, container })
+    .meta({ description });
 }
 
 /** The schema of a fault for a system with these roles and member faults. Every system supports all link faults. */

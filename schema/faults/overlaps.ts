@@ -1,6 +1,13 @@
 import { collectFindings, orMore, type ValidationFinding } from "../advice/fixes.ts";
 import { formatTopologySelector, isTopologySelector, splitTopologySelector } from "../placement/zones.ts";
-import { type FaultKind, faultTraits, replacesPods, shareMemberCount, targetMemberCount, type WrittenTarget } from "./faults.ts";
+import {
+  type FaultKind,
+  faultTraits,
+  replacesPods,
+  shareMemberCount,
+  targetMemberCount,
+  type WrittenTarget,
+} from "./faults.ts";
 import { faultOccurrences, type Repeat } from "./timing.ts";
 
 interface Fault {

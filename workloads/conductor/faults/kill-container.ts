@@ -7,7 +7,13 @@ import { messageOf } from "../../../schema/errors.ts";
 import { holdName } from "../../../schema/run/spec.ts";
 import { killedExitCode, type Pod } from "../pod.ts";
 import { crashContainerCommand, isOnlyStopped, parseProcessCounts, reportsStop } from "./container-scripts.ts";
-import { addObservation, type FaultContext, type FaultHandler, type MutableEvidence, readTargetPod } from "./context.ts";
+import {
+  addObservation,
+  type FaultContext,
+  type FaultHandler,
+  type MutableEvidence,
+  readTargetPod,
+} from "./context.ts";
 import { crashTimeoutMs, createRecoveryFollower } from "./kill.ts";
 import { formatExecResult } from "./signal-scripts.ts";
 
