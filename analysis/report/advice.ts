@@ -18,7 +18,11 @@ export function failureAdvice(summary: Summary): string {
   const exceeded = objectives.filter(isCountExceeded).map(({ metric }) => metric);
   const crashed = members?.changes.find(({ by }) => by === "itself");
   if (crashed !== undefined && exceeded.includes("restarts")) {
-    return `\`kubectl logs ${crashed.pod} --previous -n orrery-${experiment}\` shows the last log lines of the program that exited.`;
+    const record = members?.pods.find(({ pod, ends }) => pod === crashed.pod && ends.length > 0);
+    // kubectl reads the first container by default.
+    const other = record?.containers.slice(1).find(({ name }) => crashed.what.startsWith(`container ${name} `));
+    const source = other === undefined ? crashed.pod : `${crashed.pod} -c ${other.name}`;
+    return `\`kubectl logs ${source} --previous -n orrery-${experiment}\` shows the last log lines of the program that exited.`;
   }
   const unmet = objectives.filter(({ met }) => !met);
   if (unmet.some(({ metric }) => metric.startsWith("log /"))) {

@@ -177,15 +177,17 @@ export function podTables({ members }: Summary, placed: readonly PlacedRecord[],
     changes.map(({ pod, atMs, by, what }) => [at(atMs), pod, what, causes[by]]),
   );
   const hasZones = placed.some(({ zone }) => zone !== null);
+  const hasSeveralContainers = placed.some(({ containers }) => containers.length > 1);
   const versions = htmlTable(
     "Pods of the network; a replacement pod has its own row",
-    ["pod", "node", ...(hasZones ? ["zone"] : []), "from:", "image", "digest"],
+    ["pod", "node", ...(hasZones ? ["zone"] : []), "from:", ...(hasSeveralContainers ? ["container"] : []), "image", "digest"],
     placed.flatMap(({ pod, node, zone, seenAtMs, containers }) =>
-      containers.map(({ image, digest }) => [
+      containers.map(({ name, image, digest }) => [
         pod,
         node ?? "none",
         ...(hasZones ? [zone ?? "none"] : []),
         at(seenAtMs),
+        ...(hasSeveralContainers ? [name] : []),
         image,
         html`<code>${digest?.slice(0, "sha256:".length + 12) ?? "unknown"}</code>`,
       ]),

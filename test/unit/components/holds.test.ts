@@ -63,3 +63,13 @@ test("the init container waits until it is signaled, or the hold is removed or e
   expect(await held(3_600, (file) => rm(file))).toEqual(waited);
   expect(await held(3_600, (file) => writeFile(file, "1"))).toEqual(waited);
 });
+
+test("a downtime of one container needs the permission to patch pods, and no init container", async () => {
+  const podPatches = JSON.stringify({ apiGroups: [""], resources: ["pods"], verbs: ["patch"] });
+  const rendered = async (fields: string) => JSON.stringify(await graphOf("custom", fields));
+  const held = await rendered("kind: kill, container: member, for: 5s");
+  expect(held).toContain(podPatches);
+  expect(held).not.toContain(holdName);
+  expect(await rendered("kind: kill, container: member")).not.toContain(podPatches);
+  expect(await rendered("kind: kill, for: 5s")).not.toContain(podPatches);
+});

@@ -132,6 +132,7 @@ class Kubelet implements FaultKubernetes {
   changeConfigMap: Kubernetes["changeConfigMap"] = async () => expect.fail("a fault without `for` holds no pod");
 
   resize: Kubernetes["resize"] = async () => expect.fail("a kill changes no CPU");
+  setImage: Kubernetes["setImage"] = async () => expect.fail("a kill of the whole pod changes no image");
 
   async #replace(): Promise<void> {
     await sleep(200);

@@ -62,6 +62,7 @@ class Network {
         lastState: async () => expect.fail("a pause ends no pod"),
         delete: async () => expect.fail("a pause deletes nothing"),
         resize: async () => expect.fail("a pause changes no CPU"),
+        setImage: async () => expect.fail("a pause changes no image"),
         claims: async () => expect.fail("a pause asks for no claims"),
         deleteClaim: async () => expect.fail("a pause deletes no claim"),
         changeConfigMap: async () => expect.fail("a pause holds no pod"),
