@@ -41,7 +41,7 @@ export const reasons = {
     collided: "Leave more time or blocks between the two faults, or let them hit different members.",
     overran: "Give the members more CPU, or accept that the fault lasted longer than you asked for.",
     backOff:
-      "Kubernetes waits 10 s before a container's second restart, and twice as long before each further one. Hit another member, kill the whole pod, or accept the longer downtime.",
+      "Kubernetes waits at least 10 s before a container's second restart, and twice as long before each further one. Hit another member, kill the whole pod, or accept the longer downtime.",
     late: "Use nodes with more free CPU for the conductor and the API server.",
     noLinks: "If the fault found no link to act on, name other links, or deploy more members.",
     measureLonger: "Measure longer after the fault, or find out why the pod does not become ready.",

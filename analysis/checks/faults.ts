@@ -195,7 +195,7 @@ function checkRestart(planned: PlannedMemberFault, { members }: FaultEvidence, f
 /** Warns if Kubernetes restarted a single container much later than the fault allowed it to start. */
 function checkRestartDelay(planned: PlannedMemberFault, evidence: FaultEvidence, found: CheckFindings): void {
   for (const member of evidence.members) {
-    const downMs = containerDowntimeMs(member);
+    const downMs = containerDowntimeMs(evidence, member);
     if (downMs === undefined || member.restartedAtMs == null) continue;
     const delayMs = member.restartedAtMs - (member.down?.untilMs ?? member.goneAtMs ?? 0);
     if (delayMs <= validityThresholds.downtimeOverrunMs) continue;

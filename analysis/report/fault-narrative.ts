@@ -46,8 +46,8 @@ function describeAction(fault: Fault): string {
 }
 
 /** Reports the measured downtime of a killed container, which includes the time that Kubernetes took to restart it. */
-function restartText({ members }: Fault): string {
-  const downtimes = members.flatMap((member) => containerDowntimeMs(member) ?? []);
+function restartText(fault: Fault): string {
+  const downtimes = fault.members.flatMap((member) => containerDowntimeMs(fault, member) ?? []);
   if (downtimes.length === 0) return "";
   return ` (down for ${formatRange(formatMs(Math.min(...downtimes)), formatMs(Math.max(...downtimes)))})`;
 }

@@ -162,7 +162,10 @@ export function endOfFault(fault: FaultEvidence): number | null {
 }
 
 /** Returns how long a container that was killed alone was down, or undefined if its restart was not observed. */
-export function containerDowntimeMs(member: FaultEvidence["members"][number]): number | undefined {
-  const fromMs = member.down?.fromMs ?? member.goneAtMs;
+export function containerDowntimeMs(
+  { actedAtMs }: Pick<FaultEvidence, "actedAtMs">,
+  member: FaultEvidence["members"][number],
+): number | undefined {
+  const fromMs = member.down?.fromMs ?? actedAtMs;
   return member.restartedAtMs == null || fromMs === null ? undefined : member.restartedAtMs - fromMs;
 }

@@ -81,8 +81,8 @@ faults:
   - { at: 16s, kind: disk, for: 3s, sync: fails, container: store, target: { ordinals: [1] } }
   - { at: 22s, kind: slow, for: 5s, cpu: 100m, container: store, target: { ordinals: [1] } }
   - { at: 34s, kind: memory, container: store, target: { ordinals: [1] } }
-  - { at: 16s, kind: kill, container: store, target: { ordinals: [0] } } # a second restart, which Kubernetes delays
-  - { at: 36s, kind: kill, for: 2s, container: front, target: { ordinals: [0] } }
+  - { at: 12s, kind: kill, for: 2s, container: store, target: { ordinals: [0] } } # a second restart, which Kubernetes delays
+  - { at: 38s, kind: kill, container: front, target: { ordinals: [0] } }
   - { at: 22s, kind: kill, target: { ordinals: [2] } }
 objectives:
   - { log: "front-0 is refused", min: 2 }

@@ -180,7 +180,15 @@ export function podTables({ members }: Summary, placed: readonly PlacedRecord[],
   const hasSeveralContainers = placed.some(({ containers }) => containers.length > 1);
   const versions = htmlTable(
     "Pods of the network; a replacement pod has its own row",
-    ["pod", "node", ...(hasZones ? ["zone"] : []), "from:", ...(hasSeveralContainers ? ["container"] : []), "image", "digest"],
+    [
+      "pod",
+      "node",
+      ...(hasZones ? ["zone"] : []),
+      "from:",
+      ...(hasSeveralContainers ? ["container"] : []),
+      "image",
+      "digest",
+    ],
     placed.flatMap(({ pod, node, zone, seenAtMs, containers }) =>
       containers.map(({ name, image, digest }) => [
         pod,

@@ -62,7 +62,9 @@ test("the exit that the fault caused is no crash, and the report has the contain
   const summary = await summaryOf({ ends: [killed] });
   expect(summary).toMatchObject({ verdict: "pass", metrics: { restarts: 0 } });
   expect(summary.warnings.filter(({ check }) => check === "faults")).toEqual([]);
-  expect(describeFaults(summary)[0]).toMatch(/container store of kv-1 was killed for 2(\.0+)? s \(down for 3(\.0+)? s\)/);
+  expect(describeFaults(summary)[0]).toMatch(
+    /container store of kv-1 was killed for 2(\.0+)? s \(down for 3(\.0+)? s\)/,
+  );
   expect(summary.faults.map(faultText)).toEqual(["kill (container store)"]);
 });
 
