@@ -231,6 +231,7 @@ export const mistakes: readonly Mistake[] = [
   ["kv", { faults: [lasting({ kind: "pause", container: "kv" })] }],
   ["kv", { faults: [lasting({ kind: "power", container: "kv" })] }],
   ["custom", { faults: [lasting({ kind: "kill", container: "execution" })] }],
+  ["custom", { faults: [pause({ ordinals: [1] }), { ...kill({ ordinals: [1] }, "9s"), container: "member" }] }],
   ["custom", { faults: [{ at: "5s", kind: "wipe", target: { ordinals: [0] } }] }],
   ["custom", { faults: [lasting({ kind: "disk", hangs: true })] }],
   ["kv", { faults: [lasting({ kind: "disk" })] }],
