@@ -183,6 +183,12 @@ export const suites = {
       "toolchain/{install/packages.ts,link-alternatives.sh}",
     ],
   },
+  containers: {
+    level: "all",
+    include: e2e("containers"),
+    setup: ["cluster"],
+    covers: ["components/custom", "schema/systems/custom-{containers,pods}.ts", "schema/actions/upgrades.ts"],
+  },
   corrupt: {
     level: "all",
     include: e2e("corrupt"),
