@@ -88,27 +88,43 @@ export async function describeSelectorInput(
   const up = `up{${[`job=~"${jobs}"`, ...selector.targetMatchers].join(",")}}`;
   const [sampled, failed, succeeded] = await Promise.all([
     sampleTimes(query, selector, grid),
-    queryRange(query, `max by (pod) (timestamp(${up}) and ${up} == 0)`, grid),
-    queryRange(query, `max by (pod) (timestamp(${up}) and ${up} == 1)`, grid),
+    queryRange(query, `max by (job, pod) (timestamp(${up}) and ${up} == 0)`, grid),
+    queryRange(query, `max by (job, pod) (timestamp(${up}) and ${up} == 1)`, grid),
   ]);
   const isMember = ({ labels }: Series) => new RegExp(`^${jobs}$`).test(labels.job ?? "");
-  const samples = timesByPod(sampled.filter(isMember));
-  const scrapes = timesByPod(succeeded);
-  const failures = timesByPod(failed);
+  const ofMembers = sampled.filter(isMember);
   const others = timesByPod(sampled.filter((series) => !isMember(series)));
-  const pods = samples.size === 0 && others.size > 0 ? [] : [...new Set([...scrapes.keys(), ...failures.keys()])];
   const { text, name } = selector;
   return {
     selector: text,
-    members: pods.map((pod) => ({
-      pod,
-      scrapes: scrapes.get(pod) ?? [],
-      failures: failures.get(pod) ?? [],
-      samples: samples.get(pod) ?? [],
-    })),
+    members: ofMembers.length === 0 && others.size > 0 ? [] : memberTargets(ofMembers, succeeded, failed),
     others: [...others].map(([pod, times]) => ({ pod, samples: times })),
     ...(name !== undefined && sampled.length === 0 && (await similarNames(query, name, jobs))),
   };
+}
+
+/**
+ * Returns the scrape times of each member. A pod has one entry for each scraped container, because the scrapes of one
+ * must not hide the failures of another. A container is left out if it responds and the metric is another container's.
+ */
+function memberTargets(
+  sampled: readonly Series[],
+  succeeded: readonly Series[],
+  failed: readonly Series[],
+): Input["members"] {
+  const exportingJobs = new Set(sampled.map(({ labels }) => labels.job));
+  const byPod = Map.groupBy([...succeeded, ...failed], ({ labels }) => labels.pod ?? "");
+  return [...byPod].flatMap(([pod, targets]) => {
+    const jobs = [...new Set(targets.map(({ labels }) => labels.job))];
+    const hasExporter = jobs.some((job) => exportingJobs.has(job));
+    return jobs.flatMap((job) => {
+      const timesIn = (all: readonly Series[]) =>
+        timesOf(all.filter(({ labels }) => labels.pod === pod && labels.job === job));
+      const scrapes = timesIn(succeeded);
+      if (hasExporter && !exportingJobs.has(job) && scrapes.length > 0) return [];
+      return { pod, scrapes, failures: timesIn(failed), samples: timesIn(sampled) };
+    });
+  });
 }
 
 async function similarNames(query: PrometheusQuery, name: string, jobs: string): Promise<Pick<Input, "similarNames">> {

@@ -70,12 +70,25 @@ test("the input of a selector lists the members that it can match, scraped or no
   const query = stub((expression) => {
     if (expression.includes("timestamp(a")) return [series({ job: "kv", pod: "kv-0" }, 999, 999)];
     expect(expression).toContain('up{job=~"kv(-[0-9]+)?",pod!="kv-2"}');
-    if (expression.endsWith("== 1)")) return [series({ pod: "kv-0" }, 999, 1_004)];
-    return [series({ pod: "kv-1" }, 998)];
+    if (expression.endsWith("== 1)")) return [series({ job: "kv", pod: "kv-0" }, 999, 1_004)];
+    return [series({ job: "kv", pod: "kv-1" }, 998)];
   });
   expect((await inputFor('max(a{pod!="kv-2",code="500"})', query))[0]?.members).toEqual([
     { pod: "kv-0", scrapes: [999_000, 1_004_000], failures: [], samples: [999_000] },
     { pod: "kv-1", scrapes: [], failures: [998_000], samples: [] },
+  ]);
+});
+
+test("the scrapes of one container do not hide that those of another failed", async () => {
+  const target = (job: string, pod: string) => series({ job, pod }, job === "kv" ? 998 : 999);
+  const query = stub((expression) => {
+    if (expression.includes("timestamp(a")) return [target("kv-1", "a")];
+    if (expression.endsWith("== 1)")) return [target("kv", "a"), target("kv", "b"), target("kv-1", "a")];
+    return [target("kv-1", "b")];
+  });
+  expect((await inputFor("max(a)", query))[0]?.members).toEqual([
+    { pod: "a", scrapes: [999_000], failures: [], samples: [999_000] },
+    { pod: "b", scrapes: [], failures: [999_000], samples: [] },
   ]);
 });
 
