@@ -189,12 +189,13 @@ test("every pod that runs one of the user's images has the pull secret, and no o
   const { objects, find } = await render({
     pullSecret: "default/registry",
     setup: { command: ["keys"] },
+    afterStart: { command: ["deploy"] },
     groups: { boot: { ports: { peer: 1 } } },
   });
   expect(find("Secret", "pull-secret")).toMatchObject({ type: "kubernetes.io/dockerconfigjson" });
   const pods = objects.flatMap((one) => (one as V1StatefulSet).spec?.template?.spec ?? []);
   const runsUserImage = (pod: V1PodSpec) => JSON.stringify(pod).includes('"image":"geth:1"');
-  expect(pods.filter(runsUserImage)).toHaveLength(3);
+  expect(pods.filter(runsUserImage)).toHaveLength(4);
   for (const pod of pods) expect(names(pod.imagePullSecrets)).toEqual(runsUserImage(pod) ? ["pull-secret"] : []);
 });
 
