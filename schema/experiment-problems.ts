@@ -8,19 +8,22 @@ import type { Problem } from "./errors.ts";
 import type { Experiment } from "./experiment.ts";
 import { blockTriggerProblems, groupFaultsByTrigger } from "./faults/block-trigger-problems.ts";
 import { faultContainerProblems } from "./faults/container-problems.ts";
-import { faultTraits } from "./faults/faults.ts";
-import { faultOverlapProblems, lateStartProblems } from "./faults/overlaps.ts";
+import { faultTraits, kindNeeds } from "./faults/faults.ts";
+import { faultOverlapProblems, hitMemberCount, lateStartProblems } from "./faults/overlaps.ts";
 import { faultOccurrences } from "./faults/timing.ts";
 import { linkProblems, memberSelectionProblems } from "./links/problems.ts";
 import { relayWarnings } from "./links/relays.ts";
 import { logProblems, logWarnings } from "./logs/problems.ts";
+import type { EndpointGroup } from "./network/groups.ts";
 import { objectiveProblems, objectiveWarnings } from "./objectives/problems.ts";
 import { analyzePromql } from "./observe/promql.ts";
 import { placementProblems, withOrdinals } from "./placement/declared-zones.ts";
 import {
   type ExperimentWithOrdinals,
+  endpointGroups,
   groupPodCount,
   groupSelectorProblems,
+  groupsHit,
   withGroupOrdinals,
 } from "./placement/endpoint-groups.ts";
 import { type AnySystem, systemOf } from "./systems/index.ts";
@@ -31,14 +34,17 @@ export function crossFieldProblems(written: Experiment): Problem[] {
   const misplaced = placementProblems(written, system.members(written.network));
   const experiment =
     misplaced.length > 0 ? withGroupOrdinals(written) : withOrdinals(written, system.members(written.network));
-  const pods = { ...membersOf(written, system), groupPods: groupPodCount(written) };
+  const pods = { ...membersOf(written, system), groups: endpointGroups(written), groupPods: groupPodCount(written) };
   const { network, workload, faults, actions } = experiment;
   const findings = [
     ...misplaced,
     ...groupSelectorProblems(written),
     ...system.problems(network),
     ...system.loadProblems(network, workload),
-    ...(system.faultProblems?.(network, faults) ?? []),
+    ...(system.faultProblems?.(
+      network,
+      faults.map((fault) => ({ ...fault, sparesMembers: sparesMembers(fault, pods.members) })),
+    ) ?? []),
     ...faults.flatMap((fault, index) => [
       ...timeProblems(faultOccurrences(fault).at(-1) ?? fault, `faults[${index}]`, workload.phases),
       ...eventProblems(fault, index, system, workload),
@@ -54,7 +60,7 @@ export function crossFieldProblems(written: Experiment): Problem[] {
     }),
     ...actions.flatMap((action, index) => timeProblems(action, `actions[${index}]`, workload.phases)),
     ...blockTriggerProblems(experiment, system),
-    ...requestProblems(experiment, system),
+    ...requestProblems(experiment, system, pods.groups),
     ...linkResizeProblems(experiment),
     ...stageProblems(workload),
     ...(network.links === undefined ? [] : linkProblems("all", pods, "network.links")),
@@ -158,7 +164,7 @@ const membersOf = ({ network }: Experiment, system: AnySystem) => ({
 function targetProblems(
   experiment: ExperimentWithOrdinals,
   system: AnySystem,
-  network: Parameters<typeof linkProblems>[1],
+  network: Parameters<typeof linkProblems>[1] & { readonly groups: readonly EndpointGroup[] },
   index: number,
 ): ValidationFinding[] {
   const fault = experiment.faults[index] as Fault;
@@ -168,11 +174,29 @@ function targetProblems(
     return [{ path: `${place}.links`, rule: "the copies alternate only if the fault repeats.", fix }];
   }
   if ("links" in fault) return linkProblems(fault.links, network, `${place}.links`);
-  const kindProblems = faultTraits[fault.kind].problems?.(fault, place, {
-    cpuLimit: system.cpuLimit(experiment.network),
-  });
-  return [...memberSelectionProblems(fault.target, network, `${place}.target`), ...(kindProblems ?? [])];
+  const groups = groupsHit(fault.target, network.groups);
+  const cpuLimit = Math.min(
+    sparesMembers(fault, network.members) && groups.length > 0
+      ? Number.POSITIVE_INFINITY
+      : system.cpuLimit(experiment.network),
+    ...groups.map((group) => group.cpuLimit),
+  );
+  return [
+    ...memberSelectionProblems(fault.target, network, `${place}.target`),
+    ...(faultTraits[fault.kind].problems?.(fault, place, { cpuLimit }) ?? []),
+    ...groups
+      .filter(({ hasVolume }) => kindNeeds(fault.kind, "volumes") && !hasVolume)
+      .map(({ name }) => ({
+        path: place,
+        rule: `the group ${name} has no volume.`,
+        fix: { [`network.groups.${name}.volume`]: { path: "/data" } },
+      })),
+  ];
 }
+
+/** Returns true if a fault targets only the pods of groups. */
+const sparesMembers = (fault: Fault, members: number): boolean =>
+  "target" in fault && hitMemberCount(fault.target, members) === 0;
 
 const observeProblems = ({ observe }: Experiment): ValidationFinding[] =>
   collectFindings(

@@ -1,3 +1,4 @@
+import type { Endpoint } from "../../schema/run/spec.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { forEachOperation } from "../results/events.ts";
 import { concatFloats, FloatList, nearestRank } from "./numbers.ts";
@@ -16,6 +17,8 @@ export interface MemberRow {
   readonly pod: string;
   readonly group: string;
   readonly ordinal: number;
+  /** Present for a pod of a group. */
+  readonly groupOrdinal?: number;
   readonly count: number;
   readonly failed: number;
   readonly p50Ms: number | null;
@@ -40,7 +43,7 @@ export interface MemberGrid {
 }
 
 const secondMs = 1000;
-const noMember = { pod: "no member", group: "", ordinal: -1 };
+const noMember: Omit<Endpoint, "url"> = { pod: "no member", group: "", ordinal: -1 };
 
 /**
  * Computes the rates and latencies of each member from the event log. Percentiles are exact, by nearest rank.
@@ -62,13 +65,14 @@ export function memberGrid(run: CompleteRun, maxColumns = 90): MemberGrid {
     cell?.latencies.push(latencyMs);
     if (cell !== undefined && !ok) cell.failed += 1;
   });
-  const rows = members.map(({ pod, group, ordinal }) => {
+  const rows = members.map(({ pod, group, ordinal, groupOrdinal }) => {
     const own = answers.get(ordinal) ?? [];
     const all = concatFloats(own.map(({ latencies }) => latencies.all));
     return {
       pod,
       group,
       ordinal,
+      ...(groupOrdinal !== undefined && { groupOrdinal }),
       count: all.length,
       failed: own.reduce((sum, { failed }) => sum + failed, 0),
       p50Ms: nearestRank(all, 0.5) ?? null,

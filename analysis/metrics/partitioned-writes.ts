@@ -1,6 +1,6 @@
 import { linksOf } from "../../schema/links/link-set.ts";
-import { withoutGroupPods } from "../../schema/network/groups.ts";
-import type { FaultEvidence, RunSpec } from "../../schema/run/spec.ts";
+import { isGroupPod, withoutGroupPods } from "../../schema/network/groups.ts";
+import type { Endpoint, FaultEvidence, RunSpec } from "../../schema/run/spec.ts";
 import { FloatList } from "./numbers.ts";
 import { pickRows, type Rows } from "./rows.ts";
 
@@ -19,7 +19,7 @@ export interface SentWrite {
 export interface MinorityPartition {
   readonly fromMs: number;
   readonly toMs: number;
-  /** The ordinals of the partitioned members. */
+  /** The ordinals of the partitioned members and pods of groups. */
   readonly members: ReadonlySet<number>;
 }
 
@@ -42,7 +42,12 @@ export function minorityPartitionsOf(
       return group;
     });
     const majority = groups.find((group) => group.length > all.length / 2);
-    const apart = majority === undefined ? [] : all.filter((member) => !majority.includes(member));
+    if (majority === undefined) return [];
+    const isCutOff = ({ pod }: Endpoint) => majority.every((one) => links.has(pod, one.pod) || links.has(one.pod, pod));
+    const apart = [
+      ...all.filter((member) => !majority.includes(member)),
+      ...endpoints.filter(isGroupPod).filter(isCutOff),
+    ];
     if (apart.length === 0) return [];
     const ordinals = new Set(apart.map(({ ordinal }) => ordinal));
     return [{ fromMs: actedAtMs, toMs: healedAtMs ?? Number.POSITIVE_INFINITY, members: ordinals }];

@@ -1,3 +1,4 @@
+import { withoutGroupPods } from "../../schema/network/groups.ts";
 import type { Objective } from "../../schema/objectives/objectives.ts";
 import { analyzePromql } from "../../schema/observe/promql.ts";
 import {
@@ -142,7 +143,11 @@ export function unscrapedMembers({ spec, observed }: Run): string[] {
   const pods = new Set(
     read.filter(({ points }) => points.some(([, value]) => value === 1)).map(({ labels }) => labels.pod),
   );
-  return read.length === 0 ? [] : spec.endpoints.map(({ pod }) => pod).filter((pod) => !pods.has(pod));
+  return read.length === 0
+    ? []
+    : withoutGroupPods(spec.endpoints)
+        .map(({ pod }) => pod)
+        .filter((pod) => !pods.has(pod));
 }
 
 export const seriesOf = (name: string | undefined, observed: MetricsFile | null): MetricsFile["series"] =>

@@ -1,9 +1,9 @@
-import { formatMs, formatTenths, plural } from "../../analysis/report/format.ts";
+import { formatMs, formatTenths } from "../../analysis/report/format.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { heightTable } from "./height-table.ts";
 import type { HeightSample, HeightTimeline } from "./heights.ts";
 import { pollIntervalMs } from "./poll-timing.ts";
-import { type ChainFindings, type ChainRun, fixes, formatNames } from "./run.ts";
+import { type ChainFindings, type ChainRun, fixes, formatNames, formatPodCount } from "./run.ts";
 import { faultReleaseTimes, hasWaitedInFull, never, settleMidpointMs, whyWaitIsInconclusive } from "./settle-period.ts";
 
 /** How far one member was behind the others. */
@@ -66,14 +66,10 @@ export function measureMemberProgress(run: ChainRun): MemberProgress[] {
  * Returns a member's largest lag, in blocks, and its longest catch-up time. A member counts as behind while it lacks a
  * block that another member had a second earlier. This tolerance covers the polling interval.
  */
-function lagOf(
-  run: ChainRun,
-  { ordinal }: Endpoint,
-  timeline: HeightTimeline,
-): Pick<MemberProgress, "lag" | "catchUpMs"> {
+function lagOf(run: ChainRun, endpoint: Endpoint, timeline: HeightTimeline): Pick<MemberProgress, "lag" | "catchUpMs"> {
   const { heads } = run;
   const slackMs = Math.max(1_000, 2 * pollIntervalMs(run.spec.endpoints.length));
-  const releases = faultReleaseTimes(run.faults, ordinal);
+  const releases = faultReleaseTimes(run.faults, endpoint);
   // If the chain starts at a large initial height, the heights below it do not count as lag.
   const floor = run.all.startHeight === 0 ? run.startHeight : 0;
   let lag = 0;
@@ -124,7 +120,7 @@ export function judgeCatchUp(run: ChainRun, members: readonly MemberProgress[], 
   else {
     const reached = Math.min(...members.map(({ timeline }) => timeline.at().head));
     const slowest = longestMs > 0 ? `; the slowest was behind for ${formatTenths(longestMs)}` : "";
-    findings.held["catch-up"] = `${plural(members.length, "member")} reached ${run.terms.height} ${reached}${slowest}`;
+    findings.held["catch-up"] = `${formatPodCount(members)} reached ${run.terms.height} ${reached}${slowest}`;
   }
 }
 
@@ -136,7 +132,7 @@ function whyLagIsInconclusive(
 ): string | undefined {
   const { all } = run;
   const last = timeline.at();
-  const whyNot = whyWaitIsInconclusive(run, endpoint.ordinal);
+  const whyNot = whyWaitIsInconclusive(run, endpoint);
   if (whyNot !== undefined) return whyNot;
   const hasHead = last.head >= highestAt(run, all.waitFromMs).head;
   if (last.state === "unreadable" || (last.state === "no-final" && hasHead))
@@ -171,6 +167,6 @@ function describeStuck(run: ChainRun, stuck: readonly MemberProgress[]): ChainFi
     cause,
     text: `${cause}: ${detail}`,
     atMs: Math.round(Math.min(last.atMs, run.all.waitFromMs) - run.measureFromMs),
-    proof: heightTable(run, `${plural(stuck.length, "member")} behind`, stalled, never),
+    proof: heightTable(run, `${formatPodCount(stuck)} behind`, stalled, never),
   };
 }

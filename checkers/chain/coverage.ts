@@ -8,6 +8,7 @@ import {
   type ChainRun,
   fixes,
   formatNames,
+  formatPodCount,
   formatRunTime,
   lastErrorClause,
   podNameOf,
@@ -55,16 +56,16 @@ export function judgeCoverage(
   }
   const shared = blocks.heights.filter((height) => blocks.memberCountAt(height) >= (isSingleMember ? 1 : 2));
   const counts = members.map(({ endpoint }, memberIndex) => ({
-    pod: endpoint.pod,
+    endpoint,
     read: shared.filter((height) => blocks.has(memberIndex, height)).length,
   }));
-  const readers = counts.filter(({ read }) => read > 0).length;
+  const readers = counts.filter(({ read }) => read > 0);
   const [least] = counts.sort((one, other) => one.read - other.read);
   const fewest =
     least && least.read < minComparedShare * shared.length - 1
-      ? ` (${formatCount(least.read)} of them at ${least.pod})`
+      ? ` (${formatCount(least.read)} of them at ${least.endpoint.pod})`
       : "";
-  const text = `${plural(shared.length, terms.finalHeight)} ${shared.length === 1 ? "was" : "were"} compared at ${plural(readers, "member")}${fewest}`;
+  const text = `${plural(shared.length, terms.finalHeight)} ${shared.length === 1 ? "was" : "were"} compared at ${formatPodCount(readers)}${fewest}`;
   if (isSingleMember) findings.notApplicable.push("agreement");
   else if (shared.length > 0) findings.held.agreement = text;
   else if (doubt === undefined)

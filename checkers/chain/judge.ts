@@ -2,7 +2,8 @@ import type { BuiltInJudgement } from "../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/cpu-starvation.ts";
 import { formatCount, formatMs, formatTenths } from "../../analysis/report/format.ts";
-import { honestMembers, isTwin } from "../../schema/network/validators.ts";
+import { comparedPods, podsWithChain } from "../../schema/network/groups.ts";
+import { isTwin } from "../../schema/network/validators.ts";
 import { splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
@@ -87,7 +88,8 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
         return `no ${run.terms.transaction} was acknowledged`;
       return Number.isFinite(findings.metrics[metric]) ? undefined : whyNoValue(run, metric, isSplit, findings);
     },
-    section: (summary) => chainSection(run, spec.endpoints, { violations, text, tables: findings.tables }, summary),
+    section: (summary) =>
+      chainSection(run, podsWithChain(spec.endpoints), { violations, text, tables: findings.tables }, summary),
   };
 }
 
@@ -97,7 +99,7 @@ function createChainRun(
 ): ChainRun {
   const workers = observations.filter((one) => one !== null);
   const all = workers[0] as ChainObservations;
-  const endpoints = honestMembers(spec.endpoints);
+  const endpoints = comparedPods(spec.endpoints);
   const heights = workers.map(({ chain_heads }) => chain_heads);
   const timelineOf = HeightTimeline.of(all.chain_heads);
   // A chain can start at any height, so its first height is taken to be the lowest reported head or the lowest block

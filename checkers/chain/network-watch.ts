@@ -1,3 +1,4 @@
+import { comparedPods, podsWithChain } from "../../schema/network/groups.ts";
 import { honestMembers, isTwin } from "../../schema/network/validators.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import type { DriverWorker } from "../../workloads/core/recorder.ts";
@@ -24,9 +25,9 @@ const membersPerWorker = 3;
  * Polls the members that one worker watches. Each member is polled independently, and the polls are evenly staggered.
  */
 export class NetworkWatch {
-  /** The honest members. */
+  /** The honest members. The first worker also watches the pods of the groups that follow the chain. */
   readonly members: readonly MemberWatch[];
-  /** The honest members and both copies of each twin (a validator that runs twice with one key), sorted by ordinal. */
+  /** Those pods and both copies of each twin (a validator that runs twice with one key), sorted by ordinal. */
   readonly watched: readonly MemberWatch[];
   readonly intervalUs: number;
   /** The highest final height when monitoring started, or null until a member has reported a height. */
@@ -45,18 +46,17 @@ export class NetworkWatch {
   ) {
     const { chain_gaps, chain_twin_heads, chain_twin_blocks, ...tables } = context.log;
     const honest = honestMembers(spec.endpoints);
-    this.members = honest
-      .filter(
-        (_, memberIndex) => index === 0 || (memberIndex + index * membersPerWorker) % honest.length < membersPerWorker,
-      )
-      .map((endpoint) => new MemberWatch(endpoint, isLog ? { ...context, log: tables } : context));
+    const isOwn = (_: unknown, place: number) => (place + index * membersPerWorker) % honest.length < membersPerWorker;
+    this.members = (index === 0 ? comparedPods(spec.endpoints) : honest.filter(isOwn)).map(
+      (endpoint) => new MemberWatch(endpoint, isLog ? { ...context, log: tables } : context),
+    );
     const twinLog = { chain_heads: chain_twin_heads, chain_blocks: chain_twin_blocks };
     const twinContext = { ...context, log: twinLog, index: new BlockIndex() };
     const twins = spec.endpoints
       .filter((endpoint) => index === 0 && isTwin(endpoint))
       .map((endpoint) => new MemberWatch(endpoint, twinContext));
     this.watched = [...this.members, ...twins].sort((one, other) => one.endpoint.ordinal - other.endpoint.ordinal);
-    this.intervalUs = pollIntervalMs(spec.endpoints.length) * 1000;
+    this.intervalUs = pollIntervalMs(podsWithChain(spec.endpoints).length) * 1000;
     this.#context = context;
     this.#polling = Promise.all(this.watched.map((member, memberIndex) => this.#pollLoop(member, memberIndex, over)));
   }

@@ -7,6 +7,7 @@ import {
   type ChainRun,
   fixes,
   formatNames,
+  formatPodCount,
   formatRunTime,
   lastErrorClause,
   podNameOf,
@@ -114,7 +115,7 @@ function addEvidence(
     );
   } else {
     const again = run.settings.isLog ? "all" : formatCount(reads.heights.size);
-    findings.held.retention = `${count} did not change; ${again} were read again after the load, at ${plural(upToDate.length, "member")}`;
+    findings.held.retention = `${count} did not change; ${again} were read again after the load, at ${formatPodCount(upToDate)}`;
   }
 }
 

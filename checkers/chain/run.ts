@@ -1,13 +1,17 @@
 import type { EvidenceGap, Violation } from "../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
-import { formatCount, formatTenths } from "../../analysis/report/format.ts";
+import { formatCount, formatTenths, plural } from "../../analysis/report/format.ts";
+import { withoutGroupPods } from "../../schema/network/groups.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
-import type { RunSpec } from "../../schema/run/spec.ts";
+import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { HeightTimeline, PeakHeight } from "./heights.ts";
 import type { ChainObservations } from "./read-observations.ts";
 import type { ChainProperty, ChainTerms } from "./terms.ts";
 
-/** The run data that all chain checks share. `spec.endpoints` contains only the honest members. */
+/**
+ * The run data that all chain checks share. `spec.endpoints` contains only the honest members and the pods of the groups
+ * that follow the chain.
+ */
 export interface ChainRun extends Pick<AnalyzedRun, "spec" | "faults" | "measureFromMs" | "objectives"> {
   readonly settings: NonNullable<RunSpec["chain"]>;
   readonly terms: ChainTerms;
@@ -75,6 +79,14 @@ export const podNameOf = ({ spec }: ChainRun, ordinal: number): string =>
 export function formatNames(names: readonly string[]): string {
   const shown = names.length > 5 ? [...names.slice(0, 4), `${formatCount(names.length - 4)} others`] : names;
   return new Intl.ListFormat("en-GB").format(shown);
+}
+
+/** Formats the number of pods, such as `4 members` or `4 members and 3 other pods`. */
+export function formatPodCount(pods: readonly { readonly endpoint: Endpoint }[]): string {
+  const members = withoutGroupPods(pods.map(({ endpoint }) => endpoint)).length;
+  const others = pods.length - members;
+  if (others === 0) return plural(members, "member");
+  return members === 0 ? plural(others, "pod") : `${plural(members, "member")} and ${plural(others, "other pod")}`;
 }
 
 /** Formats a time relative to the start of the measure phase. */

@@ -3,7 +3,7 @@ import { median } from "../../analysis/metrics/numbers.ts";
 import { formatRatio, formatTenths, plural } from "../../analysis/report/format.ts";
 import { formatNameList } from "../../schema/errors.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
-import { isGroupPod } from "../../schema/network/groups.ts";
+import { isGroupPod, withoutGroupPods } from "../../schema/network/groups.ts";
 import { type Endpoint, type FaultEvidence, twinShare } from "../../schema/run/spec.ts";
 import { type FinalBlocks, heightsOfBlocks } from "./final-blocks.ts";
 import { HeightTimeline } from "./heights.ts";
@@ -72,7 +72,7 @@ function judgePair(run: ChainRun, member: Endpoint, copy: Endpoint, copies: Twin
     return !active.some((fault) => isCut(fault, honest, pod));
   };
   const sideOf = (one: Endpoint, other: Endpoint, cut: FaultEvidence): Endpoint[] =>
-    run.spec.endpoints.filter((honest) => reaches(honest, one, cut) && !reaches(honest, other, cut));
+    withoutGroupPods(run.spec.endpoints).filter((honest) => reaches(honest, one, cut) && !reaches(honest, other, cut));
   const hasSide = (one: Endpoint, other: Endpoint) => (cut: FaultEvidence) => sideOf(one, other, cut).length > 0;
   const splits = cuts.filter(hasSide(member, copy)).filter(hasSide(copy, member));
   const alternates = splits.length === 0 && cuts.some(hasSide(member, copy)) && cuts.some(hasSide(copy, member));

@@ -1,7 +1,8 @@
 import type { BuiltInJudgement, Violation } from "../../analysis/checkers/judgement.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
-import { honestMembers } from "../../schema/network/validators.ts";
+import { isGroupPod } from "../../schema/network/groups.ts";
 import type { LostWrite } from "../../schema/results/run-files.ts";
+import { readBackPods } from "../../schema/run/spec.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import {
   causeTexts,
@@ -29,12 +30,17 @@ export function judge(run: MeasuredRun): BuiltInJudgement | undefined {
   }
   const { acknowledged, lost, missing, examples = [] } = totals;
   const causes = causeTexts(totals);
+  // The texts identify pods by their ordinals, which do not appear in the name of a group's pod.
+  const podNames = run.spec.endpoints
+    .filter((pod) => isGroupPod(pod) && totals.members?.some((one) => one.ordinal === pod.ordinal && one.lacks > 0))
+    .map(({ ordinal, pod }) => `; member ${ordinal} is ${pod}`)
+    .join("");
   const violation = (kind: string, caption: string, isLost: boolean): Violation => {
     const matching = examples.filter((example) => (example.lost ?? true) === isLost);
     const atMs = lastWriteMs(matching, run);
     const proof = { caption, heads: lostWriteHeads, rows: matching.map(lostWriteCells) };
-    const cause = isLost ? causes.lost : causes.missing;
-    return { kind, text: lossText(totals), cause, ...(atMs !== undefined && { atMs }), proof };
+    const cause = isLost ? causes.lost : causes.missing + podNames;
+    return { kind, text: lossText(totals) + podNames, cause, ...(atMs !== undefined && { atMs }), proof };
   };
   return {
     metrics: { lost_writes: lost, ...(missing !== undefined && { missing_writes: missing }) },
@@ -64,7 +70,7 @@ function applicableProperties({ experiment, spec, workers, objectives }: Measure
     workers.some(({ result }) => (result.durability?.acknowledged ?? 0) > 0) ||
     objectives.some(({ metric }) => metric === "lost_writes" || metric === "missing_writes");
   if (!applies) return [];
-  const comparesMembers = judged?.missing_writes?.length !== 0 && honestMembers(spec.endpoints).length > 1;
+  const comparesMembers = judged?.missing_writes?.length !== 0 && readBackPods(spec).length > 1;
   return comparesMembers ? ["durability", "convergence"] : ["durability"];
 }
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
-import { honestMembers } from "../../schema/network/validators.ts";
 import type { WorkerResult } from "../../schema/results/run-files.ts";
+import { readBackPods } from "../../schema/run/spec.ts";
 import { readBackLimitMs } from "../../schema/run/time-limits.ts";
 import { seededRandom } from "../../workloads/core/random.ts";
 import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
@@ -13,7 +13,7 @@ const stoppedLimitMs = 5_000;
 
 /** Logs the writes of one worker and reads them back. Returns undefined if the connector cannot read keys back. */
 export function record({ spec, index, connector, stop, hung }: DriverWorker): BuiltInRecorder | undefined {
-  const reader = createKeyReader(connector, honestMembers(spec.endpoints));
+  const reader = createKeyReader(connector, readBackPods(spec));
   if (reader === undefined) return undefined;
   const writes = new WriteLog();
   let durability: WorkerResult["durability"] = null;

@@ -1,9 +1,8 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { forEachOperation } from "../../analysis/results/events.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
-import { honestMembers } from "../../schema/network/validators.ts";
 import type { Summary } from "../../schema/results/summary.ts";
-import { endOfFault } from "../../schema/run/spec.ts";
+import { endOfFault, readBackPods } from "../../schema/run/spec.ts";
 import { memberRecoveryMs } from "../../schema/run/time-limits.ts";
 
 interface SilentMembers {
@@ -15,7 +14,7 @@ interface SilentMembers {
 
 /** Finds the members whose data the read-back could not compare. */
 export function findSilentMembers(run: MeasuredRun, totals: NonNullable<Summary["durability"]>): SilentMembers {
-  const all = honestMembers(run.spec.endpoints).map(({ ordinal }) => ordinal);
+  const all = readBackPods(run.spec).map(({ ordinal }) => ordinal);
   const ordinals = all.filter((ordinal) => ordinal < finalSize(run));
   const keysReturned = new Map(totals.members?.map(({ ordinal, keys }) => [ordinal, keys]));
   const requested = (totals.keys_checked * (totals.members_per_key ?? all.length)) / all.length;

@@ -15,7 +15,7 @@ import { keepsLogs, logLimitBytes } from "../../schema/logs/log-format.ts";
 import { withoutGroupPods } from "../../schema/network/groups.ts";
 import { promqlExpressionsOf } from "../../schema/observe/observe.ts";
 import { withOrdinals } from "../../schema/placement/declared-zones.ts";
-import { type ExperimentWithOrdinals, endpointGroups } from "../../schema/placement/endpoint-groups.ts";
+import { clientParameters, type ExperimentWithOrdinals } from "../../schema/placement/endpoint-groups.ts";
 import {
   type Endpoint,
   type PlannedFault,
@@ -55,7 +55,7 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
   const checkers = addedCheckersOf(systemOf(experiment.network)).map(({ name }) => name);
   const expressions = requiredExpressions(experiment);
   const relayGroups = faults.some(({ kind }) => kind === "partition") ? relayGroupsOf(written) : [];
-  const groups = endpointGroups(written).map(({ name, client }) => [name, client]);
+  const readBackFrom = systemOf(written.network).readBackFrom?.(written.network);
   return {
     schema: runSpecVersion,
     run,
@@ -72,11 +72,7 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
     },
     timeoutMs: workload.timeout,
     afterLoadMs: afterLoadMs(experiment),
-    parameters: {
-      ...workload.parameters,
-      ...systemOf(experiment.network).client?.(experiment.network),
-      ...(groups.length > 0 && { groups: Object.fromEntries(groups) }),
-    },
+    parameters: { ...workload.parameters, ...clientParameters(written) },
     endpoints: [...place.endpoints],
     pods: { namespace: place.namespace, selector: { ...place.podSelector } },
     faults: [
@@ -86,6 +82,7 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
     ...(resizeActions(actions).length === 0
       ? {}
       : { members: systemOf(experiment.network).members(experiment.network) }),
+    ...(readBackFrom && { readBackFrom: [...readBackFrom] }),
     ...checkerPlans(experiment).reduce((all, { spec }) => Object.assign(all, spec), {}),
     ...(checkers.length > 0 && { checkers }),
     ...(experiment.stopOnViolation && { stopOnViolation: true }),

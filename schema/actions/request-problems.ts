@@ -4,7 +4,8 @@ import { faultTraits, type WrittenTarget } from "../faults/faults.ts";
 import { hitMemberCount, recoveredAtMs } from "../faults/overlaps.ts";
 import { faultOccurrences } from "../faults/timing.ts";
 import { memberSelectionProblems } from "../links/problems.ts";
-import type { ExperimentWithOrdinals } from "../placement/endpoint-groups.ts";
+import type { EndpointGroup } from "../network/groups.ts";
+import { type ExperimentWithOrdinals, groupsHit } from "../placement/endpoint-groups.ts";
 import type { AnySystem } from "../systems/index.ts";
 
 /** The ports and the connector that a request can refer to. Only custom networks have them. */
@@ -17,9 +18,10 @@ const clientSchema = z.object({
 export function requestProblems(
   { network, workload, actions, faults }: ExperimentWithOrdinals,
   system: AnySystem,
+  groups: readonly EndpointGroup[],
 ): ValidationFinding[] {
   const members = system.members(network);
-  const { ports, connector } = clientSchema.parse(network.system === "custom" ? system.client?.(network) : {});
+  const client = clientSchema.parse(network.system === "custom" ? system.client?.(network) : {});
   const covers = (all: WrittenTarget, some: WrittenTarget) =>
     hitMemberCount(all, members) >= members && hitMemberCount(some, members) > 0;
   const intersect = (one: WrittenTarget, other: WrittenTarget) =>
@@ -30,6 +32,11 @@ export function requestProblems(
     if (request === undefined) return [];
     const path = `actions[${index}].request`;
     const { port, call, target } = request;
+    const receivers = [
+      ...(hitMemberCount(target, members) > 0 ? [client] : []),
+      ...groupsHit(target, groups).map((group) => clientSchema.parse(group.client)),
+    ];
+    const ports = Object.keys(receivers[0]?.ports ?? {}).filter((name) => receivers.every((one) => name in one.ports));
     const [outage] = faults.flatMap((fault, position) =>
       "target" in fault && faultTraits[fault.kind].isAway && !(fault.when ?? when) && intersect(target, fault.target)
         ? faultOccurrences(fault).flatMap((one) =>
@@ -41,13 +48,13 @@ export function requestProblems(
       ...memberSelectionProblems(target, { members, holders: system.holders(network) }, `${path}.target`),
       ...collectFindings(
         port !== undefined &&
-          !Object.hasOwn(ports, port) && {
+          !ports.includes(port) && {
             path: `${path}.port`,
             rule: `there is no port "${port}".`,
-            fix: [...Object.keys(ports), null].map((name) => ({ [`${path}.port`]: name })),
+            fix: [...ports, null].map((name) => ({ [`${path}.port`]: name })),
           },
         call !== undefined &&
-          connector === undefined && {
+          client.connector === undefined && {
             path: `${path}.call`,
             rule: "no connector provides this function.",
             fix: "Send an HTTP request, or add connector: !file <module> to a custom network.",

@@ -5,6 +5,7 @@ import type { Edit } from "../errors.ts";
 import type { Experiment } from "../experiment.ts";
 import { faultOccurrences } from "../faults/timing.ts";
 import { schemaNodesAt, writtenJsonSchema } from "../json-schema.ts";
+import { endpointGroups } from "../placement/endpoint-groups.ts";
 import { scrapeIntervalMs } from "../results/telemetry-files.ts";
 import type { AnySystem } from "../systems/index.ts";
 import {
@@ -155,7 +156,8 @@ function missingDataProblems(
     });
   }
   const members = system.members(network);
-  if (member !== undefined && member >= members) {
+  const compared = endpointGroups(experiment).flatMap(({ followsChain, ordinals }) => (followsChain ? ordinals : []));
+  if (member !== undefined && member >= members && !compared.includes(member)) {
     problems.push({
       rule: `there is no member ${member} among ${members}, which are 0 to ${members - 1}.`,
       fix: { [`${place}.metric`]: metric.replace(/\d+/, "0") },

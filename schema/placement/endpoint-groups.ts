@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { collectFindings, type ValidationFinding, valueRange } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
+import type { WrittenTarget } from "../faults/faults.ts";
 import { missingOrdinalProblems } from "../links/problems.ts";
 import { type EndpointGroup, type GroupSelector, isGroupSelector, type PodGroup } from "../network/groups.ts";
 import { systemOf } from "../systems/index.ts";
@@ -28,6 +29,17 @@ const usesGroups = (experiment: Experiment, groups: readonly PodGroup[]): boolea
 /** Returns the number of pods in the groups that are endpoints. */
 export const groupPodCount = (experiment: Experiment): number =>
   endpointGroups(experiment).reduce((sum, { replicas }) => sum + replicas, 0);
+
+/** Returns the run parameters that describe the API of the members and of the groups that are endpoints. */
+export function clientParameters(experiment: Experiment): Readonly<Record<string, unknown>> {
+  const groups = endpointGroups(experiment).map(({ name, client }) => [name, client]);
+  const members = systemOf(experiment.network).client?.(experiment.network);
+  return { ...members, ...(groups.length > 0 && { groups: Object.fromEntries(groups) }) };
+}
+
+/** Returns the groups that have a pod in a resolved target. */
+export const groupsHit = (target: WrittenTarget, groups: readonly EndpointGroup[]): EndpointGroup[] =>
+  groups.filter(({ ordinals }) => "ordinals" in target && ordinals.some((one) => target.ordinals.includes(one)));
 
 /** Returns the items of a list of link ends, or the selection itself if it is not a list. */
 const itemsOf = (selection: unknown, path: string): { readonly item: unknown; readonly path: string }[] =>

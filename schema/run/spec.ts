@@ -3,7 +3,7 @@ import { faultEvidenceSchema, faultForMs, faultTarget } from "../faults/evidence
 import { memberFaultKinds, storedParameters } from "../faults/faults.ts";
 import { linkFaultKinds } from "../faults/link-faults.ts";
 import { externalLinkShaperSchema, linkChoiceSchema, linkProfileSchema, linkShapeSchema } from "../links/links.ts";
-import { isTwin } from "../network/validators.ts";
+import { honestMembers, isTwin } from "../network/validators.ts";
 
 export { endOfFault, type FaultEvidence, faultEvidenceSchema, startOfFault } from "../faults/evidence.ts";
 
@@ -218,6 +218,8 @@ export const runSpecSchema = z.strictObject({
   faults: z.array(plannedFaultSchema),
   /** The number of members at the start and the end of the run. Present if the run changes the membership. */
   members: z.int().min(1).optional(),
+  /** The values of `Endpoint.group` whose pods writes are read back from. Absent if they are read from the members. */
+  readBackFrom: z.array(z.string()).optional(),
   linkAgents: linkAgents.optional(),
   /** The groups whose pods may relay traffic around a partition. Absent if there are none, or if no link is cut. */
   relayGroups: z.array(z.string()).optional(),
@@ -268,6 +270,12 @@ export type PlannedRequest = z.output<typeof plannedRequest>;
 /** Returns the pods of both copies of each twin. */
 export const twinPods = ({ endpoints }: Pick<RunSpec, "endpoints">): string[] =>
   endpoints.filter(isTwin).map(({ pod }) => pod);
+
+/** Returns the pods that writes are read back from. */
+export const readBackPods = ({ endpoints, readBackFrom }: Pick<RunSpec, "endpoints" | "readBackFrom">): Endpoint[] =>
+  readBackFrom === undefined
+    ? honestMembers(endpoints)
+    : endpoints.filter((endpoint) => readBackFrom.includes(endpoint.group) && !isTwin(endpoint));
 
 /** Returns the fraction of the total voting weight that members with twins hold. */
 export function twinShare(members: readonly Endpoint[]): number {

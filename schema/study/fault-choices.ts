@@ -6,6 +6,8 @@ import { crossFieldProblems } from "../experiment-problems.ts";
 import { faultTraits, type WrittenFaultKind } from "../faults/faults.ts";
 import { linkFaultKinds } from "../faults/link-faults.ts";
 import { isNode, type JsonSchema, schemaNodesAt, writtenJsonSchema } from "../json-schema.ts";
+import type { PodGroup } from "../network/groups.ts";
+import { endpointGroups } from "../placement/endpoint-groups.ts";
 import { type AnySystem, systemOf } from "../systems/index.ts";
 import { twinPartitions } from "./twin-partitions.ts";
 
@@ -37,6 +39,8 @@ interface TargetChoice {
   readonly fields: Readonly<Record<string, unknown>>;
   /** The network can survive if these members lose their data. */
   readonly mayForget?: boolean;
+  /** Whether the pods have volumes, if that can differ from the members. */
+  readonly hasVolume?: boolean;
   readonly separatesTwins?: boolean;
 }
 
@@ -52,7 +56,12 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
     "faults",
     0,
   ]);
-  const places = { target: memberTargets(experiment, system), links: linkTargets(experiment, system) };
+  const groups = searchedGroups(experiment);
+  const places = {
+    target: [...memberTargets(experiment, system), ...groups.flatMap(groupTargets)],
+    links: [...linkTargets(experiment, system), ...groups.map(groupLinkTarget)],
+    late: [lateStartTarget(experiment, system), ...groups.map(lateGroupTarget)],
+  };
   const isKept = keepsData(experiment, system);
   const defaultKinds = [...system.faults, ...linkFaultKinds].filter(
     (kind) =>
@@ -61,17 +70,18 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
   return (typeof kinds === "object" ? kinds : defaultKinds).flatMap((kind) => {
     const { fields, required } = fieldsOf(nodes, kind);
     const { erases, damagesFiles, search, startsLate = false, canLoseData, isReplaced } = faultTraits[kind];
-    const forgets = startsLate || damagesFiles || erases === "volumes" || (erases === "memory" && !isKept);
+    const forgets = ({ hasVolume = isKept }: TargetChoice): boolean =>
+      startsLate || damagesFiles || erases === "volumes" || (erases === "memory" && !hasVolume);
     const lasts = required.includes("for");
-    const found = (startsLate ? [lateStartTarget(experiment, system)] : places["target" in fields ? "target" : "links"])
-      .filter(({ mayForget, separatesTwins }) => (!forgets || mayForget) && (!separatesTwins || canLoseData))
+    const found = places[startsLate ? "late" : "target" in fields ? "target" : "links"]
+      .filter((place) => (!forgets(place) || place.mayForget) && (!place.separatesTwins || canLoseData))
       .flatMap((place) =>
         parameterVariants(fields).map(({ name, own }): FaultChoice => {
           const fault = { kind, ...place.fields, ...own };
           return {
             name: [kind, place.name, name].filter((part) => part !== "").join(" "),
             fault,
-            forgets,
+            forgets: forgets(place),
             lasts,
             ...(!lasts && "for" in fields && system.hasBlocks && { mayLast: true }),
             ...(place.separatesTwins && { separatesTwins: true }),
@@ -162,6 +172,34 @@ function lateStartTarget({ network }: Experiment, { validators, members }: AnySy
   const target = validators?.twins.length ? { role: "twin" } : { ordinals: [members(network) - 1] };
   return { name: `${target.role ?? "last member"} late`, rank: 0, mayForget: true, fields: { target } };
 }
+
+/**
+ * Returns the groups that receive load or follow the chain. Nothing would show how a fault affects the pods of another
+ * group, which may not even respond to requests.
+ */
+const searchedGroups = (experiment: Experiment): PodGroup[] =>
+  endpointGroups(experiment).filter(({ followsChain, receivesLoad }) => followsChain || receivesLoad);
+
+/** Returns one pod of a group, and all its pods. Only pods that follow the chain can recover lost data from others. */
+function groupTargets({ name: group, replicas, followsChain: mayForget, hasVolume }: PodGroup): TargetChoice[] {
+  const one = { name: `group ${group}`, rank: 1, mayForget, hasVolume, fields: { target: { group, count: 1 } } };
+  return replicas === 1
+    ? [one]
+    : [one, { ...one, name: `all of group ${group}`, rank: 2, fields: { target: { group } } }];
+}
+
+const groupLinkTarget = ({ name: group }: PodGroup): TargetChoice => ({
+  name: `group ${group}`,
+  rank: 1.5,
+  fields: { links: { isolate: { group, count: 1 } } },
+});
+
+const lateGroupTarget = ({ name: group, replicas, followsChain }: PodGroup): TargetChoice => ({
+  name: `group ${group} late`,
+  rank: 1,
+  mayForget: followsChain,
+  fields: { target: { group, ordinals: [replicas - 1] } },
+});
 
 function twinLinkTargets({ validators }: AnySystem): TargetChoice[] {
   if (!validators?.twins.length) return [];

@@ -113,8 +113,31 @@ export const chainSchema = z.strictObject({ ...chainRequests.shape, settle: sett
   description: "How to read blocks from a member. With this section, every run compares the members' chains.",
 });
 
+/** The `chain` field of a group. */
+export const groupChainSchema = z
+  .union(
+    [
+      z.literal(true),
+      z.strictObject({
+        head: chainRequests.shape.head.optional(),
+        block: chainRequests.shape.block.optional(),
+        final: heightRequest.optional().meta({
+          description: "Request for the height of the latest final block, if `network.chain.final` is a request.",
+          examples: [{ get: "/finalized", height: "json.height" }],
+        }),
+      }),
+    ],
+    { error: "it is true, or has the requests `head`, `block` or `final` that differ from network.chain" },
+  )
+  .meta({
+    description:
+      "Compare the pods' blocks with the members' and require the pods to keep up: true, or the requests that differ from `network.chain`.",
+    examples: [true],
+  });
+export type GroupChain = z.output<typeof groupChainSchema>;
+
 /** Returns the requests of a `chain` section with their paths. */
-export const chainRequestsIn = (chain: ChainRequests | undefined) =>
+export const chainRequestsIn = (chain: ChainRequests | Exclude<GroupChain, true> | undefined) =>
   (["head", "block", "final"] as const).flatMap((name) => {
     const request = chain?.[name];
     return typeof request === "object" && "headers" in request ? [[`chain.${name}`, request] as const] : [];

@@ -1,14 +1,20 @@
+import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import type { PodGroup } from "../network/groups.ts";
-import { containersOf, podPortsOf } from "./custom-containers.ts";
+import { type ChainRequests, chainRequestsIn, type GroupChain } from "./custom-chain.ts";
+import { containersOf, memberGroup, podPortsOf } from "./custom-containers.ts";
 import { cpuLimitOf, type PodSection, portsFor } from "./custom-pods.ts";
+import type { Operation, Request } from "./custom-requests.ts";
 
 interface GroupSection extends PodSection {
   readonly replicas: number;
+  readonly chain?: GroupChain | undefined;
   readonly relays?: boolean | undefined;
 }
 
 interface Section extends PodSection {
   readonly groups: Readonly<Record<string, GroupSection>>;
+  readonly operations: Readonly<Record<string, Operation>>;
+  readonly chain?: ChainRequests | undefined;
 }
 
 /**
@@ -22,18 +28,90 @@ export function requestPortsOf(group: PodSection, members: PodSection): Record<s
   return port === undefined ? ports : { [name]: port, ...ports };
 }
 
+/** Returns the requests that read the chain of a group's pods, or undefined if the group does not follow the chain. */
+function chainOf({ chain: own }: GroupSection, { chain }: Section): ChainRequests | undefined {
+  if (own === undefined || chain === undefined) return undefined;
+  const { head = chain.head, block = chain.block, final = chain.final } = own === true ? {} : own;
+  return { head, block, final };
+}
+
 /** Describes the groups of a custom network for shared code. */
 export const podGroupsOf = (section: Section): PodGroup[] =>
   Object.entries(section.groups).map(([name, group]) => ({
     name,
     replicas: group.replicas,
-    followsChain: false,
-    receivesLoad: false,
+    followsChain: group.chain !== undefined,
+    receivesLoad: Object.values(section.operations).some(({ to }) => to === name),
     relays: group.relays,
     hasVolume: group.volume !== undefined,
     cpuLimit: Math.max(...containersOf(group, name).map(cpuLimitOf)),
     client: {
       ports: requestPortsOf(group, section),
-      ...(group.ready && { ready: { port: Object.keys(portsFor("TCP", group.ports))[0], ...group.ready } }),
+      ready: group.ready && { ...group.ready, port: group.ready.port ?? Object.keys(portsFor("TCP", group.ports))[0] },
+      chain: chainOf(group, section),
     },
   }));
+
+/** Returns the groups that receive reads, with `member` for the members. Undefined if no group receives one. */
+export function readDestinationsOf({ operations }: Section): string[] | undefined {
+  const reads = Object.values(operations).filter(({ reads }) => reads !== undefined);
+  return reads.some(({ to }) => to !== undefined) ? [...new Set(reads.map(({ to }) => to ?? memberGroup))] : undefined;
+}
+
+/** Returns the chain requests that groups define themselves, with their paths and the group that receives them. */
+export const groupRequestsIn = ({ groups }: Section): (readonly [path: string, request: Request, group: string])[] =>
+  Object.entries(groups).flatMap(([name, { chain }]) =>
+    chainRequestsIn(chain === true ? {} : chain).map(
+      ([path, request]) => [`groups.${name}.${path}`, request, name] as const,
+    ),
+  );
+
+/** Returns the problems of operations that are sent to groups, and of groups that follow the chain. */
+export const groupProblems = (section: Section): ValidationFinding[] => [
+  ...Object.entries(section.operations).flatMap(([name, { to }]) => {
+    if (to === undefined || Object.hasOwn(section.groups, to)) return [];
+    const path = `network.operations.${name}.to`;
+    const fix = [...Object.keys(section.groups), null].map((group) => ({ [path]: group }));
+    return [{ path, rule: `there is no group "${to}".`, fix }];
+  }),
+  ...Object.entries(section.groups).flatMap(([name, group]) =>
+    groupChainProblems(group, section, `network.groups.${name}.chain`),
+  ),
+];
+
+/** Finds the reasons why a group's blocks cannot be read, or would not mean the same as those of the members. */
+function groupChainProblems(group: GroupSection, section: Section, path: string): ValidationFinding[] {
+  const { chain } = section;
+  if (group.chain === undefined) return [];
+  if (chain === undefined) {
+    const fix = [{ [path]: null }, "describe the members' chain"];
+    return [{ path, rule: "the group has no chain to follow, because network.chain is not set.", fix }];
+  }
+  const own = group.chain === true ? {} : group.chain;
+  const ports = Object.keys(requestPortsOf(group, section));
+  const inherited = chainRequestsIn(chainOf(group, section)).filter(([, request]) =>
+    Object.values(chain).includes(request),
+  );
+  const [unsendable] = inherited.find(([, { port = ports[0] ?? "" }]) => !ports.includes(port)) ?? [];
+  const differing = (["entry", "transactions", "parent"] as const).find(
+    (field) => own.block !== undefined && (own.block[field] === undefined) !== (chain.block[field] === undefined),
+  );
+  return collectFindings(
+    unsendable !== undefined && {
+      path,
+      rule: `the group does not have the TCP port that network.${unsendable} uses.`,
+      fix: ["add that port to the group", "give the group its own request", { [path]: null }],
+    },
+    differing !== undefined && {
+      path: `${path}.block`,
+      rule: `either both this request and network.chain.block have \`${differing}\`, or neither has it.`,
+      fix: ["describe the same parts of a block in both requests", { [`${path}.block`]: null }],
+    },
+    own.final !== undefined &&
+      (chain.final === "head" || "depth" in chain.final) && {
+        path: `${path}.final`,
+        rule: "finality must mean the same at all pods, and network.chain.final is not a request.",
+        fix: { [`${path}.final`]: null },
+      },
+  );
+}

@@ -116,6 +116,14 @@ const ok = expressionField(responseLanguage, "bool")
 export const operationSchema = z
   .strictObject({
     ...request,
+    to: z
+      .string()
+      .min(1)
+      .optional()
+      .meta({
+        description: "Name of a group in `groups` whose pods receive the operation. Default: the members.",
+        examples: ["rpc"],
+      }),
     ok,
     resendAfter: z
       .union([z.literal("never"), durationSchema({ min: "10ms", max: "10m" })], {

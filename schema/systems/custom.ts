@@ -6,7 +6,7 @@ import { networkLinks } from "../links/profiles.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
 import { weightsSchema } from "../network/validators.ts";
 import { valueSizeSchema } from "../workload/value-sizes.ts";
-import { chainRequestsIn, chainSchema } from "./custom-chain.ts";
+import { chainRequestsIn, chainSchema, groupChainSchema } from "./custom-chain.ts";
 import {
   containerImagesIn,
   containerNamesIn,
@@ -18,9 +18,9 @@ import {
   neededSecretsIn,
   podPortsOf,
 } from "./custom-containers.ts";
-import { podGroupsOf } from "./custom-groups.ts";
+import { groupProblems, groupRequestsIn, podGroupsOf, readDestinationsOf } from "./custom-groups.ts";
 import { builtImageName, cpuLimitOf, environment, image, podFields, portsFor, programFields } from "./custom-pods.ts";
-import { operationSchema, prepareSchema, roleSchema } from "./custom-requests.ts";
+import { operationSchema, prepareSchema, type Request, roleSchema } from "./custom-requests.ts";
 import { afterStartSchema, setupImagesIn, setupProblems, setupSchema } from "./custom-setup.ts";
 import { membersSchema, twinProblems, twinsSchema, validatorsIn } from "./custom-twins.ts";
 import { defineSystem, keyDistribution, nodeSelectorTerms, secretPath } from "./system.ts";
@@ -56,10 +56,14 @@ const network = z
     weights: weightsSchema.optional(),
     twins: twinsSchema.optional(),
     groups: z
-      .record(groupName, z.strictObject({ ...podFields, image: image.optional(), replicas, relays }))
+      .record(
+        groupName,
+        z.strictObject({ ...podFields, image: image.optional(), replicas, relays, chain: groupChainSchema.optional() }),
+      )
       .default({})
       .meta({
-        description: "Auxiliary pods, such as bootnodes, that receive no load. They use the members' image by default.",
+        description:
+          "Pods that are not members, such as bootnodes, sentries and full nodes. They use the members' image by default.",
         examples: [{ bootnode: { replicas: 1, args: ["--bootnode"], ports: { peer: 9000 } } }],
       }),
     prepare: prepareSchema.optional().meta({
@@ -150,8 +154,8 @@ export const custom = defineSystem({
   faultProblems: ({ volume }, faults) =>
     volume !== undefined
       ? []
-      : faults.flatMap(({ kind }, index) =>
-          !volumeFaultKinds.some((one) => one === kind)
+      : faults.flatMap(({ kind, sparesMembers }, index) =>
+          sparesMembers || !volumeFaultKinds.some((one) => one === kind)
             ? []
             : [
                 {
@@ -189,6 +193,7 @@ export const custom = defineSystem({
   }),
   members: podCount,
   groups: podGroupsOf,
+  readBackFrom: readDestinationsOf,
   holders: (section) =>
     section.role === undefined ? { member: podCount(section) } : { leader: 1, follower: podCount(section) - 1 },
   containers: containerNamesIn,
@@ -206,6 +211,7 @@ export const custom = defineSystem({
     ...callProblems(section),
     ...transactionProblems(section),
     ...twinProblems(section),
+    ...groupProblems(section),
     ...setupProblems(section, containersIn(section)),
     ...containerProblems(section),
   ],
@@ -222,12 +228,15 @@ const roundingWarnings = (section: Section): ValidationFinding[] =>
       fix: "Write text.json(), which keeps them exact.",
     }));
 
-/** Returns every request that the `network` section defines, with its path. */
-const requestsIn = ({ role, operations, chain, prepare }: Section) => [
-  ["prepare", prepare] as const,
-  ["role", role] as const,
-  ...chainRequestsIn(chain),
-  ...Object.entries(operations).map(([name, one]) => [`operations.${name}`, one] as const),
+/** Returns every request that the `network` section defines, with its path and the group that receives it, if any. */
+const requestsIn = (
+  section: Section,
+): (readonly [path: string, request?: Request | undefined, group?: string | undefined])[] => [
+  ["prepare", section.prepare],
+  ["role", section.role],
+  ...chainRequestsIn(section.chain),
+  ...groupRequestsIn(section),
+  ...Object.entries(section.operations).map(([name, one]) => [`operations.${name}`, one, one.to] as const),
 ];
 
 /** Finds requests, readiness checks and metrics that have no TCP port. */
@@ -237,7 +246,10 @@ function portProblems(section: Section): ValidationFinding[] {
       [`${place}.ready`, ready, ports] as const,
       [`${place}.metrics`, metrics, ports] as const,
     ]),
-    ...requestsIn(section).map(([place, request]) => [`network.${place}`, request, podPortsOf(section)] as const),
+    ...requestsIn(section).flatMap(([place, request, group]) => {
+      const pods = group === undefined ? section : section.groups[group];
+      return pods === undefined ? [] : [[`network.${place}`, request, podPortsOf(pods)] as const];
+    }),
   ];
   return named.flatMap(([place, one, ports]): ValidationFinding[] => {
     const names = Object.keys(portsFor("TCP", ports));

@@ -155,6 +155,8 @@ export interface SystemDefinition<
   readonly validators?: Validators;
   /** Returns the groups of pods that run in addition to the members. Faults can then select `{group: <name>}`. */
   readonly groups?: (network: z.output<Network>) => readonly PodGroup[];
+  /** Returns the values of `Endpoint.group` whose pods writes are read back from. Default: the members. */
+  readonly readBackFrom?: (network: z.output<Network>) => readonly string[] | undefined;
   /** The member fault kinds that the system supports. Every system supports all link faults. */
   readonly faults: readonly MemberFaultKind[];
   /** The schema of an upgrade action. By default, an upgrade changes the section's `image`. */
@@ -192,7 +194,11 @@ export interface SystemDefinition<
   /** Returns the reasons why this network configuration does not support faults that the system otherwise supports. */
   readonly faultProblems?: (
     network: z.output<Network>,
-    faults: readonly { readonly kind: FaultKind }[],
+    faults: readonly {
+      readonly kind: FaultKind;
+      /** True if the fault targets only the pods of groups. */
+      readonly sparesMembers?: boolean;
+    }[],
   ) => readonly ValidationFinding[];
   /**
    * Returns the additional time that drivers may need before and after the load for the given parameters. Default:

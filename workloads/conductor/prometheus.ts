@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
+import { withoutGroupPods } from "../../schema/network/groups.ts";
 import { memberJobPattern } from "../../schema/results/telemetry-files.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 
@@ -44,7 +45,14 @@ export async function checkPrometheus(
   over: AbortSignal,
   limitMs = firstScrapeLimitMs,
 ): Promise<string | undefined> {
-  const { run, system, endpoints, members = endpoints.length, prometheusUrl: url, expressions } = spec;
+  const {
+    run,
+    system,
+    endpoints,
+    members = withoutGroupPods(endpoints).length,
+    prometheusUrl: url,
+    expressions,
+  } = spec;
   if (expressions === undefined) return undefined;
   const scraped = `max by (pod) (up{job=~"${memberJobPattern(system)}"}) == 1`;
   const readsKubelets = expressions.some((expression) => /\b(container|node)_/.test(expression));

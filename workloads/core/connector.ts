@@ -244,6 +244,8 @@ export interface Group {
 export interface Trial {
   /** The request's name in the experiment. */
   readonly name: string;
+  /** The group whose pods receive the request. Absent for the members. */
+  readonly group?: string | undefined;
   readonly port: number;
   readonly request: MemberRequest;
   /**

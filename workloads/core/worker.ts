@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { honestMembers } from "../../schema/network/validators.ts";
+import { isTwin } from "../../schema/network/validators.ts";
 import {
   type Measurements,
   type WorkerResult,
@@ -53,7 +53,7 @@ const clockTimeoutMs = 5_000;
  */
 export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise<void> {
   const { spec, worker } = task;
-  const loaded = { ...spec, endpoints: honestMembers(spec.endpoints) };
+  const loaded = { ...spec, endpoints: spec.endpoints.filter((endpoint) => !isTwin(endpoint)) };
   const connector = await (await loadConnector(spec.system)).connect(loaded, { worker, credentials: task.credentials });
   const secrets = [...(connector.secrets ?? []), ...(await readSecretValues(task.credentials))];
   const checkers = await loadCheckers(spec, task.specFolder);

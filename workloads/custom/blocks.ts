@@ -22,10 +22,27 @@ import { compileSingleRequest } from "./single-request.ts";
 
 const requestTimeoutMs = 5_000;
 
-/** Returns the reader for the `chain` section of an experiment, if it has one. */
+/**
+ * Returns the reader for the `chain` section of an experiment, if it has one. The pods of a group are read with the
+ * group's own requests.
+ */
 export function blocks(parameters: RunSpec["parameters"]): BlockReader | undefined {
   const { chain, ...client } = clientSchema.parse(parameters);
-  return chain && compileBlockReader(chain, client);
+  if (chain === undefined) return undefined;
+  const members = compileBlockReader(chain, client);
+  const groups = new Map(
+    Object.entries(client.groups ?? {}).map(([name, own]) => [
+      name,
+      own.chain && compileBlockReader(own.chain, client),
+    ]),
+  );
+  const readerOf = ({ group }: Endpoint): BlockReader => groups.get(group) ?? members;
+  const { final } = members;
+  return {
+    head: (endpoint) => readerOf(endpoint).head(endpoint),
+    ...(final && { final: (endpoint: Endpoint) => (readerOf(endpoint).final ?? final)(endpoint) }),
+    block: (endpoint, height) => readerOf(endpoint).block(endpoint, height),
+  };
 }
 
 /** Compiles the requests that read a chain. */

@@ -2,7 +2,8 @@ import { z } from "zod";
 import { GuardedKeys } from "../../checkers/durability/guarded-keys.ts";
 import { type ChosenKey, SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
-import type { RunSpec } from "../../schema/run/spec.ts";
+import { isGroupPod, withoutGroupPods } from "../../schema/network/groups.ts";
+import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import { portOf } from "../../schema/systems/custom-pods.ts";
 import { methodOf, type Operation } from "../../schema/systems/custom-requests.ts";
 import { keyDistribution } from "../../schema/systems/system.ts";
@@ -15,7 +16,7 @@ import { Members } from "../core/member-routing.ts";
 import { seededRandom } from "../core/random.ts";
 import { createValueGenerator } from "../core/values.ts";
 import { LatencyTracker } from "./latency-tracker.ts";
-import { clientSchema } from "./parameters.ts";
+import { clientOf, clientSchema } from "./parameters.ts";
 import { compileResponseParser, compileTransaction, type ParsedResponse } from "./parse-response.ts";
 import { prepareNetwork } from "./prepare.ts";
 import { compileRequest, secretHeaderValues, urlWithPort } from "./requests.ts";
@@ -39,10 +40,10 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
   const parameters = parametersSchema.parse(spec.parameters);
   if (worker === 0) await prepareNetwork(parameters, spec.endpoints[0]);
   const choose = keyChoice(parameters);
-  const first = seededRandom(spec.seed, worker).below(spec.endpoints.length);
+  const first = seededRandom(spec.seed, worker).below(withoutGroupPods(spec.endpoints).length);
   const prefix = `w${worker}-`;
   const makeValue = createValueGenerator(worker, spec.run, parameters.valueSize);
-  const { operations, ports, ready } = parameters;
+  const { operations } = parameters;
   const deletes = Object.keys(spec.operations).some((name) => operations[name]?.deletes);
   const written = new SampledKeys(spec, (place) => `${prefix}sampled-${place}`, deletes);
   const guarded = new GuardedKeys(spec);
@@ -51,34 +52,30 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
     if (!writes && !deletes) return { key: guarded.forRead(key) };
     return guarded.forWrite(writes ? written.forWrite(key, context) : written.forDelete(key, context), context);
   };
-  const groups = new Map<string, Members>();
-  /**
-   * Returns the shared member pool for a port and health probe path. Linearizable reads probe `/`, so they also reach
-   * unready members.
-   */
-  const membersAt = (port: number | undefined, probe: string): Members => {
-    const id = `${port} ${probe}`;
-    const members =
-      groups.get(id) ??
-      new Members(
-        spec.endpoints.map((endpoint) => new MemberClient(endpoint, { url: urlWithPort(endpoint, port), probe })),
-        first,
-      );
-    groups.set(id, members);
-    return members;
-  };
+  const pools = new Map<string, Members>();
   const userConnector = parameters.connector === undefined ? undefined : await loadUserConnector(parameters.connector);
   const senderFor = (operation: Operation, parse: ResponseParser): OperationSender => {
+    const { to } = operation;
+    const endpoints = spec.endpoints.filter((endpoint) => receives(endpoint, operation));
+    if (endpoints.length === 0) throw new Error(`the run specification has no pod of the group ${to}`);
+    const { ports, ready } = clientOf(parameters, to);
     const port = portOf(ports, operation.port);
     if (operation.call !== undefined && userConnector !== undefined) {
-      const members = spec.endpoints.map((endpoint) => new UserConnectorClient(endpoint, port, userConnector));
+      const members = endpoints.map((endpoint) => new UserConnectorClient(endpoint, port, userConnector));
       return createConnectorSender(operation.call, members, first);
     }
-    return createHttpSender(
-      operation,
-      parse,
-      membersAt(port, isLinearizableRead(operation) ? "/" : (ready?.get ?? "/")),
-    );
+    // Operations with the same destination and health probe share a pool. Linearizable reads probe `/`, so they also
+    // reach unready members.
+    const probe = isLinearizableRead(operation) ? "/" : (ready?.get ?? "/");
+    const id = `${to ?? ""} ${port} ${probe}`;
+    const members =
+      pools.get(id) ??
+      new Members(
+        endpoints.map((endpoint) => new MemberClient(endpoint, { url: urlWithPort(endpoint, port), probe })),
+        first,
+      );
+    pools.set(id, members);
+    return createHttpSender(operation, parse, members);
   };
   const compiled = Object.entries(operations).map(([name, operation]) => {
     const parse = compileResponseParser(operation);
@@ -86,10 +83,15 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
   });
   // Prefer a linearizable read. A possibly stale read also works, because read-back repeats it until it shows the
   // write.
-  const [, reader] =
-    compiled.find(([name]) => isLinearizableRead(operations[name])) ??
-    compiled.find(([name]) => operations[name]?.reads !== undefined) ??
-    [];
+  const reads = compiled.map(([, operation]) => operation).filter(({ described }) => described.reads !== undefined);
+  const readers = [...reads.filter(({ described }) => isLinearizableRead(described)), ...reads];
+  const endpointsByOrdinal = new Map(spec.endpoints.map((endpoint) => [endpoint.ordinal, endpoint]));
+  const readBackAt = async (key: string, ordinal: number): Promise<string | null> => {
+    const endpoint = endpointsByOrdinal.get(ordinal);
+    const reader = endpoint && readers.find(({ described }) => receives(endpoint, described));
+    if (reader === undefined) throw new Error(`no operation reads from member ${ordinal}`);
+    return await reader.readBackAt(key, ordinal);
+  };
 
   return {
     operations: Object.fromEntries(
@@ -100,13 +102,17 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
       ]),
     ),
     requests: Object.fromEntries(Object.entries(operations).map(([name, operation]) => [name, methodOf(operation)])),
-    ...(reader === undefined ? {} : { readBackAt: (key: string, member: number) => reader.readBackAt(key, member) }),
+    ...(readers.length > 0 && { readBackAt }),
     secrets: Object.values(operations).flatMap(secretHeaderValues),
     close: async () => {
-      await Promise.all([...groups.values()].map((members) => members.close()));
+      await Promise.all([...pools.values()].map((members) => members.close()));
     },
   };
 }
+
+/** Returns whether an operation is sent to a pod: to the pods of its group, or else to the members. */
+const receives = (endpoint: Endpoint, { to }: Operation): boolean =>
+  isGroupPod(endpoint) ? endpoint.group === to : to === undefined;
 
 /** Returns whether an operation is a read that must return the latest value. */
 const isLinearizableRead = (operation: Operation | undefined): boolean =>

@@ -18,3 +18,7 @@ export const clientSchema = podClientSchema.extend({
   /** Present if the pods of groups are endpoints. */
   groups: z.record(z.string(), podClientSchema).optional(),
 });
+
+/** Returns the settings for the pods of a group, or those of the members if `group` names none. */
+export const clientOf = (client: z.output<typeof clientSchema>, group: string | undefined) =>
+  client.groups?.[group ?? ""] ?? client;

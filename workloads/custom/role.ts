@@ -2,7 +2,7 @@ import type { z } from "zod";
 import { isGroupPod } from "../../schema/network/groups.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { Member } from "../core/connector.ts";
-import { clientSchema } from "./parameters.ts";
+import { clientOf, clientSchema } from "./parameters.ts";
 import { compileCondition, compileId, responseVariablesOf } from "./parse-response.ts";
 import { compileSingleRequest, type SingleRequestSender } from "./single-request.ts";
 
@@ -74,7 +74,7 @@ function leaderOf(
 
 function compileRoleQuery(client: Client): RoleReportQuery {
   const { role: question } = client;
-  const ask = compileRoleRequest(client);
+  const ask = compileRoleRequest({ ...client, operations: operationsTo(undefined, client) });
   const groups = new Map(
     Object.keys(client.groups ?? {}).map((group) => [group, compileGroupRequest(client, group)] as const),
   );
@@ -108,6 +108,11 @@ function compileRoleRequest(client: Client): SingleRequestSender {
 
 /** Compiles a request that any live pod of a group responds to. Such a pod has no role. */
 function compileGroupRequest(client: Client, group: string): SingleRequestSender {
-  const { ready, chain } = client.groups?.[group] ?? {};
-  return compileRoleRequest({ ...client, role: undefined, operations: {}, ready, chain });
+  const { ready, chain } = clientOf(client, group);
+  const operations = operationsTo(group, client);
+  return compileRoleRequest({ ...client, role: undefined, operations, ready, chain });
 }
+
+/** Returns the operations that a group receives, or those of the members if `group` is undefined. */
+const operationsTo = (group: string | undefined, { operations }: Client): Client["operations"] =>
+  Object.fromEntries(Object.entries(operations).filter(([, { to }]) => to === group));

@@ -2,7 +2,7 @@ import { portOf } from "../../schema/systems/custom-pods.ts";
 import type { Operation, Request, RoleRequest } from "../../schema/systems/custom-requests.ts";
 import type { Trial } from "../core/connector.ts";
 import type { MemberRequest } from "../core/exchange.ts";
-import { clientSchema } from "./parameters.ts";
+import { clientOf, clientSchema } from "./parameters.ts";
 import { compileCondition, compileId, compileResponseParser, responseVariablesOf } from "./parse-response.ts";
 import { compileRequest } from "./requests.ts";
 import { compileRetryDecision } from "./retry-decision.ts";
@@ -15,11 +15,18 @@ const trialValues = { key: "orrery-doctor", value: "tried" };
  * skipped.
  */
 export function trials(parameters: unknown): Trial[] {
-  const { operations, role, ports } = clientSchema.parse(parameters);
-  const trial = (name: string, definition: Request, meaning: Trial["meaning"], bearing?: MemberRequest["bearing"]) => {
-    const port = portOf(ports, definition.port) ?? 0;
+  const client = clientSchema.parse(parameters);
+  const { operations, role } = client;
+  const trial = (
+    name: string,
+    definition: Request & Pick<Operation, "to">,
+    meaning: Trial["meaning"],
+    bearing?: MemberRequest["bearing"],
+  ) => {
+    const { to: group } = definition;
+    const port = portOf(clientOf(client, group).ports, definition.port) ?? 0;
     const request = { ...compileRequest(definition)(trialValues), ...(bearing && { bearing }) };
-    return definition.call === undefined ? [{ name, port, request, meaning }] : [];
+    return definition.call === undefined ? [{ name, ...(group && { group }), port, request, meaning }] : [];
   };
   return [
     ...(role === undefined ? [] : trial("role", role, compileRoleDescription(role))),

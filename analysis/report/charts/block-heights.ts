@@ -1,3 +1,4 @@
+import { podsWithChain } from "../../../schema/network/groups.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import { median } from "../../metrics/numbers.ts";
 import { type Chart, type Series, timeAxis } from "./line-chart.ts";
@@ -25,7 +26,8 @@ export function heightsChart(
   events: RunEvents,
   toMs: number,
 ): Chart {
-  const { endpoints, phases } = run.spec;
+  const { phases } = run.spec;
+  const endpoints = podsWithChain(run.spec.endpoints);
   type Line = readonly [name: string, valueIn: (heights: HeightSample["heights"]) => number | null];
   const overAll = (name: string, combine: (known: number[]) => number): Line => [
     name,

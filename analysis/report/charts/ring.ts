@@ -6,6 +6,9 @@ import { accessibleSvg, type Caption } from "./svg.ts";
 interface RingMember {
   readonly pod: string;
   readonly ordinal: number;
+  readonly group?: string;
+  /** A pod of a group is drawn as a square, and labeled with the group's initial and this ordinal. */
+  readonly groupOrdinal?: number | undefined;
   /** Draws a filled circle, which marks a leader. */
   readonly isFilled?: boolean;
   readonly color?: string;
@@ -38,11 +41,16 @@ export function renderRing(caption: Caption, members: readonly RingMember[], lin
     right: 24,
     top: 20,
     bottom: 20,
-    data: members.map(({ pod, ordinal, isFilled = false, color = "var(--line-1)" }) => ({
+    data: members.map(({ pod, ordinal, group = "", groupOrdinal, isFilled = false, color = "var(--line-1)" }) => ({
       name: pod,
+      ...(groupOrdinal !== undefined && { symbol: "roundRect" }),
       symbolSize: dot,
       itemStyle: { color: isFilled ? color : "var(--paper)", borderColor: color, borderWidth: dot < 12 ? 1 : 2 },
-      label: { show: dot >= 16, formatter: String(ordinal), color: isFilled ? "var(--paper)" : "var(--ink)" },
+      label: {
+        show: dot >= 16,
+        formatter: groupOrdinal === undefined ? String(ordinal) : `${group.charAt(0)}${groupOrdinal}`,
+        color: isFilled ? "var(--paper)" : "var(--ink)",
+      },
     })),
     links: lines
       .filter((_, index) => index % every === 0)

@@ -5,7 +5,7 @@ import { packageOf } from "../../../components/system-package.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { importModule } from "../../../schema/load.ts";
-import { systemOf } from "../../../schema/systems/index.ts";
+import { clientParameters } from "../../../schema/placement/endpoint-groups.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
 import { type ConnectorModule, loadConnector, type Trial } from "../../../workloads/core/connector.ts";
 import type { MemberResponse } from "../../../workloads/core/exchange.ts";
@@ -15,24 +15,26 @@ import { type ProxiedRequest, type ProxiedResponse, sendProxiedRequest } from ".
 const maxShownCharacters = 200;
 
 /**
- * Sends each request that an experiment defines to every ready member once, and reports the responses as checks.
+ * Sends each request that an experiment defines to every ready pod that it is meant for, and reports the responses as checks.
  * Returns no checks if the network is not deployed or the experiment defines no requests.
  */
-export async function checkRequests(config: KubeConfig, { name, network }: Experiment): Promise<Check[]> {
+export async function checkRequests(config: KubeConfig, experiment: Experiment): Promise<Check[]> {
+  const { name, network } = experiment;
   const packaged = packageOf(network.system)?.connector;
   const { trials }: Pick<ConnectorModule, "trials"> =
     packaged === undefined ? await loadConnector(network.system) : await importModule(fileURLToPath(packaged));
   if (trials === undefined) return [];
   const namespace = namespaceOf(name);
-  // Pods in other groups, such as bootnodes, receive no requests.
-  const members = (await readyPodsOf(config, namespace, network.system)).flatMap(({ metadata }) =>
-    (metadata?.labels?.["orrery.dev/group"] ?? "member") === "member" ? [metadata?.name ?? ""] : [],
-  );
+  const ready = await readyPodsOf(config, namespace, network.system);
+  const podsOf = (group = "member") =>
+    ready.flatMap(({ metadata }) =>
+      (metadata?.labels?.["orrery.dev/group"] ?? "member") === group ? [metadata?.name ?? ""] : [],
+    );
   const checks: Check[] = [];
-  for (const trial of trials({ ...systemOf(network).client?.(network) })) {
+  for (const trial of trials(clientParameters(experiment))) {
     const send = (name: string, request: ProxiedRequest) =>
       sendProxiedRequest(config, { namespace, kind: "pods", name, port: trial.port }, request);
-    checks.push(...(await checkRequest(members, trial, send)));
+    checks.push(...(await checkRequest(podsOf(trial.group), trial, send)));
   }
   return checks;
 }

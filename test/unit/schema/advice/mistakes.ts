@@ -455,7 +455,16 @@ export const mistakes: readonly Mistake[] = [
       ...upgrades({ image: "store:2", members: 1 }, { container: "side", image: "side:2" }),
     },
   ],
+  // schema/systems/custom-groups.ts
+  ["custom", { ...sentries(), ...request({ to: "rpc" }) }],
+  ["custom", { ...sentries({ ports: { rpc: 8545 } }), ...request({ to: "sentry", port: "http" }) }],
+  ["custom", sentries({ chain: true })],
+  ["custom", { ...chain({}), ...sentries({ chain: "yes" }) }, sentries({ chain: true })],
+  ["custom", { ...chain({}), ...sentries({ chain: true, ports: { peer: "9000/udp" } }) }],
+  ["custom", { ...chain({}), ...sentries({ chain: { block: { get: "/{height}", hash: "body" } } }) }],
+  ["custom", { ...chain({}), ...sentries({ chain: { final: { get: "/final", height: "body" } } }) }],
   // schema/placement/endpoint-groups.ts
+  ["custom", { ...sentries(), faults: [{ ...kill({ group: "sentry" }), kind: "wipe" }] }],
   ["custom", { ...sentries(), faults: [kill({ group: "relay" })] }],
   ["custom", { ...sentries(), faults: [kill({ group: "sentry", ordinals: [2] })] }],
   ["custom", { ...sentries(), faults: [kill({ group: "sentry", count: 3 })] }],
