@@ -11,7 +11,7 @@ import { record } from "../../../checkers/chain/record.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { validatorFields } from "../../../schema/network/validators.ts";
 import type { Objective } from "../../../schema/objectives/objectives.ts";
-import type { FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
+import type { Endpoint, FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
 import { sleepUntil } from "../../../workloads/core/clock.ts";
 import { type BlockReader, NoBlockError, UnreadableResponseError } from "../../../workloads/core/connector.ts";
 import type { BuiltInRecording } from "../../../workloads/core/recorder.ts";
@@ -40,6 +40,8 @@ export interface SimulatedChain {
   members: number;
   /** The members that the last members duplicate. */
   twins?: readonly number[];
+  /** Groups of one pod each. Their ordinals follow those of the members. */
+  groupPods?: readonly Pick<Endpoint, "group" | "followsChain">[];
   workers: number;
   blockMs: number;
   depth: number;
@@ -182,6 +184,14 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
     },
   };
   const spec = specOf(chain.members, chain.reportsFinal ? 0 : chain.depth, chain.twins);
+  for (const pod of chain.groupPods ?? [])
+    spec.endpoints.push({
+      ...pod,
+      pod: `member-${pod.group}-0`,
+      ordinal: spec.endpoints.length,
+      groupOrdinal: 0,
+      url: "",
+    });
   if (chain.isLog) spec.chain.isLog = true;
   const send = (sentMs: number) => {
     const transaction = chain.idOf?.(sentMs) ?? `tx-${sentMs}`;
