@@ -16,8 +16,8 @@ network:
   <<: *node
   replicas: 4
   groups: # `chain: true`: these pods must have the validators' blocks, and keep up
-    sentry: { <<: *node, replicas: 2, chain: true }
-    rpc: { <<: *node, chain: true }
+    sentry: { <<: *node, replicas: 2, chain: true, relays: true }
+    rpc: { <<: *node, chain: true, relays: true }
   files: { /validators.sh: !file setup/cometbft.sh, /sentries.sh: !file setup/cometbft-sentries.sh }
   setup:
     command: [sh, -c, "sh /validators.sh && sh /sentries.sh"]

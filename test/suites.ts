@@ -189,6 +189,17 @@ export const suites = {
     setup: ["cluster"],
     covers: ["components/custom", "schema/systems/custom-{containers,pods}.ts", "schema/actions/upgrades.ts"],
   },
+  /** Groups as fault targets, as destinations of the load, and in the chain comparison. */
+  groups: {
+    level: "all",
+    include: e2e("groups"),
+    setup: ["cluster"],
+    covers: [
+      "examples/{,setup/}cometbft-sentries.*",
+      "schema/{network/groups,placement/endpoint-groups,systems/custom-groups}.ts",
+      "components/custom/group-endpoints.ts",
+    ],
+  },
   corrupt: {
     level: "all",
     include: e2e("corrupt"),

@@ -26,10 +26,10 @@ const followers = { ...stubSection, groups: { sentry: { ...sentry, chain: true, 
 
 describe("endpoints", () => {
   async function deploymentOf(fields: object) {
-    const objects = objectsOf(await sampleGraph(experimentWith(fields), { run: "r", target: {} }));
-    const text = (objects.get("ConfigMap run-r") as V1ConfigMap).data?.["spec.json"] ?? "";
-    const callers = [...objects].filter(([name]) => /^NetworkPolicy (driver|run|conductor)/.test(name));
-    const ports = callers.flatMap(([, policy]) => (policy as V1NetworkPolicy).spec?.egress ?? []);
+    const graph = await sampleGraph(experimentWith(fields), { run: "r", target: {} });
+    const text = (objectsOf(graph).get("ConfigMap run-r") as V1ConfigMap).data?.["spec.json"] ?? "";
+    const callers = graph.filter(({ name }) => name === "run-traffic" || name === "conductor-to-network");
+    const ports = callers.flatMap(({ inputs }) => (inputs as V1NetworkPolicy).spec?.egress ?? []);
     const toSentries = ports.filter((rule) => rule.ports?.some(({ port }) => port === 81));
     return { spec: runSpecSchema.parse(JSON.parse(text)), toSentries };
   }
