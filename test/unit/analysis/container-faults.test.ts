@@ -85,7 +85,7 @@ test("a restart that Kubernetes delays is reported, and the member is not expect
   const late = { restartedAtMs: actedAtMs + 10_000, readyAtMs: null };
   expect(JSON.stringify((await summaryOf({ ends: [killed] }, late)).warnings)).toContain("delayed its restart by 8");
   const endsOf = (fault: FaultEvidence) => [
-    ...faultReleaseTimes([fault], 1),
+    ...faultReleaseTimes([fault], { group: "member", ordinal: 1, pod: "kv-1", url: "http://kv-1" }),
     ...faultPeriods({ faults: [fault] } as ConductorResult).map(({ toMs }) => toMs),
   ];
   expect(endsOf(evidenceWith(late))).toEqual([late.restartedAtMs, late.restartedAtMs]);
