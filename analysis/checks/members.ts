@@ -1,3 +1,4 @@
+import { withoutGroupPods } from "../../schema/network/groups.ts";
 import { sharedNodeText } from "../../schema/placement/zones.ts";
 import { incidentText } from "../../schema/results/node-incidents.ts";
 import { podChanges } from "../../schema/results/pod-changes.ts";
@@ -57,7 +58,11 @@ export const membersCheck: ValidityCheck<RunInCluster> = (run, found) => {
       fixes.schedule,
     );
   }
-  const shared = sharedNodeText(firstPods(placementOf(run)), nodes.length);
+  const voters = new Set(withoutGroupPods(run.spec.endpoints).map(({ pod }) => pod));
+  const shared = sharedNodeText(
+    firstPods(placementOf(run)).filter(({ pod }) => voters.has(pod)),
+    nodes.length,
+  );
   if (shared !== undefined) found.warning(`${shared}.`, fixes.spread);
   return `${plural(members.pods.length, "pod")} of the network; none was deleted or replaced from outside the experiment.`;
 };

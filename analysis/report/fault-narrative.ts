@@ -29,7 +29,8 @@ function describeFault(fault: Fault, summary: Summary): string {
 /** Describes what a fault did, such as `the leader was killed` or `8 links were cut`. */
 function describeAction(fault: Fault): string {
   const { members, target, kind, replicas, image, answers, forMs, leaderBefore, container } = fault;
-  const role = target !== undefined && "role" in target ? target.role : "member";
+  const isOfGroup = placesText({ target }).startsWith("group ");
+  const role = target !== undefined && "role" in target ? target.role : isOfGroup ? "pod" : "member";
   if (image !== undefined) return `${countWithVerb(members.length, "member")} switched to ${image}`;
   if (replicas !== undefined) return `the network was scaled to ${plural(replicas, "member")}`;
   if (answers !== undefined) return `a request was sent to ${plural(answers.length, role)}`;
@@ -40,9 +41,12 @@ function describeAction(fault: Fault): string {
   const [first, second] = members;
   const isSingle = first !== undefined && second === undefined;
   if (!isSingle && container === undefined) return `${countWithVerb(members.length, role, place)} ${done}`;
-  const who = isSingle ? memberText(first, leaderBefore) : plural(members.length, role);
-  if (container === undefined) return `${who}${place} was ${done}`;
-  return `container ${container} of ${who}${place} was ${done}${restartText(fault)}`;
+  // The name of a single pod already contains its group.
+  const who = isSingle
+    ? memberText(first, leaderBefore) + (isOfGroup ? "" : place)
+    : plural(members.length, role) + place;
+  if (container === undefined) return `${who} was ${done}`;
+  return `container ${container} of ${who} was ${done}${restartText(fault)}`;
 }
 
 /** Reports the measured downtime of a killed container, which includes the time that Kubernetes took to restart it. */

@@ -1,6 +1,7 @@
 import { ApiException, type CoreV1Api } from "@kubernetes/client-node";
 import { z } from "zod";
 import { fileInputError } from "../../schema/errors.ts";
+import { withoutGroupPods } from "../../schema/network/groups.ts";
 import { sharedNodeText } from "../../schema/placement/zones.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { endpointSchema } from "../../schema/run/spec.ts";
@@ -32,7 +33,11 @@ export const command = deployedCommand()
       throw error;
     });
     const statuses = memberStatuses(members, pods.items, await fetchPeerConnections(api, namespace, members), nodes);
-    const shared = sharedNodeText(statuses, nodes.length);
+    const voters = new Set(withoutGroupPods(members).map(({ pod }) => pod));
+    const shared = sharedNodeText(
+      statuses.filter(({ pod }) => voters.has(pod)),
+      nodes.length,
+    );
     if (shared !== undefined) session.console.warn(shared);
     const ready = statuses.filter((member) => member.ready).length;
     session.console.result(formatMemberStatuses(statuses), { stack: stack.name, namespace, ready, members: statuses });

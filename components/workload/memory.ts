@@ -37,7 +37,9 @@ export function driverMemory({ network, workload }: Experiment): { readonly cont
     "rate" in arrival
       ? scheduleOf(levelsOf(arrival, phases)).dueBetween(0, 1000 * seconds) / workers
       : seconds * assumedMaxRate;
-  const { writes, hasBlocks, members } = systemOf(network);
+  const { writes, hasBlocks, members, groups } = systemOf(network);
+  const followers = (groups?.(network) ?? []).filter(({ followsChain }) => followsChain);
+  const chains = followers.reduce((sum, { replicas }) => sum + replicas, members(network));
   const weights = Object.entries(operations).map(([name, weight = 0]) => ({ name, weight }));
   const sumOf = (some: typeof weights): number => some.reduce((sum, { weight }) => sum + weight, 0);
   const written = (count * sumOf(weights.filter(({ name }) => writes.includes(name)))) / sumOf(weights);
@@ -45,7 +47,7 @@ export function driverMemory({ network, workload }: Experiment): { readonly cont
   const keys = Math.min(written, "keys" in parameters ? parameters.keys + sampled : Number.POSITIVE_INFINITY);
   const values =
     "valueSize" in parameters ? Math.min(maxInFlightValueBytes, 2 * count * averageSize(parameters.valueSize)) : 0;
-  const blocks = hasBlocks ? written * transactionBytes + seconds * members(network) * blockRecordBytesPerSecond : 0;
+  const blocks = hasBlocks ? written * transactionBytes + seconds * chains * blockRecordBytesPerSecond : 0;
   const extraMemberBytes = Math.max(0, members(network) - 200) * memberBytes;
   const heap =
     heapHeadroomFactor *

@@ -47,6 +47,8 @@ describe.skipIf(!cluster.available)("CometBFT validators behind sentries, with t
     const sql = await orrery(["sql", experiment, query, "--results", results, "--json"], cluster.environment());
     expect(JSON.parse(sql.stdout), sql.stderr).toEqual([{ ordinal: 6 }]);
     const report = await readFile(join(results, experiment, id, "report.html"), "utf8");
+    expect(report).toMatch(/Fault 1: sentry member-sentry-\d was killed for 5 s/);
+    expect(report).toContain("Fault 2: 2 pods of group sentry were killed for 10 s");
     expect(report).toContain("4 × member, 2 × sentry, 1 × rpc");
   });
 
