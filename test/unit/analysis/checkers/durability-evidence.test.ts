@@ -178,3 +178,28 @@ describe("an unknown property", () => {
     expect(await waiving("durability", "convergence")).toMatchObject({ verdict: "pass", durability: "not-checked" });
   });
 });
+
+describe("a pod of a group that receives reads", () => {
+  const editSpec: RunOptions["editSpec"] = (spec) => ({
+    ...spec,
+    readBackFrom: ["replica", "cache"],
+    endpoints: spec.endpoints.map((one) =>
+      one.ordinal === 2 ? { ...one, group: "cache", groupOrdinal: 0, pod: "member-cache-0" } : one,
+    ),
+  });
+
+  test("is named if it lacks writes", async () => {
+    const lacking = editReadBack(({ members = [] }) => ({
+      missing: 4,
+      members: members.map((member) => ({ ...member, lacks: member.ordinal === 2 ? 4 : 0 })),
+    }));
+    const { summary } = await run({ editSpec, editWorker: firstWorker(lacking) });
+    expect(summary.checkers?.[0]?.violations).toMatchObject([
+      { cause: expect.stringMatching(/missing at member 2; member 2 is member-cache-0$/) },
+    ]);
+  });
+
+  test("prevents a pass if it served the load but returned no keys", async () => {
+    expect(await states({ editSpec, editWorker: silent(2) })).toMatchObject({ verdict: "invalid" });
+  });
+});
