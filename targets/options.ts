@@ -39,11 +39,11 @@ export function traitsFromOptions({
 
 /** Validates a target's settings without accessing the machine or the cluster, and returns all problems. */
 export function settingsProblems(target: string, module: TargetModule, settings: TargetSettings): Problem[] {
-  const { managesContext: ownContext, options } = module;
+  const { managesContext, options } = module;
   const fix = `Omit --context, or omit --target ${target} to use that context directly.`;
   const context = { path: "--context", rule: `target ${target} uses its own context.`, fix };
   return [
-    ...(ownContext && settings.context !== undefined ? [context] : []),
+    ...(managesContext && settings.context !== undefined ? [context] : []),
     ...optionProblems(target, options, settings.options),
   ];
 }

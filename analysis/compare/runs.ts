@@ -26,20 +26,20 @@ export interface LoadedRun {
 export const readRunRecord = async (folder: string): Promise<LoadedRun> => toLoadedRun(await analyseRun(folder));
 
 /** Converts the analysis of a run into the form that comparisons use. */
-export function toLoadedRun({ data, completeRun: whole, summary: judged, recomputed: summary }: Analysis): LoadedRun {
+export function toLoadedRun({ data, completeRun, summary: judged, recomputed: summary }: Analysis): LoadedRun {
   const operations = Object.entries(summary.operations);
   const record = {
     experiment: summary.experiment,
     run: summary.run,
     started: summary.started,
-    values: valuesOf(whole),
+    values: valuesOf(completeRun),
     operations: {
       ...Object.fromEntries(operations.map(([name, { count }]) => [name, count])),
-      ...Object.assign({}, ...(whole?.checked ?? []).map(({ judgement }) => judgement.samples)),
+      ...Object.assign({}, ...(completeRun?.checked ?? []).map(({ judgement }) => judgement.samples)),
     },
-    failing: failingOperations(Object.keys(summary.operations), whole?.objectives ?? [], summary.metrics),
-    ...(judged.verdict === "fail" && violatedWithoutMetric(whole)),
-    ...expressionsOf(whole),
+    failing: failingOperations(Object.keys(summary.operations), completeRun?.objectives ?? [], summary.metrics),
+    ...(judged.verdict === "fail" && violatedWithoutMetric(completeRun)),
+    ...expressionsOf(completeRun),
     conditions: {
       ...(data.experiment === null ? {} : experimentConditions(data.experiment)),
       ...environmentConditions(summary),
@@ -49,12 +49,12 @@ export function toLoadedRun({ data, completeRun: whole, summary: judged, recompu
       (summary.environment?.images ?? []).map(({ name, image, digest }) => [name, digest ?? image]),
     ),
   };
-  const totals = [...(whole?.totals ?? [])];
+  const totals = [...(completeRun?.totals ?? [])];
   return {
     record,
-    against: [...new Set((whole === null ? summary : judged).reasons.map(({ check }) => check))],
+    against: [...new Set((completeRun === null ? summary : judged).reasons.map(({ check }) => check))],
     latency: new Map(totals.map(([name, { successLatency }]) => [name, successLatency])),
-    workers: whole === null ? [] : whole.workers.map(({ result }) => result),
+    workers: completeRun === null ? [] : completeRun.workers.map(({ result }) => result),
   };
 }
 

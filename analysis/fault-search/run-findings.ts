@@ -19,13 +19,14 @@ const faultChecks = ["faults", "links"];
 const beforeCrashMs = 10_000;
 
 /** Derives the findings of a run from the results that decided its verdict, and lists what its faults did. */
-export function runFindingsOf({ summary, completeRun: whole }: Pick<Analysis, "summary" | "completeRun">): RunFindings {
-  if (whole === null) return { conclusive: false, broken: [], faults: [] };
-  const since = (atMs: number | null): number | null => (atMs === null ? null : Math.round(atMs - whole.measureFromMs));
-  const isComplete = whole.workers.every(({ result }) => result.phases.some(({ name }) => name === "cooldown"));
+export function runFindingsOf({ summary, completeRun }: Pick<Analysis, "summary" | "completeRun">): RunFindings {
+  if (completeRun === null) return { conclusive: false, broken: [], faults: [] };
+  const since = (atMs: number | null): number | null =>
+    atMs === null ? null : Math.round(atMs - completeRun.measureFromMs);
+  const isComplete = completeRun.workers.every(({ result }) => result.phases.some(({ name }) => name === "cooldown"));
   const broken = [
     ...violationFindings(summary),
-    ...crashFindings(summary, whole),
+    ...crashFindings(summary, completeRun),
     ...(isComplete ? missedObjectiveFindings(summary) : []),
   ];
   // A missed objective that is not a finding, such as a crash on a busy machine, does not show that the network
@@ -42,7 +43,7 @@ export function runFindingsOf({ summary, completeRun: whole }: Pick<Analysis, "s
       whom: faultTargetText(fault),
       ...(fault.members.length > 0 && { pods: fault.members.map(({ pod }) => pod) }),
       atMs: fault.applied ? since(fault.actedAtMs) : null,
-      ...(fault.applied && isUnverified(fault, summary, whole) && { isUnproved: true }),
+      ...(fault.applied && isUnverified(fault, summary, completeRun) && { isUnproved: true }),
       backMs: since(endOfFault(fault)),
       ...(faultTraits[fault.kind].isReplaced && fault.forMs !== undefined && { downMs: fault.forMs }),
       leaderMs: fault.leaderAfter === fault.leaderBefore ? null : since(fault.leaderAfterAtMs),

@@ -113,15 +113,15 @@ export function failoverOf(
     : { state: "not-recovered", failoverMs: null, ...counts };
 }
 
-const isOutage = ({ writes, recoveredAtMs: wholeAtMs }: Disturbance): boolean =>
-  !Number.isFinite(wholeAtMs) || writes.some(({ ok }) => !ok);
+const isOutage = ({ writes, recoveredAtMs }: Disturbance): boolean =>
+  !Number.isFinite(recoveredAtMs) || writes.some(({ ok }) => !ok);
 
 /**
  * Returns true for a single late write between writes that were served on time, because the network was serving while
  * it waited.
  */
-function isOutlier({ writes: [first, second], recoveredAtMs: wholeAtMs, followsService }: Disturbance): boolean {
-  return followsService && first?.ok === true && second === undefined && wholeAtMs < first.completedMs;
+function isOutlier({ writes: [first, second], recoveredAtMs, followsService }: Disturbance): boolean {
+  return followsService && first?.ok === true && second === undefined && recoveredAtMs < first.completedMs;
 }
 
 /**

@@ -8,16 +8,16 @@ type Nodes = NonNullable<Summary["nodes"]>;
 
 /** Renders the report section on replication times. Returns null if nothing was written. */
 export function replicationSection(summary: Summary): Html | null {
-  const { replication: found, nodes = [] } = summary;
-  if (found === undefined || found.events === 0) {
+  const { replication, nodes = [] } = summary;
+  if (replication === undefined || replication.events === 0) {
     return null;
   }
-  const { caption, heads, rows } = replicationTable(found, nodes);
-  return html`${replicationFigure(found, nodes)}
+  const { caption, heads, rows } = replicationTable(replication, nodes);
+  return html`${replicationFigure(replication, nodes)}
 ${htmlTable(caption, heads, rows)}
 ${writesTable(summary)}
-${faultTable(summary, found)}
-<p class="note">Accepted: acknowledged writes, at a member those that it acknowledged. Persisted: the share that appeared at the member that acknowledged them. Replicated: the share that appeared there within ${formatMs(found.deadline_ms)}. 0 ms: the write appeared before the client received the acknowledgement. Each time may be off by ${formatMs(found.error_ms)} to either side.</p>`;
+${faultTable(summary, replication)}
+<p class="note">Accepted: acknowledged writes, at a member those that it acknowledged. Persisted: the share that appeared at the member that acknowledged them. Replicated: the share that appeared there within ${formatMs(replication.deadline_ms)}. 0 ms: the write appeared before the client received the acknowledgement. Each time may be off by ${formatMs(replication.error_ms)} to either side.</p>`;
 }
 
 /** Renders the replication times to a majority, to all members and to each member, as ranges on a logarithmic scale. */

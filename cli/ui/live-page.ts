@@ -66,13 +66,13 @@ export const noActiveRunParts: LivePageParts = {
 
 export function renderLiveParts(watched: WatchedRun): LivePageParts {
   const { memory, journal } = watched;
-  const { progress, timeSeries: seconds } = journal;
+  const { progress, timeSeries } = journal;
   const { spec, status } = progress;
   const started =
     spec !== undefined && status !== undefined && status.startAtMs !== null ? { spec, status } : undefined;
   const view = started && memory.steady(liveView(started.status, started.spec));
-  const points = seconds.points(spec?.phases.warmupMs ?? 0);
-  const heights = seconds.heights(spec?.phases.warmupMs ?? 0);
+  const points = timeSeries.points(spec?.phases.warmupMs ?? 0);
+  const heights = timeSeries.heights(spec?.phases.warmupMs ?? 0);
   return {
     state: html`${renderHeader(watched, view)}${view === undefined ? emptyHtml : renderFigures(view)}`,
     time:
@@ -204,8 +204,8 @@ function renderFaults({ status, spec }: StartedRun, view: LiveView): Html {
     : htmlTable("Times are relative to the start of the measure phase", ["fault", "state", "when:", "on"], rows);
 }
 
-function renderMessages({ messages: remarks, ended }: JournalProgress): Html {
-  const items = remarks.map(
+function renderMessages({ messages, ended }: JournalProgress): Html {
+  const items = messages.map(
     ({ atMs, text, isWarning }) =>
       html`<li><time>${new Date(atMs).toISOString().slice(11, 19)}</time> <span${isWarning ? html` class="doubt"` : ""}>${text}</span></li>\n`,
   );

@@ -37,8 +37,8 @@ export function linkProblems(links: LinkChoice, network: Network, path: string):
       ? value.map((end: LinkEnd, index) => ({ end, path: `${path}.${name}[${index}]` }))
       : [{ end: value as LinkEnd, path: `${path}.${name}` }],
   );
-  const problems = ends.flatMap(({ end, path: place }) =>
-    end === "others" ? [] : memberSelectionProblems(end, network, place),
+  const problems = ends.flatMap(({ end, path }) =>
+    end === "others" ? [] : memberSelectionProblems(end, network, path),
   );
   if (ends.every(({ end }) => end === "others")) {
     problems.push({ path, rule: "others are those not named, and none is named.", fix: { [path]: "all" } });

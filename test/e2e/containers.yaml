@@ -14,7 +14,12 @@ network:
   files: { /node.py: !file containers-node.py, /role: execution }
   setup: { command: [python3, -c, "open('/setup/shared/genesis', 'w').write('genesis')"] }
   init:
-    - command: [python3, -c, "import os; print(open('/setup/shared/genesis').read(), os.environ['VERSION'], file=open('/data/init', 'a'))"]
+    - command:
+        [
+          python3,
+          -c,
+          "import os; print(open('/setup/shared/genesis').read(), os.environ['VERSION'], file=open('/data/init', 'a'))",
+        ]
     - { image: { packages: [dash] }, command: [dash, -c, "echo {name} >> /data/init"] }
   containers:
     consensus:

@@ -259,7 +259,7 @@ async function reportProgress(
   clock: Clock,
   recorder: OperationStats,
   checkerProgress: () => Partial<Progress>,
-  { conductor, runEnded: unwanted }: WorkerSession,
+  { conductor, runEnded }: WorkerSession,
   bounds: { readonly startUs: number; readonly measureUs: number; readonly endUs: number },
   ended: AbortSignal,
 ): Promise<void> {
@@ -268,7 +268,7 @@ async function reportProgress(
     const nowUs = clock.nowUs();
     recorder.roll(nowUs);
     const phase = nowUs < bounds.measureUs ? "warmup" : nowUs < bounds.endUs ? "measure" : "cooldown";
-    if (!(await conductor.progress({ phase, ...recorder.progress(), ...checkerProgress() }))) unwanted.abort();
+    if (!(await conductor.progress({ phase, ...recorder.progress(), ...checkerProgress() }))) runEnded.abort();
   }
 }
 

@@ -108,7 +108,7 @@ export class Sender {
   node(number: number): NodeRpc {
     const first = number % this.#nodes.length;
     const inTurn = [...this.#nodes.slice(first), ...this.#nodes.slice(0, first)];
-    return (inTurn.find(({ isAvailable: serves }) => serves) ?? inTurn[0]) as NodeRpc;
+    return (inTurn.find(({ isAvailable }) => isAvailable) ?? inTurn[0]) as NodeRpc;
   }
 
   /** Sends a transaction with one nonce. The outcome's `code` is `nonce` if a retry with another nonce may succeed. */

@@ -38,15 +38,15 @@ export interface ReportExtras {
  * phones, dark mode and print. The output is deterministic.
  */
 export function renderReport(
-  { data, completeRun: whole, summary }: Pick<Analysis, "data" | "completeRun" | "summary">,
+  { data, completeRun, summary }: Pick<Analysis, "data" | "completeRun" | "summary">,
   extras: ReportExtras = {},
 ): string {
   const { overlay = null, traces = null, pictures = [] } = extras;
-  const run = whole !== null && whole.totals.size > 0 ? whole : null;
+  const run = completeRun !== null && completeRun.totals.size > 0 ? completeRun : null;
   const grid = run === null ? null : memberGrid(run);
   const points = run === null ? [] : mergeTimeline(run.workers, run.spec.phases.warmupMs);
   const violated = firstViolation(summary)?.checker;
-  const evidence = violated && (checkerSection(violated, summary, whole) ?? plainSection(violated, summary));
+  const evidence = violated && (checkerSection(violated, summary, completeRun) ?? plainSection(violated, summary));
   const others = (summary.checkers ?? []).filter((result) => result !== violated);
   const sections: (Section | null)[] = [
     failuresSection(summary),
@@ -66,7 +66,7 @@ export function renderReport(
     run && tracesSection(traces, run),
     run && linksSection(summary, run),
     faultsSection(summary),
-    ...others.map((result) => checkerSection(result, summary, whole)),
+    ...others.map((result) => checkerSection(result, summary, completeRun)),
     pictureSection(pictures),
     validitySection(summary),
     environmentSection(summary, data.experimentSource),

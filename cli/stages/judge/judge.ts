@@ -17,8 +17,8 @@ export type RunOutcome = Awaited<ReturnType<typeof judgeRun>>;
  */
 export async function judgeRun(folder: string, overlay: NamedOverlay | null = null) {
   const analysis = await analyse(folder);
-  const { summary, recomputed: anew } = analysis;
-  return { summary, anew, analysis, folder, reports: await writeReports(folder, analysis, overlay) };
+  const { summary, recomputed } = analysis;
+  return { summary, anew: recomputed, analysis, folder, reports: await writeReports(folder, analysis, overlay) };
 }
 
 /** Prints a run's verdict and the path of its report. */

@@ -38,15 +38,16 @@ describe("what a fault did", () => {
   });
 
   test("to writes: a halt is a gap even if reads succeed", async () => {
-    const { data, completeRun: whole } = await analysed({
+    const { data, completeRun } = await analysed({
       ...cut,
       outage: { fromMs: 3_100, forMs: 3_000, manner: "refused" },
     });
     const reads = collectWrites(data.workers, ["get"]);
-    const during = ({ intendedMs }: TimedWrite) => Math.abs(intendedMs - (whole?.measureFromMs ?? 0) - 4_600) < 1_400;
+    const during = ({ intendedMs }: TimedWrite) =>
+      Math.abs(intendedMs - (completeRun?.measureFromMs ?? 0) - 4_600) < 1_400;
     expect([...reads].filter(during).every(({ ok }) => ok)).toBe(true);
-    expect(whole?.metrics.gap).toBeGreaterThan(2_900);
-    expect(whole?.metrics.gap).toBeLessThan(3_300);
+    expect(completeRun?.metrics.gap).toBeGreaterThan(2_900);
+    expect(completeRun?.metrics.gap).toBeLessThan(3_300);
   });
 
   test("is the same beside other faults, whether they overlap or not", async () => {

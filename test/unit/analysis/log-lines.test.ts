@@ -59,13 +59,13 @@ test.each([
 
 test("a pattern that reaches its time limit has no count, and makes the run invalid", async () => {
   const log = "^(?=a)(a+)+$";
-  const { completeRun: whole, data } = await judged(["b"], 0, {}, log);
+  const { completeRun, data } = await judged(["b"], 0, {}, log);
   const line = { atMs: 0, pod: "kv-0", container: "kv", text: `${"a".repeat(100)}!` };
   const folder = await mkdtemp(join(tmpdir(), "orrery-logs-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   await writeFile(join(folder, "logs.jsonl"), `${JSON.stringify(line)}\n`);
   const logged = await countMatchingLines(folder, [log], { batchMs: 20, totalMs: 20 });
-  const { reasons } = judgeValidity(data, whole && { ...whole, logged }, []);
+  const { reasons } = judgeValidity(data, completeRun && { ...completeRun, logged }, []);
   expect(reasons).toMatchObject([{ check: "log-lines", text: expect.stringContaining("time limit") }]);
 });
 

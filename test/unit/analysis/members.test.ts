@@ -9,11 +9,11 @@ import { shortRun, temporaryFolder } from "./run.ts";
 async function made(options: RunOptions = {}): Promise<{ run: CompleteRun; operations: SimulatedOperation[] }> {
   const folder = await temporaryFolder();
   const operations = await makeRunFolder(folder, { ...shortRun, ...options });
-  const { completeRun: whole } = await analyseRun(folder);
-  if (whole === null) {
+  const { completeRun } = await analyseRun(folder);
+  if (completeRun === null) {
     throw new Error("the made run is whole");
   }
-  return { run: whole, operations };
+  return { run: completeRun, operations };
 }
 
 /** Nearest rank by sorting. */

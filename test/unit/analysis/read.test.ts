@@ -78,11 +78,11 @@ describe("a damaged run folder", () => {
   ];
 
   test.each(damages)("(%s) is invalid with a reason, and has no numbers", async (_, change, check) => {
-    const { completeRun: whole, summary } = await analysed({}, change);
+    const { completeRun, summary } = await analysed({}, change);
     expect(summary.verdict).toBe("invalid");
     expect(summary.reasons.map((reason) => reason.check)).toContain(check);
     expect(summary.reasons.every((reason) => reason.text !== "" && reason.fix !== "")).toBe(true);
-    expect(whole).toBeNull();
+    expect(completeRun).toBeNull();
     expect(summary.operations).toEqual({});
     expect(summary.metrics).toEqual({});
     expect(summary.durability).toBeNull();

@@ -148,16 +148,16 @@ describe("the numbers of Keramik's notebook", () => {
 
   test("are the same by SQL over raw events and by merged histograms", async () => {
     const { folder } = await made(failing);
-    const { completeRun: whole } = await analyseRun(folder);
-    if (whole === null) {
+    const { completeRun } = await analyseRun(folder);
+    if (completeRun === null) {
       throw new Error("the run is not whole");
     }
-    const seconds = whole.spec.phases.measureMs / 1000;
+    const seconds = completeRun.spec.phases.measureMs / 1000;
     const database = await opened(folder);
     const summary = await database.query(namedQueries["keramik-summary"].sql);
     expect(summary.rows).toHaveLength(2);
     for (const [, operation, requests, good, bad, percent, duration, rate, goodRate, badRate] of summary.rows) {
-      const { succeeded = 0, failed = 0 } = whole.totals.get(operation as string) ?? {};
+      const { succeeded = 0, failed = 0 } = completeRun.totals.get(operation as string) ?? {};
       const all = succeeded + failed;
       expect([all, succeeded, failed, seconds]).toEqual([requests, good, bad, duration]);
       expect((100 * succeeded) / all).toBeCloseTo(percent as number, 9);
@@ -169,7 +169,7 @@ describe("the numbers of Keramik's notebook", () => {
     const durations = await database.query(namedQueries["keramik-durations"].sql);
     expect(durations.rows).toHaveLength(12);
     for (const [, operation, share, latencyMs, serviceMs] of durations.rows) {
-      const own = whole.totals.get(operation as string) ?? expect.fail();
+      const own = completeRun.totals.get(operation as string) ?? expect.fail();
       for (const [histogram, exact] of [
         [own.latency, latencyMs as number],
         [own.serviceTime, serviceMs as number],

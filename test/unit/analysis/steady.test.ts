@@ -7,11 +7,11 @@ import type { RunOptions } from "../../support/results/results.ts";
 import { analysed } from "./run.ts";
 
 async function wholeOf(options: RunOptions): Promise<CompleteRun> {
-  const { completeRun: whole } = await analysed({ measureMs: 20_000, killAtMs: null, ...options });
-  if (whole === null) {
+  const { completeRun } = await analysed({ measureMs: 20_000, killAtMs: null, ...options });
+  if (completeRun === null) {
     throw new Error("the run is not whole");
   }
-  return whole;
+  return completeRun;
 }
 
 /** Latency ten times as high at the start of the measure phase, falling off within `forMs`. */

@@ -143,9 +143,9 @@ describe("its numbers", () => {
 
 describe("the time series", () => {
   test("has every operation once, at whatever width", async () => {
-    const { completeRun: whole } = await analysed({ outage: { fromMs: 4_002, forMs: 1_200, manner: "refused" } });
+    const { completeRun } = await analysed({ outage: { fromMs: 4_002, forMs: 1_200, manner: "refused" } });
     for (const maxPoints of [600, 5, 1]) {
-      const points = mergeTimeline(whole?.workers ?? [], 2_000, maxPoints);
+      const points = mergeTimeline(completeRun?.workers ?? [], 2_000, maxPoints);
       const total = (rate: (point: (typeof points)[number]) => number): number =>
         Math.round(points.reduce((sum, point) => sum + (rate(point) * point.widthMs) / 1000, 0));
       expect(points.length).toBeLessThanOrEqual(maxPoints);

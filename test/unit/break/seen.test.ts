@@ -33,22 +33,22 @@ test("one that does not serve again has, unless nobody had the CPU for it, or th
 });
 
 test("a run that ended early does not miss objectives on the load that it never had", async () => {
-  const { summary, completeRun: whole } = await analysed({ objectives: [{ metric: "put.rate", min: "5000/s" }] });
-  const workers = whole?.workers.map((one) => ({
+  const { summary, completeRun } = await analysed({ objectives: [{ metric: "put.rate", min: "5000/s" }] });
+  const workers = completeRun?.workers.map((one) => ({
     ...one,
     result: { ...one.result, phases: one.result.phases.slice(0, 2) },
   }));
-  expect(runFindingsOf({ summary, completeRun: whole }).broken).toHaveLength(1);
-  expect(runFindingsOf({ summary, completeRun: { ...whole, workers } as never })).toMatchObject({
+  expect(runFindingsOf({ summary, completeRun }).broken).toHaveLength(1);
+  expect(runFindingsOf({ summary, completeRun: { ...completeRun, workers } as never })).toMatchObject({
     conclusive: false,
     broken: [],
   });
 });
 
 test("a run with an unknown property is inconclusive, and one with a waived property names it", async () => {
-  const { summary, completeRun: whole } = await analysed(inSearch);
+  const { summary, completeRun } = await analysed(inSearch);
   const properties = summary.properties?.map((one) => ({ ...one, state: "unknown" as const }));
-  expect(runFindingsOf({ summary: { ...summary, properties }, completeRun: whole }).conclusive).toBe(false);
+  expect(runFindingsOf({ summary: { ...summary, properties }, completeRun }).conclusive).toBe(false);
   const waived = await seen({ editExperiment: (written) => ({ ...written, waive: ["service"] }) });
   expect(waived).toMatchObject({ conclusive: true, notChecked: expect.arrayContaining(["service"]) });
 });
@@ -119,10 +119,10 @@ test("objectives of the experiment count, in valid runs", async () => {
 });
 
 test("a count above its limit is a finding even if the machine caused a warning", async () => {
-  const { summary, completeRun: whole } = await analysed({});
+  const { summary, completeRun } = await analysed({});
   const panics = { metric: "log /panic/", kind: "count", max: 0, value: 2, met: false } as const;
   const slow = { metric: "put.latency.p50", kind: "duration", max: 1, value: 4, met: false } as const;
   const warnings = [{ check: "driver-busy", text: "Held up.", fix: "Add CPU.", machine: true } as const];
   const failed = { ...summary, verdict: "fail" as const, objectives: [panics, slow], warnings };
-  expect(runFindingsOf({ summary: failed, completeRun: whole }).broken.map(({ what }) => what)).toEqual(["log-panic"]);
+  expect(runFindingsOf({ summary: failed, completeRun }).broken.map(({ what }) => what)).toEqual(["log-panic"]);
 });

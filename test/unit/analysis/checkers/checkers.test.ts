@@ -62,7 +62,7 @@ test("a checker reads the operations of the run, and objectives can use its metr
 
 test("a violation fails the run without an objective, and appears in every report and in the search", async () => {
   const analysis = await judgedAs(forked);
-  const { summary, completeRun: whole } = analysis;
+  const { summary, completeRun } = analysis;
   expect(summary.verdict).toBe("fail");
   expect(summary.objectives).toContainEqual(expect.objectContaining({ metric: "forks", value: 2, implied: true }));
   for (const text of [
@@ -75,8 +75,8 @@ test("a violation fails the run without an objective, and appears in every repor
   }
   expect(renderReport(analysis)).not.toContain("<bb>");
   expect(runFindingsOf(analysis).broken).toEqual([{ what: "fork", atMs: 4_100, text: "two blocks at height 17" }]);
-  if (whole === null) throw new Error("the results are damaged");
-  expect(reproducerObjectives("fork", whole.experiment)).toBe("- {metric: forks, max: 0}\n");
+  if (completeRun === null) throw new Error("the results are damaged");
+  expect(reproducerObjectives("fork", completeRun.experiment)).toBe("- {metric: forks, max: 0}\n");
 });
 
 test("a violation fails a run that a busy machine would make invalid", async () => {

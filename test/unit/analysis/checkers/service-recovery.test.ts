@@ -103,10 +103,12 @@ test("an outage that the machine or the cluster may have caused makes the run in
 
 describe("on a chain", () => {
   async function kindsAfter(outage: RunOptions, settleMs: number, recover?: number) {
-    const { completeRun: whole } = await analysed({ ...base, ...outage, timeoutMs: 1_000 });
-    if (whole === null) throw new Error("the run is damaged");
-    const spec = { ...whole.spec, chain: { depth: 0, settleMs, operations: ["put"] } };
-    return judge({ ...whole, spec, experiment: { ...whole.experiment, recover } })?.violations?.map(({ kind }) => kind);
+    const { completeRun } = await analysed({ ...base, ...outage, timeoutMs: 1_000 });
+    if (completeRun === null) throw new Error("the run is damaged");
+    const spec = { ...completeRun.spec, chain: { depth: 0, settleMs, operations: ["put"] } };
+    return judge({ ...completeRun, spec, experiment: { ...completeRun.experiment, recover } })?.violations?.map(
+      ({ kind }) => kind,
+    );
   }
 
   test("an outage may last as long as the chain is watched after the load", async () => {

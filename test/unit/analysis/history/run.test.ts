@@ -126,8 +126,12 @@ describe("what was not checked is never counted as good", () => {
   });
 
   test("where the search took too long", async () => {
-    const { completeRun: whole } = await run(undefined);
-    const found = checkHistories(whole?.workers ?? [], { writes: ["put"], reads: ["get"] }, { forKey: 1, forRun: 1e6 });
+    const { completeRun } = await run(undefined);
+    const found = checkHistories(
+      completeRun?.workers ?? [],
+      { writes: ["put"], reads: ["get"] },
+      { forKey: 1, forRun: 1e6 },
+    );
     expect(found).toMatchObject({ violated: 0, reasons: [expect.stringContaining("too many concurrent operations")] });
     expect(found.unchecked).toBeGreaterThan(100);
   });

@@ -5,14 +5,14 @@ import { cutFile } from "../../../support/results/results.ts";
 import { analysed } from "../run.ts";
 
 test("the analysis page shows requests, and durations by percentile", async () => {
-  const { completeRun: whole } = await analysed({ outage: { fromMs: 4_002, forMs: 900, manner: "refused" } });
-  if (whole === null) {
+  const { completeRun } = await analysed({ outage: { fromMs: 4_002, forMs: 900, manner: "refused" } });
+  if (completeRun === null) {
     throw new Error("the run is not whole");
   }
-  const page = renderAnalysis("kv/run-1", whole);
-  expect([...whole.totals.keys()].sort()).toEqual(["get", "put"]);
-  expect(whole.totals.get("put")?.failed).toBeGreaterThan(10);
-  for (const [operation, { succeeded, failed, latency, serviceTime }] of whole.totals) {
+  const page = renderAnalysis("kv/run-1", completeRun);
+  expect([...completeRun.totals.keys()].sort()).toEqual(["get", "put"]);
+  expect(completeRun.totals.get("put")?.failed).toBeGreaterThan(10);
+  for (const [operation, { succeeded, failed, latency, serviceTime }] of completeRun.totals) {
     const counts = [succeeded + failed, succeeded, failed].map((count) => `>${formatCount(count)}<.*`);
     expect(page).toMatch(new RegExp(`${operation}</th>.*${counts.join("")}`));
     const [late, service] = [latency, serviceTime].map((times) => formatMs(times.getValueAtPercentile(75) / 1000));
@@ -23,9 +23,9 @@ test("the analysis page shows requests, and durations by percentile", async () =
 });
 
 test("the analysis page of a damaged run has no numbers", async () => {
-  const { completeRun: whole } = await analysed({}, (folder) => cutFile(folder, "workers/0/worker.json"));
-  expect(whole).toBeNull();
-  const page = renderAnalysis("kv/run-1", whole);
+  const { completeRun } = await analysed({}, (folder) => cutFile(folder, "workers/0/worker.json"));
+  expect(completeRun).toBeNull();
+  const page = renderAnalysis("kv/run-1", completeRun);
   expect(page).toContain("nothing is computed");
   expect(page).not.toContain("<table");
 });

@@ -186,7 +186,7 @@ describe("the report", () => {
 
   test("escapes everything that comes from outside", async () => {
     const evil = `<script>alert("x")</script><img src=x onerror='y'>&amp;\u001b[31m`;
-    const { data, completeRun: whole, summary } = await analysed(outage);
+    const { data, completeRun, summary } = await analysed(outage);
     const [fault] = summary.faults;
     const [member] = fault?.members ?? [];
     const operation = summary.operations.get;
@@ -202,7 +202,7 @@ describe("the report", () => {
     }
     const report = renderReport({
       data: { ...data, experimentSource: evil },
-      completeRun: whole,
+      completeRun,
       summary: {
         ...summary,
         run: evil,
