@@ -114,7 +114,7 @@ export const kindNeeds = (kind: FaultKind, need: FaultNeed): boolean =>
 export const replacesPods = (fault: { readonly kind: FaultKind; readonly container?: string | undefined }): boolean =>
   faultTraits[fault.kind].isReplaced === true && fault.container === undefined;
 /** The member fault kinds that accept `container`. */
-export const containerFaultKinds = memberFaultKinds.filter((kind) => faultTraits[kind].hitsWholePod === undefined);
+const containerFaultKinds = memberFaultKinds.filter((kind) => faultTraits[kind].hitsWholePod === undefined);
 /** The member fault kinds that every system supports. */
 export const commonFaultKinds = memberFaultKinds.filter(
   (one) => !kindNeeds(one, "volumes") && !kindNeeds(one, "neighbors"),

@@ -38,7 +38,7 @@ export interface Pod {
 }
 
 /** The state of one container. The fields that it shares with {@link Pod} describe this container alone. */
-export interface Container extends Pick<Pod, "name" | "killed" | "ended" | "exitCode" | "restarts"> {
+interface Container extends Pick<Pod, "name" | "killed" | "ended" | "exitCode" | "restarts"> {
   /** The image in the pod spec. */
   readonly image: string;
   readonly isRunning: boolean;
