@@ -200,6 +200,18 @@ export const suites = {
       "components/custom/group-endpoints.ts",
     ],
   },
+  /** Setup in steps, the start time, `afterStart` and stable addresses. */
+  start: {
+    level: "all",
+    include: e2e("custom-start"),
+    setup: ["cluster"],
+    covers: [
+      "components/custom/{setup*,after-start,stable-addresses}.ts",
+      "cli/stages/deploy/failed-setup.ts",
+      "workloads/setup",
+      "workloads/conductor/network/desired-links.ts",
+    ],
+  },
   corrupt: {
     level: "all",
     include: e2e("corrupt"),

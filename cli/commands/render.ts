@@ -90,6 +90,11 @@ async function graphOf(experiment: Experiment, options: RenderOptions, { console
   const { traits, images: names } = await planFor(chosen, { experiment });
   const { images, missing } = await findImages(chosen.module, chosen.settings, names);
   if (missing !== undefined) console.warn(missing.message);
+  if ("stableAddresses" in experiment.network && experiment.network.stableAddresses === true) {
+    console.warn(
+      "network.stableAddresses: the cluster assigns the addresses, so these manifests lack them and are for review only. To deploy, use `orrery up` or --as pulumi-operator.",
+    );
+  }
   const own = options.rootSecret === undefined ? {} : { rootSecret: await readRootSecret(options.rootSecret) };
   const resources = await sampleGraph(experiment, { run: "sample", target: { ...traits, images }, ...own });
   const secrets: SecretHandling = options.rootSecret === undefined ? "left out" : "written";

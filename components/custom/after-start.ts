@@ -19,18 +19,44 @@ import {
   shortLivedResources,
   startTimeSource,
 } from "./setup-job.ts";
-import type { AfterStartPlan, SetupPlan } from "./setup-plan.ts";
+import { type AfterStartPlan, planAfterStart, type SetupPlan } from "./setup-plan.ts";
+
+/** What the Jobs after the start are made from. `needs` are the resources that make the network ready. */
+interface StartedNetwork extends JobParts {
+  /** The resource builder for the network's pods. */
+  readonly network: Program;
+  readonly groups: readonly GroupPlan[];
+  readonly setup: SetupPlan | undefined;
+}
+
+/**
+ * Creates the check of the start time and then the `afterStart` Job, each only if the network has it.
+ *
+ * @returns the records that the load must wait for
+ */
+export function createJobsAfterStart(
+  name: string,
+  args: NetworkArgs<"custom">,
+  started: StartedNetwork,
+): pulumi.Resource[] {
+  const seconds = started.setup?.startsInSeconds;
+  const checked = seconds === undefined ? [] : [createStartTimeCheck(`${name}-start-time`, args, seconds, started)];
+  const plan = planAfterStart(args.experiment.network, args.namespace.name);
+  if (plan === undefined) return checked;
+  const needs = [...started.needs, ...checked];
+  return [...checked, createAfterStart(`${name}-after-start`, args, plan, { ...started, needs })];
+}
 
 /**
  * Creates the Job that waits for the start time, and that fails if a pod was not running by then.
  *
  * @returns the record that is created only after the Job has succeeded
  */
-export function createStartTimeCheck(
+function createStartTimeCheck(
   name: string,
   args: NetworkArgs<"custom">,
   startsInSeconds: number,
-  { groups, needs, parent }: Omit<JobParts, "pod"> & { readonly groups: readonly GroupPlan[] },
+  { groups, needs, parent }: StartedNetwork,
 ): pulumi.Resource {
   const sets = Object.fromEntries(groups.map(({ set, replicas }) => [set, replicas]));
   const container = ownContainer("await", { namespace: args.namespace.name, startsInSeconds, sets }, args.target);
@@ -45,23 +71,16 @@ export function createStartTimeCheck(
   return runOnce(name, program, args, job, { parent, dependsOn: [...needs] });
 }
 
-interface AfterStartParts extends JobParts {
-  /** The resource builder for the network's pods. */
-  readonly network: Program;
-  readonly groups: readonly GroupPlan[];
-  readonly setup: SetupPlan | undefined;
-}
-
 /**
  * Creates the Job that runs the `afterStart` command, and the NetworkPolicies that let it reach the network's pods.
  *
  * @returns the record of the inputs, which is created only after the Job has succeeded
  */
-export function createAfterStart(
+function createAfterStart(
   name: string,
   args: NetworkArgs<"custom">,
-  { command, members, inputs, timeoutSeconds }: AfterStartPlan,
-  { pod, needs, parent, network, groups, setup }: AfterStartParts,
+  { command, env, members, inputs, timeoutSeconds }: AfterStartPlan,
+  { podWith, needs, parent, network, groups, setup }: StartedNetwork,
 ): pulumi.Resource {
   const { target } = args;
   const program = jobProgram(name, afterStartName, args, parent);
@@ -69,6 +88,7 @@ export function createAfterStart(
     program.allow("traffic", { ingress: [], egress: [toDns, { to: [pods(network.selector)] }] }),
     network.allow(`from-${afterStartName}`, { ingress: [{ from: [pods(program.selector)] }], egress: [] }),
   ];
+  const pod = podWith(env);
   const alone = { ...pod, container: commandContainer(pod, command, members, target), further: [], initContainers: [] };
   const started = setup === undefined ? alone : withStartContainer(alone, undefined, groups, setup, target);
   const spec = commandPod(started, { initContainers: [...started.initContainers], containers: [started.container] });

@@ -12,7 +12,7 @@ import {
 import { builtImageName, type PodSection, portOf, portsFor } from "../../schema/systems/custom-pods.ts";
 import { validatorsIn } from "../../schema/systems/custom-twins.ts";
 import { formatBytes } from "../../schema/units.ts";
-import { expandPodCommand, type PlannedPod, type PodCommand } from "./pod-command.ts";
+import { addressVariableOf, expandPodCommand, type PlannedPod, type PodCommand } from "./pod-command.ts";
 
 export type CustomNetworkSection = ExperimentOf<"custom">["network"];
 
@@ -98,7 +98,9 @@ export function planGroups(
     const set = statefulSetNameOf(group);
     const domain = `${set}.${namespace}.svc.cluster.local`;
     const pods = Array.from({ length: section.replicas }, (_, ordinal) => {
-      return { name: `${set}-${ordinal}`, host: `${set}-${ordinal}.${domain}`, ordinal: String(ordinal) };
+      const name = `${set}-${ordinal}`;
+      const address = network.stableAddresses === true && { address: `$(${addressVariableOf(name)})` };
+      return { name, host: `${name}.${domain}`, ordinal: String(ordinal), ...address };
     });
     return { group, section, set, domain, pods };
   });

@@ -8,12 +8,12 @@ import { portOf, portsFor } from "../../schema/systems/custom-pods.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { copySecret } from "../kubernetes/copy-secret.ts";
 import { ipRange, pods, tcp, toDns, udp } from "../kubernetes/network-policy.ts";
-import { dataVolume, memberPodOf, servicePorts, spreadOverNodes } from "../kubernetes/pod.ts";
+import { dataVolume, memberPodOf, spreadOverNodes } from "../kubernetes/pod.ts";
 import { headless, type Program } from "../kubernetes/program.ts";
 import type { ProgramPlace } from "../network-component.ts";
 import type { NetworkArgs, NetworkHandle, ScrapeTarget } from "../network-handle.ts";
 import { networkProgram } from "../network-program.ts";
-import { createAfterStart, createStartTimeCheck } from "./after-start.ts";
+import { createJobsAfterStart } from "./after-start.ts";
 import {
   type ContainerPlan,
   type CustomNetworkSection,
@@ -28,20 +28,22 @@ import {
   filesOfGroup,
   type GroupPod,
   groupPod,
-  overUdp,
   programOf,
+  servicePortsOf,
   userVariables,
 } from "./group-pod.ts";
 import { extractLongValues, longValuesConfigMapName } from "./long-values.ts";
 import { createSetup, startedConfigMapName, withStartContainer } from "./setup.ts";
 import { startTimeSource } from "./setup-job.ts";
-import { planAfterStart, planSetup } from "./setup-plan.ts";
+import { planSetup } from "./setup-plan.ts";
+import { addressSource, createStableAddresses, withStableAddresses } from "./stable-addresses.ts";
 
 /**
  * A network whose members run a user-supplied image, with optional groups of supporting pods.
  *
  * It creates a NetworkPolicy and, for each group, a StatefulSet, a headless Service, a PodDisruptionBudget, and a
- * ConfigMap if the group has files. It also creates a Job each for `setup`, the start time and `afterStart`, if the network has them.
+ * ConfigMap if the group has files. It creates a Job each for `setup`, the start time and `afterStart`, and a Service for
+ * each stable address, if the network has them.
  * Cost per pod: the CPU, memory and storage in the experiment's `network` section.
  */
 export class CustomNetwork extends pulumi.ComponentResource {
@@ -61,21 +63,26 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const pullSecret = copyPullSecret(name, experiment.network, program, this);
     const files = groups.map((group) => createFiles(program, group));
     const setup = planSetup(experiment.network, namespace.name);
-    const references = { secrets, pullSecret, envFrom: setup?.startsInSeconds === undefined ? [] : [startTimeSource] };
+    const addresses = experiment.network.stableAddresses ? createStableAddresses(program, groups) : undefined;
+    const envFrom = [
+      ...(setup?.startsInSeconds === undefined ? [] : [startTimeSource]),
+      ...(addresses === undefined ? [] : [addressSource]),
+    ];
+    const references = { secrets, pullSecret, envFrom };
     const membersPod = groupPod(members, { ...references, files: `${members.set}-files` });
-    const jobParts = ({ env }: Pick<GroupPlan, "env">, needs: readonly pulumi.Resource[]) => ({
-      pod: { ...membersPod, container: { ...membersPod.container, env: userVariables(env, secrets) } },
-      needs,
-      parent: this,
+    const podWith = (env: GroupPlan["env"]) => ({
+      ...membersPod,
+      container: { ...membersPod.container, env: userVariables(env, secrets) },
     });
-    const configuration = files.flatMap((one) => one ?? []);
-    const record = setup && createSetup(`${name}-setup`, args, setup, jobParts(setup, configuration));
+    const configuration = [...files, addresses?.variables].flatMap((one) => one ?? []);
+    const record = setup && createSetup(`${name}-setup`, args, setup, { podWith, needs: configuration, parent: this });
     const startsTogether = setup !== undefined || experiment.network.chain !== undefined;
     const versions = versionsOf(experiment).flatMap((section) => planGroups(section, namespace.name, String));
     const containers = versions.flatMap((group) => [group, ...group.further, ...group.init]);
     const texts = Object.assign({}, ...containers.map((container) => extractLongValues(container).texts));
     const needed = [
       record,
+      addresses?.variables,
       Object.keys(texts).length > 0 && program.configMap("texts", longValuesConfigMapName, texts),
     ];
     const dependsOn = needed.flatMap((resource) => resource || []);
@@ -100,27 +107,19 @@ export class CustomNetwork extends pulumi.ComponentResource {
       egress: [toDns, { to: [network], ports: [...tcpPorts, ...udpPorts] }],
     });
 
-    const ready: pulumi.Resource[] = [...sets, ...started];
-    if (setup?.startsInSeconds !== undefined) {
-      const parts = { groups, needs: [...ready], parent: this };
-      ready.push(createStartTimeCheck(`${name}-start-time`, args, setup.startsInSeconds, parts));
-    }
-    const afterStart = planAfterStart(experiment.network, namespace.name);
-    if (afterStart !== undefined) {
-      const parts = { ...jobParts(afterStart, [...ready, traffic]), network: program, groups, setup };
-      ready.push(createAfterStart(`${name}-after-start`, args, afterStart, parts));
-    }
+    const needs = [...sets, ...started, traffic];
+    const jobs = createJobsAfterStart(name, args, { podWith, needs, parent: this, network: program, groups, setup });
 
     const memberPorts = Object.values(members.ports);
     const ofGroups = planGroupEndpoints(experiment, groups);
     this.handle = {
       system: "custom",
       namespace: namespace.created,
-      endpoints: pulumi.output([...endpointsOf(members, experiment.network), ...ofGroups.endpoints]),
+      endpoints: withStableAddresses([...endpointsOf(members, experiment.network), ...ofGroups.endpoints], addresses),
       podSelector: program.selector,
       servicePorts: [...memberPorts, ...new Set(ofGroups.ports.filter((port) => !memberPorts.includes(port)))],
       scrapeTargets: groups.flatMap((group) => scrapeTargetsOf(program, group)),
-      ready,
+      ready: [...sets, ...started, ...jobs],
     };
     this.registerOutputs({ endpoints: this.handle.endpoints });
   }
@@ -202,7 +201,7 @@ function createGroup(
     ...(initContainers.length > 0 && { initContainers: [...initContainers] }),
     containers: [container, ...further],
   };
-  const ports = [...servicePorts(group.ports), ...overUdp(servicePorts(group.udpPorts))];
+  const ports = servicePortsOf(group);
   const members = program.members(
     set,
     set,

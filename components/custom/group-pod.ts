@@ -11,6 +11,7 @@ import {
   resources,
   restrictedPod,
   secretVariable,
+  servicePorts,
   variables,
 } from "../kubernetes/pod.ts";
 import { shortHash } from "../kubernetes/short-hash.ts";
@@ -72,7 +73,12 @@ export function groupPod(group: GroupPlan, { secrets, pullSecret, files, envFrom
   };
 }
 
-export const overUdp = <Port>(ports: readonly Port[]) => ports.map((port) => ({ ...port, protocol: "UDP" }));
+const overUdp = <Port>(ports: readonly Port[]) => ports.map((port) => ({ ...port, protocol: "UDP" }));
+
+export const servicePortsOf = ({ ports, udpPorts }: GroupPlan) => [
+  ...servicePorts(ports),
+  ...overUdp(servicePorts(udpPorts)),
+];
 
 function containerFor(plan: ContainerPlan, group: GroupPlan, secrets: SecretCopyNames): UserContainer {
   const { name, ownPorts, ready, mount, readOnlyRootFilesystem } = plan;

@@ -12,7 +12,18 @@ export interface PlannedPod {
   readonly name: string;
   readonly host: string;
   readonly ordinal: string;
+  /** A reference to the variable with the pod's stable address, if the network has them. */
+  readonly address?: string;
 }
+
+const addressPrefix = `${podVariables.address}_`;
+
+/** Returns the name of the variable with a pod's stable address, such as `ORRERY_ADDRESS_MEMBER_0`. */
+export const addressVariableOf = (pod: string): string => `${addressPrefix}${pod.toUpperCase().replaceAll("-", "_")}`;
+
+/** The advice for a placeholder that names a property that pods do not have. */
+export const podPropertiesAdvice =
+  "Each pod has the strings name, host and ordinal, and address if network.stableAddresses is true.";
 
 /** The command, arguments and variables of a group's pod template. */
 export interface PodCommand extends Pick<PodSection, "command" | "args"> {
@@ -88,10 +99,15 @@ export function expandPodCommand(
   return { command: ["sh", "-c", script.replaceAll("$", () => "$$")], args: undefined, env };
 }
 
-/** Evaluates a template once, or once per pod if it uses the pod's name, host or ordinal. */
+/** Evaluates a template once, or once per pod if it uses the pod's name, host, ordinal or address. */
 function evaluate(text: string, path: string, pods: readonly PlannedPod[], lists: Variables): ExpandedValue {
   const template = compileTemplate(text, podLanguage);
   let isPerPod = false;
+  const addressOf = ({ address }: Partial<PlannedPod>): string => {
+    if (address === undefined) throw new Error("the pods have no stable addresses");
+    isPerPod = true;
+    return address;
+  };
   const textOf = (pod: Partial<PlannedPod> = {}): string => {
     const variables = { ...lists };
     for (const name of ["name", "host", "ordinal"] as const) {
@@ -102,11 +118,13 @@ function evaluate(text: string, path: string, pods: readonly PlannedPod[], lists
       Object.defineProperty(variables, name, { get, enumerable: true });
     }
     try {
-      return checkArgumentSize(template(variables), text, path);
+      const parts = template(variables).split(kubeletSyntax);
+      const own = parts.map((part) => (part === `$(${podVariables.address})` ? addressOf(pod) : part));
+      return checkArgumentSize(own.join(""), text, path);
     } catch (error) {
       if (error instanceof ConfigError) throw error;
       const rule = `it cannot be evaluated${isPerPod ? ` for ${pod.name}` : ""}: ${messageOf(error).split("\n")[0]}.`;
-      throw new ConfigError("network", path, text, rule, "Each pod has the strings name, host and ordinal.");
+      throw new ConfigError("network", path, text, rule, podPropertiesAdvice);
     }
   };
   const first = textOf(pods[0]);
@@ -143,11 +161,11 @@ function startScript(
   return [`case $${podVariables.ordinal} in`, ...branches, unplanned, "esac", `exec ${command.join(" ")}`].join("\n");
 }
 
-/** Quotes a string for the shell so that `$$` and references to `variables` expand as they would in the kubelet. */
+/** Quotes a string for the shell so that `$$` and references to `variables` and addresses expand as they would in the kubelet. */
 function shellWord(text: string, variables: ReadonlySet<string>): string {
   const parts = text.split(kubeletSyntax).flatMap((part) => {
     const [name = ""] = referencesOf(part);
-    if (variables.has(name)) return `"$${name}"`;
+    if (variables.has(name) || name.startsWith(addressPrefix)) return `"$${name}"`;
     return part === "" ? [] : `'${part === "$$" ? "$" : part.replaceAll("'", "'\\''")}'`;
   });
   return parts.join("") || "''";

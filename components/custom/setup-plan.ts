@@ -1,10 +1,13 @@
-import { compileTemplate } from "../../schema/expressions/templates.ts";
+import { messageOf } from "../../schema/errors.ts";
+import { compileTemplate, type Variables } from "../../schema/expressions/templates.ts";
 import { afterStartName, setupName, startTimeVariable, stepContainerName } from "../../schema/network/setup.ts";
 import { memberGroup } from "../../schema/systems/custom-containers.ts";
 import { podVariables } from "../../schema/systems/custom-pods.ts";
 import { type SetupCommand, setupLanguage } from "../../schema/systems/custom-setup.ts";
 import { validatorsIn } from "../../schema/systems/custom-twins.ts";
+import { ConfigError } from "../kubernetes/config-error.ts";
 import { type CustomNetworkSection, type GroupPlan, planGroups, podListsOf } from "./custom-plan.ts";
+import { podPropertiesAdvice } from "./pod-command.ts";
 import { setupInputs } from "./setup-inputs.ts";
 
 const defaultStartsInSeconds = 60;
@@ -41,6 +44,7 @@ export function planSetup(network: CustomNetworkSection, namespace: string) {
     ...(weights && { "network.weights": weights.join(", ") }),
     ...(twins && { "network.twins": JSON.stringify(twins) }),
     ...Object.fromEntries(groupSizes.map(([group, pods]) => [`network.groups.${group}.replicas`, String(pods)])),
+    ...(network.stableAddresses && { "network.stableAddresses": "true" }),
     ...(startsInSeconds !== undefined && { "network.setup.startsIn": `${startsInSeconds}s` }),
   });
   return {
@@ -86,13 +90,22 @@ function planCommands(network: CustomNetworkSection, namespace: string, written:
   const lists = podListsOf(groups, network);
   const commands = written.map((one) => ({
     ...one,
-    command: one.command.map((text) => compileTemplate(text, setupLanguage)(lists)),
+    command: one.command.map((text, index) => expand(text, `${one.place}.command[${index}]`, lists)),
   }));
   const env = commonVariables(members.env);
   const named = commands.flatMap(({ place, command }) =>
     Object.entries(setupInputs({ field: `${place}.command`, command, files: members.files, env })),
   );
   return { commands, members, env: { ...networkVariables(network, lists), ...env }, named: Object.fromEntries(named) };
+}
+
+function expand(text: string, path: string, lists: Variables): string {
+  try {
+    return compileTemplate(text, setupLanguage)(lists);
+  } catch (error) {
+    const rule = `it cannot be evaluated: ${messageOf(error).split("\n")[0]}.`;
+    throw new ConfigError("network", path, text, rule, podPropertiesAdvice);
+  }
 }
 
 /** Returns the variables that describe the network. Each is a list, separated by spaces. */

@@ -40,8 +40,8 @@ const paths = { archive: "/run/orrery/archive", started: "/run/orrery/started" }
 
 /** What a Job that runs the user's commands is made from. */
 export interface JobParts {
-  /** The members' pod, with the variables of the commands. */
-  readonly pod: GroupPod;
+  /** Returns the members' pod with other variables. */
+  readonly podWith: (env: GroupPlan["env"]) => GroupPod;
   /** The resources that must be ready before the Job starts. */
   readonly needs: readonly pulumi.Resource[];
   readonly parent: pulumi.Resource;
@@ -70,7 +70,7 @@ export function createSetup(
   name: string,
   args: NetworkArgs<"custom">,
   plan: SetupPlan,
-  { pod, needs, parent }: JobParts,
+  { podWith, needs, parent }: JobParts,
 ): pulumi.Resource {
   const program = jobProgram(name, setupName, args, parent);
   const metadata = program.metadata(setupName);
@@ -88,7 +88,8 @@ export function createSetup(
   ];
   const binding = grantInNamespace(name, metadata, rules, account.metadata.name, { parent });
   const policy = program.allow("traffic", { ingress: [], egress: toApiServer(args.target) });
-  const job = new k8s.batch.v1.Job(name, jobOf(metadata, { labels: program.labels }, setupPod(args, plan, pod)), {
+  const pod = setupPod(args, plan, podWith(plan.env));
+  const job = new k8s.batch.v1.Job(name, jobOf(metadata, { labels: program.labels }, pod), {
     parent,
     dependsOn: [binding, policy, ...needs],
     // A permitted change, such as a new image, must not run the setup commands again.

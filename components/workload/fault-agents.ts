@@ -36,7 +36,7 @@ export interface FaultAgentsArgs {
 }
 
 export const agentPort = 8_075;
-const probePort = 8_076;
+export const probePort = 8_076;
 export const tokenPath = "/run/orrery/token";
 export const agentArguments = [
   "--port",

@@ -31,7 +31,10 @@ export const endpointSchema = z.strictObject({
   followsChain: z.literal(true).optional(),
   /** The member's zone from `placement.zones`. Present only in the stack output. */
   zone: z.string().optional(),
-  /** Additional public attributes of the member, such as the URLs of other interfaces or its public identity. */
+  /**
+   * Additional public attributes of the member, such as the URLs of other interfaces or its public identity. Link faults
+   * also cover the IP address in `stableAddress`, through which the other pods reach the member.
+   */
   attributes: z.record(z.string(), z.string()).optional(),
 });
 

@@ -12,6 +12,7 @@ export const podVariables = {
   host: "ORRERY_HOST",
   ordinal: "ORRERY_ORDINAL",
   ip: "ORRERY_POD_IP", // Expressions cannot use it, because it is unknown until the pod starts.
+  address: "ORRERY_ADDRESS", // The plan replaces it with the variable that holds the pod's stable address.
 } as const;
 
 /** The template variables that list pods, each as `{name, host, ordinal}`. `groups` lists its pods by group name. */

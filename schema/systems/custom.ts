@@ -51,6 +51,10 @@ const network = z
       examples: ["default/registry"],
     }),
     replicas: membersSchema,
+    stableAddresses: z.boolean().optional().meta({
+      description:
+        "Gives every pod an IP address that outlives it, for programs that accept no host names: {address}, and `address` in lists of pods.",
+    }),
     setup: setupSchema.optional(),
     afterStart: afterStartSchema.optional(),
     weights: weightsSchema.optional(),

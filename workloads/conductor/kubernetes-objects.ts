@@ -7,6 +7,8 @@ export interface PlacedPod {
   readonly uid: string;
   readonly node: string;
   readonly address: string;
+  /** The address of a Service through which the other pods reach this pod. Replies come from this address. */
+  readonly stableAddress?: string | undefined;
   /** Whether the pod is being deleted. */
   readonly isLeaving: boolean;
 }

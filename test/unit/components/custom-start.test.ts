@@ -1,4 +1,4 @@
-import type { V1ConfigMap, V1Job, V1NetworkPolicy, V1Role, V1StatefulSet } from "@kubernetes/client-node";
+import type { V1ConfigMap, V1Job, V1NetworkPolicy, V1Role, V1Service, V1StatefulSet } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { imagesOf } from "../../../components/images.ts";
 import { type Deployed, nothingDeployed, parseDeployedObjects } from "../../../components/kubernetes/deployed.ts";
@@ -6,6 +6,7 @@ import { planDeployment } from "../../../components/plan.ts";
 import type { WrittenExperiment } from "../../../schema/experiment.ts";
 import { defineExperiment } from "../../../schema/load.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
+import { execute } from "../../support/cli.ts";
 
 const groups = {
   "full-node": { replicas: 2, ports: { peer: 90 }, volume: { path: "/var/node" } },
@@ -216,5 +217,56 @@ describe("afterStart", () => {
   test("may be added to a deployed network, and fixed after it failed", async () => {
     expect(await lostFields({ setup }, { setup, afterStart })).toEqual([]);
     expect(await lostFields({ afterStart }, { afterStart: { command: ["fixed"] } }, "after-start")).toEqual([]);
+  });
+});
+
+describe("stable addresses", () => {
+  const stableAddresses = true;
+
+  test("belong to one Service for each pod, which also forwards link probes and ignores readiness", async () => {
+    const { find } = await rendered({ stableAddresses, ports: { rpc: 80, discovery: "90/udp" } });
+    expect(find<V1Service>("Service", "address-member-1")?.spec).toMatchObject({
+      selector: { "statefulset.kubernetes.io/pod-name": "member-1" },
+      publishNotReadyAddresses: true,
+      ports: [{ port: 80 }, { port: 90, protocol: "UDP" }, { port: 8076, protocol: "UDP" }],
+    });
+    expect(Object.keys(find<V1ConfigMap>("ConfigMap", "member-addresses")?.data ?? {}).toSorted()).toEqual(
+      ["0", "1", "FULL_NODE_0", "FULL_NODE_1", "SHARED_0"].map((pod) => `ORRERY_ADDRESS_MEMBER_${pod}`),
+    );
+  });
+
+  test("reach programs and setup without a shell", async () => {
+    const args = ["{members.map(m, m.address).join(',')}"];
+    const { pod, job } = await rendered({ stableAddresses, args, setup: { command: ["keys", ...args] } });
+    const list = "$(ORRERY_ADDRESS_MEMBER_0),$(ORRERY_ADDRESS_MEMBER_1)";
+    const envFrom = [{ configMapRef: { name: "member-addresses" } }];
+    expect(pod("member")?.containers[0]).toMatchObject({ args: [list], envFrom });
+    expect(job("setup")?.initContainers?.at(-1)).toMatchObject({ command: ["keys", list], envFrom });
+  });
+
+  test("are selected by a shell for the pod itself, and a shell variable of that name is left alone", async () => {
+    const command = ["echo", "{address}:90", "{groups.shared[0].address}", `\${address}`];
+    const [, , script = ""] =
+      (await rendered({ stableAddresses, command })).pod("member")?.containers[0]?.command ?? [];
+    const env = {
+      ORRERY_ORDINAL: "1",
+      ORRERY_ADDRESS_MEMBER_1: "10.0.0.1",
+      ORRERY_ADDRESS_MEMBER_SHARED_0: "10.0.0.9",
+    };
+    const { stdout } = await execute("sh", ["-c", script.replaceAll("$$", "$")], { env });
+    expect(stdout).toBe(`10.0.0.1:90 10.0.0.9 \${address}\n`);
+  });
+
+  test.each([
+    [{ command: ["node", "{address}"] }],
+    [{ args: ["{members[0].address}"] }],
+    [{ setup: { command: ["{members[0].address}"] } }],
+  ])("%j is refused without them", async (network) => {
+    await expect(rendered(network)).rejects.toThrow(/address if network\.stableAddresses is true/);
+  });
+
+  test("cannot be removed once setup may have used them", async () => {
+    const setup = { command: ["keys"] };
+    expect(await lostFields({ setup, stableAddresses }, { setup })).toEqual(["network.stableAddresses"]);
   });
 });

@@ -11,7 +11,7 @@ import type { DesiredPodLinks } from "./agent-connection.ts";
 import { AgentDirectory } from "./agent-directory.ts";
 import { Agents } from "./agents.ts";
 import type { ChaosMesh } from "./chaos-mesh.ts";
-import { DesiredLinks } from "./desired-links.ts";
+import { addressesOf, DesiredLinks } from "./desired-links.ts";
 import { failureGraceMs, LinkFailures } from "./failures.ts";
 import { ProbePeriod, probeRate } from "./probe-period.ts";
 import { ProbeSample } from "./probe-sample.ts";
@@ -210,7 +210,7 @@ export class LinkControl {
   /** Refreshes the list of member pods. Returns true if it has changed, for example because a pod is being deleted. */
   async #findPods(): Promise<boolean> {
     const { spec, placedPods, agents } = this.#dependencies;
-    const members = new Set(spec.endpoints.map(({ pod }) => pod));
+    const members = new Map(spec.endpoints.map((endpoint) => [endpoint.pod, endpoint]));
     const found = await placedPods().catch((error: unknown) => {
       const nowMs = this.#dependencies.now();
       this.#unlistedSinceMs ??= nowMs;
@@ -222,7 +222,9 @@ export class LinkControl {
     });
     if (found === undefined) return false;
     this.#unlistedSinceMs = undefined;
-    const placed = found.filter(({ name }) => members.has(name));
+    const placed = found
+      .filter(({ name }) => members.has(name))
+      .map((pod) => ({ ...pod, stableAddress: members.get(pod.name)?.attributes?.stableAddress }));
     // Agents that only measure run inside each pod and report the pod's name as their node name.
     const pods = new Map(placed.map((pod) => [pod.name, agents.changedBy ? { ...pod, node: pod.name } : pod]));
     const before = this.#pods;
@@ -257,7 +259,8 @@ export class LinkControl {
   #probes(pod: string, period: ProbePeriod | undefined): DesiredPodLinks["probes"] {
     const to = period?.probesFrom(pod).flatMap((link) => {
       const receiver = this.#pods.get(link.to);
-      return receiver === undefined ? [] : [{ address: receiver.address, trainBytes: link.trainBytes }];
+      if (receiver === undefined) return [];
+      return { address: receiver.stableAddress ?? receiver.address, trainBytes: link.trainBytes };
     });
     const isOpen = period?.isOpen === true && to !== undefined;
     const perSecond = isOpen ? probeRate(period, this.#dependencies.now()) : 0;
@@ -284,7 +287,9 @@ export class LinkControl {
 
   /** Fetches the probe counts since the agents' last report and adds them to the periods. */
   async #collect(): Promise<void> {
-    const names = new Map([...this.#pods].map(([pod, { address }]) => [address, pod]));
+    const names = new Map(
+      [...this.#pods.values()].flatMap((pod) => addressesOf(pod).map((one) => [one, pod.name] as const)),
+    );
     const nowMs = this.#dependencies.now();
     for (const { node, pods, problems } of await this.#agents.report()) {
       for (const [pod, what] of Object.entries(problems)) {

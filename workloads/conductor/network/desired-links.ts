@@ -10,6 +10,10 @@ import {
 import type { PlacedPod } from "../kubernetes-objects.ts";
 import type { DesiredPodLinks } from "./agent-connection.ts";
 
+/** Returns the source addresses that a pod's packets can have when they arrive at another pod. */
+export const addressesOf = ({ address, stableAddress }: PlacedPod): string[] =>
+  stableAddress === undefined ? [address] : [address, stableAddress];
+
 /** The desired shape of every link: the run's link profile combined with the active link faults. */
 export class DesiredLinks {
   readonly #profile: LinkProfile | undefined;
@@ -79,16 +83,19 @@ export class DesiredLinks {
         const shape = this.#combine(from, to, (links) => links.spans(from, to));
         return isUnshaped(shape) ? [] : { ...shape, group };
       });
-      for (const { name } of receivers) {
+      for (const { name, stableAddress } of receivers) {
         const exceptions = [...new Set(sets.flatMap((links) => links.exceptionsTo(name)))];
         const links = exceptions.flatMap((from) => {
           const sender = pods.get(from);
-          return sender === undefined ? [] : { ...this.shapeOf({ from, to: name }), from: sender.address };
+          const shape = this.shapeOf({ from, to: name });
+          return sender === undefined ? [] : addressesOf(sender).map((address) => ({ ...shape, from: address }));
         });
+        // An agent exempts only the pod's own IP address from its groups.
+        if (stableAddress !== undefined && shaped.length > 0) links.push({ ...unshapedLink, from: stableAddress });
         incoming.set(name, { groups: shaped, links });
       }
     }
-    return { groups: groups.map((group) => group.map(({ address }) => address)), incoming };
+    return { groups: groups.map((group) => group.flatMap(addressesOf)), incoming };
   }
 
   #combine(from: string, to: string, isOn: (links: LinkSet) => boolean): LinkShape {

@@ -257,3 +257,16 @@ test("an agent that cannot be reached is an error, and no end of the conductor",
   await new Promise((done) => closed.close(done));
   await expect(AgentConnection.open("127.0.0.1", port, "secret")).rejects.toThrow("ECONNREFUSED");
 });
+
+test("a fault covers a sender's stable address, and probes are sent to that address", async () => {
+  await control.end();
+  const endpoints = spec.endpoints.map((one) => ({ ...one, attributes: { stableAddress: `198.19.0.${one.ordinal}` } }));
+  const agents = { host: "127.0.0.1", port: (agent.server.address() as { port: number }).port };
+  control = new LinkControl({ spec: { ...spec, endpoints }, agents, placedPods, ...dependencies });
+  await until(() => agent.state.length).toBe(3);
+  await control.put(0, new LinkSet([{ from: "kv-1", to: "kv-0" }]), cut);
+  const cutLinks = changed().filter((link) => link.cut);
+  expect(cutLinks.map(({ from, to }) => `${from} ${to}`).toSorted()).toEqual(["198.18.0.1 kv-0", "198.19.0.1 kv-0"]);
+  const probed = agent.state.flatMap(({ probes }) => probes?.to.map(({ address }) => address) ?? []);
+  expect(new Set(probed)).toEqual(new Set(["198.19.0.0", "198.19.0.1", "198.19.0.2"]));
+});
