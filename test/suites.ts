@@ -75,7 +75,7 @@ export const suites = {
   },
   custom: {
     level: "ci",
-    include: e2e("custom", "custom-setup"),
+    include: e2e("custom", "custom-setup", "roles"),
     setup: ["cluster"],
     covers: [
       ...system("custom"),
