@@ -119,7 +119,10 @@ export const securityLevelOf = (experiment: Experiment): SecurityLevel =>
 /** Describes all data that an experiment stores on volumes, for both the network and the observability stack. */
 export function storedData(experiment: Experiment, target: StorageTraits): StoredData {
   const { name, network, observe } = experiment;
-  const { madeWith, volumes, foundIn, setup, afterStart } = componentOf(experiment).data?.(experiment, target) ?? {
+  const { madeWith, unrecorded, volumes, foundIn, setup, afterStart } = componentOf(experiment).data?.(
+    experiment,
+    target,
+  ) ?? {
     madeWith: {},
     volumes: [],
   };
@@ -130,6 +133,7 @@ export function storedData(experiment: Experiment, target: StorageTraits): Store
       ...(target.storageClass === undefined ? {} : { storageClass: target.storageClass }),
       ...madeWith,
     },
+    ...(unrecorded && { unrecorded }),
     version: versionText(network),
     ...(setup !== undefined && { setup }),
     ...(afterStart !== undefined && { afterStart }),

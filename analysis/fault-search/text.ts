@@ -26,7 +26,7 @@ export function faultSearchHeadline(record: StudyRecord): string {
     return `No result: no fault took effect in a conclusive run (${plural(runs.length, "run")}${invalid}).`;
   const unchecked = first.notChecked?.filter((name) => others.every((seen) => seen?.notChecked?.includes(name))) ?? [];
   const omitted = record.omittedFaults ? ` Not supported by the cluster: ${record.omittedFaults.join(", ")}.` : "";
-  return `Nothing broke it: ${effort}.${unchecked.length === 0 ? "" : ` Not checked: ${unchecked.join(", ")}.`}${omitted}`;
+  return `No failure was found: ${effort}.${unchecked.length === 0 ? "" : ` Not checked: ${unchecked.join(", ")}.`}${omitted}`;
 }
 
 /** Explains why a run without a finding does not show that the network survived. */

@@ -18,6 +18,7 @@ import type { CommonOptions, Session } from "../terminal/session.ts";
 export const deploymentKeyOf = ({ experiment }: Pick<LoadedExperiment, "experiment">): string =>
   JSON.stringify([
     versionsOf(experiment),
+    experiment.placement,
     experiment.observe,
     changesLinks(experiment),
     holdsMembers(experiment),

@@ -176,7 +176,7 @@ export const operationSchema = z
     const needed =
       effects.length === 0 || written.call !== undefined ? [] : written.writes ? ["key", "value"] : ["key"];
     for (const name of needed.filter((one) => !usesVariable(written, one)))
-      add(`{${name}} is not available in a request that ${effects[0]}`);
+      add(`a request that ${effects[0]} must contain {${name}}`);
     for (const name of ["absent", "mayBeStale"] as const) {
       if (written[name] !== undefined && written.reads === undefined) add(`${name} is for operations that read`);
     }

@@ -54,7 +54,7 @@ test("nothing found says what was tried, and what that rules out", async () => {
   const { record: nothing } = await searched(100);
   expect(studyOutcome(nothing)).toBe("pass");
   for (const text of [studyText(nothing), renderStudyMarkdown(nothing), plain(renderStudy(nothing))]) {
-    expect(text).toContain("Nothing broke it: 100 faults in 100 runs.");
+    expect(text).toContain("No failure was found: 100 faults in 100 runs.");
     expect(text).toContain("failure in over 3 % of runs");
   }
 });
@@ -75,7 +75,7 @@ test.each([
   expect(studyOutcome(record)).toBe("invalid");
   for (const text of [studyText(record), renderStudyMarkdown(record), plain(renderStudy(record))]) {
     expect(text).toContain("No result: no fault took effect in a conclusive run");
-    expect(text).not.toContain("Nothing broke");
+    expect(text).not.toContain("No failure was found");
   }
 });
 
@@ -93,7 +93,7 @@ test("a fault rules nothing out if one of its runs broke the network", async () 
 
 test("a search names the properties that no run checked", async () => {
   const { record } = await searched(2, [], { notChecked: ["service"] });
-  expect(studyText(record)).toContain("Nothing broke it: 2 faults in 2 runs. Not checked: service.");
+  expect(studyText(record)).toContain("No failure was found: 2 faults in 2 runs. Not checked: service.");
   expect(studyText({ ...record, omittedFaults: ["disk"] })).toContain("service. Not supported by the cluster: disk.");
 });
 

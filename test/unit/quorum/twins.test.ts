@@ -2,7 +2,8 @@ import { afterEach, describe, expect, test } from "vitest";
 import { groupKey } from "../../../components/kubernetes/identity.ts";
 import { buildDataRecord, dataChangesOf } from "../../../components/kubernetes/stored-data.ts";
 import { buildGroupKeys } from "../../../components/quorum/keys.ts";
-import { buildNetworkFiles, quorumData } from "../../../components/quorum/quorum-plan.ts";
+import { buildNetworkFiles } from "../../../components/quorum/quorum-plan.ts";
+import { storedData } from "../../../components/systems.ts";
 import type { ExperimentOf, WrittenExperiment } from "../../../schema/experiment.ts";
 import { defineExperiment } from "../../../schema/load.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
@@ -81,7 +82,7 @@ describe("the plan", () => {
 });
 
 describe("a deployed network", () => {
-  const dataOf = (network: object) => quorumData(experimentWith(network).network, 1, false);
+  const dataOf = (network: object) => storedData(experimentWith(network), { pullsImages: false });
 
   test.each([
     [{}, oneTwin, ["network.twins"]],

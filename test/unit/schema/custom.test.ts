@@ -42,7 +42,7 @@ test("mistakes in expressions, texts and names are told all at once, with their 
   for (const part of [
     /etcd\.yaml:12 network\.command\[1\]: .*Unknown variable: names \(did you mean "name"\?\) \(available here: members/,
     /etcd\.yaml:22 network\.role\.id: .*Unknown variable: header .*\(available here: status, body, json/,
-    /etcd\.yaml:24 network\.operations\.put: .*\{value\} is not available in a request that writes/,
+    /etcd\.yaml:24 network\.operations\.put: .*a request that writes must contain \{value\}/,
     /etcd\.yaml:32 network\.operations\.get\.absent: .*not a valid CEL expression: .*got EOF/,
     /etcd\.yaml:34 workload\.operations\.fetch: unknown key "fetch"\. Write one of put, get, or/,
   ]) {
