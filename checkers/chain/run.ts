@@ -51,7 +51,7 @@ export const emptyFindings = (): ChainFindings => ({
   tables: [],
 });
 
-/** Suggested fixes for a run that could not be evaluated, as listed in docs/invalid.md. */
+/** Suggested fixes for a run that could not be evaluated. */
 export const fixes = {
   section: "Check the `chain` section against one node with `orrery conformance`.",
   pruned: "Let members keep their recent blocks, and let faults end before the load does.",

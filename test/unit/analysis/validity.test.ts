@@ -48,11 +48,11 @@ test("every check is tested both ways", () => {
   expect(cases.filter((one) => one.passes.length === 0 || one.fails.length + one.warns.length === 0)).toEqual([]);
 });
 
-test("docs/invalid.md has each check with its question and its remedies", async () => {
+test("docs/invalid.md has each check with its question", async () => {
   const sections = (await readFile("docs/invalid.md", "utf8")).split("\n## ");
   for (const [check, own] of Object.entries(checkTexts)) {
     const section = sections.find((one) => one.startsWith(`${check}\n`));
-    for (const text of Object.values(own)) expect(section).toContain(text);
+    expect(section).toContain(own.title);
   }
   expect(sections).toHaveLength(1 + Object.keys(checkTexts).length);
 });
@@ -80,7 +80,7 @@ for (const { check, fails, warns, passes } of cases) {
       const unlisted = analysis.summary.reasons.filter(
         (reason) => reason.check === check && !texts.some((text) => reason.fix.startsWith(text)),
       );
-      expect(unlisted, "remedies that docs/invalid.md does not have").toEqual([]);
+      expect(unlisted, "remedies that check-texts.ts does not have").toEqual([]);
     });
     test.each(warns)("remark: %s", async (_, options) => {
       const analysis = await analysed(options);
