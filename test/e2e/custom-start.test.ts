@@ -61,6 +61,13 @@ describe.skipIf(!cluster.available)("the start of a custom network", () => {
     expect((await stateOf("member-1")).files).toEqual({ ...shared, "/setup/member/key": "member-1" });
   });
 
+  test("fails if afterStart exceeds its timeout", async () => {
+    const command = "network.afterStart.command=[sh, -c, 'echo still waiting; sleep 600']";
+    const { code, stderr } = await up('network.env.FAIL="yes"', command, "network.afterStart.timeout=15s");
+    expect(stderr).toMatch(/network\.afterStart failed: .* did not finish in 15 s\.\s+\| still waiting/);
+    expect(code).toBe(4);
+  });
+
   test("runs the fixed afterStart before the load; a partition also cuts replies from stable addresses", async () => {
     const before = await stateOf("member-0");
     const outcome = await runExperiment([file, "--results", results, ...set()], env);
