@@ -69,6 +69,7 @@ const expected: Readonly<Record<string, { substitutes?: string[]; refusals?: str
     refusals: ["ceramicnetwork/ceramic-anchor-service"],
   },
   "cometbft.yaml": { substitutes: ["cometbft/cometbft:v0.38.21"] },
+  "cometbft-sentries.yaml": { substitutes: ["cometbft/cometbft:v0.38.21"] },
   "known-bugs/cometbft-3406.yaml": { substitutes: ["cometbft/cometbft:v1.0.0-rc1"] },
   "known-bugs/cometbft-5435.yaml": { substitutes: ["cometbft/cometbft:v0.38.21"] },
   "known-bugs/etcd-14370.yaml": {
