@@ -103,7 +103,7 @@ try {
   await addCommands();
   await program.parseAsync(withoutMisplacedHelp(process.argv));
 } catch (thrown) {
-  const error = fileError(thrown) ?? thrown;
+  const error = fileError(thrown) ?? configError(thrown) ?? thrown;
   process.exitCode = exitCodeOf(error);
   if (process.exitCode === exitCodes.interrupted) {
     process.stderr.write(
@@ -112,6 +112,12 @@ try {
   } else if (!(error instanceof CommanderError)) {
     process.stderr.write(`\norrery: ${await formatError(error)}\n`);
   }
+}
+
+/** Converts a component's `ConfigError` to an input error. It is recognized by name, because its class loads Pulumi. */
+function configError(thrown: unknown): InputError | undefined {
+  const isConfigError = thrown instanceof Error && thrown.name === "ConfigError";
+  return isConfigError ? new InputError([{ path: "", rule: thrown.message }]) : undefined;
 }
 
 /** Formats an error for the user. Unexpected errors include the stack trace. */

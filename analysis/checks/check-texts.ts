@@ -18,6 +18,7 @@ export const reasons = {
   },
   members: {
     title: "Was the network free of outside changes?",
+    unready: "Read the container's log. To fail such runs, send it an operation or add a `log` objective.",
     alone: "Deploy nothing, delete no pods and drain no nodes while the experiment runs; then run again.",
     node: "Repair the node (`kubectl describe node`) or cordon it, then run again.",
     schedule:

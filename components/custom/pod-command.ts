@@ -23,7 +23,7 @@ export const addressVariableOf = (pod: string): string => `${addressPrefix}${pod
 
 /** The advice for a placeholder that names a property that pods do not have. */
 export const podPropertiesAdvice =
-  "Each pod has the strings name, host and ordinal, and address if network.stableAddresses is true.";
+  "Refer to a pod as members[0] or groups.<name>[0]. Each pod has the strings name, host and ordinal, and address if network.stableAddresses is true.";
 
 /** The command, arguments and variables of a group's pod template. */
 export interface PodCommand extends Pick<PodSection, "command" | "args"> {

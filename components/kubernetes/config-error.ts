@@ -11,5 +11,6 @@ export class ConfigError extends pulumi.RunError {
    */
   constructor(component: string, path: string, value: unknown, rule: string, fix: string) {
     super(`${component}: ${path} = ${JSON.stringify(value)}: ${rule} ${fix}`);
+    this.name = "ConfigError";
   }
 }

@@ -32,6 +32,8 @@ export const podRecordSchema = z.strictObject({
       digest: z.string().nullable(),
       /** The number of times that the container had terminated before the conductor first observed it. */
       endedBefore: z.int().min(0),
+      /** The time since which the container has not been ready. Absent if it is ready, or until the pod first was. */
+      unreadySinceMs: z.number().optional(),
     }),
   ),
   seenAtMs: z.number(),

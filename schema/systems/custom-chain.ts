@@ -127,7 +127,10 @@ export const groupChainSchema = z
         }),
       }),
     ],
-    { error: "it is true, or has the requests `head`, `block` or `final` that differ from network.chain" },
+    {
+      error:
+        "it is true, or has the requests `head`, `block` or `final` that differ from network.chain; a group without it is not compared",
+    },
   )
   .meta({
     description:

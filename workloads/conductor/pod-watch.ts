@@ -229,10 +229,12 @@ function updatePodRecord(record: PodRecord, pod: PodObject, isDeleted: boolean, 
     record.goneBecause ??= removalReasonOf(pod);
     return; // Containers that exit with their pod do not count as crashes.
   }
-  for (const { name, imageID = "", restartCount = 0, state, lastState } of statuses) {
+  for (const { name, imageID = "", restartCount = 0, ready, state, lastState } of statuses) {
     const container = record.containers.find((one) => one.name === name);
     if (container === undefined) continue;
     container.digest ??= /sha256:[0-9a-f]{64}/.exec(imageID)?.[0] ?? null;
+    if (ready === false && record.readyAtMs !== null) container.unreadySinceMs ??= nowMs;
+    else delete container.unreadySinceMs;
     const end = state?.terminated ?? lastState?.terminated;
     const isDown = end !== undefined && state?.running === undefined;
     const known = container.endedBefore + record.ends.filter((one) => one.container === name).length;

@@ -86,6 +86,7 @@ const containerStatus = z.object({
   state: containerState,
   lastState: containerState,
   restartCount: z.int().optional(),
+  ready: z.boolean().optional(),
 });
 const conditionSchema = z.object({
   type: z.string(),

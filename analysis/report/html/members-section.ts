@@ -83,7 +83,8 @@ export function withMemberHistory<Row extends MemberIdentity>(
     .flatMap(({ leaderBefore, leaderAfter }) => [leaderBefore ?? [], leaderAfter ?? []].flat());
   const pods = endpoints.map(({ pod }) => pod);
   const hits = faults.flatMap((fault) => {
-    const { kind, actedAtMs } = fault;
+    const { container, actedAtMs } = fault;
+    const kind = container === undefined ? fault.kind : `${fault.kind} of container ${container}`;
     const fromMs = startOfFault(fault) ?? 0;
     return actedAtMs === null ? [] : membersHit(fault, pods).map((hit) => ({ ...hit, kind, actedAtMs, fromMs }));
   });

@@ -63,3 +63,18 @@ test("operations that no member answered have a row of their own", async () => {
   });
   expect(memberGrid(run).rows[0]).toMatchObject({ pod: "no member", count: 1, failed: 1 });
 });
+
+test.each([
+  ["during the load gets a warning", 3_000, [expect.stringMatching(/Container kv of kv-2 stopped being ready/)]],
+  ["after the load gets none", 60_000, []],
+])("a container that stops being ready %s", async (_, afterMs, expected) => {
+  const folder = await temporaryFolder();
+  const editConductor: RunOptions["editConductor"] = (conductor) => {
+    const [container] = conductor.members?.pods.find(({ pod }) => pod === "kv-2")?.containers ?? [];
+    Object.assign(container ?? {}, { unreadySinceMs: (conductor.startAtMs ?? 0) + afterMs });
+    return conductor;
+  };
+  await makeRunFolder(folder, { ...shortRun, editConductor });
+  const { summary } = await analyseRun(folder);
+  expect(summary.warnings.filter(({ check }) => check === "members").map(({ text }) => text)).toEqual(expected);
+});

@@ -157,3 +157,10 @@ test("a pod for which the scheduler finds no node is recorded with the reason, b
   ]);
   expect(podNoticesOf(await watched([[podOf("kv-0")]], [...pods]))).toEqual([]);
 });
+
+test("records since when a container has not been ready, until it recovers", async () => {
+  const states = [true, false, false, true].map((ready) => [podOf("kv-0", { status: container({ ready }) })]);
+  const sinceAfter = async (count: number) =>
+    (await watched(states.slice(0, count))).pods[0]?.containers[0]?.unreadySinceMs;
+  expect([await sinceAfter(3), await sinceAfter(4)]).toEqual([2000, undefined]);
+});
