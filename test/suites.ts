@@ -236,6 +236,13 @@ export const suites = {
     setup: ["cluster"],
     covers: ["components/kubernetes", "cli/{stages,pulumi,journal,studies}", "stacks", "targets"],
   },
+  /** The proof-of-stake example: two containers in each member, one of them built from npm. */
+  ethereum: {
+    level: "all",
+    include: e2e("ethereum"),
+    setup: ["cluster"],
+    covers: ["examples/ethereum.yaml", "examples/{setup,connectors}/ethereum*", "images/npm-{build.sh,programs.ts}"],
+  },
   action: {
     level: "all",
     include: e2e("action"),

@@ -3,6 +3,9 @@ import type { CustomConnector } from "orrery";
 
 const fees = { gasLimit: 100_000, maxFeePerGas: 10n ** 10n, maxPriorityFeePerGas: 10n ** 9n };
 
+/** For each member's ordinal, the nonce after the highest one that the member has acknowledged. */
+const unusedNonces = new Map<number, number>();
+
 /**
  * Sends signed transactions. Each member gets them from an account of its own, so a partition leaves no gaps in the
  * nonces. The private keys 1, 2, 3, ... are public: use them on test networks only, and with one worker.
@@ -19,13 +22,17 @@ export const connect: CustomConnector["connect"] = async ({ host, port, ordinal 
   const signer = new SigningKey(toBeHex(ordinal + 1, 32));
   const to = computeAddress(signer);
   // After a failure, the driver connects again, and the member's count fills any gap that the failure has left.
-  let nonce = Number(await rpc("eth_getTransactionCount", [to, "pending"], AbortSignal.timeout(5000)));
+  // A killed geth restarts at an older block and accepts used nonces again, so the count alone can be too low.
+  const count = Number(await rpc("eth_getTransactionCount", [to, "pending"], AbortSignal.timeout(5000)));
+  let nonce = Math.max(count, unusedNonces.get(ordinal) ?? 0);
   return {
-    send: ({ value, signal }) => {
+    send: async ({ value, signal }) => {
       const data = hexlify(toUtf8Bytes(value));
       const transaction = Transaction.from({ type: 2, chainId: 1337, nonce: nonce++, to, data, ...fees });
       transaction.signature = signer.sign(transaction.unsignedHash);
-      return rpc("eth_sendRawTransaction", [transaction.serialized], signal);
+      const hash = await rpc("eth_sendRawTransaction", [transaction.serialized], signal);
+      unusedNonces.set(ordinal, Math.max(transaction.nonce + 1, unusedNonces.get(ordinal) ?? 0));
+      return hash;
     },
   };
 };

@@ -1,0 +1,56 @@
+import { mkdtemp, rm, symlink } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { execute, orrery } from "../support/cli.ts";
+import { cluster } from "../support/cluster.ts";
+import { type Run, runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
+
+const epochMs = 16_000;
+
+describe.skipIf(!cluster.available)("the proof-of-stake example", () => {
+  const name = ["--set", `name=ethereum-${process.pid}`];
+  // No image registry is asked, so every machine tests the images that Orrery builds.
+  const environment = () => ({ ...cluster.environment(), ORRERY_OFFLINE: "1" });
+  let folder: string;
+  let file: string;
+
+  beforeAll(async () => {
+    folder = await mkdtemp(join(tmpdir(), "orrery-ethereum-"));
+    file = join(folder, "ethereum.yaml");
+    const written = await execute(process.execPath, [resolve("cli/orrery.js"), "new", "ethereum"], { cwd: folder });
+    expect(written.code, written.stderr).toBe(0);
+    await symlink(resolve("node_modules"), join(folder, "node_modules")); // The connector imports ethers.
+  });
+  afterAll(async () => {
+    const destroyed = await orrery(["destroy", file, ...name, "--remove"], environment());
+    await rm(folder, { recursive: true, force: true });
+    expect(destroyed.code, destroyed.stderr).toBe(0);
+  });
+
+  /** Runs the example on the network that the tests share. */
+  const run = (...settings: string[]) =>
+    runExperiment(
+      [file, "--results", join(folder, "results"), ...name, ...settings.flatMap((one) => ["--set", one])],
+      environment(),
+    );
+
+  const chainStates = ({ summary }: Run) =>
+    summary.properties?.filter(({ checker }) => checker === "chain").map(({ state }) => state);
+
+  test("the chain survives a killed execution client and a partitioned minority", async () => {
+    const outcome = await run();
+    expectVerdict(outcome, "pass");
+    expect(chainStates(outcome)).toEqual(Array(6).fill("held"));
+  });
+
+  test("finality stops while half of the stake is partitioned, and returns", async () => {
+    const outcome = await run(
+      "faults=[{at: 5s, for: 48s, kind: partition, links: {between: [{ordinals: [0, 1]}, others]}}]",
+    );
+    expectVerdict(outcome, "pass");
+    expect(outcome.summary.metrics.finality_gap).toBeGreaterThan(3 * epochMs);
+    expect(chainStates(outcome)).toEqual(Array(6).fill("held"));
+  });
+});

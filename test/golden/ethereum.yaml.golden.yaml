@@ -1,0 +1,1002 @@
+experiment:
+  actions: []
+  faults:
+    - {at: 5000, container: execution, for: 4000, kind: kill, target: {ordinals: [1]}}
+    - {at: 40000, for: 16000, kind: partition, links: {isolate: {ordinals: [3]}}}
+  name: ethereum
+  network:
+    afterStart:
+      command:
+        - sh
+        - -c
+        - until wget -qO- http://{members[0].host}:9596/eth/v1/beacon/states/head/finality_checkpoints | grep -q 'finalized":."epoch":"[1-9]'; do sleep 2; done
+      timeout: 300000
+    chain:
+      block:
+        hash: json.result.hash
+        headers: {}
+        json: {id: 1, jsonrpc: "2.0", method: eth_getBlockByNumber, params: ["{height.hex()}", false]}
+        parent: json.result.parentHash
+        post: /
+        transactions: json.result.transactions
+      final:
+        headers: {}
+        height: json.result.number
+        json: {id: 1, jsonrpc: "2.0", method: eth_getBlockByNumber, params: [finalized, false]}
+        post: /
+      head: {headers: {}, height: json.result, json: {id: 1, jsonrpc: "2.0", method: eth_blockNumber}, post: /}
+      settle: 180000
+    command:
+      - geth
+      - --datadir=/data/geth
+      - --networkid=1337
+      - --syncmode=full
+      - --cache=64
+      - --ipcdisable
+      - --config=/setup/shared/peers.toml
+      - --nodekey=/setup/member/nodekey
+      - --nodiscover
+      - --nat=none
+      - --authrpc.jwtsecret=/setup/member/jwtsecret
+      - --http
+      - --http.addr=0.0.0.0
+      - --http.vhosts=*
+      - --http.api=eth
+    connector: // bundled
+    containerName: execution
+    containers:
+      consensus:
+        command:
+          - sh
+          - -c
+          - |
+            sh /peers.sh &
+            cd /tmp && exec lodestar dev --dataDir /data/lodestar --jwt-secret /setup/member/jwtsecret \
+              --genesisTime $ORRERY_START_TIME --genesisEth1Hash $(cat /setup/shared/genesis-hash) \
+              --genesisValidators {size(members) * 8} --startValidators $VALIDATORS --params.SECONDS_PER_SLOT 2 \
+              --params.ALTAIR_FORK_EPOCH 0 --params.BELLATRIX_FORK_EPOCH 0 --params.CAPELLA_FORK_EPOCH 0 \
+              --params.TERMINAL_TOTAL_DIFFICULTY 0 --discv5 false --subscribeAllSubnets --chain.blsVerifyAllMainThread \
+              --execution.urls http://127.0.0.1:8551 --rest.address 0.0.0.0 --rest.namespace '*' --logFileLevel info
+        cpu: 0.15
+        cpuLimit: 1
+        env: {PEERS: "{members.filter(m, m.ordinal != ordinal).map(m, m.host).join(' ')}", VALIDATORS: "{int(ordinal) * 8}..{int(ordinal) * 8 + 7}"}
+        files:
+          /peers.sh: |
+            #!/bin/sh
+            # Keeps Lodestar connected to the hosts in $PEERS. It has no static peers, and gets a new peer ID at each start.
+            get() { timeout 2 wget -qO- "http://$1:9596/eth/v1/$2"; }
+            post() {
+              timeout 2 wget -qO /dev/null --header 'content-type: application/json' --post-data '{}' "http://127.0.0.1:9596/eth/v1/$1"
+            }
+            # Lodestar asks for a peer's head only every five minutes, so a node that is behind and not syncing must reconnect.
+            is_stalled() {
+              get 127.0.0.1 node/syncing | grep -q '"is_syncing":true' &&
+                get 127.0.0.1 lodestar/sync-chains-debug-state | grep -q '"data":\[\]'
+            }
+
+            # The parent process is Lodestar.
+            while sleep 2 && kill -0 $PPID; do
+              for host in $PEERS; do
+                id=$(get "$host" node/identity | cut -d '"' -f 6)
+                [ -n "$id" ] || continue
+                if is_stalled; then post "lodestar/disconnect_peer?peerId=$id"; fi
+                post "lodestar/connect_peer?peerId=$id&multiaddr=/dns4/$host/tcp/9000"
+              done
+            done
+        image: {npm: [node@18.20.8, "@chainsafe/lodestar@1.5.1"]}
+        memory: 536870912
+        ports: {beacon: 9596, libp2p: 9000}
+        readOnlyRootFilesystem: true
+        volume: {path: /data}
+    cpu: 0.1
+    cpuLimit: 1
+    env: {}
+    files:
+      /setup.sh: |
+        #!/bin/sh
+        # Writes the genesis of the execution layer and the list of its peers to /setup/shared, and keys to /setup/<ordinal>.
+        # Each consensus client derives the beacon genesis from the start time and from the hash that is stored here.
+        set -eu
+        geth() { command geth --verbosity 1 --cache 16 "$@"; }
+        # Starts geth without peers, which creates a node key, and prints the value of an expression.
+        ask() {
+          geth --datadir /tmp/chain --networkid 1337 --nodiscover --nat none --maxpeers 0 --port 0 --ipcdisable \
+            --exec "console.log($1)" console | head -n 1
+        }
+
+        # The private keys 1, 2, 3, ... are public test keys; connectors/ethereum.ts sends from their accounts.
+        count=0 balances=
+        for host in $ORRERY_MEMBERS; do
+          count=$((count + 1))
+          printf %064x $count >/tmp/key
+          address=$(geth account import --datadir /tmp/senders --lightkdf --password /dev/null /tmp/key | grep -oE '[0-9a-f]{40}')
+          balances="$balances,\"$address\": {\"balance\": \"1000000000000000000000000\"}"
+        done
+        cat >/setup/shared/genesis.json <<END
+        {"difficulty": "0", "gasLimit": "30000000", "alloc": {${balances#,}}, "config": {
+          "chainId": 1337, "homesteadBlock": 0, "eip150Block": 0, "eip155Block": 0, "eip158Block": 0, "eip170Block": 0,
+          "byzantiumBlock": 0, "constantinopleBlock": 0, "petersburgBlock": 0, "istanbulBlock": 0, "berlinBlock": 0,
+          "londonBlock": 0, "terminalTotalDifficulty": 0, "shanghaiTime": 0}}
+        END
+        geth init --datadir /tmp/chain /setup/shared/genesis.json
+
+        ordinal=0 peers=
+        for host in $ORRERY_MEMBERS; do
+          enode=$(ask admin.nodeInfo.enode)
+          mv /tmp/chain/geth/nodekey /tmp/chain/geth/jwtsecret /setup/$ordinal/
+          peers="$peers,\"${enode%@*}@$host:30303\""
+          ordinal=$((ordinal + 1))
+        done
+        printf '[Node.P2P]\nStaticNodes = [%s]\n' "${peers#,}" >/setup/shared/peers.toml
+        ask 'eth.getBlock(0).hash' >/setup/shared/genesis-hash
+    groups: {}
+    image: {go: github.com/ethereum/go-ethereum/cmd/geth@v1.17.11, pull: ethereum/client-go:v1.17.11}
+    init: [{command: [geth, --cache=16, init, --datadir=/data/geth, /setup/shared/genesis.json]}]
+    memory: 536870912
+    nodeSelectorTerms: []
+    operations: {send: {call: send, headers: {}, transaction: body}}
+    ports: {p2p: 30303, rpc: 8545}
+    readOnlyRootFilesystem: true
+    replicas: 4
+    setup: {command: [sh, /setup.sh], startsIn: 75000}
+    system: custom
+    volume: {path: /data, storage: 1073741824}
+  objectives: [{kind: count, max: 0, metric: lost_transactions}]
+  observe: {goose: false, grafana: false, prometheus: false, retention: 86400000, storage: 2147483648}
+  schema: orrery/v1
+  seed: 1
+  workload:
+    arrival: {process: uniform, rate: 5}
+    operations: {send: 1}
+    parameters: {distribution: uniform, keys: 100, valueSize: 32}
+    phases: {cooldown: 2000, measure: 90000, warmup: 5000}
+    timeout: 5000
+    workers: 1
+graph:
+  - {pulumi:pulumi:Stack$pulumi:providers:kubernetes::cluster: {}}
+  - {pulumi:pulumi:Stack$orrery:components:Simulation::simulation: {}}
+  - orrery:components:Simulation$kubernetes:core/v1:Namespace::simulation-namespace:
+      metadata:
+        labels:
+          owner: simulation ethereum ethereum
+          pod-security.kubernetes.io/enforce: restricted
+          pod-security.kubernetes.io/enforce-version: latest
+        name: orrery-ethereum
+  - orrery:components:Simulation$kubernetes:networking.k8s.io/v1:NetworkPolicy::simulation-deny-all:
+      metadata: {labels: {owner: simulation ethereum ethereum}, namespace: orrery-ethereum}
+      spec: {podSelector: {}, policyTypes: [Ingress, Egress]}
+  - orrery:components:Simulation$kubernetes:core/v1:ConfigMap::simulation-stored-data:
+      data: {name: ethereum, network.system: custom, network.volume.storage: 1Gi, storageClass: standard}
+      metadata: {labels: {owner: simulation ethereum ethereum}, name: stored-data, namespace: orrery-ethereum}
+  - {orrery:components:Simulation$orrery:observability:Observability::observability: {}}
+  - {orrery:components:Simulation$orrery:custom:CustomNetwork::network: {}}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-member-files:
+      data:
+        consensus-file-0: |
+          #!/bin/sh
+          # Keeps Lodestar connected to the hosts in $PEERS. It has no static peers, and gets a new peer ID at each start.
+          get() { timeout 2 wget -qO- "http://$1:9596/eth/v1/$2"; }
+          post() {
+            timeout 2 wget -qO /dev/null --header 'content-type: application/json' --post-data '{}' "http://127.0.0.1:9596/eth/v1/$1"
+          }
+          # Lodestar asks for a peer's head only every five minutes, so a node that is behind and not syncing must reconnect.
+          is_stalled() {
+            get 127.0.0.1 node/syncing | grep -q '"is_syncing":true' &&
+              get 127.0.0.1 lodestar/sync-chains-debug-state | grep -q '"data":\[\]'
+          }
+
+          # The parent process is Lodestar.
+          while sleep 2 && kill -0 $PPID; do
+            for host in $PEERS; do
+              id=$(get "$host" node/identity | cut -d '"' -f 6)
+              [ -n "$id" ] || continue
+              if is_stalled; then post "lodestar/disconnect_peer?peerId=$id"; fi
+              post "lodestar/connect_peer?peerId=$id&multiaddr=/dns4/$host/tcp/9000"
+            done
+          done
+        file-0: |
+          #!/bin/sh
+          # Writes the genesis of the execution layer and the list of its peers to /setup/shared, and keys to /setup/<ordinal>.
+          # Each consensus client derives the beacon genesis from the start time and from the hash that is stored here.
+          set -eu
+          geth() { command geth --verbosity 1 --cache 16 "$@"; }
+          # Starts geth without peers, which creates a node key, and prints the value of an expression.
+          ask() {
+            geth --datadir /tmp/chain --networkid 1337 --nodiscover --nat none --maxpeers 0 --port 0 --ipcdisable \
+              --exec "console.log($1)" console | head -n 1
+          }
+
+          # The private keys 1, 2, 3, ... are public test keys; connectors/ethereum.ts sends from their accounts.
+          count=0 balances=
+          for host in $ORRERY_MEMBERS; do
+            count=$((count + 1))
+            printf %064x $count >/tmp/key
+            address=$(geth account import --datadir /tmp/senders --lightkdf --password /dev/null /tmp/key | grep -oE '[0-9a-f]{40}')
+            balances="$balances,\"$address\": {\"balance\": \"1000000000000000000000000\"}"
+          done
+          cat >/setup/shared/genesis.json <<END
+          {"difficulty": "0", "gasLimit": "30000000", "alloc": {${balances#,}}, "config": {
+            "chainId": 1337, "homesteadBlock": 0, "eip150Block": 0, "eip155Block": 0, "eip158Block": 0, "eip170Block": 0,
+            "byzantiumBlock": 0, "constantinopleBlock": 0, "petersburgBlock": 0, "istanbulBlock": 0, "berlinBlock": 0,
+            "londonBlock": 0, "terminalTotalDifficulty": 0, "shanghaiTime": 0}}
+          END
+          geth init --datadir /tmp/chain /setup/shared/genesis.json
+
+          ordinal=0 peers=
+          for host in $ORRERY_MEMBERS; do
+            enode=$(ask admin.nodeInfo.enode)
+            mv /tmp/chain/geth/nodekey /tmp/chain/geth/jwtsecret /setup/$ordinal/
+            peers="$peers,\"${enode%@*}@$host:30303\""
+            ordinal=$((ordinal + 1))
+          done
+          printf '[Node.P2P]\nStaticNodes = [%s]\n' "${peers#,}" >/setup/shared/peers.toml
+          ask 'eth.getBlock(0).hash' >/setup/shared/genesis-hash
+      metadata: {labels: {orrery.dev/group: member, owner: network ethereum custom}, name: member-files, namespace: orrery-ethereum}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:ServiceAccount::network-setup-account: {automountServiceAccountToken: false, metadata: {labels: {owner: setup ethereum setup}, name: setup, namespace: orrery-ethereum}}
+  - orrery:custom:CustomNetwork$kubernetes:rbac.authorization.k8s.io/v1:Role::network-setup-role:
+      metadata: {labels: {owner: setup ethereum setup}, name: setup, namespace: orrery-ethereum}
+      rules:
+        - apiGroups: [""]
+          resourceNames: [setup-0, setup-1, setup-2, setup-3, setup-4, setup-5, setup-6, setup-7, setup-start-time]
+          resources: [secrets]
+          verbs: [get, create, patch]
+        - {apiGroups: [""], resourceNames: [stored-setup], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [pods], verbs: [list]}
+  - orrery:custom:CustomNetwork$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::network-setup-binding:
+      metadata: {labels: {owner: setup ethereum setup}, name: setup, namespace: orrery-ethereum}
+      roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: setup}
+      subjects: [{kind: ServiceAccount, name: setup, namespace: orrery-ethereum}]
+  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-setup-traffic:
+      metadata: {labels: {owner: setup ethereum setup}, namespace: orrery-ethereum}
+      spec:
+        egress:
+          - {ports: [{port: 443, protocol: TCP}, {port: 6443, protocol: TCP}], to: [{ipBlock: {cidr: 198.19.128.0/17}}]}
+          - {ports: [{port: 443, protocol: TCP}], to: [{ipBlock: {cidr: 198.19.0.0/17}}]}
+        ingress: []
+        podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: setup}}
+        policyTypes: [Ingress, Egress]
+  - orrery:custom:CustomNetwork$kubernetes:batch/v1:Job::network-setup:
+      metadata: {annotations: {pulumi.com/replaceUnready: "true"}, labels: {owner: setup ethereum setup}, name: setup, namespace: orrery-ethereum}
+      spec:
+        backoffLimit: 0
+        template:
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: setup ethereum setup}
+          spec:
+            automountServiceAccountToken: false
+            containers:
+              - args:
+                  - workloads/setup/main.ts
+                  - store
+                  - '{"namespace":"orrery-ethereum","members":4,"inputs":"{\"network.files./setup.sh\":\"sha256:0cfe9e20fdbef8f9\",\"network.replicas\":\"4\",\"network.setup.command\":\"sha256:d7fb9666d3fad0ce\",\"network.setup.startsIn\":\"75s\"}"}'
+                image: orrery.dev/driver:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: orrery-store
+                resources: {limits: {cpu: "1", memory: 384Mi}, requests: {cpu: 10m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                terminationMessagePolicy: FallbackToLogsOnError
+                volumeMounts:
+                  - {mountPath: /setup, name: setup, readOnly: true}
+                  - {mountPath: /var/run/secrets/kubernetes.io/serviceaccount, name: token, readOnly: true}
+            enableServiceLinks: false
+            initContainers:
+              - command: [/bin/busybox, mkdir, -p, /setup/shared, /setup/0, /setup/1, /setup/2, /setup/3]
+                image: orrery.dev/shell:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: folders
+                resources: {limits: {cpu: "1", memory: 16Mi}, requests: {cpu: 10m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts: [{mountPath: /setup, name: setup}]
+              - args: [workloads/setup/main.ts, clock, '{"namespace":"orrery-ethereum","startsInSeconds":75,"file":"/tmp/.orrery-start-time"}']
+                image: orrery.dev/driver:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: orrery-clock
+                resources: {limits: {cpu: "1", memory: 384Mi}, requests: {cpu: 10m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                terminationMessagePolicy: FallbackToLogsOnError
+                volumeMounts: [{mountPath: /tmp, name: tmp}, {mountPath: /var/run/secrets/kubernetes.io/serviceaccount, name: token, readOnly: true}]
+              - command:
+                  - /bin/busybox
+                  - sh
+                  - -c
+                  - |-
+                    [ -f "$0" ] || exit 0
+                    read -r chosen < "$0"
+                    [ "$chosen" = "$ORRERY_START_TIME" ] || { echo "the node has not received the new start time yet" >&2; exit 1; }
+                  - /tmp/.orrery-start-time
+                envFrom: [{secretRef: {name: setup-start-time}}]
+                image: orrery.dev/shell:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: orrery-verify-clock
+                resources: {limits: {cpu: "1", memory: 16Mi}, requests: {cpu: 10m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts: [{mountPath: /tmp, name: tmp}]
+              - command: [sh, /setup.sh]
+                env:
+                  - name: ORRERY_MEMBERS
+                    value: member-0.member.orrery-ethereum.svc.cluster.local member-1.member.orrery-ethereum.svc.cluster.local member-2.member.orrery-ethereum.svc.cluster.local member-3.member.orrery-ethereum.svc.cluster.local
+                  - {name: ORRERY_TWINS, value: ""}
+                  - {name: ORRERY_WEIGHTS, value: 1 1 1 1}
+                envFrom: [{secretRef: {name: setup-start-time}}]
+                image: orrery.dev/custom__geth-c4f12e75:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: setup
+                resources: {limits: {cpu: "1", memory: 512Mi}, requests: {cpu: 10m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                terminationMessagePolicy: FallbackToLogsOnError
+                volumeMounts:
+                  - {mountPath: /tmp, name: tmp}
+                  - {mountPath: /data, name: data}
+                  - {mountPath: /setup.sh, name: files, readOnly: true, subPath: file-0}
+                  - {mountPath: /setup, name: setup}
+            restartPolicy: Never
+            securityContext:
+              fsGroup: 65532
+              fsGroupChangePolicy: OnRootMismatch
+              runAsGroup: 65532
+              runAsNonRoot: true
+              runAsUser: 65532
+              seccompProfile: {type: RuntimeDefault}
+            serviceAccountName: setup
+            terminationGracePeriodSeconds: 1
+            volumes:
+              - {emptyDir: {}, name: tmp}
+              - configMap:
+                  items: [{key: file-0, mode: 365, path: file-0}, {key: consensus-file-0, mode: 365, path: consensus-file-0}]
+                  name: member-files
+                name: files
+              - {emptyDir: {}, name: data}
+              - {emptyDir: {}, name: setup}
+              - name: token
+                projected: {sources: [{serviceAccountToken: {path: token}}, {configMap: {items: [{key: ca.crt, path: ca.crt}], name: kube-root-ca.crt}}]}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-setup-record:
+      data:
+        stored-setup: '{"network.files./setup.sh":"sha256:0cfe9e20fdbef8f9","network.replicas":"4","network.setup.command":"sha256:d7fb9666d3fad0ce","network.setup.startsIn":"75s"}'
+      metadata: {labels: {owner: setup ethereum setup}, name: stored-setup, namespace: orrery-ethereum}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:Service::network-member-service:
+      metadata:
+        annotations: {pulumi.com/skipAwait: "true"}
+        labels: {orrery.dev/group: member, owner: network ethereum custom}
+        name: member
+        namespace: orrery-ethereum
+      spec:
+        clusterIP: None
+        ports: [{name: rpc, port: 8545}, {name: p2p, port: 30303}, {name: beacon, port: 9596}, {name: libp2p, port: 9000}]
+        publishNotReadyAddresses: true
+        selector: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom, orrery.dev/group: member}
+  - orrery:custom:CustomNetwork$kubernetes:apps/v1:StatefulSet::network-member:
+      metadata:
+        annotations: {pulumi.com/waitFor: "jsonpath={$[?@.readyReplicas == $.spec.replicas && @.updatedReplicas == $.spec.replicas]}"}
+        labels: {orrery.dev/group: member, owner: network ethereum custom}
+        name: member
+        namespace: orrery-ethereum
+      spec:
+        podManagementPolicy: Parallel
+        replicas: 4
+        selector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom, orrery.dev/group: member}}
+        serviceName: member
+        template:
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true", orrery.dev/configuration: feb352f01a6a}
+            labels: {orrery.dev/group: member, owner: network ethereum custom}
+          spec:
+            automountServiceAccountToken: false
+            containers:
+              - command:
+                  - geth
+                  - --datadir=/data/geth
+                  - --networkid=1337
+                  - --syncmode=full
+                  - --cache=64
+                  - --ipcdisable
+                  - --config=/setup/shared/peers.toml
+                  - --nodekey=/setup/member/nodekey
+                  - --nodiscover
+                  - --nat=none
+                  - --authrpc.jwtsecret=/setup/member/jwtsecret
+                  - --http
+                  - --http.addr=0.0.0.0
+                  - --http.vhosts=*
+                  - --http.api=eth
+                env:
+                  - {name: ORRERY_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                  - {name: ORRERY_ORDINAL, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
+                  - {name: ORRERY_HOST, value: $(ORRERY_POD).member.orrery-ethereum.svc.cluster.local}
+                envFrom: [{secretRef: {name: setup-start-time}}]
+                image: orrery.dev/custom__geth-c4f12e75:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: execution
+                ports: [{containerPort: 8545, name: rpc}, {containerPort: 30303, name: p2p}]
+                readinessProbe: {periodSeconds: 1, tcpSocket: {port: 8545}, timeoutSeconds: 2}
+                resources: {limits: {cpu: 1000m, memory: 512Mi}, requests: {cpu: 100m, memory: 512Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts:
+                  - {mountPath: /tmp, name: tmp}
+                  - {mountPath: /data, name: data}
+                  - {mountPath: /setup.sh, name: files, readOnly: true, subPath: file-0}
+                  - {mountPath: /setup, name: setup, readOnly: true}
+              - command:
+                  - sh
+                  - -c
+                  - |-
+                    case $$ORRERY_ORDINAL in
+                    0) export VALIDATORS='0..7'; export PEERS='member-1.member.orrery-ethereum.svc.cluster.local member-2.member.orrery-ethereum.svc.cluster.local member-3.member.orrery-ethereum.svc.cluster.local'; ;;
+                    1) export VALIDATORS='8..15'; export PEERS='member-0.member.orrery-ethereum.svc.cluster.local member-2.member.orrery-ethereum.svc.cluster.local member-3.member.orrery-ethereum.svc.cluster.local'; ;;
+                    2) export VALIDATORS='16..23'; export PEERS='member-0.member.orrery-ethereum.svc.cluster.local member-1.member.orrery-ethereum.svc.cluster.local member-3.member.orrery-ethereum.svc.cluster.local'; ;;
+                    3) export VALIDATORS='24..31'; export PEERS='member-0.member.orrery-ethereum.svc.cluster.local member-1.member.orrery-ethereum.svc.cluster.local member-2.member.orrery-ethereum.svc.cluster.local'; ;;
+                    *) echo "the experiment does not have this pod" >&2; exit 1;;
+                    esac
+                    exec 'sh' '-c' 'sh /peers.sh &
+                    cd /tmp && exec lodestar dev --dataDir /data/lodestar --jwt-secret /setup/member/jwtsecret \
+                      --genesisTime $$ORRERY_START_TIME --genesisEth1Hash ''$$(cat /setup/shared/genesis-hash)'' \
+                      --genesisValidators 32 --startValidators $$VALIDATORS --params.SECONDS_PER_SLOT 2 \
+                      --params.ALTAIR_FORK_EPOCH 0 --params.BELLATRIX_FORK_EPOCH 0 --params.CAPELLA_FORK_EPOCH 0 \
+                      --params.TERMINAL_TOTAL_DIFFICULTY 0 --discv5 false --subscribeAllSubnets --chain.blsVerifyAllMainThread \
+                      --execution.urls http://127.0.0.1:8551 --rest.address 0.0.0.0 --rest.namespace '\''*'\'' --logFileLevel info
+                    '
+                env:
+                  - {name: ORRERY_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                  - {name: ORRERY_ORDINAL, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
+                  - {name: ORRERY_HOST, value: $(ORRERY_POD).member.orrery-ethereum.svc.cluster.local}
+                envFrom: [{secretRef: {name: setup-start-time}}]
+                image: orrery.dev/custom__lodestar-1ca436df:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: consensus
+                ports: [{containerPort: 9596, name: beacon}, {containerPort: 9000, name: libp2p}]
+                readinessProbe: {periodSeconds: 1, tcpSocket: {port: 9596}, timeoutSeconds: 2}
+                resources: {limits: {cpu: 1000m, memory: 512Mi}, requests: {cpu: 150m, memory: 512Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts:
+                  - {mountPath: /tmp, name: tmp}
+                  - {mountPath: /data, name: data}
+                  - {mountPath: /peers.sh, name: files, readOnly: true, subPath: consensus-file-0}
+                  - {mountPath: /setup, name: setup, readOnly: true}
+              - command: [/bin/busybox, sleep, infinity]
+                image: orrery.dev/shell:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: shell
+                resources: {limits: {cpu: 500m, memory: 16Mi}, requests: {cpu: 1m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+            enableServiceLinks: false
+            initContainers:
+              - args:
+                  - workloads/setup/main.ts
+                  - start
+                  - '{"services":{"member.orrery-ethereum.svc.cluster.local":4},"startedFile":"/run/orrery/started/started","setup":{"archive":"/run/orrery/archive","ordinal":"$(ORRERY_ORDINAL)"}}'
+                env: [{name: ORRERY_ORDINAL, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}]
+                image: orrery.dev/driver:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: orrery-start
+                resources: {limits: {cpu: "1", memory: 384Mi}, requests: {cpu: 10m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                terminationMessagePolicy: FallbackToLogsOnError
+                volumeMounts:
+                  - {mountPath: /run/orrery/archive, name: archive, readOnly: true}
+                  - {mountPath: /run/orrery/started, name: started, readOnly: true}
+                  - {mountPath: /setup, name: setup}
+              - command: [geth, --cache=16, init, --datadir=/data/geth, /setup/shared/genesis.json]
+                env:
+                  - {name: ORRERY_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                  - {name: ORRERY_ORDINAL, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
+                  - {name: ORRERY_HOST, value: $(ORRERY_POD).member.orrery-ethereum.svc.cluster.local}
+                envFrom: [{secretRef: {name: setup-start-time}}]
+                image: orrery.dev/custom__geth-c4f12e75:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: init-0
+                resources: {limits: {cpu: 1000m, memory: 512Mi}, requests: {cpu: 100m, memory: 512Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts:
+                  - {mountPath: /tmp, name: tmp}
+                  - {mountPath: /data, name: data}
+                  - {mountPath: /setup.sh, name: files, readOnly: true, subPath: file-0}
+                  - {mountPath: /setup, name: setup, readOnly: true}
+            securityContext:
+              fsGroup: 65532
+              fsGroupChangePolicy: OnRootMismatch
+              runAsGroup: 65532
+              runAsNonRoot: true
+              runAsUser: 65532
+              seccompProfile: {type: RuntimeDefault}
+            shareProcessNamespace: true
+            topologySpreadConstraints:
+              - labelSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom, orrery.dev/group: member}}
+                maxSkew: 1
+                topologyKey: kubernetes.io/hostname
+                whenUnsatisfiable: ScheduleAnyway
+            volumes:
+              - {emptyDir: {}, name: tmp}
+              - configMap:
+                  items: [{key: file-0, mode: 365, path: file-0}, {key: consensus-file-0, mode: 365, path: consensus-file-0}]
+                  name: member-files
+                name: files
+              - {configMap: {name: members-started, optional: true}, name: started}
+              - name: archive
+                projected:
+                  sources:
+                    - {secret: {name: setup-0}}
+                    - {secret: {name: setup-1}}
+                    - {secret: {name: setup-2}}
+                    - {secret: {name: setup-3}}
+                    - {secret: {name: setup-4}}
+                    - {secret: {name: setup-5}}
+                    - {secret: {name: setup-6}}
+                    - {secret: {name: setup-7}}
+              - {emptyDir: {}, name: setup}
+        volumeClaimTemplates:
+          - metadata: {name: data}
+            spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, storageClassName: standard}
+  - orrery:custom:CustomNetwork$kubernetes:policy/v1:PodDisruptionBudget::network-member-budget:
+      metadata: {labels: {orrery.dev/group: member, owner: network ethereum custom}, name: member, namespace: orrery-ethereum}
+      spec:
+        maxUnavailable: 1
+        selector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom, orrery.dev/group: member}}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-started: {data: {started: ""}, metadata: {labels: {owner: network ethereum custom}, name: members-started, namespace: orrery-ethereum}}
+  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-traffic:
+      metadata: {labels: {owner: network ethereum custom}, namespace: orrery-ethereum}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - ports: [{port: 8545, protocol: TCP}, {port: 30303, protocol: TCP}, {port: 9596, protocol: TCP}, {port: 9000, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}}]
+        ingress:
+          - from:
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: driver}}}
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: conductor}}}
+              - {ipBlock: {cidr: 198.19.128.0/17}}
+            ports: [{port: 8545, protocol: TCP}, {port: 30303, protocol: TCP}, {port: 9596, protocol: TCP}, {port: 9000, protocol: TCP}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}
+        policyTypes: [Ingress, Egress]
+  - orrery:custom:CustomNetwork$kubernetes:batch/v1:Job::network-start-time:
+      metadata:
+        annotations: {pulumi.com/replaceUnready: "true"}
+        labels: {owner: setup ethereum setup}
+        name: start-time
+        namespace: orrery-ethereum
+      spec:
+        backoffLimit: 0
+        template:
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true", orrery.dev/timeout-seconds: "375"}
+            labels: {owner: setup ethereum setup}
+          spec:
+            automountServiceAccountToken: false
+            containers:
+              - args: [workloads/setup/main.ts, await, '{"namespace":"orrery-ethereum","startsInSeconds":75,"sets":{"member":4}}']
+                envFrom: [{secretRef: {name: setup-start-time}}]
+                image: orrery.dev/driver:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: orrery-await
+                resources: {limits: {cpu: "1", memory: 384Mi}, requests: {cpu: 10m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                terminationMessagePolicy: FallbackToLogsOnError
+                volumeMounts: [{mountPath: /var/run/secrets/kubernetes.io/serviceaccount, name: token, readOnly: true}]
+            enableServiceLinks: false
+            restartPolicy: Never
+            securityContext:
+              fsGroup: 65532
+              fsGroupChangePolicy: OnRootMismatch
+              runAsGroup: 65532
+              runAsNonRoot: true
+              runAsUser: 65532
+              seccompProfile: {type: RuntimeDefault}
+            serviceAccountName: setup
+            terminationGracePeriodSeconds: 1
+            volumes:
+              - name: token
+                projected: {sources: [{serviceAccountToken: {path: token}}, {configMap: {items: [{key: ca.crt, path: ca.crt}], name: kube-root-ca.crt}}]}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-start-time-record: {data: {start-time: met}, metadata: {labels: {owner: setup ethereum setup}, name: start-time, namespace: orrery-ethereum}}
+  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-after-start-traffic:
+      metadata: {labels: {owner: after-start ethereum after-start}, namespace: orrery-ethereum}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - {to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}}]}
+        ingress: []
+        podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: after-start}}
+        policyTypes: [Ingress, Egress]
+  - orrery:custom:CustomNetwork$kubernetes:networking.k8s.io/v1:NetworkPolicy::network-from-after-start:
+      metadata: {labels: {owner: network ethereum custom}, namespace: orrery-ethereum}
+      spec:
+        egress: []
+        ingress: [{from: [{podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: after-start}}}]}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}
+        policyTypes: [Ingress, Egress]
+  - orrery:custom:CustomNetwork$kubernetes:batch/v1:Job::network-after-start:
+      metadata:
+        annotations: {pulumi.com/replaceUnready: "true"}
+        labels: {owner: after-start ethereum after-start}
+        name: after-start
+        namespace: orrery-ethereum
+      spec:
+        backoffLimit: 0
+        template:
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true", orrery.dev/timeout-seconds: "300"}
+            labels: {owner: after-start ethereum after-start}
+          spec:
+            automountServiceAccountToken: false
+            containers:
+              - command:
+                  - sh
+                  - -c
+                  - until wget -qO- http://member-0.member.orrery-ethereum.svc.cluster.local:9596/eth/v1/beacon/states/head/finality_checkpoints | grep -q 'finalized":."epoch":"[1-9]'; do sleep 2; done
+                env:
+                  - name: ORRERY_MEMBERS
+                    value: member-0.member.orrery-ethereum.svc.cluster.local member-1.member.orrery-ethereum.svc.cluster.local member-2.member.orrery-ethereum.svc.cluster.local member-3.member.orrery-ethereum.svc.cluster.local
+                  - {name: ORRERY_TWINS, value: ""}
+                  - {name: ORRERY_WEIGHTS, value: 1 1 1 1}
+                envFrom: [{secretRef: {name: setup-start-time}}]
+                image: orrery.dev/custom__geth-c4f12e75:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: after-start
+                resources: {limits: {cpu: "1", memory: 512Mi}, requests: {cpu: 10m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                terminationMessagePolicy: FallbackToLogsOnError
+                volumeMounts:
+                  - {mountPath: /tmp, name: tmp}
+                  - {mountPath: /data, name: data}
+                  - {mountPath: /setup.sh, name: files, readOnly: true, subPath: file-0}
+                  - {mountPath: /setup, name: setup, readOnly: true}
+            enableServiceLinks: false
+            initContainers:
+              - args:
+                  - workloads/setup/main.ts
+                  - start
+                  - '{"services":{"member.orrery-ethereum.svc.cluster.local":4},"startedFile":"/run/orrery/started/started","setup":{"archive":"/run/orrery/archive"}}'
+                env: [{name: ORRERY_ORDINAL, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}]
+                image: orrery.dev/driver:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: orrery-start
+                resources: {limits: {cpu: "1", memory: 384Mi}, requests: {cpu: 10m, memory: 8Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                terminationMessagePolicy: FallbackToLogsOnError
+                volumeMounts:
+                  - {mountPath: /run/orrery/archive, name: archive, readOnly: true}
+                  - {mountPath: /run/orrery/started, name: started, readOnly: true}
+                  - {mountPath: /setup, name: setup}
+            restartPolicy: Never
+            securityContext:
+              fsGroup: 65532
+              fsGroupChangePolicy: OnRootMismatch
+              runAsGroup: 65532
+              runAsNonRoot: true
+              runAsUser: 65532
+              seccompProfile: {type: RuntimeDefault}
+            terminationGracePeriodSeconds: 1
+            volumes:
+              - {emptyDir: {}, name: tmp}
+              - configMap:
+                  items: [{key: file-0, mode: 365, path: file-0}, {key: consensus-file-0, mode: 365, path: consensus-file-0}]
+                  name: member-files
+                name: files
+              - {configMap: {name: members-started, optional: true}, name: started}
+              - name: archive
+                projected:
+                  sources:
+                    - {secret: {name: setup-0}}
+                    - {secret: {name: setup-1}}
+                    - {secret: {name: setup-2}}
+                    - {secret: {name: setup-3}}
+                    - {secret: {name: setup-4}}
+                    - {secret: {name: setup-5}}
+                    - {secret: {name: setup-6}}
+                    - {secret: {name: setup-7}}
+              - {emptyDir: {}, name: setup}
+              - {emptyDir: {}, name: data}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-after-start-record:
+      data: {after-start: '{"network.afterStart.command":"sha256:311705ec858e1b42"}'}
+      metadata: {labels: {owner: after-start ethereum after-start}, name: after-start, namespace: orrery-ethereum}
+  - {orrery:components:Simulation$orrery:workload:Conductor::conductor: {}}
+  - orrery:workload:Conductor$kubernetes:core/v1:Secret::conductor-key:
+      (secret): [stringData]
+      metadata: {labels: {owner: conductor ethereum conductor}, name: conductor, namespace: orrery-ethereum}
+      stringData: {run-key: 58758a8da094398ae07ffbc052156588108cce3d8d87ee4e5e5fd86d40c91ce6}
+  - orrery:workload:Conductor$kubernetes:core/v1:ServiceAccount::conductor-account:
+      automountServiceAccountToken: false
+      metadata: {labels: {owner: conductor ethereum conductor}, name: conductor, namespace: orrery-ethereum}
+  - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:Role::conductor-role:
+      metadata: {labels: {owner: conductor ethereum conductor}, name: conductor, namespace: orrery-ethereum}
+      rules:
+        - {apiGroups: [""], resources: [pods], verbs: [get, list, watch, delete]}
+        - {apiGroups: [""], resources: [pods/exec], verbs: [create, get]}
+        - {apiGroups: [""], resources: [pods/resize], verbs: [patch]}
+        - {apiGroups: [""], resources: [configmaps], verbs: [get]}
+        - {apiGroups: [""], resources: [pods], verbs: [patch]}
+  - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
+      metadata: {labels: {owner: conductor ethereum conductor}, name: conductor, namespace: orrery-ethereum}
+      roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
+      subjects: [{kind: ServiceAccount, name: conductor, namespace: orrery-ethereum}]
+  - orrery:workload:Conductor$kubernetes:core/v1:PersistentVolumeClaim::conductor-results:
+      metadata: {labels: {owner: conductor ethereum conductor}, name: conductor-results, namespace: orrery-ethereum}
+      spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}, storageClassName: standard}
+  - orrery:workload:Conductor$kubernetes:core/v1:Service::conductor-service:
+      metadata:
+        annotations: {pulumi.com/skipAwait: "true"}
+        labels: {owner: conductor ethereum conductor}
+        name: conductor
+        namespace: orrery-ethereum
+      spec:
+        ports: [{name: http, port: 8070, targetPort: http}]
+        selector: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: conductor}
+  - orrery:workload:Conductor$kubernetes:networking.k8s.io/v1:NetworkPolicy::conductor-traffic:
+      metadata: {labels: {owner: conductor ethereum conductor}, namespace: orrery-ethereum}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - {ports: [{port: 443, protocol: TCP}, {port: 6443, protocol: TCP}], to: [{ipBlock: {cidr: 198.19.128.0/17}}]}
+          - {ports: [{port: 443, protocol: TCP}], to: [{ipBlock: {cidr: 198.19.0.0/17}}]}
+        ingress:
+          - from:
+              - {podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: driver}}}
+              - {ipBlock: {cidr: 198.19.128.0/17}}
+            ports: [{port: 8070, protocol: TCP}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: conductor}}
+        policyTypes: [Ingress, Egress]
+  - orrery:workload:Conductor$kubernetes:networking.k8s.io/v1:NetworkPolicy::conductor-to-network:
+      metadata: {labels: {owner: conductor ethereum conductor}, namespace: orrery-ethereum}
+      spec:
+        egress:
+          - ports: [{port: 8545, protocol: TCP}, {port: 30303, protocol: TCP}, {port: 9596, protocol: TCP}, {port: 9000, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}}]
+        ingress: []
+        podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: conductor}}
+        policyTypes: [Ingress, Egress]
+  - orrery:workload:Conductor$kubernetes:apps/v1:Deployment::conductor-deployment:
+      metadata: {labels: {owner: conductor ethereum conductor}, name: conductor, namespace: orrery-ethereum}
+      spec:
+        replicas: 1
+        selector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: conductor}}
+        strategy: {type: Recreate}
+        template:
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {owner: conductor ethereum conductor}
+          spec:
+            automountServiceAccountToken: true
+            containers:
+              - args: [workloads/conductor.ts]
+                env:
+                  - {name: ORRERY_DATA_DIR, value: /data}
+                  - {name: ORRERY_RUN_KEY_FILE, value: /run/orrery/conductor/run-key}
+                  - {name: ORRERY_NAMESPACE, value: orrery-ethereum}
+                  - {name: ORRERY_HTTP_PORT, value: "8070"}
+                  - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                  - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+                image: orrery.dev/driver:0123456789ab
+                imagePullPolicy: IfNotPresent
+                livenessProbe: {failureThreshold: 30, httpGet: {path: /healthz, port: http}, initialDelaySeconds: 10, periodSeconds: 10, timeoutSeconds: 5}
+                name: conductor
+                ports: [{containerPort: 8070, name: http}]
+                readinessProbe: {httpGet: {path: /readyz, port: http}, periodSeconds: 1, timeoutSeconds: 2}
+                resources: {limits: {cpu: 1000m, memory: 192Mi}, requests: {cpu: 50m, memory: 192Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts:
+                  - {mountPath: /data, name: results}
+                  - {mountPath: /run/orrery/conductor, name: key, readOnly: true}
+                  - {mountPath: /tmp, name: tmp}
+            enableServiceLinks: false
+            securityContext:
+              fsGroup: 65532
+              fsGroupChangePolicy: OnRootMismatch
+              runAsGroup: 65532
+              runAsNonRoot: true
+              runAsUser: 65532
+              seccompProfile: {type: RuntimeDefault}
+            serviceAccountName: conductor
+            terminationGracePeriodSeconds: 5
+            volumes:
+              - {name: results, persistentVolumeClaim: {claimName: conductor-results}}
+              - {name: key, secret: {defaultMode: 288, secretName: conductor}}
+              - {emptyDir: {}, name: tmp}
+  - {orrery:components:Simulation$orrery:workload:LinkAgents::link-agents: {}}
+  - orrery:workload:LinkAgents$kubernetes:core/v1:Namespace::link-agents-namespace:
+      metadata:
+        labels:
+          app.kubernetes.io/instance: ethereum
+          app.kubernetes.io/name: fault-agent
+          pod-security.kubernetes.io/enforce: privileged
+          pod-security.kubernetes.io/enforce-version: latest
+        name: orrery-ethereum-faults
+  - orrery:workload:LinkAgents$kubernetes:networking.k8s.io/v1:NetworkPolicy::link-agents-deny-all:
+      metadata: {labels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: fault-agent}, namespace: orrery-ethereum-faults}
+      spec: {podSelector: {}, policyTypes: [Ingress, Egress]}
+  - orrery:workload:LinkAgents$kubernetes:core/v1:Secret::link-agents-token:
+      (secret): [stringData]
+      metadata: {labels: {owner: fault-agent ethereum fault-agent}, name: fault-agent, namespace: orrery-ethereum-faults}
+      stringData: {token: c0179161020fff4754f887160679dd51f3993f114dd19b87be88adcfdc6bc67f}
+  - orrery:workload:LinkAgents$kubernetes:core/v1:Service::link-agents-service:
+      metadata:
+        annotations: {pulumi.com/skipAwait: "true"}
+        labels: {owner: fault-agent ethereum fault-agent}
+        name: fault-agent
+        namespace: orrery-ethereum-faults
+      spec:
+        clusterIP: None
+        ports: [{name: control, port: 8075}]
+        publishNotReadyAddresses: true
+        selector: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: fault-agent}
+  - orrery:workload:LinkAgents$kubernetes:networking.k8s.io/v1:NetworkPolicy::link-agents-traffic:
+      metadata: {labels: {owner: fault-agent ethereum fault-agent}, namespace: orrery-ethereum-faults}
+      spec:
+        egress: []
+        ingress:
+          - from:
+              - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: orrery-ethereum}}
+                podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: conductor}}
+            ports: [{port: 8075, protocol: TCP}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: fault-agent}}
+        policyTypes: [Ingress, Egress]
+  - orrery:workload:LinkAgents$kubernetes:apps/v1:DaemonSet::link-agents:
+      metadata:
+        annotations: {pulumi.com/skipAwait: "true"}
+        labels: {owner: fault-agent ethereum fault-agent}
+        name: fault-agent
+        namespace: orrery-ethereum-faults
+      spec:
+        selector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: fault-agent}}
+        template:
+          metadata: {labels: {owner: fault-agent ethereum fault-agent}}
+          spec:
+            automountServiceAccountToken: false
+            containers:
+              - args: [--port, "8075", --probe-port, "8076", --token-file, /run/orrery/token/token]
+                env: [{name: ORRERY_NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]
+                image: orrery.dev/fault-agent:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: fault-agent
+                ports: [{containerPort: 8075, name: control}]
+                readinessProbe: {periodSeconds: 1, tcpSocket: {port: control}}
+                resources: {limits: {cpu: 2000m, memory: 64Mi}, requests: {cpu: 100m, memory: 64Mi}}
+                securityContext:
+                  appArmorProfile: {type: Unconfined}
+                  capabilities: {add: [NET_ADMIN, SYS_ADMIN, SYS_PTRACE], drop: [ALL]}
+                  readOnlyRootFilesystem: true
+                  runAsUser: 0
+                volumeMounts: [{mountPath: /run/orrery/token, name: token, readOnly: true}]
+            enableServiceLinks: false
+            hostPID: true
+            securityContext: {seccompProfile: {type: RuntimeDefault}}
+            terminationGracePeriodSeconds: 5
+            tolerations: [{effect: NoSchedule, operator: Exists}]
+            volumes: [{name: token, secret: {defaultMode: 288, secretName: fault-agent}}]
+        updateStrategy: {rollingUpdate: {maxUnavailable: 100%}, type: RollingUpdate}
+  - orrery:workload:Conductor$kubernetes:networking.k8s.io/v1:NetworkPolicy::conductor-to-link-agents:
+      metadata: {labels: {owner: conductor ethereum conductor}, namespace: orrery-ethereum}
+      spec:
+        egress:
+          - ports: [{port: 8075, protocol: TCP}]
+            to:
+              - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: orrery-ethereum-faults}}
+                podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: fault-agent}}
+        ingress: []
+        podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: conductor}}
+        policyTypes: [Ingress, Egress]
+  - orrery:workload:LinkAgents$kubernetes:networking.k8s.io/v1:NetworkPolicy::link-agents-probes:
+      metadata: {labels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: fault-agent}, namespace: orrery-ethereum}
+      spec:
+        egress:
+          - ports: [{port: 8076, protocol: UDP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}}]
+        ingress:
+          - from: [{podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}}]
+            ports: [{port: 8076, protocol: UDP}]
+        podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}
+        policyTypes: [Ingress, Egress]
+  - {orrery:components:Simulation$orrery:workload:WorkloadRun::run: {}}
+  - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
+      data:
+        spec.json:
+          afterLoadMs: 195000
+          arrival: {kind: open, process: uniform, ratePerSecond: 5}
+          chain: {depth: 0, operations: [send], settleMs: 180000}
+          conductorUrl: http://conductor.orrery-ethereum.svc.cluster.local:8070
+          endpoints:
+            - {group: member, ordinal: 0, pod: member-0, url: http://member-0.member.orrery-ethereum.svc.cluster.local:8545}
+            - {group: member, ordinal: 1, pod: member-1, url: http://member-1.member.orrery-ethereum.svc.cluster.local:8545}
+            - {group: member, ordinal: 2, pod: member-2, url: http://member-2.member.orrery-ethereum.svc.cluster.local:8545}
+            - {group: member, ordinal: 3, pod: member-3, url: http://member-3.member.orrery-ethereum.svc.cluster.local:8545}
+          experiment: ethereum
+          faults:
+            - {atMs: 5000, container: execution, forMs: 4000, index: 0, kind: kill, target: {ordinals: [1]}}
+            - atMs: 40000
+              forMs: 16000
+              index: 1
+              kind: partition
+              links: {isolate: {ordinals: [3]}}
+              shape: {bitsPerSecond: null, cut: true, delayMs: 0, duplicate: 0, inOrder: false, jitterMs: 0, loss: 0, reorder: 0, reorderMs: 0}
+          linkAgents: {host: fault-agent.orrery-ethereum-faults.svc.cluster.local, port: 8075}
+          operations: {send: 1}
+          parameters:
+            chain:
+              block:
+                hash: json.result.hash
+                headers: {}
+                json: {id: 1, jsonrpc: "2.0", method: eth_getBlockByNumber, params: ["{height.hex()}", false]}
+                parent: json.result.parentHash
+                post: /
+                transactions: json.result.transactions
+              final:
+                headers: {}
+                height: json.result.number
+                json: {id: 1, jsonrpc: "2.0", method: eth_getBlockByNumber, params: [finalized, false]}
+                post: /
+              head: {headers: {}, height: json.result, json: {id: 1, jsonrpc: "2.0", method: eth_blockNumber}, post: /}
+            connector: // bundled
+            distribution: uniform
+            keys: 100
+            operations: {send: {call: send, headers: {}, transaction: body}}
+            ports: {beacon: 9596, libp2p: 9000, p2p: 30303, rpc: 8545}
+            valueSize: 32
+          phases: {cooldownMs: 2000, measureMs: 90000, warmupMs: 5000}
+          pods: {namespace: orrery-ethereum, selector: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}
+          run: sample
+          schema: orrery/run/v1
+          seed: 1
+          system: custom
+          timeoutMs: 5000
+          workers: 1
+      immutable: true
+      metadata: {labels: {orrery.dev/run-id: sample, owner: workload ethereum driver}, name: run-sample, namespace: orrery-ethereum}
+  - orrery:workload:WorkloadRun$kubernetes:core/v1:Secret::run-token:
+      (secret): [stringData]
+      immutable: true
+      metadata: {labels: {orrery.dev/run-id: sample, owner: workload ethereum driver}, name: run-sample-token, namespace: orrery-ethereum}
+      stringData: {token: d9f6972b26e8f03521e0d22f9d0e94cef5d9ae490579ed134bad9a351368af85}
+  - orrery:workload:WorkloadRun$kubernetes:networking.k8s.io/v1:NetworkPolicy::run-traffic:
+      metadata: {labels: {orrery.dev/run-id: sample, owner: workload ethereum driver}, namespace: orrery-ethereum}
+      spec:
+        egress:
+          - {ports: [{port: 53, protocol: UDP}, {port: 53, protocol: TCP}]}
+          - ports: [{port: 8545, protocol: TCP}, {port: 30303, protocol: TCP}, {port: 9596, protocol: TCP}, {port: 9000, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}}]
+          - ports: [{port: 8070, protocol: TCP}]
+            to: [{podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: conductor}}}]
+        ingress: []
+        podSelector: {matchLabels: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: driver}}
+        policyTypes: [Ingress, Egress]
+  - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
+      metadata: {labels: {orrery.dev/run-id: sample, owner: workload ethereum driver}, name: run-sample, namespace: orrery-ethereum}
+      spec:
+        activeDeadlineSeconds: 577
+        backoffLimit: 0
+        completionMode: Indexed
+        completions: 1
+        parallelism: 1
+        template:
+          metadata:
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true"}
+            labels: {orrery.dev/run-id: sample, owner: workload ethereum driver}
+          spec:
+            automountServiceAccountToken: false
+            containers:
+              - args: [workloads/driver.ts]
+                env:
+                  - {name: ORRERY_RUN_SPEC, value: /etc/orrery/spec.json}
+                  - {name: ORRERY_RUN_TOKEN_FILE, value: /run/orrery/token/token}
+                  - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+                  - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+                image: orrery.dev/driver:0123456789ab
+                imagePullPolicy: IfNotPresent
+                name: driver
+                resources: {limits: {cpu: 2000m, memory: 512Mi}, requests: {cpu: 200m, memory: 512Mi}}
+                securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, readOnlyRootFilesystem: true}
+                volumeMounts:
+                  - {mountPath: /etc/orrery, name: spec, readOnly: true}
+                  - {mountPath: /run/orrery/token, name: token, readOnly: true}
+                  - {mountPath: /tmp, name: tmp}
+            enableServiceLinks: false
+            restartPolicy: Never
+            securityContext:
+              fsGroup: 65532
+              fsGroupChangePolicy: OnRootMismatch
+              runAsGroup: 65532
+              runAsNonRoot: true
+              runAsUser: 65532
+              seccompProfile: {type: RuntimeDefault}
+            terminationGracePeriodSeconds: 30
+            volumes:
+              - {configMap: {name: run-sample}, name: spec}
+              - {name: token, secret: {defaultMode: 288, secretName: run-sample-token}}
+              - {emptyDir: {}, name: tmp}
