@@ -4,6 +4,9 @@ import type { FinalBlocks } from "./final-blocks.ts";
 import { type ChainFindings, type ChainRun, formatRunTime, podNameOf } from "./run.ts";
 import { faultReleaseTimes, never } from "./settle-period.ts";
 
+/** A gap is reported above this multiple of the usual interval. With finality by depth, long gaps occur by chance. */
+const unusualGapFactors = { usual: 3, byDepth: 5 };
+
 /**
  * Measures the block time and the longest gap between final blocks. A gap that extends past the measure phase is
  * counted in full.
@@ -36,7 +39,10 @@ export function measureBlockTimes(
     metrics.block_time = (last.atMs - first.atMs) / Math.max(1, last.height - first.height - empty.length);
   }
   if (longestMs === never) return [`the ${terms.chain} stopped at ${terms.finalHeight} ${finals.at(never)}`];
-  return longestMs > Math.max(5_000, 5 * median(gaps)) ? [`${terms.noProgress} for ${formatTenths(longestMs)}`] : [];
+  // If blocks become final in epochs, a halt can fill the measure phase, so the intervals around the phase count too.
+  const usualMs = Math.min(...[gaps, finals.intervalsMs].filter(({ length }) => length > 0).map(median));
+  const factor = run.settings.depth > 0 ? unusualGapFactors.byDepth : unusualGapFactors.usual;
+  return longestMs > Math.max(5_000, factor * usualMs) ? [`${terms.noProgress} for ${formatTenths(longestMs)}`] : [];
 }
 
 /**

@@ -27,10 +27,13 @@ export function chainSection(
   const honest = HeightTimeline.of(run.all.chain_heads);
   const twins = HeightTimeline.of(run.all.chain_twin_heads);
   const timelines = endpoints.map((one) => (isTwin(one) ? twins : honest)(one.ordinal));
+  const isFinalityDelayed = run.finals.steps.some(({ atMs }) => run.finals.at(atMs) < run.heads.at(atMs));
   const samples = Array.from({ length: chartPoints + 1 }, (_, index) => {
     const atMs = fromMs + ((toMs - fromMs) * index) / chartPoints;
     const memberSamples = timelines.map((timeline) => timeline.at(run.measureFromMs + atMs));
-    return { atMs, heights: memberSamples.map(({ state, head }) => (state === "silent" || head < 0 ? null : head)) };
+    const heights = memberSamples.map(({ state, head }) => (state === "silent" || head < 0 ? null : head));
+    const final = run.finals.at(run.measureFromMs + atMs);
+    return { atMs, heights, ...(isFinalityDelayed && final >= 0 && { final }) };
   });
   const proofs = violations.flatMap(({ proof }) => (proof === undefined ? [] : renderTable(proof)));
   return html`${chartFigure(heightsChart(samples, { ...run, spec: { ...run.spec, endpoints } }, summary, toMs))}

@@ -11,6 +11,8 @@ import { type RunEvents, type RunTimeline, timeAnnotations } from "./run-charts.
 export interface HeightSample {
   readonly atMs: number;
   readonly heights: readonly (number | null)[];
+  /** The highest final height of any member. Omitted if it is unknown, or if every block is final at once. */
+  readonly final?: number;
 }
 
 /**
@@ -54,6 +56,10 @@ export function heightsChart(
       points: samples.map(({ atMs, heights }) => [atMs / 1000, valueIn(heights)]),
     }),
   );
+  if (samples.some(({ final }) => final !== undefined)) {
+    const points = samples.map(({ atMs, final }) => [atMs / 1000, final ?? null] as const);
+    series.push({ name: "final", color: "var(--ink)", width: 1.5, dash: "dotted", points });
+  }
   const lowest = Math.min(...series.flatMap(({ points }) => points.flatMap(([, height]) => height ?? [])));
   const { keys = [], ...layer } = timeAnnotations(events, run, toMs);
   return {

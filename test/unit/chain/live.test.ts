@@ -15,6 +15,14 @@ const progress = {
 const chartOf = (samples: Parameters<typeof heightsChart>[0], members: number) =>
   heightsChart(samples, { spec: specOf(members, 0), measureFromMs: 0 }, { faults: [] }, 10_000);
 
+test("the chart has a line for the final height only if the samples have one", () => {
+  const sample = { atMs: 1_000, heights: [40, 40] };
+  expect(chartOf([sample], 2).series).toHaveLength(2);
+  const { series, y } = chartOf([{ ...sample, final: 16 }], 2);
+  expect(series.at(-1)).toMatchObject({ name: "final", points: [[1, 16]] });
+  expect(y.min).toBe(10);
+});
+
 test("the live page draws the heights that the first worker reports, also after the load", () => {
   const seconds = createTimeSeries();
   for (const [state, second, heights] of [
