@@ -1,4 +1,4 @@
-import { mkdtemp, rm, symlink } from "node:fs/promises";
+import { mkdtemp, readFile, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -51,6 +51,10 @@ describe.skipIf(!cluster.available)("the proof-of-stake example", () => {
     );
     expectVerdict(outcome, "pass");
     expect(outcome.summary.metrics.finality_gap).toBeGreaterThan(3 * epochMs);
+    const { experiment, run: id } = outcome.summary;
+    const report = await readFile(join(folder, "results", experiment, id, "report.html"), "utf8");
+    expect(report).toMatch(/no block became final for \d/i);
+    expect(report).toMatch(/a block became final [^<]+ after the last fault/);
     expect(chainStates(outcome)).toEqual(Array(6).fill("held"));
   });
 });
