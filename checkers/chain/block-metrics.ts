@@ -7,6 +7,12 @@ import { faultReleaseTimes, never } from "./settle-period.ts";
 /** A gap is reported above this multiple of the usual interval. With finality by depth, long gaps occur by chance. */
 const unusualGapFactors = { usual: 3, byDepth: 5 };
 
+/** Returns the median without the longest interval, which may be a halt, or infinity if no other interval exists. */
+function usualInterval(intervalsMs: readonly number[]): number {
+  const others = intervalsMs.toSorted((one, other) => one - other).slice(0, -1);
+  return others.length === 0 ? never : median(others);
+}
+
 /**
  * Measures the block time and the longest gap between final blocks. A gap that extends past the measure phase is
  * counted in full.
@@ -40,7 +46,7 @@ export function measureBlockTimes(
   }
   if (longestMs === never) return [`the ${terms.chain} stopped at ${terms.finalHeight} ${finals.at(never)}`];
   // If blocks become final in epochs, a halt can fill the measure phase, so the intervals around the phase count too.
-  const usualMs = Math.min(...[gaps, finals.intervalsMs].filter(({ length }) => length > 0).map(median));
+  const usualMs = Math.min(usualInterval(gaps), usualInterval(finals.intervalsMs));
   const factor = run.settings.depth > 0 ? unusualGapFactors.byDepth : unusualGapFactors.usual;
   return longestMs > Math.max(5_000, factor * usualMs) ? [`${terms.noProgress} for ${formatTenths(longestMs)}`] : [];
 }

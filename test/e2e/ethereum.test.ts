@@ -53,8 +53,10 @@ describe.skipIf(!cluster.available)("the proof-of-stake example", () => {
     expect(outcome.summary.metrics.finality_gap).toBeGreaterThan(3 * epochMs);
     const { experiment, run: id } = outcome.summary;
     const report = await readFile(join(folder, "results", experiment, id, "report.html"), "utf8");
-    expect(report).toMatch(/no block became final for \d/i);
-    expect(report).toMatch(/a block became final [^<]+ after the last fault/);
+    expect(report.match(/[^>]*block became final[^<]*/gi)).toEqual([
+      expect.stringMatching(/^a block became final .+ after the last fault/),
+      expect.stringMatching(/no block became final for \d/),
+    ]);
     expect(chainStates(outcome)).toEqual(Array(6).fill("held"));
   });
 });

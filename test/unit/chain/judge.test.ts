@@ -84,7 +84,7 @@ describe("metrics", () => {
   });
 
   test("a halt that fills most of the measure phase is stated, if blocks become final at long intervals", async () => {
-    const stepsMs = [-1_500, 1_000, 14_000, 16_500, 19_000, 21_500, 24_000];
+    const stepsMs = [1_000, 14_000, 16_500];
     const heightAt = (ms: number) => 5 + stepsMs.filter((atMs) => atMs <= ms).length;
     const { text } = await judgeSimulated(plainChain({ heightAt, depth: 2, reportsFinal: true }));
     expect(text).toContain("no block became final for 13 s");
