@@ -98,5 +98,5 @@ test("a variant reuses the files of its example, unless they were changed", asyn
 test.each(["study-kv", "../examples/kv", "chain"])("%s is refused with the list of examples", async (name) => {
   const { code, stderr } = await orreryNew(name);
   expect([code, await readdir(cwd)]).toEqual([3, []]);
-  expect(stderr).toContain("cometbft, custom,");
+  expect(stderr).toContain("cometbft, cometbft-sentries, custom,");
 });
