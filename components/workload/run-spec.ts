@@ -54,7 +54,8 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
   const faults = experiment.faults.flatMap((fault) => faultOccurrences(fault).map(resolveAlternatingLinks));
   const checkers = addedCheckersOf(systemOf(experiment.network)).map(({ name }) => name);
   const expressions = requiredExpressions(experiment);
-  const relayGroups = faults.some(({ kind }) => kind === "partition") ? relayGroupsOf(written) : [];
+  const cutsLinks = faults.some((fault) => "links" in fault && shapeOf(fault).cut);
+  const relayGroups = cutsLinks ? relayGroupsOf(written) : [];
   const readBackFrom = systemOf(written.network).readBackFrom?.(written.network);
   return {
     schema: runSpecVersion,

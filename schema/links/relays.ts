@@ -2,9 +2,11 @@
  * A partition cuts only the links between its two sides. A pod on neither side keeps its links to both, and may relay
  * traffic between them. This module finds such pods before the run.
  */
+
 import type { ValidationFinding } from "../advice/fixes.ts";
 import { formatNameList } from "../errors.ts";
 import type { Experiment } from "../experiment.ts";
+import { shapeOf } from "../faults/link-faults.ts";
 import { withOrdinals } from "../placement/declared-zones.ts";
 import { endpointGroups } from "../placement/endpoint-groups.ts";
 import { systemOf } from "../systems/index.ts";
@@ -18,7 +20,7 @@ export const relayGroupsOf = ({ network }: Pick<Experiment, "network">): string[
 export function relayWarnings(experiment: Experiment): ValidationFinding[] {
   const members = systemOf(experiment.network).members(experiment.network);
   return withOrdinals(experiment, members).faults.flatMap((fault, index) => {
-    if (fault.kind !== "partition") return [];
+    if (!("links" in fault) || !shapeOf(fault).cut) return [];
     const path = `faults[${index}].links`;
     return [...groupWarnings(experiment, fault.links, path), ...memberWarnings(members, fault.links, path)];
   });

@@ -31,6 +31,8 @@ export const faultHandlers: FaultHandlers = {
   start: startFault,
 };
 
-/** Returns the handler of a fault. Only a kill needs another procedure for one container than for the whole pod. */
+/** The kinds that need another procedure for one container than for the whole pod. */
+const containerHandlers: Partial<FaultHandlers> = { kill: killContainerFault };
+
 export const handlerOf = ({ kind, container }: PlannedMemberFault): FaultHandler =>
-  kind === "kill" && container !== undefined ? killContainerFault : faultHandlers[kind];
+  (container === undefined ? undefined : containerHandlers[kind]) ?? faultHandlers[kind];

@@ -7,9 +7,12 @@ const stages = (second: string) => ({ "workload.arrival": `{stages: [{users: 4, 
 test.each([
   [
     fault("kind: memory, for: 5s"),
-    /faults\[0\]\.for: unknown key "for" with kind: memory\. Write one of at, repeat, kind, target, or/,
+    /faults\[0\]\.for: unknown key "for" with kind: memory\. Write one of at, repeat, kind, target, container, or/,
   ],
-  [fault("kind: slow, for: 5s, cpus: 1"), /unknown key "cpus"\. Write one of at, repeat, for, cpu, kind, target, or/],
+  [
+    fault("kind: slow, for: 5s, cpus: 1"),
+    /unknown key "cpus"\. Write one of at, repeat, for, cpu, kind, target, container, or/,
+  ],
   [
     fault("kind: slow, for: 5s, cpu: 50m, offset: 1s"),
     /unknown key "offset" with kind: slow\. Write one of at, repeat, for, cpu, kind,/,
