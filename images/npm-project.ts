@@ -116,7 +116,7 @@ export const downloadFlags = (cpu: string): string[] => [
   `--cpu=${cpu}`,
 ];
 
-/** Where npm runs, and the problem and the fix to report if it fails. */
+/** The folder that npm runs in, and the problem and the fix to report if it fails. */
 export interface NpmStep {
   readonly cwd: string;
   readonly signal: AbortSignal | undefined;

@@ -10,7 +10,7 @@ export interface ClusterRetryOptions {
   readonly signal: AbortSignal;
   /** Called once, when the first attempt fails. */
   readonly warn: (text: string) => void;
-  /** How long to keep retrying. An API server on a busy machine can take minutes to restart. @default 5 min */
+  /** The time limit for retries. An API server on a busy machine can take minutes to restart. @default 5 min */
   readonly forMs?: number;
   /** The delay between attempts. @default 1 s */
   readonly pauseMs?: number;

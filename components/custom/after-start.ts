@@ -21,7 +21,7 @@ import {
 } from "./setup-job.ts";
 import { type AfterStartPlan, planAfterStart, type SetupPlan } from "./setup-plan.ts";
 
-/** What the Jobs after the start are made from. `needs` are the resources that make the network ready. */
+/** The inputs of the Jobs after the start. `needs` are the resources that make the network ready. */
 interface StartedNetwork extends JobParts {
   /** The resource builder for the network's pods. */
   readonly network: Program;

@@ -38,7 +38,7 @@ export const startedConfigMapName = "members-started";
 
 const paths = { archive: "/run/orrery/archive", started: "/run/orrery/started" };
 
-/** What a Job that runs the user's commands is made from. */
+/** The inputs of a Job that runs the user's commands. */
 export interface JobParts {
   /** Returns the members' pod with other variables. */
   readonly podWith: (env: GroupPlan["env"]) => GroupPod;

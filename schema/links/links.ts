@@ -87,6 +87,12 @@ export const linkChoiceSchema = z.union([
 ]);
 export type LinkChoice = z.output<typeof linkChoiceSchema>;
 
+/** Returns the two ends of a link selection that is not a pattern. */
+export function linkEndsOf(links: Exclude<LinkChoice, string>): readonly [LinkEnd, LinkEnd] {
+  if ("isolate" in links) return [links.isolate, "others"];
+  return "between" in links ? links.between : [links.from, links.to];
+}
+
 /** One directed link, identified by its two pods. */
 export const linkSchema = z.strictObject({ from: z.string(), to: z.string() });
 export type Link = z.output<typeof linkSchema>;

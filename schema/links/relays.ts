@@ -11,6 +11,7 @@ import { withOrdinals } from "../placement/declared-zones.ts";
 import { endpointGroups } from "../placement/endpoint-groups.ts";
 import { systemOf } from "../systems/index.ts";
 import type { LinkChoice, LinkEnd } from "./links.ts";
+import { linkEndsOf } from "./links.ts";
 
 /** Returns the groups that may relay traffic. Orrery cannot observe this, so only `relays: false` rules it out. */
 export const relayGroupsOf = ({ network }: Pick<Experiment, "network">): string[] =>
@@ -54,15 +55,10 @@ function memberWarnings(members: number, links: LinkChoice, path: string): Valid
 
 const hasOrdinals = (end: LinkEnd) => typeof end === "object" && "ordinals" in end;
 
-function endsOf(links: Exclude<LinkChoice, string>): readonly LinkEnd[] {
-  if ("isolate" in links) return [links.isolate, "others"];
-  return "between" in links ? links.between : [links.from, links.to];
-}
-
 const includesAllPods = (links: LinkChoice): boolean =>
-  typeof links === "string" ? links === "all" : endsOf(links).includes("others");
+  typeof links === "string" ? links === "all" : linkEndsOf(links).includes("others");
 
 /** Returns true if an endpoint is certain to be at an end of the links. */
 const includesPod = (links: LinkChoice, ordinal: number): boolean =>
   includesAllPods(links) ||
-  (typeof links === "object" && endsOf(links).some((end) => hasOrdinals(end) && end.ordinals.includes(ordinal)));
+  (typeof links === "object" && linkEndsOf(links).some((end) => hasOrdinals(end) && end.ordinals.includes(ordinal)));

@@ -10,7 +10,7 @@ export interface PodGroup {
   readonly followsChain: boolean;
   /** True if an operation is sent to the group. */
   readonly receivesLoad: boolean;
-  /** Whether the pods carry traffic between other pods. Undefined if the experiment does not say. */
+  /** True if the pods carry traffic between other pods. Undefined if the experiment does not say. */
   readonly relays: boolean | undefined;
   readonly hasVolume: boolean;
   /** The highest CPU limit of a pod's containers, in cores. */

@@ -39,7 +39,7 @@ interface TargetChoice {
   readonly fields: Readonly<Record<string, unknown>>;
   /** The network can survive if these members lose their data. */
   readonly mayForget?: boolean;
-  /** Whether the pods have volumes, if that can differ from the members. */
+  /** True if the pods have volumes. Set only if that can differ from the members. */
   readonly hasVolume?: boolean;
   readonly separatesTwins?: boolean;
 }

@@ -137,7 +137,7 @@ export function nextTimeAbove(levels: Levels, value: number, fromMs: number): nu
 /** A segment with its start time and cumulative operation count. */
 interface CumulativeSegment {
   readonly from: number;
-  /** How much the load (rate or users) changes per second. */
+  /** The change in the load (rate or users) per second. */
   readonly slope: number;
   readonly atMs: number;
   /** The number of operations due before this segment. */

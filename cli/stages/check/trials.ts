@@ -6,6 +6,7 @@ import { messageOf } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
 import { importModule } from "../../../schema/load.ts";
 import { clientParameters } from "../../../schema/placement/endpoint-groups.ts";
+import { memberGroup } from "../../../schema/systems/custom-containers.ts";
 import type { Check } from "../../../toolchain/doctor.ts";
 import { type ConnectorModule, loadConnector, type Trial } from "../../../workloads/core/connector.ts";
 import type { MemberResponse } from "../../../workloads/core/exchange.ts";
@@ -26,9 +27,9 @@ export async function checkRequests(config: KubeConfig, experiment: Experiment):
   if (trials === undefined) return [];
   const namespace = namespaceOf(name);
   const ready = await readyPodsOf(config, namespace, network.system);
-  const podsOf = (group = "member") =>
+  const podsOf = (group = memberGroup) =>
     ready.flatMap(({ metadata }) =>
-      (metadata?.labels?.["orrery.dev/group"] ?? "member") === group ? [metadata?.name ?? ""] : [],
+      (metadata?.labels?.["orrery.dev/group"] ?? memberGroup) === group ? [metadata?.name ?? ""] : [],
     );
   const checks: Check[] = [];
   for (const trial of trials(clientParameters(experiment))) {

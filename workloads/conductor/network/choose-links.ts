@@ -1,5 +1,6 @@
 import { LinkSet } from "../../../schema/links/link-set.ts";
 import type { LinkChoice, LinkEnd } from "../../../schema/links/links.ts";
+import { linkEndsOf } from "../../../schema/links/links.ts";
 import { withoutGroupPods } from "../../../schema/network/groups.ts";
 import { formatTopologySelector, isTopologySelector } from "../../../schema/placement/zones.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
@@ -22,13 +23,7 @@ export interface LinkCandidate {
 export function chooseLinks(choice: LinkChoice, members: readonly LinkCandidate[], random: Random): LinkSet | string {
   if (typeof choice === "string")
     return patterns[choice](choice === "all" ? members : withoutGroupPods(members), random);
-  const [one, other] =
-    "isolate" in choice
-      ? [choice.isolate, "others" as const]
-      : "between" in choice
-        ? choice.between
-        : [choice.from, choice.to];
-  const groups = resolveEnds([one, other], members, random);
+  const groups = resolveEnds(linkEndsOf(choice), members, random);
   return typeof groups === "string" ? groups : linksBetween(groups, !("from" in choice));
 }
 

@@ -20,7 +20,7 @@ const planned = (kind: PlannedMemberFault["kind"], more: Partial<PlannedMemberFa
 class Cluster {
   readonly front = { name: "front", image: "front:1", cpu: 1, restartCount: 0, isRunning: true };
   readonly store = { name: "store", image, cpu: 1, restartCount: 0, isRunning: true };
-  /** What happened to `store`, in order. */
+  /** The events of the container `store`, in order. */
   readonly events: string[] = [];
   readonly saved: FaultEvidence[] = [];
   readonly over = new AbortController();
