@@ -6,10 +6,12 @@ import { durability } from "./durability/checker.ts";
 import { linearizability } from "./linearizability/checker.ts";
 import { replication } from "./replication/checker.ts";
 import { serviceRecovery } from "./service-recovery/checker.ts";
+import { state } from "./state/checker.ts";
 
 /** The checkers that come with Orrery, in the order in which they record and are reported. */
 export const builtInCheckers: readonly BuiltInChecker[] = [
   chain,
+  state,
   durability,
   linearizability,
   replication,

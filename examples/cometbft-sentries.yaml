@@ -23,15 +23,7 @@ network:
     command: [sh, -c, "sh /validators.sh && sh /sentries.sh"]
     copyTo: /data
     groups: { sentry: { copyTo: /data }, rpc: { copyTo: /data } }
-  chain:
-    head: { get: /status, height: json.result.sync_info.latest_block_height }
-    block:
-      get: "/block?height={height}"
-      hash: json.result.block_id.hash
-      parent: json.result.block.header.last_block_id.hash
-      height: json.result.block.header.height
-      transactions: json.result.block.data.txs
-    final: head
+  chain: { preset: cometbft }
   operations:
     send:
       to: rpc

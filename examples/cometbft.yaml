@@ -13,15 +13,7 @@ network:
   env: { CMTHOME: /data }
   ports: { rpc: 26657, p2p: 26656 }
   volume: { path: /data }
-  chain:
-    head: { get: /status, height: json.result.sync_info.latest_block_height }
-    block:
-      get: "/block?height={height}"
-      hash: json.result.block_id.hash
-      parent: json.result.block.header.last_block_id.hash
-      height: json.result.block.header.height
-      transactions: json.result.block.data.txs
-    final: head
+  chain: { preset: cometbft } # compares blocks, application hashes and results
   operations:
     send: # waits for the block: broadcast_tx_sync would acknowledge transactions that a killed member's mempool loses
       post: /

@@ -48,25 +48,12 @@ network:
       - -c
       - until wget -qO- http://{members[0].host}:9596/eth/v1/beacon/states/head/finality_checkpoints |
         grep -q 'finalized":."epoch":"[1-9]'; do sleep 2; done
-  connector: !file connectors/ethereum.ts
-  chain:
-    head: { post: /, json: { jsonrpc: "2.0", id: 1, method: eth_blockNumber }, height: json.result }
-    block:
-      post: /
-      json: { jsonrpc: "2.0", id: 1, method: eth_getBlockByNumber, params: ["{height.hex()}", false] }
-      hash: json.result.hash
-      parent: json.result.parentHash
-      transactions: json.result.transactions
-    final:
-      post: /
-      json: { jsonrpc: "2.0", id: 1, method: eth_getBlockByNumber, params: [finalized, false] }
-      height: json.result.number
-    settle: 3m
-  operations: { send: { call: send, transaction: body } }
+  chain: { preset: evm, final: finalized, settle: 3m }
 workload:
-  operations: { send: 1 }
+  operations: { transfer: 8, token_transfer: 1, call: 1 }
   arrival: { rate: 5/s }
   phases: { warmup: 5s, measure: 90s }
+  timeout: 60s # an operation lasts until its transaction is in a block
 faults:
   - { at: 5s, for: 4s, kind: kill, target: { ordinals: [1] }, container: execution }
   - { at: 40s, for: 16s, kind: partition, links: { isolate: { ordinals: [3] } } }

@@ -11,35 +11,24 @@ network:
   memory: 384Mi
   files: { /setup.sh: !file setup/geth-clique.sh }
   setup: { command: [sh, /setup.sh] }
-  command:
+  command: # without --gcmode archive, a killed signer restarts at an old block and seals a branch from there
     - sh
     - -c
     - >-
       geth --cache 64 init --datadir /data /setup/shared/genesis.json &&
-      exec geth --datadir /data --networkid 1337 --syncmode full --cache 64 --ipcdisable
+      exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable
       --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none
       --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth
       --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock
       --mine --miner.etherbase $(cat /setup/member/signer)
   ports: { rpc: 8545, p2p: 30303 }
   volume: { path: /data }
-  connector: !file connectors/ethereum.ts
-  chain:
-    head: { post: /, json: { jsonrpc: "2.0", id: 1, method: eth_blockNumber }, height: json.result }
-    block:
-      post: /
-      json: { jsonrpc: "2.0", id: 1, method: eth_getBlockByNumber, params: ["{height.hex()}", false] }
-      hash: json.result.hash
-      parent: json.result.parentHash
-      height: json.result.number
-      transactions: json.result.transactions
-    final: { depth: 6 }
-  operations:
-    send: { call: send, transaction: body } # the connector signs a transaction and returns its hash
+  chain: { preset: evm, final: { depth: 6 } }
 workload:
-  operations: { send: 1 }
-  arrival: { rate: 5/s }
+  operations: { transfer: 8, token_transfer: 1, call: 1 }
+  arrival: { rate: 20/s }
   phases: { warmup: 10s, measure: 45s }
+  timeout: 30s # an operation lasts until its transaction is in a block
 faults:
   # The signers of the last two blocks must wait. Members 0 and 2 do not have consecutive turns, so one of them can seal.
   - { at: 15s, for: 10s, kind: partition, links: { between: [{ ordinals: [0, 2] }, { ordinals: [1, 3, 4] }] } }

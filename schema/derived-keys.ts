@@ -12,6 +12,10 @@ export function deriveKey(keyHex: string, info: string): Buffer {
   return Buffer.from(hkdfSync("sha256", Buffer.from(keyHex, "hex"), "orrery/v1", info, 32));
 }
 
+/** Derives the private key of an EVM account of the load, or of the account that deploys the load's contracts. */
+export const accountKey = (accountsKey: string, account: number | "deployer"): Uint8Array =>
+  new Uint8Array(deriveKey(accountsKey, `account/${account}/secp256k1`));
+
 /** Returns the hex token that authorizes uploading and reading the results of one run. */
 export const runToken = (conductorKey: string, run: string): string =>
   deriveKey(conductorKey, `run-token/${run}`).toString("hex");

@@ -3,6 +3,7 @@ import { requestProblems } from "./actions/request-problems.ts";
 import { collectFindings, orLess, orMore, type ValidationFinding } from "./advice/fixes.ts";
 import { toProblem } from "./advice/format-fix.ts";
 import { experimentRulesOf } from "./checkers/experiment-rules.ts";
+import { nameConflicts } from "./checkers/name-conflicts.ts";
 import { waiverProblems } from "./checkers/waivers.ts";
 import type { Problem } from "./errors.ts";
 import type { Experiment } from "./experiment.ts";
@@ -68,6 +69,7 @@ export function crossFieldProblems(written: Experiment): Problem[] {
     ...groupFaultsByTrigger(faults).flatMap((timeline) => faultOverlapProblems(timeline, system.members(network))),
     ...objectiveProblems(experiment, system),
     ...experimentRulesOf(system).flatMap((checker) => checker.problems?.(experiment, system) ?? []),
+    ...nameConflicts(system),
     ...waiverProblems(experiment, system),
     ...observeProblems(experiment),
     ...logProblems(experiment),

@@ -13,7 +13,8 @@ const generated = new Map([
   ...fieldPages(),
   ["docs/results-reference.md", resultsReference()],
   ["nodes/racecourse/contracts/Racecourse.json", await compileContract("nodes/racecourse/contracts/Racecourse.sol")],
-  ["workloads/quorum/contracts/Storage.json", await compileContract("workloads/quorum/contracts/Storage.sol")],
+  ["workloads/evm/contracts/Storage.json", await compileContract("workloads/evm/contracts/Storage.sol")],
+  ["workloads/evm/contracts/Token.json", await compileContract("workloads/evm/contracts/Token.sol")],
 ]);
 
 const stale: string[] = [];

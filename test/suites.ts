@@ -94,7 +94,7 @@ export const suites = {
     covers: [
       ...system("custom"),
       ...["checkers/chain", "images/{assembled*,go-install.sh}", "cli/commands/new.ts"],
-      ...["examples/{cometbft,geth-clique}.yaml", "examples/setup", "examples/connectors/ethereum.ts"],
+      ...["examples/{cometbft,geth-clique}.yaml", "examples/setup", "checkers/state"],
     ],
   },
   mesh: {
@@ -109,7 +109,12 @@ export const suites = {
     setup: ["cluster"],
     covers: [...system("dht"), "nodes/dht", "nodes/dht-js", "images/dht-js", "images/postgres"],
   },
-  quorum: { level: "ci", include: e2e("quorum"), setup: ["cluster"], covers: [...system("quorum"), "nodes/quorum"] },
+  quorum: {
+    level: "ci",
+    include: e2e("quorum"),
+    setup: ["cluster"],
+    covers: [...system("quorum"), "nodes/quorum", "workloads/evm"],
+  },
   ceramic: {
     level: "ci",
     include: e2e("ceramic"),
@@ -236,12 +241,19 @@ export const suites = {
     setup: ["cluster"],
     covers: ["components/kubernetes", "cli/{stages,pulumi,journal,studies}", "stacks", "targets"],
   },
+  /** The `evm` preset on geth: nonces under faults, and a member that serves wrong state. */
+  evm: {
+    level: "all",
+    include: e2e("evm"),
+    setup: ["cluster"],
+    covers: ["workloads/evm", "checkers/state", "components/custom/evm-accounts.ts", "examples/{,setup/}geth-clique.*"],
+  },
   /** The proof-of-stake example: two containers in each member, one of them built from npm. */
   ethereum: {
     level: "all",
     include: e2e("ethereum"),
     setup: ["cluster"],
-    covers: ["examples/ethereum.yaml", "examples/{setup,connectors}/ethereum*", "images/npm-{build.sh,programs.ts}"],
+    covers: ["examples/ethereum.yaml", "examples/setup/ethereum*", "images/npm-{build.sh,programs.ts}"],
   },
   action: {
     level: "all",

@@ -17,7 +17,7 @@ export async function runCheckers(run: MeasuredRun): Promise<CheckerOutcome[]> {
   const builtIn = observationStorages().filter((one) => one.tables !== undefined || checkersOf(system).includes(one));
   const results: CheckerOutcome[] = [];
   for (const name of [...builtIn.map((one) => one.name), ...(run.spec.checkers ?? [])]) {
-    const checker = allCheckers().find((one) => one.name === name);
+    const checker = [...builtIn, ...allCheckers().filter(({ isOptIn }) => !isOptIn)].find((one) => one.name === name);
     try {
       if (checker === undefined) throw new Error("orrery.config.ts does not list it");
       const judgement = await runChecker(checker as JudgingChecker, run);

@@ -121,7 +121,9 @@ function withPropertyWarnings(run: CompleteRun): CompleteRun {
 function checkerChecks(whole: CompleteRun | null): CheckOutcome[] {
   const checked = whole?.checked ?? [];
   const names = new Set(
-    [...registeredBuiltInCheckers(), ...checked.map(({ checker }) => checker)].map(({ name }) => name),
+    [...registeredBuiltInCheckers().filter(({ isOptIn }) => !isOptIn), ...checked.map(({ checker }) => checker)].map(
+      ({ name }) => name,
+    ),
   );
   return [...names].flatMap((name) => {
     const { checker = registeredBuiltInCheckers().find((one) => one.name === name), judgement } =

@@ -215,3 +215,11 @@ export function placesText({ target, choice }: Pick<FaultEvidence, "target" | "c
  * outliers.
  */
 export const maxListedMembers = 100;
+
+/**
+ * Formats names as a list, such as `a, b and c`. A long list is truncated and ends with the number of omitted names.
+ */
+export function formatNames(names: readonly string[]): string {
+  const shown = names.length > 5 ? [...names.slice(0, 4), `${formatCount(names.length - 4)} others`] : names;
+  return new Intl.ListFormat("en-GB").format(shown);
+}

@@ -1,6 +1,7 @@
 import type { Violation } from "../../analysis/checkers/judgement.ts";
+import { formatNames } from "../../analysis/report/format.ts";
 import { type Branch, type FinalBlockResult, type FinalBlocks, shortHash } from "./final-blocks.ts";
-import { type ChainFindings, type ChainRun, formatNames, formatRunTime } from "./run.ts";
+import { type ChainFindings, type ChainRun, formatRunTime } from "./run.ts";
 
 const maxShownHeights = 5;
 

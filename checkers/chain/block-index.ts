@@ -1,6 +1,6 @@
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Block } from "../../workloads/core/connector.ts";
-import { normalizeHex } from "./transaction-watch.ts";
+import { normalizeHex } from "../../workloads/core/hex.ts";
 
 /** A range of heights between two final blocks at which a member has no block. */
 export interface BlockGap {

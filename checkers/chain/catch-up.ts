@@ -1,9 +1,9 @@
-import { formatMs, formatTenths } from "../../analysis/report/format.ts";
+import { formatMs, formatNames, formatTenths } from "../../analysis/report/format.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { heightTable } from "./height-table.ts";
 import type { HeightSample, HeightTimeline } from "./heights.ts";
 import { pollIntervalMs } from "./poll-timing.ts";
-import { type ChainFindings, type ChainRun, fixes, formatNames, formatPodCount } from "./run.ts";
+import { type ChainFindings, type ChainRun, fixes, formatPodCount } from "./run.ts";
 import { faultReleaseTimes, hasWaitedInFull, never, settleMidpointMs, whyWaitIsInconclusive } from "./settle-period.ts";
 
 /** How far one member was behind the others. */

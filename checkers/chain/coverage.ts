@@ -1,4 +1,4 @@
-import { formatCount, formatTenths, plural } from "../../analysis/report/format.ts";
+import { formatCount, formatNames, formatTenths, plural } from "../../analysis/report/format.ts";
 import { endOfFault, startOfFault } from "../../schema/run/spec.ts";
 import type { MemberProgress } from "./catch-up.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
@@ -7,7 +7,6 @@ import {
   type ChainFindings,
   type ChainRun,
   fixes,
-  formatNames,
   formatPodCount,
   formatRunTime,
   lastErrorClause,

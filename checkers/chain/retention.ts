@@ -1,12 +1,11 @@
 import type { Violation } from "../../analysis/checkers/judgement.ts";
-import { formatCount, plural, upperFirst } from "../../analysis/report/format.ts";
+import { formatCount, formatNames, plural, upperFirst } from "../../analysis/report/format.ts";
 import type { MemberProgress } from "./catch-up.ts";
 import { type FinalBlocks, shortHash } from "./final-blocks.ts";
 import {
   type ChainFindings,
   type ChainRun,
   fixes,
-  formatNames,
   formatPodCount,
   formatRunTime,
   lastErrorClause,

@@ -1,6 +1,6 @@
 import type { EvidenceGap, Violation } from "../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
-import { formatCount, formatTenths, plural } from "../../analysis/report/format.ts";
+import { formatTenths, plural } from "../../analysis/report/format.ts";
 import { withoutGroupPods } from "../../schema/network/groups.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
@@ -72,14 +72,6 @@ export const fixes = {
 
 export const podNameOf = ({ spec }: ChainRun, ordinal: number): string =>
   spec.endpoints.find((one) => one.ordinal === ordinal)?.pod ?? `member ${ordinal}`;
-
-/**
- * Formats names as a list, such as `a, b and c`. A long list is truncated and ends with the number of omitted names.
- */
-export function formatNames(names: readonly string[]): string {
-  const shown = names.length > 5 ? [...names.slice(0, 4), `${formatCount(names.length - 4)} others`] : names;
-  return new Intl.ListFormat("en-GB").format(shown);
-}
 
 /** Formats the number of pods, such as `4 members` or `4 members and 3 other pods`. */
 export function formatPodCount(pods: readonly { readonly endpoint: Endpoint }[]): string {

@@ -1,15 +1,12 @@
 import { hash as digest } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
+import { normalizeHex } from "../../workloads/core/hex.ts";
 import type { Completed } from "../../workloads/core/load.ts";
 import type { ChainLog } from "./observation-log.ts";
 
 const maxIdLength = 100;
 /** The number of recent blocks whose transaction lists are kept for comparison between members. */
 const maxCachedBodies = 64;
-
-/** Normalizes a hex string to lowercase without the 0x prefix. Other strings are returned unchanged. */
-export const normalizeHex = (text: string): string =>
-  /^(0x)?[\da-f]{16,}$/i.test(text) ? text.toLowerCase().replace(/^0x/, "") : text;
 
 function transactionIdOf(transaction: string): string {
   const id = normalizeHex(transaction);

@@ -5,11 +5,11 @@ import { formatNameList } from "../../schema/errors.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import { isGroupPod, withoutGroupPods } from "../../schema/network/groups.ts";
 import { type Endpoint, type FaultEvidence, twinShare } from "../../schema/run/spec.ts";
+import { normalizeHex } from "../../workloads/core/hex.ts";
 import { type FinalBlocks, heightsOfBlocks } from "./final-blocks.ts";
 import { HeightTimeline } from "./heights.ts";
 import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
 import { never } from "./settle-period.ts";
-import { normalizeHex } from "./transaction-watch.ts";
 
 /** A twin's copy counts as following the chain if it is no more than this far behind the honest members. */
 const lagToleranceMs = 3_000;

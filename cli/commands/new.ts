@@ -67,8 +67,7 @@ export const command = new Command()
       console.info(`orrery.yml runs ${tested.join(", ")}`);
       for (const problem of await runnerProblems(project)) console.warn(problem);
     }
-    const packages = packagesImportedBy(included);
-    const install = isNew || packages.length > 0 ? `${["npm install", ...packages].join(" ")} && ` : "";
+    const install = isNew ? "npm install && " : "";
     console.result(`written: ${written.join(", ")}\nrun it: ${install}npx orrery run ${experiment}`, written);
   });
 
@@ -106,14 +105,6 @@ function exampleWithSchemaPath(file: string): string {
   const schema = relative(process.cwd(), join(sourceRoot, "schema/experiment.schema.json"));
   const text = readExample(file).replace(/^# yaml-language-server:.*\n/, "");
   return `# yaml-language-server: $schema=${schema.startsWith(".") ? schema : `./${schema}`}\n${text}`;
-}
-
-/** Returns the npm packages that the given example files import, pinned to the versions that Orrery depends on. */
-function packagesImportedBy(files: readonly string[]): string[] {
-  const manifest = JSON.parse(readFileSync(join(sourceRoot, "package.json"), "utf8"));
-  return Object.entries<string>(manifest.dependencies)
-    .filter(([name]) => files.some((file) => readExample(file).includes(` from "${name}"`)))
-    .map(([name, version]) => `${name}@${version}`);
 }
 
 const parentManifestSchema = z.object({ dependencies: z.object({ orrery: z.string() }) });

@@ -21,6 +21,7 @@ import {
   type GroupPlan,
   planGroups,
 } from "./custom-plan.ts";
+import { accountsSource, createEvmAccounts } from "./evm-accounts.ts";
 import { planGroupEndpoints } from "./group-endpoints.ts";
 import {
   configMapDataOf,
@@ -43,7 +44,7 @@ import { addressSource, createStableAddresses, withStableAddresses } from "./sta
  *
  * It creates a NetworkPolicy and, for each group, a StatefulSet, a headless Service, a PodDisruptionBudget, and a
  * ConfigMap if the group has files. It creates a Job each for `setup`, the start time and `afterStart`, and a Service for
- * each stable address, if the network has them.
+ * each stable address, if the network has them. With the `evm` preset, it creates a Secret and a ConfigMap for the accounts.
  * Cost per pod: the CPU, memory and storage in the experiment's `network` section.
  */
 export class CustomNetwork extends pulumi.ComponentResource {
@@ -64,9 +65,12 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const files = groups.map((group) => createFiles(program, group));
     const setup = planSetup(experiment.network, namespace.name);
     const addresses = experiment.network.stableAddresses ? createStableAddresses(program, groups) : undefined;
+    const evm = experiment.network.chain?.evm;
+    const accounts = evm && createEvmAccounts(name, evm, { program, rootSecret: args.rootSecret, parent: this });
     const envFrom = [
       ...(setup?.startsInSeconds === undefined ? [] : [startTimeSource]),
       ...(addresses === undefined ? [] : [addressSource]),
+      ...(accounts === undefined ? [] : [accountsSource]),
     ];
     const references = { secrets, pullSecret, envFrom };
     const membersPod = groupPod(members, { ...references, files: `${members.set}-files` });
@@ -74,7 +78,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
       ...membersPod,
       container: { ...membersPod.container, env: userVariables(env, secrets) },
     });
-    const configuration = [...files, addresses?.variables].flatMap((one) => one ?? []);
+    const configuration = [...files, addresses?.variables, accounts?.variables].flatMap((one) => one ?? []);
     const record = setup && createSetup(`${name}-setup`, args, setup, { podWith, needs: configuration, parent: this });
     const startsTogether = setup !== undefined || experiment.network.chain !== undefined;
     const versions = versionsOf(experiment).flatMap((section) => planGroups(section, namespace.name, String));
@@ -83,6 +87,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
     const needed = [
       record,
       addresses?.variables,
+      accounts?.variables,
       Object.keys(texts).length > 0 && program.configMap("texts", longValuesConfigMapName, texts),
     ];
     const dependsOn = needed.flatMap((resource) => resource || []);
@@ -116,6 +121,7 @@ export class CustomNetwork extends pulumi.ComponentResource {
       system: "custom",
       namespace: namespace.created,
       endpoints: withStableAddresses([...endpointsOf(members, experiment.network), ...ofGroups.endpoints], addresses),
+      ...(accounts && { credentials: accounts.credentials.metadata.name }),
       podSelector: program.selector,
       servicePorts: [...memberPorts, ...new Set(ofGroups.ports.filter((port) => !memberPorts.includes(port)))],
       scrapeTargets: groups.flatMap((group) => scrapeTargetsOf(program, group)),

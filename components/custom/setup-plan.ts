@@ -45,6 +45,7 @@ export function planSetup(network: CustomNetworkSection, namespace: string) {
     ...(twins && { "network.twins": JSON.stringify(twins) }),
     ...Object.fromEntries(groupSizes.map(([group, pods]) => [`network.groups.${group}.replicas`, String(pods)])),
     ...(network.stableAddresses && { "network.stableAddresses": "true" }),
+    ...fundedAccountsInput(network),
     ...(startsInSeconds !== undefined && { "network.setup.startsIn": `${startsInSeconds}s` }),
   });
   return {
@@ -67,9 +68,13 @@ export function planAfterStart(network: CustomNetworkSection, namespace: string)
   const written = { ...network.afterStart, name: afterStartName, place: "network.afterStart" };
   const { commands, env, members, named } = planCommands(network, namespace, [written]);
   const [command] = commands as [CommandPlan];
-  const inputs = JSON.stringify(sortedByKey(named));
+  const inputs = JSON.stringify({ ...sortedByKey(named), ...fundedAccountsInput(network) });
   return { command, env, inputs, members, timeoutSeconds: Math.ceil(written.timeout / 1_000) };
 }
+
+/** Returns the number of accounts as an input, if the user's commands must fund them. */
+const fundedAccountsInput = ({ chain }: CustomNetworkSection) =>
+  chain?.evm && chain.evm.fundFrom === undefined && { "network.chain.accounts": String(chain.evm.accounts) };
 
 /**
  * Returns the time from the beginning of setup to the start time, or undefined if the network has no start time. The load

@@ -1,7 +1,8 @@
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
 import type { RegisteredChecker } from "../../schema/checkers/definition.ts";
-import { addChecker, addedCheckersOf, allCheckers, violationKinds } from "../../schema/checkers/registry.ts";
+import { takenName } from "../../schema/checkers/name-conflicts.ts";
+import { addChecker, addedCheckersOf, allCheckers } from "../../schema/checkers/registry.ts";
 import { InputError, messageOf } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { bundleModule } from "../../schema/files/bundled-module.ts";
@@ -61,14 +62,9 @@ export async function registerChecker(module: URL): Promise<void> {
   const checker: unknown = Object(await importModule(file)).default;
   const { data, error } = checkerSchema.safeParse(checker);
   if (data === undefined) throw refuse(`the default export is not a checker:\n${z.prettifyError(error)}`);
-  const knownMetrics = Object.values(systems).map((system) => runMetricsOf(system, allCheckers()));
-  const [taken] = [
-    ...allCheckers().flatMap((one) => (one.name === data.name ? `checker ${data.name}` : [])),
-    ...Object.keys(data.metrics).flatMap((metric) =>
-      knownMetrics.some((known) => metric in known) ? `metric ${metric}` : [],
-    ),
-    ...Object.keys(data.violations).flatMap((kind) => (violationKinds().has(kind) ? `kind of violation ${kind}` : [])),
-  ];
+  const others = allCheckers().filter(({ isOptIn }) => !isOptIn);
+  const knownMetrics = Object.values(systems).flatMap((system) => Object.keys(runMetricsOf(system, others)));
+  const taken = takenName(checker as RegisteredChecker, others, knownMetrics);
   if (taken !== undefined) throw refuse(`the ${taken} already exists; choose another name.`);
   const properties = Object.keys(data.properties ?? { [data.name]: true });
   for (const [kind, { property, metric, min, max }] of Object.entries(data.violations)) {

@@ -9,14 +9,7 @@ ask() {
     --exec "console.log($1)" console | head -n 1
 }
 
-# The private keys 1, 2, 3, ... are public test keys; connectors/ethereum.ts sends from their accounts.
-count=0 balances=
-for host in $ORRERY_MEMBERS; do
-  count=$((count + 1))
-  printf %064x $count >/tmp/key
-  address=$(geth account import --datadir /tmp/senders --lightkdf --password /dev/null /tmp/key | grep -oE '[0-9a-f]{40}')
-  balances="$balances,\"$address\": {\"balance\": \"1000000000000000000000000\"}"
-done
+balances=$(printf ',"%s": {"balance": "1000000000000000000000000"}' $ORRERY_ACCOUNTS)
 cat >/setup/shared/genesis.json <<END
 {"difficulty": "0", "gasLimit": "30000000", "alloc": {${balances#,}}, "config": {
   "chainId": 1337, "homesteadBlock": 0, "eip150Block": 0, "eip155Block": 0, "eip158Block": 0, "eip170Block": 0,

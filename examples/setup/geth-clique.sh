@@ -4,15 +4,10 @@
 set -eu
 geth() { command geth --verbosity 1 --cache 16 "$@"; }
 address() { grep -o '"address":"[0-9a-f]*' "$1"/keystore/* | cut -d '"' -f 4; }
-mkdir /tmp/signers /tmp/senders
+balances=$(printf ',"%s": {"balance": "1000000000000000000000000"}' $ORRERY_ACCOUNTS)
 
-# The private keys 1, 2, 3, ... are public test keys; connectors/ethereum.ts sends from their accounts.
-count=0 balances=
+mkdir /tmp/signers
 for host in $ORRERY_MEMBERS; do
-  count=$((count + 1))
-  printf %064x $count >/tmp/key
-  geth account import --datadir /tmp/senders/$count --lightkdf --password /dev/null /tmp/key
-  balances="$balances,\"$(address /tmp/senders/$count)\": {\"balance\": \"1000000000000000000000000\"}"
   geth account new --datadir /tmp/new --lightkdf --password /dev/null
   mv /tmp/new "/tmp/signers/$(address /tmp/new)"
 done

@@ -56,6 +56,11 @@ export interface RegisteredChecker extends Omit<CheckerDefinition, "violations">
     readonly forms: readonly string[];
     readonly texts: Readonly<Record<string, string>>;
   };
+  /**
+   * The checker applies only to experiments that enable it. Other runs do not list it, and their custom checkers may use
+   * its names, as they could before it was added.
+   */
+  readonly isOptIn?: true;
   /** A run of a fault search is inconclusive if a property of this checker was not checked, unless it is waived. */
   readonly isRequiredBySearch?: true;
   /** Returns the operations that a metric covers. @default the system's `judged` entry for the metric, or all operations */

@@ -22,6 +22,14 @@ export interface MeasuredSystem {
   readonly reportsDelivery?: true;
   /** The members keep a chain of blocks, and the connector's module exports `blocks`. */
   readonly hasBlocks?: true;
+  /** The members of a system with `hasBlocks` return their state at a height. */
+  readonly servesState?: {
+    /** The block reader has the function `state`. */
+    readonly hasRequest: boolean;
+    /** The operations that change the accounts in the connector's `ledger`, and those of them that transfer its token. */
+    readonly ledgerOperations: readonly string[];
+    readonly tokenOperations: readonly string[];
+  };
   /**
    * The operations that these metrics judge: writes that are read back, writes that are read back from each member, reads that must
    * return the latest value, writes that appear in the members' feeds, and transactions. An empty list means that the system cannot be measured

@@ -55,7 +55,7 @@ function parseInteger(text: string): bigint {
 }
 
 /** The CEL types that an expression may return; errors name the first one. */
-export type ResultTypes = readonly ["string" | "bool" | "list", ..."int"[]];
+export type ResultTypes = readonly ["string" | "bool" | "list", ...("int" | "double" | "list" | "map")[]];
 
 /**
  * The CEL environment for user expressions, with the variables that are in scope in one part of the experiment file.

@@ -244,6 +244,8 @@ export const runSpecSchema = z.strictObject({
       isLog: z.literal(true).optional(),
     })
     .optional(),
+  /** Present if the state that members serve is checked. Waived properties neither stop nor prolong the run. */
+  state: z.strictObject({ properties: z.array(z.string()), waived: z.array(z.string()) }).optional(),
   /** The names of the user-defined checkers that evaluate this run. */
   checkers: z.array(z.string()).optional(),
   /** The load ends when a worker reports a violation. */

@@ -1,14 +1,14 @@
 import { z } from "zod";
 import { ExpressionLanguage, expressionField } from "../expressions/templates.ts";
 import { durationSchema } from "../units.ts";
-import { checkRequest, requestFields, responseLanguage, usesVariable } from "./custom-requests.ts";
+import { checkRequest, type Request, requestFields, responseLanguage, usesVariable } from "./custom-requests.ts";
 
 /** The expression environment of the request for a block. */
 export const blockLanguage = new ExpressionLanguage({ height: "int" });
 /** The expression environment of height requests, which have no variables. */
 export const headLanguage = new ExpressionLanguage({});
 
-const heightRequest = z
+export const heightRequest = z
   .strictObject({
     ...requestFields(headLanguage, { path: "/status", text: "latest" }),
     height: expressionField(responseLanguage, "string", "int").meta({
@@ -65,10 +65,31 @@ const blockRequest = z
       const value = { get: "/block/{height}", ...(isLog ? { entry: "body" } : { hash: "json.hash" }) };
       return context.addIssue({ code: "custom", message, params: { value } });
     }
-    checkRequest(written, context, blockLanguage);
-    if (written.call === undefined && !usesVariable(written, "height"))
-      context.addIssue({ code: "custom", message: "the request for a block must contain {height} or {height.hex()}" });
+    checkRequestAtHeight(written, context, "a block");
   });
+
+const stateRequest = z
+  .strictObject({
+    ...requestFields(blockLanguage, { path: "/state?height={height}", text: "{height}" }),
+    value: expressionField(responseLanguage, "string", "int", "double", "list", "map").meta({
+      description: "Expression for the part of the response that must be the same at all members.",
+      examples: ["json.result"],
+    }),
+    absent: expressionField(responseLanguage, "bool")
+      .optional()
+      .meta({
+        description:
+          "Condition for a response that means that the member lacks the state at `{height}`. An error, null and an empty string always mean that.",
+        examples: ["json.result.response.code != 0"],
+      }),
+  })
+  .superRefine((written, context) => checkRequestAtHeight(written, context, "the state"));
+
+function checkRequestAtHeight(written: Request, context: z.RefinementCtx, subject: string): void {
+  checkRequest(written, context, blockLanguage);
+  if (written.call === undefined && !usesVariable(written, "height"))
+    context.addIssue({ code: "custom", message: `the request for ${subject} must contain {height} or {height.hex()}` });
+}
 
 export const depthSchema = z.strictObject({
   depth: z
@@ -97,21 +118,14 @@ export const chainRequests = z.object({
     description: "Request for the block at `{height}`. `{height.hex()}` is the same height in hex, with 0x.",
     examples: [{ get: "/block?height={height}", hash: "json.result.block_id.hash" }],
   }),
-  final: z
-    .union([z.literal("head"), depthSchema, heightRequest], {
-      error: 'it is "head" if every block is final, a depth such as {depth: 6}, or a request like `head`',
-    })
-    .meta({
-      description:
-        "The blocks that must never change: all (`head`), those at a depth, or up to the height of a request.",
-      examples: [{ depth: 6 }, "head"],
-    }),
+  final: z.union([z.literal("head"), depthSchema, heightRequest]),
+  state: stateRequest.optional().meta({
+    description:
+      "Request for application state at `{height}`. All members must return the same value at final heights.",
+    examples: [{ get: "/supply?height={height}", value: "json.supply" }],
+  }),
 });
 export type ChainRequests = z.output<typeof chainRequests>;
-
-export const chainSchema = z.strictObject({ ...chainRequests.shape, settle: settleSchema.optional() }).meta({
-  description: "How to read blocks from a member. With this section, every run compares the members' chains.",
-});
 
 /** The `chain` field of a group. */
 export const groupChainSchema = z
@@ -125,11 +139,12 @@ export const groupChainSchema = z
           description: "Request for the height of the latest final block, if `network.chain.final` is a request.",
           examples: [{ get: "/finalized", height: "json.height" }],
         }),
+        state: chainRequests.shape.state,
       }),
     ],
     {
       error:
-        "it is true, or has the requests `head`, `block` or `final` that differ from network.chain; a group without it is not compared",
+        "it is true, or has the requests `head`, `block`, `final` or `state` that differ from network.chain; a group without it is not compared",
     },
   )
   .meta({
@@ -141,7 +156,7 @@ export type GroupChain = z.output<typeof groupChainSchema>;
 
 /** Returns the requests of a `chain` section with their paths. */
 export const chainRequestsIn = (chain: ChainRequests | Exclude<GroupChain, true> | undefined) =>
-  (["head", "block", "final"] as const).flatMap((name) => {
+  (["head", "block", "final", "state"] as const).flatMap((name) => {
     const request = chain?.[name];
     return typeof request === "object" && "headers" in request ? [[`chain.${name}`, request] as const] : [];
   });

@@ -22,7 +22,7 @@ export type CustomClient = Readonly<Record<string, (request: CustomRequest) => u
 export interface CustomRequest {
   readonly key: string;
   readonly value: string;
-  /** The height of the block, for the function of `chain.block`. */
+  /** The height of the block, for the functions of `chain.block` and `chain.state`. */
   readonly height?: number;
   /** Aborts when the driver stops waiting for the response. */
   readonly signal: AbortSignal;

@@ -1,6 +1,7 @@
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import type { PodGroup } from "../network/groups.ts";
 import { type ChainRequests, chainRequestsIn, type GroupChain } from "./custom-chain.ts";
+import type { ChainSection } from "./custom-chain-section.ts";
 import { containersOf, memberGroup, podPortsOf } from "./custom-containers.ts";
 import { cpuLimitOf, type PodSection, portsFor } from "./custom-pods.ts";
 import type { Operation, Request } from "./custom-requests.ts";
@@ -14,7 +15,7 @@ interface GroupSection extends PodSection {
 interface Section extends PodSection {
   readonly groups: Readonly<Record<string, GroupSection>>;
   readonly operations: Readonly<Record<string, Operation>>;
-  readonly chain?: ChainRequests | undefined;
+  readonly chain?: ChainSection | undefined;
 }
 
 /**
@@ -31,9 +32,15 @@ export function requestPortsOf(group: PodSection, members: PodSection): Record<s
 /** Returns the requests that read the chain of a group's pods, or undefined if the group does not follow the chain. */
 function chainOf({ chain: own }: GroupSection, { chain }: Section): ChainRequests | undefined {
   if (own === undefined || chain === undefined) return undefined;
-  const { head = chain.head, block = chain.block, final = chain.final } = own === true ? {} : own;
-  return { head, block, final };
+  const { head = chain.head, block = chain.block, final = chain.final, state = chain.state } = own === true ? {} : own;
+  return { head, block, final, ...(state && { state }) };
 }
+
+/** Returns the fields that can send load to a group, with their paths. */
+const destinationsIn = ({ operations, chain }: Section) => [
+  ...Object.entries(operations).map(([name, { to }]) => [`network.operations.${name}.to`, to] as const),
+  ["network.chain.to", chain?.evm?.to] as const,
+];
 
 /** Describes the groups of a custom network for shared code. */
 export const podGroupsOf = (section: Section): PodGroup[] =>
@@ -41,7 +48,7 @@ export const podGroupsOf = (section: Section): PodGroup[] =>
     name,
     replicas: group.replicas,
     followsChain: group.chain !== undefined,
-    receivesLoad: Object.values(section.operations).some(({ to }) => to === name),
+    receivesLoad: destinationsIn(section).some(([, to]) => to === name),
     relays: group.relays,
     hasVolume: group.volume !== undefined,
     cpuLimit: Math.max(...containersOf(group, name).map(cpuLimitOf)),
@@ -68,9 +75,8 @@ export const groupRequestsIn = ({ groups }: Section): (readonly [path: string, r
 
 /** Returns the problems of operations that are sent to groups, and of groups that follow the chain. */
 export const groupProblems = (section: Section): ValidationFinding[] => [
-  ...Object.entries(section.operations).flatMap(([name, { to }]) => {
+  ...destinationsIn(section).flatMap(([path, to]) => {
     if (to === undefined || Object.hasOwn(section.groups, to)) return [];
-    const path = `network.operations.${name}.to`;
     const fix = [...Object.keys(section.groups), null].map((group) => ({ [path]: group }));
     return [{ path, rule: `there is no group "${to}".`, fix }];
   }),
@@ -107,6 +113,12 @@ function groupChainProblems(group: GroupSection, section: Section, path: string)
       rule: `either both this request and network.chain.block have \`${differing}\`, or neither has it.`,
       fix: ["describe the same parts of a block in both requests", { [`${path}.block`]: null }],
     },
+    own.state !== undefined &&
+      chain.state === undefined && {
+        path: `${path}.state`,
+        rule: "there is nothing to compare the state with, because network.chain.state is not set.",
+        fix: [{ [`${path}.state`]: null }, "describe the members' state"],
+      },
     own.final !== undefined &&
       (chain.final === "head" || "depth" in chain.final) && {
         path: `${path}.final`,

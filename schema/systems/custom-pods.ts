@@ -33,7 +33,7 @@ export const podLanguage = new ExpressionLanguage(
 const podText = templateField(podLanguage);
 
 /** A reference to one key of a user's Secret. */
-const secretValue = z.strictObject({
+export const secretValue = z.strictObject({
   secret: secretPath.meta({ description: "The Secret, as <namespace>/<name>.", examples: ["default/node"] }),
   key: z
     .string()

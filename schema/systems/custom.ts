@@ -1,12 +1,13 @@
 import { z } from "zod";
 import { createUpgradeSchema } from "../actions/upgrades.ts";
-import type { ValidationFinding } from "../advice/fixes.ts";
+import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import { commonFaultKinds, volumeFaultKinds } from "../faults/faults.ts";
 import { networkLinks } from "../links/profiles.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
 import { weightsSchema } from "../network/validators.ts";
 import { valueSizeSchema } from "../workload/value-sizes.ts";
-import { chainRequestsIn, chainSchema, groupChainSchema } from "./custom-chain.ts";
+import { chainRequestsIn, groupChainSchema } from "./custom-chain.ts";
+import { chainSchema, presetProblems } from "./custom-chain-section.ts";
 import {
   containerImagesIn,
   containerNamesIn,
@@ -18,6 +19,7 @@ import {
   neededSecretsIn,
   podPortsOf,
 } from "./custom-containers.ts";
+import { evmClientOf, evmLoadProblems, funderSecretsIn, signedOperationsIn } from "./custom-evm.ts";
 import { groupProblems, groupRequestsIn, podGroupsOf, readDestinationsOf } from "./custom-groups.ts";
 import { builtImageName, cpuLimitOf, environment, image, podFields, portsFor, programFields } from "./custom-pods.ts";
 import { operationSchema, prepareSchema, type Request, roleSchema } from "./custom-requests.ts";
@@ -86,9 +88,9 @@ const network = z
     }),
     operations: z
       .record(operationName, operationSchema)
-      .refine((operations) => Object.keys(operations).length > 0, { error: "describe at least one operation" })
+      .default({})
       .meta({
-        description: "Operations that users can send to the network, by name.",
+        description: "Operations that users can send to the network, by name. Required unless `chain.preset` is `evm`.",
         examples: [{ get: { get: "/kv/{key}", reads: "body" } }],
       }),
     nodeSelectorTerms,
@@ -121,20 +123,30 @@ export const custom = defineSystem({
     const writes = names(({ writes, deletes }) => writes ?? deletes);
     const reads = names(({ reads }) => reads !== undefined);
     const latest = names(({ reads, mayBeStale }) => reads !== undefined && mayBeStale === undefined);
+    const signed = signedOperationsIn(section);
+    const { preset, state } = (chain ?? {}) as Partial<NonNullable<Section["chain"]>>;
+    const hasRequest = state !== undefined || preset === "cometbft";
     return {
-      operations: names(() => true),
+      operations: [...signed, ...names(() => true)],
       validators: validatorsIn(section),
-      writes: names(({ writes, deletes, transaction }) => writes ?? deletes ?? transaction),
+      writes: [...signed, ...names(({ writes, deletes, transaction }) => writes ?? deletes ?? transaction)],
       judged: {
         lost_writes: reads.length > 0 ? writes : [],
         linearizable: latest,
         replication: [],
-        lost_transactions: names(({ transaction }) => transaction),
+        lost_transactions: [...signed, ...names(({ transaction }) => transaction)],
         ...((chain as Partial<Section["chain"]>)?.block?.entry !== undefined && {
           lost_entries: names(({ transaction }) => transaction),
         }),
       },
       ...(chain !== undefined && { hasBlocks: true }),
+      ...((hasRequest || signed.length > 0) && {
+        servesState: {
+          hasRequest,
+          ledgerOperations: signed,
+          tokenOperations: signed.filter((name) => name === "token_transfer"),
+        },
+      }),
       ...(latest.length > 0 && writes.length > 0 ? { linearizable: true } : {}),
     };
   },
@@ -189,7 +201,10 @@ export const custom = defineSystem({
     role,
     connector,
     ...(prepare && { prepare }),
-    ...(chain && { chain: { head: chain.head, block: chain.block, final: chain.final } }),
+    ...(chain && {
+      chain: { head: chain.head, block: chain.block, final: chain.final, ...(chain.state && { state: chain.state }) },
+    }),
+    ...(chain?.evm && { evm: evmClientOf(chain.evm) }),
   }),
   finality: ({ chain }) => ({
     depth: typeof chain?.final === "object" && "depth" in chain.final ? chain.final.depth : 0,
@@ -202,7 +217,7 @@ export const custom = defineSystem({
     section.role === undefined ? { member: podCount(section) } : { leader: 1, follower: podCount(section) - 1 },
   containers: containerNamesIn,
   cpuLimit: (section) => Math.max(...containersOf(section, memberGroup).map(cpuLimitOf)),
-  secrets: neededSecretsIn,
+  secrets: (section) => [...neededSecretsIn(section), ...funderSecretsIn(section.chain?.evm)],
   images: (section) => [
     ...new Set(
       [...containerImagesIn(section), ...setupImagesIn(section)].flatMap((one) =>
@@ -211,14 +226,17 @@ export const custom = defineSystem({
     ),
   ],
   problems: (section) => [
+    ...operationProblems(section),
     ...portProblems(section),
     ...callProblems(section),
     ...transactionProblems(section),
+    ...presetProblems(section.chain),
     ...twinProblems(section),
     ...groupProblems(section),
     ...setupProblems(section, containersIn(section)),
     ...containerProblems(section),
   ],
+  loadProblems: ({ chain }, load) => evmLoadProblems(chain?.evm, load),
   warnings: (section) => [...containerWarnings(section), ...roundingWarnings(section)],
 });
 
@@ -243,14 +261,24 @@ const requestsIn = (
   ...Object.entries(section.operations).map(([name, one]) => [`operations.${name}`, one, one.to] as const),
 ];
 
+const operationProblems = (section: Section): ValidationFinding[] =>
+  collectFindings(
+    Object.keys(section.operations).length + signedOperationsIn(section).length === 0 && {
+      path: "network.operations",
+      rule: "describe at least one operation.",
+      fix: { "network.operations": { get: { get: "/kv/{key}", reads: "body" } } },
+    },
+  );
+
 /** Finds requests, readiness checks and metrics that have no TCP port. */
 function portProblems(section: Section): ValidationFinding[] {
+  const { evm } = section.chain ?? {};
   const named = [
     ...containersIn(section).flatMap(({ place, ready, metrics, ports }) => [
       [`${place}.ready`, ready, ports] as const,
       [`${place}.metrics`, metrics, ports] as const,
     ]),
-    ...requestsIn(section).flatMap(([place, request, group]) => {
+    ...[...requestsIn(section), ["chain", evm, evm?.to] as const].flatMap(([place, request, group]) => {
       const pods = group === undefined ? section : section.groups[group];
       return pods === undefined ? [] : [[`network.${place}`, request, podPortsOf(pods)] as const];
     }),

@@ -238,7 +238,7 @@ export interface SystemDefinition<
 /** The parts of a system definition that an experiment's `network` section can determine. */
 export type Described = Pick<
   SystemDefinition<string, z.ZodType<AnySection<string>>, z.ZodType>,
-  "operations" | "writes" | "validators" | "linearizable" | "reportsDelivery" | "hasBlocks" | "judged"
+  "operations" | "writes" | "validators" | "linearizable" | "reportsDelivery" | "hasBlocks" | "servesState" | "judged"
 >;
 
 const noParameters = z.strictObject({}).prefault({});

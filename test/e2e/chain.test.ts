@@ -65,6 +65,9 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
     expect(outcome.summary.objectives[0]).toMatchObject({ metric: "lost_transactions", met: true });
     const ofChain = outcome.summary.properties?.filter(({ checker }) => checker === "chain");
     expect(ofChain?.map(({ state }) => state)).toEqual(Array(6).fill("held"));
+    expect(outcome.summary.properties?.filter(({ checker }) => checker === "state")).toMatchObject([
+      { name: "state", state: "held", text: expect.stringContaining("after 1 of 1 restart") },
+    ]);
   });
 
   test("a fork fails a run that meets its objectives, and the first sentence names it", async () => {

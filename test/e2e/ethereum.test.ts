@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm, symlink } from "node:fs/promises";
+import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -21,7 +21,6 @@ describe.skipIf(!cluster.available)("the proof-of-stake example", () => {
     file = join(folder, "ethereum.yaml");
     const written = await execute(process.execPath, [resolve("cli/orrery.js"), "new", "ethereum"], { cwd: folder });
     expect(written.code, written.stderr).toBe(0);
-    await symlink(resolve("node_modules"), join(folder, "node_modules")); // The connector imports ethers.
   });
   afterAll(async () => {
     const destroyed = await orrery(["destroy", file, ...name, "--remove"], environment());
@@ -37,12 +36,12 @@ describe.skipIf(!cluster.available)("the proof-of-stake example", () => {
     );
 
   const chainStates = ({ summary }: Run) =>
-    summary.properties?.filter(({ checker }) => checker === "chain").map(({ state }) => state);
+    summary.properties?.filter(({ checker }) => ["chain", "state"].includes(checker)).map(({ state }) => state);
 
   test("the chain survives a killed execution client and a partitioned minority", async () => {
     const outcome = await run();
     expectVerdict(outcome, "pass");
-    expect(chainStates(outcome)).toEqual(Array(6).fill("held"));
+    expect(chainStates(outcome)).toEqual(Array(9).fill("held"));
   });
 
   test("finality stops while half of the stake is partitioned, and returns", async () => {
@@ -57,6 +56,6 @@ describe.skipIf(!cluster.available)("the proof-of-stake example", () => {
       expect.stringMatching(/^a block became final .+ after the last fault/),
       expect.stringMatching(/no block became final for \d/),
     ]);
-    expect(chainStates(outcome)).toEqual(Array(6).fill("held"));
+    expect(chainStates(outcome)).toEqual(Array(9).fill("held"));
   });
 });

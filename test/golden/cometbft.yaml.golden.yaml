@@ -7,14 +7,21 @@ experiment:
   network:
     chain:
       block:
-        get: /block?height={height}
         hash: json.result.block_id.hash
         headers: {}
         height: json.result.block.header.height
+        json: {id: 1, jsonrpc: "2.0", method: block, params: {height: "{string(height)}"}}
         parent: json.result.block.header.last_block_id.hash
+        post: /
         transactions: json.result.block.data.txs
       final: head
-      head: {get: /status, headers: {}, height: json.result.sync_info.latest_block_height}
+      head: {headers: {}, height: json.result.sync_info.latest_block_height, json: {id: 1, jsonrpc: "2.0", method: status, params: {}}, post: /}
+      preset: cometbft
+      state:
+        headers: {}
+        json: {id: 1, jsonrpc: "2.0", method: block_results, params: {height: "{string(height)}"}}
+        post: /
+        value: "{ 'app_hash': dyn(has(json.result.app_hash) ? json.result.app_hash : ''), 'results': dyn(json.result.txs_results == null ? [] : json.result.txs_results.map(r, [r.code, r.data, r.gas_wanted, r.gas_used])) }"
     command: [cometbft, node, --proxy_app=persistent_kvstore, --rpc.laddr=tcp://0.0.0.0:26657]
     cpu: 0.15
     env: {CMTHOME: /data}
@@ -544,7 +551,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 75000
+          afterLoadMs: 110000
           arrival: {kind: open, process: uniform, ratePerSecond: 10}
           chain: {depth: 0, operations: [send], settleMs: 60000}
           conductorUrl: http://conductor.orrery-cometbft.svc.cluster.local:8070
@@ -567,14 +574,20 @@ graph:
           parameters:
             chain:
               block:
-                get: /block?height={height}
                 hash: json.result.block_id.hash
                 headers: {}
                 height: json.result.block.header.height
+                json: {id: 1, jsonrpc: "2.0", method: block, params: {height: "{string(height)}"}}
                 parent: json.result.block.header.last_block_id.hash
+                post: /
                 transactions: json.result.block.data.txs
               final: head
-              head: {get: /status, headers: {}, height: json.result.sync_info.latest_block_height}
+              head: {headers: {}, height: json.result.sync_info.latest_block_height, json: {id: 1, jsonrpc: "2.0", method: status, params: {}}, post: /}
+              state:
+                headers: {}
+                json: {id: 1, jsonrpc: "2.0", method: block_results, params: {height: "{string(height)}"}}
+                post: /
+                value: "{ 'app_hash': dyn(has(json.result.app_hash) ? json.result.app_hash : ''), 'results': dyn(json.result.txs_results == null ? [] : json.result.txs_results.map(r, [r.code, r.data, r.gas_wanted, r.gas_used])) }"
             distribution: uniform
             keys: 100
             operations:
@@ -591,6 +604,7 @@ graph:
           run: sample
           schema: orrery/run/v1
           seed: 1
+          state: {properties: [state], waived: []}
           system: custom
           timeoutMs: 60000
           workers: 1
@@ -616,7 +630,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload cometbft driver}, name: run-sample, namespace: orrery-cometbft}
       spec:
-        activeDeadlineSeconds: 482
+        activeDeadlineSeconds: 517
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -12,13 +12,14 @@ experiment:
         parent: json.result.parentHash
         post: /
         transactions: json.result.transactions
+      evm: {accounts: 64}
       final: {depth: 6}
-      head: {headers: {}, height: json.result, json: {id: 1, jsonrpc: "2.0", method: eth_blockNumber}, post: /}
+      head: {headers: {}, height: json.result, json: {id: 1, jsonrpc: "2.0", method: eth_blockNumber, params: []}, post: /}
+      preset: evm
     command:
       - sh
       - -c
-      - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.etherbase $(cat /setup/member/signer)
-    connector: // bundled
+      - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.etherbase $(cat /setup/member/signer)
     cpu: 0.15
     env: {}
     files:
@@ -29,15 +30,10 @@ experiment:
         set -eu
         geth() { command geth --verbosity 1 --cache 16 "$@"; }
         address() { grep -o '"address":"[0-9a-f]*' "$1"/keystore/* | cut -d '"' -f 4; }
-        mkdir /tmp/signers /tmp/senders
+        balances=$(printf ',"%s": {"balance": "1000000000000000000000000"}' $ORRERY_ACCOUNTS)
 
-        # The private keys 1, 2, 3, ... are public test keys; connectors/ethereum.ts sends from their accounts.
-        count=0 balances=
+        mkdir /tmp/signers
         for host in $ORRERY_MEMBERS; do
-          count=$((count + 1))
-          printf %064x $count >/tmp/key
-          geth account import --datadir /tmp/senders/$count --lightkdf --password /dev/null /tmp/key
-          balances="$balances,\"$(address /tmp/senders/$count)\": {\"balance\": \"1000000000000000000000000\"}"
           geth account new --datadir /tmp/new --lightkdf --password /dev/null
           mv /tmp/new "/tmp/signers/$(address /tmp/new)"
         done
@@ -77,7 +73,7 @@ experiment:
     image: {go: github.com/ethereum/go-ethereum/cmd/geth@v1.13.15, pull: ethereum/client-go:v1.13.15}
     memory: 402653184
     nodeSelectorTerms: []
-    operations: {send: {call: send, headers: {}, transaction: body}}
+    operations: {}
     ports: {p2p: 30303, rpc: 8545}
     readOnlyRootFilesystem: true
     replicas: 5
@@ -89,11 +85,11 @@ experiment:
   schema: orrery/v1
   seed: 1
   workload:
-    arrival: {process: uniform, rate: 5}
-    operations: {send: 1}
+    arrival: {process: uniform, rate: 20}
+    operations: {call: 1, token_transfer: 1, transfer: 8}
     parameters: {distribution: uniform, keys: 100, valueSize: 32}
     phases: {cooldown: 2000, measure: 45000, warmup: 10000}
-    timeout: 5000
+    timeout: 30000
     workers: 1
 graph:
   - {pulumi:pulumi:Stack$pulumi:providers:kubernetes::cluster: {}}
@@ -122,15 +118,10 @@ graph:
           set -eu
           geth() { command geth --verbosity 1 --cache 16 "$@"; }
           address() { grep -o '"address":"[0-9a-f]*' "$1"/keystore/* | cut -d '"' -f 4; }
-          mkdir /tmp/signers /tmp/senders
+          balances=$(printf ',"%s": {"balance": "1000000000000000000000000"}' $ORRERY_ACCOUNTS)
 
-          # The private keys 1, 2, 3, ... are public test keys; connectors/ethereum.ts sends from their accounts.
-          count=0 balances=
+          mkdir /tmp/signers
           for host in $ORRERY_MEMBERS; do
-            count=$((count + 1))
-            printf %064x $count >/tmp/key
-            geth account import --datadir /tmp/senders/$count --lightkdf --password /dev/null /tmp/key
-            balances="$balances,\"$(address /tmp/senders/$count)\": {\"balance\": \"1000000000000000000000000\"}"
             geth account new --datadir /tmp/new --lightkdf --password /dev/null
             mv /tmp/new "/tmp/signers/$(address /tmp/new)"
           done
@@ -167,6 +158,14 @@ graph:
           done
           printf '[Node.P2P]\nStaticNodes = [%s]\n' "${peers#,}" >/setup/shared/peers.toml
       metadata: {labels: {orrery.dev/group: member, owner: network geth-clique custom}, name: member-files, namespace: orrery-geth-clique}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:Secret::network-credentials:
+      (secret): [stringData]
+      metadata: {labels: {owner: network geth-clique custom}, name: evm-credentials, namespace: orrery-geth-clique}
+      stringData: {accounts: "64", accounts-key: e86c5ba51fad9ba5d063b39abd7c20f96991ccb07b776b87d219332e15fd17bb}
+  - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-accounts:
+      data:
+        ORRERY_ACCOUNTS: 0x7441F0850e69BFd4FfA5fF1dde7B397b4B66531E 0x566A30D757605Bf3Bc15421789528e3509413bBF 0x73719434E9a6B3F5bF3d79E8b0e5b90499223bA5 0xB679C2d745Af7adE996D19fD0826B32208A0F4f1 0x71ABFae0122c3CE9C2c010D29c880E00D6078e11 0x831C38B108715508B11EF75258fC5c6F56E8395d 0xF9545887551145828821c67b5D921503832F28d6 0x11940E29765f43406e5D8fF8f86122D3CD970520 0x9a5BD66E746B8503E9A34096ce515dF4E2589945 0x7e7c603Dc8976Cf473d5571A2382759bFB68DD82 0x7AABAE821126dcC28991D07958CCb8841573B1EE 0xA29E866890E966833AA485f2DA9848BCb97426aB 0x7DC8619D591ec85078b26F86C63B3106307222A4 0x2D5d69bc2c8484FffFb68F28a3FC73df2f8C3a60 0x202532c6ce056dAfB6039f84ac183fad3f62b0e5 0x0ab1b69421689232C663C6e5c277f49F680B764c 0x4d731b78BF4BA66fA988D32d280d228a04c303A6 0x51563CBa53f73D5410619C514d1664520Fd21585 0x1068D67A92b5cF795Ff12b48e9e8E43f5a428a6C 0xf1ee84a9072c04e6055d8bAF31803aB565f6BD32 0xDc0e2A3a93DCfC24acDd43fD88aDb7D11f77d641 0x6Cd0A9aCa95f3051a7F4BcAFa318179A837c53EB 0xeaC6fb1D41cd06947138353133659991781627c9 0x212f3F9108233013528Df9030Dc80eA12c35C758 0x02233c12629e1284604ce6252d1B40E3d0c546FC 0xaF89d5b5B3AEBC18B38861E9a269e90F91191df5 0x958b32e74A7E1370A81d3a3B72B60bE1a48F4eB7 0xD71Ff164C16E7824374AcDd93e3aC8ecc71F3444 0x1aCE15b09933c9Ea8E6A4767e65F10160ca57E24 0x1A400124E65ADd8FB710BB9FeBD3F905C7c76d6d 0xA176a26E3ca647a3adb8e82326f7987eDa98E082 0x73273ef47a41Ba7cc88B67ca46A1e2826f8E6079 0x07635749D23640916894845d6BA16c95B5726459 0x5D620e1E2788b93E3faa20f348D060Ca382bD9E5 0x70Ba084bDE2927f4d559e6c38483e113bE9359E6 0xDd9b424dDd1eB686E7baddfD2714015Ea737a955 0x4287565e76CdBa4050fb7FFe3EFA0b46A98197A5 0xEDb9134993370b043a539A121b1251C5D579F30F 0x96b64c3309d2241C59CB9Ca752cb6742A5746f11 0xB33f8302860102191e94ADAC5575828E34475E2c 0xB56B710BfE5F62E9D3C2DF4776EA77Fd549e20C6 0x5Bb9F27cda7B6a53a4f933867F38f01626a7278A 0x4dD909027A686A4894f62d60D6AC5447dB9beEFb 0xee35684f7433480a639608Bc5192081cb2F973f4 0xb6b230102bb7E7c046632BCf72675F058A50Af16 0x89564E766036d3d95635b565277aB4e6c814C90B 0xacD2e696d04bBc8CC475C947D09BD5fF5cF5BbA4 0xeD0A75FbA95C2220Bf694E3d080Da2584e0d125E 0xc168F38eCD76D337e7923ac8db760223c4858512 0x20FED1d7380F079722F13258958139B749c683B9 0xe0368BB3eA0D507104b5A59f8b413d59D532c452 0x82EDC644796b968F04C7B589Ec2335C1a88f3Ad3 0x73aA52713236A42aeDFf9885e46c22101EEDFeAC 0xfEFCA6EFe5B0c5bc8FB65994D4D392B7a4101F15 0x9a26e1557F8b64Ff769f2A4C034643C100965E90 0xdbd2398fC7141b5b5311670f817A69D5A9FA0B58 0x108ec37C40Ff3D52ef34C0469FF3Bc17Ca7B29e9 0x897eEdA42653C590D0725edB0B0Cb3883e2CEA8C 0x2687f80Eec7cbC075Dc865B63B379b8105655374 0x3d9cCEAF5567870A6b23f08648e95751D20B11Cc 0x247d325d19B70aD61aABd88f05BB312ab87C9c7D 0x783aF3c426c55b51E7ed8c28BdB3271Fe9eDe015 0x37d88d3C85ee1380FCFb660ab3b115b7F36055E5 0xE22Aa4475f0245B6393882B67a123521949a6301 0x487cd7F0501D1434db1c7262ABEe10A4468eb14C
+      metadata: {labels: {owner: network geth-clique custom}, name: evm-accounts, namespace: orrery-geth-clique}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ServiceAccount::network-setup-account:
       automountServiceAccountToken: false
       metadata: {labels: {owner: setup geth-clique setup}, name: setup, namespace: orrery-geth-clique}
@@ -209,7 +208,7 @@ graph:
               - args:
                   - workloads/setup/main.ts
                   - store
-                  - '{"namespace":"orrery-geth-clique","members":5,"inputs":"{\"network.files./setup.sh\":\"sha256:d12472a28432dbd2\",\"network.replicas\":\"5\",\"network.setup.command\":\"sha256:d7fb9666d3fad0ce\"}"}'
+                  - '{"namespace":"orrery-geth-clique","members":5,"inputs":"{\"network.files./setup.sh\":\"sha256:f920ef54a214c00b\",\"network.replicas\":\"5\",\"network.setup.command\":\"sha256:d7fb9666d3fad0ce\",\"network.chain.accounts\":\"64\"}"}'
                 image: orrery.dev/driver:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: orrery-store
@@ -234,6 +233,7 @@ graph:
                     value: member-0.member.orrery-geth-clique.svc.cluster.local member-1.member.orrery-geth-clique.svc.cluster.local member-2.member.orrery-geth-clique.svc.cluster.local member-3.member.orrery-geth-clique.svc.cluster.local member-4.member.orrery-geth-clique.svc.cluster.local
                   - {name: ORRERY_TWINS, value: ""}
                   - {name: ORRERY_WEIGHTS, value: 1 1 1 1 1}
+                envFrom: [{configMapRef: {name: evm-accounts}}]
                 image: orrery.dev/custom__geth-41c5b963:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: setup
@@ -264,7 +264,7 @@ graph:
                 projected: {sources: [{serviceAccountToken: {path: token}}, {configMap: {items: [{key: ca.crt, path: ca.crt}], name: kube-root-ca.crt}}]}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-setup-record:
       data:
-        stored-setup: '{"network.files./setup.sh":"sha256:d12472a28432dbd2","network.replicas":"5","network.setup.command":"sha256:d7fb9666d3fad0ce"}'
+        stored-setup: '{"network.files./setup.sh":"sha256:f920ef54a214c00b","network.replicas":"5","network.setup.command":"sha256:d7fb9666d3fad0ce","network.chain.accounts":"64"}'
       metadata: {labels: {owner: setup geth-clique setup}, name: stored-setup, namespace: orrery-geth-clique}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:Service::network-member-service:
       metadata:
@@ -290,7 +290,7 @@ graph:
         serviceName: member
         template:
           metadata:
-            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true", orrery.dev/configuration: fca1dc6b625b}
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true", orrery.dev/configuration: 3654040182c1}
             labels: {orrery.dev/group: member, owner: network geth-clique custom}
           spec:
             automountServiceAccountToken: false
@@ -298,11 +298,12 @@ graph:
               - command:
                   - sh
                   - -c
-                  - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.etherbase $(cat /setup/member/signer)
+                  - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.etherbase $(cat /setup/member/signer)
                 env:
                   - {name: ORRERY_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
                   - {name: ORRERY_ORDINAL, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
                   - {name: ORRERY_HOST, value: $(ORRERY_POD).member.orrery-geth-clique.svc.cluster.local}
+                envFrom: [{configMapRef: {name: evm-accounts}}]
                 image: orrery.dev/custom__geth-41c5b963:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: member
@@ -593,9 +594,9 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 75000
-          arrival: {kind: open, process: uniform, ratePerSecond: 5}
-          chain: {depth: 6, operations: [send], settleMs: 60000}
+          afterLoadMs: 110000
+          arrival: {kind: open, process: uniform, ratePerSecond: 20}
+          chain: {depth: 6, operations: [transfer, token_transfer, call], settleMs: 60000}
           conductorUrl: http://conductor.orrery-geth-clique.svc.cluster.local:8070
           endpoints:
             - {group: member, ordinal: 0, pod: member-0, url: http://member-0.member.orrery-geth-clique.svc.cluster.local:8545}
@@ -612,7 +613,7 @@ graph:
               links: {between: [{ordinals: [0, 2]}, {ordinals: [1, 3, 4]}]}
               shape: {bitsPerSecond: null, cut: true, delayMs: 0, duplicate: 0, inOrder: false, jitterMs: 0, loss: 0, reorder: 0, reorderMs: 0}
           linkAgents: {host: fault-agent.orrery-geth-clique-faults.svc.cluster.local, port: 8075}
-          operations: {send: 1}
+          operations: {call: 1, token_transfer: 1, transfer: 8}
           parameters:
             chain:
               block:
@@ -624,11 +625,11 @@ graph:
                 post: /
                 transactions: json.result.transactions
               final: {depth: 6}
-              head: {headers: {}, height: json.result, json: {id: 1, jsonrpc: "2.0", method: eth_blockNumber}, post: /}
-            connector: // bundled
+              head: {headers: {}, height: json.result, json: {id: 1, jsonrpc: "2.0", method: eth_blockNumber, params: []}, post: /}
             distribution: uniform
+            evm: {hasFunder: false}
             keys: 100
-            operations: {send: {call: send, headers: {}, transaction: body}}
+            operations: {}
             ports: {p2p: 30303, rpc: 8545}
             valueSize: 32
           phases: {cooldownMs: 2000, measureMs: 45000, warmupMs: 10000}
@@ -636,8 +637,9 @@ graph:
           run: sample
           schema: orrery/run/v1
           seed: 1
+          state: {properties: [balances, receipts, tokens], waived: []}
           system: custom
-          timeoutMs: 5000
+          timeoutMs: 30000
           workers: 1
       immutable: true
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload geth-clique driver}, name: run-sample, namespace: orrery-geth-clique}
@@ -661,7 +663,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload geth-clique driver}, name: run-sample, namespace: orrery-geth-clique}
       spec:
-        activeDeadlineSeconds: 417
+        activeDeadlineSeconds: 477
         backoffLimit: 0
         completionMode: Indexed
         completions: 1
@@ -679,6 +681,7 @@ graph:
                   - {name: ORRERY_RUN_TOKEN_FILE, value: /run/orrery/token/token}
                   - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
                   - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+                  - {name: ORRERY_CREDENTIALS, value: /run/orrery/credentials}
                 image: orrery.dev/driver:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: driver
@@ -688,6 +691,7 @@ graph:
                   - {mountPath: /etc/orrery, name: spec, readOnly: true}
                   - {mountPath: /run/orrery/token, name: token, readOnly: true}
                   - {mountPath: /tmp, name: tmp}
+                  - {mountPath: /run/orrery/credentials, name: credentials, readOnly: true}
             enableServiceLinks: false
             restartPolicy: Never
             securityContext:
@@ -702,3 +706,4 @@ graph:
               - {configMap: {name: run-sample}, name: spec}
               - {name: token, secret: {defaultMode: 288, secretName: run-sample-token}}
               - {emptyDir: {}, name: tmp}
+              - {name: credentials, secret: {defaultMode: 288, secretName: evm-credentials}}

@@ -6,8 +6,8 @@ import { OrreryHome } from "../../toolchain/home.ts";
 import { resolveTools } from "../../toolchain/toolchain.ts";
 import type { Connector, MemberFeed, OperationContext, Outcome } from "../../workloads/core/connector.ts";
 import { seededRandom } from "../../workloads/core/random.ts";
+import { decodeGet, encodeGet } from "../../workloads/evm/storage-contract.ts";
 import { connect, role } from "../../workloads/quorum/connector.ts";
-import { decodeGet, encodeGet } from "../../workloads/quorum/storage-contract.ts";
 import { type ChainOptions, QuorumChain } from "../support/chains/quorum-chain.ts";
 
 /** The connector and the private-transaction manager with real GoQuorum nodes, all on loopback; needs no cluster. */

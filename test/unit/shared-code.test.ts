@@ -9,6 +9,7 @@ const own = [
   ...["cli", "components", "schema/systems", "workloads"].flatMap((folder) =>
     systemNames().map((name) => `${folder}/${name}`),
   ),
+  "workloads/evm/", // The quorum and custom systems share it.
   "cli/system-commands.ts",
   "components/systems.ts",
   "schema/systems/index.ts",
@@ -51,7 +52,8 @@ test("shared code names no checker, none of their metrics and no kind of violati
     ...Object.keys(metrics),
     ...Object.keys(violations),
   ]);
-  const checkers = builtInCheckers.map(({ name }) => name).join("|");
+  // Many unrelated fields are named `state`, so only the path of that checker can be recognized.
+  const checkers = builtInCheckers.map(({ name }) => (name === "state" ? "checkers/state" : name)).join("|");
   const named = new RegExp(`\\b(${names.join("|")})\\b|[."/](${checkers})\\b|\\.history\\b|\\b(${checkers})[:,(]`);
   expect(await linesMatching(named, files)).toEqual([]);
 });

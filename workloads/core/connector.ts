@@ -281,6 +281,8 @@ export interface BlockReader {
   final?(member: Endpoint): Promise<number>;
   /** @throws NoBlockError if the member has no block at that height */
   block(member: Endpoint, height: number): Promise<Block>;
+  /** Returns application state at a height, in a form that is the same at all correct members. */
+  state?(member: Endpoint, height: number): Promise<string>;
 }
 
 /** The exports of `workloads/<system>/connector.ts`. */

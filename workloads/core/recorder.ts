@@ -2,7 +2,7 @@ import type { Awaitable, RegisteredChecker } from "../../schema/checkers/definit
 import type { WorkerResult } from "../../schema/results/run-files.ts";
 import type { Progress, RunSpec } from "../../schema/run/spec.ts";
 import type { Clock } from "./clock.ts";
-import type { Connector } from "./connector.ts";
+import type { LedgerConnector } from "./ledger-reader.ts";
 import type { Completed } from "./load.ts";
 
 /** The part of a checker that runs in the drivers. */
@@ -36,7 +36,7 @@ export interface Recording<Observations = unknown> {
 
 /** A worker with the parts of the driver that built-in recorders use. */
 export interface DriverWorker extends Worker {
-  readonly connector: Connector;
+  readonly connector: LedgerConnector;
   /** The conductor's clock. */
   readonly clock: Clock;
   /** Aborts when the worker ends for any reason. */

@@ -9,6 +9,7 @@ import type { MemberResponse } from "../core/exchange.ts";
 import { compileExcerpt } from "../core/failures.ts";
 import { clientSchema } from "./parameters.ts";
 import {
+  compileCanonicalText,
   compileCondition,
   compileHeight,
   compileList,
@@ -37,17 +38,20 @@ export function blocks(parameters: RunSpec["parameters"]): BlockReader | undefin
     ]),
   );
   const readerOf = ({ group }: Endpoint): BlockReader => groups.get(group) ?? members;
-  const { final } = members;
+  const { final, state } = members;
   return {
     head: (endpoint) => readerOf(endpoint).head(endpoint),
     ...(final && { final: (endpoint: Endpoint) => (readerOf(endpoint).final ?? final)(endpoint) }),
     block: (endpoint, height) => readerOf(endpoint).block(endpoint, height),
+    ...(state && {
+      state: (endpoint: Endpoint, height: number) => (readerOf(endpoint).state ?? state)(endpoint, height),
+    }),
   };
 }
 
 /** Compiles the requests that read a chain. */
 export function compileBlockReader(
-  { head, block, final }: ChainRequests,
+  { head, block, final, state }: ChainRequests,
   client: Parameters<typeof compileSingleRequest>[1],
 ): BlockReader {
   const compile = <Value>(request: Request, language: ExpressionLanguage, read: ResponseReader<Value>) => {
@@ -70,6 +74,7 @@ export function compileBlockReader(
     ...(typeof final === "object" &&
       "height" in final && { final: compile(final, headLanguage, readHeight(final.height)) }),
     block: compile(block, blockLanguage, readBlock(block)),
+    ...(state && { state: compile(state, blockLanguage, readState(state)) }),
   };
 }
 
@@ -99,6 +104,18 @@ function readBlock(request: ChainRequests["block"]): ResponseReader<Block> {
     const returned = heightIn?.(variables) ?? height;
     if (returned !== height) throw new NoBlockError(`the response is for height ${returned}`);
     return contentIn(variables, height);
+  };
+}
+
+/** Errors and empty values are unreadable, because members that all lack the state would otherwise agree. */
+function readState({ value, absent }: NonNullable<ChainRequests["state"]>): ResponseReader<string> {
+  const isAbsent = absent === undefined ? undefined : compileCondition(absent);
+  const valueIn = compileCanonicalText(value);
+  return (answer, variables) => {
+    requireSuccess(answer);
+    if (findRpcError(variables.json) !== undefined || isNullResult(variables.json) || isAbsent?.(variables))
+      throw new Error("the member has no state at this height");
+    return valueIn(variables);
   };
 }
 

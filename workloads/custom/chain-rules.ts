@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { z } from "zod";
-import { normalizeHex } from "../../checkers/chain/transaction-watch.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { Operation } from "../../schema/systems/custom-requests.ts";
 import { type Block, type BlockReader, NoBlockError, UnreadableResponseError } from "../core/connector.ts";
 import type { MemberResponse } from "../core/exchange.ts";
+import { normalizeHex } from "../core/hex.ts";
 import { compileBlockReader } from "./blocks.ts";
 import type { clientSchema } from "./parameters.ts";
 import { compileResponseParser, compileTransaction } from "./parse-response.ts";
@@ -29,7 +29,7 @@ export function chainRules(
 ): Record<string, () => Promise<void>> {
   if (client.chain === undefined) return {};
   const reader = compileBlockReader(client.chain, client);
-  const { head, final } = reader;
+  const { head, final, state } = reader;
   const chain = new NodeChain(reader, node);
   const submitters = Object.entries(client.operations).flatMap(([name, operation]) => {
     const { transaction } = operation;
@@ -53,6 +53,16 @@ export function chainRules(
           throw new Error(
             `it gives ${latest.parent} at height ${latest.height}, but block ${earlier.height} is ${earlier.hash}`,
           );
+      },
+    }),
+    ...(state && {
+      "chain.state gives the same value for a height after the chain has grown": async () => {
+        const [, { height }] = await chain.latestTwo(grow);
+        const before = await state(node, height);
+        await chain.awaitNewBlock(grow);
+        const after = await state(node, height);
+        if (before !== after)
+          throw new Error(`height ${height} gave ${before.slice(0, 200)}, and then ${after.slice(0, 200)}`);
       },
     }),
     ...(final && {
@@ -121,6 +131,16 @@ class NodeChain {
     }
     if (blocks === 0 && this.#problem !== undefined) throw this.#problem;
     throw new Error(`\`transaction\` gives ${id}, but the new blocks have ${other ?? "no transactions"}`);
+  }
+
+  async awaitNewBlock(grow: () => Promise<void>): Promise<void> {
+    const endMs = performance.now() + waitLimitMs;
+    const before = await this.#reader.head(this.#node);
+    await grow();
+    while ((await this.#reader.head(this.#node)) === before) {
+      if (performance.now() > endMs) throw new Error(`the node made no block within ${waitLimitMs / 1000} s`);
+      await sleep(pollMs);
+    }
   }
 
   /** Returns the two latest blocks that can be read and have different hashes, the later one first. */

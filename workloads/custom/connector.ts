@@ -4,6 +4,7 @@ import { type ChosenKey, SampledKeys } from "../../checkers/durability/sampled-k
 import { messageOf } from "../../schema/errors.ts";
 import { isGroupPod, withoutGroupPods } from "../../schema/network/groups.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
+import { evmOperations } from "../../schema/systems/custom-evm.ts";
 import { portOf } from "../../schema/systems/custom-pods.ts";
 import { methodOf, type Operation } from "../../schema/systems/custom-requests.ts";
 import { keyDistribution } from "../../schema/systems/system.ts";
@@ -11,12 +12,13 @@ import { plannedValueSizes } from "../../schema/workload/value-sizes.ts";
 import type { ConnectOptions, Connector, OperationContext, Outcome } from "../core/connector.ts";
 import type { Attempt, MemberResponse } from "../core/exchange.ts";
 import { keyChoice } from "../core/key-distributions.ts";
+import type { LedgerConnector } from "../core/ledger-reader.ts";
 import { MemberClient } from "../core/member-client.ts";
 import { Members } from "../core/member-routing.ts";
 import { seededRandom } from "../core/random.ts";
 import { createValueGenerator } from "../core/values.ts";
 import { LatencyTracker } from "./latency-tracker.ts";
-import { clientOf, clientSchema } from "./parameters.ts";
+import { clientOf, clientSchema, evmUrlOf } from "./parameters.ts";
 import { compileResponseParser, compileTransaction, type ParsedResponse } from "./parse-response.ts";
 import { prepareNetwork } from "./prepare.ts";
 import { compileRequest, secretHeaderValues, urlWithPort } from "./requests.ts";
@@ -35,10 +37,43 @@ const parametersSchema = clientSchema.extend({
   distribution: keyDistribution, // Specs from older versions lack this field.
 });
 
-/** Connects one worker to a custom network, using the operations that the experiment describes. */
-export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promise<Connector> {
+type CustomParameters = z.output<typeof parametersSchema>;
+
+/** Connects one worker to a custom network. */
+export async function connect(spec: RunSpec, options: ConnectOptions): Promise<LedgerConnector> {
   const parameters = parametersSchema.parse(spec.parameters);
-  if (worker === 0) await prepareNetwork(parameters, spec.endpoints[0]);
+  if (options.worker === 0) await prepareNetwork(parameters, spec.endpoints[0]);
+  const signed = await connectPreset(spec, parameters, options);
+  const described = await connectDescribed(spec, parameters, options);
+  if (signed === undefined) return described;
+  return {
+    ...signed,
+    ...described,
+    operations: { ...signed.operations, ...described.operations },
+    requests: { ...signed.requests, ...described.requests },
+    close: async () => {
+      await Promise.all([signed.close(), described.close()]);
+    },
+  };
+}
+
+/** Connects the signed operations of the `evm` preset, if the workload has any. */
+async function connectPreset(spec: RunSpec, parameters: CustomParameters, options: ConnectOptions) {
+  const { evm, keys } = parameters;
+  const operations = evmOperations.filter((name) => name in spec.operations && !(name in parameters.operations));
+  if (evm === undefined || operations.length === 0) return undefined;
+  const { connectEvm } = await import("../evm/load.ts");
+  const endpoints = spec.endpoints.filter((endpoint) => receives(endpoint, evm));
+  const urlOf = (endpoint: Endpoint) => evmUrlOf(parameters, endpoint);
+  return await connectEvm(spec, options, { operations, endpoints, urlOf, keys, hasFunder: evm.hasFunder });
+}
+
+/** Connects the operations that the experiment describes. */
+async function connectDescribed(
+  spec: RunSpec,
+  parameters: CustomParameters,
+  { worker }: ConnectOptions,
+): Promise<Connector> {
   const choose = keyChoice(parameters);
   const first = seededRandom(spec.seed, worker).below(withoutGroupPods(spec.endpoints).length);
   const prefix = `w${worker}-`;
@@ -111,7 +146,7 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
 }
 
 /** Returns whether an operation is sent to a pod: to the pods of its group, or else to the members. */
-const receives = (endpoint: Endpoint, { to }: Operation): boolean =>
+const receives = (endpoint: Endpoint, { to }: Pick<Operation, "to">): boolean =>
   isGroupPod(endpoint) ? endpoint.group === to : to === undefined;
 
 /** Returns whether an operation is a read that must return the latest value. */

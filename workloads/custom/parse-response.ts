@@ -53,6 +53,20 @@ export const compileCondition = (text: string): ResponseExpression<boolean> =>
 export const compileValue = (text: string, language = responseLanguage): ResponseExpression<string> =>
   compileAs(text, ["string"], "a string", (value) => (typeof value === "string" ? value : undefined), language);
 
+/** Compiles an expression for any value except null and the empty string. Equal values give the same text. */
+export const compileCanonicalText = (text: string): ResponseExpression<string> =>
+  compileAs(text, ["string", "int", "double", "list", "map"], "a value", (value) => {
+    if (value === null || value === "") return undefined;
+    return typeof value === "string" ? value : stringifyExactJson(withSortedKeys(value));
+  });
+
+function withSortedKeys(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withSortedKeys);
+  if (typeof value !== "object" || value === null) return value;
+  const entries = Object.entries(value).toSorted(([one], [other]) => (one < other ? -1 : 1));
+  return Object.fromEntries(entries.map(([key, inner]) => [key, withSortedKeys(inner)]));
+}
+
 /** Compiles an expression for a height: a number, a decimal string, or a hex string with 0x. */
 export const compileHeight = (text: string): ResponseExpression<number> =>
   compileAs(text, ["string", "int"], "a height", (value) => {

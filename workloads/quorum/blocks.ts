@@ -1,41 +1,27 @@
 import { on, once } from "node:events";
 import { WebSocket } from "ws";
 import { z } from "zod";
-
-const quantity = z
-  .string()
-  .regex(/^0x[0-9a-f]+$/)
-  .transform(Number);
-const blockSchema = z.object({
-  number: quantity,
-  /** The block hash, as 0x-prefixed hex like the transaction hashes. */
-  hash: z.string(),
-  parentHash: z.string(),
-  transactions: z.array(z.string()),
-});
-/** The fields of a block that the driver uses. */
-export type Block = z.output<typeof blockSchema>;
+import {
+  type Block,
+  BlockCursor,
+  type BlockSink,
+  type BlockSource,
+  blockSchema,
+  maxReplayedBlocks,
+} from "../evm/blocks.ts";
 
 const messageSchema = z.union([
   z.object({ id: z.int(), result: z.unknown().optional(), error: z.object({ message: z.string() }).optional() }),
   z.object({ method: z.literal("eth_subscription"), params: z.object({ result: z.object({ hash: z.string() }) }) }),
 ]);
 
-/** The maximum number of missed blocks that a new stream replays. */
-const maxReplayedBlocks = 2_000;
 const connectLimitMs = 2_000;
 
-export interface BlockSink {
-  /**
-   * Called once subscribed. The stream delivers every block after `base`. `isComplete` is false if blocks were skipped.
-   */
-  opened(isComplete: boolean, base: number): void;
-  /**
-   * Called for each block. `replayed` is true if the block existed before the stream opened. After a reorg, blocks are
-   * delivered again from the fork point.
-   */
-  block(block: Block, replayed: boolean): void;
-}
+/** Follows blocks over WebSocket, and reads their statuses with GraphQL. */
+export const subscribedBlocks: BlockSource = {
+  follow: ({ endpoint }, after, sink, signal) => followBlocks(endpoint.attributes?.ws ?? "", after, sink, signal),
+  statuses: (node, block, limitMs) => node.statuses(block, limitMs),
+};
 
 /**
  * Follows one node's new blocks over WebSocket (`eth_subscribe` newHeads) until the signal aborts. The stream starts
@@ -73,10 +59,6 @@ class BlockStream {
   readonly #sink: BlockSink;
   /** The hashes of the new heads that have not been processed yet. */
   readonly #heads: string[] = [];
-  /** The hashes of the recently delivered blocks, by block number. */
-  readonly #delivered = new Map<number, string>();
-  /** Blocks up to this number are not delivered. */
-  #base = 0;
 
   constructor(socket: WebSocket, messages: AsyncIterator<unknown[]>, sink: BlockSink) {
     this.#socket = socket;
@@ -90,27 +72,18 @@ class BlockStream {
     const latest = await this.#block("eth_getBlockByNumber", "latest");
     const missed = after === null ? 0 : latest.number - after;
     const isComplete = missed <= maxReplayedBlocks;
-    this.#base = isComplete && after !== null ? after : latest.number;
-    this.#sink.opened(isComplete, this.#base);
-    await this.#deliverUpTo(latest, true);
+    const base = isComplete && after !== null ? after : latest.number;
+    this.#sink.opened(isComplete, base);
+    const cursor = new BlockCursor(base);
+    const blockByHash = (hash: string) => this.#block("eth_getBlockByHash", hash);
+    const deliverUpTo = async (head: Block, replayed: boolean): Promise<void> => {
+      for (const block of await cursor.advanceTo(head, blockByHash)) this.#sink.block(block, replayed);
+    };
+    await deliverUpTo(latest, true);
     for (;;) {
       const hash = this.#heads.shift();
       if (hash === undefined) await this.#nextMessage();
-      else await this.#deliverUpTo(await this.#block("eth_getBlockByHash", hash), false);
-    }
-  }
-
-  /** Delivers a block, preceded by any of its ancestors that have not been delivered yet. */
-  async #deliverUpTo(head: Block, replayed: boolean): Promise<void> {
-    const chain: Block[] = [];
-    for (let block = head; block.number > this.#base && this.#delivered.get(block.number) !== block.hash; ) {
-      chain.unshift(block);
-      block = await this.#block("eth_getBlockByHash", block.parentHash);
-    }
-    for (const block of chain) {
-      this.#delivered.set(block.number, block.hash);
-      this.#delivered.delete(block.number - maxReplayedBlocks);
-      this.#sink.block(block, replayed);
+      else await deliverUpTo(await blockByHash(hash), false);
     }
   }
 

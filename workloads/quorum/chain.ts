@@ -1,32 +1,14 @@
 import type { Endpoint } from "../../schema/run/spec.ts";
+import { evmRequests } from "../../schema/systems/custom-chain-presets.ts";
 import { type BlockReader, UnreadableResponseError } from "../core/connector.ts";
 import { compileBlockReader } from "../custom/blocks.ts";
-import { NodeRpc } from "./rpc.ts";
+import { NodeRpc } from "../evm/rpc.ts";
 
 const limitMs = 5_000;
 
-const rpcRequest = (method: string, ...params: readonly unknown[]) => ({
-  post: "/",
-  headers: {},
-  json: { jsonrpc: "2.0", id: 1, method, params },
-});
-
 /** Reads the chain through Ethereum's JSON-RPC API. The finality depth comes from the run specification. */
 export function blocks(): BlockReader {
-  const reader = compileBlockReader(
-    {
-      head: { ...rpcRequest("eth_blockNumber"), height: "json.result" },
-      block: {
-        ...rpcRequest("eth_getBlockByNumber", "{height.hex()}", false),
-        hash: "json.result.hash",
-        parent: "json.result.parentHash",
-        height: "json.result.number",
-        transactions: "json.result.transactions",
-      },
-      final: "head",
-    },
-    { ports: {} },
-  );
+  const reader = compileBlockReader({ ...evmRequests(), final: "head" }, { ports: {} });
   return {
     ...reader,
     head: async (member) => {

@@ -3,17 +3,14 @@ import { z } from "zod";
 import { SampledKeys } from "../../checkers/durability/sampled-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
-import { deployGas, putGas, transferGas } from "../../schema/systems/quorum-gas-costs.ts";
+import { transferGas } from "../../schema/systems/quorum-gas-costs.ts";
 import { contractLimitMs } from "../../schema/systems/quorum-network.ts";
 import type { ConnectOptions, Connector, OperationContext, Outcome } from "../core/connector.ts";
 import { seededRandom } from "../core/random.ts";
 import { createValueGenerator } from "../core/values.ts";
-import { type Account, loadWorkerAccounts } from "./accounts.ts";
-import { followFeed } from "./feed.ts";
-import { InclusionTracker } from "./inclusions.ts";
-import { openPrivateNode, PayloadRejectedError, type PrivateNode } from "./privacy.ts";
-import { measureReference } from "./reference.ts";
-import { NodeRpc } from "./rpc.ts";
+import { Account, readAccountKeys, workerKeys } from "../evm/accounts.ts";
+import { InclusionTracker } from "../evm/inclusions.ts";
+import { NodeRpc, quantity } from "../evm/rpc.ts";
 import {
   deadlineIn,
   publicRoute,
@@ -21,9 +18,20 @@ import {
   Sender,
   type TransactionContent,
   type TransactionRoute,
-} from "./sender.ts";
-import { decodeGet, deployCode, encodeGet, encodePut, MissingContractError } from "./storage-contract.ts";
-import { fromHex } from "./transaction.ts";
+} from "../evm/sender.ts";
+import {
+  decodeGet,
+  deployCode,
+  deployment,
+  encodeGet,
+  MissingContractError,
+  putContent,
+} from "../evm/storage-contract.ts";
+import { fromHex } from "../evm/transaction.ts";
+import { subscribedBlocks } from "./blocks.ts";
+import { followFeed } from "./feed.ts";
+import { openPrivateNode, PayloadRejectedError, type PrivateNode } from "./privacy.ts";
+import { measureReference } from "./reference.ts";
 
 export { blocks } from "./chain.ts";
 export { role } from "./role.ts";
@@ -38,7 +46,6 @@ const parametersSchema = z.object({
 const setUpLimitMs = 30_000;
 const readLimitMs = 5_000;
 const receiptPauseMs = 100;
-const quantity = z.string().transform(BigInt);
 
 /**
  * Connects one worker to a quorum network. The worker has its own accounts, signs locally, and follows one stream of
@@ -49,14 +56,17 @@ export async function connect(spec: RunSpec, { worker, credentials }: ConnectOpt
   const nodes = spec.endpoints.map((endpoint) => new NodeRpc(endpoint));
   const first = seededRandom(spec.seed, worker).below(nodes.length);
   const node = nodes[first] as NodeRpc;
-  const inclusions = new InclusionTracker(nodes, first);
+  const inclusions = new InclusionTracker(nodes, first, subscribedBlocks);
   const open: { close(): Promise<void> }[] = [...nodes];
   const close = async (): Promise<void> => {
     await inclusions.close(); // Close this first, so that pending operations end and stop querying the nodes.
     await Promise.all(open.map((one) => one.close()));
   };
   try {
-    const accounts = await loadWorkerAccounts(credentials, node, { worker, workers: spec.workers });
+    const accounts = workerKeys(await readAccountKeys(credentials), worker, spec.workers).map(
+      (key) => new Account(key),
+    );
+    await Promise.all(accounts.map((account) => account.recover(node)));
     const queryQuantity = async (method: string) => quantity.parse(await node.call(method, [], setUpLimitMs));
     const chain = { id: Number(await queryQuantity("eth_chainId")), gasPrice: await queryQuantity("eth_gasPrice") };
     const sender = new Sender(chain, nodes, accounts, inclusions);
@@ -232,16 +242,5 @@ class QuorumClient {
     throw new Error(`${what} could not be created within ${contractLimitMs} ms: ${why}`);
   }
 }
-
-const deployment = (data: Uint8Array): TransactionContent => ({
-  to: new Uint8Array(),
-  value: 0n,
-  data,
-  gas: deployGas,
-});
-
-const putContent = (to: Uint8Array, key: number, value: string): TransactionContent => {
-  return { to, value: 0n, data: encodePut(BigInt(key), Buffer.from(value)), gas: putGas(value.length) };
-};
 
 const contractSchema = z.object({ contractAddress: z.string() });

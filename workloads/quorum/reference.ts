@@ -4,10 +4,10 @@ import type { Measurements } from "../../schema/results/run-files.ts";
 import { referenceLimitMs } from "../../schema/run/spec.ts";
 import { transferGas as gas } from "../../schema/systems/quorum-gas-costs.ts";
 import { median } from "../core/median.ts";
-import type { Account } from "./accounts.ts";
-import type { NodeRpc } from "./rpc.ts";
-import { type Chain, deadlineIn, publicRoute, type Sender } from "./sender.ts";
-import { signTransaction } from "./transaction.ts";
+import type { Account } from "../evm/accounts.ts";
+import type { NodeRpc } from "../evm/rpc.ts";
+import { type Chain, deadlineIn, publicRoute, type Sender } from "../evm/sender.ts";
+import { signTransaction } from "../evm/transaction.ts";
 
 interface MeasurementWindow {
   readonly sender: "raw" | "connector";

@@ -15,13 +15,18 @@ export interface Chain {
 export interface ChainOptions {
   /** A free one when absent. */
   readonly port?: number;
+  /** Flags that replace those for the hard fork and the gas price. */
+  readonly flags?: readonly string[];
 }
 
 /** Starts a chain that makes a block for every transaction, with the EVM and the gas price GoQuorum has. */
-export async function startChain({ port = 0 }: ChainOptions = {}): Promise<Chain> {
+export async function startChain({
+  port = 0,
+  flags = ["--hardfork", "berlin", "--gas-price", "0"],
+}: ChainOptions = {}): Promise<Chain> {
   const system = process.arch === "arm64" ? "linux-arm64" : "linux-amd64";
   const program = createRequire(import.meta.url).resolve(`@foundry-rs/anvil-${system}/bin/anvil`);
-  const args = ["--port", `${port}`, "--hardfork", "berlin", "--gas-price", "0", "--chain-id", "1337"];
+  const args = ["--port", `${port}`, ...flags, "--chain-id", "1337"];
   const child = spawn(program, args, { stdio: ["ignore", "pipe", "inherit"] });
   const url = `http://${await addressOf(child)}`;
   return {

@@ -43,7 +43,7 @@ const checkTexts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 
 test("every check is tested both ways", () => {
   const known = [...[...executionChecks, ...dataChecks].map(([name]) => name), ...Object.keys(ofCheckers)];
-  const elsewhere = ["expressions", "log-lines", "hidden-restarts", "chain", "service-recovery"]; // each has tests under its name
+  const elsewhere = ["expressions", "log-lines", "hidden-restarts", "chain", "state", "service-recovery"]; // each has tests under its name
   expect([...cases.map((one) => one.check), ...elsewhere].sort()).toEqual(known.sort());
   expect(cases.filter((one) => one.passes.length === 0 || one.fails.length + one.warns.length === 0)).toEqual([]);
 });

@@ -79,11 +79,9 @@ test("a CometBFT network takes at most 50 lines of YAML, 15 lines of script and 
   expect(experiment.network).not.toHaveProperty("connector");
 });
 
-test("an example comes with its connector, and with the command that installs the connector's imports", async () => {
-  const { stdout, stderr } = await execute(process.execPath, [resolve("cli/orrery.js"), "new", "geth-clique"], { cwd });
-  expect(stdout, stderr).toMatch(
-    /setup\/geth-clique.sh, connectors\/ethereum.ts.*\nrun it: npm install ethers@[\d.]+ && /,
-  );
+test("an example comes with its connector", async () => {
+  const { stdout, stderr } = await execute(process.execPath, [resolve("cli/orrery.js"), "new", "litecoin"], { cwd });
+  expect(stdout, stderr).toMatch(/connectors\/litecoin.ts.*\nrun it: npm install && /);
 });
 
 test("a variant reuses the files of its example, unless they were changed", async () => {

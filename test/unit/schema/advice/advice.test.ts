@@ -91,6 +91,7 @@ describe("every error text", () => {
     "zod-issues.ts",
     "schema/keramik/",
     "quorum-changes.ts",
+    "name-conflicts.ts",
     "study/fault-choices.ts",
   ];
 

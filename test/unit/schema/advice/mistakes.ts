@@ -138,6 +138,13 @@ export const mistakes: readonly Mistake[] = [
   ["custom", { "network.operations": { get: { call: "get it" } } }, request({})],
   ["custom", { "network.operations": { get: { call: "get" } } }, request({})],
   // schema/systems/custom-chain.ts
+  ["custom", chain({ accounts: 4 })],
+  ["custom", chain({ path: "/rpc" })],
+  ["custom", chain({ preset: "evm", path: "rpc" })],
+  ["custom", chain({ preset: "evm", fundFrom: "0x12" })],
+  ["custom", chain({ preset: "evm", block: { get: "/{height}", hash: "body" } })],
+  ["custom", { ...chain({ preset: "evm", accounts: 1 }), "workload.workers": 2 }],
+  ["custom", { ...chain({}), ...sentries({ chain: { state: { get: "/{height}", value: "body" } } }) }],
   ["custom", chain({ final: "latest" }), chain({})],
   ["custom", chain({ block: { get: "/block/{height}" } })],
   ["custom", chain({ block: { get: "/block/{height}", hash: "body", entry: "body" } })],

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { AbiCoder } from "ethers";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { accountKey } from "../../../../schema/derived-keys.ts";
 import type { RunSpec } from "../../../../schema/run/spec.ts";
 import { RoleWatch } from "../../../../workloads/conductor/faults/role-watch.ts";
 import type {
@@ -14,11 +15,10 @@ import type {
   Outcome,
 } from "../../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../../workloads/core/random.ts";
-import { accountKey } from "../../../../workloads/quorum/accounts.ts";
+import { addressOf, selectorOf, toHex } from "../../../../workloads/evm/transaction.ts";
 import { connect, role } from "../../../../workloads/quorum/connector.ts";
 import { followFeed } from "../../../../workloads/quorum/feed.ts";
 import { compareWindows } from "../../../../workloads/quorum/reference.ts";
-import { addressOf, selectorOf, toHex } from "../../../../workloads/quorum/transaction.ts";
 import { type Mood, StubChain } from "../../../support/chains/quorum-stub.ts";
 
 const accountsKey = "22".repeat(32);

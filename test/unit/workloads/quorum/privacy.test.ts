@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from "vitest";
 import type { Endpoint } from "../../../../schema/run/spec.ts";
+import type { NodeRpc } from "../../../../workloads/evm/rpc.ts";
 import { openPrivateNode, type PrivateNode } from "../../../../workloads/quorum/privacy.ts";
-import type { NodeRpc } from "../../../../workloads/quorum/rpc.ts";
 import { keyOf, PtmNetwork } from "../../../support/chains/ptm.ts";
 
 let network: PtmNetwork | undefined;

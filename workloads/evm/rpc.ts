@@ -3,6 +3,12 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import { type Attempt, type Exchange, parseJsonOrText } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
 
+export const hexNumber = z.string().regex(/^0x[\da-f]+$/i);
+/** A number in a response, such as an amount of wei. */
+export const quantity = hexNumber.transform((text) => BigInt(text));
+/** A number in a response that is below 2^53, such as a height or a nonce. */
+export const smallQuantity = hexNumber.transform(Number);
+
 /** A JSON-RPC error that a node returned instead of a result. */
 export class RpcError extends Error {
   readonly code: number;
@@ -10,6 +16,11 @@ export class RpcError extends Error {
   constructor(code: number, message: string) {
     super(message);
     this.code = code;
+  }
+
+  /** True if the node does not implement the method (JSON-RPC 2.0 and EIP-1474). */
+  get isUnsupported(): boolean {
+    return this.code === -32601 || this.code === -32004;
   }
 }
 
@@ -30,7 +41,7 @@ const responsesSchema = z.array(
   z.object({
     id: z.int(),
     result: z.unknown().optional(),
-    error: z.object({ code: z.number(), message: z.string() }).optional(),
+    error: z.object({ code: z.number(), message: z.string() }).nullish(),
   }),
 );
 
@@ -205,13 +216,36 @@ export class NodeRpc {
   }
 }
 
+/**
+ * Sends a request to all nodes that appear to be up, and returns the results of those that respond.
+ *
+ * @throws the error of the first node if none responds
+ */
+export async function askAll<Result>(
+  nodes: readonly NodeRpc[],
+  ask: (node: NodeRpc) => Promise<Result>,
+): Promise<Result[]> {
+  const available = nodes.filter(({ isAvailable }) => isAvailable);
+  const settled = await Promise.allSettled((available.length > 0 ? available : nodes).map(ask));
+  const results = settled.flatMap((one) => (one.status === "fulfilled" ? [one.value] : []));
+  if (results.length === 0 && settled[0]?.status === "rejected") throw settled[0].reason;
+  return results;
+}
+
+/** Returns the node at an index (modulo the number of nodes), or the next available node after it. */
+export function availableNode(nodes: readonly NodeRpc[], index: number): NodeRpc {
+  const first = index % nodes.length;
+  const inTurn = [...nodes.slice(first), ...nodes.slice(0, first)];
+  return (inTurn.find(({ isAvailable }) => isAvailable) ?? inTurn[0]) as NodeRpc;
+}
+
 function settle(batch: readonly Call[], responses: z.output<typeof responsesSchema>): void {
   const byId = new Map(responses.map((response) => [response.id, response]));
   for (const { id, resolve, reject } of batch) {
     const response = byId.get(id);
     if (response === undefined) {
       reject(new RpcTransportError("the node left the call unanswered", { sent: true, timedOut: false }));
-    } else if (response.error !== undefined) {
+    } else if (response.error != null) {
       reject(new RpcError(response.error.code, response.error.message));
     } else {
       resolve(response.result);

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { Account } from "../../../../workloads/quorum/accounts.ts";
-import type { InclusionTracker } from "../../../../workloads/quorum/inclusions.ts";
-import { type NodeRpc, RpcError, RpcTransportError } from "../../../../workloads/quorum/rpc.ts";
-import { deadlineIn, publicRoute, Sender } from "../../../../workloads/quorum/sender.ts";
+import { Account } from "../../../../workloads/evm/accounts.ts";
+import type { InclusionTracker } from "../../../../workloads/evm/inclusions.ts";
+import { type NodeRpc, RpcError, RpcTransportError } from "../../../../workloads/evm/rpc.ts";
+import { deadlineIn, publicRoute, Sender } from "../../../../workloads/evm/sender.ts";
 
 const chain = { id: 1337, gasPrice: 0n };
 const inclusions = {

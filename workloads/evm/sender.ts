@@ -3,8 +3,8 @@ import { messageOf } from "../../schema/errors.ts";
 import type { OperationContext, Outcome } from "../core/connector.ts";
 import type { Account } from "./accounts.ts";
 import type { InclusionTracker, Receipt } from "./inclusions.ts";
-import { type NodeRpc, RpcError, RpcTransportError } from "./rpc.ts";
-import { type SignedTransaction, signTransaction, type Transaction } from "./transaction.ts";
+import { availableNode, type NodeRpc, RpcError, RpcTransportError } from "./rpc.ts";
+import { type Fees, type SignedTransaction, signTransaction, type Transaction } from "./transaction.ts";
 
 /** The minimum remaining time for a retry. */
 const minAttemptMs = 20;
@@ -41,9 +41,9 @@ export function deadlineIn(limitMs: number): Deadline {
   return { remainingMs: () => endMs - performance.now() };
 }
 
-export interface Chain {
+/** A chain's ID, and the fees that transactions currently offer. */
+export interface Chain extends Fees {
   readonly id: number;
-  readonly gasPrice: bigint;
 }
 
 /** Returns the route for public transactions. */
@@ -55,16 +55,16 @@ export function publicRoute({ id }: Pick<Chain, "id">): TransactionRoute {
   };
 }
 
-/** Maps the error messages of geth's transaction pool (core/error.go, core/tx_pool.go) to codes. */
+/** Maps the error messages of transaction pools to codes. The first alternative of each pattern is geth's. */
 const rejectionPatterns: readonly (readonly [RegExp, "known" | "low" | "taken" | string])[] = [
-  [/already known|known transaction/, "known"],
-  [/nonce too low/, "low"],
-  [/replacement transaction underpriced/, "taken"],
-  [/txpool is full/, "txpool_full"],
-  [/insufficient funds/, "insufficient_funds"],
-  [/exceeds block gas limit|intrinsic gas too low/, "gas"],
-  [/oversized data|exceeds max/, "too_large"],
-  [/transaction underpriced|gas price/i, "underpriced"],
+  [/already ?known|\bknown transaction|already imported|already in mempool/i, "known"],
+  [/nonce too low|OldNonce/i, "low"],
+  [/replacement transaction underpriced|ReplacementNotAllowed/i, "taken"],
+  [/txpool is full/i, "txpool_full"],
+  [/insufficient ?funds/i, "insufficient_funds"],
+  [/exceeds block gas limit|intrinsic gas too low/i, "gas"],
+  [/oversized data|exceeds max/i, "too_large"],
+  [/transaction underpriced|gas price|less than block base fee/i, "underpriced"],
 ];
 
 const classifyRejection = (refusal: RpcError): string =>
@@ -106,9 +106,7 @@ export class Sender {
 
   /** Returns the node at this index (modulo the number of nodes), or the next available node after it. */
   node(number: number): NodeRpc {
-    const first = number % this.#nodes.length;
-    const inTurn = [...this.#nodes.slice(first), ...this.#nodes.slice(0, first)];
-    return (inTurn.find(({ isAvailable }) => isAvailable) ?? inTurn[0]) as NodeRpc;
+    return availableNode(this.#nodes, number);
   }
 
   /** Sends a transaction with one nonce. The outcome's `code` is `nonce` if a retry with another nonce may succeed. */
@@ -131,11 +129,13 @@ export class Sender {
       };
     }
     const nonce = account.takeNonce();
-    const signed = route.sign({ ...content, nonce, gasPrice: this.#chain.gasPrice }, account);
+    const { gasPrice, tip } = this.#chain;
+    const signed = route.sign({ ...content, nonce, gasPrice, tip }, account);
     account.sending(nonce, signed);
     const receipt = this.#inclusions.expect(signed.hash, context.remainingMs(), route.node);
     const submitted = await this.#submit(signed, route, first, context);
     const { endpoint, attempts } = submitted;
+    account.history?.add(nonce, submitted.surelyNot ? undefined : { raw: signed.raw, gasPrice });
     if (submitted.code !== undefined) {
       this.#inclusions.forget(signed.hash);
       if (submitted.code === "nonce") account.settled(nonce); // Another transaction has used this nonce.
@@ -210,7 +210,7 @@ export class Sender {
           return { endpoint, attempts, code: rpcErrorCode(error), message: messageOf(error), surelyNot };
         }
         await sleep(retryDelayMs);
-        node = route.node ?? this.node(endpoint + 1);
+        node = route.node ?? this.node(this.#nodes.indexOf(node) + 1);
       }
     }
   }

@@ -3,7 +3,7 @@ import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { NodeRpc } from "../../../../workloads/quorum/rpc.ts";
+import { NodeRpc } from "../../../../workloads/evm/rpc.ts";
 
 /** A node that answers every batch at once, but one with a call of `held`, which waits. */
 let server: Server;

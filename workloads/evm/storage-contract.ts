@@ -1,5 +1,7 @@
+import { deployGas, putGas } from "../../schema/systems/quorum-gas-costs.ts";
 import artifact from "./contracts/Storage.json" with { type: "json" };
-import { fromHex, selectorOf, toHex } from "./transaction.ts";
+import type { TransactionContent } from "./sender.ts";
+import { encodeWord, fromHex, selectorOf, toHex } from "./transaction.ts";
 
 /** The creation bytecode of contracts/Storage.sol. */
 export const deployCode = fromHex(artifact.bytecode);
@@ -14,6 +16,22 @@ export function encodePut(key: bigint, value: Uint8Array): Uint8Array {
   const words = [encodeWord(key), encodeWord(BigInt(2 * wordBytes)), encodeWord(BigInt(value.length))];
   return new Uint8Array(Buffer.concat([putSelector, ...words, value, padding]));
 }
+
+/** Returns the transaction that creates a contract that is no larger than this one. */
+export const deployment = (data: Uint8Array): TransactionContent => ({
+  to: new Uint8Array(),
+  value: 0n,
+  data,
+  gas: deployGas,
+});
+
+/** Returns the transaction that stores a value in the contract at `to`. */
+export const putContent = (to: Uint8Array, key: number, value: string): TransactionContent => ({
+  to,
+  value: 0n,
+  data: encodePut(BigInt(key), Buffer.from(value)),
+  gas: putGas(value.length),
+});
 
 /** ABI-encodes a call to `get`, as 0x-prefixed hex. */
 export function encodeGet(key: bigint): string {
@@ -39,8 +57,4 @@ export function decodeGet(result: string): Uint8Array | null {
     );
   }
   return length === 0 ? null : bytes.subarray(2 * wordBytes, 2 * wordBytes + length);
-}
-
-function encodeWord(value: bigint): Uint8Array {
-  return new Uint8Array(Buffer.from(value.toString(16).padStart(2 * wordBytes, "0"), "hex"));
 }

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { type Block, type BlockSink, followBlocks } from "./blocks.ts";
+import type { Block, BlockSink, BlockSource } from "./blocks.ts";
 import type { NodeRpc } from "./rpc.ts";
 
 const receiptSchema = z.object({ status: z.string().transform(Number) });
@@ -46,6 +46,7 @@ const maxReceiptPauseMs = 1_000;
  */
 export class InclusionTracker {
   readonly #nodes: readonly NodeRpc[];
+  readonly #source: BlockSource;
   readonly #waiting = new Map<string, PendingTransaction>();
   readonly #closed = new AbortController();
   readonly #ended: Promise<void>;
@@ -55,7 +56,8 @@ export class InclusionTracker {
   #last: number | null = null;
 
   /** @param first The index of the node to follow first. */
-  constructor(nodes: readonly NodeRpc[], first: number) {
+  constructor(nodes: readonly NodeRpc[], first: number, source: BlockSource) {
+    this.#source = source;
     this.#nodes = nodes;
     this.#ended = this.#follow(first);
   }
@@ -118,7 +120,7 @@ export class InclusionTracker {
       block: (block) => this.#block(block, node),
     };
     try {
-      await followBlocks(node.endpoint.attributes?.ws ?? "", this.#last, sink, this.#stream.signal);
+      await this.#source.follow(node, this.#last, sink, this.#stream.signal);
     } catch (error) {
       if (!this.#closed.signal.aborted) {
         log("warn", "a node's blocks can no longer be followed", {
@@ -188,7 +190,7 @@ export class InclusionTracker {
   async #statuses(block: string, sourceNode: NodeRpc): Promise<ReadonlyMap<string, number> | undefined> {
     for (let turn = 0; turn < statusesAttempts && !this.#closed.signal.aborted; turn += 1) {
       const node = turn === 0 ? sourceNode : (this.#nodes[turn % this.#nodes.length] ?? sourceNode);
-      const statuses = await node.statuses(block, receiptLimitMs);
+      const statuses = await this.#source.statuses(node, block, receiptLimitMs);
       if (statuses !== undefined) return statuses;
       await sleep(receiptPauseMs);
     }
@@ -201,8 +203,9 @@ export class InclusionTracker {
       const node = only ?? (attempt % 2 === 0 ? sourceNode : this.#nodes[attempt % this.#nodes.length]) ?? sourceNode;
       // A failed request is retried.
       const response = await node.call("eth_getTransactionReceipt", [hash], receiptLimitMs).catch(() => null);
-      if (response !== null) {
-        this.#end(hash, receiptSchema.parse(response).status);
+      const receipt = receiptSchema.safeParse(response).data;
+      if (receipt !== undefined) {
+        this.#end(hash, receipt.status);
         return;
       }
       await sleep(pauseMs);

@@ -1,11 +1,19 @@
 import { readFile } from "node:fs/promises";
-import { AbiCoder, Transaction as EthersTransaction, encodeRlp, Interface, keccak256, recoverAddress } from "ethers";
+import {
+  AbiCoder,
+  Transaction as EthersTransaction,
+  encodeRlp,
+  Interface,
+  keccak256,
+  recoverAddress,
+  SigningKey,
+} from "ethers";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { accountKey } from "../../../../workloads/quorum/accounts.ts";
-import artifact from "../../../../workloads/quorum/contracts/Storage.json" with { type: "json" };
-import { decodeGet, encodeGet, encodePut } from "../../../../workloads/quorum/storage-contract.ts";
-import { addressOf, signPrivateTransaction, signTransaction, toHex } from "../../../../workloads/quorum/transaction.ts";
+import { accountKey } from "../../../../schema/derived-keys.ts";
+import artifact from "../../../../workloads/evm/contracts/Storage.json" with { type: "json" };
+import { decodeGet, encodeGet, encodePut } from "../../../../workloads/evm/storage-contract.ts";
+import { addressOf, signPrivateTransaction, signTransaction, toHex } from "../../../../workloads/evm/transaction.ts";
 
 const key = accountKey("07".repeat(32), 3);
 
@@ -42,6 +50,24 @@ test("another library reads a public transaction as it was meant", () => {
       expect(read.gasLimit).toBe(BigInt(transaction.gas));
       expect(read.data).toBe(toHex(transaction.data));
       expect(read.to?.toLowerCase() ?? "0x").toBe(toHex(transaction.to));
+    }),
+    { numRuns: 50 },
+  );
+});
+
+test("an EIP-1559 transaction has the same bytes as in another library", () => {
+  fc.assert(
+    fc.property(transactions, fc.bigInt({ min: 1n, max: 1000n }), (transaction, divisor) => {
+      const { nonce, gasPrice, gas, to, value, data } = transaction;
+      const tip = gasPrice / divisor;
+      const fees = { maxFeePerGas: gasPrice, maxPriorityFeePerGas: tip, gasLimit: gas };
+      const content = { to: to.length === 0 ? null : toHex(to), value, data: toHex(data) };
+      const expected = EthersTransaction.from({ type: 2, chainId: 1337, nonce, ...fees, ...content });
+      expected.signature = new SigningKey(key).sign(expected.unsignedHash);
+      expect(signTransaction({ ...transaction, tip }, key, 1337)).toEqual({
+        raw: expected.serialized,
+        hash: expected.hash,
+      });
     }),
     { numRuns: 50 },
   );

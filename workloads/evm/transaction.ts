@@ -1,16 +1,16 @@
-import { hmac } from "@noble/hashes/hmac.js";
-import { sha256 } from "@noble/hashes/sha2.js";
 import { keccak_256 } from "@noble/hashes/sha3.js";
-import { getPublicKey, hashes, sign } from "@noble/secp256k1";
+import { pointFromScalar, signRecoverable } from "tiny-secp256k1";
 
-// Deterministic signing (RFC 6979) needs an HMAC instead of randomness.
-hashes.hmacSha256 = (key, message) => hmac(sha256, key, message);
-hashes.sha256 = sha256;
-
-/** A legacy transaction, which every GoQuorum and clique network accepts, with or without EIP-1559. */
-export interface Transaction {
-  readonly nonce: number;
+/** The fees of a transaction, in wei per gas. */
+export interface Fees {
+  /** The price of a legacy transaction, or the maximum price of an EIP-1559 transaction. */
   readonly gasPrice: bigint;
+  /** The maximum priority fee of an EIP-1559 transaction. Undefined for a legacy transaction. */
+  readonly tip?: bigint | undefined;
+}
+
+export interface Transaction extends Fees {
+  readonly nonce: number;
   readonly gas: number;
   /** The recipient's 20-byte address, or empty to create a contract. */
   readonly to: Uint8Array;
@@ -26,27 +26,38 @@ export interface SignedTransaction {
 }
 
 /**
- * Signs a public transaction (EIP-155).
+ * Signs a public transaction (EIP-155 or EIP-1559).
  *
  * @param key The 32-byte private key.
  * @param chainId Must not be 1 on a GoQuorum network, which treats a `v` of 37 or 38 as private.
  */
 export function signTransaction(transaction: Transaction, key: Uint8Array, chainId: number): SignedTransaction {
+  if (transaction.tip !== undefined) return signWithTip(transaction, transaction.tip, key, chainId);
   const fields = fieldsOf(transaction);
   const unsigned = encodeList([...fields, numberBytes(BigInt(chainId)), emptyBytes, emptyBytes]);
-  return signAndEncode(fields, unsigned, key, 2 * chainId + 35);
+  return withHash(encodeList([...fields, ...signatureFields(unsigned, key, 2 * chainId + 35)]));
 }
 
 /** Signs a GoQuorum private transaction. Its data is the hash of a payload, and its signature includes no chain ID. */
 export function signPrivateTransaction(transaction: Transaction, key: Uint8Array): SignedTransaction {
   const fields = fieldsOf(transaction);
-  return signAndEncode(fields, encodeList(fields), key, 37);
+  return withHash(encodeList([...fields, ...signatureFields(encodeList(fields), key, 37)]));
 }
 
 /** Returns the address of a private key: the last 20 bytes of its public key's hash, as lowercase 0x-prefixed hex. */
 export function addressOf(key: Uint8Array): string {
-  return toHex(keccak_256(getPublicKey(key, false).subarray(1)).subarray(-20));
+  const publicKey = pointFromScalar(key, false);
+  if (publicKey === null) throw new RangeError("the key is not a secp256k1 private key");
+  return toHex(keccak_256(publicKey.subarray(1)).subarray(-20));
 }
+
+/** Returns the address of the contract that an account creates with the given nonce. */
+export function contractAddressOf(creator: string, nonce: number): string {
+  return toHex(keccak_256(encodeList([fromHex(creator), numberBytes(BigInt(nonce))])).subarray(-20));
+}
+
+/** ABI-encodes a number as 32 bytes. */
+export const encodeWord = (value: bigint): Uint8Array => fromHex(value.toString(16).padStart(64, "0"));
 
 /** Returns a function selector: the first four bytes of the hash of a signature such as `get(uint256)`. */
 export function selectorOf(signature: string): Uint8Array {
@@ -62,23 +73,37 @@ function fieldsOf({ nonce, gasPrice, gas, to, value, data }: Transaction): Uint8
   return [numberBytes(BigInt(nonce)), numberBytes(gasPrice), numberBytes(BigInt(gas)), to, numberBytes(value), data];
 }
 
-function signAndEncode(
-  fields: readonly Uint8Array[],
-  unsigned: Uint8Array,
-  key: Uint8Array,
-  firstV: number,
-): SignedTransaction {
-  const signature = sign(keccak_256(unsigned), key, { prehash: false, format: "recovered" });
-  const v = firstV + (signature[0] ?? 0);
-  const [r, s] = [signature.subarray(1, 33), signature.subarray(33, 65)].map(withoutLeadingZeros);
-  const encoded = encodeList([...fields, numberBytes(BigInt(v)), r ?? emptyBytes, s ?? emptyBytes]);
-  return { raw: toHex(encoded), hash: toHex(keccak_256(encoded)) };
+/** Signs an EIP-1559 transaction, which has type 2, with an empty access list. */
+function signWithTip(transaction: Transaction, tip: bigint, key: Uint8Array, chainId: number): SignedTransaction {
+  const [nonce = emptyBytes, ...others] = fieldsOf(transaction);
+  const fields = [numberBytes(BigInt(chainId)), nonce, numberBytes(tip), ...others, []];
+  const encode = (items: readonly RlpItem[]) => Buffer.concat([Uint8Array.of(2), encodeList(items)]);
+  return withHash(encode([...fields, ...signatureFields(encode(fields), key, 0)]));
 }
 
-/** Encodes a list of byte strings in RLP (Ethereum yellow paper, appendix B). */
-export function encodeList(items: readonly Uint8Array[]): Uint8Array {
-  const body = Buffer.concat(items.flatMap(encodeString));
-  return new Uint8Array(Buffer.concat([header(0xc0, body.length), body]));
+/** Returns the fields `v`, `r` and `s` of a deterministic signature (RFC 6979). */
+function signatureFields(unsigned: Uint8Array, key: Uint8Array, firstV: number): Uint8Array[] {
+  const { signature, recoveryId } = signRecoverable(keccak_256(unsigned), key);
+  return [
+    numberBytes(BigInt(firstV + recoveryId)),
+    withoutLeadingZeros(signature.subarray(0, 32)),
+    withoutLeadingZeros(signature.subarray(32)),
+  ];
+}
+
+const withHash = (encoded: Uint8Array): SignedTransaction => ({
+  raw: toHex(encoded),
+  hash: toHex(keccak_256(encoded)),
+});
+
+type RlpItem = Uint8Array | readonly RlpItem[];
+
+/** Encodes a list in RLP (Ethereum yellow paper, appendix B). */
+function encodeList(items: readonly RlpItem[]): Uint8Array {
+  const body = Buffer.concat(
+    items.flatMap((item) => (item instanceof Uint8Array ? encodeString(item) : encodeList(item))),
+  );
+  return Buffer.concat([header(0xc0, body.length), body]);
 }
 
 function encodeString(bytes: Uint8Array): Uint8Array[] {

@@ -1,0 +1,65 @@
+import type { MeasuredSystem } from "../../schema/checkers/measured-system.ts";
+import type { Experiment } from "../../schema/experiment.ts";
+import type { BuiltInChecker } from "../checker.ts";
+import { finishLimitMs, lastCheckLimitMs, propertyNames, type StateProperty, stateProperties } from "./properties.ts";
+
+/** Returns the properties that an experiment's requests and workload can show. */
+function applicableProperties({ workload }: Experiment, { servesState }: MeasuredSystem): StateProperty[] {
+  const sends = (operations: readonly string[] = []) => operations.some((name) => name in workload.operations);
+  const applies = {
+    state: servesState?.hasRequest,
+    balances: sends(servesState?.ledgerOperations),
+    receipts: sends(servesState?.ledgerOperations),
+    tokens: sends(servesState?.tokenOperations),
+  };
+  return propertyNames.filter((name) => applies[name]);
+}
+
+/** Compares the state that members serve at final heights with each other, and with the included transactions. */
+export const state: BuiltInChecker = {
+  name: "state",
+  title: "State",
+  check: { name: "state", title: "Did every member serve enough state to judge it?" },
+  appliesTo: ({ servesState }) => servesState !== undefined,
+  isOptIn: true,
+  properties: stateProperties,
+  metrics: {
+    finalized_rate: {
+      kind: "rate",
+      text: "transactions of an EVM load in the final blocks of the measure phase, per second",
+    },
+    transactions_per_block: {
+      kind: "count",
+      text: "mean number of all transactions in the final blocks of an EVM chain's measure phase",
+    },
+    gas_per_block: { kind: "count", text: "mean gas used by the final blocks of an EVM chain's measure phase" },
+  },
+  violations: Object.fromEntries(
+    Object.entries(stateProperties).map(([property, { violation, description }]) => [
+      violation,
+      { description, property },
+    ]),
+  ),
+  whyNotCompared: () => "it depends on which blocks fall into the measure phase; name it with --metric to judge it",
+  judgedOperations: (_, { servesState }) => servesState?.ledgerOperations ?? [],
+  objectiveProblem: ({ subject }, place, _, { servesState }) =>
+    servesState?.ledgerOperations.length
+      ? undefined
+      : { rule: `${subject} needs the operations of the evm preset.`, fix: { [place]: null } },
+  plan: (experiment, system) => {
+    const properties = applicableProperties(experiment, system);
+    if (properties.length === 0) return undefined;
+    const waived = properties.filter((name) => experiment.waive?.includes(name));
+    return { spec: { state: { properties, waived } }, afterLoadMs: lastCheckLimitMs + finishLimitMs };
+  },
+  record: async (worker) => {
+    const { state: settings, system, parameters } = worker.spec;
+    if (settings === undefined || worker.index !== 0) return undefined;
+    const { loadConnector } = await import("../../workloads/core/connector.ts");
+    const reader = (await loadConnector(system)).blocks?.(parameters);
+    if (reader === undefined)
+      throw new Error(`the system ${system} sets servesState, but its connector exports no blocks().`);
+    return (await import("./record.ts")).record(worker, settings, reader);
+  },
+  judge: async (run) => run.spec.state && (await import("./judge.ts")).judge(run, run.spec.state),
+};

@@ -1,0 +1,146 @@
+import type { BuiltInJudgement, EvidenceGap, Violation } from "../../analysis/checkers/judgement.ts";
+import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
+import { formatCount, formatNames, plural } from "../../analysis/report/format.ts";
+import { faultTraits } from "../../schema/faults/faults.ts";
+import { comparedPods } from "../../schema/network/groups.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
+import { measureBlockUsage, sumOf } from "./block-usage.ts";
+import { compareAnswers } from "./compare-answers.ts";
+import { type Comparison, coversLoad, observationsSchema, type StateObservations } from "./observations.ts";
+import { propertyNames, type StateProperty, stateProperties } from "./properties.ts";
+import { stateSection } from "./report-section.ts";
+import { violationOf } from "./violations.ts";
+
+type JudgedRun = Pick<AnalyzedRun, "spec" | "faults" | "measureFromMs" | "observations">;
+
+/** Evaluates each property. It holds only if every member was compared after the load, at a height that includes the load. */
+export function judge(run: JudgedRun, settings: NonNullable<RunSpec["state"]>): BuiltInJudgement {
+  const observed = observationsSchema.parse(run.observations[0]);
+  const pods = comparedPods(run.spec.endpoints).map(({ pod }) => pod);
+  const answers = compareAnswers(observed.answers);
+  const properties = propertyNames.filter((name) => settings.properties.includes(name));
+  const held: Record<string, string> = {};
+  const notChecked: Record<string, string> = {};
+  const unknown: EvidenceGap[] = [];
+  const violations: Violation[] = [];
+  for (const property of properties) {
+    const source = property === "state" ? answers : observed;
+    const comparisons = source.comparisons.filter((one) => one.property === property);
+    const differences = source.differences.filter((one) => one.property === property);
+    const gap = ledgerGap(property, observed) ?? memberGap(property, observed, comparisons, pods);
+    if (differences.length > 0)
+      violations.push(violationOf(differences, { ...run, memberCount: pods.length, isDisputed: source.isDisputed }));
+    else if (property === "state" && pods.length === 1) notChecked.state = "there is no second member to compare with";
+    else if (gap !== undefined) unknown.push({ ...gap, property });
+    else held[property] = evidenceOf(property, observed, comparisons) + restartClause(run, comparisons, pods);
+  }
+  const usage = measureBlockUsage(observed, run);
+  const all = [...answers.comparisons, ...observed.comparisons];
+  const coverage = `${plural(sumOf(all, "values"), "value")} at ${formatHeights(all)} were compared.`;
+  return {
+    metrics: usage.metrics,
+    held,
+    notChecked,
+    notApplicable: propertyNames.filter((name) => !properties.includes(name)),
+    violations,
+    unknown,
+    warnings: "state" in held ? constantStateWarnings(observed) : [],
+    coverage,
+    tables: usage.tables,
+    explain: (metric) =>
+      metric in usage.metrics ? undefined : "the final blocks of the measure phase could not be read",
+    section: (summary) => stateSection(run, observed, { violations, coverage, tables: usage.tables }, summary),
+  };
+}
+
+/** Explains why the expected state does not cover the load. */
+function ledgerGap(
+  property: StateProperty,
+  { blocks, end, ledgerProblem }: StateObservations,
+): EvidenceGap | undefined {
+  if (end === undefined)
+    return { text: "the run ended before the last comparison of the state.", fix: "Run the experiment again." };
+  if (property === "state") return undefined;
+  const reached = blocks.at(-1)?.height;
+  if (reached === undefined ? ledgerProblem !== undefined : reached < end.height) {
+    const reason = ledgerProblem ?? `the driver had read the blocks only up to ${reached}`;
+    return {
+      text: `the expected ${stateProperties[property].values} at final height ${end.height} are unknown: ${reason}.`,
+      fix: keepStateFix(property),
+    };
+  }
+  if (sumOf(blocks, property === "tokens" ? "tokenTransfers" : "sent") > 0) return undefined;
+  return {
+    text: `the ${stateProperties[property].values} prove nothing, because no final block had a ${property === "tokens" ? "token transfer" : "transaction"} of the load.`,
+    fix: "Measure longer, or increase network.chain.settle if finality takes longer than the wait.",
+  };
+}
+
+const keepStateFix = (property: StateProperty): string =>
+  `Let members keep the state and the results of their latest final blocks, and let faults end before the load does. Otherwise, add ${property} to \`waive\`.`;
+
+/** Names the members that were not compared after the load. */
+function memberGap(
+  property: StateProperty,
+  { end, problems }: StateObservations,
+  comparisons: readonly Comparison[],
+  pods: readonly string[],
+): EvidenceGap | undefined {
+  const compared = new Set(comparisons.filter((one) => coversLoad(one, end)).map(({ pod }) => pod));
+  const missing = pods.filter((pod) => !compared.has(pod));
+  if (missing.length === 0) return undefined;
+  const failed = missing.find((pod) => problems[pod]?.[property] !== undefined);
+  const reason = failed === undefined ? "" : ` (${failed}: ${problems[failed]?.[property]})`;
+  return {
+    text: `the ${stateProperties[property].values} of ${formatNames(missing)} could not be compared after the load, at final height ${end?.height} or above${reason}.`,
+    fix: keepStateFix(property),
+  };
+}
+
+const formatHeights = (comparisons: readonly Comparison[]): string =>
+  plural(new Set(comparisons.map(({ height }) => height)).size, "final height");
+
+function evidenceOf(
+  property: StateProperty,
+  { blocks }: StateObservations,
+  comparisons: readonly Comparison[],
+): string {
+  const pods = plural(new Set(comparisons.map(({ pod }) => pod)).size, "pod");
+  const values = sumOf(comparisons, "values");
+  const sent = plural(sumOf(blocks, "sent"), "transaction");
+  if (property === "state") return `${pods} agreed at ${formatHeights(comparisons)}`;
+  if (property === "receipts") return `${plural(values, "receipt")} from ${pods} match ${sent}`;
+  const applied = property === "tokens" ? plural(sumOf(blocks, "tokenTransfers"), "token transfer") : sent;
+  return `${plural(values, "value")} from ${pods} at ${formatHeights(comparisons)} match ${applied}`;
+}
+
+/** States how many restarts were followed by a comparison before the member's next restart. */
+function restartClause({ faults }: JudgedRun, comparisons: readonly Comparison[], pods: readonly string[]): string {
+  const restarts = faults
+    .filter(
+      ({ kind, applied }) =>
+        applied && (faultTraits[kind].erases !== undefined || faultTraits[kind].changes === "version"),
+    )
+    .flatMap(({ members, actedAtMs }) =>
+      members.map(({ pod, goneAtMs }) => ({ pod, atMs: goneAtMs ?? actedAtMs ?? 0 })),
+    )
+    .filter(({ pod }) => pods.includes(pod));
+  const checked = restarts.filter(({ pod, atMs }) => {
+    const nextMs = Math.min(...restarts.filter((one) => one.pod === pod && one.atMs > atMs).map((one) => one.atMs));
+    return comparisons.some((one) => one.pod === pod && one.atMs > atMs && one.atMs < nextMs);
+  });
+  return restarts.length === 0
+    ? ""
+    : `, also after ${formatCount(checked.length)} of ${plural(restarts.length, "restart")}`;
+}
+
+/** A constant, such as a supply, is a valid value, but an expression that reads the wrong field gives one too. */
+function constantStateWarnings({ answers }: StateObservations): EvidenceGap[] {
+  if (new Set(answers.map(({ value }) => value)).size > 1) return [];
+  return [
+    {
+      text: `The state was ${answers[0]?.value} at every sampled height, so a member with stale state would not have been detected.`,
+      fix: "Let network.chain.state read a value that the load changes.",
+    },
+  ];
+}

@@ -1,0 +1,31 @@
+import type { ValidationFinding } from "../advice/fixes.ts";
+import { propertiesOf, type RegisteredChecker } from "./definition.ts";
+import type { MeasuredSystem } from "./measured-system.ts";
+import { addedCheckersOf, checkersOf, violationKinds } from "./registry.ts";
+
+/** Returns the first name of a checker that is already in use, such as `metric restarts`. */
+export function takenName(
+  { name, metrics, violations = {} }: RegisteredChecker,
+  others: readonly RegisteredChecker[],
+  knownMetrics: readonly string[],
+): string | undefined {
+  return [
+    ...others.flatMap((one) => (one.name === name ? `checker ${name}` : [])),
+    ...Object.keys(metrics).flatMap((metric) => (knownMetrics.includes(metric) ? `metric ${metric}` : [])),
+    ...Object.keys(violations).flatMap((kind) => (violationKinds(others).has(kind) ? `kind of violation ${kind}` : [])),
+  ][0];
+}
+
+/** Finds the custom checkers that use a name of a built-in checker that the experiment enables. */
+export function nameConflicts(system: MeasuredSystem): ValidationFinding[] {
+  const enabled = checkersOf(system).filter(({ isOptIn }) => isOptIn);
+  const metrics = enabled.flatMap((one) => Object.keys(one.metrics));
+  return addedCheckersOf(system).flatMap((checker) => {
+    const property = Object.keys(propertiesOf(checker)).find((name) =>
+      enabled.some((one) => name in propertiesOf(one)),
+    );
+    const taken = takenName(checker, enabled, metrics) ?? (property && `property ${property}`);
+    const rule = `this network has a built-in ${taken}, and the custom checker ${checker.name} uses the same name.`;
+    return taken === undefined ? [] : { path: "network", rule, fix: "Choose another name in the custom checker." };
+  });
+}

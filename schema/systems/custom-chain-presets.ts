@@ -1,0 +1,52 @@
+import type { ChainRequests } from "./custom-chain.ts";
+
+/** The location of a chain's API in a pod. */
+export interface ApiLocation {
+  readonly port?: string | undefined;
+  readonly path?: string | undefined;
+}
+
+const rpcRequest = ({ port, path = "/" }: ApiLocation, method: string, params: unknown) => ({
+  post: path,
+  ...(port !== undefined && { port }),
+  headers: {},
+  json: { jsonrpc: "2.0", id: 1, method, params },
+});
+
+/** Returns the requests of Ethereum's JSON-RPC API. Finality differs between EVM chains, so there is no default. */
+export const evmRequests = (api: ApiLocation = {}): Omit<ChainRequests, "final"> => ({
+  head: { ...rpcRequest(api, "eth_blockNumber", []), height: "json.result" },
+  block: {
+    ...rpcRequest(api, "eth_getBlockByNumber", ["{height.hex()}", false]),
+    hash: "json.result.hash",
+    parent: "json.result.parentHash",
+    height: "json.result.number",
+    transactions: "json.result.transactions",
+  },
+});
+
+/** Returns the request for the height of the block with the tag `finalized`. */
+export const evmFinalizedRequest = (api: ApiLocation): ChainRequests["final"] => ({
+  ...rpcRequest(api, "eth_getBlockByNumber", ["finalized", false]),
+  height: "json.result.number",
+});
+
+/** Logs and events may differ between correct nodes. Versions before 0.38 return no application hash. */
+const deterministicResults = `{
+  'app_hash': dyn(has(json.result.app_hash) ? json.result.app_hash : ''),
+  'results': dyn(json.result.txs_results == null ? [] : json.result.txs_results.map(r, [r.code, r.data, r.gas_wanted, r.gas_used]))
+}`.replaceAll(/\s+/g, " ");
+
+/** Returns the requests of CometBFT's RPC API. */
+export const cometbftRequests = (api: ApiLocation): ChainRequests => ({
+  head: { ...rpcRequest(api, "status", {}), height: "json.result.sync_info.latest_block_height" },
+  block: {
+    ...rpcRequest(api, "block", { height: "{string(height)}" }),
+    hash: "json.result.block_id.hash",
+    parent: "json.result.block.header.last_block_id.hash",
+    height: "json.result.block.header.height",
+    transactions: "json.result.block.data.txs",
+  },
+  final: "head",
+  state: { ...rpcRequest(api, "block_results", { height: "{string(height)}" }), value: deterministicResults },
+});

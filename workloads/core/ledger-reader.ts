@@ -1,0 +1,81 @@
+import type { Endpoint } from "../../schema/run/spec.ts";
+import type { Connector } from "./connector.ts";
+
+/** A number in the state of a chain. For `token supply`, the account is the token. */
+export interface LedgerKey {
+  readonly field: "balance" | "nonce" | "token balance" | "token supply";
+  readonly account: string;
+}
+
+/** A call that moves or creates tokens. */
+export interface TokenCall {
+  readonly kind: "mint" | "transfer";
+  readonly to: string;
+  readonly amount: bigint;
+  /** The `tokenLogs` of the receipt if the call succeeds. */
+  readonly logs: string;
+}
+
+/** A transaction that involves an account of the load or the token. */
+export interface LedgerTransaction {
+  readonly hash: string;
+  /** The position among all transactions of the block. */
+  readonly index: number;
+  readonly from: string;
+  /** The recipient, or the address of the contract that the transaction creates. */
+  readonly to: string;
+  readonly createsContract: boolean;
+  readonly value: bigint;
+  readonly gasLimit: bigint;
+  /** The price per gas that the transaction's fees allow in its block. */
+  readonly gasPrice: bigint;
+  readonly tokenCall: TokenCall | undefined;
+}
+
+export interface LedgerBlock {
+  readonly height: number;
+  readonly hash: string;
+  readonly parent: string;
+  readonly gasUsed: number;
+  readonly gasLimit: number;
+  /** The number of all transactions, including those that `transactions` omits. */
+  readonly transactionCount: number;
+  readonly transactions: readonly LedgerTransaction[];
+}
+
+export interface LedgerReceipt {
+  readonly blockHash: string;
+  readonly blockNumber: number;
+  readonly transactionIndex: number;
+  readonly status: number;
+  readonly gasUsed: bigint;
+  readonly cumulativeGasUsed: number;
+  /** Undefined if the member does not report it. */
+  readonly effectiveGasPrice: bigint | undefined;
+  /** The additional fee of a rollup. */
+  readonly l1Fee: bigint;
+  /** The logs of the token, and those of other contracts, as text. An empty list is `none`. */
+  readonly tokenLogs: string;
+  readonly otherLogs: string;
+}
+
+/** Reads the accounts of the load from one member at a time. Each function throws if the member cannot return the data. */
+export interface LedgerReader {
+  /** The addresses of the accounts of all workers. */
+  readonly accounts: readonly string[];
+  /** The address of the token, which may not exist yet. */
+  readonly token: string;
+  blockHash(member: Endpoint, height: number): Promise<string>;
+  block(member: Endpoint, height: number): Promise<LedgerBlock>;
+  /** Returns the receipts of `block.transactions`, with null for each one that the member's list omits. */
+  receipts(member: Endpoint, block: LedgerBlock): Promise<readonly (LedgerReceipt | null)[]>;
+  /** Looks up one receipt by the hash of its transaction. */
+  receipt(member: Endpoint, transaction: string): Promise<LedgerReceipt>;
+  /** Returns a value after the block at a height, or null for a value of the token while it does not exist. */
+  value(member: Endpoint, key: LedgerKey, height: number): Promise<bigint | null>;
+}
+
+/** The connector of a built-in system. It has a ledger if the workload has operations that `servesState` lists. */
+export interface LedgerConnector extends Connector {
+  readonly ledger?: LedgerReader;
+}
