@@ -19,12 +19,12 @@ const pollsPerRound = 4;
 /** Rounds are less frequent in a long run, which limits the size of the observations. */
 const maxRounds = 300;
 
-type Worker = Pick<DriverWorker, "spec" | "clock" | "stop" | "over"> & {
+type Worker = Pick<DriverWorker, "spec" | "clock" | "startUs" | "stop" | "over"> & {
   readonly connector: Pick<LedgerConnector, "ledger">;
 };
 type Settings = NonNullable<RunSpec["state"]>;
 
-/** Checks the members in rounds from before the load, and once more after it. Only the first worker does this. */
+/** Checks the members in rounds during the load, and once more after it. Only the first worker does this. */
 export const record = (worker: Worker, settings: Settings, reader: BlockReader): BuiltInRecorder =>
   new StateRecorder(worker, settings, reader);
 
@@ -55,7 +55,7 @@ class StateRecorder implements BuiltInRecorder {
     if (worker.connector.ledger) this.#followLedger(worker.connector.ledger);
     this.#repeat(() => this.#startRoundIfDue());
     for (const member of this.#members) {
-      this.#repeat(() => this.#poll(member));
+      this.#repeat(() => this.#poll(member), 0);
       this.#repeat(() => member.visit(this.#round, this.#nowMs));
     }
   }
@@ -132,10 +132,11 @@ class StateRecorder implements BuiltInRecorder {
     return sleepUntil(this.#worker.clock, (this.#nowMs + ms) * 1000, signal);
   }
 
-  /** Repeats a task until the recorder ends. Each task has its own loop, so that a silent member delays no other. */
-  #repeat(task: () => void | Promise<void>): void {
+  /** Repeats a task, by default from the start of the load. Each task has its own loop, so that a silent member delays no other. */
+  #repeat(task: () => void | Promise<void>, fromUs = this.#worker.startUs ?? 0): void {
     const signal = AbortSignal.any([this.#ended.signal, this.#worker.over]);
     const loop = async (): Promise<void> => {
+      await sleepUntil(this.#worker.clock, fromUs, signal);
       for (; !signal.aborted; await this.#sleep(this.#pollMs, signal)) await task();
     };
     this.#loops.push(loop());

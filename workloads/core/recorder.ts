@@ -39,6 +39,8 @@ export interface DriverWorker extends Worker {
   readonly connector: LedgerConnector;
   /** The conductor's clock. */
   readonly clock: Clock;
+  /** The start of the load on that clock. Until then, the driver must be idle, because it measures the noise of the machine. */
+  readonly startUs?: number;
   /** Aborts when the worker ends for any reason. */
   readonly over: AbortSignal;
   /** Returns the number of operations that never settled. */

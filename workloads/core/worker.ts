@@ -134,6 +134,7 @@ async function measure(task: WorkerTask, session: WorkerSession): Promise<Worker
     index: worker,
     connector,
     clock,
+    startUs,
     stop,
     over,
     hung: (): number => load.hung,
