@@ -10,6 +10,7 @@ network:
   cpu: 150m
   memory: 384Mi
   files: { /setup.sh: !file setup/geth-clique.sh }
+  env: { GAS_LIMIT: "30000000" }
   setup: { command: [sh, /setup.sh] }
   command: # without --gcmode archive, a killed signer restarts at an old block and seals a branch from there
     - sh
@@ -18,9 +19,9 @@ network:
       geth --cache 64 init --datadir /data /setup/shared/genesis.json &&
       exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable
       --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none
-      --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth
+      --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0
       --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock
-      --mine --miner.etherbase $(cat /setup/member/signer)
+      --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
   ports: { rpc: 8545, p2p: 30303 }
   volume: { path: /data }
   chain: { preset: evm, final: { depth: 6 } }

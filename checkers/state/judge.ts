@@ -48,7 +48,7 @@ export function judge(run: JudgedRun, settings: NonNullable<RunSpec["state"]>): 
     coverage,
     tables: usage.tables,
     explain: (metric) =>
-      metric in usage.metrics ? undefined : "the final blocks of the measure phase could not be read",
+      metric in usage.metrics ? undefined : "the final blocks of the measure phase were not read",
     section: (summary) => stateSection(run, observed, { violations, coverage, tables: usage.tables }, summary),
   };
 }

@@ -52,7 +52,9 @@ class StateRecorder implements BuiltInRecorder {
     const { state } = reader;
     this.#answers = state && new AnswerCheck({ block: reader.block, state }, pods, this.#observed);
     if (this.#answers) this.#checks.push(this.#answers);
-    if (worker.connector.ledger) this.#followLedger(worker.connector.ledger);
+    // Reading blocks and receipts costs the members CPU, so waiving all their properties turns it off.
+    const needsLedger = settings.properties.some((name) => name !== "state" && !settings.waived.includes(name));
+    if (worker.connector.ledger && needsLedger) this.#followLedger(worker.connector.ledger);
     this.#repeat(() => this.#startRoundIfDue());
     for (const member of this.#members) {
       this.#repeat(() => this.#poll(member), 0);

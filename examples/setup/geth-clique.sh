@@ -21,7 +21,7 @@ cat >/setup/shared/genesis.json <<END
     "homesteadBlock": 0, "eip150Block": 0, "eip155Block": 0, "eip158Block": 0, "byzantiumBlock": 0,
     "constantinopleBlock": 0, "petersburgBlock": 0, "istanbulBlock": 0, "berlinBlock": 0, "londonBlock": 0
   },
-  "difficulty": "1", "gasLimit": "30000000", "alloc": {${balances#,}},
+  "difficulty": "1", "gasLimit": "$GAS_LIMIT", "alloc": {${balances#,}},
   "extraData": "0x$(printf %064d 0)$(printf %s "$@")$(printf %0130d 0)"
 }
 END
