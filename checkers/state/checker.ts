@@ -26,7 +26,7 @@ export const state: BuiltInChecker = {
   metrics: {
     finalized_rate: {
       kind: "rate",
-      text: "transactions of an EVM load in the final blocks of the measure phase, per second",
+      text: "successful transactions of an EVM load in the final blocks of the measure phase, per second",
     },
     transactions_per_block: {
       kind: "count",

@@ -22,6 +22,7 @@ export function judge(run: JudgedRun, settings: NonNullable<RunSpec["state"]>): 
   const held: Record<string, string> = {};
   const notChecked: Record<string, string> = {};
   const unknown: EvidenceGap[] = [];
+  const warnings: EvidenceGap[] = [];
   const violations: Violation[] = [];
   for (const property of properties) {
     const source = property === "state" ? answers : observed;
@@ -33,7 +34,9 @@ export function judge(run: JudgedRun, settings: NonNullable<RunSpec["state"]>): 
     else if (property === "state" && pods.length === 1) notChecked.state = "there is no second member to compare with";
     else if (gap !== undefined) unknown.push({ ...gap, property });
     else held[property] = evidenceOf(property, observed, comparisons) + restartClause(run, comparisons, pods);
+    if (property in held) warnings.push(...lateWarnings(property, observed, comparisons, pods));
   }
+  if ("state" in held) warnings.push(...constantStateWarnings(observed));
   const usage = measureBlockUsage(observed, run);
   const all = [...answers.comparisons, ...observed.comparisons];
   const coverage = `${plural(sumOf(all, "values"), "value")} at ${formatHeights(all)} were compared.`;
@@ -44,11 +47,10 @@ export function judge(run: JudgedRun, settings: NonNullable<RunSpec["state"]>): 
     notApplicable: propertyNames.filter((name) => !properties.includes(name)),
     violations,
     unknown,
-    warnings: "state" in held ? constantStateWarnings(observed) : [],
+    warnings,
     coverage,
     tables: usage.tables,
-    explain: (metric) =>
-      metric in usage.metrics ? undefined : "the final blocks of the measure phase were not read",
+    explain: (metric) => (metric in usage.metrics ? undefined : "the final blocks of the measure phase were not read"),
     section: (summary) => stateSection(run, observed, { violations, coverage, tables: usage.tables }, summary),
   };
 }
@@ -72,7 +74,7 @@ function ledgerGap(
   if (sumOf(blocks, property === "tokens" ? "tokenTransfers" : "sent") > 0) return undefined;
   return {
     text: `the ${stateProperties[property].values} prove nothing, because no final block had a ${property === "tokens" ? "token transfer" : "transaction"} of the load.`,
-    fix: "Measure longer, or increase network.chain.settle if finality takes longer than the wait.",
+    fix: "Check why the operations failed, or increase network.chain.settle if finality takes longer than the wait.",
   };
 }
 
@@ -93,8 +95,26 @@ function memberGap(
   const reason = failed === undefined ? "" : ` (${failed}: ${problems[failed]?.[property]})`;
   return {
     text: `the ${stateProperties[property].values} of ${formatNames(missing)} could not be compared after the load, at final height ${end?.height} or above${reason}.`,
-    fix: keepStateFix(property),
+    fix:
+      property === "state" && comparisons.length === 0
+        ? `Check the request against one node with \`orrery conformance\`. ${keepStateFix(property)}`
+        : keepStateFix(property),
   };
+}
+
+/** Warns about the members that were compared only after the load, if others were compared during it. */
+function lateWarnings(
+  property: StateProperty,
+  { end }: StateObservations,
+  comparisons: readonly Comparison[],
+  pods: readonly string[],
+): EvidenceGap[] {
+  const during = comparisons.filter(({ atMs }) => atMs < (end?.atMs ?? 0));
+  const late = pods.filter((pod) => !during.some((one) => one.pod === pod));
+  // A single round may not have reached all members.
+  if (late.length === 0 || new Set(during.map(({ height }) => height)).size < 3) return [];
+  const text = `The ${stateProperties[property].values} of ${formatNames(late)} could be compared only after the load.`;
+  return [{ text, fix: "If no fault explains that, read the logs of these members." }];
 }
 
 const formatHeights = (comparisons: readonly Comparison[]): string =>

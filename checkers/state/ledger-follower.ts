@@ -1,7 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
-import type { LedgerBlock, LedgerKey, LedgerReader, LedgerReceipt } from "../../workloads/core/ledger-reader.ts";
+import type {
+  LedgerBlock,
+  LedgerKey,
+  LedgerReader,
+  LedgerReceipt,
+  LedgerTransaction,
+} from "../../workloads/core/ledger-reader.ts";
 import { type ImpliedReceipt, Ledger } from "./ledger.ts";
 import { rankAnswers, type StateObservations } from "./observations.ts";
 
@@ -89,7 +95,9 @@ export class LedgerFollower {
       gasUsed,
       gasLimit,
       transactions: transactionCount,
-      sent: transactions.filter(({ from }) => ledger.tracks(from)).length,
+      sent: transactions.filter(
+        (one, place) => ledger.tracks(one.from) && isOperation(one) && receipts[place]?.status === 1,
+      ).length,
       tokenTransfers: transactions.filter(
         ({ tokenCall }, place) => tokenCall?.kind === "transfer" && implied[place]?.tokenLogs === tokenCall.logs,
       ).length,
@@ -126,6 +134,10 @@ export class LedgerFollower {
     return { versions, agreeing };
   }
 }
+
+/** Returns false for the transactions that prepare the load, and for the empty ones that fill gaps in the nonces. */
+const isOperation = ({ from, to, value, tokenCall }: LedgerTransaction): boolean =>
+  tokenCall?.kind !== "mint" && !(from === to && value === 0n);
 
 type CompleteVersion = BlockVersion & { readonly receipts: readonly LedgerReceipt[] };
 

@@ -34,7 +34,7 @@ const blockSchema = z.strictObject({
   gasUsed: z.number(),
   gasLimit: z.number(),
   transactions: z.int(),
-  /** The number of transactions that the load's accounts sent, and of the successful token transfers among them. */
+  /** The number of successful operations of the load, and of the token transfers among them. */
   sent: z.int(),
   tokenTransfers: z.int(),
 });

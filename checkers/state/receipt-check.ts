@@ -85,22 +85,24 @@ export class ReceiptCheck extends LedgerCheck {
     const places = blocks.flatMap((kept) => kept.receipts.map((_, index) => ({ kept, index })));
     const stride = Math.ceil(places.length / (visit.isThorough ? lookups.thorough : lookups.routine));
     const older = places.slice(0, -lookups.newest).filter((_, position) => (position + height) % stride === 0);
-    const lookedUp = await Promise.allSettled([...older, ...places.slice(-lookups.newest)].map(lookUp));
+    const sampled = [...older, ...places.slice(-lookups.newest)];
+    const lookedUp = await Promise.allSettled(sampled.map(lookUp));
     const ofBlocks = await Promise.allSettled(this.#unreadBlocks(blocks, visit).map(readBlock));
     await visit.requireSameBlock();
     this.#compareAll(member, resultsOf([...ofBlocks, ...lookedUp]).flat(), atMs);
-    // Pruning removes the oldest receipts, so it does not explain a missing receipt after one that the member has.
-    requireAll(
-      lookedUp.slice(
-        Math.max(
-          0,
-          lookedUp.findIndex(({ status }) => status === "fulfilled"),
-        ),
-      ),
-    );
+    await this.#requireIndexed(member, sampled, lookedUp);
     const compared = this.#compared.get(member.pod) ?? 0;
     this.#compared.delete(member.pod);
     return compared;
+  }
+
+  /** Throws the error of a failed look-up, unless the member has pruned the oldest blocks and only those lack receipts. */
+  async #requireIndexed(member: Endpoint, places: readonly Place[], results: readonly PromiseSettledResult<unknown>[]) {
+    const firstFound = results.findIndex(({ status }) => status === "fulfilled");
+    const lastMissing = places[firstFound - 1]?.kept;
+    if (lastMissing === undefined || lastMissing === places[firstFound]?.kept) return requireAll(results);
+    const [ofBlock] = await Promise.allSettled([this.access.reader.receipts(member, lastMissing.block)]);
+    requireAll(ofBlock.status === "rejected" ? results.slice(firstFound) : results);
   }
 
   /** Returns the newest blocks that have not been read from a member, as far as its rate allows. */

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import { type ChainRequests, chainRequests, depthSchema, heightRequest, settleSchema } from "./custom-chain.ts";
@@ -93,6 +94,12 @@ export function presetProblems(chain: ChainSection | undefined): ValidationFindi
   return collectFindings(
     ...(chain.preset === undefined ? unused(["port", "path"], "it applies only to the requests of a preset.") : []),
     ...(chain.evm === undefined ? unused(["accounts", "fundFrom", "to"], "it needs the evm preset.") : []),
+    chain.preset === "cometbft" &&
+      isDeepStrictEqual(chain.final, evmFinalizedRequest(chain)) && {
+        path: "network.chain.final",
+        rule: "only EVM chains have the tag finalized; in CometBFT, every block is final.",
+        fix: { "network.chain.final": null },
+      },
     typeof chain.fundFrom === "string" &&
       !privateKeyPattern.test(chain.fundFrom) && {
         path: "network.chain.fundFrom",

@@ -272,13 +272,20 @@ const operationProblems = (section: Section): ValidationFinding[] =>
 
 /** Finds requests, readiness checks and metrics that have no TCP port. */
 function portProblems(section: Section): ValidationFinding[] {
-  const { evm } = section.chain ?? {};
+  const { chain } = section;
+  // The requests of a preset inherit `chain.port`, so a mistake there is reported only once.
+  const own = requestsIn(section).filter(
+    ([place, one]) => !place.startsWith("chain.") || !chain?.port || one?.port !== chain.port,
+  );
+  const ofPreset = chain?.preset
+    ? [...new Set([undefined, chain.to])].map((group) => ["chain", chain, group] as const)
+    : [];
   const named = [
     ...containersIn(section).flatMap(({ place, ready, metrics, ports }) => [
       [`${place}.ready`, ready, ports] as const,
       [`${place}.metrics`, metrics, ports] as const,
     ]),
-    ...[...requestsIn(section), ["chain", evm, evm?.to] as const].flatMap(([place, request, group]) => {
+    ...[...own, ...ofPreset].flatMap(([place, request, group]) => {
       const pods = group === undefined ? section : section.groups[group];
       return pods === undefined ? [] : [[`network.${place}`, request, podPortsOf(pods)] as const];
     }),

@@ -17,7 +17,7 @@ import { publicRoute, Sender, type TransactionContent } from "./sender.ts";
 import { SentHistory } from "./sent-history.ts";
 import { putContent } from "./storage-contract.ts";
 import { tokenContent } from "./token-contract.ts";
-import { addressOf, fromHex } from "./transaction.ts";
+import { addressOf, type Fees, fromHex } from "./transaction.ts";
 
 /** The number of transactions that a worker keeps for resending. They take about 25 MB. */
 const historyLength = 50_000;
@@ -57,7 +57,7 @@ export async function connectEvm(spec: RunSpec, options: ConnectOptions, load: E
     const transferGas = await preparation.gasFor(wallet.funder ?? first, transferContent(first.address, 0n));
     await preparation.readNonces(wallet.signers);
     repairNonces({ chain, nodes, transferGas }, wallet.signers, closed.signal);
-    await prepare(preparation, wallet, load);
+    await prepare(preparation, wallet, chain, load);
 
     const sender = new Sender(chain, nodes, wallet.accounts, inclusions);
     const contents = contentGenerators(spec, options, load, wallet);
@@ -102,10 +102,15 @@ async function openWallet({ workers }: RunSpec, { worker, credentials }: Connect
   };
 }
 
-async function prepare(preparation: Preparation, wallet: Wallet, { operations, hasFunder }: EvmLoad): Promise<void> {
+async function prepare(
+  preparation: Preparation,
+  wallet: Wallet,
+  { gasPrice }: Fees,
+  { operations, hasFunder }: EvmLoad,
+): Promise<void> {
   const { accounts, deployer, funder, addresses, contracts } = wallet;
   if (funder && deployer) await preparation.fund(funder, [...addresses, deployer.address]);
-  await preparation.requireFunds(wallet.signers, hasFunder);
+  await preparation.requireFunds(wallet.signers, gasPrice, hasFunder);
   if (operations.every((name) => name === "transfer")) return;
   if (deployer) await preparation.deployContracts(deployer);
   await preparation.awaitContracts(Object.values(contracts));

@@ -36,6 +36,8 @@ class AccountRepair {
   readonly #setup: RepairSetup;
   readonly #account: Account;
   readonly #history: SentHistory;
+  /** The nodes that have rejected a transaction as too cheap since the fees rose, by nonce. */
+  readonly #underpricedAt = new Map<number, Set<NodeRpc>>();
 
   constructor(setup: RepairSetup, account: Account, history: SentHistory) {
     this.#setup = setup;
@@ -69,11 +71,19 @@ class AccountRepair {
       return true;
     } catch (error) {
       if (!(error instanceof RpcError)) throw error;
-      const code = rpcErrorCode(error);
-      // A full pool also reports a low price, so that alone is no reason to replace a transaction.
-      if (code === "underpriced" && this.#setup.chain.gasPrice > 2n * gasPrice) this.#substitute(nonce);
+      if (rpcErrorCode(error) === "underpriced" && this.#setup.chain.gasPrice > gasPrice)
+        this.#noteUnderpriced(node, nonce);
       return false;
     }
+  }
+
+  /** Replaces a transaction once all nodes have rejected its price. A single node may only have a full pool. */
+  #noteUnderpriced(node: NodeRpc, nonce: number): void {
+    const nodes = (this.#underpricedAt.get(nonce) ?? new Set()).add(node);
+    this.#underpricedAt.set(nonce, nodes);
+    if (!this.#setup.nodes.every((one) => nodes.has(one) || !one.isAvailable)) return;
+    this.#underpricedAt.delete(nonce);
+    this.#substitute(nonce);
   }
 
   /** Signs an empty transfer that uses up a nonce whose transaction was rejected, forgotten or priced out. */

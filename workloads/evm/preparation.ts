@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import { setUpLimitMs } from "../../schema/run/time-limits.ts";
-import { transferGas } from "../../schema/systems/quorum-gas-costs.ts";
+import { deployGas, transferGas } from "../../schema/systems/quorum-gas-costs.ts";
 import type { Account } from "./accounts.ts";
 import { askAll, type NodeRpc, quantity, RpcError, smallQuantity } from "./rpc.ts";
 import { deadlineIn, type Sender, type TransactionContent, type TransactionRoute } from "./sender.ts";
@@ -73,14 +73,17 @@ export class Preparation {
   }
 
   /** @param isFunded True if the first worker funds the accounts, in which case this method waits for it */
-  async requireFunds(accounts: readonly Account[], isFunded: boolean): Promise<void> {
-    const hasFunds = async ({ address }: Account) => (await this.#balanceOf(address)) > 0n;
+  async requireFunds(accounts: readonly Account[], gasPrice: bigint, isFunded: boolean): Promise<void> {
+    const least = BigInt(deployGas) * gasPrice + 1n;
+    const hasFunds = async ({ address }: Account) => (await this.#balanceOf(address)) >= least;
     const [poor] = await waitForAll(accounts, hasFunds, isFunded ? this.#deadline.remainingMs() : 0);
     if (poor === undefined) return await this.#awaitNodes();
     const fix = isFunded
-      ? "Read the log of the first worker, which funds the accounts."
+      ? "Give network.chain.fundFrom more funds, or read the log of the first worker, which distributes them."
       : "Fund every address in $ORRERY_ACCOUNTS in the genesis, or set network.chain.fundFrom to a funded key.";
-    throw new Error(`the account ${poor.address} of the load has no funds. ${fix}`);
+    throw new Error(
+      `the account ${poor.address} of the load has less than ${least} wei, which one transaction may cost. ${fix}`,
+    );
   }
 
   /** Creates the contracts that do not exist yet, with the nonces that {@link contractsOf} assumes. */

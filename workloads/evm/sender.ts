@@ -143,7 +143,10 @@ export class Sender {
       else account.markForRecovery();
       return { ok: false, code: submitted.code, message: submitted.message, endpoint, attempts };
     }
-    const found = await this.#awaitWithRebroadcast(receipt, signed, route, endpoint, context);
+    // A transaction in a history is resent only to the nodes that lack it.
+    const found = await (account.history
+      ? receipt
+      : this.#awaitWithRebroadcast(receipt, signed, route, endpoint, context));
     if (found === undefined) {
       account.markForRecovery();
       return { ok: false, code: "timeout", endpoint, attempts, transaction: signed.hash };

@@ -11,6 +11,7 @@ import { startChain } from "./anvil.ts";
 import { loopbackSpec, type RpcCall, rpcMember } from "./rpc-network.ts";
 
 const funderKey = "11".repeat(32);
+export const funderAddress = addressOf(fromHex(funderKey));
 
 /** Answers a call to a member. `forward` returns the chain's result, optionally for other parameters. */
 export type Interceptor = (
@@ -32,7 +33,7 @@ export async function evmNetwork({ onTestFinished }: TestContext, options: EvmNe
   const { members = 3, accounts = 4, workers = 1, hardfork = "cancun", hasFunder = true } = options;
   const { operations = { transfer: 1, token_transfer: 1, call: 1 } } = options;
   const chain = await startChain({ flags: ["--hardfork", hardfork, "--block-time", "0.25"] });
-  await chain.call("anvil_setBalance", addressOf(fromHex(funderKey)), `0x${(10n ** 24n).toString(16)}`);
+  await chain.call("anvil_setBalance", funderAddress, `0x${(10n ** 24n).toString(16)}`);
   let interceptor: Interceptor = (_, forward) => forward();
   const proxies = await Promise.all(
     Array.from({ length: members }, (_, member) =>

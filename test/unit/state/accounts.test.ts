@@ -1,6 +1,11 @@
 import { describe, expect, type TestContext, test, vi } from "vitest";
 import { observationsSchema, type StateObservations } from "../../../checkers/state/observations.ts";
-import { type EvmNetworkOptions, evmNetwork, type Interceptor } from "../../support/chains/evm-network.ts";
+import {
+  type EvmNetworkOptions,
+  evmNetwork,
+  funderAddress,
+  type Interceptor,
+} from "../../support/chains/evm-network.ts";
 import { checkState, disconnect, judgeState } from "../../support/chains/rpc-network.ts";
 
 const allHeld = { balances: "held", receipts: "held", tokens: "held" };
@@ -172,4 +177,23 @@ describe.concurrent("the state is unknown if a member", () => {
       text: expect.stringContaining(reason),
     });
   });
+});
+
+test.concurrent.for([
+  ["has pruned its oldest blocks", /Receipt/, "held"],
+  ["has lost the index of its oldest blocks", /TransactionReceipt/, "unknown"],
+] as const)("a member that %s", async ([, methods, expected], context) => {
+  let prunedUpTo: number | undefined;
+  const defect: Interceptor = async ({ method, member }, forward) => {
+    const result = await forward();
+    if (!method.includes("Receipt") || result === null) return result;
+    const [{ blockNumber, from }] = [result].flat() as [{ blockNumber: string; from: string }];
+    if (from !== funderAddress) prunedUpTo ??= Number(blockNumber);
+    return member === 1 && methods.test(method) && Number(blockNumber) <= (prunedUpTo ?? 0) ? null : result;
+  };
+  const { states } = await check(context, defect, {
+    operations: { transfer: 1 },
+    ...(expected === "unknown" && { waitMs: 5_000 }),
+  });
+  expect(states.receipts).toBe(expected);
 });

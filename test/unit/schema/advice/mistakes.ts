@@ -138,6 +138,8 @@ export const mistakes: readonly Mistake[] = [
   ["custom", { "network.operations": { get: { call: "get it" } } }, request({})],
   ["custom", { "network.operations": { get: { call: "get" } } }, request({})],
   // schema/systems/custom-chain.ts
+  ["custom", chain({ preset: "cometbft", final: "finalized" })],
+  ["custom", { "network.chain": { preset: "cometbft", port: "none" } }],
   ["custom", chain({ accounts: 4 })],
   ["custom", chain({ path: "/rpc" })],
   ["custom", chain({ preset: "evm", path: "rpc" })],

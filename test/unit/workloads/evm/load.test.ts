@@ -32,9 +32,12 @@ describe.concurrent("the load of the evm preset", () => {
     expect(failuresIn(await second.sendAll())).toEqual([]);
   });
 
-  test("accounts without funds are reported with both remedies", async (context) => {
+  test("accounts that cannot pay their fees are reported with both remedies", async (context) => {
     const network = await evmNetwork(context, { hasFunder: false });
-    await expect(network.connect()).rejects.toThrow(/0x\w{40} of the load has no funds.*ORRERY_ACCOUNTS.*fundFrom/);
+    network.intercept(({ method }, forward) => (method === "eth_getBalance" ? "0xffff" : forward()));
+    await expect(network.connect()).rejects.toThrow(
+      /0x\w{40} of the load has less than \d+ wei.*ORRERY_ACCOUNTS.*fundFrom/,
+    );
   });
 
   test("it works without the optional methods", async (context) => {
@@ -106,8 +109,8 @@ describe.concurrent("an account recovers", () => {
     const network = await evmNetwork(context, { ...oneAccount, hardfork: "berlin" });
     const { connector, send } = await network.connect();
     let lost: unknown;
-    network.intercept(({ method, params: [raw] }, forward) => {
-      if (method === "eth_gasPrice" && lost !== undefined) return "0xffffffffff";
+    network.intercept(async ({ method, params: [raw] }, forward) => {
+      if (method === "eth_gasPrice" && lost !== undefined) return `0x${(Number(await forward()) + 1).toString(16)}`;
       if (method !== "eth_sendRawTransaction") return forward();
       if (raw === lost) throw new Error("transaction underpriced");
       lost ??= raw;
