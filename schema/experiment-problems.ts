@@ -11,6 +11,7 @@ import { blockTriggerProblems, groupFaultsByTrigger } from "./faults/block-trigg
 import { faultContainerProblems } from "./faults/container-problems.ts";
 import { faultTraits, kindNeeds } from "./faults/faults.ts";
 import { faultOverlapProblems, hitMemberCount, lateStartProblems } from "./faults/overlaps.ts";
+import { runRoleHolders, sequenceProblems } from "./faults/sequence-problems.ts";
 import { faultOccurrences } from "./faults/timing.ts";
 import { linkProblems, memberSelectionProblems } from "./links/problems.ts";
 import { relayWarnings } from "./links/relays.ts";
@@ -60,6 +61,7 @@ export function crossFieldProblems(written: Experiment): Problem[] {
       resizable: system.resizable,
     }),
     ...actions.flatMap((action, index) => timeProblems(action, `actions[${index}]`, workload.phases)),
+    ...sequenceProblems(written, system),
     ...blockTriggerProblems(experiment, system),
     ...requestProblems(experiment, system, pods.groups),
     ...linkResizeProblems(experiment),
@@ -157,9 +159,9 @@ function linkResizeProblems({ network, faults, actions }: Experiment): Validatio
       }));
 }
 
-const membersOf = ({ network }: Experiment, system: AnySystem) => ({
-  members: system.members(network),
-  holders: system.holders(network),
+const membersOf = (experiment: Experiment, system: AnySystem) => ({
+  members: system.members(experiment.network),
+  holders: { ...system.holders(experiment.network), ...runRoleHolders(experiment, system) },
 });
 
 /** Returns a problem if a fault would target no member or have no effect. */

@@ -217,6 +217,12 @@ export const suites = {
       "workloads/conductor/network/desired-links.ts",
     ],
   },
+  sequences: {
+    level: "all",
+    include: e2e("sequences"),
+    setup: ["cluster"],
+    covers: ["schema/faults/sequence*.ts", "workloads/conductor/{fault-sequence,faults/early-end}.ts"],
+  },
   corrupt: {
     level: "all",
     include: e2e("corrupt"),

@@ -36,6 +36,8 @@ export const reasons = {
     request: "Correct the request of the action or its `ok`, raise its `timeout`, or send it to members that are up.",
     heightAtStart:
       "Count from the start of the measure phase with `at: {blocks: N}`, or choose a greater height. If no height could be read, check that the members serve their head.",
+    event:
+      "Check that the other fault can cause this event. If the event only needs more time, increase `by` or `for`, and measure longer.",
     heightNotReached:
       "Choose an earlier block, a later `by` or a longer measure phase, or find out why the chain stopped.",
     heightLate: "Use a longer block time, or nodes with more free CPU for the conductor and the API server.",

@@ -1,7 +1,8 @@
 import { formatNameList } from "../../schema/errors.ts";
 import { containerDowntimeMs } from "../../schema/faults/evidence.ts";
 import { faultTraits, targetMemberCount } from "../../schema/faults/faults.ts";
-import { isBlockEvent } from "../../schema/faults/timing.ts";
+import { runRolesIn } from "../../schema/faults/sequences.ts";
+import { hasUnknownStart, isBlockEvent } from "../../schema/faults/timing.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import { isTopologySelector } from "../../schema/placement/zones.ts";
 import type {
@@ -27,13 +28,17 @@ export const faultsCheck: ValidityCheck<RunExecution> = ({ spec, conductor }, fo
   for (const planned of spec.faults) {
     const evidence = conductor.faults.find((fault) => fault.index === planned.index);
     if (evidence === undefined) found.failure(`${faultName(planned)}: there is no evidence of it.`, fixes.look);
-    else checkFault(planned, evidence, { spec, conductor }, found);
+    else checkFault(withActualDuration(planned, evidence), evidence, { spec, conductor }, found);
   }
   const delays = conductor.faults.flatMap((fault) =>
     fault.actedAtMs === null ? [] : fault.actedAtMs - fault.plannedAtMs,
   );
   return `${plural(spec.faults.length, "fault")} proved applied, at most ${formatMs(Math.max(0, ...delays))} after the planned time.`;
 };
+
+/** A fault that an event ended is checked like one that was planned with its actual duration. */
+const withActualDuration = (planned: PlannedFault, { endedByEvent, forMs }: FaultEvidence): PlannedFault =>
+  planned.until !== undefined && endedByEvent && forMs !== undefined ? { ...planned, forMs } : planned;
 
 function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExecution, found: CheckFindings): void {
   const name = faultName(planned);
@@ -42,9 +47,10 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
   const startAtMs = run.conductor.startAtMs ?? 0;
   const measureFromMs = startAtMs + warmupMs;
   if (!evidence.applied || actedAtMs === null) {
-    const missed = evidence.height === undefined ? fixes.heightAtStart : fixes.heightNotReached;
+    const missedHeight = evidence.height === undefined ? fixes.heightAtStart : fixes.heightNotReached;
+    const missed = isBlockEvent(planned.when) ? missedHeight : fixes.event;
     const usual = evidence.answers === undefined ? fixes.look : fixes.request;
-    const hasWaited = isBlockEvent(planned.when) && evidence.plannedAtMs >= measureFromMs + planned.atMs;
+    const hasWaited = hasUnknownStart(planned.when) && evidence.plannedAtMs >= measureFromMs + planned.atMs;
     const fix = hasWaited && actedAtMs === null ? missed : usual;
     found.failure(`${name} was not applied: ${evidence.reason ?? "the conductor gives no reason"}.`, fix);
     return;
@@ -62,6 +68,13 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
     if (planned.forMs === undefined || faultTraits[planned.kind].isReplaced) checkRestart(planned, evidence, found);
     else checkDuration(planned, evidence, found);
     checkRestartDelay(planned, evidence, found);
+  }
+  if (planned.until !== undefined && !evidence.endedByEvent) {
+    const event = `the event ${planned.until.event} of fault ${planned.until.after + 1}`;
+    found.failure(
+      `${name} was to last until ${event}, which did not occur within ${formatMs(planned.forMs ?? 0)}.`,
+      fixes.event,
+    );
   }
   if (isBlockEvent(planned.when)) checkHeight(evidence, found);
   if (isResolvedAtRunTime(planned)) checkCollisions(evidence, run, found);
@@ -82,7 +95,8 @@ const targetOf = ({ target }: Pick<PlannedMemberFault, "target">, evidence: Faul
  * overlap with another fault.
  */
 const isResolvedAtRunTime = (fault: PlannedFault): boolean =>
-  isBlockEvent(fault.when) || ("target" in fault && isTopologySelector(fault.target));
+  hasUnknownStart(fault.when) ||
+  ("target" in fault && (isTopologySelector(fault.target) || runRolesIn(fault.target).length > 0));
 
 /** Checks that a fault started within one block of its height. */
 function checkHeight(fault: FaultEvidence, found: CheckFindings): void {

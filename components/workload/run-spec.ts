@@ -8,6 +8,7 @@ import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultNeed } from "../../schema/faults/definition.ts";
 import { faultTraits, kindNeeds, replacesPods, shareMemberCount } from "../../schema/faults/faults.ts";
 import { linkFaults, shapeOf } from "../../schema/faults/link-faults.ts";
+import { type FaultEvent, isFaultEvent } from "../../schema/faults/sequences.ts";
 import { type AwaitedEvent, faultOccurrences } from "../../schema/faults/timing.ts";
 import { planProfile } from "../../schema/links/profiles.ts";
 import { relayGroupsOf } from "../../schema/links/relays.ts";
@@ -218,8 +219,17 @@ function profileOf({ network: { links } }: Experiment, { endpoints }: RunDeploym
  * Converts a `writes` trigger to a count of successful write operations, because drivers count successes per operation
  * type.
  */
-const planEvent = (event: AwaitedEvent, writes: readonly string[]): NonNullable<PlannedFault["when"]> =>
-  "writes" in event ? { operations: [...writes], succeeded: event.writes } : event;
+function planEvent(event: AwaitedEvent, experiment: ExperimentWithOrdinals): NonNullable<PlannedFault["when"]> {
+  if (isFaultEvent(event)) return planFaultEvent(event, experiment);
+  return "writes" in event ? { operations: [...systemOf(experiment.network).writes], succeeded: event.writes } : event;
+}
+
+/** Replaces the name of a fault with its index among all occurrences. */
+const planFaultEvent = ({ after, event, delay }: FaultEvent, { faults }: ExperimentWithOrdinals) => ({
+  after: faults.flatMap((fault) => faultOccurrences(fault)).findIndex(({ name }) => name === after),
+  event,
+  delayMs: delay,
+});
 
 type Fault = ExperimentWithOrdinals["faults"][number];
 
@@ -230,13 +240,16 @@ function resolveAlternatingLinks(fault: Fault, turn: number): Fault {
 }
 
 function planFault(fault: Fault, index: number, experiment: ExperimentWithOrdinals): PlannedFault {
-  const { writes } = systemOf(experiment.network);
-  const start = { atMs: fault.at, ...(fault.when && { when: planEvent(fault.when, writes) }) };
+  const start = {
+    atMs: fault.at,
+    ...(fault.when && { when: planEvent(fault.when, experiment) }),
+    ...("until" in fault && fault.until && { until: planFaultEvent(fault.until, experiment) }),
+  };
   if ("links" in fault) {
     const { kind, links } = fault;
     return { index, kind, ...start, forMs: fault.for, links, shape: shapeOf(fault) };
   }
-  const { container, ...written } = fault;
+  const { container, name: _name, until: _until, ...written } = { until: undefined, ...fault };
   const { kind, target, at: _at, when: _when, repeat: _repeat, for: forMs, ...fields } = { for: undefined, ...written };
   const parameters = { ...(forMs !== undefined && { forMs }), ...(faultTraits[kind].plan?.(fields) ?? fields) };
   const selected = { target: planTarget(target, index, experiment), ...(container !== undefined && { container }) };

@@ -3,7 +3,7 @@ import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
 import type { ExperimentWithOrdinals } from "../placement/endpoint-groups.ts";
 import type { AnySystem } from "../systems/index.ts";
-import { type BlockEvent, isBlockEvent } from "./timing.ts";
+import { type BlockEvent, hasUnknownStart, isBlockEvent } from "./timing.ts";
 
 /** Returns problems for block triggers on a network without blocks, and for upgrades whose order is ambiguous. */
 export function blockTriggerProblems({ faults, actions }: Experiment, { hasBlocks }: AnySystem): ValidationFinding[] {
@@ -44,12 +44,12 @@ function isOrderedAfter(one: BlockEvent | undefined, before: BlockEvent | undefi
 
 /**
  * Groups faults whose start times can be compared before the run: one group for time triggers, and one for each block
- * trigger. Overlaps between groups are detected later, from the evidence. To preserve the indexes of the file, each
+ * or event of another fault. Overlaps between groups are detected later, from the evidence. To preserve the indexes of the file, each
  * group replaces the faults of other groups with an empty link fault, which never conflicts.
  */
 export function groupFaultsByTrigger(faults: ExperimentWithOrdinals["faults"]) {
-  const blockOf = ({ when }: (typeof faults)[number]) => (isBlockEvent(when) ? JSON.stringify(when) : undefined);
-  return [...new Set(faults.map(blockOf))].map((block) =>
-    faults.map((fault) => (blockOf(fault) !== block ? { links: [] } : { ...fault, at: block ? 0 : fault.at })),
+  const eventOf = ({ when }: (typeof faults)[number]) => (hasUnknownStart(when) ? JSON.stringify(when) : undefined);
+  return [...new Set(faults.map(eventOf))].map((event) =>
+    faults.map((fault) => (eventOf(fault) !== event ? { links: [] } : { ...fault, at: event ? 0 : fault.at })),
   );
 }

@@ -63,7 +63,7 @@ export interface MemberFaultDefinition<Fields extends Shape, Stored extends Shap
   /** The parameters as the run specification and the evidence store them. `for` is always stored, as `forMs`. */
   readonly stored?: Stored;
   /** Converts the fields to the stored parameters. Without this function, the fields are stored unchanged. */
-  plan?(fields: Omit<ValuesOf<Fields>, "for">): ValuesOf<Stored>;
+  plan?(fields: Omit<ValuesOf<Fields>, "for" | "until">): ValuesOf<Stored>;
   /** Names the fault and its parameters in reports. The default is the name of the kind. */
   label?(
     stored: Partial<ValuesOf<Stored>>,

@@ -3,6 +3,7 @@ import { hasAffectedLinks } from "../links/link-set.ts";
 import { linkChoiceSchema, linkGroupsSchema, linkSchema, linkShapeSchema } from "../links/links.ts";
 import { ordinalsSchema, topologySelectorSchemas } from "../placement/zones.ts";
 import { faultKinds, storedParameters } from "./faults.ts";
+import { plannedFaultEventSchema } from "./sequences.ts";
 
 export const faultTarget = z.union([
   z.strictObject({ role: z.string(), count: z.int().min(1) }),
@@ -40,6 +41,9 @@ export const faultEvidenceSchema = z.strictObject({
   /** The time when the links were restored, or null if they have not been. */
   healedAtMs: z.number().nullable().optional(),
   forMs: faultForMs,
+  /** The event that ends the fault. Once it has occurred, `endedByEvent` is set and `forMs` is the actual duration. */
+  until: plannedFaultEventSchema.optional(),
+  endedByEvent: z.literal(true).optional(),
   ...storedParameters,
   /** The requested number of members, for membership changes. */
   replicas: z.int().optional(),

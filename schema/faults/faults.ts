@@ -6,6 +6,7 @@ import { type TopologySelector, topologySelectorSchemas } from "../placement/zon
 import type { FaultDefinition, FaultNeed, FaultTraits, MemberFaultDefinition } from "./definition.ts";
 import { linkFaultSchemas, linkFaults } from "./link-faults.ts";
 import { memberFaults } from "./member-faults.ts";
+import { runRoles } from "./sequences.ts";
 import { faultTimingFields, normalizeTrigger } from "./timing.ts";
 
 const count = z
@@ -150,12 +151,13 @@ function memberFault<Kind extends MemberFaultKind>(kind: Kind, target: ReturnTyp
 
 /** The schema of a fault for a system with these roles and member faults. Every system supports all link faults. */
 export const faultSchema = (
-  roles: readonly [string, ...string[]],
+  systemRoles: readonly [string, ...string[]],
   kinds: readonly MemberFaultKind[],
   validators?: Validators,
   hasGroups = false,
 ) => {
   type Schema = { [Kind in MemberFaultKind]: ReturnType<typeof memberFault<Kind>> }[MemberFaultKind];
+  const roles = [...systemRoles, ...runRoles] as const;
   const target = targetSchema(roles, validators, hasGroups);
   const schemas = kinds.map((kind) => memberFault(kind, target)) as unknown as [Schema, ...Schema[]];
   return z

@@ -5,6 +5,7 @@ import { twinLinks, type Validators, validatorTargets } from "../network/validat
 import { topologySelectorSchemas } from "../placement/zones.ts";
 import { bitRateSchema, durationSchema } from "../units.ts";
 import { type FaultDefinition, faultDuration, type ValuesOf } from "./definition.ts";
+import { untilSchema } from "./sequences.ts";
 import { faultTimingFields } from "./timing.ts";
 
 type Roles = readonly [string, ...string[]];
@@ -174,6 +175,7 @@ function linkFault<Kind extends LinkFaultKind>(kind: Kind, links: ReturnType<typ
     .strictObject({
       ...faultTimingFields,
       for: faultDuration("Duration.", "10s"),
+      until: untilSchema,
       kind: z.literal(kind),
       links,
       ...fields,

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { collectFindings, orLess, orMore } from "../advice/fixes.ts";
 import { cpuSchema, durationSchema, shareSchema, signedDurationSchema, sizeSchema } from "../units.ts";
 import { faultDuration, type MemberFaultDefinition } from "./definition.ts";
+import { untilSchema } from "./sequences.ts";
 
 const define = <Fields extends z.core.$ZodShape, Stored extends z.core.$ZodShape = Record<never, never>>(
   definition: MemberFaultDefinition<Fields, Stored>,
@@ -11,6 +12,7 @@ const restartTraits = { state: "gone", back: "ready again", isAway: true, isRepl
 
 const downtime = {
   for: faultDuration("How long the members stay down. Without it, they restart at once.").optional(),
+  until: untilSchema,
 };
 
 const kill = define({

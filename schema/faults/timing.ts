@@ -2,6 +2,7 @@ import { z } from "zod";
 import { logPattern } from "../logs/log-format.ts";
 import { promqlSchema } from "../observe/promql.ts";
 import { durationSchema } from "../units.ts";
+import { faultEventFields, faultNameSchema, isFaultEvent } from "./sequences.ts";
 
 const by = durationSchema({ max: "24h" }).meta({
   description: "Deadline for the event. The run is invalid if the event has not occurred by then.",
@@ -38,6 +39,9 @@ export type BlockEvent = { readonly height: number } | { readonly blocks: number
 export const isBlockEvent = (when: object | undefined): when is BlockEvent =>
   when !== undefined && ("height" in when || "blocks" in when);
 
+/** Returns true if validation cannot rule out that a fault with this trigger overlaps another one. */
+export const hasUnknownStart = (when: object | undefined): boolean => isBlockEvent(when) || isFaultEvent(when);
+
 /** The event triggers that can start a fault. */
 const events = [
   z.strictObject({
@@ -61,16 +65,27 @@ const events = [
     by,
   }),
   ...blockEvents,
+  z.strictObject({
+    ...faultEventFields,
+    by: by.optional().meta({
+      description:
+        "Deadline for the event and its delay. Default: the latest start that leaves 5s of the measure phase after `for`.",
+      examples: ["20s"],
+    }),
+  }),
 ] as const;
 
 /**
  * The timing fields of a fault. Times are relative to the measure phase, so changing the warm-up does not move a fault.
  */
 export const faultTimingFields = {
+  name: faultNameSchema
+    .optional()
+    .meta({ description: "Name by which other faults refer to this one.", examples: ["first"] }),
   at: z
     .union([durationSchema({ max: "24h" }), ...events], {
       error:
-        'a fault starts at a time, such as 15s, or at one event, such as {height: 20}, {blocks: 5} or {log: "snapshot", by: 20s}',
+        'a fault starts at a time, such as 15s, or at one event, such as {height: 20}, {blocks: 5}, {after: <name>} or {log: "snapshot", by: 20s}',
     })
     .meta({
       description: "When the fault starts, counted from the start of the measure phase.",

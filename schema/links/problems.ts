@@ -1,4 +1,5 @@
 import { type ValidationFinding, valueRange } from "../advice/fixes.ts";
+import { runRolesIn } from "../faults/sequences.ts";
 import { isTopologySelector } from "../placement/zones.ts";
 import type { LinkChoice, LinkEnd } from "./links.ts";
 
@@ -69,7 +70,7 @@ export function memberSelectionProblems(
     return chosen.place === undefined ? missingOrdinalProblems(chosen.ordinals, members, "member", path) : [];
   const maxHolders = holders[chosen.role] ?? 0;
   if (maxHolders === 0) {
-    const held = Object.keys(holders).filter((role) => (holders[role] ?? 0) > 0);
+    const held = Object.keys(holders).filter((role) => (holders[role] ?? 0) > 0 && runRolesIn({ role }).length === 0);
     const rule = `no member of this network is ever a ${chosen.role}.`;
     return [{ path: `${path}.role`, rule, fix: held.map((role) => ({ [`${path}.role`]: role })) }];
   }

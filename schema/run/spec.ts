@@ -2,6 +2,7 @@ import { z } from "zod";
 import { faultEvidenceSchema, faultForMs, faultTarget } from "../faults/evidence.ts";
 import { memberFaultKinds, storedParameters } from "../faults/faults.ts";
 import { linkFaultKinds } from "../faults/link-faults.ts";
+import { plannedFaultEventSchema } from "../faults/sequences.ts";
 import { externalLinkShaperSchema, linkChoiceSchema, linkProfileSchema, linkShapeSchema } from "../links/links.ts";
 import { honestMembers, isTwin } from "../network/validators.ts";
 
@@ -94,7 +95,7 @@ const plannedTimingFields = {
   atMs: z.number().min(0),
   /**
    * The event that triggers the fault: a matching log line, a number of successful operations, a PromQL expression
-   * above a threshold, or a block. `atMs` is then the deadline for the event.
+   * above a threshold, a block, or an event of another fault. `atMs` is then the deadline for the event.
    */
   when: z
     .union([
@@ -103,9 +104,12 @@ const plannedTimingFields = {
       z.strictObject({ promql: z.string(), above: z.number() }),
       z.strictObject({ height: z.int() }),
       z.strictObject({ blocks: z.int() }),
+      plannedFaultEventSchema,
     ])
     .optional(),
   forMs: faultForMs,
+  /** The event that ends the fault. `forMs` is then the limit for that event. */
+  until: plannedFaultEventSchema.optional(),
 };
 
 /** A fault that targets members. */

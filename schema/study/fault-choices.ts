@@ -124,7 +124,7 @@ function fieldsOf(nodes: readonly JsonSchema[], kind: WrittenFaultKind) {
   return { fields, required: (node?.required ?? []) as readonly string[] };
 }
 
-const sharedFields = ["kind", "at", "for", "repeat", "target", "container", "links"];
+const sharedFields = ["kind", "name", "at", "for", "until", "repeat", "target", "container", "links"];
 
 /** Lists the values to try for the kind-specific fields of a fault: each example of one field at a time. */
 function parameterVariants(fields: Readonly<Record<string, JsonSchema>>) {

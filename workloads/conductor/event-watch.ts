@@ -1,13 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../schema/errors.ts";
 import { withTimeLimit } from "../../schema/expressions/regex.ts";
+import type { PlannedFaultEvent } from "../../schema/faults/sequences.ts";
 import type { BlockEvent } from "../../schema/faults/timing.ts";
 import { lineMatcher } from "../../schema/logs/line-matcher.ts";
 import type { LogLine } from "../../schema/logs/log-format.ts";
 import type { PlannedFault, Progress } from "../../schema/run/spec.ts";
 import { instantValues } from "./prometheus.ts";
 
-type AwaitedEvent = Exclude<NonNullable<PlannedFault["when"]>, BlockEvent>;
+type AwaitedEvent = Exclude<NonNullable<PlannedFault["when"]>, BlockEvent | PlannedFaultEvent>;
 
 export interface EventSources {
   /** Returns the current time in ms since the Unix epoch. */

@@ -2,13 +2,15 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import { linkAgentToken } from "../../schema/derived-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
+import { isFaultEvent } from "../../schema/faults/sequences.ts";
 import { isBlockEvent } from "../../schema/faults/timing.ts";
 import type { NetworkEvidence } from "../../schema/links/links.ts";
 import { podsWithChain } from "../../schema/network/groups.ts";
 import type { WatchedPods } from "../../schema/network/member-pods.ts";
-import type { FaultEvidence, PlannedFault, RunSpec } from "../../schema/run/spec.ts";
+import type { Endpoint, FaultEvidence, PlannedFault, RunSpec } from "../../schema/run/spec.ts";
 import type { ConnectorModule } from "../core/connector.ts";
 import type { EventWatch } from "./event-watch.ts";
+import { FaultSequence } from "./fault-sequence.ts";
 import { createAgentFaultInjector } from "./faults/agent-faults.ts";
 import { executeFault, initialEvidence } from "./faults/execute-fault.ts";
 import { faultHandlers, handlerOf } from "./faults/handlers.ts";
@@ -126,11 +128,15 @@ export class ScheduledFaults {
       byAgent: createAgentFaultInjector(this.#spec, linkAgentToken(this.#dependencies.runKey)),
     };
     const measureAtMs = startAtMs + phases.warmupMs;
-    const reader = faults.some(({ when }) => isBlockEvent(when)) ? blocks?.(parameters) : undefined;
+    const reader = blocks?.(parameters);
+    const head = reader && ((member: Endpoint) => reader.head(member));
+    const hasBlockEvents = faults.some(({ when }) => isBlockEvent(when));
     const heights =
-      reader && new HeightWatch((member) => reader.head(member), podsWithChain(endpoints), measureAtMs, shared);
+      head && hasBlockEvents ? new HeightWatch(head, podsWithChain(endpoints), measureAtMs, shared) : undefined;
+    const sequence = new FaultSequence({ ...shared, head, evidence: () => this.#state.faults });
     const triggerOf = (when: PlannedFault["when"], limitMs: number, stored: FaultEvidence) => {
       const save = this.#saveEvidence;
+      if (isFaultEvent(when)) return { save, event: sequence.trigger(when, measureAtMs, limitMs) };
       if (isBlockEvent(when)) {
         if (heights === undefined) throw new Error(`the connector of ${system} cannot read blocks`);
         return heights.trigger(when, limitMs, stored, save);
@@ -148,7 +154,7 @@ export class ScheduledFaults {
       const plannedAtMs = (fault.when && earlier?.plannedAtMs) ?? measureAtMs + fault.atMs;
       const { event, save } = triggerOf(earlier === undefined ? fault.when : undefined, plannedAtMs, stored);
       const times = { plannedAtMs, latestAtMs: measureAtMs + phases.measureMs, event };
-      const context = { ...shared, save };
+      const context = { ...shared, save, sequence };
       if ("replicas" in fault) await changes.run(() => reconfigure(fault, times, { ...context, members }, earlier));
       else if ("program" in fault) {
         await changes.run(() => executeUpgrade(fault, times, { ...context, kubernetes, outgrown }, earlier));

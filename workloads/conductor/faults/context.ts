@@ -1,3 +1,4 @@
+import { type PlannedFaultEvent, type RunRole, runRolesIn } from "../../../schema/faults/sequences.ts";
 import type { FaultEvidence, PlannedMemberFault, RunSpec } from "../../../schema/run/spec.ts";
 import type { ConnectorModule } from "../../core/connector.ts";
 import type { Kubernetes } from "../kubernetes.ts";
@@ -17,6 +18,11 @@ export interface FaultContext {
   readonly rewire?: ConnectorModule["rewire"];
   readonly byAgent: AgentFaultInjector;
   readonly locate?: PlacementResolver;
+  /** Observes the other faults of the run. See `FaultSequence`. */
+  readonly sequence?: {
+    awaitEvent(event: PlannedFaultEvent, limitMs: number): Promise<string | undefined>;
+    holderOf(role: RunRole): Promise<string | undefined>;
+  };
   /** Returns the latest state of a pod from the run's pod watch. */
   readonly watchedPod?: (name: string) => Promise<Pod | undefined>;
   /** The names of the pods that currently have an active fault. All faults of the run share this set. */
@@ -102,6 +108,20 @@ export async function readTargetPod(
 ): Promise<Pod | undefined> {
   const pod = await kubernetes.pod(spec.pods.namespace, name);
   return pod && narrowToContainer(pod, container);
+}
+
+/** Returns the role of each responding pod. A run role that the selection names replaces the role of its holder. */
+export async function currentRoles(
+  selection: unknown,
+  { sequence }: FaultContext,
+  watch: RoleWatch,
+): Promise<Map<string, string>> {
+  const roles = new Map(watch.members().map(({ pod, role }) => [pod, role]));
+  for (const role of runRolesIn(selection)) {
+    const holder = await sequence?.holderOf(role);
+    if (holder !== undefined) roles.set(holder, role);
+  }
+  return roles;
 }
 
 /** Adds an observation to the evidence, unless it repeats the previous one. */

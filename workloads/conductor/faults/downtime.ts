@@ -13,6 +13,7 @@ import {
   type FaultHandler,
   type MutableEvidence,
 } from "./context.ts";
+import { endAtEvent } from "./early-end.ts";
 import { formatExecResult } from "./signal-scripts.ts";
 
 const pollMs = 100;
@@ -106,12 +107,13 @@ export function withDowntime(program: FaultHandler): FaultHandler {
 
 /** Releases each member after it has been down for the requested time, or when the run ends. */
 async function releaseOnTime(context: FaultContext, evidence: MutableEvidence): Promise<void> {
-  const { forMs = 0, actedAtMs } = evidence;
-  await Promise.all(
-    evidence.members.map(async (member) => {
+  const downFromMs = ({ down }: Member): number => down?.fromMs ?? evidence.actedAtMs ?? 0;
+  await Promise.all([
+    endAtEvent(context, evidence, () => Math.max(...evidence.members.map(downFromMs))),
+    ...evidence.members.map(async (member) => {
       const { down } = member;
       if (down?.untilMs !== null) return;
-      const endsAtMs = () => (down.fromMs ?? actedAtMs ?? 0) + forMs;
+      const endsAtMs = () => downFromMs(member) + (evidence.forMs ?? 0);
       while (context.now() < endsAtMs() && !context.over.aborted && member.readyAtMs === null) await sleep(pollMs / 5);
       const untilMs = await releaseHold(context, member);
       if (down.fromMs !== null && untilMs !== null && untilMs >= endsAtMs()) {
@@ -121,8 +123,9 @@ async function releaseOnTime(context: FaultContext, evidence: MutableEvidence): 
           context,
           `${member.pod} may start after ${Math.round(untilMs - down.fromMs)} ms of downtime`,
         );
-      } else if (down.fromMs !== null) evidence.reason = `${member.pod} was not observed to stay down for ${forMs} ms`;
+      } else if (down.fromMs !== null)
+        evidence.reason = `${member.pod} was not observed to stay down for ${evidence.forMs} ms`;
       await context.save(evidence);
     }),
-  );
+  ]);
 }

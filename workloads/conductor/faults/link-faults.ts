@@ -7,10 +7,12 @@ import type { LinkControl } from "../network/control.ts";
 import {
   addObservation,
   createLeaderTracker,
+  currentRoles,
   type FaultContext,
   type FaultTimes,
   type MutableEvidence,
 } from "./context.ts";
+import { endAtEvent } from "./early-end.ts";
 import { runAndRecordEvidence } from "./execute-fault.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
@@ -72,18 +74,20 @@ async function holdLinkFault(
   const { atMs, problems } = await control.put(index, links, shape);
   evidence.actedAtMs = atMs;
   addObservation(evidence, context, `${links.size} links changed`);
-  await watchLeader(atMs + forMs, { context, evidence, watch });
+  await context.save(evidence); // Other faults may wait for this one to start.
+  const endsAtMs = () => atMs + (evidence.forMs ?? forMs);
+  await Promise.all([watchLeader(endsAtMs, { context, evidence, watch }), endAtEvent(context, evidence, () => atMs)]);
   const healed = await control.lift(index);
   evidence.healedAtMs = healed.atMs;
   addObservation(evidence, context, "the links are as before");
   const failures = [...new Set([...problems, ...healed.problems])];
-  evidence.applied = failures.length === 0 && healed.atMs - atMs >= forMs;
+  evidence.applied = failures.length === 0 && healed.atMs >= endsAtMs();
   if (!evidence.applied) evidence.reason = failures.join("; ") || "the run ended before the fault did";
 }
 
-async function watchLeader(untilMs: number, { context, evidence, watch }: ObservedFault): Promise<void> {
+async function watchLeader(untilMs: () => number, { context, evidence, watch }: ObservedFault): Promise<void> {
   const noteLeader = createLeaderTracker(evidence, context, watch);
-  while (context.now() < untilMs && !context.over.aborted) {
+  while (context.now() < untilMs() && !context.over.aborted) {
     await noteLeader();
     await sleep(pollMs);
   }
@@ -96,13 +100,14 @@ async function watchLeader(untilMs: number, { context, evidence, watch }: Observ
 async function findLinks(
   fault: PlannedLinkFault,
   { latestAtMs }: FaultTimes,
-  { spec, now, over }: FaultContext,
+  context: FaultContext,
   watch: RoleWatch,
 ): Promise<LinkSet | string> {
+  const { spec, now, over } = context;
   let links: LinkSet | string = "no member answered";
   while (now() < latestAtMs && !over.aborted) {
     if (watch.complete) {
-      const roles = new Map(watch.members().map(({ pod, role }) => [pod, role]));
+      const roles = await currentRoles(fault.links, context, watch);
       const members = spec.endpoints.map((endpoint) => ({ ...endpoint, role: roles.get(endpoint.pod) ?? "unknown" }));
       links = chooseLinks(fault.links, members, seededRandom(spec.seed, fault.index, linkStream));
       if (typeof links !== "string") return links;

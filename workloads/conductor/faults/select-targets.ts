@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { faultsOverlap } from "../../../schema/faults/overlaps.ts";
-import { isBlockEvent } from "../../../schema/faults/timing.ts";
+import { hasUnknownStart } from "../../../schema/faults/timing.ts";
 import { isGroupPod, withoutGroupPods } from "../../../schema/network/groups.ts";
 import { formatTopologySelector, isTopologySelector } from "../../../schema/placement/zones.ts";
 import type { Endpoint, PlannedFault, PlannedMemberFault, PlannedRequest } from "../../../schema/run/spec.ts";
 import { seededRandom, shuffled } from "../../core/random.ts";
 import { rolesText } from "../network/choose-links.ts";
-import type { FaultContext, FaultTimes } from "./context.ts";
+import { currentRoles, type FaultContext, type FaultTimes } from "./context.ts";
 import type { RoleWatch } from "./role-watch.ts";
 
 export interface TargetMember {
@@ -34,7 +34,7 @@ export async function selectTargets(
   let lastObserved = "no member answered";
   while (context.now() < latestAtMs && !context.over.aborted) {
     const members = watch.members();
-    const roles = new Map(members.map(({ pod, role }) => [pod, role]));
+    const roles = await currentRoles(target, context, watch);
     if ("ordinals" in target) {
       const missing = target.ordinals.filter((ordinal) => endpoints.every((endpoint) => endpoint.ordinal !== ordinal));
       if (missing.length > 0) {
@@ -78,7 +78,7 @@ function isTargetOfOtherFault({ pod, ordinal }: Endpoint, fault: PlannedFault, {
         "target" in other &&
         "ordinals" in other.target &&
         other.target.ordinals.includes(ordinal) &&
-        (isBlockEvent(fault.when) || isBlockEvent(other.when) || faultsOverlap(span(fault), span(other))),
+        (hasUnknownStart(fault.when) || hasUnknownStart(other.when) || faultsOverlap(span(fault), span(other))),
     )
   );
 }

@@ -64,6 +64,13 @@ const chain = (changes: object) => ({
     ...changes,
   },
 });
+const sequence = (first: object, second: object) => ({
+  "network.replicas": 3,
+  faults: [
+    { ...kill({ ordinals: [0] }), name: "first", ...first },
+    { ...kill({ ordinals: [1] }), name: "second", ...second },
+  ],
+});
 const sentries = (fields: object = {}) => ({
   "network.groups": { sentry: { replicas: 2, ports: { http: 8080 }, ...fields } },
 });
@@ -205,6 +212,14 @@ export const mistakes: readonly Mistake[] = [
   ["kv", upgrades({ image: "store:2", members: 4 })],
   ["kv", upgrades({ image: "store:2" }, { image: "store:2" })],
   ["custom", upgrades({ env: {} })],
+  // schema/faults/sequence-problems.ts
+  ["custom", sequence({}, { name: "first" })],
+  ["custom", sequence({}, { at: { after: "third" } })],
+  ["custom", sequence({}, { at: { after: "first", event: "caught-up" } })],
+  ["custom", sequence({ repeat: { every: "3s", times: 2 } }, { at: { after: "first" } })],
+  ["custom", sequence({ until: { after: "second" } }, {})],
+  ["custom", sequence({ for: "3s", until: { after: "second" } }, { at: { after: "first" } })],
+  ["custom", sequence({}, { target: { role: "furthest-behind" } })],
   // schema/faults/block-trigger-problems.ts
   ["kv", { faults: [{ ...kill({ ordinals: [0] }), at: { height: 20 } }] }],
   ["custom", { actions: [{ ...sent({}).actions[0], at: { blocks: 20 } }] }],

@@ -1,0 +1,74 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { endOfFault } from "../../schema/run/spec.ts";
+import { cluster } from "../support/cluster.ts";
+import { runExperiment } from "../support/run-experiment.ts";
+import { expectVerdict } from "../support/verdict.ts";
+
+/** Runs an example with other faults, expects a pass, and returns the evidence of the faults. */
+async function faultsIn(example: string, faults: readonly object[]) {
+  const results = await mkdtemp(join(tmpdir(), "orrery-sequences-"));
+  onTestFinished(() => rm(results, { recursive: true, force: true }));
+  const settings = [
+    `name=sequences-${process.pid}`,
+    `faults=${JSON.stringify(faults)}`,
+    "workload.phases.measure=55s",
+    "objectives=[{metric: success_ratio, min: 0.1}]",
+  ];
+  const args = [
+    `examples/${example}.yaml`,
+    "--results",
+    results,
+    "--destroy",
+    ...settings.flatMap((one) => ["--set", one]),
+  ];
+  const run = await runExperiment(args, { ...cluster.environment(), ORRERY_OFFLINE: "1" });
+  expectVerdict(run, "pass");
+  return run.summary.faults.map((fault) => ({ ...fault, endMs: endOfFault(fault) ?? Number.NaN }));
+}
+
+describe.skipIf(!cluster.available)("faults that follow the state of the network", () => {
+  test("an etcd leader stays down until its successor has been paused, and is paused when it returns", async () => {
+    const [down, successor, pause] = await faultsIn("custom", [
+      { name: "down", at: "2s", for: "45s", until: { after: "successor" }, kind: "kill", target: { role: "leader" } },
+      {
+        name: "successor",
+        at: { after: "down", event: "leader-changed" },
+        for: "3s",
+        kind: "pause",
+        target: { role: "leader" },
+      },
+      { at: { after: "down", delay: "1s" }, for: "3s", kind: "pause", target: { role: "last-restarted" } },
+    ]);
+    expect(successor?.members[0]?.pod).toBe(down?.leaderAfter);
+    expect(down?.members[0]?.down?.untilMs).toBeGreaterThanOrEqual(Number(successor?.endMs));
+    expect(down?.forMs).toBeLessThan(45_000);
+    expect(pause?.members[0]?.pod).toBe(down?.members[0]?.pod);
+    expect(pause?.actedAtMs).toBeGreaterThanOrEqual(Number(down?.endMs) + 1_000);
+  });
+
+  test("the validator that is furthest behind is killed in a partition, and another is paused once it has caught up", async () => {
+    const [cut, kill, pause] = await faultsIn("cometbft", [
+      {
+        name: "cut",
+        at: "2s",
+        for: "40s",
+        until: { after: "kill" },
+        kind: "partition",
+        links: { isolate: { ordinals: [2] } },
+      },
+      {
+        name: "kill",
+        at: { after: "cut", event: "started", delay: "6s" },
+        kind: "kill",
+        target: { role: "furthest-behind" },
+      },
+      { at: { after: "kill", event: "caught-up" }, for: "3s", kind: "pause", target: { ordinals: [0] } },
+    ]);
+    expect(kill?.members).toMatchObject([{ pod: "member-2" }]);
+    expect(cut?.endMs).toBeGreaterThanOrEqual(Number(kill?.endMs));
+    expect(pause?.actedAtMs).toBeGreaterThan(Number(cut?.endMs));
+  });
+});
