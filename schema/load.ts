@@ -49,7 +49,15 @@ export async function loadExperiment(
   files: string | readonly string[],
   changes: Changes = {},
 ): Promise<LoadedExperiment> {
-  return readExperiment(await Promise.all([files].flat().map(readSource)), changes);
+  return (await experimentLoader(files))(changes);
+}
+
+/** Reads the files of an experiment once, and returns a function that resolves them with different overrides. */
+export async function experimentLoader(
+  files: string | readonly string[],
+): Promise<(changes: Changes) => LoadedExperiment> {
+  const sources = await Promise.all([files].flat().map(readSource));
+  return (changes) => readExperiment(sources, changes);
 }
 
 /** Parses the experiment files from a stack's configuration: one path, or a JSON array of paths. */

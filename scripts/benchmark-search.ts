@@ -1,6 +1,6 @@
 /**
- * Measures the fault search on simulated networks: the time until the first finding, and until an experiment of at most two faults
- * reproduces it. Times are simulated, so the results do not depend on the machine.
+ * Measures the fault search on simulated networks: the time until the first finding, and until an experiment with at most two faults,
+ * or three if the bug needs them, reproduces it. Times are simulated, so the results do not depend on the machine.
  *
  * Usage: node scripts/benchmark-search.ts [seeds]
  */
@@ -15,9 +15,10 @@ import { type Happened, SimulatedFaults, type Weakness } from "../test/support/r
 registerBuiltInCheckers();
 
 const limitMs = 60 * 60_000;
+const goalMs = 15 * 60_000;
 /** The probability that triggering a simulated bug causes a violation. */
 const hitRate = 0.8;
-const seeds = Number(process.argv[2] ?? 10);
+const seeds = Number(process.argv[2] ?? 20);
 const { experiment } = await loadExperiment("examples/kv.yaml");
 const choices = faultChoices(experiment, ["kill", "pause", "partition", "delay"]);
 
@@ -37,43 +38,82 @@ const twoEvents = events.flatMap((first) =>
     ),
   ),
 );
-const families = {
-  "one event": [...events, "kill all members", "partition halves"].map((name) => simulatedBug(name, () => true)),
-  "two events": twoEvents,
-  "two events, time of the damage unknown": twoEvents.map(
-    (weakness): Weakness =>
-      (faults, random) =>
-        weakness(faults, random) && null,
+/** One fault must be active from before a second fault starts until a third one starts, after the second has ended. */
+const threeEvents = events.flatMap((outer) =>
+  events.flatMap((first) =>
+    events.map((second) =>
+      simulatedBug(second, (fault, all) =>
+        all
+          .filter(({ name, backMs }) => name === outer && backMs > fault.atMs)
+          .some((span) =>
+            all.some(({ name, atMs, backMs }) => name === first && atMs > span.atMs && backMs < fault.atMs),
+          ),
+      ),
+    ),
   ),
+);
+const oneEvent = [...events, "kill all members", "partition halves"].map((name) => simulatedBug(name, () => true));
+const values = ["1", "2", "3", "4"];
+const vary = { snapshots: values, pruning: values, timeout: values };
+const withSettings = (...paths: readonly string[]): Weakness[] =>
+  oneEvent.map(
+    (weakness) =>
+      (faults, random, { settings } = {}) =>
+        paths.every((path) => settings?.[path] === "3") ? weakness(faults, random) : undefined,
+  );
+
+interface Family {
+  readonly weaknesses: readonly Weakness[];
+  readonly faults?: number;
+  readonly vary?: typeof vary;
+}
+
+const families: Readonly<Record<string, Family>> = {
+  "one event": { weaknesses: oneEvent },
+  "two events": { weaknesses: twoEvents },
+  "two events, time of the damage unknown": {
+    weaknesses: twoEvents.map((weakness) => (faults, random) => weakness(faults, random) && null),
+  },
+  // Every fifth of the 216 combinations has each event in each position about equally often.
+  "three ordered events": { weaknesses: threeEvents.filter((_, index) => index % 5 === 0), faults: 3 },
+  "one event and one setting": { weaknesses: withSettings("snapshots"), vary },
+  "one event and two settings": { weaknesses: withSettings("snapshots", "pruning"), vary },
 };
 
-function measure(weakness: Weakness, seed: number) {
+function measure(weakness: Weakness, { faults = 2, vary }: Family, seed: number) {
   const network = new SimulatedFaults({ "lost-writes": weakness }, seed);
   network.redeployMs = 25_000;
-  const search = new FaultSearch({ seed, choices, atOnce: 2, recoverMs: 15_000, forMs: limitMs, allows: () => true });
+  const plan = { seed, choices, vary: vary ?? {}, atOnce: 2, recoverMs: 15_000, forMs: limitMs, allows: () => true };
+  const search = new FaultSearch(plan);
   const times = { foundMs: limitMs, shortMs: limitMs };
   for (let next = search.next; next !== undefined && times.shortMs === limitMs; next = search.next) {
     search.add(network.make(next));
     const finding = search.findings.get("lost-writes");
     if (finding === undefined) continue;
     times.foundMs = Math.min(times.foundMs, search.pastRuns.spentMs);
-    if (finding.schedule.faults.length <= 2 && finding.counted.broke > 0) times.shortMs = search.pastRuns.spentMs;
+    if (finding.schedule.faults.length <= faults && finding.counted.broke > 0) times.shortMs = search.pastRuns.spentMs;
   }
   return times;
 }
 
-const minutes = (values: readonly number[]): number => Number((median(values) / 60_000).toFixed(1));
+const minutes = (times: readonly number[]): number => Number((median(times) / 60_000).toFixed(1));
+const percentInTime = (times: readonly number[]): number =>
+  Math.round((100 * times.filter((ms) => ms <= goalMs).length) / times.length);
 console.table(
-  Object.entries(families).map(([bugs, weaknesses]) => {
-    const all = weaknesses.flatMap((one, index) =>
-      Array.from({ length: seeds }, (_, seed) => measure(one, 1_000 * (index + 1) + seed)),
+  Object.entries(families).map(([bugs, family]) => {
+    console.error(`searching for bugs with ${bugs}`);
+    const all = family.weaknesses.flatMap((one, index) =>
+      Array.from({ length: seeds }, (_, seed) => measure(one, family, 1_000 * (index + 1) + seed)),
     );
+    const found = all.map(({ foundMs }) => foundMs);
+    const minimized = all.map(({ shortMs }) => shortMs);
     return {
       bugs,
       searches: all.length,
-      "first finding, min": minutes(all.map(({ foundMs }) => foundMs)),
-      "two faults, min": minutes(all.map(({ shortMs }) => shortMs)),
-      "within 15 min, %": Math.round((100 * all.filter(({ shortMs }) => shortMs <= 900_000).length) / all.length),
+      "found, min": minutes(found),
+      "found in 15 min, %": percentInTime(found),
+      "minimized, min": minutes(minimized),
+      "minimized in 15 min, %": percentInTime(minimized),
     };
   }),
 );

@@ -80,12 +80,12 @@ async function runVariant(bug: KnownBug, kind: string, ...flags: string[]): Prom
 async function runSearch(bug: KnownBug): Promise<KnownBugRow["search"]> {
   const choices = faultChoices((await loadExperiment(bug.file)).experiment, "all");
   const kinds = [...new Set(choices.flatMap(({ fault, forgets }) => (forgets ? [] : fault.kind)))];
-  const flags = ["--budget", values.search, "--found", join(values.results, "found", bug.name)];
+  const flags = ["--control", bug.fixed, "--found", join(values.results, "found", bug.name)];
   const isComplete = (record?: StudyRecord) => values.search === "none" || record?.current === null;
   return await runStudy(
     bug,
     "search",
-    { fields: { break: { with: kinds, for: "15m", recover: "30s" } }, flags },
+    { fields: { break: { with: kinds, for: values.search, recover: "30s" } }, flags },
     isComplete,
   );
 }

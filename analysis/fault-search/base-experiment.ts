@@ -98,7 +98,7 @@ function smallerNetwork(experiment: Experiment): Pick<BaseExperiment, "smaller">
   const smaller = { ...experiment, network: withMinMembers(field) } as Experiment;
   // Problems in faults, actions and objectives are ignored, because the search replaces these sections.
   const needsAll = crossFieldProblems(smaller).some(({ path }) => !/^(faults|actions|objectives)/.test(path));
-  return needsAll ? {} : { smaller: { path: `network.${field}`, experiment: smaller, members: minMembers } };
+  return needsAll ? {} : { smaller: { path: `network.${field}`, members: minMembers } };
 }
 
 const toYamlList = (items: readonly WrittenObjective[]): string =>

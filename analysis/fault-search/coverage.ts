@@ -1,5 +1,5 @@
 import { type RunFindings, survived, tookEffect } from "../../schema/study/fault-search.ts";
-import type { StudyRecord } from "../../schema/study/record.ts";
+import { type StudyRecord, searchRunsOf } from "../../schema/study/record.ts";
 import { formatRatio } from "../report/format.ts";
 
 /** A kind of fault with its target, and the results of its runs. */
@@ -16,8 +16,8 @@ export interface FaultCoverage {
 const nameOf = ({ kind, whom }: RunFindings["faults"][number]): string => `${kind} ${whom}`;
 
 /** Lists all faults of a search, the most frequent first. */
-export function faultCoverageOf({ runs }: Pick<StudyRecord, "runs">): FaultCoverage[] {
-  const results = runs.flatMap(({ seen }) => seen ?? []);
+export function faultCoverageOf(record: Pick<StudyRecord, "runs">): FaultCoverage[] {
+  const results = searchRunsOf(record).flatMap(({ seen }) => seen ?? []);
   const names = new Set(results.flatMap(({ faults }) => faults.map(nameOf)));
   const tried = [...names].map((name) => {
     const own = results.filter(({ faults }) => faults.some((fault) => nameOf(fault) === name && tookEffect(fault)));
@@ -31,10 +31,19 @@ export function faultCoverageOf({ runs }: Pick<StudyRecord, "runs">): FaultCover
   return tried.sort((a, b) => b.acted - a.acted);
 }
 
+/** Lists each value of `vary` with the number of runs that the network survived with it. */
+export const settingCoverageOf = (record: Pick<StudyRecord, "runs" | "vary">) =>
+  Object.entries(record.vary).flatMap(([path, values]) =>
+    values.map((value) => {
+      const runs = searchRunsOf(record).filter(({ settings, seen }) => settings[path] === value && survived(seen));
+      return [`${path} ${value}`, runs.length] as const;
+    }),
+  );
+
 /** Counts pairs of consecutive faults. The key names both kinds, such as `kill, pause`. */
-export function countFaultPairs({ runs }: Pick<StudyRecord, "runs">): ReadonlyMap<string, number> {
+export function countFaultPairs(record: Pick<StudyRecord, "runs">): ReadonlyMap<string, number> {
   const pairs = new Map<string, number>();
-  for (const { seen } of runs) {
+  for (const { seen } of searchRunsOf(record)) {
     const acted = effectiveFaults(seen).toSorted((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
     acted.slice(1).forEach(({ kind }, index) => {
       const pair = `${acted[index]?.kind}, ${kind}`;

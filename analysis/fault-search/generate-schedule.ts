@@ -1,24 +1,10 @@
 import { faultTraits } from "../../schema/faults/faults.ts";
 import type { FaultChoice } from "../../schema/study/fault-choices.ts";
+import { Attempts, type ScheduleStep } from "./attempts.ts";
 import type { SearchHistory } from "./history.ts";
-import { type FaultSchedule, type FaultTiming, faultTimings, type TimedFault } from "./schedule.ts";
-
-/** The parameters of a fault search: which faults it may inject, and its time budget. */
-export interface SearchPlan {
-  readonly seed: number;
-  readonly forMs: number;
-  readonly choices: readonly FaultChoice[];
-  /** The maximum number of concurrent faults. */
-  readonly atOnce: number;
-  /** How long the load continues after the last fault, to show that the network has recovered. */
-  readonly recoverMs: number;
-  /** The member count of a smaller network that the search may use. Absent if the network cannot be reduced. */
-  readonly fewerMembers?: number | undefined;
-  /**
-   * Returns true if the faults can be combined in one run. If `members` is given, the check uses the smaller network.
-   */
-  readonly allows: (faults: readonly TimedFault[], members?: number) => boolean;
-}
+import type { SearchPlan } from "./plan.ts";
+import { type FaultSchedule, faultTimings, openSpanOf, type TimedFault, toTenths, type Variant } from "./schedule.ts";
+import { drawVariant, pick } from "./variants.ts";
 
 /** The start time of the first fault, which leaves time to write data that could be lost. */
 export const firstFaultAtMs = 3_000;
@@ -30,161 +16,193 @@ const lastFaultAtMs = { first: 30_000, usual: 75_000 };
  */
 export const faultDurationsMs = ({ separatesTwins }: FaultChoice): number[] =>
   separatesTwins ? [10_000, 15_000, 30_000] : [3_000, 3_000, 5_000, 5_000, 10_000];
+/** The limit for a fault that spans others. Like all durations, it is scaled for a network that restarts slowly. */
+const longestSpanMs = 45_000;
+/** The time for which a spanning fault outlasts the last fault within it. */
+export const spanMarginMs = 1_000;
+/** The probability that the next fault spans others, after the first run. */
+const spanShare = 0.5;
+/** The probability that a crash has a downtime. */
+const downtimeShare = 0.3;
 /** After this many faults in close succession, the network gets time to recover. */
 const maxConsecutiveFaults = 8;
-
-/** A fault, and its timing relative to the previous fault. */
-interface ScheduleStep {
-  readonly choice: FaultChoice;
-  readonly gap: FaultTiming;
-}
-
-/**
- * The relative chances of exposing a bug, tuned with scripts/benchmark-search.ts. A pair of rank 0 faults has the
- * weight 1.
- */
-const weights = {
-  /** The weight of a single rank 0 fault. */
-  single: 3,
-  /** The factor that is applied once per rank of each fault in a pair. */
-  pairRank: 0.35,
-  /** The factor for repeating a fault, which interrupts the recovery from its first occurrence. */
-  same: 2,
-  /** The factor for each earlier attempt. */
-  retry: 0.3,
-  /** The factor for a fault that waits until the network has recovered, which takes time. */
-  later: 0.5,
-  /** The largest random factor, so that different seeds produce different schedules. */
-  jitter: 1.5,
-} as const;
+/** The largest random factor on the chance of a step, so that different seeds produce different schedules. */
+const jitter = 1.5;
 
 /** Returns true for a late start. The member is down from the start of the run, so this must be the first fault. */
-const startsLate = ({ fault }: FaultChoice): boolean => faultTraits[fault.kind].startsLate === true;
+export const startsLate = ({ fault }: FaultChoice): boolean => faultTraits[fault.kind].startsLate === true;
+
+/** Returns true if the members lose data that they may have acknowledged. */
+export const erasesData = (choice: FaultChoice): boolean => choice.forgets && !startsLate(choice);
 
 /**
- * Returns true if a step may follow another fault. Twins that are already separated cannot be separated again in the
- * same way.
+ * Returns true for faults that no correct network survives in close succession. A member without its data, and another
+ * one that has missed or lost the latest writes, can be a majority.
  */
-const canFollow = ({ choice, gap }: ScheduleStep, before: FaultChoice): boolean =>
-  !startsLate(choice) && !(gap === "during" && choice === before && choice.separatesTwins);
-
-const stepName = (before: FaultChoice | undefined, { choice, gap }: ScheduleStep): string =>
-  `${before?.name ?? ""}, ${gap}: ${choice.name}`;
+function isFatalPair(one: FaultChoice, other: FaultChoice): boolean {
+  const endangers = (first: FaultChoice, second: FaultChoice) =>
+    erasesData(first) && (second.forgets || faultTraits[second.fault.kind].canLoseData);
+  return endangers(one, other) || endangers(other, one);
+}
 
 /**
  * Generates the fault schedule of a run. Each step picks the fault with the best estimated chance of exposing a bug,
- * either alone or together with the previous fault. Earlier attempts lower that chance, which spreads the search over
- * members and pairs of faults.
+ * either alone or together with the previous faults. Earlier attempts lower that chance, which spreads the search over
+ * members and combinations of faults.
  */
 export function generateSchedule(plan: SearchPlan, history: SearchHistory, random: () => number): FaultSchedule {
-  const tried = countAttempts(history);
-  const faults: TimedFault[] = [];
-  const steps = plan.choices.flatMap((choice) => faultTimings.map((gap): ScheduleStep => ({ choice, gap })));
-  const firstThatFits = (candidates: readonly { readonly step: ScheduleStep }[]): TimedFault | undefined => {
-    for (const { step } of candidates) {
-      const fault = scheduleFault(step, faults, { plan, experience: history, random });
-      const lasting = faults.filter((one) => history.endOf(one) > fault.atMs).length;
-      if (lasting < plan.atOnce && plan.allows([...faults, fault])) return fault;
+  const { variant, choices, load } = drawVariant(plan, history, random);
+  const faults = new ScheduleBuilder({ ...plan, choices }, variant, history, random).build();
+  const measureMs = measureDurationMs(faults, history, plan.recoverMs, variant.hasActions && plan.actionsEndMs);
+  return { ...variant, faults, measureMs, load };
+}
+
+class ScheduleBuilder {
+  readonly #plan: SearchPlan;
+  readonly #variant: Variant;
+  readonly #history: SearchHistory;
+  readonly #random: () => number;
+  readonly #attempts: Attempts;
+  readonly #faults: TimedFault[] = [];
+
+  constructor(plan: SearchPlan, variant: Variant, history: SearchHistory, random: () => number) {
+    this.#plan = plan;
+    this.#variant = variant;
+    this.#history = history;
+    this.#random = random;
+    this.#attempts = new Attempts(history, variant);
+  }
+
+  build(): TimedFault[] {
+    const isFirstRun = this.#history.runs.length === 0;
+    const lastAtMs = isFirstRun ? lastFaultAtMs.first : lastFaultAtMs.usual * this.#history.slowdown;
+    for (;;) {
+      const wantsSpan = !isFirstRun && this.#plan.atOnce > 1 && this.#random() < spanShare;
+      const fault = (wantsSpan ? this.#nextSpan() : undefined) ?? this.#nextFault();
+      if (fault === undefined || fault.atMs > lastAtMs) return this.#faults;
+      this.#add(fault);
+      if (fault.spans) this.#fill(fault);
+    }
+  }
+
+  #nextFault(): TimedFault | undefined {
+    const steps = this.#plan.choices.flatMap((choice) => faultTimings.map((gap) => ({ choice, gap })));
+    return this.#best(
+      steps.filter((step) => this.#canFollow(step)),
+      (step) => this.#attempts.chanceOf(step, this.#faults, undefined),
+      (step) => {
+        const lasts = step.choice.lasts || (step.choice.mayLast === true && this.#random() < downtimeShare);
+        const forMs = pick(faultDurationsMs(step.choice), this.#random);
+        const atMs = this.#startOf(step) + (startsLate(step.choice) ? forMs : 0);
+        return { ...step, atMs, ...(lasts && { forMs: this.#scaled(step.choice, forMs) }) };
+      },
+    );
+  }
+
+  #nextSpan(): TimedFault | undefined {
+    const steps = this.#plan.choices
+      .filter(({ lasts, mayLast, forgets }) => (lasts || mayLast) && !forgets)
+      .map((choice): ScheduleStep => ({ choice, gap: this.#canFollow({ choice, gap: "back" }) ? "back" : "later" }));
+    return this.#best(
+      steps,
+      ({ choice }) => this.#attempts.chanceOfSpan(choice),
+      (step) => ({ ...step, atMs: this.#startOf(step), forMs: this.#scaled(step.choice, longestSpanMs), spans: true }),
+    );
+  }
+
+  /** Adds short faults one after another while a spanning fault lasts, and then shortens that fault to fit them. */
+  #fill(span: TimedFault): void {
+    const limitMs = span.atMs + (span.forMs ?? 0) - spanMarginMs;
+    const choices = this.#plan.choices.filter(
+      (choice) => !choice.forgets && !(choice === span.choice && choice.separatesTwins),
+    );
+    let endMs = span.atMs + this.#history.leaderMs(span.choice.fault);
+    for (;;) {
+      const gap = this.#faults.at(-1) === span ? "during" : "back";
+      const fault = this.#best(
+        choices.map((choice): ScheduleStep => ({ choice, gap })).filter(({ choice }) => this.#isSurvivable(choice)),
+        (step) => this.#attempts.chanceOf(step, this.#faults, span),
+        (step) => {
+          const forMs = this.#scaled(step.choice, Math.min(...faultDurationsMs(step.choice)));
+          return { ...step, atMs: this.#soonAfter(endMs), ...(step.choice.lasts && { forMs }) };
+        },
+      );
+      if (fault === undefined || this.#history.endOf(fault) > limitMs) break;
+      this.#add(fault);
+      endMs = this.#history.endOf(fault);
+    }
+    const forMs = Math.max(toTenths(endMs + spanMarginMs - span.atMs), Math.min(...faultDurationsMs(span.choice)));
+    this.#faults[this.#faults.indexOf(span)] = { ...span, forMs: Math.min(forMs, span.forMs ?? forMs) };
+  }
+
+  /** Returns the most promising step that can be added, as a fault with its times. */
+  #best(
+    steps: readonly ScheduleStep[],
+    chanceOf: (step: ScheduleStep) => number,
+    schedule: (step: ScheduleStep) => TimedFault,
+  ): TimedFault | undefined {
+    const ranked = steps
+      .map((step) => ({ step, chance: chanceOf(step) * jitter ** this.#random() }))
+      .sort((one, other) => other.chance - one.chance);
+    for (const { step } of ranked) {
+      const fault = schedule(step);
+      const lasting = this.#faults.filter((one) => this.#history.endOf(one) > fault.atMs).length;
+      if (lasting < this.#plan.atOnce && this.#plan.allows([...this.#faults, fault], this.#variant)) return fault;
     }
     return undefined;
-  };
-  for (;;) {
-    const before = faults.at(-1)?.choice;
-    const row = faults.slice(faults.findLastIndex(({ gap }) => gap === "later"));
-    const candidates = steps
-      .filter((step) => isSurvivable(step, row) && (before === undefined || canFollow(step, before)))
-      .map((step) => ({ step, chance: chanceOf(step, before, tried) * weights.jitter ** random() }))
-      .sort((one, other) => other.chance - one.chance);
-    const fault = firstThatFits(candidates);
-    if (fault === undefined || fault.atMs > (history.runs.length === 0 ? lastFaultAtMs.first : lastFaultAtMs.usual))
-      break;
-    faults.push(fault);
-    countAttempt(tried, before, fault);
   }
-  return { faults, measureMs: measureDurationMs(faults, history, plan.recoverMs), load: 1 };
-}
 
-function countAttempt(tried: Map<string, number>, before: FaultChoice | undefined, step: ScheduleStep): void {
-  for (const name of [stepName(before, step), step.choice.name]) tried.set(name, (tried.get(name) ?? 0) + 1);
-}
-
-/**
- * Counts the attempts of each fault, and of each pair of consecutive faults, in conclusive runs. If a fault was not
- * applied, usually because its members were still down, its first miss counts only for the pair, so the fault is
- * retried in another pair.
- */
-function countAttempts({ runs }: Pick<SearchHistory, "runs">): Map<string, number> {
-  const tried = new Map<string, number>();
-  const missed = new Set<string>();
-  for (const { schedule, seen } of runs.filter(({ seen }) => seen.conclusive || seen.broken.length > 0)) {
-    schedule.faults.forEach((fault, index) => {
-      const { name } = fault.choice;
-      const isMissed = seen.faults[index]?.atMs === null;
-      if (isMissed && !seen.conclusive) return;
-      countAttempt(tried, schedule.faults[index - 1]?.choice, fault);
-      if (!isMissed || missed.has(name)) return;
-      missed.add(name);
-      tried.set(name, (tried.get(name) ?? 1) - 1);
-    });
+  #add(fault: TimedFault): void {
+    this.#attempts.add(fault, this.#faults);
+    this.#faults.push(fault);
   }
-  return tried;
+
+  /** The faults since the network last had time to recover. */
+  get #row(): TimedFault[] {
+    return this.#faults.slice(this.#faults.findLastIndex(({ gap }) => gap === "later"));
+  }
+
+  #isSurvivable(choice: FaultChoice): boolean {
+    return !this.#row.some((earlier) => isFatalPair(earlier.choice, choice));
+  }
+
+  #canFollow({ choice, gap }: ScheduleStep): boolean {
+    const before = this.#faults.at(-1);
+    if (before === undefined) return gap === "later";
+    if (startsLate(choice)) return false;
+    if (gap === "later") return true;
+    // Twins that are already separated cannot be separated again in the same way.
+    const cannotOverlap =
+      openSpanOf(this.#faults, before.atMs) !== undefined || (choice === before.choice && choice.separatesTwins);
+    return (
+      this.#row.length < maxConsecutiveFaults && this.#isSurvivable(choice) && !(gap === "during" && cannotOverlap)
+    );
+  }
+
+  #startOf({ gap }: ScheduleStep): number {
+    const before = this.#faults.at(-1);
+    if (before === undefined) return firstFaultAtMs;
+    if (gap === "during") return this.#soonAfter(before.atMs + this.#history.leaderMs(before.choice.fault));
+    const overMs = Math.max(...this.#faults.map((fault) => this.#history.endOf(fault)));
+    return gap === "back" ? this.#soonAfter(overMs) : toTenths(overMs + this.#plan.recoverMs / 2);
+  }
+
+  #soonAfter(atMs: number): number {
+    return toTenths(atMs + 200 + 1_300 * this.#random());
+  }
+
+  #scaled({ fault }: FaultChoice, forMs: number): number {
+    return Math.min(toTenths(forMs * this.#history.slowdown), faultTraits[fault.kind].search.longestMs ?? Infinity);
+  }
 }
 
-/**
- * Returns false for sequences that no network could survive, such as members that lose their data one after another
- * without time to replicate it.
- *
- * @param row The faults since the network last had time to recover
- */
-const isSurvivable = ({ choice, gap }: ScheduleStep, row: readonly TimedFault[]): boolean =>
-  gap === "later" ||
-  (row.length > 0 &&
-    row.length < maxConsecutiveFaults &&
-    !(choice.forgets && row.some((fault) => fault.choice.forgets)));
-
-function chanceOf(step: ScheduleStep, before: FaultChoice | undefined, tried: ReadonlyMap<string, number>): number {
-  const untried = (name: string): number => weights.retry ** (tried.get(name) ?? 0);
-  const { choice, gap } = step;
-  const single = weights.single * 2 ** -choice.rank * untried(choice.name);
-  if (before === undefined || gap === "later") return single * weights.later;
-  const pair = weights.pairRank ** (before.rank + choice.rank) * untried(stepName(before, step));
-  return single + pair * (choice === before ? weights.same : 1);
-}
-
-interface SchedulingContext {
-  readonly plan: Pick<SearchPlan, "recoverMs">;
-  readonly experience: SearchHistory;
-  readonly random: () => number;
-}
-
-function scheduleFault(
-  { choice, gap }: ScheduleStep,
+/** Returns a duration for the measure phase that is long enough to observe the recovery from all faults and actions. */
+export function measureDurationMs(
   faults: readonly TimedFault[],
-  { plan, experience: history, random }: SchedulingContext,
-): TimedFault {
-  const before = faults.at(-1);
-  const overMs = Math.max(0, ...faults.map((fault) => history.endOf(fault)));
-  const soonMs = 200 + 1_300 * random();
-  const atMs =
-    before === undefined
-      ? firstFaultAtMs
-      : gap === "back"
-        ? overMs + soonMs
-        : gap === "during"
-          ? before.atMs + history.leaderMs(before.choice.fault) + soonMs
-          : overMs + plan.recoverMs / 2;
-  const lengths = faultDurationsMs(choice);
-  const forMs = lengths[Math.floor(random() * lengths.length)] ?? 5_000;
-  const lasts = choice.lasts || (choice.mayLast === true && random() < 0.5);
-  return {
-    choice,
-    gap,
-    atMs: Math.round(atMs / 100) * 100 + (startsLate(choice) ? forMs : 0),
-    ...(lasts && { forMs }),
-  };
+  history: SearchHistory,
+  recoverMs: number,
+  actionsEndMs = 0,
+): number {
+  const endMs = Math.max(firstFaultAtMs, actionsEndMs, ...faults.map((fault) => history.endOf(fault)));
+  return Math.ceil((endMs + recoverMs + 3_000) / 1_000) * 1_000;
 }
-
-/** Returns a duration for the measure phase that is long enough to observe the recovery from all faults. */
-export const measureDurationMs = (faults: readonly TimedFault[], history: SearchHistory, recoverMs: number): number =>
-  Math.ceil((Math.max(firstFaultAtMs, ...faults.map((fault) => history.endOf(fault))) + recoverMs + 3_000) / 1_000) *
-  1_000;

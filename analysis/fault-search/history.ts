@@ -1,3 +1,4 @@
+import { faultTraits, memberFaultKinds } from "../../schema/faults/faults.ts";
 import { type RunFindings, tookEffect } from "../../schema/study/fault-search.ts";
 import { median } from "../metrics/numbers.ts";
 import { type FaultSchedule, scheduleKey, type TimedFault } from "./schedule.ts";
@@ -23,6 +24,13 @@ const defaultOverheadMs = 20_000;
 
 /** The assumed times until a member recovers and until a new leader is elected, before any have been measured. */
 const defaultRecoveryMs = { back: 4_000, leader: 2_000 };
+
+/** The search's durations suit members that restart with their data within `usualRestartMs`. */
+const restartKinds = memberFaultKinds.filter(
+  (kind) => faultTraits[kind].erases === "memory" && faultTraits[kind].isReplaced,
+);
+const usualRestartMs = 6_000;
+const maxSlowdown = 8;
 
 /** The runs of a search so far, and the estimates that are derived from them. */
 export class SearchHistory {
@@ -62,6 +70,12 @@ export class SearchHistory {
     return atMs + (forMs ?? 0) + this.#typicalMs(choice.fault.kind, "back");
   }
 
+  /** The factor for all durations, which is above 1 if the network's members take long to restart. */
+  get slowdown(): number {
+    const restartMs = Math.max(...restartKinds.map((kind) => this.#typicalMs(kind, "back")));
+    return Math.min(maxSlowdown, Math.max(1, restartMs / usualRestartMs));
+  }
+
   /** Estimates the time from a fault until a new leader is elected. */
   leaderMs({ kind }: TimedFault["choice"]["fault"]): number {
     return this.#typicalMs(kind, "leader");
@@ -99,7 +113,7 @@ export const isSameSchedule = (one: FaultSchedule, other: FaultSchedule): boolea
  * Returns true if a run is conclusive and all of its faults took effect. Only such a run shows that the network
  * survives a schedule.
  */
-const isFullyConclusive = ({ seen }: ScheduledRun): boolean => seen.conclusive && seen.faults.every(tookEffect);
+export const isFullyConclusive = ({ seen }: SearchRun): boolean => seen.conclusive && seen.faults.every(tookEffect);
 
 export const hasFinding = ({ seen }: Pick<ScheduledRun, "seen">, what: string): boolean =>
   seen.broken.some((broken) => broken.what === what);

@@ -1,5 +1,6 @@
 import { violationKinds } from "../../schema/checkers/registry.ts";
-import { faultDurationsMs, firstFaultAtMs, measureDurationMs, type SearchPlan } from "./generate-schedule.ts";
+import { anchorSchedule } from "./anchors.ts";
+import { erasesData, firstFaultAtMs, measureDurationMs, startsLate } from "./generate-schedule.ts";
 import {
   hasFinding,
   isSameSchedule,
@@ -8,7 +9,9 @@ import {
   type SearchHistory,
   type SearchRun,
 } from "./history.ts";
+import type { SearchPlan } from "./plan.ts";
 import type { FaultSchedule, TimedFault } from "./schedule.ts";
+import { withDefault, withFewerMembers, withoutActions, withShorterFault, withTightSpans } from "./simplifications.ts";
 import { suspectSequences } from "./suspects.ts";
 
 /**
@@ -29,7 +32,11 @@ export interface SearchFinding {
    * none.
    */
   readonly run: string;
+  /** The runs of the schedule against the control. Any kind of failure counts. */
+  readonly control?: ReproductionCount;
 }
+
+type Simplification = (schedule: FaultSchedule) => FaultSchedule;
 
 /** The criterion for reproducing a failure: at most `misses` of `runs` runs may pass. */
 interface ReproductionRule {
@@ -115,13 +122,13 @@ export class ScheduleMinimizer {
     this.#setBest(fewest);
     const best = yield* this.#simplified(fewest);
     this.#setBest(best);
-    yield* this.#countRuns(yield* this.#ensureReliable(best));
+    yield* this.#countRuns((yield* this.#anchored(best)) ?? (yield* this.#ensureReliable(best)));
   }
 
   /** Returns a short schedule that reproduces the finding in most runs, if necessary by repeating its faults. */
   *#findCause(failingRun: ScheduledRun): SearchSteps<FaultSchedule | undefined> {
     const narrowed = yield* this.#narrowDown(failingRun);
-    const none = this.#scheduleOf([]);
+    const none = this.#excerptOf([], failingRun);
     if (yield* this.#reproduces(none, reproductionRules.always)) return none;
     for (const { schedule } of narrowed.toReversed()) {
       if (yield* this.#reproduces(schedule, reproductionRules.likely)) return schedule;
@@ -129,7 +136,7 @@ export class ScheduleMinimizer {
       if (repeated !== undefined && (yield* this.#reproduces(repeated, reproductionRules.likely))) return repeated;
     }
     const [pair] = suspectSequences(failingRun, this.#findingKind);
-    const repeated = pair && this.#withRepetitions(this.#scheduleOf(pair), maxRepetitions);
+    const repeated = pair && this.#withRepetitions(this.#excerptOf(pair, failingRun), maxRepetitions);
     return repeated !== undefined && (yield* this.#reproduces(repeated, reproductionRules.likely))
       ? repeated
       : undefined;
@@ -142,9 +149,12 @@ export class ScheduleMinimizer {
    * @returns The runs that had the finding, each with fewer faults than the previous one
    */
   *#narrowDown(failingRun: ScheduledRun): SearchSteps<ScheduledRun[]> {
-    const schedules = suspectSequences(failingRun, this.#findingKind).map((faults) => this.#scheduleOf(faults));
+    const suspects = suspectSequences(failingRun, this.#findingKind);
+    // Shortened spans make the runs faster, but the failure may need a long fault, so the last attempt has both forms.
+    const tight = suspects.map((faults) => withTightSpans(faults, this.#history));
     for (let attempts = 1; attempts <= attemptsPerSuspect; attempts += 1) {
-      for (const schedule of schedules) {
+      for (const faults of attempts < attemptsPerSuspect ? tight : [...tight, ...suspects]) {
+        const schedule = this.#excerptOf(faults, failingRun);
         if (!(yield* this.#reproduces(schedule, { runs: attempts, misses: attempts - 1, untold: attempts }))) continue;
         this.#setBest(schedule);
         return [failingRun, ...(yield* this.#narrowDown(this.#lastFailure(schedule) as ScheduledRun))];
@@ -165,18 +175,25 @@ export class ScheduleMinimizer {
     return best;
   }
 
-  /** Returns the simplifications other than removing faults: shorter faults, less load and fewer members. */
-  #simplifications({ faults }: FaultSchedule): ((one: FaultSchedule) => FaultSchedule)[] {
-    return [
-      ...faults.map((_, index) => (one: FaultSchedule) => this.#withShorterFault(one, index)),
+  /** Returns the simplifications other than removing faults. */
+  #simplifications({ faults, settings = {} }: FaultSchedule): Simplification[] {
+    const steps: Simplification[] = [
+      withoutActions,
+      ...Object.keys(settings).map((path) => (one: FaultSchedule) => withDefault(one, path)),
+      (one) => ({ ...one, faults: withTightSpans(one.faults, this.#history) }),
+      ...faults.map((_, index) => (one: FaultSchedule) => withShorterFault(one, index)),
       (one) => ({ ...one, load: reducedLoadFactor }),
       (one) => withFewerMembers(one, this.#plan.fewerMembers),
     ];
+    return steps.map((step) => (one) => {
+      const next = step(one);
+      return this.#scheduleOf(next.faults, next);
+    });
   }
 
   #simplest(from: FaultSchedule): FaultSchedule {
     const simplest = this.#simplifications(from).reduce((one, step) => step(one), from);
-    return this.#plan.allows(simplest.faults, simplest.members) ? simplest : from;
+    return this.#plan.allows(simplest.faults, simplest) ? simplest : from;
   }
 
   /**
@@ -188,17 +205,16 @@ export class ScheduleMinimizer {
     let best = from;
     for (const step of this.#simplifications(from)) {
       const next = step(best);
-      const isNew = !isSameSchedule(next, best) && this.#plan.allows(next.faults, next.members);
-      if (isNew && (yield* this.#reproduces(next, this.#ruleAfter(best)))) best = next;
+      if (!isSameSchedule(next, best) && (yield* this.#reproduces(next, this.#ruleAfter(best)))) best = next;
     }
     return best;
   }
 
-  #withShorterFault(from: FaultSchedule, index: number): FaultSchedule {
-    const { forMs, ...fault } = from.faults[index] as TimedFault;
-    const leastMs = fault.choice.lasts ? Math.min(...faultDurationsMs(fault.choice)) : 0;
-    if (forMs === undefined || forMs <= leastMs) return from;
-    return this.#scheduleOf(from.faults.with(index, leastMs === 0 ? fault : { ...fault, forMs: leastMs }), from);
+  /** Returns the schedule with events in place of times, if it reproduces the failure in that form. */
+  *#anchored(from: FaultSchedule): SearchSteps<FaultSchedule | undefined> {
+    if (from.faults.length < 2 || from.repeat !== undefined || from.hasActions) return undefined;
+    const anchored = anchorSchedule(from, this.#history);
+    return (yield* this.#reproduces(anchored, reproductionRules.always)) ? anchored : undefined;
   }
 
   /**
@@ -230,8 +246,11 @@ export class ScheduleMinimizer {
   }
 
   #withRepetitions({ faults, ...others }: FaultSchedule, times: number): FaultSchedule | undefined {
+    if (others.hasActions || faults.some(({ anchors, choice }) => anchors || startsLate(choice))) return undefined;
+    // A member that has lost its data needs time to get it back before the next one loses its own.
+    const pauseMs = faults.some(({ choice }) => erasesData(choice)) ? Math.max(3_000, this.#plan.recoverMs) : 3_000;
     const endMs = Math.max(...faults.map((fault) => this.#history.endOf(fault)));
-    const everyMs = Math.ceil((endMs - firstFaultAtMs) / 1_000) * 1_000 + 3_000;
+    const everyMs = Math.ceil((endMs - firstFaultAtMs) / 1_000) * 1_000 + pauseMs;
     const most = Math.floor((maxMeasureMs - firstFaultAtMs - this.#recoveryMs) / everyMs);
     const repeat = { everyMs, times: Math.min(times, most, maxRepetitions) };
     const measureMs = measureDurationMs(faults, this.#history, this.#recoveryMs) + (repeat.times - 1) * everyMs;
@@ -239,15 +258,25 @@ export class ScheduleMinimizer {
   }
 
   /**
-   * Builds a schedule that moves the faults to the start of the run. The load and the repetitions are copied from
-   * `like`.
+   * Builds a schedule that has other faults than `like`. It moves them to the start of the run, unless they must keep
+   * their distance from actions.
    */
-  #scheduleOf(faults: readonly TimedFault[], like?: FaultSchedule): FaultSchedule {
-    const earlier = (faults[0]?.atMs ?? firstFaultAtMs) - firstFaultAtMs;
-    const moved = faults.map((fault) => ({ ...fault, atMs: fault.atMs - earlier }));
-    const measureMs = measureDurationMs(moved, this.#history, this.#recoveryMs);
-    if (like?.repeat !== undefined) return this.#withRepetitions({ ...like, faults: moved }, like.repeat.times) ?? like;
-    return { load: 1, ...like, faults: moved, measureMs };
+  #scheduleOf(faults: readonly TimedFault[], like: FaultSchedule): FaultSchedule {
+    const earlier = like.hasActions ? 0 : (faults[0]?.atMs ?? firstFaultAtMs) - firstFaultAtMs;
+    const moved = faults.map(({ anchors: _, ...fault }) => ({ ...fault, atMs: fault.atMs - earlier }));
+    const measureMs = measureDurationMs(
+      moved,
+      this.#history,
+      this.#recoveryMs,
+      like.hasActions && this.#plan.actionsEndMs,
+    );
+    if (like.repeat !== undefined) return this.#withRepetitions({ ...like, faults: moved }, like.repeat.times) ?? like;
+    return { ...like, faults: moved, measureMs };
+  }
+
+  /** Builds a schedule with some faults of a run, on the same variant of the experiment. */
+  #excerptOf(faults: readonly TimedFault[], { schedule: { repeat: _, ...like } }: ScheduledRun): FaultSchedule {
+    return this.#scheduleOf(faults, like);
   }
 
   /**
@@ -268,9 +297,10 @@ export class ScheduleMinimizer {
     }
   }
 
-  /** Runs a schedule once more. Returns false if the time budget is used up or too many runs were inconclusive. */
+  /** Runs a schedule once more. Returns false if it is invalid, the time is up, or too many runs were inconclusive. */
   *#runOnce(schedule: FaultSchedule, untold = maxInconclusiveRuns): SearchSteps<boolean> {
     if (this.#spentAfter(schedule, 1) > this.#untilMs || this.#countOf(schedule).inconclusive >= untold) return false;
+    if (!this.#plan.allows(schedule.faults, schedule)) return false;
     this.#history.add(schedule, yield schedule);
     const { broke, of } = this.#countOf(schedule);
     // The schedule being tried is always smaller than the best one so far.
@@ -309,13 +339,4 @@ export class ScheduleMinimizer {
       run: clearest?.run ?? "",
     });
   }
-}
-
-/**
- * Returns the schedule for a smaller network. It is unchanged if a fault selects members by ordinal or by weight, which
- * depend on the network size.
- */
-function withFewerMembers(from: FaultSchedule, members: number | undefined): FaultSchedule {
-  const isNamed = from.faults.some(({ choice }) => /"(ordinals|weight)"/.test(JSON.stringify(choice.fault)));
-  return members === undefined || isNamed ? from : { ...from, members };
 }

@@ -4,7 +4,7 @@ import type { Found, StudyRecord } from "../../schema/study/record.ts";
 import { plural } from "../report/format.ts";
 import type { Section } from "../report/html/document.ts";
 import { emptyHtml, type Html, html, htmlMatrix, htmlTable } from "../report/html/markup.ts";
-import { countFaultPairs, faultCoverageOf, ruledOutText } from "./coverage.ts";
+import { countFaultPairs, faultCoverageOf, ruledOutText, settingCoverageOf } from "./coverage.ts";
 import { confidenceText, findingTitle, formatReproductionRate, inconclusiveText } from "./text.ts";
 import { faultTimelineFigure } from "./timeline.ts";
 
@@ -25,6 +25,7 @@ export function faultSearchSections(
 <p>${formatReproductionRate(one)}: ${one.faults}. ${one.text}. <a href="${linkTo(one.run)}">Its clearest run</a>. <code>orrery run ${one.file}</code> reproduces it.</p>
 ${summary === undefined ? emptyHtml : faultTimelineFigure(summary, `timeline-${one.what}`)}`;
   };
+  const settings = settingCoverageOf(record);
   const pairs = countFaultPairs(record);
   const kinds = [...new Set([...pairs.keys()].flatMap((pair) => pair.split(", ")))].sort();
   const most = Math.max(...pairs.values());
@@ -48,7 +49,7 @@ ${summary === undefined ? emptyHtml : faultTimelineFigure(summary, `timeline-${o
           ruledOutText(fault),
         ]),
       )}
-${
+${settings.length === 0 ? emptyHtml : htmlTable("The values of the varied fields", ["setting", "runs survived:"], settings)}${
   kinds.length === 0
     ? emptyHtml
     : htmlMatrix("How often a fault (column) directly followed another (row)", "first", kinds, (first, second) => {
@@ -64,7 +65,7 @@ ${
         `${plural(record.runs.length, "run")} in chronological order`,
         ["run", "faults:", "broke"],
         record.runs.map((one) => [
-          html`<a href="${linkTo(one.run)}">${one.run}</a>`,
+          html`<a href="${linkTo(one.run)}">${one.run}</a>${one.isControl ? " (control)" : ""}`,
           one.seen?.faults.length ?? 0,
           one.seen?.broken.map(({ what }) => findingTitle(what)).join(", ") ||
             (survived(one.seen) ? "nothing" : inconclusiveText(one)),

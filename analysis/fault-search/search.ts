@@ -1,8 +1,12 @@
 import { createHash } from "node:crypto";
-import { generateSchedule, type SearchPlan } from "./generate-schedule.ts";
-import { SearchHistory, type SearchRun } from "./history.ts";
+import { generateSchedule } from "./generate-schedule.ts";
+import { isFullyConclusive, type ScheduledRun, SearchHistory, type SearchRun } from "./history.ts";
 import { ScheduleMinimizer, type SearchFinding, type SearchSteps } from "./minimize.ts";
-import type { FaultSchedule } from "./schedule.ts";
+import type { SearchPlan } from "./plan.ts";
+import { type FaultSchedule, networkKey } from "./schedule.ts";
+
+/** The number of conclusive runs that the control must pass, and of inconclusive ones after which it is given up. */
+const controlRuns = 3;
 
 /**
  * A search for faults that a network does not survive. It depends only on its plan and on the results of its runs, so
@@ -16,6 +20,7 @@ export class FaultSearch {
   readonly #minimized = new Set<string>();
   readonly #plan: SearchPlan;
   readonly #steps: SearchSteps<void>;
+  #last: ScheduledRun | undefined;
   #next: IteratorResult<FaultSchedule, void>;
 
   constructor(plan: SearchPlan) {
@@ -29,8 +34,17 @@ export class FaultSearch {
     return this.#next.done === true ? undefined : this.#next.value;
   }
 
+  /** True if the previous run may have damaged or changed the network, or the next run needs another one. */
+  get needsNewNetwork(): boolean {
+    if (this.#last === undefined) return false;
+    const { seen, schedule } = this.#last;
+    const isIntact = seen.conclusive && seen.broken.length === 0 && !schedule.hasActions;
+    return !isIntact || networkKey(schedule) !== networkKey(this.next ?? schedule);
+  }
+
   /** Records the result of running the schedule in {@link next}. */
   add(result: SearchRun): void {
+    this.#last = this.next && { ...result, schedule: this.next };
     this.#next = this.#steps.next(result);
     for (const { run, schedule, seen } of this.pastRuns.runs) {
       for (const { what, text } of seen.broken) {
@@ -50,12 +64,31 @@ export class FaultSearch {
         this.#minimized.add(open.what);
         const report = (finding: SearchFinding) => void findings.set(finding.what, finding);
         yield* new ScheduleMinimizer(open.what, this.#plan, pastRuns, report).minimize(open.sight);
+        if (this.#plan.hasControl) yield* this.#runControl(findings.get(open.what) as SearchFinding);
         continue;
       }
       const schedule = generateSchedule(this.#plan, pastRuns, random);
       const isOver = pastRuns.spentMs + schedule.measureMs + pastRuns.overheadMs > this.#plan.forMs;
       if (schedule.faults.length === 0 || (isOver && pastRuns.runs.length > 0)) return;
       pastRuns.add(schedule, yield schedule);
+    }
+  }
+
+  /**
+   * Runs the schedule of a finding against the control. These runs are not part of the history, so they use none of the
+   * search's time and their failures are not findings. They last long enough to show that the control recovers.
+   */
+  *#runControl(finding: SearchFinding): SearchSteps<void> {
+    const measureMs = finding.schedule.measureMs + this.#plan.recoverMs;
+    const schedule: FaultSchedule = { ...finding.schedule, measureMs, isControl: true };
+    const control = { broke: 0, of: 0, inconclusive: 0 };
+    this.findings.set(finding.what, { ...finding, control });
+    if (!this.#plan.allows(schedule.faults, schedule)) return;
+    while (control.broke === 0 && Math.max(control.of, control.inconclusive) < controlRuns) {
+      const result = yield schedule;
+      const hasFailed = result.seen.broken.length > 0;
+      control.broke += Number(hasFailed);
+      control[hasFailed || isFullyConclusive(result) ? "of" : "inconclusive"] += 1;
     }
   }
 

@@ -1,8 +1,8 @@
 import { violationName } from "../../schema/results/violation-names.ts";
 import { survived } from "../../schema/study/fault-search.ts";
-import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
+import { type Found, type StudyRecord, type StudyRun, searchRunsOf } from "../../schema/study/record.ts";
 import { plural } from "../report/format.ts";
-import { countFaultPairs, faultCoverageOf, ruledOutText } from "./coverage.ts";
+import { countFaultPairs, faultCoverageOf, ruledOutText, settingCoverageOf } from "./coverage.ts";
 
 export const confidenceText = "Failure rates are ruled out with 95 % confidence; each run is one trial.";
 
@@ -14,7 +14,8 @@ export function findingTitle(what: string): string {
 
 /** Summarizes the result of a fault search in one sentence. */
 export function faultSearchHeadline(record: StudyRecord): string {
-  const { found = [], runs } = record;
+  const { found = [] } = record;
+  const runs = searchRunsOf(record);
   const tried = faultCoverageOf(record);
   const acted = tried.reduce((sum, fault) => sum + fault.acted, 0);
   const inconclusive = runs.filter(({ seen }) => seen?.conclusive !== true && (seen?.broken.length ?? 0) === 0).length;
@@ -38,8 +39,13 @@ export function inconclusiveText({ seen, against, objectives }: StudyRun): strin
 }
 
 /** Formats a reproduction rate, such as `in 7 of 8 runs`. */
-export const formatReproductionRate = ({ broke, of }: Pick<Found, "broke" | "of">): string =>
-  `in ${broke} of ${plural(of, "run")}`;
+export const formatReproductionRate = ({ broke, of, control }: Pick<Found, "broke" | "of" | "control">): string =>
+  `in ${broke} of ${plural(of, "run")}${control === undefined ? "" : ` (${controlText(control)})`}`;
+
+function controlText({ broke, of }: NonNullable<Found["control"]>): string {
+  if (of === 0) return "unconfirmed: the control has no conclusive run";
+  return broke > 0 ? "unconfirmed: the control failed too" : `the control passed ${plural(of, "run")}`;
+}
 
 /** Renders the findings of a fault search for a terminal. If there are none, lists the faults that were tried. */
 export function renderFaultSearch(record: StudyRecord): string {
@@ -52,6 +58,7 @@ export function renderFaultSearch(record: StudyRecord): string {
   const tried = faultCoverageOf(record).map(
     (fault) => `  ${fault.name}: injected ${plural(fault.acted, "time")}; ruled out: ${ruledOutText(fault)}`,
   );
+  for (const [setting, runs] of settingCoverageOf(record)) tried.push(`  ${setting}: survived ${plural(runs, "run")}`);
   const pairs = `${plural(countFaultPairs(record).size, "pair")} of fault kinds ran in sequence. ${confidenceText}`;
   return [faultSearchHeadline(record), "", ...(found.length > 0 ? findings : [...tried, "", pairs])].join("\n");
 }

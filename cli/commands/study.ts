@@ -3,6 +3,7 @@ import { InvalidArgumentError, Option } from "commander";
 import { studyOutcome, studyText } from "../../analysis/study/outcome.ts";
 import { formatProblem } from "../../schema/errors.ts";
 import { exitCodes } from "../../schema/exit-codes.ts";
+import type { Changes } from "../../schema/load.ts";
 import { loadStudy } from "../../schema/study/load.ts";
 import { studyJson } from "../../schema/study/record.ts";
 import { parseDuration } from "../../schema/units.ts";
@@ -11,6 +12,7 @@ import { openInBrowser } from "../terminal/browser.ts";
 import { openSession, setOption, targetCommand } from "../terminal/session.ts";
 
 interface StudyCommandOptions extends StudyOptions {
+  readonly control?: Changes;
   readonly open?: boolean;
 }
 
@@ -18,6 +20,11 @@ interface StudyCommandOptions extends StudyOptions {
 export const command = targetCommand()
   .argument("<file>", "study file, such as examples/study-kv.yaml")
   .option(...setOption)
+  .option(
+    "--control <path=value>",
+    "like --set, for the fixed version that a fault search runs its findings against",
+    setOption[2],
+  )
   .option("-o, --results <folder>", "results folder", "results")
   .option("--found <folder>", "output folder for experiments that reproduce the findings of a fault search", "found")
   .option("--restart", "start from scratch instead of resuming an interrupted study")
@@ -27,7 +34,7 @@ export const command = targetCommand()
   .option("--open", "open the page in the browser")
   .action(async (file: string, options: StudyCommandOptions) => {
     const session = openSession(options);
-    const study = await loadStudy(file, options.set);
+    const study = await loadStudy(file, options.set, options.control);
     for (const warning of study.base.warnings) session.console.warn(formatProblem(warning));
     const { record, page } = await runOrResumeStudy(study, file, options, session);
     const outcome = studyOutcome(record);

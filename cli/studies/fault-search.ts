@@ -1,58 +1,23 @@
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { baseExperiment, reproducerObjectives } from "../../analysis/fault-search/base-experiment.ts";
-import type { SearchPlan } from "../../analysis/fault-search/generate-schedule.ts";
+import { reproducerObjectives } from "../../analysis/fault-search/base-experiment.ts";
 import type { SearchFinding } from "../../analysis/fault-search/minimize.ts";
 import { renderReproducerFile } from "../../analysis/fault-search/reproducer-file.ts";
-import {
-  type BaseExperiment,
-  describeSchedule,
-  scheduleSettings,
-  writtenFault,
-} from "../../analysis/fault-search/schedule.ts";
+import { type BaseExperiment, describeSchedule, scheduleSettings } from "../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../analysis/fault-search/search.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
-import type { Experiment } from "../../schema/experiment.ts";
 import { violationName } from "../../schema/results/violation-names.ts";
-import { isValidWithFaults, recoveryWaitMs } from "../../schema/study/fault-choices.ts";
-import { defaultRecoverMs } from "../../schema/study/fault-search.ts";
-import type { FaultSearchRange, LoadedStudy } from "../../schema/study/load.ts";
+import type { LoadedStudy } from "../../schema/study/load.ts";
 import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { formatSeconds } from "../terminal/console.ts";
 import { RecordedRuns, type StudyDependencies } from "./recorded-runs.ts";
-
-/** A study that searches for faults. */
-export type FaultStudy = LoadedStudy & { readonly break: FaultSearchRange };
+import { baseExperimentOf, type FaultStudy, searchPlanOf } from "./search-plan.ts";
 
 export const isFaultStudy = (study: LoadedStudy): study is FaultStudy => study.break !== undefined;
 
-/**
- * Returns how long the load continues after the last fault. It is shorter if a checker waits for recovery after the
- * load, because that wait ends as soon as the network makes progress.
- */
-const loadAfterMs = ({ recover }: FaultSearchRange, experiment: Experiment): number =>
-  Math.max(Math.min(recover, defaultRecoverMs), recover - (recoveryWaitMs(experiment) ?? 0));
-
 /** Rebuilds the state of a fault search by replaying the runs in a study record. */
-export function restoreSearch(
-  { break: range, seed, base }: FaultStudy,
-  { runs }: Pick<StudyRecord, "runs">,
-): FaultSearch {
-  const { smaller } = baseExperiment(base.experiment);
-  const plan: SearchPlan = {
-    seed,
-    forMs: range.for,
-    recoverMs: loadAfterMs(range, base.experiment),
-    atOnce: range.atOnce,
-    choices: range.choices,
-    fewerMembers: smaller?.members,
-    allows: (faults, members) =>
-      isValidWithFaults(
-        members === undefined || smaller === undefined ? base.experiment : smaller.experiment,
-        faults.map((fault) => writtenFault(fault)),
-      ),
-  };
-  const search = new FaultSearch(plan);
+export function restoreSearch(study: FaultStudy, { runs }: Pick<StudyRecord, "runs">): FaultSearch {
+  const search = new FaultSearch(searchPlanOf(study));
   for (const run of runs) search.add(toSearchRun(run));
   return search;
 }
@@ -83,20 +48,11 @@ export async function runSearch(
 ): Promise<StudyRecord> {
   const endMs = performance.now() + budgetMs;
   const runs = new RecordedRuns(study, initialRecord, dependencies);
-  await runs.recover();
   const search = restoreSearch(study, runs.record);
-  const frame = baseExperiment(study.base.experiment, study.break);
-  for (let next = search.next; next !== undefined; next = search.next) {
-    if (performance.now() + next.measureMs + search.pastRuns.overheadMs > endMs) {
-      dependencies.console.info("the time budget is used up; run the same command to continue");
-      break;
-    }
-    const leftMs = Math.max(0, study.break.for - search.pastRuns.spentMs);
-    const last = search.pastRuns.runs.at(-1);
-    const isUsable =
-      last?.seen.conclusive === true && last.seen.broken.length === 0 && last.schedule.members === next.members;
-    const text = `${formatSeconds(leftMs / 1000)} left: ${describeSchedule(next)}`;
-    search.add(toSearchRun(await runs.execute(scheduleSettings(next, frame), text, last !== undefined && !isUsable)));
+  const frame = baseExperimentOf(study);
+  /** Adds the latest run of the record to the search, and writes the findings. */
+  const accept = async (run: StudyRun): Promise<void> => {
+    search.add(toSearchRun(run));
     const found: Found[] = [];
     for (const finding of search.findings.values()) {
       // A user's checker may report a kind with the name of a renamed one. That kind keeps its file.
@@ -104,19 +60,38 @@ export async function runSearch(
       found.push(await writeFinding(finding, study, frame, { folder, name, file }));
     }
     await runs.update({ found });
+  };
+  const recovered = await runs.recover(search.next?.isControl);
+  if (recovered !== undefined) await accept(recovered);
+  for (let next = search.next; next !== undefined; next = search.next) {
+    if (performance.now() + next.measureMs + search.pastRuns.overheadMs > endMs) {
+      dependencies.console.info("the time budget is used up; run the same command to continue");
+      break;
+    }
+    const leftMs = Math.max(0, study.break.for - search.pastRuns.spentMs);
+    const text = `${formatSeconds(leftMs / 1000)} left: ${describeSchedule(next)}`;
+    await accept(await runs.execute(scheduleSettings(next, frame), text, search.needsNewNetwork, next.isControl));
   }
   return runs.record;
 }
 
 async function writeFinding(
-  { what, text, run, schedule, counted }: SearchFinding,
+  { what, text, run, schedule, counted, control }: SearchFinding,
   study: FaultStudy,
   frame: BaseExperiment,
   { folder, name, file }: { readonly folder: string; readonly name: string; readonly file: string },
 ): Promise<Found> {
   const objectives = reproducerObjectives(what, study.base.experiment);
-  const { source } = await study.experimentWith({ ...scheduleSettings(schedule, frame), objectives });
-  const found = { what, text, run, faults: describeSchedule(schedule), broke: counted.broke, of: counted.of };
+  const { source } = study.experimentWith({ ...scheduleSettings(schedule, frame), objectives });
+  const found = {
+    what,
+    text,
+    run,
+    faults: describeSchedule(schedule),
+    broke: counted.broke,
+    of: counted.of,
+    ...(study.break.control && { control: { broke: control?.broke ?? 0, of: control?.of ?? 0 } }),
+  };
   const path = join(folder, `${name}.yaml`);
   await mkdir(folder, { recursive: true });
   const content = renderReproducerFile(source, found, file);

@@ -54,13 +54,15 @@ export class RecordedRuns {
   }
 
   /** Recovers and records the run that was in progress when the previous command stopped, if any. */
-  async recover(): Promise<void> {
-    if (this.#record.current === null) return;
+  async recover(isControl?: true): Promise<StudyRun | undefined> {
+    if (this.#record.current === null) return undefined;
     const { run, settings } = this.#record.current;
     const text = settingsText(settings).replaceAll(/\s*\n\s*/g, " ");
     this.#dependencies.console.info(`${run} was in progress when the previous command stopped: ${text}`);
-    const loaded = await this.#study.experimentWith(settings);
-    await this.#add(await this.#dependencies.runner.recover({ run, settings, loaded }));
+    const loaded = this.#study.experimentWith(settings);
+    const result = await this.#dependencies.runner.recover({ run, settings, loaded });
+    await this.#add(result, isControl);
+    return result;
   }
 
   /**
@@ -68,20 +70,23 @@ export class RecordedRuns {
    *
    * @param text A description of the run, printed before it starts
    */
-  async execute(settings: Settings, text: string, needsNewNetwork = false): Promise<StudyRun> {
+  async execute(settings: Settings, text: string, needsNewNetwork = false, isControl?: true): Promise<StudyRun> {
     const { runner, console, now } = this.#dependencies;
     const run = newRunId(now());
     await this.update({ current: { run, settings, begun: now().toISOString() } });
     console.info(`run ${this.#record.runs.length + 1}, ${text}`);
-    const loaded = await this.#study.experimentWith(settings);
+    const loaded = this.#study.experimentWith(settings);
     const result = await runner.execute({ run, settings, loaded, needsNewNetwork });
-    await this.#add(result);
+    await this.#add(result, isControl);
     return result;
   }
 
-  async #add(run: StudyRun | undefined): Promise<void> {
+  async #add(run: StudyRun | undefined, isControl?: true): Promise<void> {
     if (run !== undefined) this.#dependencies.console.info(`  ${resultText(run)}`);
-    await this.update({ runs: [...this.#record.runs, ...(run === undefined ? [] : [run])], current: null });
+    await this.update({
+      runs: [...this.#record.runs, ...(run === undefined ? [] : [{ ...run, ...(isControl && { isControl }) }])],
+      current: null,
+    });
   }
 }
 

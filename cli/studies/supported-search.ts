@@ -16,7 +16,7 @@ export async function withSupportedFaults(
   session: Session,
 ): Promise<LoadedStudy> {
   if (study.break?.hasDefaultKinds !== true) return study;
-  const loaded = await study.experimentWith({
+  const loaded = study.experimentWith({
     ...baseExperiment(study.base.experiment, study.break).settings,
     faults: "[]",
   });

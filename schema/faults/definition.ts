@@ -53,8 +53,9 @@ export interface FaultDefinition<Fields extends Shape = Shape> extends FaultTrai
   readonly fields: Fields;
   /**
    * The priority in the fault search. Rank 0 is tried before rank 1, and an opt-in kind only if `break.with` lists it.
+   * `longestMs` limits the durations that the search tries.
    */
-  readonly search: { readonly rank: 0 | 1; readonly isOptIn?: boolean };
+  readonly search: { readonly rank: 0 | 1; readonly isOptIn?: boolean; readonly longestMs?: number };
 }
 
 export interface MemberFaultDefinition<Fields extends Shape, Stored extends Shape> extends FaultDefinition<Fields> {

@@ -44,7 +44,7 @@ const pause = define({
   endsWithPod: true,
   canLoseData: true,
   needs: ["pod-exec"],
-  search: { rank: 0 },
+  search: { rank: 0, longestMs: 20_000 },
   problems: ({ for: ms }, path) => {
     const rule = `a pause of ${ms} ms cannot be distinguished from a slow response, so it cannot be verified.`;
     const fix = { [`${path}.for`]: orMore(`${minPauseMs / 1000}s`) };

@@ -5,6 +5,7 @@ import { type Experiment, schemaFor } from "../experiment.ts";
 import { crossFieldProblems } from "../experiment-problems.ts";
 import { faultTraits, type WrittenFaultKind } from "../faults/faults.ts";
 import { linkFaultKinds } from "../faults/link-faults.ts";
+import { withDeadline } from "../faults/timing.ts";
 import { isNode, type JsonSchema, schemaNodesAt, writtenJsonSchema } from "../json-schema.ts";
 import type { PodGroup } from "../network/groups.ts";
 import { endpointGroups } from "../placement/endpoint-groups.ts";
@@ -83,7 +84,7 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
             fault,
             forgets: forgets(place),
             lasts,
-            ...(!lasts && "for" in fields && system.hasBlocks && { mayLast: true }),
+            ...(!lasts && "for" in fields && (system.hasBlocks || (isKept && !forgets(place))) && { mayLast: true }),
             ...(place.separatesTwins && { separatesTwins: true }),
             rank: (canLoseData && isReplaced ? (place.crashRank ?? place.rank) : place.rank) + 2 * search.rank,
           };
@@ -102,13 +103,19 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
 export function isValidWithFaults(
   experiment: Experiment,
   written: readonly Readonly<Record<string, unknown>>[],
+  actions: Experiment["actions"] = [],
 ): boolean {
   const { faults } = schemaFor(experiment.network.system, experiment.network, false).shape;
   const parsed = faults.safeParse(written);
   if (!parsed.success) return false;
   const phases = { ...experiment.workload.phases, measure: 24 * 3_600_000 };
-  const changed = { ...experiment, faults: parsed.data, actions: [], workload: { ...experiment.workload, phases } };
-  return crossFieldProblems(changed as Experiment).every(({ path }) => !path.startsWith("faults"));
+  const changed = {
+    ...experiment,
+    faults: parsed.data.map((fault) => withDeadline(fault, phases.measure / 2)),
+    actions,
+    workload: { ...experiment.workload, phases },
+  };
+  return crossFieldProblems(changed as Experiment).every(({ path }) => !/^(faults|actions)/.test(path));
 }
 
 /** Returns true if members keep their data on volumes, which is the case if a fault can erase the volumes. */
@@ -151,7 +158,7 @@ function memberTargets({ network }: Experiment, system: AnySystem): TargetChoice
       return {
         name: role,
         rank: hasTwins ? 2 * rank : rank / 2,
-        mayForget: role !== "honest",
+        mayForget: role !== "honest" && members > 1,
         fields: { target: { role, count: 1 } },
       };
     }),

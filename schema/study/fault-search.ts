@@ -26,6 +26,13 @@ export const faultSearchSchema = z.strictObject({
         "The network must be serving again within this time after the last fault ends. Default: the experiment's `recover`; without it, 15s, or `chain.settle` for a blockchain.",
       examples: ["15s"],
     }),
+  control: z
+    .record(z.string().min(1), z.unknown())
+    .optional()
+    .meta({
+      description: "Overrides that select a fixed version or a safe setting. Each finding is also run with them.",
+      examples: [{ "network.image": "registry.example/node:1.3" }],
+    }),
 });
 export const defaultRecoverMs = 15_000;
 export type FaultSearchSettings = z.output<typeof faultSearchSchema>;

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { basename, dirname, isAbsolute, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { isScalar } from "yaml";
 import { type Path, parseOptions, zodErrorToProblems } from "../advice/zod-issues.ts";
 import { fileInputError, InputError, type Problem } from "../errors.ts";
@@ -11,7 +12,7 @@ import { readTextFile } from "../files/text-file.ts";
 import { readDocuments, type YamlDocument } from "../files/yaml-documents.ts";
 import { decodeText } from "../files/yaml-syntax-errors.ts";
 import { writtenJsonSchema } from "../json-schema.ts";
-import { type Changes, type LoadedExperiment, loadExperiment } from "../load.ts";
+import { type Changes, experimentLoader, type LoadedExperiment } from "../load.ts";
 import { systemOf } from "../systems/index.ts";
 import { type FaultChoice, faultChoices, recoveryWaitMs } from "./fault-choices.ts";
 import { defaultRecoverMs, type FaultSearchSettings } from "./fault-search.ts";
@@ -25,7 +26,8 @@ export interface StudyPoint {
   readonly loaded: LoadedExperiment;
 }
 
-export type FaultSearchRange = Omit<FaultSearchSettings, "with"> & {
+export type FaultSearchRange = Omit<FaultSearchSettings, "with" | "control"> & {
+  readonly control?: Settings;
   readonly recover: number;
   readonly choices: readonly FaultChoice[];
   /** True if the study names no fault kinds, so the defaults apply. */
@@ -51,7 +53,7 @@ export interface LoadedStudy {
   /** A digest of the experiment and the search settings. Runs with the same digest belong to the same study. */
   readonly digest: string;
   /** Loads the experiment with the given field overrides. */
-  readonly experimentWith: (settings: Settings) => Promise<LoadedExperiment>;
+  readonly experimentWith: (settings: Settings) => LoadedExperiment;
 }
 
 /**
@@ -67,9 +69,14 @@ const maxStudyRuns = 2_000;
  * Reads a study and validates every combination of its values.
  *
  * @param changes Overrides for the experiment's fields, applied to all runs
+ * @param controlChanges Overrides in addition to `break.control`
  * @throws InputError with every problem found
  */
-export async function loadStudy(file: string, changes: Changes = {}): Promise<LoadedStudy> {
+export async function loadStudy(
+  file: string,
+  changes: Changes = {},
+  controlChanges: Changes = {},
+): Promise<LoadedStudy> {
   const document = await readStudyFile(file);
   const parsed = studySchema.safeParse(withExactValues(document), parseOptions);
   if (!parsed.success) {
@@ -89,16 +96,20 @@ export async function loadStudy(file: string, changes: Changes = {}): Promise<Lo
     );
   }
   const experiment = isAbsolute(study.experiment) ? study.experiment : join(dirname(file), study.experiment);
-  const common = Object.fromEntries(Object.entries(study.set).map(([path, value]) => [path, toYamlValue(value)]));
-  const experimentWith = (settings: Settings) => loadExperiment(experiment, { ...common, ...changes, ...settings });
+  const common = toSettings(study.set);
+  const load = await experimentLoader(experiment);
+  const experimentWith = (settings: Settings) => load({ ...common, ...changes, ...settings });
   const vary = Object.fromEntries(Object.entries(study.vary).map(([path, values]) => [path, values.map(toYamlValue)]));
-  const base = await experimentWith({});
-  const points = await loadPoints(combinationsOf(vary), range, experimentWith, document);
-  const faults = study.break && faultsToTry(study.break, base, document);
+  const base = experimentWith({});
+  const points = loadPoints(study.break ? singleValuesOf(vary) : combinationsOf(vary), range, experimentWith, document);
+  const control = { ...toSettings(study.break?.control ?? {}), ...controlChanges };
+  const hasControl = Object.keys(control).length > 0;
+  if (hasControl) validateControl(study, base, experimentWith(control), document);
+  const faults = study.break && { ...faultsToTry(study.break, base, document), ...(hasControl && { control }) };
   const identity = JSON.stringify([
     base.source,
     study.find ?? null,
-    ...(study.break ? [searchVersion, study.break] : []),
+    ...(study.break ? [searchVersion, study.break, study.seed, vary, control] : []),
   ]);
   return {
     name,
@@ -126,10 +137,10 @@ export function withoutFaults(study: LoadedStudy, omitted: readonly WrittenFault
  * The version of the fault search algorithm. A search resumes by replaying its choices, so a search started by another
  * version restarts from scratch.
  */
-const searchVersion = 3;
+const searchVersion = 4;
 
 function faultsToTry(
-  { with: kinds, ...range }: FaultSearchSettings,
+  { with: kinds, control: _, ...range }: FaultSearchSettings,
   base: LoadedExperiment,
   document: YamlDocument,
 ): FaultSearchRange {
@@ -139,6 +150,31 @@ function faultsToTry(
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     throw new InputError(error.problems.map((problem) => withSourceLocation(problem, document.locate)));
+  }
+}
+
+/** Returns each value alone. A fault search deploys too few of the combinations to validate all of them in advance. */
+const singleValuesOf = (vary: LoadedStudy["vary"]): Settings[] => [
+  {},
+  ...Object.entries(vary).flatMap(([path, values]) => values.map((value) => ({ [path]: value }))),
+];
+
+/** The fields that a fault search sets itself, and the sections that contain them. */
+const searchedFields =
+  /^(faults|actions|objectives|observe|recover|prepareFor|stopOnViolation|workload\.phases)\b|^workload$/;
+
+function validateControl(
+  study: Study,
+  base: LoadedExperiment,
+  control: LoadedExperiment,
+  document: YamlDocument,
+): void {
+  if (study.break === undefined)
+    throw studyError(document, [], "only a fault search has a control.", "Add `break:`, or remove --control.");
+  const tested = ({ experiment: { network, workload } }: LoadedExperiment) => ({ network, workload });
+  if (isDeepStrictEqual(tested(base), tested(control)) || base.experiment.name !== control.experiment.name) {
+    const rule = "the control must change the network or the workload, and keep the name.";
+    throw studyError(document, ["break", "control"], rule, "Set the image of a fixed version, or a safe setting.");
   }
 }
 
@@ -181,9 +217,17 @@ function validateStudy({ vary, find, repeat, break: faults }: Study, name: strin
     const fix = "Write `vary:` with the values of a field, `repeat:` with a number of runs, `find:` or `break:`.";
     throw studyError(document, [], "nothing varies.", fix);
   }
-  if (faults !== undefined && (paths.length > 0 || find !== undefined)) {
-    const rule = "a search for faults has one network and one load.";
-    throw studyError(document, ["break"], rule, "Remove `vary` and `find`; use `set` to override fields.");
+  if (faults !== undefined && find !== undefined) {
+    throw studyError(
+      document,
+      ["break"],
+      "a study searches either for faults or for a limit.",
+      "Remove `find` or `break`.",
+    );
+  }
+  const searched = faults && paths.find((path) => searchedFields.test(path));
+  if (searched !== undefined) {
+    throw studyError(document, ["vary", searched], `a fault search sets ${searched} itself.`, "Vary another field.");
   }
   if (!/^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/.test(name)) {
     const rule = `"${name}" is not a valid name: use 1 to 40 lower-case letters, digits and dashes, starting with a letter.`;
@@ -206,7 +250,7 @@ function validateStudy({ vary, find, repeat, break: faults }: Study, name: strin
     );
   }
   const runs = Object.values(vary).reduce((count, { length }) => count * length, find?.runs ?? repeat);
-  if (runs > maxStudyRuns) {
+  if (faults === undefined && runs > maxStudyRuns) {
     throw studyError(
       document,
       ["vary"],
@@ -215,6 +259,9 @@ function validateStudy({ vary, find, repeat, break: faults }: Study, name: strin
     );
   }
 }
+
+const toSettings = (values: Readonly<Record<string, unknown>>): Settings =>
+  Object.fromEntries(Object.entries(values).map(([path, value]) => [path, toYamlValue(value)]));
 
 /** Formats a value as a YAML string that parses back to the same value. */
 function toYamlValue(value: unknown): string {
@@ -228,12 +275,12 @@ function toYamlValue(value: unknown): string {
  * Loads and validates the experiment of every combination. For a limit search, it also validates both ends of the
  * range.
  */
-async function loadPoints(
+function loadPoints(
   combinations: readonly Settings[],
   range: SearchRange | undefined,
   experimentWith: LoadedStudy["experimentWith"],
   document: YamlDocument,
-): Promise<StudyPoint[]> {
+): StudyPoint[] {
   const problems = new Map<string, Problem>();
   const points: StudyPoint[] = [];
   for (const settings of combinations) {
@@ -242,7 +289,7 @@ async function loadPoints(
     for (const end of ends) {
       const all = { ...settings, ...end };
       try {
-        const loaded = await experimentWith(all);
+        const loaded = experimentWith(all);
         if (end === ends.at(-1)) points.push({ settings, loaded });
       } catch (error) {
         if (!(error instanceof InputError)) throw error;

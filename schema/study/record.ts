@@ -35,6 +35,8 @@ const studyRunSchema = z.strictObject({
   twins: z.strictObject({ count: z.int(), share: z.number() }).optional(),
   /** Present for the runs of a fault search. */
   seen: z.preprocess(withoutFormerName, runFindingsSchema).optional(),
+  /** True for a run of a finding against the control. It is not part of what the search tried or found. */
+  isControl: z.literal(true).optional(),
   /** Everything that comparisons need, so that run folders can be deleted. */
   record: runRecordSchema,
 });
@@ -58,6 +60,8 @@ const searchFindingSchema = z.strictObject({
   broke: z.int(),
   of: z.int(),
   file: z.string(),
+  /** The control failed in `broke` out of `of` conclusive runs of the same faults. Present if the study has a control. */
+  control: z.strictObject({ broke: z.int(), of: z.int() }).optional(),
 });
 /** A failure that a fault search has found. */
 export type Found = z.output<typeof searchFindingSchema>;
@@ -103,6 +107,10 @@ export const combinationsOf = (vary: Readonly<Record<string, readonly string[]>>
     (all, [path, values]) => all.flatMap((settings) => values.map((value) => ({ ...settings, [path]: value }))),
     [{}],
   );
+
+/** Returns the runs of a fault search without those against its control. */
+export const searchRunsOf = ({ runs }: Pick<StudyRecord, "runs">): StudyRun[] =>
+  runs.filter(({ isControl }) => !isControl);
 
 /** Returns a predicate that matches the runs with the given settings. */
 export const matchesSettings =

@@ -31,7 +31,8 @@ export const studySchema = z.strictObject({
     .record(path, z.array(z.unknown()).min(1).max(50))
     .default({})
     .meta({
-      description: "Experiment fields to vary, by path, each with a list of values. Every combination is run.",
+      description:
+        "Experiment fields to vary, by path, each with a list of values. Every combination is run; a fault search draws one for each deployment.",
       examples: [{ "network.replicas": [3, 5, 7] }],
     }),
   find: z

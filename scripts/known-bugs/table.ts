@@ -1,3 +1,4 @@
+import { formatReproductionRate } from "../../analysis/fault-search/text.ts";
 import { failuresOf, type StudyRecord, type StudyRun } from "../../schema/study/record.ts";
 import type { KnownBug } from "./examples.ts";
 
@@ -39,9 +40,9 @@ function searchText(search: KnownBugRow["search"]): string {
   const { runs, found = [] } = search;
   const minutes = (count: number): string =>
     `${(runs.slice(0, count).reduce((sum, { tookMs }) => sum + (tookMs ?? 0), 0) / 60_000).toFixed(1)} min`;
-  const findings = found.map(({ what, faults }) => {
+  const findings = found.map(({ what, faults, ...counted }) => {
     const first = runs.findIndex(({ seen }) => seen?.broken.some((broken) => broken.what === what));
-    return `${what} after ${minutes(first + 1)}: ${faults}`;
+    return `${what} after ${minutes(first + 1)}, ${formatReproductionRate(counted)}: ${faults}`;
   });
   return findings.join("; ") || `nothing in ${minutes(runs.length)}`;
 }

@@ -54,11 +54,11 @@ describe("the table", () => {
     });
     const search = {
       runs: [made(60_000), made(30_000, "lost-writes"), made(90_000, "lost-writes")],
-      found: [{ what: "lost-writes", faults: "kill leader at 4s" }],
+      found: [{ what: "lost-writes", faults: "kill leader at 4s", broke: 3, of: 4, control: { broke: 0, of: 3 } }],
     };
     const table = markdownTable([{ bug, faulty: runs("fifp"), fixed: runs("pf"), search: search as never }]);
     expect(table.split("\n")[2]).toBe(
-      "| [a](https://example.com/1) | 2 of 3 (`lost_writes` in 2, 1 more invalid) | 1 of 2 (`lost_writes` in 1) | lost-writes after 1.5 min: kill leader at 4s |",
+      "| [a](https://example.com/1) | 2 of 3 (`lost_writes` in 2, 1 more invalid) | 1 of 2 (`lost_writes` in 1) | lost-writes after 1.5 min, in 3 of 4 runs (the control passed 3 runs): kill leader at 4s |",
     );
   });
 });

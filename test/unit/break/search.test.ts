@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { SearchPlan } from "../../../analysis/fault-search/generate-schedule.ts";
-import { type FaultSchedule, scheduleKey } from "../../../analysis/fault-search/schedule.ts";
+import type { SearchPlan } from "../../../analysis/fault-search/plan.ts";
+import { type FaultSchedule, openSpanOf, scheduleKey } from "../../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../../analysis/fault-search/search.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { faultChoices } from "../../../schema/study/fault-choices.ts";
@@ -137,13 +137,15 @@ test("the same results lead to the same runs, so that a search goes on wherever 
   expect([...again.findings]).toEqual([...whole.findings]);
 });
 
-test("followers get a fair share of the faults, and pairs are not repeated while others are untried", () => {
+test("followers get a fair share of the faults, and combinations are not repeated while others are untried", () => {
   const rows = search(new SimulatedFaults({}, 1), planFor(1, 15)).pastRuns.runs.map(({ schedule }) => schedule.faults);
   const hits = (role: string): number => rows.flat().filter(({ choice }) => choice.name.includes(role)).length;
   expect(hits("follower")).toBeGreaterThan(hits("leader") / 3);
   const pairs = rows.flatMap((row) =>
-    row.flatMap(({ choice, gap }, index) =>
-      gap === "later" ? [] : `${row[index - 1]?.choice.name} ${gap} ${choice.name}`,
+    row.flatMap(({ choice, gap, atMs }, index) =>
+      gap === "later"
+        ? []
+        : `${openSpanOf(row, atMs)?.choice.name}: ${row[index - 1]?.choice.name} ${gap} ${choice.name}`,
     ),
   );
   expect(new Set(pairs).size).toBeGreaterThan(0.85 * pairs.length);

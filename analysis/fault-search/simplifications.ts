@@ -1,0 +1,49 @@
+/** The changes that make a schedule simpler without removing faults. Each returns an equal schedule if it does not apply. */
+import { faultDurationsMs, spanMarginMs } from "./generate-schedule.ts";
+import type { SearchHistory } from "./history.ts";
+import { type FaultSchedule, type TimedFault, toTenths } from "./schedule.ts";
+
+/** The longest time between two faults in close succession. */
+const closeGapMs = 1_500;
+
+export function withShorterFault(from: FaultSchedule, index: number): FaultSchedule {
+  const { forMs, spans: _, ...fault } = from.faults[index] as TimedFault;
+  const leastMs = fault.choice.lasts ? Math.min(...faultDurationsMs(fault.choice)) : 0;
+  if (forMs === undefined || forMs <= leastMs) return from;
+  return { ...from, faults: from.faults.with(index, leastMs === 0 ? fault : { ...fault, forMs: leastMs }) };
+}
+
+/** Resets one drawn setting to the value in the experiment. */
+export function withDefault({ settings = {}, ...from }: FaultSchedule, path: string): FaultSchedule {
+  const others = Object.entries(settings).filter(([one]) => one !== path);
+  return { ...from, ...(others.length > 0 && { settings: Object.fromEntries(others) }) };
+}
+
+export const withoutActions = ({ hasActions: _, ...from }: FaultSchedule): FaultSchedule => from;
+
+/** Faults that select members by ordinal or by weight depend on the network size, and so can drawn settings. */
+export function withFewerMembers(from: FaultSchedule, members: number | undefined): FaultSchedule {
+  const isNamed = from.faults.some(({ choice }) => /"(ordinals|weight)"/.test(JSON.stringify(choice.fault)));
+  return members === undefined || isNamed || from.settings !== undefined ? from : { ...from, members };
+}
+
+/** Removes the idle time that removed faults have left within each spanning fault. */
+export function withTightSpans(faults: readonly TimedFault[], history: SearchHistory): TimedFault[] {
+  const [first, ...others] = faults;
+  if (first === undefined) return [];
+  const { atMs, forMs = 0 } = first;
+  const inner = others.filter((fault) => fault.atMs < atMs + forMs);
+  if (!first.spans) return [first, ...withTightSpans(others, history)];
+  let endMs = atMs + history.leaderMs(first.choice.fault);
+  const moved = inner.map((fault) => {
+    const early = { ...fault, atMs: Math.min(fault.atMs, toTenths(endMs + closeGapMs)) };
+    endMs = history.endOf(early);
+    return early;
+  });
+  const savedMs = Math.max(
+    0,
+    toTenths(forMs - Math.max(endMs + spanMarginMs - atMs, Math.min(...faultDurationsMs(first.choice)))),
+  );
+  const later = others.slice(inner.length).map((fault) => ({ ...fault, atMs: fault.atMs - savedMs }));
+  return [{ ...first, forMs: forMs - savedMs }, ...moved, ...withTightSpans(later, history)];
+}

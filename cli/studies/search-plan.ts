@@ -1,0 +1,84 @@
+import { baseExperiment } from "../../analysis/fault-search/base-experiment.ts";
+import type { SearchPlan } from "../../analysis/fault-search/plan.ts";
+import {
+  type BaseExperiment,
+  type Variant,
+  variantSettings,
+  writtenFault,
+} from "../../analysis/fault-search/schedule.ts";
+import { InputError } from "../../schema/errors.ts";
+import type { Experiment } from "../../schema/experiment.ts";
+import { faultChoices, isValidWithFaults, recoveryWaitMs } from "../../schema/study/fault-choices.ts";
+import { defaultRecoverMs } from "../../schema/study/fault-search.ts";
+import type { FaultSearchRange, LoadedStudy } from "../../schema/study/load.ts";
+
+/** A study that searches for faults. */
+export type FaultStudy = LoadedStudy & { readonly break: FaultSearchRange };
+
+/** Returns the parts of the experiment that a study's search changes. */
+export const baseExperimentOf = ({ base, break: range }: FaultStudy): BaseExperiment => ({
+  ...baseExperiment(base.experiment, range),
+  ...(range.control && { control: range.control }),
+});
+
+/**
+ * Returns how long the load continues after the last fault. It is shorter if a checker waits for recovery after the
+ * load, because that wait ends as soon as the network makes progress.
+ */
+const loadAfterMs = ({ recover }: FaultSearchRange, experiment: Experiment): number =>
+  Math.max(Math.min(recover, defaultRecoverMs), recover - (recoveryWaitMs(experiment) ?? 0));
+
+export function searchPlanOf(study: FaultStudy): SearchPlan {
+  const { break: range, seed, vary } = study;
+  const { experiment } = study.base;
+  const base = baseExperimentOf(study);
+  const experimentOf = variantLoader(study, base);
+  // Links cannot be faulted while the set of members changes.
+  const includesActions =
+    experiment.actions.length > 0 && experiment.actions.every(({ reconfigure }) => reconfigure === undefined);
+  return {
+    seed,
+    vary,
+    forMs: range.for,
+    recoverMs: loadAfterMs(range, experiment),
+    atOnce: range.atOnce,
+    choices: range.choices,
+    fewerMembers: base.smaller?.members,
+    actionsEndMs: includesActions ? experiment.workload.phases.measure : undefined,
+    hasControl: range.control !== undefined,
+    choicesWith: (settings) =>
+      faultChoices(experimentOf({ settings }) ?? experiment, "all").filter(({ fault }) =>
+        range.choices.some((choice) => choice.fault.kind === fault.kind),
+      ),
+    allows: (faults, variant = {}) => {
+      const varied = experimentOf(variant);
+      return (
+        varied !== undefined &&
+        isValidWithFaults(
+          varied,
+          faults.map((fault) => writtenFault(fault)),
+          varied.actions,
+        )
+      );
+    },
+  };
+}
+
+/** Returns a function that loads a variant without faults. It returns undefined if the settings contradict each other. */
+function variantLoader(
+  { experimentWith }: FaultStudy,
+  base: BaseExperiment,
+): (variant: Variant) => Experiment | undefined {
+  const loaded = new Map<string, Experiment | undefined>();
+  return (variant) => {
+    const settings = { ...variantSettings(variant, base), faults: "[]", objectives: "[]" };
+    const key = JSON.stringify(settings);
+    try {
+      if (!loaded.has(key)) loaded.set(key, experimentWith(settings).experiment);
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+      loaded.set(key, undefined);
+    }
+    return loaded.get(key);
+  };
+}
