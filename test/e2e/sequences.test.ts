@@ -49,26 +49,27 @@ describe.skipIf(!cluster.available)("faults that follow the state of the network
     expect(pause?.actedAtMs).toBeGreaterThanOrEqual(Number(down?.endMs) + 1_000);
   });
 
-  test("the validator that is furthest behind is killed in a partition, and another is paused once it has caught up", async () => {
-    const [cut, kill, pause] = await faultsIn("cometbft", [
+  test("the validator that is furthest behind is paused in a partition, and another one once it has caught up", async () => {
+    const [cut, behind, pause] = await faultsIn("cometbft", [
       {
         name: "cut",
         at: "2s",
         for: "40s",
-        until: { after: "kill" },
+        until: { after: "behind" },
         kind: "partition",
         links: { isolate: { ordinals: [2] } },
       },
       {
-        name: "kill",
+        name: "behind",
         at: { after: "cut", event: "started", delay: "6s" },
-        kind: "kill",
+        for: "3s",
+        kind: "pause",
         target: { role: "furthest-behind" },
       },
-      { at: { after: "kill", event: "caught-up" }, for: "3s", kind: "pause", target: { ordinals: [0] } },
+      { at: { after: "behind", event: "caught-up" }, for: "3s", kind: "pause", target: { ordinals: [0] } },
     ]);
-    expect(kill?.members).toMatchObject([{ pod: "member-2" }]);
-    expect(cut?.endMs).toBeGreaterThanOrEqual(Number(kill?.endMs));
+    expect(behind?.members).toMatchObject([{ pod: "member-2" }]);
+    expect(cut?.endMs).toBeGreaterThanOrEqual(Number(behind?.endMs));
     expect(pause?.actedAtMs).toBeGreaterThan(Number(cut?.endMs));
   });
 });
