@@ -19,9 +19,9 @@ experiment:
     command:
       - sh
       - -c
-      - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.etherbase $(cat /setup/member/signer)
+      - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
     cpu: 0.15
-    env: {}
+    env: {GAS_LIMIT: "30000000"}
     files:
       /setup.sh: |
         #!/bin/sh
@@ -47,7 +47,7 @@ experiment:
             "homesteadBlock": 0, "eip150Block": 0, "eip155Block": 0, "eip158Block": 0, "byzantiumBlock": 0,
             "constantinopleBlock": 0, "petersburgBlock": 0, "istanbulBlock": 0, "berlinBlock": 0, "londonBlock": 0
           },
-          "difficulty": "1", "gasLimit": "30000000", "alloc": {${balances#,}},
+          "difficulty": "1", "gasLimit": "$GAS_LIMIT", "alloc": {${balances#,}},
           "extraData": "0x$(printf %064d 0)$(printf %s "$@")$(printf %0130d 0)"
         }
         END
@@ -135,7 +135,7 @@ graph:
               "homesteadBlock": 0, "eip150Block": 0, "eip155Block": 0, "eip158Block": 0, "byzantiumBlock": 0,
               "constantinopleBlock": 0, "petersburgBlock": 0, "istanbulBlock": 0, "berlinBlock": 0, "londonBlock": 0
             },
-            "difficulty": "1", "gasLimit": "30000000", "alloc": {${balances#,}},
+            "difficulty": "1", "gasLimit": "$GAS_LIMIT", "alloc": {${balances#,}},
             "extraData": "0x$(printf %064d 0)$(printf %s "$@")$(printf %0130d 0)"
           }
           END
@@ -208,7 +208,7 @@ graph:
               - args:
                   - workloads/setup/main.ts
                   - store
-                  - '{"namespace":"orrery-geth-clique","members":5,"inputs":"{\"network.files./setup.sh\":\"sha256:f920ef54a214c00b\",\"network.replicas\":\"5\",\"network.setup.command\":\"sha256:d7fb9666d3fad0ce\",\"network.chain.accounts\":\"64\"}"}'
+                  - '{"namespace":"orrery-geth-clique","members":5,"inputs":"{\"network.env.GAS_LIMIT\":\"sha256:d350187c83aeeead\",\"network.files./setup.sh\":\"sha256:850d4be23af03696\",\"network.replicas\":\"5\",\"network.setup.command\":\"sha256:d7fb9666d3fad0ce\",\"network.chain.accounts\":\"64\"}"}'
                 image: orrery.dev/driver:0123456789ab
                 imagePullPolicy: IfNotPresent
                 name: orrery-store
@@ -233,6 +233,7 @@ graph:
                     value: member-0.member.orrery-geth-clique.svc.cluster.local member-1.member.orrery-geth-clique.svc.cluster.local member-2.member.orrery-geth-clique.svc.cluster.local member-3.member.orrery-geth-clique.svc.cluster.local member-4.member.orrery-geth-clique.svc.cluster.local
                   - {name: ORRERY_TWINS, value: ""}
                   - {name: ORRERY_WEIGHTS, value: 1 1 1 1 1}
+                  - {name: GAS_LIMIT, value: "30000000"}
                 envFrom: [{configMapRef: {name: evm-accounts}}]
                 image: orrery.dev/custom__geth-41c5b963:0123456789ab
                 imagePullPolicy: IfNotPresent
@@ -264,7 +265,7 @@ graph:
                 projected: {sources: [{serviceAccountToken: {path: token}}, {configMap: {items: [{key: ca.crt, path: ca.crt}], name: kube-root-ca.crt}}]}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:ConfigMap::network-setup-record:
       data:
-        stored-setup: '{"network.files./setup.sh":"sha256:f920ef54a214c00b","network.replicas":"5","network.setup.command":"sha256:d7fb9666d3fad0ce","network.chain.accounts":"64"}'
+        stored-setup: '{"network.env.GAS_LIMIT":"sha256:d350187c83aeeead","network.files./setup.sh":"sha256:850d4be23af03696","network.replicas":"5","network.setup.command":"sha256:d7fb9666d3fad0ce","network.chain.accounts":"64"}'
       metadata: {labels: {owner: setup geth-clique setup}, name: stored-setup, namespace: orrery-geth-clique}
   - orrery:custom:CustomNetwork$kubernetes:core/v1:Service::network-member-service:
       metadata:
@@ -290,7 +291,7 @@ graph:
         serviceName: member
         template:
           metadata:
-            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true", orrery.dev/configuration: 3654040182c1}
+            annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict: "false", karpenter.sh/do-not-disrupt: "true", orrery.dev/configuration: d480995f8c93}
             labels: {orrery.dev/group: member, owner: network geth-clique custom}
           spec:
             automountServiceAccountToken: false
@@ -298,11 +299,12 @@ graph:
               - command:
                   - sh
                   - -c
-                  - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.etherbase $(cat /setup/member/signer)
+                  - geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)
                 env:
                   - {name: ORRERY_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
                   - {name: ORRERY_ORDINAL, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
                   - {name: ORRERY_HOST, value: $(ORRERY_POD).member.orrery-geth-clique.svc.cluster.local}
+                  - {name: GAS_LIMIT, value: "30000000"}
                 envFrom: [{configMapRef: {name: evm-accounts}}]
                 image: orrery.dev/custom__geth-41c5b963:0123456789ab
                 imagePullPolicy: IfNotPresent

@@ -68,7 +68,7 @@ test("the lists of kinds follow from their needs", () => {
 test("every parameter of a member fault is stored, under a name that no other kind uses", () => {
   for (const kind of memberFaultKinds) {
     const { fields, stored = {}, plan } = faultTraits[kind];
-    const parameters = Object.keys(fields).filter((field) => field !== "for");
+    const parameters = Object.keys(fields).filter((field) => field !== "for" && field !== "until");
     if (plan === undefined) expect(Object.keys(stored), kind).toEqual(parameters);
   }
   const names = memberFaultKinds.flatMap((kind) => Object.keys(faultTraits[kind].stored ?? {}));

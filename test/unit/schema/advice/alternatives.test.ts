@@ -7,15 +7,15 @@ const stages = (second: string) => ({ "workload.arrival": `{stages: [{users: 4, 
 test.each([
   [
     fault("kind: memory, for: 5s"),
-    /faults\[0\]\.for: unknown key "for" with kind: memory\. Write one of at, repeat, kind, target, container, or/,
+    /faults\[0\]\.for: unknown key "for" with kind: memory\. Write one of name, at, repeat, kind, target, container, or/,
   ],
   [
     fault("kind: slow, for: 5s, cpus: 1"),
-    /unknown key "cpus"\. Write one of at, repeat, for, cpu, kind, target, container, or/,
+    /unknown key "cpus"\. Write one of name, at, repeat, for, cpu, kind, target, container, or/,
   ],
   [
     fault("kind: slow, for: 5s, cpu: 50m, offset: 1s"),
-    /unknown key "offset" with kind: slow\. Write one of at, repeat, for, cpu, kind,/,
+    /unknown key "offset" with kind: slow\. Write one of name, at, repeat, for, cpu, kind,/,
   ],
   [fault("kind: slow, cpu: 50m"), /it is missing\. Write for: 20s\.$/],
   [fault("kind: pause, for: 30s"), /out of range, which is 2s to 20s/],
