@@ -101,7 +101,7 @@ class ScheduleBuilder {
 
   #nextSpan(): TimedFault | undefined {
     const steps = this.#plan.choices
-      .filter(({ lasts, mayLast, forgets }) => (lasts || mayLast) && !forgets)
+      .filter(({ lasts, mayLast, forgets, stopsAllMembers }) => (lasts || mayLast) && !forgets && !stopsAllMembers)
       .map((choice): ScheduleStep => ({ choice, gap: this.#canFollow({ choice, gap: "back" }) ? "back" : "later" }));
     return this.#best(
       steps,

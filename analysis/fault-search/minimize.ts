@@ -191,9 +191,12 @@ export class ScheduleMinimizer {
     });
   }
 
+  /** Applies every simplification that leaves the experiment valid. */
   #simplest(from: FaultSchedule): FaultSchedule {
-    const simplest = this.#simplifications(from).reduce((one, step) => step(one), from);
-    return this.#plan.allows(simplest.faults, simplest) ? simplest : from;
+    return this.#simplifications(from).reduce((schedule, step) => {
+      const next = step(schedule);
+      return this.#plan.allows(next.faults, next) ? next : schedule;
+    }, from);
   }
 
   /**

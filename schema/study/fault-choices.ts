@@ -24,6 +24,8 @@ export interface FaultChoice {
   readonly lasts: boolean;
   /** True if the search may give the fault a downtime. Otherwise, the members restart immediately. */
   readonly mayLast?: boolean;
+  /** True if no member runs during the fault, so that no other fault can be nested in it. */
+  readonly stopsAllMembers?: boolean;
   readonly separatesTwins?: boolean;
   /** The targeted members lose their data and must recover it from the other members. */
   readonly forgets: boolean;
@@ -38,6 +40,7 @@ interface TargetChoice {
   /** The rank for faults that crash the members, if it differs. */
   readonly crashRank?: number;
   readonly fields: Readonly<Record<string, unknown>>;
+  readonly isAllMembers?: boolean;
   /** The network can survive if these members lose their data. */
   readonly mayForget?: boolean;
   /** True if the pods have volumes. Set only if that can differ from the members. */
@@ -70,7 +73,7 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
   );
   return (typeof kinds === "object" ? kinds : defaultKinds).flatMap((kind) => {
     const { fields, required } = fieldsOf(nodes, kind);
-    const { erases, damagesFiles, search, startsLate = false, canLoseData, isReplaced } = faultTraits[kind];
+    const { erases, damagesFiles, search, startsLate = false, canLoseData, isReplaced, isAway } = faultTraits[kind];
     const forgets = ({ hasVolume = isKept }: TargetChoice): boolean =>
       startsLate || damagesFiles || erases === "volumes" || (erases === "memory" && !hasVolume);
     const lasts = required.includes("for");
@@ -85,6 +88,7 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
             forgets: forgets(place),
             lasts,
             ...(!lasts && "for" in fields && (system.hasBlocks || (isKept && !forgets(place))) && { mayLast: true }),
+            ...(isAway && place.isAllMembers && { stopsAllMembers: true }),
             ...(place.separatesTwins && { separatesTwins: true }),
             rank: (canLoseData && isReplaced ? (place.crashRank ?? place.rank) : place.rank) + 2 * search.rank,
           };
@@ -158,6 +162,7 @@ function memberTargets({ network }: Experiment, system: AnySystem): TargetChoice
       return {
         name: role,
         rank: hasTwins ? 2 * rank : rank / 2,
+        isAllMembers: members === 1,
         mayForget: role !== "honest" && members > 1,
         fields: { target: { role, count: 1 } },
       };
@@ -168,9 +173,16 @@ function memberTargets({ network }: Experiment, system: AnySystem): TargetChoice
     ...[...new Set([majority, members])]
       .filter((count) => count > 1)
       .map((count) => {
-        const name = count === members ? "all members" : `${count} of ${members} members`;
+        const isAllMembers = count === members;
+        const name = isAllMembers ? "all members" : `${count} of ${members} members`;
         // If all members crash, no member can repair what the others lost.
-        return { name, rank: 3, crashRank: count === members ? 1 : 2, fields: { target: { ordinals: first(count) } } };
+        return {
+          name,
+          rank: 3,
+          crashRank: isAllMembers ? 1 : 2,
+          isAllMembers,
+          fields: { target: { ordinals: first(count) } },
+        };
       }),
   ];
 }

@@ -169,3 +169,11 @@ test("faults that were not applied are tried again before less promising ones", 
   const total = (isApplied: boolean) => seeds.map(rankOfSecondRun(isApplied)).reduce((sum, rank) => sum + rank);
   expect(total(false)).toBeLessThan(total(true));
 });
+
+test("with a single member, crashes are nested in disk faults but not in pauses or downtimes", async () => {
+  const single = await loadExperiment("examples/known-bugs/etcd-14370.yaml");
+  const plan = { ...planFor(1, 15), choices: faultChoices(single.experiment, ["power", "pause", "disk"]) };
+  const { runs } = search(new SimulatedFaults({}, 1), plan).pastRuns;
+  const spanning = runs.flatMap(({ schedule }) => schedule.faults).filter(({ spans }) => spans);
+  expect(new Set(spanning.map(({ choice }) => choice.fault.kind))).toEqual(new Set(["disk"]));
+});

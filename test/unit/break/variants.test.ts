@@ -84,9 +84,20 @@ test("deployments draw settings and loads, and the result lists each value", asy
 });
 
 test("a found experiment keeps only the setting that its failure needs", async () => {
-  const { record, found } = await search({ vary }, ({ workload }) => workload.parameters.keys === 8 && "lost-writes");
+  const { record, found } = await search(
+    { vary: { ...vary, "network.replicas": undefined } },
+    ({ workload }) => workload.parameters.keys === 8 && "lost-writes",
+  );
   expect(record.found?.[0]?.faults).toMatch(/; with workload.parameters.keys 8$/);
   expect((await found()).workload.parameters).toMatchObject({ keys: 8 });
+});
+
+test("a setting that a fault depends on stays, and the other settings are still reset", async () => {
+  const { record } = await search(
+    { vary },
+    ({ faults }) => JSON.stringify(faults).includes("[0,1,2,3,4]") && "lost-writes",
+  );
+  expect(record.found?.[0]?.faults).toBe("kill all members at 3s; with network.replicas 5");
 });
 
 test("every second run has the actions, and a found experiment keeps them if it needs them", async () => {
