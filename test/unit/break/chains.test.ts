@@ -4,9 +4,10 @@ import { type FaultSchedule, scheduleSettings, writtenFault } from "../../../ana
 import { FaultSearch } from "../../../analysis/fault-search/search.ts";
 import { deploymentKeyOf } from "../../../cli/studies/stack-runs.ts";
 import { loadExperiment } from "../../../schema/load.ts";
-import { faultChoices, isValidWithFaults } from "../../../schema/study/fault-choices.ts";
+import { faultChoices } from "../../../schema/study/fault-choices.ts";
 import { twinPartitions } from "../../../schema/study/twin-partitions.ts";
 import { SimulatedFaults, type Weakness } from "../../support/results/simulated-faults.ts";
+import { planFor } from "./support.ts";
 
 const load = (settings: Record<string, string> = {}) => loadExperiment("examples/cometbft.yaml", settings);
 const withTwins = (of: string) => ({ "network.twins": `{of: ${of}, share: [config/priv_validator_key.json]}` });
@@ -14,18 +15,7 @@ const withTwins = (of: string) => ({ "network.twins": `{of: ${of}, share: [confi
 async function search(settings: Record<string, string>, weaknesses: Record<string, Weakness>, minutes: number) {
   const { experiment } = await load(settings);
   const choices = faultChoices(experiment);
-  const found = new FaultSearch({
-    seed: 1,
-    choices,
-    atOnce: 2,
-    recoverMs: 15_000,
-    forMs: minutes * 60_000,
-    allows: (faults) =>
-      isValidWithFaults(
-        experiment,
-        faults.map((fault) => writtenFault(fault)),
-      ),
-  });
+  const found = new FaultSearch(planFor(experiment, choices, minutes));
   const network = new SimulatedFaults(weaknesses, 1);
   for (let next = found.next; next !== undefined; next = found.next) found.add(network.make(next));
   return {

@@ -5,25 +5,15 @@ import { scheduleSettings, writtenFault } from "../../../analysis/fault-search/s
 import { FaultSearch } from "../../../analysis/fault-search/search.ts";
 import type { WrittenFaultKind } from "../../../schema/faults/faults.ts";
 import { experimentLoader } from "../../../schema/load.ts";
-import { faultChoices, isValidWithFaults } from "../../../schema/study/fault-choices.ts";
+import { faultChoices } from "../../../schema/study/fault-choices.ts";
 import { SimulatedFaults, type Weakness } from "../../support/results/simulated-faults.ts";
+import { planFor } from "./support.ts";
 
 const load = await experimentLoader("examples/kv.yaml");
 const { experiment } = load({});
 
 function search(network: SimulatedFaults, kinds: readonly WrittenFaultKind[], minutes: number): FaultSearch {
-  const found = new FaultSearch({
-    seed: 1,
-    choices: faultChoices(experiment, kinds),
-    atOnce: 2,
-    recoverMs: 15_000,
-    forMs: minutes * 60_000,
-    allows: (faults) =>
-      isValidWithFaults(
-        experiment,
-        faults.map((fault) => writtenFault(fault)),
-      ),
-  });
+  const found = new FaultSearch(planFor(experiment, faultChoices(experiment, kinds), minutes));
   for (let next = found.next; next !== undefined; next = found.next) found.add(network.make(next));
   return found;
 }
