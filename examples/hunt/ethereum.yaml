@@ -1,0 +1,5 @@
+# Searches the Ethereum example for unknown bugs. See docs/known-bugs.md.
+schema: orrery/study/v1
+experiment: ../ethereum.yaml
+set: { name: hunt-ethereum }
+break: { with: [kill, pause, partition, delay], for: 1h }
