@@ -9,7 +9,8 @@ import type { Problem } from "./errors.ts";
 import type { Experiment } from "./experiment.ts";
 import { blockTriggerProblems, groupFaultsByTrigger } from "./faults/block-trigger-problems.ts";
 import { faultContainerProblems } from "./faults/container-problems.ts";
-import { faultTraits, kindNeeds } from "./faults/faults.ts";
+import { crashPointWaitMs } from "./faults/crash-points.ts";
+import { faultNeeds, faultTraits, type MemberFaultKind } from "./faults/faults.ts";
 import { faultOverlapProblems, hitMemberCount, lateStartProblems } from "./faults/overlaps.ts";
 import { runRoleHolders, sequenceProblems } from "./faults/sequence-problems.ts";
 import { faultOccurrences } from "./faults/timing.ts";
@@ -164,6 +165,12 @@ const membersOf = (experiment: Experiment, system: AnySystem) => ({
   holders: { ...system.holders(experiment.network), ...runRoleHolders(experiment, system) },
 });
 
+/** Returns true if the members of a network can be given a kind of fault. */
+export function supportsFault(network: Experiment["network"], kind: MemberFaultKind): boolean {
+  const { faults, faultProblems } = systemOf(network);
+  return faults.includes(kind) && !faultProblems?.(network, [{ kind }]).length;
+}
+
 /** Returns a problem if a fault would target no member or have no effect. */
 function targetProblems(
   experiment: ExperimentWithOrdinals,
@@ -188,8 +195,17 @@ function targetProblems(
   return [
     ...memberSelectionProblems(fault.target, network, `${place}.target`),
     ...(faultTraits[fault.kind].problems?.(fault, place, { cpuLimit }) ?? []),
+    ...collectFindings(
+      crashPointWaitMs(fault) > 0 &&
+        !sparesMembers(fault, network.members) &&
+        !supportsFault(experiment.network, "disk") && {
+          path: place,
+          rule: "the members have no volume, so they cannot crash at a disk operation.",
+          fix: { [place]: null },
+        },
+    ),
     ...groups
-      .filter(({ hasVolume }) => kindNeeds(fault.kind, "volumes") && !hasVolume)
+      .filter(({ hasVolume }) => faultNeeds(fault, "volumes") && !hasVolume)
       .map(({ name }) => ({
         path: place,
         rule: `the group ${name} has no volume.`,

@@ -5,11 +5,13 @@
  * Usage: node scripts/benchmark-search.ts [seeds]
  */
 
+import type { SearchPlan } from "../analysis/fault-search/plan.ts";
 import { FaultSearch } from "../analysis/fault-search/search.ts";
 import { median } from "../analysis/metrics/numbers.ts";
 import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { loadExperiment } from "../schema/load.ts";
 import { faultChoices } from "../schema/study/fault-choices.ts";
+import { crashWindows } from "../test/support/results/simulated-disk.ts";
 import { type Happened, SimulatedFaults, type Weakness } from "../test/support/results/simulated-faults.ts";
 
 registerBuiltInCheckers();
@@ -62,10 +64,19 @@ const withSettings = (...paths: readonly string[]): Weakness[] =>
         paths.every((path) => settings?.[path] === "3") ? weakness(faults, random) : undefined,
   );
 
+/** A crash must fall between two disk operations. It can also take a certain role, or the loss of unsynced data. */
+const betweenOperations = crashWindows.flatMap((window) =>
+  [/./, /^power/, /leader/, /follower/].map(
+    (needed): Weakness =>
+      (faults, random) =>
+        faults.find((fault) => fault.window === window && needed.test(fault.name) && random() < hitRate)?.atMs,
+  ),
+);
+
 interface Family {
   readonly weaknesses: readonly Weakness[];
   readonly faults?: number;
-  readonly vary?: typeof vary;
+  readonly plan?: Partial<SearchPlan>;
 }
 
 const families: Readonly<Record<string, Family>> = {
@@ -76,15 +87,19 @@ const families: Readonly<Record<string, Family>> = {
   },
   // Every fifth of the 216 combinations has each event in each position about equally often.
   "three ordered events": { weaknesses: threeEvents.filter((_, index) => index % 5 === 0), faults: 3 },
-  "one event and one setting": { weaknesses: withSettings("snapshots"), vary },
-  "one event and two settings": { weaknesses: withSettings("snapshots", "pruning"), vary },
+  "one event and one setting": { weaknesses: withSettings("snapshots"), plan: { vary } },
+  "one event and two settings": { weaknesses: withSettings("snapshots", "pruning"), plan: { vary } },
+  "a crash between two disk operations": {
+    weaknesses: betweenOperations,
+    plan: { hasCrashPoints: true, choices: [...choices, ...faultChoices(experiment, ["power"])] },
+  },
 };
 
-function measure(weakness: Weakness, { faults = 2, vary }: Family, seed: number) {
+function measure(weakness: Weakness, { faults = 2, plan: own }: Family, seed: number) {
   const network = new SimulatedFaults({ "lost-writes": weakness }, seed);
   network.redeployMs = 25_000;
-  const plan = { seed, choices, vary: vary ?? {}, atOnce: 2, recoverMs: 15_000, forMs: limitMs, allows: () => true };
-  const search = new FaultSearch(plan);
+  const plan = { seed, choices, atOnce: 2, recoverMs: 15_000, forMs: limitMs, allows: () => true };
+  const search = new FaultSearch({ ...plan, ...own });
   const times = { foundMs: limitMs, shortMs: limitMs };
   for (let next = search.next; next !== undefined && times.shortMs === limitMs; next = search.next) {
     search.add(network.make(next));

@@ -223,6 +223,16 @@ export const suites = {
     setup: ["cluster"],
     covers: ["schema/faults/sequence*.ts", "workloads/conductor/{fault-sequence,faults/early-end}.ts"],
   },
+  "crash-points": {
+    level: "all",
+    include: e2e("crash-points"),
+    setup: ["cluster"],
+    covers: [
+      "schema/faults/crash-points.ts",
+      "workloads/conductor/faults/crash-*.ts",
+      "nodes/fault-agent/src/members/disk",
+    ],
+  },
   corrupt: {
     level: "all",
     include: e2e("corrupt"),

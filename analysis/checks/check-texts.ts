@@ -34,6 +34,7 @@ export const reasons = {
     title: "Did every planned fault really happen?",
     look: "Look at the observations of the fault in conductor.json, then run again.",
     request: "Correct the request of the action or its `ok`, raise its `timeout`, or send it to members that are up.",
+    crashPoint: "Choose a `call` and a `file` among the operations seen, lower `nth`, or raise `within`.",
     heightAtStart:
       "Count from the start of the measure phase with `at: {blocks: N}`, or choose a greater height. If no height could be read, check that the members serve their head.",
     event:

@@ -1,4 +1,5 @@
 import { formatNameList } from "../../schema/errors.ts";
+import { crashPointWaitMs } from "../../schema/faults/crash-points.ts";
 import { containerDowntimeMs } from "../../schema/faults/evidence.ts";
 import { faultTraits, targetMemberCount } from "../../schema/faults/faults.ts";
 import { runRolesIn } from "../../schema/faults/sequences.ts";
@@ -49,7 +50,9 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
   if (!evidence.applied || actedAtMs === null) {
     const missedHeight = evidence.height === undefined ? fixes.heightAtStart : fixes.heightNotReached;
     const missed = isBlockEvent(planned.when) ? missedHeight : fixes.event;
-    const usual = evidence.answers === undefined ? fixes.look : fixes.request;
+    const ofFault =
+      evidence.diskActivity !== undefined && crashPointWaitMs(evidence) > 0 ? fixes.crashPoint : fixes.look;
+    const usual = evidence.answers === undefined ? ofFault : fixes.request;
     const hasWaited = hasUnknownStart(planned.when) && evidence.plannedAtMs >= measureFromMs + planned.atMs;
     const fix = hasWaited && actedAtMs === null ? missed : usual;
     found.failure(`${name} was not applied: ${evidence.reason ?? "the conductor gives no reason"}.`, fix);
@@ -68,6 +71,7 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
     if (planned.forMs === undefined || faultTraits[planned.kind].isReplaced) checkRestart(planned, evidence, found);
     else checkDuration(planned, evidence, found);
     checkRestartDelay(planned, evidence, found);
+    checkCrashPoints(planned, evidence, found);
   }
   if (planned.until !== undefined && !evidence.endedByEvent) {
     const event = `the event ${planned.until.event} of fault ${planned.until.after + 1}`;
@@ -204,6 +208,14 @@ function checkRestart(planned: PlannedMemberFault, { members }: FaultEvidence, f
     const text = `${name}: ${formatNameList(unready)} ${unready.length === 1 ? "was" : "were"} not ready again before the run ended.`;
     found.warning(text, fixes.measureLonger);
   }
+}
+
+/** Checks that the evidence names the file of each crash point. */
+function checkCrashPoints(planned: PlannedMemberFault, { members }: FaultEvidence, found: CheckFindings): void {
+  const isMissed =
+    (planned.crashPoint !== undefined && members.every(({ crashPath }) => crashPath === undefined)) ||
+    (planned.crashAgain !== undefined && !members.every(({ secondCrash }) => secondCrash?.crashed));
+  if (isMissed) found.failure(`${faultName(planned)} has no evidence that its crash point was reached.`, fixes.look);
 }
 
 /** Warns if Kubernetes restarted a single container much later than the fault allowed it to start. */

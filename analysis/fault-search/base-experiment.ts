@@ -40,7 +40,7 @@ const shortestRecoverMs = 5_000;
  */
 export function baseExperiment(
   experiment: Experiment,
-  search?: Pick<FaultSearchRange, "choices" | "recover">,
+  search?: Pick<FaultSearchRange, "choices" | "recover" | "crashPoints">,
 ): BaseExperiment {
   const { arrival, phases } = experiment.workload;
   const { choices = [], recover } = search ?? {};
@@ -51,6 +51,7 @@ export function baseExperiment(
         ? undefined
         : { path: "workload.arrival.rate", amount: arrival.rate, unit: "/s" };
   const kinds = choices.flatMap(({ fault, mayLast }) => (mayLast ? [fault.kind, ...lateStartKinds] : [fault.kind]));
+  if (search?.crashPoints) kinds.push("disk");
   return {
     settings: {
       ...(kinds.length > 0 && { prepareFor: yamlText([...new Set(kinds)]) }),
@@ -107,15 +108,36 @@ const toYamlList = (items: readonly WrittenObjective[]): string =>
 function faultIndependentObjectives(experiment: Experiment): Objective[] {
   const isStrict = (metric: string): boolean =>
     strictViolationOf(metric, checkersOf(systemOf(experiment.network))) !== undefined;
-  return experiment.objectives.filter(({ kind, metric }) => /count|value/.test(kind) || isStrict(metric));
+  return experiment.objectives.filter(
+    ({ kind, metric }) => /count|value/.test(kind) || isStrict(metric) || holdsDuringFaults(metric, experiment),
+  );
 }
 
-/** Converts an objective on a count or value back to its written form. Its bounds need no unit. */
-function writtenObjective({ metric, min, max, ...source }: Objective): WrittenObjective {
+const holdsDuringFaults = (metric: string, { network }: Experiment): boolean =>
+  checkersOf(systemOf(network)).some(({ metrics }) => metrics?.[metric]?.holdsDuringFaults);
+
+/** The time by which a halt should exceed its objective, because the search can only estimate when it begins. */
+const quietMarginMs = 4_000;
+
+/** Returns how long a halt during a fault must last to miss an objective, or undefined if no objective limits it. */
+export function quietMsOf(experiment: Experiment): number | undefined {
+  const limits = experiment.objectives.flatMap(({ metric, max }) =>
+    holdsDuringFaults(metric, experiment) ? (max ?? []) : [],
+  );
+  return limits.length === 0 ? undefined : Math.max(...limits) + quietMarginMs;
+}
+
+/** Converts an objective on a count, a value or a duration back to its written form. */
+function writtenObjective({ metric, kind, min, max, ...source }: Objective): WrittenObjective {
   const { promql, log, during } = source as Readonly<Record<string, string | undefined>>;
   const judged =
     promql !== undefined ? { promql, ...(during && { during }) } : log !== undefined ? { log } : { metric };
-  return { ...judged, ...(min === undefined ? {} : { min }), ...(max === undefined ? {} : { max }) };
+  const written = (bound: number) => (kind === "duration" ? `${bound}ms` : bound);
+  return {
+    ...judged,
+    ...(min !== undefined && { min: written(min) }),
+    ...(max !== undefined && { max: written(max) }),
+  };
 }
 
 /** Returns the objectives of the experiment that reproduces a finding: the one that it misses, if the finding has a metric. */

@@ -1,15 +1,16 @@
 import { faultTraits } from "../../schema/faults/faults.ts";
 import type { FaultChoice } from "../../schema/study/fault-choices.ts";
 import { Attempts, type ScheduleStep } from "./attempts.ts";
+import { crashPointChoices, surveyChoices } from "./crash-point-choices.ts";
 import type { SearchHistory } from "./history.ts";
 import type { SearchPlan } from "./plan.ts";
 import { type FaultSchedule, faultTimings, openSpanOf, type TimedFault, toTenths, type Variant } from "./schedule.ts";
-import { drawVariant, pick } from "./variants.ts";
+import { drawVariant, hasUntriedValue, pick } from "./variants.ts";
 
 /** The start time of the first fault, which leaves time to write data that could be lost. */
 export const firstFaultAtMs = 3_000;
-/** The latest start time of a fault. The first run is short, because most bugs need only one or two faults. */
-const lastFaultAtMs = { first: 30_000, usual: 75_000 };
+/** The latest start time of a fault. The first run of a network is short, because most bugs need only one or two faults. */
+const lastFaultAtMs = { first: 30_000, newValue: 55_000, usual: 110_000 };
 /**
  * Returns the fault durations to choose from, the shortest first. Each side of a partition of twins needs time to
  * finalize a block.
@@ -17,15 +18,23 @@ const lastFaultAtMs = { first: 30_000, usual: 75_000 };
 export const faultDurationsMs = ({ separatesTwins }: FaultChoice): number[] =>
   separatesTwins ? [10_000, 15_000, 30_000] : [3_000, 3_000, 5_000, 5_000, 10_000];
 /** The limit for a fault that spans others. Like all durations, it is scaled for a network that restarts slowly. */
-const longestSpanMs = 45_000;
+const longestSpanMs = 60_000;
+/** The time that the rest of a span needs to try every likely fault once. */
+const fullFollowersMs = 30_000;
 /** The time for which a spanning fault outlasts the last fault within it. */
 export const spanMarginMs = 1_000;
 /** The probability that the next fault spans others, after the first run. */
-const spanShare = 0.5;
+const spanShare = 0.8;
 /** The probability that a crash has a downtime. */
 const downtimeShare = 0.3;
 /** After this many faults in close succession, the network gets time to recover. */
-const maxConsecutiveFaults = 8;
+const maxConsecutiveFaults = 16;
+/** Half of the runs crash members at disk operations. They do not alternate, because the runs with actions do. */
+const isCrashPointRun = (index: number): boolean => [1, 3, 4].includes(index % 6);
+/** The duration of the fault that lists a member's disk operations. */
+const surveyMs = 6_000;
+/** The number of members that are tried for a fault, because some may already have another one. */
+const maxOrdinalAttempts = 3;
 /** The largest random factor on the chance of a step, so that different seeds produce different schedules. */
 const jitter = 1.5;
 
@@ -52,7 +61,12 @@ function isFatalPair(one: FaultChoice, other: FaultChoice): boolean {
  */
 export function generateSchedule(plan: SearchPlan, history: SearchHistory, random: () => number): FaultSchedule {
   const { variant, choices, load } = drawVariant(plan, history, random);
-  const faults = new ScheduleBuilder({ ...plan, choices }, variant, history, random).build();
+  const crashPoints =
+    plan.hasCrashPoints && isCrashPointRun(history.runs.length) ? crashPointChoices(choices, history) : [];
+  const isSurveyed = plan.hasCrashPoints && (history.runs.length === 0 || crashPoints.length > 0);
+  const faultsOfRun = crashPoints.length > 0 ? { choices: crashPoints, atOnce: 1 } : { choices };
+  const builder = new ScheduleBuilder({ ...plan, ...faultsOfRun }, variant, history, random);
+  const faults = builder.build(isSurveyed ? surveyChoices(choices) : []);
   const measureMs = measureDurationMs(faults, history, plan.recoverMs, variant.hasActions && plan.actionsEndMs);
   return { ...variant, faults, measureMs, load };
 }
@@ -70,14 +84,22 @@ class ScheduleBuilder {
     this.#variant = variant;
     this.#history = history;
     this.#random = random;
-    this.#attempts = new Attempts(history, variant);
+    this.#attempts = new Attempts(history, variant, plan.choices);
   }
 
-  build(): TimedFault[] {
+  /** @param surveys The faults that list disk operations. The run starts with one of them. */
+  build(surveys: readonly FaultChoice[]): TimedFault[] {
+    const survey = this.#best(
+      surveys.map((choice) => ({ choice, gap: "later" })),
+      (step) => this.#attempts.chanceOf(step, [], undefined),
+      (step) => ({ ...step, atMs: firstFaultAtMs, forMs: surveyMs }),
+    );
+    if (survey !== undefined) this.#add(survey);
     const isFirstRun = this.#history.runs.length === 0;
-    const lastAtMs = isFirstRun ? lastFaultAtMs.first : lastFaultAtMs.usual * this.#history.slowdown;
+    const isShort = isFirstRun || hasUntriedValue(this.#variant, this.#history);
+    const lastAtMs = lastFaultAtMs[isFirstRun ? "first" : isShort ? "newValue" : "usual"] * this.#history.slowdown;
     for (;;) {
-      const wantsSpan = !isFirstRun && this.#plan.atOnce > 1 && this.#random() < spanShare;
+      const wantsSpan = !isShort && this.#plan.atOnce > 1 && this.#random() < spanShare;
       const fault = (wantsSpan ? this.#nextSpan() : undefined) ?? this.#nextFault();
       if (fault === undefined || fault.atMs > lastAtMs) return this.#faults;
       this.#add(fault);
@@ -105,14 +127,16 @@ class ScheduleBuilder {
       .map((choice): ScheduleStep => ({ choice, gap: this.#canFollow({ choice, gap: "back" }) ? "back" : "later" }));
     return this.#best(
       steps,
-      ({ choice }) => this.#attempts.chanceOfSpan(choice),
+      // The number of combinations per second grows with the length of a span.
+      ({ choice }) => this.#attempts.chanceOfSpan(choice) * this.#scaled(choice, longestSpanMs),
       (step) => ({ ...step, atMs: this.#startOf(step), forMs: this.#scaled(step.choice, longestSpanMs), spans: true }),
     );
   }
 
   /** Adds short faults one after another while a spanning fault lasts, and then shortens that fault to fit them. */
   #fill(span: TimedFault): void {
-    const limitMs = span.atMs + (span.forMs ?? 0) - spanMarginMs;
+    const marginMs = this.#plan.quietMs ?? spanMarginMs;
+    const limitMs = span.atMs + (span.forMs ?? 0) - marginMs;
     const choices = this.#plan.choices.filter(
       (choice) => !choice.forgets && !(choice === span.choice && choice.separatesTwins),
     );
@@ -121,7 +145,10 @@ class ScheduleBuilder {
       const gap = this.#faults.at(-1) === span ? "during" : "back";
       const fault = this.#best(
         choices.map((choice): ScheduleStep => ({ choice, gap })).filter(({ choice }) => this.#isSurvivable(choice)),
-        (step) => this.#attempts.chanceOf(step, this.#faults, span),
+        (step) =>
+          this.#attempts.chanceOf(step, this.#faults, span) +
+          this.#attempts.chanceOfFollowers(step.choice, this.#faults, span) *
+            Math.min(1, (limitMs - endMs) / fullFollowersMs),
         (step) => {
           const forMs = this.#scaled(step.choice, Math.min(...faultDurationsMs(step.choice)));
           return { ...step, atMs: this.#soonAfter(endMs), ...(step.choice.lasts && { forMs }) };
@@ -131,8 +158,8 @@ class ScheduleBuilder {
       this.#add(fault);
       endMs = this.#history.endOf(fault);
     }
-    const forMs = Math.max(toTenths(endMs + spanMarginMs - span.atMs), Math.min(...faultDurationsMs(span.choice)));
-    this.#faults[this.#faults.indexOf(span)] = { ...span, forMs: Math.min(forMs, span.forMs ?? forMs) };
+    const forMs = Math.max(toTenths(endMs + marginMs - span.atMs), Math.min(...faultDurationsMs(span.choice)));
+    this.#faults[this.#faults.indexOf(span)] = { ...span, marginMs, forMs: Math.min(forMs, span.forMs ?? forMs) };
   }
 
   /** Returns the most promising step that can be added, as a fault with its times. */
@@ -147,9 +174,20 @@ class ScheduleBuilder {
     for (const { step } of ranked) {
       const fault = schedule(step);
       const lasting = this.#faults.filter((one) => this.#history.endOf(one) > fault.atMs).length;
-      if (lasting < this.#plan.atOnce && this.#plan.allows([...this.#faults, fault], this.#variant)) return fault;
+      if (lasting >= this.#plan.atOnce) continue;
+      const allowed = this.#withOrdinals(fault).find((one) => this.#plan.allows([...this.#faults, one], this.#variant));
+      if (allowed !== undefined) return allowed;
     }
     return undefined;
+  }
+
+  /** Returns the fault on a few different members, if it can target any member. */
+  #withOrdinals(fault: TimedFault): TimedFault[] {
+    const { anyOf: members } = fault.choice;
+    if (members === undefined) return [fault];
+    const first = Math.floor(this.#random() * members);
+    const length = Math.min(members, maxOrdinalAttempts);
+    return Array.from({ length }, (_, index) => ({ ...fault, ordinal: (first + index) % members }));
   }
 
   #add(fault: TimedFault): void {

@@ -1,4 +1,5 @@
 import { faultTraits, memberFaultKinds } from "../../schema/faults/faults.ts";
+import { recoveredAtMs } from "../../schema/faults/overlaps.ts";
 import { type RunFindings, tookEffect } from "../../schema/study/fault-search.ts";
 import { median } from "../metrics/numbers.ts";
 import { type FaultSchedule, scheduleKey, type TimedFault } from "./schedule.ts";
@@ -67,7 +68,11 @@ export class SearchHistory {
   /** Estimates when the network will have recovered from a fault, based on earlier runs. */
   endOf({ choice, atMs, forMs }: TimedFault): number {
     if (choice.lasts) return atMs + (forMs ?? 0);
-    return atMs + (forMs ?? 0) + this.#typicalMs(choice.fault.kind, "back");
+    const restartMs = this.#typicalMs(choice.fault.kind, "back");
+    if (choice.waitMs === undefined) return atMs + (forMs ?? 0) + restartMs;
+    // A crash point is usually reached early, but no other fault may hit its members until the wait is over.
+    const freeMs = choice.stopsAllMembers ? recoveredAtMs({ at: atMs, for: choice.waitMs }) : 0;
+    return Math.max(atMs + choice.waitMs / 2 + restartMs, freeMs);
   }
 
   /** The factor for all durations, which is above 1 if the network's members take long to restart. */
@@ -88,7 +93,7 @@ export class SearchHistory {
       what === "leader" ? leaderMs : backMs && backMs - downMs;
     const times = this.runs.flatMap(({ seen }) =>
       seen.faults.flatMap((fault) => {
-        const ms = fault.kind === kind ? pick(fault) : null;
+        const ms = fault.kind === kind && !fault.crashesAgain ? pick(fault) : null;
         return ms === null || fault.atMs === null ? [] : ms - fault.atMs;
       }),
     );

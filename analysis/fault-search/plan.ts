@@ -19,6 +19,10 @@ export interface SearchPlan {
   readonly choicesWith?: (settings: Settings) => readonly FaultChoice[];
   /** The time by which the experiment's actions are over. Absent if it has none that a search can include. */
   readonly actionsEndMs?: number | undefined;
+  /** True if the search also crashes members at disk operations. */
+  readonly hasCrashPoints?: boolean;
+  /** How long a spanning fault must last without other faults, so that an objective can reveal a halt during it. */
+  readonly quietMs?: number | undefined;
   /** True if each finding is also run against a control, such as a fixed version. */
   readonly hasControl?: boolean;
   /** Returns true if a variant of the experiment is valid, and the faults can be combined in one run of it. */

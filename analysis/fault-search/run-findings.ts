@@ -1,4 +1,5 @@
 import { allCheckers, violationKinds } from "../../schema/checkers/registry.ts";
+import { crashPointsText } from "../../schema/faults/crash-points.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { hasAffectedLinks } from "../../schema/links/link-set.ts";
 import type { PropertyResult, Summary } from "../../schema/results/summary.ts";
@@ -40,12 +41,14 @@ export function runFindingsOf({ summary, completeRun }: Pick<Analysis, "summary"
     ...(notChecked.length > 0 && { notChecked }),
     faults: summary.faults.map((fault) => ({
       kind: fault.kind,
-      whom: faultTargetText(fault),
+      whom: `${faultTargetText(fault)}${crashPointsText(fault)}`,
       ...(fault.members.length > 0 && { pods: fault.members.map(({ pod }) => pod) }),
       atMs: fault.applied ? since(fault.actedAtMs) : null,
       ...(fault.applied && isUnverified(fault, summary, completeRun) && { isUnproved: true }),
       backMs: since(endOfFault(fault)),
       ...(faultTraits[fault.kind].isReplaced && fault.forMs !== undefined && { downMs: fault.forMs }),
+      ...(fault.crashAgain && { crashesAgain: true }),
+      ...(fault.diskActivity && { diskActivity: fault.diskActivity }),
       leaderMs: fault.leaderAfter === fault.leaderBefore ? null : since(fault.leaderAfterAtMs),
     })),
   };

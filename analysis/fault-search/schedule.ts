@@ -19,6 +19,10 @@ export interface TimedFault {
   readonly forMs?: number;
   /** True if the fault stays active while the following faults start and end. */
   readonly spans?: true;
+  /** The time for which a spanning fault outlasts the last fault within it. */
+  readonly marginMs?: number;
+  /** The member for a choice with `anyOf`. A run would select another one as soon as an earlier fault is removed. */
+  readonly ordinal?: number;
   /** The fault's position in its schedule, and the events that replace its times. */
   readonly anchors?: {
     readonly index: number;
@@ -89,10 +93,11 @@ const writtenAnchor = ({ after, event, delayMs }: FaultAnchor) => ({
 
 /** Converts a fault into the form in which it is written in an experiment file. */
 export function writtenFault(
-  { choice, atMs, forMs, anchors }: TimedFault,
+  { choice, atMs, forMs, anchors, ordinal }: TimedFault,
   repeat?: FaultSchedule["repeat"],
 ): WrittenFault {
   const { kind, ...others } = choice.fault;
+  const member = { ordinals: [ordinal] };
   return {
     ...(anchors && { name: nameAt(anchors.index) }),
     at: anchors?.start ? writtenAnchor(anchors.start) : toSecondsString(atMs),
@@ -101,6 +106,7 @@ export function writtenFault(
     ...(repeat && { repeat: { every: toSecondsString(repeat.everyMs), times: repeat.times } }),
     kind,
     ...others,
+    ...(ordinal !== undefined && ("target" in others ? { target: member } : { links: { isolate: member } })),
   };
 }
 
@@ -143,12 +149,13 @@ export const scheduleKey = ({ faults, load, repeat, ...variant }: FaultSchedule)
     networkKey(variant),
   ]);
 
-function describeFault({ choice, atMs, forMs, anchors }: TimedFault): string {
+function describeFault({ choice, atMs, forMs, anchors, ordinal }: TimedFault): string {
+  const name = ordinal === undefined ? choice.name : choice.name.replace(/^\S+ \S+/, `$& ${ordinal}`);
   const describe = ({ after, event, delayMs }: FaultAnchor) =>
     `${toSecondsString(delayMs)} after fault ${after + 1} ${event}`;
   const start = anchors?.start ? describe(anchors.start) : `at ${toSecondsString(atMs)}`;
-  if (anchors?.until) return `${choice.name} ${start} until ${describe(anchors.until)}`;
-  return `${choice.name} ${start}${forMs === undefined ? "" : ` for ${toSecondsString(forMs)}`}`;
+  if (anchors?.until) return `${name} ${start} until ${describe(anchors.until)}`;
+  return `${name} ${start}${forMs === undefined ? "" : ` for ${toSecondsString(forMs)}`}`;
 }
 
 /** Describes a schedule, such as `kill leader at 4s, pause leader at 9.2s for 6s; 3 times`. */

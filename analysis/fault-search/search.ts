@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { generateSchedule } from "./generate-schedule.ts";
-import { isFullyConclusive, type ScheduledRun, SearchHistory, type SearchRun } from "./history.ts";
+import { isFullyConclusive, isSameSchedule, type ScheduledRun, SearchHistory, type SearchRun } from "./history.ts";
 import { ScheduleMinimizer, type SearchFinding, type SearchSteps } from "./minimize.ts";
 import type { SearchPlan } from "./plan.ts";
 import { type FaultSchedule, networkKey } from "./schedule.ts";
@@ -81,7 +81,10 @@ export class FaultSearch {
   *#runControl(finding: SearchFinding): SearchSteps<void> {
     const measureMs = finding.schedule.measureMs + this.#plan.recoverMs;
     const schedule: FaultSchedule = { ...finding.schedule, measureMs, isControl: true };
-    const control = { broke: 0, of: 0, inconclusive: 0 };
+    const same = [...this.findings.values()].find(
+      (other) => other.control && isSameSchedule(other.schedule, finding.schedule),
+    );
+    const control = { broke: 0, of: 0, inconclusive: 0, ...same?.control };
     this.findings.set(finding.what, { ...finding, control });
     if (!this.#plan.allows(schedule.faults, schedule)) return;
     while (control.broke === 0 && Math.max(control.of, control.inconclusive) < controlRuns) {

@@ -31,7 +31,7 @@ export function withFewerMembers(from: FaultSchedule, members: number | undefine
 export function withTightSpans(faults: readonly TimedFault[], history: SearchHistory): TimedFault[] {
   const [first, ...others] = faults;
   if (first === undefined) return [];
-  const { atMs, forMs = 0 } = first;
+  const { atMs, forMs = 0, marginMs = spanMarginMs } = first;
   const inner = others.filter((fault) => fault.atMs < atMs + forMs);
   if (!first.spans) return [first, ...withTightSpans(others, history)];
   let endMs = atMs + history.leaderMs(first.choice.fault);
@@ -42,7 +42,7 @@ export function withTightSpans(faults: readonly TimedFault[], history: SearchHis
   });
   const savedMs = Math.max(
     0,
-    toTenths(forMs - Math.max(endMs + spanMarginMs - atMs, Math.min(...faultDurationsMs(first.choice)))),
+    toTenths(forMs - Math.max(endMs + marginMs - atMs, Math.min(...faultDurationsMs(first.choice)))),
   );
   const later = others.slice(inner.length).map((fault) => ({ ...fault, atMs: fault.atMs - savedMs }));
   return [{ ...first, forMs: forMs - savedMs }, ...moved, ...withTightSpans(later, history)];

@@ -30,7 +30,7 @@ export function drawVariant(plan: SearchPlan, history: SearchHistory, random: ()
     ({ forgets }) => !(hasActions && forgets),
   );
   if (all.length === 0) return { variant: {}, choices: plan.choices, load: 1 };
-  if (settings === undefined) return { variant, choices: all, load: 1 };
+  if (settings === undefined || hasUntriedValue(variant, history)) return { variant, choices: all, load: 1 };
   const kinds = [...new Set(all.map(({ fault }) => fault.kind))].filter(() => random() >= omittedKindShare);
   const choices = all.filter(({ fault }) => kinds.length === 0 || kinds.includes(fault.kind));
   return { variant, choices, load: pick(loadFactors, random) };
@@ -57,3 +57,7 @@ function drawSettings({ vary = {}, allows }: SearchPlan, { runs }: SearchHistory
     .sort((one, other) => noveltyOf(other) - noveltyOf(one))
     .find((settings) => allows([], { settings }));
 }
+
+/** Returns true if a variant has a value that no earlier run had. */
+export const hasUntriedValue = ({ settings = {} }: Variant, { runs }: SearchHistory): boolean =>
+  Object.entries(settings).some(([path, value]) => runs.every(({ schedule }) => schedule.settings?.[path] !== value));

@@ -1,3 +1,4 @@
+import { crashPointsText } from "../../schema/faults/crash-points.ts";
 import { containerDowntimeMs } from "../../schema/faults/evidence.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
@@ -19,7 +20,7 @@ export function describeFaults(summary: Summary): string[] {
 function describeFault(fault: Fault, summary: Summary): string {
   if (!fault.applied) return `there is no evidence that it took effect (${faultText(fault).replace(/:$/, "")})`;
   return [
-    `${describeAction(fault)}${heightText(fault)}${startText(fault, summary)}${sampleText(fault)}`,
+    `${describeAction(fault)}${heightText(fault)}${startText(fault, summary)}${sampleText(fault)}${crashFilesText(fault)}`,
     ...(fault.relayGroups === undefined ? [] : [relayText(fault.relayGroups)]),
     ...(hasNewLeader(fault) ? [`${fault.leaderAfter} became the leader`] : []),
     ...describeEffect(fault),
@@ -69,6 +70,15 @@ function startText({ actedAtMs }: Fault, { started, phases }: Summary): string {
   if (actedAtMs === null || started === null || phases === null) return "";
   const seconds = Math.round((actedAtMs - Date.parse(started) - phases.warmup_ms) / 1000);
   return ` after ${formatMs(seconds * 1000)}`;
+}
+
+/** Describes the crash points with the files at which they were reached. */
+function crashFilesText({ crashPoint, crashAgain, members }: Fault): string {
+  const text = crashPointsText({
+    crashPoint: crashPoint && { ...crashPoint, file: members.find(({ crashPath }) => crashPath)?.crashPath ?? "*" },
+    crashAgain: crashAgain && { ...crashAgain, file: members[0]?.secondCrash?.path ?? "*" },
+  });
+  return text && `,${text}`;
 }
 
 function sampleText(fault: Fault): string {

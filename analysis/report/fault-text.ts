@@ -1,3 +1,4 @@
+import { crashPointsText } from "../../schema/faults/crash-points.ts";
 import { faultTraits, type storedParameters } from "../../schema/faults/faults.ts";
 import { type LinkAspect, type LinkShape, linkAspects } from "../../schema/links/links.ts";
 import type { LinkOutcome, Summary } from "../../schema/results/summary.ts";
@@ -31,7 +32,8 @@ export function faultText(
   if (image !== undefined) return `${kind} to ${image}:`;
   if (replicas !== undefined) return `${kind} to ${plural(replicas, "member")}`;
   if (shape !== undefined && !shape.cut) return `${kind} ${shapeText(shape)}`;
-  const label = faultTraits[kind].label?.(fault, { ms: formatMs, ratio: formatRatio }) ?? kind;
+  const label =
+    faultTraits[kind].label?.(fault, { ms: formatMs, ratio: formatRatio }) ?? `${kind}${crashPointsText(fault)}`;
   return container === undefined ? label : `${label} (container ${container})`;
 }
 

@@ -30,6 +30,12 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
     reorgs: { kind: "count", text: "largest number of times that one member replaced its latest blocks" },
     reorg_depth: { kind: "count", text: "largest number of blocks that a member replaced at once" },
     finality_gap: { kind: "duration", text: "longest time without a new final block at any member", floor: 500 },
+    quorum_gap: {
+      kind: "duration",
+      text: "longest time without a new final block while the same members formed a quorum without faults",
+      floor: 500,
+      holdsDuringFaults: true,
+    },
     block_time: { kind: "duration", text: "mean time between blocks" },
     catch_up_time: {
       kind: "duration",

@@ -2,7 +2,7 @@ import type { BuiltInJudgement } from "../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/cpu-starvation.ts";
 import { formatCount, formatMs, formatTenths } from "../../analysis/report/format.ts";
-import { comparedPods, podsWithChain } from "../../schema/network/groups.ts";
+import { comparedPods, podsWithChain, withoutGroupPods } from "../../schema/network/groups.ts";
 import { isTwin } from "../../schema/network/validators.ts";
 import { splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
@@ -14,6 +14,7 @@ import { judgeCoverage } from "./coverage.ts";
 import { FinalBlocks } from "./final-blocks.ts";
 import { HeightTimeline, PeakHeight } from "./heights.ts";
 import { whyMisconfigured, whyTablesIncomplete } from "./observation-checks.ts";
+import { longestQuorumGapMs } from "./quorum-gap.ts";
 import type { ChainObservations } from "./read-observations.ts";
 import { judgeRecovery } from "./recovery.ts";
 import { chainSection } from "./report-section.ts";
@@ -71,6 +72,9 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
   if (hasTransactions && isSplit && !isReread) skipAfterFork(["inclusion", "uniqueness"], experiment.waive, findings);
   else if (hasTransactions) judgeTransactions(run, lookup, Object.keys(systemOf(experiment.network).times), findings);
   const stall = measureBlockTimes(run, blocks, haltedUntilMs, findings);
+  const weights = systemOf(experiment.network).validators?.weights ?? withoutGroupPods(spec.endpoints).map(() => 1);
+  const quorumGapMs = longestQuorumGapMs(run, weights);
+  if (quorumGapMs !== undefined) findings.metrics.quorum_gap = quorumGapMs;
 
   const violations = findings.violations.map((one) =>
     one.kind === "changed-final-block" ? { ...one, text: [one.text, ...reversals].join("; ") } : one,
@@ -142,6 +146,7 @@ function skipAfterFork(
 function whyNoValue({ terms }: ChainRun, metric: string, isSplit: boolean, { metrics }: ChainFindings): string {
   const { subject, percentile } = splitMetric(metric);
   if (subject === "block_time") return `the measure phase had fewer than two new ${terms.blocks}`;
+  if (subject === "quorum_gap") return "the faults left no quorum in the measure phase";
   if (!(metric in metrics)) return isSplit ? `the ${terms.chain} ${terms.forked}` : "it could not be measured";
   if (percentile !== undefined)
     return `too many ${subject} failed or never became final for ${percentile} to have a value`;

@@ -1,3 +1,4 @@
+import { crashPointWaitMs } from "../../schema/faults/crash-points.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import { sampledKeysPerWorker } from "../../schema/workload/key-sample.ts";
@@ -8,6 +9,12 @@ import type { ChosenKey } from "./sampled-keys.ts";
 const guardBeforeMs = 1_000;
 /** A fault can be injected up to this much later than scheduled, so writes are protected until then. */
 const guardAfterMs = 2_000;
+
+/** A fault with a crash point can act at any time while it waits, so it is guarded like a series of faults. */
+function possibleTimesMs(fault: RunSpec["faults"][number]): number[] {
+  const length = 1 + Math.floor(crashPointWaitMs(fault) / guardAfterMs);
+  return Array.from({ length }, (_, index) => fault.atMs + index * guardAfterMs);
+}
 
 interface KeyVersion {
   readonly number: number;
@@ -33,8 +40,11 @@ export class GuardedKeys {
 
   constructor({ faults, phases, workers, parameters }: Pick<RunSpec, "faults" | "phases" | "workers" | "parameters">) {
     const timed = faults.filter(({ kind, when }) => faultTraits[kind].canLoseData && when === undefined);
-    this.#faultsMs = timed.map(({ atMs }) => phases.warmupMs + atMs).sort((one, other) => one - other);
-    const budget = Math.ceil(sampledKeysPerWorker(workers, parameters) / timed.length);
+    this.#faultsMs = timed
+      .flatMap(possibleTimesMs)
+      .map((atMs) => phases.warmupMs + atMs)
+      .sort((one, other) => one - other);
+    const budget = Math.ceil(sampledKeysPerWorker(workers, parameters) / this.#faultsMs.length);
     this.#budgets = new Map(this.#faultsMs.map((atMs) => [atMs, budget]));
   }
 

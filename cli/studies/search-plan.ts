@@ -1,4 +1,4 @@
-import { baseExperiment } from "../../analysis/fault-search/base-experiment.ts";
+import { baseExperiment, quietMsOf } from "../../analysis/fault-search/base-experiment.ts";
 import type { SearchPlan } from "../../analysis/fault-search/plan.ts";
 import {
   type BaseExperiment,
@@ -8,7 +8,7 @@ import {
 } from "../../analysis/fault-search/schedule.ts";
 import { InputError } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
-import { faultChoices, isValidWithFaults, recoveryWaitMs } from "../../schema/study/fault-choices.ts";
+import { faultChoices, isValidWithFaults, recoveryWaitMs, triesCrashPoints } from "../../schema/study/fault-choices.ts";
 import { defaultRecoverMs } from "../../schema/study/fault-search.ts";
 import type { FaultSearchRange, LoadedStudy } from "../../schema/study/load.ts";
 
@@ -45,6 +45,8 @@ export function searchPlanOf(study: FaultStudy): SearchPlan {
     choices: range.choices,
     fewerMembers: base.smaller?.members,
     actionsEndMs: includesActions ? experiment.workload.phases.measure : undefined,
+    hasCrashPoints: triesCrashPoints(range),
+    quietMs: quietMsOf(experiment),
     hasControl: range.control !== undefined,
     choicesWith: (settings) =>
       faultChoices(experimentOf({ settings }) ?? experiment, "all").filter(({ fault }) =>

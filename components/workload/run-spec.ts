@@ -6,7 +6,7 @@ import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
 import { addedCheckersOf } from "../../schema/checkers/registry.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultNeed } from "../../schema/faults/definition.ts";
-import { faultTraits, kindNeeds, replacesPods, shareMemberCount } from "../../schema/faults/faults.ts";
+import { faultKindsOf, faultTraits, kindNeeds, replacesPods, shareMemberCount } from "../../schema/faults/faults.ts";
 import { linkFaults, shapeOf } from "../../schema/faults/link-faults.ts";
 import { type FaultEvent, isFaultEvent } from "../../schema/faults/sequences.ts";
 import { type AwaitedEvent, faultOccurrences } from "../../schema/faults/timing.ts";
@@ -167,9 +167,6 @@ interface Members {
   readonly endpoints: readonly Endpoint[];
   readonly resizable: Resizable | undefined;
 }
-
-/** Returns the kinds of faults that the deployment must support. */
-const faultKindsOf = ({ faults, prepareFor = [] }: Experiment) => [...faults.map(({ kind }) => kind), ...prepareFor];
 
 /** Returns true if the experiment changes links between members, which requires agents on the nodes. */
 export const changesLinks = (experiment: Experiment): boolean =>

@@ -34,5 +34,5 @@ faults:
   - { at: 1s, for: 20s, kind: kill, target: { ordinals: [1] } }
   - { at: 3s, kind: kill, target: { ordinals: [0] } } # restarts while its only peer is down
 objectives:
-  - { metric: finality_gap, max: 15s } # enough for the restart, but not for waiting until the peer returns
+  - { metric: quorum_gap, max: 10s } # the chain must grow whenever over 2/3 of the weight is up
 observe: { logs: true }

@@ -2,6 +2,7 @@ import { z } from "zod";
 import { hasAffectedLinks } from "../links/link-set.ts";
 import { linkChoiceSchema, linkGroupsSchema, linkSchema, linkShapeSchema } from "../links/links.ts";
 import { ordinalsSchema, topologySelectorSchemas } from "../placement/zones.ts";
+import { diskActivitySchema } from "./crash-points.ts";
 import { faultKinds, storedParameters } from "./faults.ts";
 import { plannedFaultEventSchema } from "./sequences.ts";
 
@@ -45,6 +46,8 @@ export const faultEvidenceSchema = z.strictObject({
   until: plannedFaultEventSchema.optional(),
   endedByEvent: z.literal(true).optional(),
   ...storedParameters,
+  /** The disk operations of one member, for disk faults and crash points. */
+  diskActivity: diskActivitySchema.optional(),
   /** The requested number of members, for membership changes. */
   replicas: z.int().optional(),
   /** The requested image, for upgrades. */
@@ -71,6 +74,13 @@ export const faultEvidenceSchema = z.strictObject({
       uid: z.string(),
       /** True if the member's processes were killed with SIGKILL inside the pod. Absent if the pod was only deleted. */
       crashed: z.boolean().optional(),
+      /** The path of the file, if this member reached the fault's `crashPoint`. */
+      crashPath: z.string().optional(),
+      /** The crash of the first replacement pod at `crashAgain`, or null if that has not happened. */
+      secondCrash: z
+        .strictObject({ uid: z.string(), path: z.string(), atMs: z.number(), crashed: z.boolean() })
+        .nullable()
+        .optional(),
       /** The member's PersistentVolumeClaims before and after a wipe. `newUid` is null if no new claim was observed. */
       claims: z.array(z.strictObject({ name: z.string(), uid: z.string(), newUid: z.string().nullable() })).optional(),
       /**

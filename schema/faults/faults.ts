@@ -3,6 +3,7 @@ import { groupSelectorSchema } from "../network/groups.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
 import { type Validators, validatorTargets } from "../network/validators.ts";
 import { type TopologySelector, topologySelectorSchemas } from "../placement/zones.ts";
+import { crashPointWaitMs, type WithCrashPoints } from "./crash-points.ts";
 import type { FaultDefinition, FaultNeed, FaultTraits, MemberFaultDefinition } from "./definition.ts";
 import { linkFaultSchemas, linkFaults } from "./link-faults.ts";
 import { memberFaults } from "./member-faults.ts";
@@ -111,6 +112,16 @@ export const memberFaultKinds = Object.keys(memberFaults) as [MemberFaultKind, .
 
 export const kindNeeds = (kind: FaultKind, need: FaultNeed): boolean =>
   faultTraits[kind].needs?.includes(need) === true;
+/** Returns the kinds whose needs apply to a fault. Crash points use the same tracer as disk faults. */
+export const requiredKinds = (fault: { readonly kind: FaultKind } & WithCrashPoints): FaultKind[] =>
+  crashPointWaitMs(fault) > 0 ? [fault.kind, "disk"] : [fault.kind];
+export const faultNeeds = (fault: Parameters<typeof requiredKinds>[0], need: FaultNeed): boolean =>
+  requiredKinds(fault).some((kind) => kindNeeds(kind, need));
+/** Returns the kinds of faults that the cluster and the deployment of an experiment must support. */
+export const faultKindsOf = (experiment: {
+  readonly faults: readonly Parameters<typeof requiredKinds>[0][];
+  readonly prepareFor?: readonly FaultKind[] | undefined;
+}): FaultKind[] => [...new Set([...experiment.faults.flatMap(requiredKinds), ...(experiment.prepareFor ?? [])])];
 /** Returns true if a fault replaces the pods of its members. A single container restarts in the same pod. */
 export const replacesPods = (fault: { readonly kind: FaultKind; readonly container?: string | undefined }): boolean =>
   faultTraits[fault.kind].isReplaced === true && fault.container === undefined;

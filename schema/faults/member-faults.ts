@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { collectFindings, orLess, orMore } from "../advice/fixes.ts";
 import { cpuSchema, durationSchema, shareSchema, signedDurationSchema, sizeSchema } from "../units.ts";
+import { crashAgainProblems, crashPointFields, storedCrashPoints } from "./crash-points.ts";
 import { faultDuration, type MemberFaultDefinition } from "./definition.ts";
 import { untilSchema } from "./sequences.ts";
 
@@ -15,10 +16,16 @@ const downtime = {
   until: untilSchema,
 };
 
+const crashOptions = {
+  fields: { ...downtime, ...crashPointFields },
+  stored: storedCrashPoints,
+  problems: crashAgainProblems,
+};
+
 const kill = define({
   description:
     "Kill pods with SIGKILL. Kubernetes starts new pods on the same volumes. The node keeps running and keeps writes that were not synced to disk, so a kill cannot detect a missing fsync.",
-  fields: downtime,
+  ...crashOptions,
   ...restartTraits,
   done: "killed",
   canLoseData: true,
@@ -107,7 +114,7 @@ const wipe = define({
 const power = define({
   description:
     "Simulate a power failure: members lose the writes that they have not synced to disk. Each volume needs a separate file system.",
-  fields: downtime,
+  ...crashOptions,
   ...restartTraits,
   hitsWholePod: "a power failure stops the whole machine",
   done: "powered off",
@@ -207,7 +214,7 @@ const memory = define({
   isReplaced: false,
   canLoseData: true,
   needs: ["agents", "privileged-agents"],
-  search: { rank: 0 },
+  search: { rank: 1 }, // The program sees a kill, but Kubernetes delays repeated restarts of a container.
 });
 
 const start = define({

@@ -1,5 +1,6 @@
 import { collectFindings, orMore, type ValidationFinding } from "../advice/fixes.ts";
 import { formatTopologySelector, isTopologySelector, splitTopologySelector } from "../placement/zones.ts";
+import { crashPointWaitMs, type WithCrashPoints } from "./crash-points.ts";
 import {
   type FaultKind,
   faultTraits,
@@ -10,7 +11,7 @@ import {
 } from "./faults.ts";
 import { faultOccurrences, type Repeat } from "./timing.ts";
 
-interface Fault {
+interface Fault extends WithCrashPoints {
   readonly kind: FaultKind;
   /**
    * The start, relative to the measure phase, and the duration, in milliseconds. Without `for`, members restart
@@ -59,7 +60,7 @@ const verificationMs = 2_000;
 
 /** Returns true if the second fault replaces a member's pod and thereby ends the first fault. */
 const isEndedBy = (first: Fault, second: Fault): boolean =>
-  faultTraits[first.kind].endsWithPod === true && replacesPods(second);
+  faultTraits[first.kind].endsWithPod === true && replacesPods(second) && second.crashPoint === undefined;
 
 /** Returns a problem for each late start that cannot be prepared before the load. */
 export function lateStartProblems(written: readonly (Fault | LinkFault)[], members: number): ValidationFinding[] {
@@ -92,7 +93,7 @@ export function faultOverlapProblems(written: readonly (Fault | LinkFault)[], me
   const faults = written.flatMap((fault, position) => {
     if (!("target" in fault)) return [];
     if (faultTraits[fault.kind].startsLate) return { ...fault, at: -1, for: fault.at + 1, position };
-    return faultOccurrences(fault).map((one) => ({ ...one, position }));
+    return faultOccurrences(fault).map((one) => ({ ...one, for: (one.for ?? 0) + crashPointWaitMs(one), position }));
   });
   /** Returns when `other` stops blocking `fault`. A crash of all members that `other` targets ends it early. */
   const freeAt = (other: Fault, fault: Fault): number => {

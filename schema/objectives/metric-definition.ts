@@ -35,6 +35,8 @@ export interface MetricDefinition extends Omit<SystemMetric, "merge">, Partial<P
   readonly text: string;
   /** A comparison of runs cannot distinguish smaller values from this one. */
   readonly floor?: number;
+  /** Faults do not excuse a missed objective on this duration, so a fault search keeps the objective. */
+  readonly holdsDuringFaults?: true;
   /** The metric includes the warm-up. */
   readonly includesWarmup?: true;
   /** The metric is one of the key figures of a run, under this name. */

@@ -67,11 +67,20 @@ function missingAtStart(
   );
 }
 
+/** Returns true if a fault was injected into the pod with this UID. */
+const wasTarget = (member: FaultEvidence["members"][number], uid: string): boolean =>
+  member.uid === uid || member.secondCrash?.uid === uid;
+
 /** Returns the container exits in a pod that are attributed to a fault. */
 function exitsCausedBy({ kind, container, actedAtMs, members }: FaultEvidence, { uid, ends }: PodRecord) {
   const { changes, erases } = faultTraits[kind];
   if (changes === "version") return []; // An upgrade does not excuse a crash of the new version.
-  const hit = members.filter((member) => member.uid === uid || member.replacementUid === uid);
+  // A program may exit while it restarts, for example until its name resolves. But if it exits repeatedly and never
+  // becomes ready, it has not survived the fault.
+  const isRepeated = new Set(ends.map((end) => end.container)).size < ends.length;
+  const hit = members.filter(
+    (member) => wasTarget(member, uid) || (member.replacementUid === uid && (member.readyAtMs !== null || !isRepeated)),
+  );
   const during = ends.filter(({ atMs }) =>
     hit.some(({ readyAtMs }) => isBetween(atMs, actedAtMs, readyAtMs === null ? null : readyAtMs + faultExitGraceMs)),
   );
@@ -106,7 +115,7 @@ function podDeletionChanges(
     const { changes } = faultTraits[kind];
     const isHit = (member: FaultEvidence["members"][number]): boolean =>
       replacesPods(fault)
-        ? member.uid === uid
+        ? wasTarget(member, uid)
         : changes === "membership" && member.pod === pod && member.ordinal >= replicas && seenAtMs <= (actedAtMs ?? 0);
     return isBetween(atMs, actedAtMs, null) && members.some(isHit);
   });

@@ -2,7 +2,8 @@ import { yamlText } from "../advice/format-fix.ts";
 import { experimentRulesOf } from "../checkers/experiment-rules.ts";
 import { InputError } from "../errors.ts";
 import { type Experiment, schemaFor } from "../experiment.ts";
-import { crossFieldProblems } from "../experiment-problems.ts";
+import { crossFieldProblems, supportsFault } from "../experiment-problems.ts";
+import { crashPointFields } from "../faults/crash-points.ts";
 import { faultTraits, type WrittenFaultKind } from "../faults/faults.ts";
 import { linkFaultKinds } from "../faults/link-faults.ts";
 import { withDeadline } from "../faults/timing.ts";
@@ -27,6 +28,10 @@ export interface FaultChoice {
   /** True if no member runs during the fault, so that no other fault can be nested in it. */
   readonly stopsAllMembers?: boolean;
   readonly separatesTwins?: boolean;
+  /** The longest wait for the fault's crash point. */
+  readonly waitMs?: number;
+  /** The number of members, if the fault targets any one of them. The search then selects one by its ordinal. */
+  readonly anyOf?: number;
   /** The targeted members lose their data and must recover it from the other members. */
   readonly forgets: boolean;
   /** Each rank halves the estimated chance that the fault exposes a bug. Crashes and partitions of a leader have rank 0. */
@@ -66,7 +71,11 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
     links: [...linkTargets(experiment, system), ...groups.map(groupLinkTarget)],
     late: [lateStartTarget(experiment, system), ...groups.map(lateGroupTarget)],
   };
-  const isKept = keepsData(experiment, system);
+  const members = system.members(experiment.network);
+  const soleRole = system.roles.find((role) => system.holders(experiment.network)[role] === members);
+  const isKept = system.faults.some(
+    (kind) => faultTraits[kind].erases === "volumes" && supportsFault(experiment.network, kind),
+  );
   const defaultKinds = [...system.faults, ...linkFaultKinds].filter(
     (kind) =>
       kinds === "all" || !faultTraits[kind].search.isOptIn || (faultTraits[kind].startsLate && system.hasBlocks),
@@ -89,6 +98,7 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
             lasts,
             ...(!lasts && "for" in fields && (system.hasBlocks || (isKept && !forgets(place))) && { mayLast: true }),
             ...(isAway && place.isAllMembers && { stopsAllMembers: true }),
+            ...(place.name === soleRole && members > 1 && { anyOf: members }),
             ...(place.separatesTwins && { separatesTwins: true }),
             rank: (canLoseData && isReplaced ? (place.crashRank ?? place.rank) : place.rank) + 2 * search.rank,
           };
@@ -122,10 +132,6 @@ export function isValidWithFaults(
   return crossFieldProblems(changed as Experiment).every(({ path }) => !/^(faults|actions)/.test(path));
 }
 
-/** Returns true if members keep their data on volumes, which is the case if a fault can erase the volumes. */
-const keepsData = ({ network }: Experiment, { faults, faultProblems }: AnySystem): boolean =>
-  faults.some((kind) => faultTraits[kind].erases === "volumes" && !faultProblems?.(network, [{ kind }]).length);
-
 /** Returns the schema fields of a fault kind. */
 function fieldsOf(nodes: readonly JsonSchema[], kind: WrittenFaultKind) {
   const node = nodes.find(
@@ -140,7 +146,7 @@ const sharedFields = ["kind", "name", "at", "for", "until", "repeat", "target", 
 /** Lists the values to try for the kind-specific fields of a fault: each example of one field at a time. */
 function parameterVariants(fields: Readonly<Record<string, JsonSchema>>) {
   const own = Object.entries(fields).filter(
-    ([name, field]) => !sharedFields.includes(name) && field.default === undefined,
+    ([name, field]) => !sharedFields.includes(name) && !(name in crashPointFields) && field.default === undefined,
   );
   const found = own.flatMap(([field, { examples, const: only }]) =>
     [Array.isArray(examples) ? examples : (only ?? [])].flat().map((value: unknown) => ({
@@ -261,3 +267,9 @@ export function recoveryWaitMs(experiment: Experiment): number | undefined {
     .find(({ stall }) => stall)
     ?.stall?.waitMs(experiment, system);
 }
+
+/** Returns true if a search also crashes members at disk operations. */
+export const triesCrashPoints = (search: {
+  readonly choices: readonly FaultChoice[];
+  readonly crashPoints?: boolean | undefined;
+}): boolean => search.crashPoints ?? search.choices.some(({ fault }) => fault.kind === "disk");

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { diskActivitySchema } from "../faults/crash-points.ts";
 import { memberFaultKinds } from "../faults/faults.ts";
 import { linkFaultKinds } from "../faults/link-faults.ts";
 import { durationSchema } from "../units.ts";
@@ -15,6 +16,10 @@ export const faultSearchSchema = z.strictObject({
         "Fault kinds to try. Default: the kinds that the network and the cluster support, except those that need special volumes or damage data. `all` includes these.",
       examples: [["kill", "pause", "partition"]],
     }),
+  crashPoints: z.boolean().optional().meta({
+    description:
+      "Also try `kill` and `power` at disk operations. Default: true if the search tries `disk`, which has the same requirements.",
+  }),
   atOnce: z.int().min(1).max(4).default(2).meta({ description: "Maximum number of concurrent faults." }),
   for: durationSchema({ min: "1m", max: "168h" })
     .prefault("20m")
@@ -67,6 +72,9 @@ const executedFaultSchema = z.strictObject({
   downMs: z.number().optional(),
   /** The time when a new leader was observed. */
   leaderMs: z.number().nullable(),
+  /** True if the members crashed a second time before `backMs`. */
+  crashesAgain: z.literal(true).optional(),
+  diskActivity: diskActivitySchema.optional(),
 });
 
 /** The findings of one run, as the fault search uses them. */

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isScalar } from "yaml";
 import { type Path, parseOptions, zodErrorToProblems } from "../advice/zod-issues.ts";
 import { fileInputError, InputError, type Problem } from "../errors.ts";
+import { supportsFault } from "../experiment-problems.ts";
 import type { WrittenFaultKind } from "../faults/faults.ts";
 import { exactDigitsIfRounded, rawNumber } from "../files/exact-numbers.ts";
 import { parseYaml } from "../files/parse-yaml.ts";
@@ -137,13 +138,16 @@ export function withoutFaults(study: LoadedStudy, omitted: readonly WrittenFault
  * The version of the fault search algorithm. A search resumes by replaying its choices, so a search started by another
  * version restarts from scratch.
  */
-const searchVersion = 4;
+const searchVersion = 5;
 
 function faultsToTry(
   { with: kinds, control: _, ...range }: FaultSearchSettings,
   base: LoadedExperiment,
   document: YamlDocument,
 ): FaultSearchRange {
+  if (range.crashPoints && !supportsFault(base.experiment.network, "disk")) {
+    throw studyError(document, ["break", "crashPoints"], "the members have no volume.", "Remove crashPoints.");
+  }
   try {
     const recover = range.recover ?? base.experiment.recover ?? recoveryWaitMs(base.experiment) ?? defaultRecoverMs;
     return { ...range, recover, choices: faultChoices(base.experiment, kinds), hasDefaultKinds: kinds === undefined };

@@ -2,7 +2,7 @@ import type { V1Node } from "@kubernetes/client-node";
 import { formatNameList } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import type { FaultNeed } from "../../schema/faults/definition.ts";
-import { type FaultKind, kindNeeds } from "../../schema/faults/faults.ts";
+import { type FaultKind, faultKindsOf, kindNeeds } from "../../schema/faults/faults.ts";
 import { readsZoneLabels, tolerationsOf, topologySelectorsOf } from "../../schema/placement/declared-zones.ts";
 import { splitTopologySelector, zoneLabel } from "../../schema/placement/zones.ts";
 import { type Check, check } from "../../toolchain/doctor.ts";
@@ -20,7 +20,7 @@ export interface NodeFacts {
 /** Checks that the cluster's version and nodes support the experiment's faults. Checks that do not apply are left out. */
 export function nodeChecks(experiment: Experiment, { version, nodes }: NodeFacts): Check[] {
   const schedulable = usableNodes(nodes, tolerationsOf(experiment));
-  const kinds = [...new Set([...experiment.faults.map(({ kind }) => kind), ...(experiment.prepareFor ?? [])])];
+  const kinds = faultKindsOf(experiment);
   return [...faultChecks(kinds, { version, nodes: schedulable }), ...faultLocationChecks(experiment, nodes)];
 }
 
@@ -39,7 +39,7 @@ export function faultChecks(kinds: readonly FaultKind[], { version, nodes }: Nod
     ...versions,
     ...(needing("pod-resize").length > 0 ? [runtimeCheck(nodes, needing("pod-resize"))] : []),
     ...(needing("x86-64").length > 0
-      ? [amd64Check(nodes, "clocks and disks", "Remove the clock and disk faults")]
+      ? [amd64Check(nodes, "clocks and disks", "Remove the clock and disk faults and the crash points")]
       : []),
   ];
 }

@@ -1,30 +1,12 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { endOfFault } from "../../schema/run/spec.ts";
 import { cluster } from "../support/cluster.ts";
-import { runExperiment } from "../support/run-experiment.ts";
+import { runWithFaults } from "../support/run-with-faults.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
 /** Runs an example with other faults, expects a pass, and returns the evidence of the faults. */
 async function faultsIn(example: string, faults: readonly object[]) {
-  const results = await mkdtemp(join(tmpdir(), "orrery-sequences-"));
-  onTestFinished(() => rm(results, { recursive: true, force: true }));
-  const settings = [
-    `name=sequences-${process.pid}`,
-    `faults=${JSON.stringify(faults)}`,
-    "workload.phases.measure=55s",
-    "objectives=[{metric: success_ratio, min: 0.1}]",
-  ];
-  const args = [
-    `examples/${example}.yaml`,
-    "--results",
-    results,
-    "--destroy",
-    ...settings.flatMap((one) => ["--set", one]),
-  ];
-  const run = await runExperiment(args, { ...cluster.environment(), ORRERY_OFFLINE: "1" });
+  const run = await runWithFaults(`examples/${example}.yaml`, "55s", faults);
   expectVerdict(run, "pass");
   return run.summary.faults.map((fault) => ({ ...fault, endMs: endOfFault(fault) ?? Number.NaN }));
 }

@@ -2,7 +2,7 @@ import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { agentName, namespaceOf } from "../../../components/names.ts";
 import { changesLinks, faultsNeed } from "../../../components/workload/run-spec.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
-import { kindNeeds, type WrittenFaultKind } from "../../../schema/faults/faults.ts";
+import { faultKindsOf, kindNeeds, type WrittenFaultKind } from "../../../schema/faults/faults.ts";
 import { linkFaults } from "../../../schema/faults/link-faults.ts";
 import { tolerationsOf } from "../../../schema/placement/declared-zones.ts";
 import { findImages } from "../../../targets/images.ts";
@@ -37,9 +37,9 @@ export async function earlyFaultChecks(
   }
   const checks: Check[] = [];
   if (faultsNeed(experiment, "x86-64")) {
-    const kinds = [...experiment.faults.map(({ kind }) => kind), ...(experiment.prepareFor ?? [])];
+    const kinds = faultKindsOf(experiment);
     const facts = await fetchNodeFacts(running, experiment);
-    if (facts.nodes.length > 0) checks.push(...faultChecks([...new Set(kinds)], facts)); // Nodes may still be starting.
+    if (facts.nodes.length > 0) checks.push(...faultChecks(kinds, facts)); // Nodes may still be starting.
   }
   if (needsFileSystems && (await targetProgram(name)).hasFolderVolumes) {
     const { storageClass } = await targetTraits(name, settings.options);

@@ -2,9 +2,10 @@ import type { SearchRun } from "../../../analysis/fault-search/history.ts";
 import type { FaultAnchor, FaultSchedule, TimedFault, Variant } from "../../../analysis/fault-search/schedule.ts";
 import type { RunFindings } from "../../../schema/study/fault-search.ts";
 import { uniformRandom } from "../random.ts";
+import { type Trace, traceDisk } from "./simulated-disk.ts";
 
 /** A fault of a simulated run, as it happened; ms after the measure phase began. */
-export interface Happened {
+export interface Happened extends Trace {
   readonly name: string;
   readonly kind: string;
   readonly atMs: number;
@@ -47,7 +48,7 @@ export class SimulatedFaults {
     followAnchors(faults, happened);
     const conclusive = !this.#isBusy(this.runs);
     this.runs += 1;
-    const inOrder = happened.toSorted((a, b) => a.atMs - b.atMs);
+    const inOrder = happened.filter(({ window }) => window !== null).sort((a, b) => a.atMs - b.atMs);
     const broken = Object.entries(this.#weaknesses).flatMap(([what, weakness]) => {
       const atMs = conclusive ? weakness(inOrder, this.#random, variant) : undefined;
       return atMs === undefined ? [] : { what, atMs, text: `${what} at ${atMs}` };
@@ -55,7 +56,11 @@ export class SimulatedFaults {
     const seen: RunFindings = {
       conclusive,
       broken,
-      faults: happened.map(({ name, kind, ...times }) => ({ kind, whom: name, ...times })),
+      faults: happened.map(({ name, window, ...fault }) => ({
+        ...fault,
+        whom: name,
+        ...(window === null && { atMs: null }),
+      })),
     };
     const settings = JSON.stringify(variant.settings);
     const deployMs = this.#isDamaged || settings !== this.#settings ? this.redeployMs : 0;
@@ -65,8 +70,10 @@ export class SimulatedFaults {
   }
 
   #happen({ choice, atMs, forMs }: TimedFault, laterMs: number): Happened {
-    const actedMs = atMs + laterMs + 100 * this.#random();
+    const trace = traceDisk(choice.fault, forMs ?? 0, this.#random);
+    const actedMs = atMs + laterMs + 100 * this.#random() + (trace.window ? (trace.diskActivity?.tracedMs ?? 0) : 0);
     return {
+      ...trace,
       name: choice.name,
       kind: choice.fault.kind,
       atMs: actedMs,

@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
+import { diskActivitySchema } from "../../../schema/faults/crash-points.ts";
 import { addObservation, type FaultHandler } from "./context.ts";
 import { holdAgentFault } from "./timed-agent-fault.ts";
 
 const pollMs = 200;
 
-/** The agent's report: the number of the member's disk calls that the fault affected. */
-const diskEffectsSchema = z.object({ calls: z.int() });
+/** The agent's report: the number of the member's disk calls that the fault affected, and all its operations. */
+const diskEffectsSchema = z.object({ calls: z.int(), operations: diskActivitySchema.shape.operations.default([]) });
 
 /**
  * Makes the disks of members fail, fill up or hang temporarily. The fault is verified by the number of affected disk
@@ -18,7 +19,9 @@ export const diskFault: FaultHandler = {
       fault: { disk: evidence.disk ?? {} },
       during: async (member, seen, endsAtMs, cut) => {
         for (;;) {
-          const { calls } = await seen(diskEffectsSchema);
+          const { calls, operations } = await seen(diskEffectsSchema);
+          const tracedMs = Math.round(context.now() - (evidence.actedAtMs ?? 0));
+          evidence.diskActivity = { tracedMs, isRecovery: false, operations };
           member.calls = calls;
           if (calls > 0 && member.goneAtMs === null) {
             member.goneAtMs = context.now();

@@ -12,8 +12,9 @@ import {
   type MutableEvidence,
   readTargetPod,
 } from "./context.ts";
+import { crashAtPoint } from "./crash-point.ts";
 import { RoleWatch, roleSweepMs } from "./role-watch.ts";
-import { selectTargets } from "./select-targets.ts";
+import { selectTargets, type TargetMember } from "./select-targets.ts";
 
 /** How long before the injection role polling starts, so that the roles are known in time. */
 const roleWatchLeadMs = 1_000;
@@ -121,37 +122,49 @@ async function injectFault(
     evidence.reason = victims;
     return;
   }
-  const { namespace } = context.spec.pods;
-  const pods: Pod[] = [];
-  const found = await Promise.all(victims.map(({ endpoint }) => readTargetPod(context, evidence, endpoint.pod)));
-  for (const [index, { endpoint, role }] of victims.entries()) {
-    const pod = found[index];
-    if (pod === undefined) {
-      evidence.reason = `there is no pod ${endpoint.pod} in ${namespace}`;
-      return;
-    }
-    if (pod.selected?.isRunning === false) {
-      evidence.reason = `container ${pod.selected.name} of ${pod.name} was not running`;
-      return;
-    }
-    pods.push(pod);
-    evidence.members.push({
-      pod: pod.name,
-      ordinal: endpoint.ordinal,
-      role,
-      uid: pod.uid,
-      goneAtMs: null,
-      replacementUid: null,
-      readyAtMs: null,
-    });
+  try {
+    const pods = await Promise.all(victims.map((victim) => runningPodOf(victim, context, evidence)));
+    const act = async (crashPaths: readonly (string | null)[] = []): Promise<void> => {
+      evidence.members.push(
+        ...victims.map((victim, index) => memberEvidence(victim, pods[index] as Pod, crashPaths[index])),
+      );
+      watch.focus(victims.map(({ endpoint }) => endpoint));
+      evidence.leaderBefore = watch.leader() ?? null;
+      evidence.actedAtMs = context.now();
+      if (fault.crashPoint !== undefined) evidence.plannedAtMs = evidence.actedAtMs;
+      await context.save(evidence); // Save first, so that a conductor that restarts now does not inject the fault twice.
+      evidence.reason = handler.unverifiedReason;
+      await handler.act(context, evidence, pods, watch);
+    };
+    if (fault.crashPoint === undefined) await act();
+    else await crashAtPoint(context, evidence, { point: fault.crashPoint, pods, isRecovery: false }, act);
+  } finally {
+    if (evidence.actedAtMs === null) for (const { endpoint } of victims) context.hit.delete(endpoint.pod);
   }
-  watch.focus(victims.map(({ endpoint }) => endpoint));
-  evidence.leaderBefore = watch.leader() ?? null;
-  evidence.actedAtMs = context.now();
-  await context.save(evidence); // Save first, so that a conductor that restarts now does not inject the fault twice.
-  evidence.reason = handler.unverifiedReason;
-  await handler.act(context, evidence, pods, watch);
 }
+
+async function runningPodOf(
+  { endpoint }: TargetMember,
+  context: FaultContext,
+  evidence: MutableEvidence,
+): Promise<Pod> {
+  const pod = await readTargetPod(context, evidence, endpoint.pod);
+  if (pod === undefined) throw new Error(`there is no pod ${endpoint.pod} in ${context.spec.pods.namespace}`);
+  if (pod.selected?.isRunning === false)
+    throw new Error(`container ${pod.selected.name} of ${pod.name} was not running`);
+  return pod;
+}
+
+const memberEvidence = ({ endpoint, role }: TargetMember, pod: Pod, crashPath: string | null | undefined) => ({
+  pod: pod.name,
+  ordinal: endpoint.ordinal,
+  role,
+  uid: pod.uid,
+  ...(crashPath != null && { crashPath }),
+  goneAtMs: null,
+  replacementUid: null,
+  readyAtMs: null,
+});
 
 async function waitUntil(atMs: number, { now, over }: FaultContext): Promise<void> {
   const leftMs = atMs - now();

@@ -3,6 +3,7 @@ import { messageOf } from "../../../schema/errors.ts";
 import { faultTraits } from "../../../schema/faults/faults.ts";
 import { narrowToContainer, type Pod } from "../pod.ts";
 import { addObservation, type FaultContext, type FaultHandler, type MutableEvidence, recordLeader } from "./context.ts";
+import { crashReplacement } from "./crash-again.ts";
 import type { RoleWatch } from "./role-watch.ts";
 import { crashCommand, formatExecResult } from "./signal-scripts.ts";
 
@@ -33,7 +34,12 @@ export const killFault: FaultHandler = {
     ),
   ),
   follow: createRecoveryFollower(recordReplacement),
-  hit: ({ goneAtMs, replacementUid, crashed }) => goneAtMs !== null && replacementUid !== null && crashed !== false,
+  hit: ({ goneAtMs, replacementUid, crashed, secondCrash }) =>
+    goneAtMs !== null &&
+    replacementUid !== null &&
+    crashed !== false &&
+    secondCrash !== null &&
+    secondCrash?.crashed !== false,
   unverifiedReason: "the pods were not seen gone and replaced",
 };
 
@@ -50,10 +56,28 @@ type CrashMethod = (context: FaultContext, member: Member, pod: Pod, onStopped: 
 /** Returns an `act` function that crashes members with the given method and deletes their pods. */
 export function createKillAction(crashBy: CrashMethod): FaultHandler["act"] {
   return async (context, evidence, pods, watch) => {
+    const { crashAgain: point } = evidence;
+    const crash = (member: Member, pod: Pod) => crashAndDelete(context, evidence, member, pod, crashBy);
+    // The members that have not recovered even if their pod is ready, because they are still to crash again.
+    const pending = new Set<Member>();
+    const crashAgain = async (member: Member): Promise<void> => {
+      if (point === undefined) return;
+      member.secondCrash = null;
+      pending.add(member);
+      await crashReplacement(context, evidence, { member, point }, crash).catch((error: unknown) => {
+        evidence.reason = `${member.pod} could not be crashed again: ${messageOf(error)}`;
+      });
+      pending.delete(member);
+    };
     await Promise.all([
-      ...pods.map((pod) => crashAndDelete(context, evidence, pod, crashBy)),
+      ...pods.flatMap((pod) => {
+        const member = evidence.members.find(({ uid }) => uid === pod.uid);
+        return member === undefined ? [] : [crash(member, pod), crashAgain(member)];
+      }),
       // The other members elect a leader while the kubelet is still terminating the pod.
-      killFault.follow(context, evidence, watch),
+      followRecovery(context, evidence, watch, (member, pod, nowMs) =>
+        recordReplacement(member, pod && { ...pod, ready: pod.ready && !pending.has(member) }, nowMs),
+      ),
     ]);
   };
 }
@@ -80,12 +104,11 @@ async function deletePod(context: FaultContext, evidence: MutableEvidence, pod: 
 async function crashAndDelete(
   context: FaultContext,
   evidence: MutableEvidence,
+  member: Member,
   pod: Pod,
   crashBy: CrashMethod,
 ): Promise<void> {
   const { namespace } = context.spec.pods;
-  const member = evidence.members.find(({ uid }) => uid === pod.uid);
-  if (member === undefined) return;
   const ended = context.kubernetes.lastState(namespace, pod, context.over).catch((error: unknown) => {
     addObservation(evidence, context, `the end of ${pod.name} could not be watched: ${messageOf(error)}`);
     return undefined;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { linkAgentToken } from "../../../schema/derived-keys.ts";
 import { formatNameList, messageOf } from "../../../schema/errors.ts";
-import { kindNeeds } from "../../../schema/faults/faults.ts";
+import { faultNeeds } from "../../../schema/faults/faults.ts";
 import type { RunSpec } from "../../../schema/run/spec.ts";
 import type { RunDependencies } from "../scheduled-faults.ts";
 import { AgentDirectory } from "./agent-directory.ts";
@@ -74,6 +74,6 @@ const mayNeedAgent = (ordinal: number, { faults }: RunSpec): boolean =>
   faults.some(
     (fault) =>
       "target" in fault &&
-      kindNeeds(fault.kind, "agents") &&
+      faultNeeds(fault, "agents") &&
       (!("ordinals" in fault.target) || fault.target.ordinals.includes(ordinal)),
   );

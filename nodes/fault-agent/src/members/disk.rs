@@ -4,6 +4,9 @@
 //! the kernel's place, or held. When this program ends, the kernel lets all of them go on.
 
 mod call;
+mod crash_point;
+mod operations;
+mod startup;
 mod tracer;
 
 use std::sync::Arc;
@@ -12,10 +15,11 @@ use std::thread::{self, JoinHandle};
 use std::time::Duration;
 
 use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::{Hit, processes::Member};
 use crate::pulse::Pulses;
+use crash_point::CrashPoint;
 use tracer::{Shared, Tracer};
 
 /// Longest time in which the threads of a member are found.
@@ -32,14 +36,19 @@ pub enum Trouble {
     Late(f64),
 }
 
-#[derive(Clone, Copy, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Wanted {
     /// Of syncs and of writes; numbers are milliseconds that they take longer.
     sync: Option<Trouble>,
     writes: Option<Trouble>,
     #[serde(default)]
     hangs: bool,
+    /// From this operation on, all disk operations block, so that the files do not change until the member crashes.
+    crash_point: Option<CrashPoint>,
+    /// The containers of a new pod, to trace from their start. Its other containers are not traced.
+    #[serde(default)]
+    starting: Vec<String>,
 }
 
 pub fn hit(member: Member, wanted: Wanted, pulses: &Pulses) -> Result<Box<dyn Hit>, String> {
@@ -78,7 +87,7 @@ impl Hit for DiskFault {
         if self.thread.as_ref().is_some_and(JoinHandle::is_finished) {
             self.end()?;
         }
-        Ok(json!({ "calls": self.shared.calls() }))
+        Ok(self.shared.report())
     }
 
     fn release(mut self: Box<Self>) -> Result<Value, String> {

@@ -29,6 +29,9 @@ pub struct Wanted {
     uid: String,
     /// The name of the only container to hit. Without it, the fault hits all containers of the member.
     container: Option<String>,
+    /// True if the pod has no processes yet.
+    #[serde(default, rename = "isStarting")]
+    is_starting: bool,
     fault: Fault,
 }
 
@@ -71,7 +74,15 @@ pub fn finish(processes: &Path) {
 
 /// Gives a member the fault.
 pub fn hit(processes: &Path, wanted: Wanted, pulses: &Pulses) -> Result<Box<dyn Hit>, String> {
-    let member = Member::find(processes, wanted.uid, wanted.container)?;
+    let member = if wanted.is_starting {
+        Member {
+            processes: processes.to_owned(),
+            uid: wanted.uid,
+            container: wanted.container,
+        }
+    } else {
+        Member::find(processes, wanted.uid, wanted.container)?
+    };
     match wanted.fault {
         Fault::Clock(settings) => clock::hit(member, settings, pulses),
         Fault::Disk(settings) => disk::hit(member, settings, pulses),

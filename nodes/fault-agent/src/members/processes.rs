@@ -34,10 +34,15 @@ impl Member {
 
     /// Its processes as they are now, those for faults left out.
     pub fn pids(&self) -> Result<Vec<i32>, String> {
+        Ok(self.node_pids()?.into_iter().filter(|pid| self.has(*pid)).collect())
+    }
+
+    /// Lists all processes of the node.
+    pub fn node_pids(&self) -> Result<Vec<i32>, String> {
         let entries = fs::read_dir(&self.processes)
             .map_err(|error| format!("cannot look for processes in {}: {error}", self.processes.display()))?;
         let pids = entries.filter_map(|entry| entry.ok()?.file_name().to_str()?.parse().ok());
-        Ok(pids.filter(|pid| self.has(*pid)).collect())
+        Ok(pids.collect())
     }
 
     /// The file of one of its processes in the kernel's folder.
@@ -50,7 +55,7 @@ impl Member {
         self.read(pid, "comm").trim_end().to_owned()
     }
 
-    fn has(&self, pid: i32) -> bool {
+    pub fn has(&self, pid: i32) -> bool {
         // The systemd driver writes UIDs with underscores.
         self.read(pid, "cgroup").replace('_', "-").contains(&self.uid)
             && !HELPERS.contains(&self.name(pid).as_str())
@@ -59,7 +64,7 @@ impl Member {
 
     /// The kubelet mounts each container's termination log from a folder that has the container's name. Unlike the
     /// container's ID, this path stays the same across restarts.
-    fn is_in(&self, pid: i32, container: &str) -> bool {
+    pub fn is_in(&self, pid: i32, container: &str) -> bool {
         let folder = format!("/{}/containers/{container}/", self.uid);
         self.read(pid, "mountinfo").contains(&folder)
     }

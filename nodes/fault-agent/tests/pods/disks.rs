@@ -33,7 +33,7 @@ fn on_mount(network: &Network, folder: &str) -> Program {
 }
 
 /// Number of the mount that a program's file is on.
-fn mount_of(program: &Program, file: i32) -> String {
+pub fn mount_of(program: &Program, file: i32) -> String {
     let facts = fs::read_to_string(format!("/proc/{}/fdinfo/{file}", program.id())).unwrap();
     facts
         .lines()

@@ -2,6 +2,7 @@
 
 mod agent;
 mod clocks;
+mod crash_points;
 mod disks;
 mod endings;
 mod faults;

@@ -3,12 +3,17 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::mem::{size_of, zeroed};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use super::call::{Call, Files};
+use serde_json::{Value, json};
+
+use super::call::{Call, Files, trouble};
+use super::crash_point::{CrashPoint, When};
+use super::operations::OperationCounts;
+use super::startup::{POLL_INTERVAL, Startup};
 use super::{Trouble, Wanted};
 use crate::members::processes::Member;
 use crate::members::threads::{Registers, is_standing, list, registers, request, seize, set_registers, wait};
@@ -26,12 +31,16 @@ const OPTIONS: i32 =
 pub struct Shared {
     calls: AtomicU64,
     ending: AtomicBool,
+    operations: Mutex<OperationCounts>,
+    /// The path of the file at which the member has reached its crash point.
+    reached: OnceLock<String>,
 }
 
 impl Shared {
-    /// Number of calls that were hit.
-    pub fn calls(&self) -> u64 {
-        self.calls.load(SeqCst)
+    /// Reports the number of calls that were hit, all operations, and the crash point.
+    pub fn report(&self) -> Value {
+        let operations = self.operations.lock().expect("a panic aborts").to_json();
+        json!({ "calls": self.calls.load(SeqCst), "operations": operations, "reached": self.reached.get() })
     }
 
     pub fn end(&self) {
@@ -53,6 +62,8 @@ pub struct Tracer {
     held: BTreeMap<i32, Option<Instant>>,
     /// Errors that threads get from the calls they are in, which are not made.
     errors: BTreeMap<i32, i32>,
+    /// The thread that reaches the crash point when its call returns, and the path of the file.
+    last_call: Option<(i32, String)>,
 }
 
 impl Tracer {
@@ -66,27 +77,32 @@ impl Tracer {
             files,
             held,
             errors,
+            last_call: None,
         }
     }
 
     /// Traces until it is told to end. The kernel lets go of all threads then: what they were held in goes on.
     pub fn trace(mut self, pulse: &Pulse, begun: impl FnOnce()) -> Result<(), String> {
         let alarm = sys::Alarm::new().map_err(|error| format!("there is no timer: {error}"))?;
+        let mut startup = Startup::new(&self.member, &self.wanted.starting)?;
         self.look()?;
         begun();
         let mut looked = Instant::now();
         while !self.is_ending() || !self.errors.is_empty() {
             pulse.beat();
-            if looked.elapsed() > LOOKING {
+            self.attach(startup.poll(&self.member)?)?;
+            let tick = if startup.is_pending() { POLL_INTERVAL } else { TICK };
+            // A container that restarts after its crash must not be blocked.
+            if looked.elapsed() > LOOKING && !self.wanted.crash_point.as_ref().is_some_and(CrashPoint::has_begun) {
                 self.look()?;
                 looked = Instant::now();
             }
             alarm
-                .ring_in(self.let_go())
+                .ring_in(self.let_go().min(tick))
                 .map_err(|error| format!("the timer fails: {error}"))?;
             match wait(-1, 0) {
                 Ok(Some((thread, status))) => self.take(thread, status),
-                Err(error) if error.raw_os_error() == Some(libc::ECHILD) => thread::sleep(TICK), // none is left
+                Err(error) if error.raw_os_error() == Some(libc::ECHILD) => thread::sleep(tick), // none is left
                 _ => (),                                                                         // the timer
             }
         }
@@ -99,7 +115,13 @@ impl Tracer {
 
     /// Traces threads that are new.
     fn look(&mut self) -> Result<(), String> {
-        for process in self.member.pids()? {
+        let (mut processes, names) = (self.member.pids()?, &self.wanted.starting);
+        processes.retain(|pid| names.is_empty() || names.iter().any(|name| self.member.is_in(*pid, name)));
+        self.attach(processes)
+    }
+
+    fn attach(&mut self, processes: Vec<i32>) -> Result<(), String> {
+        for process in processes {
             let tasks = self.member.file(process, "task");
             for thread in list(&tasks).unwrap_or_default() {
                 if self.threads.contains_key(&thread) {
@@ -148,6 +170,10 @@ impl Tracer {
         }
         let signal = libc::WSTOPSIG(status);
         if signal == libc::SIGTRAP | 0x80 {
+            if let Some((_, path)) = self.last_call.take_if(|(caller, _)| *caller == thread) {
+                self.shared.reached.get_or_init(|| path);
+                return self.hit(thread, Trouble::Hangs);
+            }
             if let Some(error) = self.errors.remove(&thread) {
                 change(thread, |registers| registers.rax = -i64::from(error) as u64);
             }
@@ -170,10 +196,26 @@ impl Tracer {
             .threads
             .entry(thread)
             .or_insert_with(|| fact(thread, "Tgid:").unwrap_or(thread));
+        if matches!(call, Call::Exec) {
+            self.files.remove(&process);
+            return None;
+        }
         if !self.files.contains_key(&process) {
             self.files.insert(process, Files::of(&self.member, process).ok()?);
         }
-        self.files[&process].trouble(&call, &self.wanted)
+        let operation = self.files[&process].operation(thread, &call)?;
+        self.shared.operations.lock().expect("a panic aborts").add(&operation);
+        let Some(point) = &mut self.wanted.crash_point else {
+            return trouble(&operation, &self.wanted);
+        };
+        if !point.has_begun() && point.count(&operation) {
+            if point.when == When::After {
+                self.last_call = Some((thread, operation.path));
+                return None;
+            }
+            self.shared.reached.get_or_init(|| operation.path);
+        }
+        point.has_begun().then_some(Trouble::Hangs)
     }
 
     fn hit(&mut self, thread: i32, trouble: Trouble) {

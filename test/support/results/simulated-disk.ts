@@ -1,0 +1,82 @@
+/** The disk operations of a simulated store, as a tracer sees them. */
+import { crashPointFields, type DiskActivity } from "../../../schema/faults/crash-points.ts";
+import type { WrittenFault } from "../../../schema/study/fault-choices.ts";
+
+type Step = readonly [call: DiskActivity["operations"][number]["call"], file: string];
+
+/** Sequences of operations. The one without an interval happens once after a restart. */
+const routines: Readonly<Record<string, { readonly everyMs?: number; readonly steps: readonly Step[] }>> = {
+  append: {
+    everyMs: 50,
+    steps: [
+      ["write", "*.wal"],
+      ["sync", "*.wal"],
+    ],
+  },
+  commit: {
+    everyMs: 500,
+    steps: [
+      ["write", "db"],
+      ["sync", "db"],
+      ["write", "db"],
+      ["sync", "db"],
+    ],
+  },
+  snapshot: {
+    everyMs: 8_000,
+    steps: [
+      ["write", "*.tmp"],
+      ["sync", "*.tmp"],
+      ["rename", "*.snap"],
+      ["sync", "snapshots"],
+    ],
+  },
+  recovery: {
+    steps: [
+      ["write", "index.new"],
+      ["sync", "index.new"],
+      ["rename", "index"],
+    ],
+  },
+};
+
+/** The names of all moments between two operations of a sequence, such as `commit 1` after its first operation. */
+export const crashWindows = Object.entries(routines).flatMap(([name, { steps }]) =>
+  steps.slice(1).map((_, index) => `${name} ${index + 1}`),
+);
+
+export interface Trace {
+  readonly diskActivity?: DiskActivity;
+  /** The moment of the crash. Null if the crash point was not reached. */
+  readonly window?: string | null;
+}
+
+/** Traces a member during a disk fault, or until a crash point. */
+export function traceDisk(fault: WrittenFault, forMs: number, random: () => number): Trace {
+  const point = crashPointFields.crashPoint.parse(fault.crashPoint ?? fault.crashAgain);
+  if (point === undefined && fault.kind !== "disk") return {};
+  const isRecovery = fault.crashAgain !== undefined;
+  const limitMs = point?.within ?? forMs;
+  const all = operationsUntil(limitMs, isRecovery, random);
+  const hit =
+    point && all.filter(({ call, file }) => call === point.call && ["*", file].includes(point.file))[point.nth - 1];
+  const seen = Map.groupBy(hit ? all.slice(0, all.indexOf(hit) + 1) : all, ({ call, file }) => `${call} ${file}`);
+  const operations = [...seen.values()].flatMap((same) =>
+    same.slice(0, 1).map(({ call, file }) => ({ call, file, count: same.length })),
+  );
+  return {
+    diskActivity: { tracedMs: hit?.atMs ?? limitMs, isRecovery, operations },
+    ...(point && { window: hit ? `${hit.name} ${hit.index + Number(point.when === "after")}` : null }),
+  };
+}
+
+function operationsUntil(limitMs: number, isRecovery: boolean, random: () => number) {
+  const operations = Object.entries(routines).flatMap(([name, { everyMs, steps }]) => {
+    const firstMs = (everyMs ?? 0) * random();
+    const length = everyMs === undefined ? Number(isRecovery) : Math.ceil((limitMs - firstMs) / everyMs);
+    return Array.from({ length }, (_, turn) => firstMs + turn * (everyMs ?? 0)).flatMap((atMs) =>
+      steps.map(([call, file], index) => ({ name, index, atMs, call, file })),
+    );
+  });
+  return operations.sort((one, other) => one.atMs - other.atMs);
+}

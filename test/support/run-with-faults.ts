@@ -1,0 +1,20 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { onTestFinished } from "vitest";
+import { cluster } from "./cluster.ts";
+import { runExperiment } from "./run-experiment.ts";
+
+/** Runs an experiment on a new network with other faults and another measure phase, and with no objective of its own. */
+export async function runWithFaults(file: string, measure: string, faults: readonly object[]) {
+  const results = await mkdtemp(join(tmpdir(), "orrery-faults-"));
+  onTestFinished(() => rm(results, { recursive: true, force: true }));
+  const settings = [
+    `name=faults-${process.pid}`,
+    `faults=${JSON.stringify(faults)}`,
+    `workload.phases.measure=${measure}`,
+    "objectives=[{metric: success_ratio, min: 0.1}]",
+  ];
+  const args = [file, "--results", results, "--destroy", ...settings.flatMap((one) => ["--set", one])];
+  return await runExperiment(args, { ...cluster.environment(), ORRERY_OFFLINE: "1" });
+}
