@@ -66,7 +66,8 @@ export function generateSchedule(plan: SearchPlan, history: SearchHistory, rando
   const isSurveyed = plan.hasCrashPoints && (history.runs.length === 0 || crashPoints.length > 0);
   const faultsOfRun = crashPoints.length > 0 ? { choices: crashPoints, atOnce: 1 } : { choices };
   const builder = new ScheduleBuilder({ ...plan, ...faultsOfRun }, variant, history, random);
-  const faults = builder.build(isSurveyed ? surveyChoices(choices) : []);
+  if (isSurveyed) builder.addSurvey(surveyChoices(choices));
+  const faults = builder.build();
   const measureMs = measureDurationMs(faults, history, plan.recoverMs, variant.hasActions && plan.actionsEndMs);
   return { ...variant, faults, measureMs, load };
 }
@@ -78,6 +79,7 @@ class ScheduleBuilder {
   readonly #random: () => number;
   readonly #attempts: Attempts;
   readonly #faults: TimedFault[] = [];
+  #survey: TimedFault | undefined;
 
   constructor(plan: SearchPlan, variant: Variant, history: SearchHistory, random: () => number) {
     this.#plan = plan;
@@ -87,19 +89,22 @@ class ScheduleBuilder {
     this.#attempts = new Attempts(history, variant, plan.choices);
   }
 
-  /** @param surveys The faults that list disk operations. The run starts with one of them. */
-  build(surveys: readonly FaultChoice[]): TimedFault[] {
-    const survey = this.#best(
+  /** Starts the run with one of the faults that list disk operations. */
+  addSurvey(surveys: readonly FaultChoice[]): void {
+    this.#survey = this.#best(
       surveys.map((choice) => ({ choice, gap: "later" })),
       (step) => this.#attempts.chanceOf(step, [], undefined),
       (step) => ({ ...step, atMs: firstFaultAtMs, forMs: surveyMs }),
     );
-    if (survey !== undefined) this.#add(survey);
-    const isFirstRun = this.#history.runs.length === 0;
-    const isShort = isFirstRun || hasUntriedValue(this.#variant, this.#history);
-    const lastAtMs = lastFaultAtMs[isFirstRun ? "first" : isShort ? "newValue" : "usual"] * this.#history.slowdown;
+    if (this.#survey !== undefined) this.#add(this.#survey);
+  }
+
+  build(): TimedFault[] {
+    const laterRun = hasUntriedValue(this.#variant, this.#history) ? "newValue" : "usual";
+    const run = this.#history.runs.length === 0 ? "first" : laterRun;
+    const lastAtMs = lastFaultAtMs[run] * this.#history.slowdown + (this.#survey?.forMs ?? 0);
     for (;;) {
-      const wantsSpan = !isShort && this.#plan.atOnce > 1 && this.#random() < spanShare;
+      const wantsSpan = run === "usual" && this.#plan.atOnce > 1 && this.#random() < spanShare;
       const fault = (wantsSpan ? this.#nextSpan() : undefined) ?? this.#nextFault();
       if (fault === undefined || fault.atMs > lastAtMs) return this.#faults;
       this.#add(fault);
@@ -209,9 +214,11 @@ class ScheduleBuilder {
     if (before === undefined) return gap === "later";
     if (startsLate(choice)) return false;
     if (gap === "later") return true;
-    // Twins that are already separated cannot be separated again in the same way.
+    // A crash would end a survey. Twins that are already separated cannot be separated again in the same way.
     const cannotOverlap =
-      openSpanOf(this.#faults, before.atMs) !== undefined || (choice === before.choice && choice.separatesTwins);
+      before === this.#survey ||
+      openSpanOf(this.#faults, before.atMs) !== undefined ||
+      (choice === before.choice && choice.separatesTwins);
     return (
       this.#row.length < maxConsecutiveFaults && this.#isSurvivable(choice) && !(gap === "during" && cannotOverlap)
     );

@@ -75,3 +75,25 @@ test("the end of a paused member is the fault's, until shortly after it", async 
   expect((await paused([at(1_000), at(2_500)])).summary.metrics.restarts).toBe(0);
   expect((await paused([at(-500), at(8_000)])).summary.metrics.restarts).toBe(2);
 });
+
+test.each([
+  { exits: 2, readyAtMs: null, restarts: 2 },
+  { exits: 2, readyAtMs: startAtMs + 6_000, restarts: 0 },
+  { exits: 1, readyAtMs: null, restarts: 0 },
+])(
+  "a kill excuses the exits of the new pod unless it stays in a crash loop: %o",
+  async ({ exits, readyAtMs, restarts }) => {
+    const { summary } = await analysed({
+      editConductor: (conductor) => ({
+        ...conductor,
+        faults: conductor.faults.map((fault) => ({
+          ...fault,
+          actedAtMs: crash.atMs - 1_000,
+          members: fault.members.map((member) => ({ ...member, replacementUid: "uid-kv-1", readyAtMs })),
+        })),
+        members: { pods: [podRecord("kv-1", { ends: Array.from({ length: exits }, () => ({ ...crash })) })] },
+      }),
+    });
+    expect(summary.metrics.restarts).toBe(restarts);
+  },
+);

@@ -1,0 +1,42 @@
+import { expect, test } from "vitest";
+import { unshapedLink } from "../../../schema/links/links.ts";
+import type { FaultEvidence } from "../../../schema/run/spec.ts";
+import { judgeSimulated, plainChain } from "../../support/chains/simulated-chain.ts";
+
+const podsOf = (ordinals: readonly number[]) => ordinals.map((ordinal) => `member-${ordinal}`);
+const down = (...ordinals: number[]): Partial<FaultEvidence> => ({
+  actedAtMs: 4_000,
+  members: podsOf(ordinals).map((pod) => ({ pod, goneAtMs: 4_000, readyAtMs: 10_000 })) as FaultEvidence["members"],
+});
+const cut = (from: readonly number[], to: readonly number[]): Partial<FaultEvidence> => ({
+  actedAtMs: 4_000,
+  healedAtMs: 10_000,
+  linkGroups: { from: podsOf(from), to: podsOf(to), bothWays: true },
+  shape: { ...unshapedLink, cut: true },
+});
+
+/** Judges four members whose chain halts from 4 s to 10 s. */
+const judgeHalt = (faults: Partial<FaultEvidence>[]) =>
+  judgeSimulated(
+    plainChain({ faults, heightAt: (ms) => 5 + Math.floor((ms < 10_000 ? Math.min(ms, 4_000) : ms - 5_000) / 1_000) }),
+  );
+
+test.each([
+  ["no fault", [], 6],
+  ["one member down", [down(3)], 6],
+  ["one member isolated", [cut([3], [0, 1, 2])], 6],
+  ["the isolated member down", [down(3), cut([3], [0, 1, 2])], 6],
+  ["two members down", [down(2, 3)], 1],
+  ["two halves", [cut([0, 1], [2, 3])], 1],
+  ["all links cut", [cut([0, 1, 2, 3], [0, 1, 2, 3])], 1],
+  ["one member isolated and another down", [down(0), cut([3], [0, 1, 2])], 1],
+])("a halt counts only with a quorum: %s", async (_, faults, seconds) => {
+  const { metrics } = await judgeHalt(faults);
+  expect(Number(metrics?.quorum_gap) / 1_000).toBeCloseTo(seconds, 0);
+});
+
+test("a run that never had a quorum has no value", async () => {
+  const { metrics, explain } = await judgeHalt([{ ...cut([0, 1], [2, 3]), actedAtMs: 0, healedAtMs: null }]);
+  expect(metrics).not.toHaveProperty("quorum_gap");
+  expect(explain?.("quorum_gap")).toContain("no quorum");
+});
