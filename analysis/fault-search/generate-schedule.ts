@@ -18,7 +18,7 @@ const lastFaultAtMs = { first: 30_000, newValue: 55_000, usual: 110_000 };
 export const faultDurationsMs = ({ separatesTwins }: FaultChoice): number[] =>
   separatesTwins ? [10_000, 15_000, 30_000] : [3_000, 3_000, 5_000, 5_000, 10_000];
 /** The limit for a fault that spans others. Like all durations, it is scaled for a network that restarts slowly. */
-const longestSpanMs = 60_000;
+const longestSpanMs = 50_000;
 /** The time that the rest of a span needs to try every likely fault once. */
 const fullFollowersMs = 30_000;
 /** The time for which a spanning fault outlasts the last fault within it. */
@@ -159,7 +159,9 @@ class ScheduleBuilder {
           return { ...step, atMs: this.#soonAfter(endMs), ...(step.choice.lasts && { forMs }) };
         },
       );
-      if (fault === undefined || this.#history.endOf(fault) > limitMs) break;
+      if (fault === undefined) break;
+      // The last fault may outlast the span, unless the span must end with a quiet period.
+      if ((this.#plan.quietMs === undefined ? fault.atMs : this.#history.endOf(fault)) > limitMs) break;
       this.#add(fault);
       endMs = this.#history.endOf(fault);
     }
@@ -233,7 +235,7 @@ class ScheduleBuilder {
   }
 
   #soonAfter(atMs: number): number {
-    return toTenths(atMs + 200 + 1_300 * this.#random());
+    return toTenths(atMs + 200 + 800 * this.#random());
   }
 
   #scaled({ fault }: FaultChoice, forMs: number): number {
