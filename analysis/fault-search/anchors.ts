@@ -1,6 +1,6 @@
-import { startsLate } from "./generate-schedule.ts";
 import type { SearchHistory } from "./history.ts";
 import { type FaultAnchor, type FaultSchedule, type TimedFault, toTenths } from "./schedule.ts";
+import { startsLate } from "./schedule-builder.ts";
 
 /** An anchored schedule still fits its run if every restart takes this many times as long as in the search. */
 const toleratedSlowdown = 3;

@@ -1,7 +1,7 @@
 import { faultTraits, memberFaultKinds } from "../../schema/faults/faults.ts";
 import { recoveredAtMs } from "../../schema/faults/overlaps.ts";
 import { type RunFindings, tookEffect } from "../../schema/study/fault-search.ts";
-import { median } from "../metrics/numbers.ts";
+import { median, nearestRank } from "../metrics/numbers.ts";
 import { type FaultSchedule, scheduleKey, type TimedFault } from "./schedule.ts";
 
 /** The result of one run of a fault search. */
@@ -24,7 +24,10 @@ export interface ScheduledRun extends SearchRun {
 const defaultOverheadMs = 20_000;
 
 /** The assumed times until a member recovers and until a new leader is elected, before any have been measured. */
-const defaultRecoveryMs = { back: 4_000, leader: 2_000 };
+const defaultRecoveryMs = { back: 5_000, leader: 2_000 };
+
+/** Restarts are estimated generously, because a fault cannot be injected into a pod that has not started. */
+const recoveryQuantile = { back: 0.7, leader: 0.5 };
 
 /** The search's durations suit members that restart with their data within `usualRestartMs`. */
 const restartKinds = memberFaultKinds.filter(
@@ -37,8 +40,8 @@ const maxSlowdown = 8;
 export class SearchHistory {
   readonly runs: ScheduledRun[] = [];
   spentMs = 0;
-  /** Medians over the runs so far, by fault kind and quantity. */
-  readonly #medians = new Map<string, number>();
+  /** Estimates from the runs so far, by fault kind and quantity. */
+  readonly #estimates = new Map<string, number>();
 
   add(schedule: FaultSchedule, result: SearchRun): ScheduledRun {
     const usualMs = schedule.measureMs + this.overheadMs;
@@ -47,7 +50,7 @@ export class SearchHistory {
     const tried = { ...result, schedule, tookMs };
     this.runs.push(tried);
     this.spentMs += tookMs;
-    this.#medians.clear();
+    this.#estimates.clear();
     return tried;
   }
 
@@ -87,18 +90,18 @@ export class SearchHistory {
   }
 
   #typicalMs(kind: string, what: keyof typeof defaultRecoveryMs): number {
-    const known = this.#medians.get(`${kind} ${what}`);
+    const known = this.#estimates.get(`${kind} ${what}`);
     if (known !== undefined) return known;
-    const pick = ({ backMs, downMs = 0, leaderMs }: RunFindings["faults"][number]) =>
-      what === "leader" ? leaderMs : backMs && backMs - downMs;
-    const times = this.runs.flatMap(({ seen }) =>
-      seen.faults.flatMap((fault) => {
-        const ms = fault.kind === kind && !fault.crashesAgain ? pick(fault) : null;
-        return ms === null || fault.atMs === null ? [] : ms - fault.atMs;
-      }),
-    );
-    const ms = times.length === 0 ? defaultRecoveryMs[what] : median(times);
-    this.#medians.set(`${kind} ${what}`, ms);
+    const times = this.runs
+      .flatMap(({ seen }) => seen.faults)
+      // A downtime hides a part of the restart, and a second crash adds one.
+      .filter((fault) => fault.kind === kind && (what === "leader" || !(fault.downMs || fault.crashesAgain)))
+      .flatMap(({ atMs, backMs, leaderMs }) => {
+        const ms = what === "leader" ? leaderMs : backMs;
+        return ms === null || atMs === null ? [] : ms - atMs;
+      });
+    const ms = nearestRank(Float64Array.from(times), recoveryQuantile[what]) ?? defaultRecoveryMs[what];
+    this.#estimates.set(`${kind} ${what}`, ms);
     return ms;
   }
 }

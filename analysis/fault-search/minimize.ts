@@ -1,6 +1,6 @@
 import { violationKinds } from "../../schema/checkers/registry.ts";
 import { anchorSchedule } from "./anchors.ts";
-import { erasesData, firstFaultAtMs, measureDurationMs, startsLate } from "./generate-schedule.ts";
+import { measureDurationMs } from "./generate-schedule.ts";
 import {
   hasFinding,
   isSameSchedule,
@@ -11,6 +11,7 @@ import {
 } from "./history.ts";
 import type { SearchPlan } from "./plan.ts";
 import type { FaultSchedule, TimedFault } from "./schedule.ts";
+import { erasesData, firstFaultAtMs, startsLate } from "./schedule-builder.ts";
 import { withDefault, withFewerMembers, withoutActions, withShorterFault, withTightSpans } from "./simplifications.ts";
 import { suspectSequences } from "./suspects.ts";
 

@@ -95,16 +95,17 @@ function crashFindings({ objectives }: Summary, whole: CompleteRun): ObservedFai
 }
 
 /**
- * Returns a finding for each user-defined objective that a valid run missed. On a busy machine, only counts above their
- * limit are findings.
+ * Returns a finding for each user-defined objective that a run missed. A fault that was not applied can explain a
+ * value that is too low, but not one that is too high. On a busy machine, only counts above their limit are findings.
  */
 function missedObjectiveFindings(summary: Summary): ObservedFailure[] {
-  const { verdict, objectives, warnings } = summary;
-  if (verdict !== "fail") return [];
+  const { verdict, objectives, warnings, reasons } = summary;
+  if (reasons.some(({ check }) => check !== "faults")) return [];
   const isBusy = warnings.some(({ machine }) => machine);
   const reported = ["restarts", ...violationFindings(summary).map(({ what }) => violationKinds().get(what)?.metric)];
   return objectives
     .filter(({ met, value, implied, metric }) => !met && value !== null && !implied && !reported.includes(metric))
+    .filter(({ value, max = Infinity }) => verdict === "fail" || Number(value) > max)
     .filter((objective) => !isBusy || isCountExceeded(objective))
     .map(({ metric, reason = "" }) => ({ what: metricSlug(metric), atMs: null, text: `${metric}: ${reason}` }));
 }

@@ -1,7 +1,8 @@
 /** The changes that make a schedule simpler without removing faults. Each returns an equal schedule if it does not apply. */
-import { faultDurationsMs, spanMarginMs } from "./generate-schedule.ts";
+
 import type { SearchHistory } from "./history.ts";
 import { type FaultSchedule, type TimedFault, toTenths } from "./schedule.ts";
+import { faultDurationsMs, spanMarginMs } from "./schedule-builder.ts";
 
 /** The longest time between two faults in close succession. */
 const closeGapMs = 1_500;

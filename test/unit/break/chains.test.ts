@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import { baseExperiment, reproducerObjectives } from "../../../analysis/fault-search/base-experiment.ts";
+import { baseExperiment, quietMsOf, reproducerObjectives } from "../../../analysis/fault-search/base-experiment.ts";
 import { type FaultSchedule, scheduleSettings, writtenFault } from "../../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../../analysis/fault-search/search.ts";
 import { deploymentKeyOf } from "../../../cli/studies/stack-runs.ts";
-import { loadExperiment } from "../../../schema/load.ts";
+import { experimentLoader, loadExperiment } from "../../../schema/load.ts";
 import { faultChoices } from "../../../schema/study/fault-choices.ts";
 import { twinPartitions } from "../../../schema/study/twin-partitions.ts";
 import { SimulatedFaults, type Weakness } from "../../support/results/simulated-faults.ts";
@@ -89,4 +89,20 @@ test("the search adds no objective on lost transactions, and its runs get the ti
   expect(inSearch.objectives.map(({ metric }) => metric)).toEqual(["success_ratio"]);
   expect(inSearch.recover).toBe(60_000);
   expect(reproducerObjectives("stalled-chain", experiment)).toBe("[]");
+});
+
+test("an objective on quorum_gap stays, spans end with time to miss it, and members are named by ordinal", async () => {
+  const load = await experimentLoader("examples/known-bugs/cometbft-3406.yaml");
+  const { experiment } = load({});
+  const plan = planFor(experiment, faultChoices(experiment, ["kill", "partition"]), 10);
+  const search = new FaultSearch({ ...plan, quietMs: quietMsOf(experiment) });
+  search.add(new SimulatedFaults({}, 1).make(search.next ?? expect.fail("no first run")));
+  const schedule = search.next ?? expect.fail("no second run");
+  const settings = scheduleSettings(schedule, baseExperiment(experiment));
+  expect(load(settings).experiment.objectives[0]).toMatchObject({ metric: "quorum_gap", max: 10_000 });
+  expect(settings.faults).not.toMatch(/target: \{ ?role/);
+  const span = schedule.faults.find(({ spans }) => spans) ?? expect.fail("no span");
+  const endMs = span.atMs + (span.forMs ?? 0);
+  const last = schedule.faults.findLast(({ atMs }) => atMs < endMs) ?? span;
+  expect(endMs - search.pastRuns.endOf(last)).toBeGreaterThan(10_000);
 });

@@ -53,12 +53,10 @@ test("every schedule is a valid experiment, with times and with events", () => {
 test("a store's members stay down, and for longer if they restart slowly", () => {
   const longestDowntime = (restartMs: number): number => {
     const { runs } = search(Object.assign(new SimulatedFaults({}, 1), { restartMs }), ["kill"], 60).pastRuns;
-    return Math.max(
-      ...runs.flatMap(({ schedule }) => schedule.faults.map(({ forMs = 0, spans }) => (spans ? 0 : forMs))),
-    );
+    return Math.max(...runs.flatMap(({ schedule }) => schedule.faults.map(({ forMs = 0 }) => forMs)));
   };
-  expect(longestDowntime(3_000)).toBe(10_000);
-  expect(longestDowntime(30_000)).toBeGreaterThan(20_000);
+  expect(longestDowntime(3_000)).toBe(50_000);
+  expect(longestDowntime(30_000)).toBeGreaterThan(100_000);
 });
 
 test("no member is wiped while another may have lost or missed writes", () => {

@@ -53,7 +53,7 @@ test("a run with an unknown property is inconclusive, and one with a waived prop
   expect(waived).toMatchObject({ conclusive: true, notChecked: expect.arrayContaining(["service"]) });
 });
 
-test("an objective that a run with an unapplied fault missed leaves the run inconclusive", async () => {
+test("with an unapplied fault, a value that is too low leaves the run inconclusive, but one too high is a finding", async () => {
   const editConductor = (conductor: ConductorResult) => ({
     ...conductor,
     faults: conductor.faults.map((fault) => ({ ...fault, applied: false })),
@@ -61,6 +61,7 @@ test("an objective that a run with an unapplied fault missed leaves the run inco
   expect(await seen({ editConductor })).toMatchObject({ conclusive: true, faults: [{ atMs: null }] });
   const objectives = [{ metric: "put.rate", min: "5000/s" }];
   expect(await seen({ editConductor, objectives })).toMatchObject({ conclusive: false, broken: [] });
+  expect(await brokenIn({ editConductor, objectives: [{ metric: "put.rate", max: "1/s" }] })).toEqual(["put-rate"]);
 });
 
 test("a fault that a validity check doubts is not proved", async () => {
