@@ -26,4 +26,4 @@ set:
 vary:
   network.env.CMT_BLOCKSYNC_ADAPTIVE_SYNC: ["true", "false"]
   network.env.CMT_CONSENSUS_TIMEOUT_COMMIT: [300ms, 1s]
-break: { with: [kill, power, pause, partition, start, delay, loss], for: 1h, recover: 60s }
+break: { with: [kill, power, pause, partition, start, delay, loss], crashPoints: true, for: 1h, recover: 60s }
