@@ -83,7 +83,8 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
   if (isBlockEvent(planned.when)) checkHeight(evidence, found);
   if (isResolvedAtRunTime(planned)) checkCollisions(evidence, run, found);
   const delayMs = actedAtMs - evidence.plannedAtMs;
-  if (actedAtMs >= measureFromMs + measureMs || actedAtMs < startAtMs) {
+  const lastAtMs = Math.max(actedAtMs, ...evidence.members.map(({ secondCrash }) => secondCrash?.atMs ?? 0));
+  if (lastAtMs >= measureFromMs + measureMs || actedAtMs < startAtMs) {
     found.failure(`${name} acted outside the measure phase, so its effect was not measured.`, fixes.look);
   } else if (delayMs > validityThresholds.faultDelayMs) {
     found.warning(`${name} acted ${formatMs(delayMs)} after the planned time.`, fixes.late);
@@ -100,6 +101,7 @@ const targetOf = ({ target }: Pick<PlannedMemberFault, "target">, evidence: Faul
  */
 const isResolvedAtRunTime = (fault: PlannedFault): boolean =>
   hasUnknownStart(fault.when) ||
+  crashPointWaitMs(fault) > 0 ||
   ("target" in fault && (isTopologySelector(fault.target) || runRolesIn(fault.target).length > 0));
 
 /** Checks that a fault started within one block of its height. */

@@ -18,6 +18,8 @@ export function describeFaults(summary: Summary): string[] {
 }
 
 function describeFault(fault: Fault, summary: Summary): string {
+  if (fault.members.some(({ crashed, secondCrash }) => crashed && secondCrash === null))
+    return `${describeAction(fault)}${startText(fault, summary)}, but the second crash did not happen`;
   if (!fault.applied) return `there is no evidence that it took effect (${faultText(fault).replace(/:$/, "")})`;
   return [
     `${describeAction(fault)}${heightText(fault)}${startText(fault, summary)}${sampleText(fault)}${crashFilesText(fault)}`,

@@ -32,8 +32,9 @@ export function faultText(
   if (image !== undefined) return `${kind} to ${image}:`;
   if (replicas !== undefined) return `${kind} to ${plural(replicas, "member")}`;
   if (shape !== undefined && !shape.cut) return `${kind} ${shapeText(shape)}`;
+  const points = crashPointsText(fault).trim();
   const label =
-    faultTraits[kind].label?.(fault, { ms: formatMs, ratio: formatRatio }) ?? `${kind}${crashPointsText(fault)}`;
+    faultTraits[kind].label?.(fault, { ms: formatMs, ratio: formatRatio }) ?? (points ? `${kind} (${points})` : kind);
   return container === undefined ? label : `${label} (container ${container})`;
 }
 

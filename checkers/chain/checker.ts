@@ -32,7 +32,7 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
     finality_gap: { kind: "duration", text: "longest time without a new final block at any member", floor: 500 },
     quorum_gap: {
       kind: "duration",
-      text: "longest time without a new final block while the same members formed a quorum without faults",
+      text: "longest time without a new final block during which one quorum had no fault",
       floor: 500,
       holdsDuringFaults: true,
     },

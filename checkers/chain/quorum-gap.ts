@@ -1,48 +1,68 @@
 /** Measures halts that the faults do not excuse, because they left enough members to finalize blocks. */
-import { linksOf } from "../../schema/links/link-set.ts";
+import { type LinkSet, linksOf } from "../../schema/links/link-set.ts";
 import { withoutGroupPods } from "../../schema/network/groups.ts";
-import { endOfFault, type FaultEvidence, startOfFault } from "../../schema/run/spec.ts";
+import { type Endpoint, endOfFault, type FaultEvidence, startOfFault } from "../../schema/run/spec.ts";
 import type { ChainRun } from "./run.ts";
 import { never } from "./settle-period.ts";
 
+/** A period in which a fault affected one pod or some links. */
+interface Disruption {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly pod?: string;
+  readonly links?: LinkSet;
+}
+
 /**
- * Returns the longest time in the measure phase without a new final block while the same members formed a quorum, or
- * undefined if there never was a quorum.
+ * Returns the longest time in the measure phase without a new final block during which one quorum had no fault, or
+ * undefined if there never was such a quorum.
  *
  * @param weights The voting weight of each member, by ordinal
  */
 export function longestQuorumGapMs(run: ChainRun, weights: readonly number[]): number | undefined {
-  const { faults, finals, measureFromMs: fromMs } = run;
-  const toMs = fromMs + run.spec.phases.measureMs;
-  const changes = faults.flatMap((fault) => [startOfFault(fault) ?? never, endOfFault(fault) ?? never]);
-  const times = [fromMs, ...changes.filter((atMs) => atMs > fromMs && atMs < toMs).sort((one, other) => one - other)];
-  const periods = times
-    .map((atMs) => ({ atMs, quorum: quorumAt(run, weights, atMs) }))
-    .filter(({ quorum }, index, all) => index === 0 || quorum !== all[index - 1]?.quorum);
-  const gaps = periods.flatMap(({ atMs: startMs, quorum }, index) => {
-    if (quorum === undefined) return [];
-    const endMs = periods[index + 1]?.atMs ?? toMs;
-    const blocks = finals.steps.map(({ atMs }) => atMs).filter((atMs) => atMs > startMs && atMs < endMs);
-    return [...blocks, endMs].map((atMs, place) => atMs - (blocks[place - 1] ?? startMs));
-  });
-  return gaps.length === 0 ? undefined : gaps.reduce((most, ms) => Math.max(most, ms));
+  const disruptions = run.faults.flatMap(disruptionsOf);
+  const endMs = run.measureFromMs + run.spec.phases.measureMs;
+  const blocks = run.finals.steps.map(({ atMs }) => atMs).filter((atMs) => atMs > run.measureFromMs && atMs < endMs);
+  const during = (fromMs: number, toMs: number) => disruptions.filter((one) => one.fromMs < toMs && one.toMs > fromMs);
+  let longestMs = 0;
+  for (const [index, gapToMs] of [...blocks, endMs].entries()) {
+    const gapFromMs = blocks[index - 1] ?? run.measureFromMs;
+    const inGap = during(gapFromMs, gapToMs);
+    const ends = [...inGap.map(({ fromMs }) => fromMs).sort((one, other) => one - other), gapToMs];
+    for (const fromMs of [gapFromMs, ...inGap.map(({ toMs }) => toMs)]) {
+      for (const toMs of ends) {
+        if (toMs - fromMs <= longestMs) continue;
+        if (!leavesQuorum(run, weights, during(fromMs, toMs))) break;
+        longestMs = toMs - fromMs;
+      }
+    }
+  }
+  return longestMs === 0 ? undefined : longestMs;
 }
 
-const isActiveAt = (fault: FaultEvidence, atMs: number): boolean =>
-  (startOfFault(fault) ?? never) <= atMs && atMs < (endOfFault(fault) ?? never);
+function disruptionsOf(fault: FaultEvidence): Disruption[] {
+  const fromMs = startOfFault(fault) ?? never;
+  const links = linksOf(fault);
+  if (links !== undefined) return [{ fromMs, toMs: endOfFault(fault) ?? never, links }];
+  return fault.members.map(({ pod, readyAtMs }) => ({ fromMs, toMs: readyAtMs ?? never, pod }));
+}
 
-/** Returns a key for the members that have no fault, reach each other and have enough weight, if there are such. */
-function quorumAt({ spec, faults, settings }: ChainRun, weights: readonly number[], atMs: number): string | undefined {
-  const active = faults.filter((fault) => isActiveAt(fault, atMs));
-  const affected = new Set(active.flatMap(({ members }) => members.map(({ pod }) => pod)));
-  const linkSets = active.flatMap((fault) => linksOf(fault) ?? []);
-  const healthy = withoutGroupPods(spec.endpoints).filter(({ pod }) => !affected.has(pod));
-  const sides = Map.groupBy(healthy, ({ pod }) => linkSets.map((links) => links.sideOf(pod)).join("|"));
+/**
+ * Returns true if enough members have no fault, and no fault on the links between them. It selects the best-connected
+ * members first, which can overlook a quorum in an irregular pattern of links.
+ */
+function leavesQuorum({ spec, settings }: ChainRun, weights: readonly number[], disruptions: readonly Disruption[]) {
+  const linkSets = disruptions.flatMap(({ links }) => links ?? []);
+  const healthy = withoutGroupPods(spec.endpoints).filter(({ pod }) => disruptions.every((one) => one.pod !== pod));
+  const weightOf = (members: readonly Endpoint[]) =>
+    members.reduce((sum, { ordinal }) => sum + (weights[ordinal] ?? 0), 0);
+  const reaches = ({ pod: one }: Endpoint, { pod: other }: Endpoint) =>
+    linkSets.every((links) => !links.has(one, other) && !links.has(other, one));
+  const ranked = healthy
+    .map((member) => ({ member, reach: weightOf(healthy.filter((other) => reaches(member, other))) }))
+    .sort((one, other) => other.reach - one.reach);
+  const quorum: Endpoint[] = [];
+  for (const { member } of ranked) if (quorum.every((other) => reaches(member, other))) quorum.push(member);
   const total = weights.reduce((sum, weight) => sum + weight, 0);
-  const quorum = [...sides.values()].find((side) => {
-    const weight = side.reduce((sum, { ordinal }) => sum + (weights[ordinal] ?? 0), 0);
-    const isEnough = settings.isLog ? 2 * weight > total : 3 * weight > 2 * total;
-    return isEnough && linkSets.every((links) => side.every(({ pod }) => !links.has(side[0]?.pod ?? pod, pod)));
-  });
-  return quorum?.map(({ pod }) => pod).join();
+  return settings.isLog ? 2 * weightOf(quorum) > total : 3 * weightOf(quorum) > 2 * total;
 }

@@ -10,10 +10,14 @@ const guardBeforeMs = 1_000;
 /** A fault can be injected up to this much later than scheduled, so writes are protected until then. */
 const guardAfterMs = 2_000;
 
-/** A fault with a crash point can act at any time while it waits, so it is guarded like a series of faults. */
-function possibleTimesMs(fault: RunSpec["faults"][number]): number[] {
-  const length = 1 + Math.floor(crashPointWaitMs(fault) / guardAfterMs);
-  return Array.from({ length }, (_, index) => fault.atMs + index * guardAfterMs);
+/**
+ * Returns the times at which a fault can act, each with the number of keys that it may retire. Most crash points are
+ * reached at once, so the rest of the wait shares a second budget.
+ */
+function budgetsOf(fault: RunSpec["faults"][number], budget: number): (readonly [atMs: number, keys: number])[] {
+  const length = Math.floor(crashPointWaitMs(fault) / guardAfterMs);
+  const later = Array.from({ length }, (_, index) => fault.atMs + (index + 1) * guardAfterMs);
+  return [[fault.atMs, budget], ...later.map((atMs) => [atMs, Math.ceil(budget / length)] as const)];
 }
 
 interface KeyVersion {
@@ -34,18 +38,18 @@ export class GuardedKeys {
   readonly #faultsMs: readonly number[];
   readonly #versions = new Map<string, KeyVersion>();
   /**
-   * The number of keys that each fault may still retire. It limits the additional data to the size of the key sample.
+   * The number of keys that each fault may still retire. It limits the additional data to the size of the key sample,
+   * or twice that with crash points.
    */
   readonly #budgets: Map<number, number>;
 
   constructor({ faults, phases, workers, parameters }: Pick<RunSpec, "faults" | "phases" | "workers" | "parameters">) {
     const timed = faults.filter(({ kind, when }) => faultTraits[kind].canLoseData && when === undefined);
-    this.#faultsMs = timed
-      .flatMap(possibleTimesMs)
-      .map((atMs) => phases.warmupMs + atMs)
-      .sort((one, other) => one - other);
-    const budget = Math.ceil(sampledKeysPerWorker(workers, parameters) / this.#faultsMs.length);
-    this.#budgets = new Map(this.#faultsMs.map((atMs) => [atMs, budget]));
+    const budget = Math.ceil(sampledKeysPerWorker(workers, parameters) / timed.length);
+    // If two times coincide, the larger budget comes last and wins.
+    const budgets = timed.flatMap((fault) => budgetsOf(fault, budget)).sort(([, one], [, other]) => one - other);
+    this.#budgets = new Map(budgets.map(([atMs, keys]) => [phases.warmupMs + atMs, keys]));
+    this.#faultsMs = [...this.#budgets.keys()].sort((one, other) => one - other);
   }
 
   /** Returns the current version of a key. */

@@ -67,7 +67,7 @@ export const operationText = ({ call, nth = 1, file = "*" }: Omit<WrittenCrashPo
 /** Returns a suffix such as ` before a sync of *.wal`, or an empty string for a fault without crash points. */
 export function crashPointsText({ crashPoint, crashAgain }: WithCrashPoints): string {
   const describe = (point: CrashPoint) => ` ${point.when} ${operationText(point)}`;
-  return `${crashPoint ? describe(crashPoint) : ""}${crashAgain ? ` and again${describe(crashAgain)}` : ""}`;
+  return `${crashPoint ? describe(crashPoint) : ""}${crashAgain ? ` and again during recovery${describe(crashAgain)}` : ""}`;
 }
 
 export function crashAgainProblems(

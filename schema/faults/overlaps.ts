@@ -125,6 +125,12 @@ export function faultOverlapProblems(written: readonly (Fault | LinkFault)[], me
           : `the same member is hit by faults[${same.position}] (${same.kind}) at that time, or is still recovering from it.`;
     const other = same === undefined ? "hit fewer" : "hit another member";
     const path = `faults[${fault.position}].at`;
-    return [{ path, rule, fix: [{ [path]: orMore(`${until}ms`) }, other] }];
+    const waiting = [fault, ...activeFaults].some((one) => crashPointWaitMs(one) > 0);
+    const note = waiting ? " A crash point needs the member to itself for the whole time in `within`." : "";
+    const delay =
+      same?.position === fault.position
+        ? { [`faults[${fault.position}].repeat.every`]: orMore(`${recoveredAtMs(same) - same.at}ms`) }
+        : { [path]: orMore(`${until}ms`) };
+    return [{ path, rule: rule + note, fix: [delay, other] }];
   });
 }

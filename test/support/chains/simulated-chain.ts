@@ -275,7 +275,12 @@ export function judgeObserved(
 ) {
   const { recover, waive } = conditions;
   const objectives = conditions.objectives as Objective[];
-  const experiment = { network: { system: "custom" }, objectives, recover, waive } as Experiment;
+  const experiment = {
+    network: { system: "custom", replicas: spec.endpoints.length },
+    objectives,
+    recover,
+    waive,
+  } as Experiment;
   const faults = conditions.faults.map((fault) => ({ members: [], ...fault })) as FaultEvidence[];
   const run = {
     spec,

@@ -16,6 +16,11 @@ test("a kill needs the fault agents only if it has a crash point", async () => {
 });
 
 test.each([
+  [
+    "a repetition during the wait",
+    [{ ...kill, crashPoint: point, repeat: { every: "6s", times: 2 } }],
+    /every.*12000ms/,
+  ],
   ["a downtime before the second crash", [{ ...kill, for: "2s", crashAgain: point }], "restart at once"],
   [
     "another fault during the wait",

@@ -38,7 +38,9 @@ export async function crashAtPoint(
     const paths = await awaitCrashPoint(context, evidence, trace, await Promise.all(injections));
     if (paths !== undefined) return await crash(paths);
     const names = trace.pods.map(({ name }) => name).join(", ");
-    evidence.reason = `${names} did not reach ${operationText(crashPoint)} within ${within / 1000} s${activityText(evidence)}`;
+    const subject = trace.isRecovery ? `${names} crashed once, but then` : names;
+    const limit = context.over.aborted ? "before the run ended" : `within ${within / 1000} s`;
+    evidence.reason = `${subject} did not reach ${operationText(crashPoint)} ${limit}${activityText(evidence)}`;
   } finally {
     for (const injection of await Promise.allSettled(injections)) {
       if (injection.status === "rejected") continue;
@@ -61,7 +63,8 @@ async function awaitCrashPoint(
     const tracedMs = Math.round(now() - fromMs);
     const stopped = reports.find(({ reached }) => reached !== null);
     if (stopped !== undefined || tracedMs >= point.within || over.aborted) {
-      evidence.diskActivity = { tracedMs, isRecovery, operations: (stopped ?? reports[0])?.operations ?? [] };
+      const [busiest] = reports.toSorted((one, other) => other.operations.length - one.operations.length);
+      evidence.diskActivity = { tracedMs, isRecovery, operations: (stopped ?? busiest)?.operations ?? [] };
       return stopped && reports.map(({ reached }) => reached);
     }
     await sleep(pollMs);

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import { targetMemberCount } from "../../../schema/faults/faults.ts";
+import { runRolesIn } from "../../../schema/faults/sequences.ts";
 import type { FaultEvidence, PlannedFault, PlannedMemberFault } from "../../../schema/run/spec.ts";
 import type { Pod } from "../pod.ts";
 import {
@@ -131,7 +132,10 @@ async function injectFault(
       watch.focus(victims.map(({ endpoint }) => endpoint));
       evidence.leaderBefore = watch.leader() ?? null;
       evidence.actedAtMs = context.now();
-      if (fault.crashPoint !== undefined) evidence.plannedAtMs = evidence.actedAtMs;
+      if (fault.crashPoint !== undefined) {
+        evidence.plannedAtMs = evidence.actedAtMs;
+        if ("role" in target && runRolesIn(target).length === 0) updateRoles(evidence, watch);
+      }
       await context.save(evidence); // Save first, so that a conductor that restarts now does not inject the fault twice.
       evidence.reason = handler.unverifiedReason;
       await handler.act(context, evidence, pods, watch);
@@ -141,6 +145,12 @@ async function injectFault(
   } finally {
     if (evidence.actedAtMs === null) for (const { endpoint } of victims) context.hit.delete(endpoint.pod);
   }
+}
+
+/** Records the current roles, which may have changed during the wait for a crash point. */
+function updateRoles({ members }: MutableEvidence, watch: RoleWatch): void {
+  for (const member of members)
+    member.role = watch.members().find(({ pod }) => pod === member.pod)?.role ?? member.role;
 }
 
 async function runningPodOf(

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { crashPointWaitMs } from "../../../schema/faults/crash-points.ts";
 import { faultsOverlap } from "../../../schema/faults/overlaps.ts";
 import { hasUnknownStart } from "../../../schema/faults/timing.ts";
 import { isGroupPod, withoutGroupPods } from "../../../schema/network/groups.ts";
@@ -69,7 +70,7 @@ export async function selectTargets(
 
 /** Returns whether another fault is active on the member, or targets it by ordinal and may overlap this fault. */
 function isTargetOfOtherFault({ pod, ordinal }: Endpoint, fault: PlannedFault, { hit, spec }: FaultContext): boolean {
-  const span = ({ atMs, forMs = 0 }: PlannedFault) => ({ at: atMs, for: forMs });
+  const span = (one: PlannedFault) => ({ at: one.atMs, for: (one.forMs ?? 0) + crashPointWaitMs(one) });
   return (
     hit.has(pod) ||
     spec.faults.some(
