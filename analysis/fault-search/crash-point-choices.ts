@@ -60,7 +60,10 @@ export const surveyChoices = (choices: readonly FaultChoice[]): FaultChoice[] =>
 export function crashPointChoices(choices: readonly FaultChoice[], history: SearchHistory): FaultChoice[] {
   const crashes = crashesOf(choices);
   const activities = history.runs.flatMap(({ seen }) => seen.faults.flatMap(({ diskActivity }) => diskActivity ?? []));
-  const usual = operationsIn(activities.filter(({ isRecovery }) => !isRecovery));
+  const usual = operationsIn(activities.filter(({ isRecovery }) => !isRecovery)).filter(
+    ({ intervalMs }) => intervalMs <= wait.maxMs,
+  );
+  // An operation that is too rare to wait for may belong to an election or a catch-up, which a restart causes.
   const onlyInRecovery = operationsIn(activities).filter((one) => usual.every((other) => keyOf(other) !== keyOf(one)));
   const choicesAt = (field: CrashField, { call, file }: Operation, { kind, ...position }: Position, waitMs: number) => {
     const preferred = crashes.filter(({ fault }) => fault.kind === kind);
@@ -86,13 +89,14 @@ export function crashPointChoices(choices: readonly FaultChoice[], history: Sear
 
 const keyOf = ({ call, file }: Operation): string => `${call} ${file}`;
 
-/** Lists the distinct operations, each with the mean time between two of them in the traces that have it. */
+/** Lists the distinct operations, each with the mean time between two of them. */
 function operationsIn(activities: readonly DiskActivity[]): (Operation & { readonly intervalMs: number })[] {
-  const all = activities.flatMap(({ operations, tracedMs }) => operations.map((one) => ({ ...one, tracedMs })));
-  return [...Map.groupBy(all, keyOf).values()].map((same) => {
-    const total = (field: "count" | "tracedMs") => same.reduce((sum, one) => sum + one[field], 0);
-    return { ...(same[0] as Operation), intervalMs: total("tracedMs") / total("count") };
-  });
+  const tracedMs = activities.reduce((sum, one) => sum + one.tracedMs, 0);
+  const all = activities.flatMap(({ operations }) => operations);
+  return [...Map.groupBy(all, keyOf).values()].map((same) => ({
+    ...(same[0] as Operation),
+    intervalMs: tracedMs / same.reduce((sum, { count }) => sum + count, 0),
+  }));
 }
 
 const waitMsFor = (intervalMs: number): number =>
