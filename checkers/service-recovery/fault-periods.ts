@@ -26,14 +26,16 @@ export function faultPeriods({ faults, members }: RunExecution["conductor"]): Fa
 
 /** Returns the time at which a fault stopped affecting its members, even if some of them never became ready again. */
 function releasedAtMs(fault: FaultEvidence, createdAtMs: ReadonlyMap<string, number>): number {
-  const { kind, applied, forMs = 0, members } = fault;
-  const ends = members.map(({ readyAtMs, goneAtMs, replacementUid, restartedAtMs, down }) => {
+  const { kind, applied, actedAtMs, forMs = 0, members } = fault;
+  const ends = members.map(({ readyAtMs, goneAtMs, replacementUid, restartedAtMs, down, paused }) => {
     if (readyAtMs !== null) return readyAtMs;
     if (restartedAtMs !== undefined) return restartedAtMs ?? never;
     if (down !== undefined && down.untilMs === null) return never;
     if (faultTraits[kind].isReplaced || down !== undefined)
       return Math.max(createdAtMs.get(replacementUid ?? "") ?? never, down?.untilMs ?? 0);
-    return applied ? (goneAtMs ?? never) + forMs : never;
+    if (applied) return (goneAtMs ?? never) + forMs;
+    // A pause ends by itself, and a fault that never took effect has nothing to undo.
+    return paused !== undefined || (goneAtMs === null && forMs > 0) ? (actedAtMs ?? never) + forMs : never;
   });
   return ends.length === 0 ? never : Math.max(...ends);
 }
