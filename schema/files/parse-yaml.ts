@@ -94,10 +94,23 @@ export function parseYamlFile(text: string, file: string, options?: Options): Om
 export function yamlValue(text: string, file: string): unknown {
   const [tree, second] = parseYamlFile(text, file).trees;
   if (second !== undefined) throw fileInputError(file, "the file has a second YAML document.", "Remove it.");
+  return tree && documentValue(tree, file);
+}
+
+/**
+ * Returns the content of a document, with its aliases resolved.
+ *
+ * @throws InputError
+ */
+export function documentValue(tree: Document, file: string): unknown {
   try {
-    return tree?.toJS();
+    return tree.toJS();
   } catch (error) {
-    throw fileInputError(file, `not valid YAML: ${messageOf(error)}.`);
+    const message = messageOf(error);
+    const fix = message.startsWith("Unresolved alias")
+      ? "If this is text that starts with *, put it in quotes."
+      : undefined;
+    throw fileInputError(file, `not valid YAML: ${message}.`, fix);
   }
 }
 

@@ -12,9 +12,9 @@ import {
   visit,
 } from "yaml";
 import { type Path, pathText } from "../advice/zod-issues.ts";
-import { fileInputError, InputError, messageOf } from "../errors.ts";
+import { InputError, messageOf } from "../errors.ts";
 import { includeFiles } from "./included-files.ts";
-import { parseYamlFile } from "./parse-yaml.ts";
+import { documentValue, parseYamlFile } from "./parse-yaml.ts";
 import { createLocator, type Locate } from "./source-positions.ts";
 
 /** YAML tags that serialize numbers with their source text, so that `01234` stays `01234`. */
@@ -74,11 +74,7 @@ export class YamlDocument {
 
   /** The content of the document, with aliases and merge keys resolved. */
   get value(): unknown {
-    try {
-      return this.tree.toJS();
-    } catch (error) {
-      throw fileInputError(this.file, `not valid YAML: ${messageOf(error)}.`);
-    }
+    return documentValue(this.tree, this.file);
   }
 
   /** Like {@link value}, but with each number and boolean as its source text. */

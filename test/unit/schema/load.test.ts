@@ -117,6 +117,7 @@ workload:
       "lists and mappings are nested more than 500 levels deep",
     ],
     ["an alias of nothing", good.replace("{system: kv}", "*net"), /not valid YAML: Unresolved alias .*net/],
+    ["a pattern without quotes", `${good}x-file: *.wal`, "starts with *, put it in quotes"],
     ["a key twice", `${good}name: other\n`, /not valid YAML: .*unique/],
     ["no mapping", "- 1\n", /is a mapping/],
     ["no system", good.replace("{system: kv}", "{}"), /x\.yaml:3 network\.system: no system is named/],
