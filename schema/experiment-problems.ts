@@ -69,7 +69,9 @@ export function crossFieldProblems(written: Experiment): Problem[] {
     ...stageProblems(workload),
     ...(network.links === undefined ? [] : linkProblems("all", pods, "network.links")),
     ...lateStartProblems(faults, system.members(network)),
-    ...groupFaultsByTrigger(faults).flatMap((timeline) => faultOverlapProblems(timeline, system.members(network))),
+    ...groupFaultsByTrigger(faults).flatMap((timeline) =>
+      faultOverlapProblems(timeline, system.members(network), workload.phases.measure),
+    ),
     ...objectiveProblems(experiment, system),
     ...experimentRulesOf(system).flatMap((checker) => checker.problems?.(experiment, system) ?? []),
     ...nameConflicts(system),

@@ -89,7 +89,11 @@ export function lateStartProblems(written: readonly (Fault | LinkFault)[], membe
  * neither could be verified. Faults that can choose among members avoid each other. A crash may end a fault that has
  * lasted long enough to be verified.
  */
-export function faultOverlapProblems(written: readonly (Fault | LinkFault)[], members: number): ValidationFinding[] {
+export function faultOverlapProblems(
+  written: readonly (Fault | LinkFault)[],
+  members: number,
+  measureMs: number,
+): ValidationFinding[] {
   const faults = written.flatMap((fault, position) => {
     if (!("target" in fault)) return [];
     if (faultTraits[fault.kind].startsLate) return { ...fault, at: -1, for: fault.at + 1, position };
@@ -127,10 +131,11 @@ export function faultOverlapProblems(written: readonly (Fault | LinkFault)[], me
     const path = `faults[${fault.position}].at`;
     const waiting = [fault, ...activeFaults].some((one) => crashPointWaitMs(one) > 0);
     const note = waiting ? " A crash point needs the member to itself for the whole time in `within`." : "";
+    const longer = until >= measureMs && { "workload.phases.measure": orMore(`${until + fault.for + 5_000}ms`) };
     const delay =
       same?.position === fault.position
         ? { [`faults[${fault.position}].repeat.every`]: orMore(`${recoveredAtMs(same) - same.at}ms`) }
-        : { [path]: orMore(`${until}ms`) };
+        : { [path]: orMore(`${until}ms`), ...longer };
     return [{ path, rule: rule + note, fix: [delay, other] }];
   });
 }

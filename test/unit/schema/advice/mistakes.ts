@@ -254,6 +254,8 @@ export const mistakes: readonly Mistake[] = [
   ["kv", { faults: [slow("2")] }],
   ["kv", { faults: [lasting({ kind: "pause", container: "kv" })] }],
   ["kv", { faults: [lasting({ kind: "power", container: "kv" })] }],
+  ["kv", { faults: [lasting({ kind: "kill", crashAgain: { call: "sync" } })] }],
+  ["custom", { faults: [lasting({ kind: "kill", crashPoint: { call: "sync" } })] }],
   ["custom", { faults: [lasting({ kind: "kill", container: "execution" })] }],
   ["custom", { faults: [pause({ ordinals: [1] }), { ...kill({ ordinals: [1] }, "9s"), container: "member" }] }],
   ["custom", { faults: [{ at: "5s", kind: "wipe", target: { ordinals: [0] } }] }],
