@@ -61,8 +61,8 @@ function leavesQuorum({ spec, settings }: ChainRun, weights: readonly number[], 
   const ranked = healthy
     .map((member) => ({ member, reach: weightOf(healthy.filter((other) => reaches(member, other))) }))
     .sort((one, other) => other.reach - one.reach);
-  const quorum: Endpoint[] = [];
-  for (const { member } of ranked) if (quorum.every((other) => reaches(member, other))) quorum.push(member);
+  const connected: Endpoint[] = [];
+  for (const { member } of ranked) if (connected.every((other) => reaches(member, other))) connected.push(member);
   const total = weights.reduce((sum, weight) => sum + weight, 0);
-  return settings.isLog ? 2 * weightOf(quorum) > total : 3 * weightOf(quorum) > 2 * total;
+  return settings.isLog ? 2 * weightOf(connected) > total : 3 * weightOf(connected) > 2 * total;
 }

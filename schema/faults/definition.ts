@@ -40,6 +40,8 @@ export interface FaultTraits {
   readonly changes?: "membership" | "version";
   /** Timestamps that members report are wrong during the fault. */
   readonly shiftsClocks?: boolean;
+  /** The fault traces the disk operations of the member, as a crash point does. */
+  readonly tracesDisk?: boolean;
   readonly needs?: readonly FaultNeed[];
 }
 

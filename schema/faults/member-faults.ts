@@ -197,6 +197,7 @@ const disk = define({
     return ["disk", ...(hangs ? ["hangs"] : effects)].join(", ");
   },
   canLoseData: true,
+  tracesDisk: true,
   needs: ["volumes", "agents", "x86-64"],
   search: { rank: 1 },
   problems: ({ sync, writes, hangs }, path) => {

@@ -272,4 +272,4 @@ export function recoveryWaitMs(experiment: Experiment): number | undefined {
 export const triesCrashPoints = (search: {
   readonly choices: readonly FaultChoice[];
   readonly crashPoints?: boolean | undefined;
-}): boolean => search.crashPoints ?? search.choices.some(({ fault }) => fault.kind === "disk");
+}): boolean => search.crashPoints ?? search.choices.some(({ fault }) => faultTraits[fault.kind].tracesDisk);

@@ -65,12 +65,13 @@ test("the lists of kinds follow from their needs", () => {
   expect(faultKinds.filter((kind) => kindNeeds(kind, "x86-64"))).toEqual(["clock", "disk"]);
 });
 
-test("every parameter of a member fault is stored, under a name that no other kind uses", () => {
+test("every parameter of a member fault is stored, and kinds that share a name share its schema", () => {
   for (const kind of memberFaultKinds) {
     const { fields, stored = {}, plan } = faultTraits[kind];
     const parameters = Object.keys(fields).filter((field) => field !== "for" && field !== "until");
     if (plan === undefined) expect(Object.keys(stored), kind).toEqual(parameters);
   }
-  const names = memberFaultKinds.flatMap((kind) => Object.keys(faultTraits[kind].stored ?? {}));
-  expect(names).toEqual([...new Set(names)]);
+  const parameters = memberFaultKinds.flatMap((kind) => Object.entries(faultTraits[kind].stored ?? {}));
+  const merged = Object.fromEntries(parameters);
+  for (const [field, schema] of parameters) expect(merged[field], field).toBe(schema);
 });
