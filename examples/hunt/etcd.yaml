@@ -1,4 +1,4 @@
-# Searches a current etcd for unknown bugs, with frequent snapshots, compaction and defragmentation. See docs/known-bugs.md.
+# Searches a current etcd for unknown bugs, with frequent snapshots, compaction and defragmentation. See docs/hunt.md.
 schema: orrery/study/v1
 experiment: ../custom.yaml
 set:

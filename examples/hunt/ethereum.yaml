@@ -1,4 +1,4 @@
-# Searches the Ethereum example for unknown bugs. See docs/known-bugs.md.
+# Searches the Ethereum example for unknown bugs. See docs/hunt.md.
 schema: orrery/study/v1
 experiment: ../ethereum.yaml
 set: { name: hunt-ethereum }

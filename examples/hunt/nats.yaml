@@ -1,4 +1,4 @@
-# Searches a current NATS JetStream, which syncs every write, for unknown bugs. See docs/known-bugs.md.
+# Searches a current NATS JetStream, which syncs every write, for unknown bugs. See docs/hunt.md.
 schema: orrery/study/v1
 experiment: ../known-bugs/nats-6888.yaml
 set:

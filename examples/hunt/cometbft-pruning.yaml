@@ -1,0 +1,35 @@
+# Searches a current CometBFT with its own test application, which has snapshots, pruning and vote extensions. See docs/hunt.md.
+schema: orrery/study/v1
+experiment: ../cometbft.yaml
+set:
+  name: hunt-cometbft-pruning
+  network.image: { go: github.com/cometbft/cometbft/test/e2e/node@v0.40.1 }
+  network.ports.p2p: 26656/udp
+  network.files:
+    /setup.sh: !file ../setup/cometbft.sh
+    /libp2p.sh: !file ../setup/cometbft-libp2p.sh
+    /start.sh: |
+      sed -e 's/127.0.0.1:26657/0.0.0.0:26657/' -e 's/^timeout_commit = .*/timeout_commit = "500ms"/' \
+        -e "s/^adaptive_sync = .*/adaptive_sync = $ADAPTIVE_SYNC/" -i /data/config/config.toml
+      mkdir -p /data/app
+      cat >/tmp/app.toml <<EOF
+      chain_id = "hunt"
+      protocol = "builtin"
+      dir = "/data/app"
+      persist_interval = $PERSIST_INTERVAL
+      snapshot_interval = 5
+      retain_blocks = 100
+      vote_extensions_enable_height = 1
+      EOF
+      exec node /tmp/app.toml
+  network.setup.image: { pull: "cometbft/cometbft:v0.40.1", go: github.com/cometbft/cometbft/cmd/cometbft@v0.40.1 }
+  network.setup.command: [sh, -c, sh /setup.sh && sh /libp2p.sh]
+  network.command: [sh, -e, /start.sh]
+  network.env: { CMTHOME: /data, ADAPTIVE_SYNC: "false", PERSIST_INTERVAL: "1" }
+  # The application has no replay protection.
+  objectives: [{ metric: lost_transactions, max: 0 }, { metric: duplicate_transactions, max: 10000 }]
+vary:
+  network.env.ADAPTIVE_SYNC: ["true", "false"]
+  network.env.PERSIST_INTERVAL: ["1", "5"]
+# The application does not sync its files, so there are no power failures.
+break: { with: [kill, pause, partition, delay, loss], crashPoints: true, for: 1h, recover: 60s }
