@@ -1,6 +1,6 @@
 import { actionProblems, resizeActions } from "./actions/actions.ts";
 import { requestProblems } from "./actions/request-problems.ts";
-import { collectFindings, orLess, orMore, type ValidationFinding } from "./advice/fixes.ts";
+import { collectFindings, measureBeyond, orLess, orMore, type ValidationFinding } from "./advice/fixes.ts";
 import { toProblem } from "./advice/format-fix.ts";
 import { experimentRulesOf } from "./checkers/experiment-rules.ts";
 import { nameConflicts } from "./checkers/name-conflicts.ts";
@@ -91,7 +91,7 @@ function timeProblems(
   phases: Experiment["workload"]["phases"],
 ): ValidationFinding[] {
   const what = path.startsWith("faults") ? "fault" : "action";
-  const longer = { "workload.phases.measure": orMore(`${at + durationMs + 5_000}ms`) };
+  const longer = measureBeyond(at + durationMs);
   const after = `ms into a measure phase of ${phases.measure} ms, so nothing would be measured after it.`;
   if (at >= phases.measure) {
     const earlier = { [`${path}.at`]: orLess(`${Math.floor(phases.measure / 2)}ms`) };

@@ -29,3 +29,6 @@ export const orLess = (value: string | number) =>
   new SuggestedValue(value, `${value} or ${typeof value === "number" ? "fewer" : "less"}`);
 export const valueRange = (min: number, max: number) =>
   new SuggestedValue(min, min === max ? `${min}` : `${min} to ${max}`);
+
+/** Returns an edit that extends the measure phase, so that some load follows the given time. */
+export const measureBeyond = (endMs: number): Edit => ({ "workload.phases.measure": orMore(`${endMs + 5_000}ms`) });

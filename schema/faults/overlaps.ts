@@ -1,4 +1,4 @@
-import { collectFindings, orMore, type ValidationFinding } from "../advice/fixes.ts";
+import { collectFindings, measureBeyond, orMore, type ValidationFinding } from "../advice/fixes.ts";
 import { formatTopologySelector, isTopologySelector, splitTopologySelector } from "../placement/zones.ts";
 import { crashPointWaitMs, type WithCrashPoints } from "./crash-points.ts";
 import {
@@ -131,7 +131,7 @@ export function faultOverlapProblems(
     const path = `faults[${fault.position}].at`;
     const waiting = [fault, ...activeFaults].some((one) => crashPointWaitMs(one) > 0);
     const note = waiting ? " A crash point needs the member to itself for the whole time in `within`." : "";
-    const longer = until >= measureMs && { "workload.phases.measure": orMore(`${until + fault.for + 5_000}ms`) };
+    const longer = until >= measureMs && measureBeyond(until + fault.for);
     const delay =
       same?.position === fault.position
         ? { [`faults[${fault.position}].repeat.every`]: orMore(`${recoveredAtMs(same) - same.at}ms`) }
