@@ -1,6 +1,7 @@
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
-use std::net::TcpStream;
+use std::net::{TcpListener, TcpStream};
+use std::os::fd::AsRawFd;
 use std::path::Path;
 use std::process::{Child, Command, ExitStatus};
 use std::thread;
@@ -39,12 +40,7 @@ impl Agent {
     pub fn start_by(by: &[String], folder: &Path, processes: Option<&Path>) -> Self {
         let token = folder.join("token");
         fs::write(&token, "secret\n").unwrap();
-        // A free port, which the next caller of the kernel does not get right away.
-        let port = std::net::TcpListener::bind("127.0.0.1:0")
-            .unwrap()
-            .local_addr()
-            .unwrap()
-            .port();
+        let port = free_port();
         let words = by
             .iter()
             .map(String::as_str)
@@ -162,6 +158,16 @@ impl Drop for Agent {
 pub fn send(process: i32, signal: i32) {
     // SAFETY: no memory is involved.
     assert_eq!(unsafe { libc::kill(process, signal) }, 0);
+}
+
+/// Returns a port on which nothing listens.
+fn free_port() -> u16 {
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let port = listener.local_addr().unwrap().port();
+    // Closing is not enough: if another test has just forked, its child keeps the socket listening until it calls exec.
+    // SAFETY: the descriptor is open, and no memory is involved.
+    assert_eq!(unsafe { libc::shutdown(listener.as_raw_fd(), libc::SHUT_RDWR) }, 0);
+    port
 }
 
 fn connect(port: u16) -> BufReader<TcpStream> {
