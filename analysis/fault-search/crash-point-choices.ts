@@ -89,10 +89,13 @@ export function crashPointChoices(choices: readonly FaultChoice[], history: Sear
 
 const keyOf = ({ call, file }: Operation): string => `${call} ${file}`;
 
+/** No crash leaves an unlinked file behind. The kernel adds this suffix to its path. */
+const isUnlinked = ({ file }: Operation): boolean => file.endsWith(" (deleted)");
+
 /** Lists the distinct operations, each with the mean time between two of them. */
 function operationsIn(activities: readonly DiskActivity[]): (Operation & { readonly intervalMs: number })[] {
   const tracedMs = activities.reduce((sum, one) => sum + one.tracedMs, 0);
-  const all = activities.flatMap(({ operations }) => operations);
+  const all = activities.flatMap(({ operations }) => operations).filter((operation) => !isUnlinked(operation));
   return [...Map.groupBy(all, keyOf).values()].map((same) => ({
     ...(same[0] as Operation),
     intervalMs: tracedMs / same.reduce((sum, { count }) => sum + count, 0),
@@ -117,5 +120,6 @@ function withCrashPoint(
     // Points that are quick to reach come first.
     rank: crash.rank + rank + waitMs / wait.maxMs,
     waitMs,
+    plainCrash: crash,
   };
 }

@@ -12,7 +12,14 @@ import {
 import type { SearchPlan } from "./plan.ts";
 import type { FaultSchedule, TimedFault } from "./schedule.ts";
 import { erasesData, firstFaultAtMs, startsLate } from "./schedule-builder.ts";
-import { withDefault, withFewerMembers, withoutActions, withShorterFault, withTightSpans } from "./simplifications.ts";
+import {
+  withDefault,
+  withFewerMembers,
+  withoutActions,
+  withoutCrashPoints,
+  withShorterFault,
+  withTightSpans,
+} from "./simplifications.ts";
 import { suspectSequences } from "./suspects.ts";
 
 /**
@@ -121,7 +128,7 @@ export class ScheduleMinimizer {
     }
     const fewest = yield* this.#withFewerFaults(cause);
     this.#setBest(fewest);
-    const best = yield* this.#simplified(fewest);
+    const best = yield* this.#simplified(yield* this.#withPlainCrashes(fewest));
     this.#setBest(best);
     yield* this.#countRuns((yield* this.#anchored(best)) ?? (yield* this.#ensureReliable(best)));
   }
@@ -174,6 +181,14 @@ export class ScheduleMinimizer {
       }
     }
     return best;
+  }
+
+  /** Removes the crash points if the failure does not need them. It often does, so this is tried separately. */
+  *#withPlainCrashes(from: FaultSchedule): SearchSteps<FaultSchedule> {
+    const plain = withoutCrashPoints(from);
+    if (isSameSchedule(plain, from) || !(yield* this.#reproduces(plain, this.#ruleAfter(from)))) return from;
+    this.#setBest(plain);
+    return plain;
   }
 
   /** Returns the simplifications other than removing faults. */

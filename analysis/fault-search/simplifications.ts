@@ -14,6 +14,11 @@ export function withShorterFault(from: FaultSchedule, index: number): FaultSched
   return { ...from, faults: from.faults.with(index, leastMs === 0 ? fault : { ...fault, forMs: leastMs }) };
 }
 
+export const withoutCrashPoints = (from: FaultSchedule): FaultSchedule => ({
+  ...from,
+  faults: from.faults.map((fault) => ({ ...fault, choice: fault.choice.plainCrash ?? fault.choice })),
+});
+
 /** Resets one drawn setting to the value in the experiment. */
 export function withDefault({ settings = {}, ...from }: FaultSchedule, path: string): FaultSchedule {
   const others = Object.entries(settings).filter(([one]) => one !== path);

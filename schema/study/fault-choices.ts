@@ -30,6 +30,8 @@ export interface FaultChoice {
   readonly separatesTwins?: boolean;
   /** The longest wait for the fault's crash point. */
   readonly waitMs?: number;
+  /** The same fault without its crash point. */
+  readonly plainCrash?: FaultChoice;
   /** The number of members, if the fault targets any one of them. The search then selects one by its ordinal. */
   readonly anyOf?: number;
   /** The targeted members lose their data and must recover it from the other members. */

@@ -138,7 +138,7 @@ export function withoutFaults(study: LoadedStudy, omitted: readonly WrittenFault
  * The version of the fault search algorithm. A search resumes by replaying its choices, so a search started by another
  * version restarts from scratch.
  */
-const searchVersion = 5;
+const searchVersion = 6;
 
 function faultsToTry(
   { with: kinds, control: _, ...range }: FaultSearchSettings,

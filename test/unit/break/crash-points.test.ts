@@ -1,5 +1,7 @@
-import { expect, test } from "vitest";
+import { assert, expect, test } from "vitest";
 import { baseExperiment } from "../../../analysis/fault-search/base-experiment.ts";
+import { crashPointChoices } from "../../../analysis/fault-search/crash-point-choices.ts";
+import { SearchHistory } from "../../../analysis/fault-search/history.ts";
 import { scheduleSettings, writtenFault } from "../../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../../analysis/fault-search/search.ts";
 import { experimentLoader } from "../../../schema/load.ts";
@@ -38,4 +40,30 @@ test("a bug during recovery is reduced to one fault, and is not found without cr
     { kind: "kill", crashAgain: { file: expect.stringMatching(/^index/) } },
   ]);
   expect(search(bug, false).findings.size).toBe(0);
+});
+
+test("a failure that a crash point exposed by chance is reduced to a plain kill", () => {
+  let isExposed = false;
+  const bug: Weakness = (faults) => {
+    isExposed ||= faults.some(({ window }) => window);
+    return isExposed ? faults.find(({ kind }) => kind === "kill")?.atMs : undefined;
+  };
+  const faults = search(bug).findings.get("crash")?.schedule.faults;
+  expect(faults?.map((fault) => writtenFault(fault))).toEqual([{ at: "3s", kind: "kill", target: expect.anything() }]);
+});
+
+test("a search does not crash at the operations on an unlinked file", () => {
+  const choices = faultChoices(experiment, ["kill"]);
+  const schedule = new FaultSearch(planFor(experiment, choices, 40)).next;
+  assert(schedule);
+  const run = new SimulatedFaults({}, 1).make(schedule);
+  const operations = ["db", "db (deleted)"].map((file) => ({ call: "sync" as const, file, count: 10 }));
+  const diskActivity = { tracedMs: 1_000, isRecovery: false, operations };
+  const faults = run.seen.faults.map((fault) => ({ ...fault, diskActivity }));
+  const history = new SearchHistory();
+  history.add(schedule, { ...run, seen: { ...run.seen, faults } });
+
+  const names = crashPointChoices(choices, history).map(({ name }) => name);
+  expect(names).toContain("kill leader before a sync of db");
+  expect(names.join()).not.toContain("deleted");
 });
