@@ -1,6 +1,7 @@
 import { type LinkSet, linksOf } from "../../schema/links/link-set.ts";
 import { type LinkAspect, type LinkProfile, type LinkShape, linkAspects } from "../../schema/links/links.ts";
-import type { LinkOutcome, Summary } from "../../schema/results/summary.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import type { LinkOutcome } from "../../schema/results/summary-faults.ts";
 import type { RunExecution } from "../measured-run.ts";
 import { compareLinks, type LinkComparison, linkAspectRules } from "./link-aspects.ts";
 import { type LinkPeriod, type LinkReading, linkKey, linkPeriods } from "./links.ts";

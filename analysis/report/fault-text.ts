@@ -1,7 +1,8 @@
 import { crashPointsText } from "../../schema/faults/crash-points.ts";
 import { faultTraits, type storedParameters } from "../../schema/faults/faults.ts";
 import { type LinkAspect, type LinkShape, linkAspects } from "../../schema/links/links.ts";
-import type { LinkOutcome, Summary } from "../../schema/results/summary.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import type { LinkOutcome } from "../../schema/results/summary-faults.ts";
 import type { FaultEvidence } from "../../schema/run/spec.ts";
 import { linkAspectRules, linkTolerances } from "../metrics/link-aspects.ts";
 import { formatBits, formatMs, formatRange, formatRatio, plural } from "./format.ts";

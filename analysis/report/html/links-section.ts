@@ -1,6 +1,7 @@
 import { formatNameList } from "../../../schema/errors.ts";
 import { type LinkSet, linksOf } from "../../../schema/links/link-set.ts";
-import type { LinkOutcome, Summary } from "../../../schema/results/summary.ts";
+import type { Summary } from "../../../schema/results/summary.ts";
+import type { LinkOutcome } from "../../../schema/results/summary-faults.ts";
 import type { Endpoint, FaultEvidence } from "../../../schema/run/spec.ts";
 import type { CompleteRun } from "../../measured-run.ts";
 import { linkTolerances } from "../../metrics/link-aspects.ts";
