@@ -26,9 +26,16 @@ export function faultSearchHeadline(record: StudyRecord): string {
   if (first === undefined)
     return `No result: no fault took effect in a conclusive run (${plural(runs.length, "run")}${invalid}).`;
   const unchecked = first.notChecked?.filter((name) => others.every((seen) => seen?.notChecked?.includes(name))) ?? [];
-  const omitted = record.omittedFaults ? ` Not supported by the cluster: ${record.omittedFaults.join(", ")}.` : "";
-  return `No failure was found: ${effort}.${unchecked.length === 0 ? "" : ` Not checked: ${unchecked.join(", ")}.`}${omitted}`;
+  return [
+    `No failure was found: ${effort}.`,
+    ...listSentence("Not checked", unchecked),
+    ...listSentence("Not supported by the cluster", record.omittedFaults),
+    ...listSentence("Excluded", record.excludedFaults),
+  ].join(" ");
 }
+
+const listSentence = (label: string, names: readonly string[] = []): string[] =>
+  names.length === 0 ? [] : [`${label}: ${names.join(", ")}.`];
 
 /** Explains why a run without a finding does not show that the network survived. */
 export function inconclusiveText({ seen, against, objectives }: StudyRun): string {

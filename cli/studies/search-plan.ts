@@ -8,6 +8,7 @@ import {
 } from "../../analysis/fault-search/schedule.ts";
 import { InputError } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
+import { withoutExcluded } from "../../schema/study/excluded-faults.ts";
 import { faultChoices, isValidWithFaults, recoveryWaitMs, triesCrashPoints } from "../../schema/study/fault-choices.ts";
 import { defaultRecoverMs } from "../../schema/study/fault-search.ts";
 import type { FaultSearchRange, LoadedStudy } from "../../schema/study/load.ts";
@@ -49,8 +50,8 @@ export function searchPlanOf(study: FaultStudy): SearchPlan {
     quietMs: quietMsOf(experiment),
     hasControl: range.control !== undefined,
     choicesWith: (settings) =>
-      faultChoices(experimentOf({ settings }) ?? experiment, "all").filter(({ fault }) =>
-        range.choices.some((choice) => choice.fault.kind === fault.kind),
+      withoutExcluded(faultChoices(experimentOf({ settings }) ?? experiment, "all"), range.without).filter(
+        ({ fault }) => range.choices.some((choice) => choice.fault.kind === fault.kind),
       ),
     allows: (faults, variant = {}) => {
       const varied = experimentOf(variant);

@@ -26,6 +26,7 @@ export const newStudyRecord = (study: LoadedStudy, now: Date): StudyRecord => ({
   repeat: study.repeat,
   ...(study.find === undefined ? {} : { find: writtenRange(study.find) }),
   ...(study.break && { found: [] }),
+  ...(study.break?.without && { excludedFaults: study.break.without }),
   ...(study.break?.omitted && { omittedFaults: [...study.break.omitted] }),
   runs: [],
   current: null,

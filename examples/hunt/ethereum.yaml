@@ -2,4 +2,7 @@
 schema: orrery/study/v1
 experiment: ../ethereum.yaml
 set: { name: hunt-ethereum }
-break: { with: [kill, pause, partition, delay], for: 1h }
+break:
+  with: [kill, pause, partition, delay]
+  without: [kill all members] # Lodestar is known not to survive this
+  for: 1h

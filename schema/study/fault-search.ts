@@ -16,6 +16,13 @@ export const faultSearchSchema = z.strictObject({
         "Fault kinds to try. Default: the kinds that the network and the cluster support, except those that need special volumes or damage data. `all` includes these.",
       examples: [["kill", "pause", "partition"]],
     }),
+  without: z
+    .array(z.string())
+    .optional()
+    .meta({
+      description: "Names of faults to exclude, so that a known failure does not hide others.",
+      examples: [["kill all members"]],
+    }),
   crashPoints: z.boolean().optional().meta({
     description:
       "Also try `kill` and `power` at disk operations. Default: true if the search tries `disk`, which has the same requirements.",

@@ -15,6 +15,7 @@ import { decodeText } from "../files/yaml-syntax-errors.ts";
 import { writtenJsonSchema } from "../json-schema.ts";
 import { type Changes, experimentLoader, type LoadedExperiment } from "../load.ts";
 import { systemOf } from "../systems/index.ts";
+import { validateExcluded, withoutExcluded } from "./excluded-faults.ts";
 import { type FaultChoice, faultChoices, recoveryWaitMs } from "./fault-choices.ts";
 import { defaultRecoverMs, type FaultSearchSettings } from "./fault-search.ts";
 import { combinationsOf, type Settings, settingsText } from "./record.ts";
@@ -150,7 +151,14 @@ function faultsToTry(
   }
   try {
     const recover = range.recover ?? base.experiment.recover ?? recoveryWaitMs(base.experiment) ?? defaultRecoverMs;
-    return { ...range, recover, choices: faultChoices(base.experiment, kinds), hasDefaultKinds: kinds === undefined };
+    const choices = faultChoices(base.experiment, kinds);
+    if (range.without !== undefined) validateExcluded(choices, range.without);
+    return {
+      ...range,
+      recover,
+      choices: withoutExcluded(choices, range.without),
+      hasDefaultKinds: kinds === undefined,
+    };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     throw new InputError(error.problems.map((problem) => withSourceLocation(problem, document.locate)));

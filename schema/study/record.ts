@@ -84,6 +84,8 @@ export const studyRecordSchema = z.strictObject({
   found: z.array(searchFindingSchema).optional(),
   /** Default fault kinds that a search left out because the cluster does not support them. */
   omittedFaults: z.array(z.string()).optional(),
+  /** The names in `break.without`. */
+  excludedFaults: z.array(z.string()).optional(),
   runs: z.array(studyRunSchema),
   /**
    * True if the network existed before the first run, in which case the study does not destroy it. Absent until the

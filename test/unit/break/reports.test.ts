@@ -95,6 +95,7 @@ test("a search names the properties that no run checked", async () => {
   const { record } = await searched(2, [], { notChecked: ["service"] });
   expect(studyText(record)).toContain("No failure was found: 2 faults in 2 runs. Not checked: service.");
   expect(studyText({ ...record, omittedFaults: ["disk"] })).toContain("service. Not supported by the cluster: disk.");
+  expect(studyText({ ...record, excludedFaults: ["kill leader"] })).toContain("service. Excluded: kill leader.");
 });
 
 test("a share is ruled out when it would have shown in 95 of 100 searches", () => {
