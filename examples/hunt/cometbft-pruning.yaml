@@ -8,23 +8,10 @@ set:
   network.files:
     /setup.sh: !file ../setup/cometbft.sh
     /libp2p.sh: !file ../setup/cometbft-libp2p.sh
-    /start.sh: |
-      sed -e 's/127.0.0.1:26657/0.0.0.0:26657/' -e 's/^timeout_commit = .*/timeout_commit = "500ms"/' \
-        -e "s/^adaptive_sync = .*/adaptive_sync = $ADAPTIVE_SYNC/" -i /data/config/config.toml
-      mkdir -p /data/app
-      cat >/tmp/app.toml <<EOF
-      chain_id = "hunt"
-      protocol = "builtin"
-      dir = "/data/app"
-      persist_interval = $PERSIST_INTERVAL
-      snapshot_interval = 5
-      retain_blocks = 100
-      vote_extensions_enable_height = 1
-      EOF
-      exec node /tmp/app.toml
+    /start.sh: !file ../setup/cometbft-test-app.sh
   network.setup.image: { pull: "cometbft/cometbft:v0.40.1", go: github.com/cometbft/cometbft/cmd/cometbft@v0.40.1 }
   network.setup.command: [sh, -c, sh /setup.sh && sh /libp2p.sh]
-  network.command: [sh, -e, /start.sh]
+  network.command: [sh, /start.sh]
   network.env: { CMTHOME: /data, ADAPTIVE_SYNC: "false", PERSIST_INTERVAL: "1" }
   # The application has no replay protection.
   objectives: [{ metric: lost_transactions, max: 0 }, { metric: duplicate_transactions, max: 10000 }]
