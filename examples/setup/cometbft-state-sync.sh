@@ -3,6 +3,7 @@
 set -eu
 [ "$ORDINAL" = 3 ] && [ -d /data/app ] || exit 0
 for server in $RPC_SERVERS; do
+  echo "waiting for a block from $server"
   until timeout 2 wget -qO- "http://$server/status" >/tmp/status && ! grep -q '"latest_block_height":"0"' /tmp/status; do sleep 1; done
 done
 latest() { sed "s/.*\"latest_block_$1\":\"\([^\"]*\)\".*/\1/" /tmp/status; }

@@ -14,4 +14,4 @@ snapshot_interval = 5
 retain_blocks = 100
 vote_extensions_enable_height = ${VOTE_EXTENSIONS_HEIGHT:-1}
 EOF
-exec node /tmp/app.toml
+exec node /tmp/app.toml # test/e2e/node, not Node.js

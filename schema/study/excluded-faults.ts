@@ -6,16 +6,28 @@ import type { FaultChoice } from "./fault-choices.ts";
 export const withoutExcluded = (choices: readonly FaultChoice[], excluded: readonly string[] = []): FaultChoice[] =>
   choices.filter(({ name }) => !excluded.includes(name));
 
-/** @throws InputError if an excluded name is not among the choices, or if no choice remains */
-export function validateExcluded(choices: readonly FaultChoice[], excluded: readonly string[]): void {
-  const names = choices.map(({ name }) => name);
+/**
+ * @param variedChoices The choices with the values of `vary`, which can change names such as `kill 2 of 3 members`
+ * @throws InputError if an excluded name is unknown, or if no choice remains
+ */
+export function validateExcluded(
+  excluded: readonly string[],
+  choices: readonly FaultChoice[],
+  variedChoices: readonly FaultChoice[],
+): void {
+  const kinds = [...new Set(choices.map(({ fault }) => fault.kind))];
+  const all = [...choices, ...variedChoices.filter(({ fault }) => kinds.includes(fault.kind))];
+  const names = [...new Set(all.map(({ name }) => name))];
   const problems = excluded.flatMap((name, index) => {
     if (names.includes(name)) return [];
-    const ofSameKind = choices.filter(({ fault }) => name.startsWith(fault.kind)).map((choice) => choice.name);
+    const kind = kinds.find((one) => name.toLowerCase().startsWith(one));
     return {
       path: `break.without[${index}]`,
       rule: `the search has no fault "${name}"${suggestionText(closestName(name, names))}.`,
-      fix: `Use one of: ${(ofSameKind.length > 0 ? ofSameKind : names).join(", ")}.`,
+      fix:
+        kind === undefined
+          ? `Name a fault of a kind in break.with: ${kinds.join(", ")}.`
+          : `Leave ${kind} out of break.with, or use one of: "${names.filter((one) => one.startsWith(kind)).join('", "')}".`,
     };
   });
   if (withoutExcluded(choices, excluded).length === 0)

@@ -107,7 +107,10 @@ export async function loadStudy(
   const control = { ...toSettings(study.break?.control ?? {}), ...controlChanges };
   const hasControl = Object.keys(control).length > 0;
   if (hasControl) validateControl(study, base, experimentWith(control), document);
-  const faults = study.break && { ...faultsToTry(study.break, base, document), ...(hasControl && { control }) };
+  const faults = study.break && {
+    ...faultsToTry(study.break, { base, points }, document),
+    ...(hasControl && { control }),
+  };
   const identity = JSON.stringify([
     base.source,
     study.find ?? null,
@@ -143,7 +146,7 @@ const searchVersion = 6;
 
 function faultsToTry(
   { with: kinds, control: _, ...range }: FaultSearchSettings,
-  base: LoadedExperiment,
+  { base, points }: Pick<LoadedStudy, "base" | "points">,
   document: YamlDocument,
 ): FaultSearchRange {
   if (range.crashPoints && !supportsFault(base.experiment.network, "disk")) {
@@ -152,7 +155,10 @@ function faultsToTry(
   try {
     const recover = range.recover ?? base.experiment.recover ?? recoveryWaitMs(base.experiment) ?? defaultRecoverMs;
     const choices = faultChoices(base.experiment, kinds);
-    if (range.without !== undefined) validateExcluded(choices, range.without);
+    if (range.without !== undefined) {
+      const varied = points.flatMap(({ loaded }) => faultChoices(loaded.experiment, "all"));
+      validateExcluded(range.without, choices, varied);
+    }
     return {
       ...range,
       recover,

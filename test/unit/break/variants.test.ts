@@ -134,16 +134,17 @@ test.each([
 });
 
 test("an excluded fault is not injected with any settings, and the result names it", async () => {
-  const { record, steps } = await search({ vary, break: { ...kills, without: ["kill leader"] } }, () => false);
+  const without = ["kill leader", "kill 3 of 5 members"];
+  const { record, steps } = await search({ vary, break: { ...kills, without } }, () => false);
   const faults = steps.map(({ settings }) => settings.faults).join();
   expect(faults).toContain("follower");
   expect(faults).not.toContain("leader");
-  expect(renderFaultSearch(record)).toContain("Excluded: kill leader.");
+  expect(renderFaultSearch(record)).toContain("Excluded: kill leader, kill 3 of 5 members.");
 });
 
 test.each([
   [["kill leadr"], /break\.yaml:1.*without\[0\].*did you mean "kill leader".*kill follower/s],
-  [["pause leader"], /no fault "pause leader"/],
+  [["pause leader"], /no fault "pause leader".*break\.with: kill/s],
   [["kill leader", "kill follower", "kill 2 of 3 members", "kill all members"], /every fault is excluded/],
 ])("excluding %j is refused", async (without, problem) => {
   await expect(studyOf({ break: { ...kills, without } })).rejects.toThrow(problem);
