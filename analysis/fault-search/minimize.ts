@@ -128,7 +128,10 @@ export class ScheduleMinimizer {
     }
     const fewest = yield* this.#withFewerFaults(cause);
     this.#setBest(fewest);
-    const best = yield* this.#simplified(yield* this.#withPlainCrashes(fewest));
+    // A failure often needs its crash points, so they are not removed together with the other simplifications.
+    const plain = yield* this.#trySimplification(fewest, withoutCrashPoints);
+    this.#setBest(plain);
+    const best = yield* this.#simplified(plain);
     this.#setBest(best);
     yield* this.#countRuns((yield* this.#anchored(best)) ?? (yield* this.#ensureReliable(best)));
   }
@@ -183,12 +186,10 @@ export class ScheduleMinimizer {
     return best;
   }
 
-  /** Removes the crash points if the failure does not need them. It often does, so this is tried separately. */
-  *#withPlainCrashes(from: FaultSchedule): SearchSteps<FaultSchedule> {
-    const plain = withoutCrashPoints(from);
-    if (isSameSchedule(plain, from) || !(yield* this.#reproduces(plain, this.#ruleAfter(from)))) return from;
-    this.#setBest(plain);
-    return plain;
+  /** Returns the simplified schedule if it still reproduces the failure, and otherwise the original. */
+  *#trySimplification(from: FaultSchedule, step: Simplification): SearchSteps<FaultSchedule> {
+    const next = step(from);
+    return !isSameSchedule(next, from) && (yield* this.#reproduces(next, this.#ruleAfter(from))) ? next : from;
   }
 
   /** Returns the simplifications other than removing faults. */
@@ -222,10 +223,7 @@ export class ScheduleMinimizer {
   *#simplified(from: FaultSchedule): SearchSteps<FaultSchedule> {
     if (yield* this.#reproduces(this.#simplest(from), this.#ruleAfter(from))) return this.#simplest(from);
     let best = from;
-    for (const step of this.#simplifications(from)) {
-      const next = step(best);
-      if (!isSameSchedule(next, best) && (yield* this.#reproduces(next, this.#ruleAfter(best)))) best = next;
-    }
+    for (const step of this.#simplifications(from)) best = yield* this.#trySimplification(best, step);
     return best;
   }
 

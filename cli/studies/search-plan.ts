@@ -9,7 +9,12 @@ import {
 import { InputError } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { withoutExcluded } from "../../schema/study/excluded-faults.ts";
-import { faultChoices, isValidWithFaults, recoveryWaitMs, triesCrashPoints } from "../../schema/study/fault-choices.ts";
+import {
+  isValidWithFaults,
+  recoveryWaitMs,
+  triesCrashPoints,
+  variedFaultChoices,
+} from "../../schema/study/fault-choices.ts";
 import { defaultRecoverMs } from "../../schema/study/fault-search.ts";
 import type { FaultSearchRange, LoadedStudy } from "../../schema/study/load.ts";
 
@@ -50,9 +55,7 @@ export function searchPlanOf(study: FaultStudy): SearchPlan {
     quietMs: quietMsOf(experiment),
     hasControl: range.control !== undefined,
     choicesWith: (settings) =>
-      withoutExcluded(faultChoices(experimentOf({ settings }) ?? experiment, "all"), range.without).filter(
-        ({ fault }) => range.choices.some((choice) => choice.fault.kind === fault.kind),
-      ),
+      withoutExcluded(variedFaultChoices(experimentOf({ settings }) ?? experiment, range.choices), range.without),
     allows: (faults, variant = {}) => {
       const varied = experimentOf(variant);
       return (

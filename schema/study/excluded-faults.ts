@@ -16,8 +16,7 @@ export function validateExcluded(
   variedChoices: readonly FaultChoice[],
 ): void {
   const kinds = [...new Set(choices.map(({ fault }) => fault.kind))];
-  const all = [...choices, ...variedChoices.filter(({ fault }) => kinds.includes(fault.kind))];
-  const names = [...new Set(all.map(({ name }) => name))];
+  const names = [...new Set([...choices, ...variedChoices].map(({ name }) => name))];
   const problems = excluded.flatMap((name, index) => {
     if (names.includes(name)) return [];
     const kind = kinds.find((one) => name.toLowerCase().startsWith(one));

@@ -113,6 +113,10 @@ export function faultChoices(experiment: Experiment, kinds?: readonly WrittenFau
   });
 }
 
+/** Lists the faults of a varied experiment that have the same kinds as `choices`. It need not support all these kinds. */
+export const variedFaultChoices = (varied: Experiment, choices: readonly FaultChoice[]): FaultChoice[] =>
+  faultChoices(varied, "all").filter(({ fault }) => choices.some((choice) => choice.fault.kind === fault.kind));
+
 /**
  * Returns true if the experiment is valid with the given faults, which are in their input form and include their times.
  */

@@ -16,7 +16,7 @@ import { writtenJsonSchema } from "../json-schema.ts";
 import { type Changes, experimentLoader, type LoadedExperiment } from "../load.ts";
 import { systemOf } from "../systems/index.ts";
 import { validateExcluded, withoutExcluded } from "./excluded-faults.ts";
-import { type FaultChoice, faultChoices, recoveryWaitMs } from "./fault-choices.ts";
+import { type FaultChoice, faultChoices, recoveryWaitMs, variedFaultChoices } from "./fault-choices.ts";
 import { defaultRecoverMs, type FaultSearchSettings } from "./fault-search.ts";
 import { combinationsOf, type Settings, settingsText } from "./record.ts";
 import { type SearchRange, searchRange } from "./search-range.ts";
@@ -156,7 +156,7 @@ function faultsToTry(
     const recover = range.recover ?? base.experiment.recover ?? recoveryWaitMs(base.experiment) ?? defaultRecoverMs;
     const choices = faultChoices(base.experiment, kinds);
     if (range.without !== undefined) {
-      const varied = points.flatMap(({ loaded }) => faultChoices(loaded.experiment, "all"));
+      const varied = points.flatMap(({ loaded }) => variedFaultChoices(loaded.experiment, choices));
       validateExcluded(range.without, choices, varied);
     }
     return {
