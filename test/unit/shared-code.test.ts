@@ -33,6 +33,7 @@ test("shared code knows no system by name", async () => {
 /** Files that define released formats or interfaces in which checkers have fields. */
 const formats = [
   "schema/results/summary.ts",
+  "schema/results/summary-writes.ts",
   "schema/results/run-files.ts",
   "schema/results/violation-names.ts",
   "schema/checkers/measured-system.ts",

@@ -82,7 +82,7 @@ describe("what an error advises helps", () => {
 });
 
 describe("every error text", () => {
-  /** Texts about the file itself, or about what is deployed; they have tests of their own. */
+  /** Errors about the file itself, a study or a deployed network have their own tests. */
   const elsewhere = [
     "load.ts",
     "documents.ts",
@@ -93,6 +93,7 @@ describe("every error text", () => {
     "quorum-changes.ts",
     "name-conflicts.ts",
     "study/fault-choices.ts",
+    "study/excluded-faults.ts",
   ];
 
   test("has an example here", () => {
