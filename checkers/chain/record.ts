@@ -150,7 +150,7 @@ class ChainRecorder implements BuiltInRecorder {
     const hasReached = (member: MemberWatch): boolean =>
       member.state === "ok" &&
       member.head >= Math.max(goal.peak, Math.min(goal.head, head)) &&
-      (this.#settings.depth > 0 || member.final >= Math.min(goal.final, final));
+      (this.#settings.depth > 0 || member.final >= Math.max(goal.peak, Math.min(goal.final, final)));
     return members.every(hasReached);
   }
 

@@ -2,6 +2,7 @@ import type { Violation } from "../../analysis/checkers/judgement.ts";
 import { formatCount, formatNames, plural, upperFirst } from "../../analysis/report/format.ts";
 import type { MemberProgress } from "./catch-up.ts";
 import { type FinalBlocks, shortHash } from "./final-blocks.ts";
+import { PeakHeight } from "./heights.ts";
 import {
   type ChainFindings,
   type ChainRun,
@@ -97,6 +98,11 @@ function addEvidence(
     reportUnknown(deepReorg, fixes.again);
     return;
   }
+  const revertedFinality = describeRevertedFinality(run);
+  if (revertedFinality !== undefined) {
+    reportUnknown(revertedFinality, fixes.reverted);
+    return;
+  }
   if (all.rows === undefined && blocks.heights.length > 0) {
     // Older recorders did not log repeated reads.
     findings.held.retention = `${count} did not change while the members were watched`;
@@ -129,6 +135,20 @@ function describeDeepReorg(run: ChainRun): string | undefined {
   if (row < 0) return undefined;
   const reorg = `${podNameOf(run, data.member[row] ?? -1)} replaced ${data.depth[row]} blocks from height ${data.height[row]} on`;
   return `${reorg}, more than the depth of ${depth} allows, but none of them had been read as final.`;
+}
+
+/**
+ * Describes a final height that decreased on all members and did not recover. The members may still have the blocks,
+ * but could now replace them. With depth-based finality, a shorter branch can lower the final height legitimately.
+ */
+function describeRevertedFinality({ settings, all, timelines }: ChainRun): string | undefined {
+  if (settings.depth > 0 || settings.isLog) return undefined;
+  // `run.finals` includes the other workers, which may have watched the chain for longer than the timelines cover.
+  const peak = new PeakHeight([all.chain_heads], "final").at(never);
+  const last = Math.max(...timelines.map((timeline) => timeline.at().final));
+  return last < peak
+    ? `the final height fell from ${peak} to ${last} and had not recovered when the run ended.`
+    : undefined;
 }
 
 /** Returns the final heights that were read after the load, and the members that returned their latest final block or a later final one. */

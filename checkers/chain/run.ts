@@ -58,6 +58,8 @@ export const fixes = {
   empty: "If heights without a block are normal, add `parent` or `absent` to network.chain.block.",
   reread: "Append fewer entries, so that each member can return all of them within 15 s, or read the members' logs.",
   slow: "If finality takes longer than the wait, increase network.chain.settle.",
+  reverted:
+    "If members finalize their blocks again after a restart, increase network.chain.settle; otherwise read their logs.",
   halt: "Increase network.chain.settle or measure longer, so that a halt can be distinguished from a slow block. If the load cannot make the chain grow, add recovery to `waive`.",
   twin: "Start the partition earlier, or start the twin late, shortly before it: a twin can stall while it is connected to its member.",
   separate:

@@ -25,6 +25,8 @@ export const settleMs = 30_000;
 /** One member at one instant. From `from` on, its blocks are those of `branch`. */
 export interface View {
   readonly head: number;
+  /** Overrides the final height of a chain with `reportsFinal`. */
+  readonly final?: number;
   readonly branch?: { readonly name: string; readonly from: number };
   /** The number of recent blocks that it keeps. */
   readonly keeps?: number;
@@ -161,7 +163,7 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
     head: async ({ ordinal }) => (await look(ordinal)).head,
     ...(chain.reportsFinal && {
       final: async ({ ordinal }) => {
-        const final = (await look(ordinal)).head - chain.depth;
+        const { head, final = head - chain.depth } = await look(ordinal);
         if (final < 0) throw new UnreadableResponseError("finalized block not found");
         return Math.min(final, chain.finalAtMost ?? final);
       },

@@ -34,6 +34,29 @@ test("members that replay their blocks after a restart have lost nothing", async
   expect((await judgeSimulated(chain)).verdict).toBe("pass");
 });
 
+/** All members keep their blocks, but report the final height 9 from the end of the load until `untilMs`. */
+function withRevertedFinality(untilMs: number): SimulatedChain {
+  const chain = plainChain({ objectives, reportsFinal: true });
+  const revertsAtMs = (member: number) => (member === 0 ? 13_500 : 12_500);
+  chain.view = (member, ms) => ({
+    head: chain.heightAt(ms),
+    ...(ms >= revertsAtMs(member) && ms < untilMs && { final: 9 }),
+  });
+  return chain;
+}
+
+test("a final height that decreases on all members and does not recover prevents a pass", async () => {
+  const { verdict, texts } = await judgeSimulated(withRevertedFinality(Number.POSITIVE_INFINITY));
+  expect(verdict).toBe("invalid");
+  expect(texts.retention).toContain("the final height fell from 18 to 9");
+});
+
+test("the run waits for members to finalize their blocks again", async () => {
+  const { verdict, texts } = await judgeSimulated(withRevertedFinality(20_000));
+  expect(verdict).toBe("pass");
+  expect(texts["catch-up"]).toContain("4 members reached height 25");
+});
+
 test("members that report their old height but no longer return the blocks give no verdict", async () => {
   const chain = plainChain();
   chain.view = (_, ms) => ({ head: chain.heightAt(Math.min(ms, 13_000)), ...(ms > 13_150 && { keeps: 0 }) });
