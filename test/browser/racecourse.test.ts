@@ -7,8 +7,8 @@ import { browser, seriousFindings } from "../support/browser.ts";
 import { type Chain, startChain } from "../support/chains/anvil.ts";
 import { betAs, openRacecourse, outcomeOf, readyAs } from "../support/chains/racecourse.ts";
 
-describe.skipIf(!browser.available)("in a browser, the racecourse", () => {
-  let running: Browser;
+describe.skipIf(!browser.available)("the racecourse page in a browser", () => {
+  let chromium: Browser;
   let chain: Chain;
   let course: RaceController;
   let server: RunningServer;
@@ -20,44 +20,44 @@ describe.skipIf(!browser.available)("in a browser, the racecourse", () => {
     course.start();
     server = await startServer(course, 0);
     url = `http://127.0.0.1:${server.port}/`;
-    running = await browser.start();
+    chromium = await browser.start();
   });
   afterAll(async () => {
-    await running?.close();
+    await chromium?.close();
     await Promise.all([server?.close(), course?.stop()]);
     await chain?.stop();
   });
 
-  const standing = () => (JSON.parse(course.text) as Snapshot).race;
-  const nextRace = () => (standing()?.race ?? 0) + 1;
+  const currentRace = () => (JSON.parse(course.text) as Snapshot).race;
+  const nextRace = () => (currentRace()?.race ?? 0) + 1;
 
-  test("shows two visitors one race, from the first bet to the winner the chain names", async () => {
-    const one = await openRacecourse(running, url);
-    const other = await openRacecourse(running, url, { still: true });
+  test("shows the same race to two visitors, from the first bet to the winner recorded on the chain", async () => {
+    const first = await openRacecourse(chromium, url);
+    const second = await openRacecourse(chromium, url, { still: true });
     const race = nextRace();
-    await betAs(one.page, 0, 1, 120);
-    await betAs(other.page, 1, 3, 250);
-    await one.page.locator("#players tr:nth-child(2):has-text('250 on Night Transit')").waitFor();
-    await readyAs(one.page, 0);
-    await other.page.locator("#players tr:nth-child(1):has-text('ready')").waitFor();
-    await readyAs(other.page, 1);
-    await one.page.locator(".lane.running").first().waitFor();
-    const said = await Promise.all([one.page, other.page].map((page) => outcomeOf(page, race)));
-    const { winner = -1 } = standing() ?? {};
+    await betAs(first.page, 0, 1, 120);
+    await betAs(second.page, 1, 3, 250);
+    await first.page.locator("#players tr:nth-child(2):has-text('250 on Night Transit')").waitFor();
+    await readyAs(first.page, 0);
+    await second.page.locator("#players tr:nth-child(1):has-text('ready')").waitFor();
+    await readyAs(second.page, 1);
+    await first.page.locator(".lane.running").first().waitFor();
+    const outcomes = await Promise.all([first.page, second.page].map((page) => outcomeOf(page, race)));
+    const { winner = -1 } = currentRace() ?? {};
     const name = (JSON.parse(course.text) as Snapshot).horses[winner] ?? "nobody";
-    expect(said[0]).toContain(`${name} wins race ${race}`);
-    expect(said[1]).toBe(said[0]);
-    const marked = await one.page.locator(".lane.winner strong").allTextContents();
+    expect(outcomes[0]).toContain(`${name} wins race ${race}`);
+    expect(outcomes[1]).toBe(outcomes[0]);
+    const marked = await first.page.locator(".lane.winner strong").allTextContents();
     expect(marked).toEqual([name]);
-    expect(await other.page.locator(".lane.running").count()).toBe(0);
-    for (const { errors, foreign, close } of [one, other]) {
+    expect(await second.page.locator(".lane.running").count()).toBe(0);
+    for (const { errors, foreign, close } of [first, second]) {
       expect({ errors, foreign }).toEqual({ errors: [], foreign: [] });
       await close();
     }
   });
 
-  test("is played with the keyboard alone", async () => {
-    const { page, close } = await openRacecourse(running, url, { still: true });
+  test("can be played with only the keyboard", async () => {
+    const { page, close } = await openRacecourse(chromium, url, { still: true });
     const race = nextRace();
     const focus = () => page.evaluate("document.activeElement.id || document.activeElement.name");
     const tabTo = async (name: string) => {
@@ -79,8 +79,8 @@ describe.skipIf(!browser.available)("in a browser, the racecourse", () => {
     await close();
   });
 
-  test("tells what the chain refuses, and what is not a bet", async () => {
-    const { page, close } = await openRacecourse(running, url);
+  test("shows an error for a bet that the chain rejects and for an invalid amount", async () => {
+    const { page, close } = await openRacecourse(chromium, url);
     await page.locator("#amount").fill("1000000");
     await page.locator("#bet:enabled").click();
     await page.locator("#answer.bad:has-text('The bet is 1000000 points')").waitFor();
@@ -90,20 +90,23 @@ describe.skipIf(!browser.available)("in a browser, the racecourse", () => {
     await close();
   });
 
-  test.each(["light", "dark"] as const)("has no serious finding of axe, in the %s", async (scheme) => {
-    const { page, close } = await openRacecourse(running, url, { scheme, instrumented: true });
-    expect(await seriousFindings(page)).toEqual([]);
-    await close();
-  });
+  test.each(["light", "dark"] as const)(
+    "has no serious axe accessibility violations in the %s theme",
+    async (scheme) => {
+      const { page, close } = await openRacecourse(chromium, url, { scheme, instrumented: true });
+      expect(await seriousFindings(page)).toEqual([]);
+      await close();
+    },
+  );
 
-  test("fits a phone", async () => {
-    const { page, close } = await openRacecourse(running, url, { width: 360 });
+  test("fits a phone screen without horizontal scrolling", async () => {
+    const { page, close } = await openRacecourse(chromium, url, { width: 360 });
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(360);
     await close();
   });
 
-  test("says when nodes and server are away, and finds both again by itself", async () => {
-    const { page, close } = await openRacecourse(running, url);
+  test("reports when the nodes or the server are down, and reconnects automatically", async () => {
+    const { page, close } = await openRacecourse(chromium, url);
     const { port } = new URL(chain.url);
     await chain.stop();
     await page.locator("#problem:has-text('No node of the network answers')").waitFor();

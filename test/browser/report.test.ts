@@ -16,7 +16,7 @@ import { tracesOf } from "../support/results/traces.ts";
 
 const short: RunOptions = { ratePerSecond: 100, warmupMs: 2_000, measureMs: 10_000, killAtMs: 4_000 };
 const outage = { fromMs: 4_002, forMs: 900, manner: "refused" } as const;
-const crowd = 100;
+const endpointCount = 100;
 const peers: SimulatedPeers = {
   peers: 20,
   measureFromMs: startAtMs + 2_000,
@@ -24,7 +24,7 @@ const peers: SimulatedPeers = {
   cut: { fromMs: startAtMs + 6_000, toMs: startAtMs + 9_000 },
 };
 
-/** Reports of every kind, by name. */
+/** Run options for each type of report, by name. */
 const variants: Readonly<Record<string, RunOptions>> = {
   pass: { ...short, outage },
   fail: { ...short, outage, objectives: [{ metric: "get.latency.p50", max: "2ms" }] },
@@ -50,10 +50,11 @@ const variants: Readonly<Record<string, RunOptions>> = {
     measureMs: 1_200_000,
     ratePerSecond: 10,
     killAtMs: 600_000,
-    editOperations: (all) => all.map((one, index) => ({ ...one, endpoint: index % crowd })),
+    editOperations: (operations) =>
+      operations.map((operation, index) => ({ ...operation, endpoint: index % endpointCount })),
     editSpec: (spec) => ({
       ...spec,
-      endpoints: Array.from({ length: crowd }, (_, ordinal) => ({
+      endpoints: Array.from({ length: endpointCount }, (_, ordinal) => ({
         group: "replica",
         ordinal,
         pod: `kv-${ordinal}`,
@@ -65,14 +66,14 @@ const variants: Readonly<Record<string, RunOptions>> = {
 
 const studies: Readonly<Record<string, string>> = { study: "study-kv.yaml", search: "capacity-kv.yaml" };
 
-const paperColor = "getComputedStyle(document.documentElement).backgroundColor";
+const backgroundColorScript = "getComputedStyle(document.documentElement).backgroundColor";
 
-let running: Browser;
+let chromium: Browser;
 let folder: string;
 const files = new Map<string, string>();
 const fileOf = (name: string): string => files.get(name) ?? "";
 
-describe.skipIf(!browser.available)("in a browser, the report", () => {
+describe.skipIf(!browser.available)("the HTML report in a browser", () => {
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-browser-test-"));
     for (const [name, options] of Object.entries(variants)) {
@@ -98,47 +99,53 @@ describe.skipIf(!browser.available)("in a browser, the report", () => {
       await writeStudyReports(study, record);
       files.set(name, join(study, "study.html"));
     }
-    running = await browser.start();
+    chromium = await browser.start();
   });
   afterAll(async () => {
-    await running?.close();
+    await chromium?.close();
     await rm(folder, { recursive: true, force: true });
   });
 
   describe.each([...Object.keys(variants), "index", ...Object.keys(studies)])("%s", (name) => {
-    test.each(["light", "dark"] as const)("makes no error and no request, in the %s", async (scheme) => {
-      const { page, errors, requests, bytes, close } = await visit(running, fileOf(name), { scheme });
-      expect(await page.locator("h1").count()).toBe(1);
-      const paper = await page.evaluate(paperColor);
-      expect(paper).toBe(scheme === "light" ? "rgb(255, 255, 255)" : "rgb(19, 21, 24)");
-      expect({ errors, requests }).toEqual({ errors: [], requests: [] });
-      expect(bytes).toBeLessThanOrEqual(2 * 1024 * 1024);
-      await close();
-    });
+    test.each(["light", "dark"] as const)(
+      "loads without errors or network requests in the %s theme",
+      async (scheme) => {
+        const { page, errors, requests, bytes, close } = await visit(chromium, fileOf(name), { scheme });
+        expect(await page.locator("h1").count()).toBe(1);
+        const background = await page.evaluate(backgroundColorScript);
+        expect(background).toBe(scheme === "light" ? "rgb(255, 255, 255)" : "rgb(19, 21, 24)");
+        expect({ errors, requests }).toEqual({ errors: [], requests: [] });
+        expect(bytes).toBeLessThanOrEqual(2 * 1024 * 1024);
+        await close();
+      },
+    );
 
-    test.each(["light", "dark"] as const)("has no serious finding of axe, in the %s", async (scheme) => {
-      const { page, close } = await visit(running, fileOf(name), { scheme, instrumented: true });
-      await page.evaluate("for (const one of document.querySelectorAll('details')) one.open = true");
-      expect(await seriousFindings(page)).toEqual([]);
-      await close();
-    });
+    test.each(["light", "dark"] as const)(
+      "has no serious axe accessibility violations in the %s theme",
+      async (scheme) => {
+        const { page, close } = await visit(chromium, fileOf(name), { scheme, instrumented: true });
+        await page.evaluate("for (const one of document.querySelectorAll('details')) one.open = true");
+        expect(await seriousFindings(page)).toEqual([]);
+        await close();
+      },
+    );
 
-    test("fits a phone and a sheet of paper", async () => {
-      const { page, close } = await visit(running, fileOf(name), { width: 360 });
+    test("fits a phone screen and prints without clipped charts", async () => {
+      const { page, close } = await visit(chromium, fileOf(name), { width: 360 });
       expect(await page.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(360);
-      const sheet = await page.pdf({ format: "A4" });
-      expect(sheet.subarray(0, 5).toString()).toBe("%PDF-");
+      const pdf = await page.pdf({ format: "A4" });
+      expect(pdf.subarray(0, 5).toString()).toBe("%PDF-");
       await page.emulateMedia({ media: "print" });
-      const cut = await page.evaluate(
+      const clippedCharts = await page.evaluate(
         "[...document.querySelectorAll('svg')].filter((one) => one.getBoundingClientRect().right > innerWidth + 1).length",
       );
-      expect(cut).toBe(0);
+      expect(clippedCharts).toBe(0);
       await close();
     });
   });
 
-  test("can be read with the keyboard alone", async () => {
-    const { page, close } = await visit(running, fileOf("pass"));
+  test("can be navigated with only the keyboard", async () => {
+    const { page, close } = await visit(chromium, fileOf("pass"));
     const reached: string[] = [];
     const total = await page.locator("summary").count();
     for (let step = 0; step < 80; step += 1) {
@@ -151,7 +158,7 @@ describe.skipIf(!browser.available)("in a browser, the report", () => {
     }
     expect(reached[0]).toBe("A Skip to the report");
     expect(total).toBeGreaterThan(4);
-    const summaries = reached.filter((one) => one.startsWith("SUMMARY"));
+    const summaries = reached.filter((element) => element.startsWith("SUMMARY"));
     expect(new Set(summaries).size).toBe(total);
     await page.locator("summary").first().focus();
     await page.keyboard.press("Enter");
@@ -159,18 +166,18 @@ describe.skipIf(!browser.available)("in a browser, the report", () => {
     await close();
   });
 
-  test("takes the colours a reader chooses, without any script", async () => {
-    const { page, close } = await visit(running, fileOf("pass"), { scheme: "light" });
-    const paper = () => page.evaluate(paperColor);
+  test("switches to the color theme that the reader selects, without JavaScript", async () => {
+    const { page, close } = await visit(chromium, fileOf("pass"), { scheme: "light" });
+    const background = () => page.evaluate(backgroundColorScript);
     await page.locator("#theme-dark").check();
-    expect(await paper()).toBe("rgb(19, 21, 24)");
+    expect(await background()).toBe("rgb(19, 21, 24)");
     await page.locator("#theme-light").check();
-    expect(await paper()).toBe("rgb(255, 255, 255)");
+    expect(await background()).toBe("rgb(255, 255, 255)");
     await close();
   });
 
-  test("has a JUnit file beside it that an XML parser takes", async () => {
-    const { page, close } = await visit(running, fileOf("fail"), { instrumented: true });
+  test("comes with a JUnit file that is well-formed XML", async () => {
+    const { page, close } = await visit(chromium, fileOf("fail"), { instrumented: true });
     for (const name of Object.keys(variants)) {
       const xml = await readFile(join(folder, "kv", name, "junit.xml"), "utf8");
       const parsed = `new DOMParser().parseFromString(${JSON.stringify(xml)}, "application/xml")`;
@@ -182,13 +189,13 @@ describe.skipIf(!browser.available)("in a browser, the report", () => {
     await close();
   });
 
-  test("would be caught asking for something, erring, or hiding from a reader", async () => {
+  test("the test helpers detect network requests, script errors and accessibility violations in a faulty page", async () => {
     const bad = join(folder, "bad.html");
     await writeFile(
       bad,
       `<!doctype html><html><head><title>x</title></head><body><img src="http://127.0.0.1:9/x.png"><script>throw new Error("oops")</script><p style="color:#ddd">pale</p></body></html>`,
     );
-    const { page, errors, requests, close } = await visit(running, bad, { instrumented: true });
+    const { page, errors, requests, close } = await visit(chromium, bad, { instrumented: true });
     expect(requests).toEqual(["http://127.0.0.1:9/x.png"]);
     expect(errors.join()).toContain("oops");
     const findings = (await seriousFindings(page)).join("\n");

@@ -14,10 +14,10 @@ import { makeRunFolder } from "../support/results/results.ts";
 import { simulatedStudy } from "../support/results/studies.ts";
 import { openServed } from "../support/served-page.ts";
 
-describe.skipIf(!browser.available)("in a browser, the pages of `orrery ui`", () => {
-  let running: Browser;
+describe.skipIf(!browser.available)("the pages of `orrery ui` in a browser", () => {
+  let chromium: Browser;
   let results: string;
-  let served: UiServer;
+  let server: UiServer;
 
   beforeAll(async () => {
     results = await mkdtemp(join(tmpdir(), "orrery-ui-test-"));
@@ -35,31 +35,34 @@ describe.skipIf(!browser.available)("in a browser, the pages of `orrery ui`", ()
     await writeStudy(studyFolder(results, record), record);
     await writeStudyReports(studyFolder(results, record), record);
     await writeJournal(results, "20260118-120000", linesUntil(18));
-    served = await serveUi({ results, warn: (text) => process.stderr.write(`${text}\n`) });
-    running = await browser.start();
+    server = await serveUi({ results, warn: (text) => process.stderr.write(`${text}\n`) });
+    chromium = await browser.start();
   });
   afterAll(async () => {
-    await running?.close();
-    await served?.close();
+    await chromium?.close();
+    await server?.close();
     await rm(results, { recursive: true, force: true });
   });
 
   const pages = () => ({
-    runs: served.links.runs,
-    now: served.links.now("kv", "20260118-120000"),
-    compare: `${served.links.compare}?run=kv/20260115-120000&run=kv/20260116-120000&run=kv/20260117-120000`,
-    experiment: served.links.experiment("kv", "20260116-120000"),
+    runs: server.links.runs,
+    now: server.links.now("kv", "20260118-120000"),
+    compare: `${server.links.compare}?run=kv/20260115-120000&run=kv/20260116-120000&run=kv/20260117-120000`,
+    experiment: server.links.experiment("kv", "20260116-120000"),
   });
 
   describe.each(["runs", "now", "compare", "experiment"] as const)("%s", (name) => {
-    test.each(["light", "dark"] as const)("has no serious finding of axe, in the %s", async (scheme) => {
-      const { page, close } = await openServed(running, served.url, pages()[name], { scheme, instrumented: true });
-      expect(await seriousFindings(page)).toEqual([]);
-      await close();
-    });
+    test.each(["light", "dark"] as const)(
+      "has no serious axe accessibility violations in the %s theme",
+      async (scheme) => {
+        const { page, close } = await openServed(chromium, server.url, pages()[name], { scheme, instrumented: true });
+        expect(await seriousFindings(page)).toEqual([]);
+        await close();
+      },
+    );
 
-    test("makes no error, asks nobody else, and fits a phone", async () => {
-      const { page, errors, foreign, close } = await openServed(running, served.url, pages()[name], { width: 360 });
+    test("loads without errors or third-party requests, and fits a phone screen", async () => {
+      const { page, errors, foreign, close } = await openServed(chromium, server.url, pages()[name], { width: 360 });
       expect(await page.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(360);
       expect({ errors, foreign }).toEqual({ errors: [], foreign: [] });
       await close();
@@ -68,8 +71,8 @@ describe.skipIf(!browser.available)("in a browser, the pages of `orrery ui`", ()
 
   const visibleRuns = (page: Page) => page.locator("tbody tr:visible a[href*='report.html']").allTextContents();
 
-  test("runs are found, ticked and compared with the keyboard alone", async () => {
-    const { page, close } = await openServed(running, served.url, pages().runs);
+  test("runs can be filtered, selected and compared with only the keyboard", async () => {
+    const { page, close } = await openServed(chromium, server.url, pages().runs);
     const focus = () => page.evaluate("document.activeElement.id || document.activeElement.value");
     const tabTo = async (wanted: string) => {
       for (let step = 0; step < 60 && (await focus()) !== wanted; step += 1) await page.keyboard.press("Tab");
@@ -93,18 +96,18 @@ describe.skipIf(!browser.available)("in a browser, the pages of `orrery ui`", ()
     await close();
   });
 
-  test("a run is drawn second by second while it lasts, for all who watch", async () => {
-    await writeJournal(results, "20260118-120000", [{}]); // its command lives
-    const [one, other] = await Promise.all([
-      openServed(running, served.url, pages().now),
-      openServed(running, served.url, served.links.now(), { scheme: "dark" }),
+  test("the live page shows the progress of a run to every viewer", async () => {
+    await writeJournal(results, "20260118-120000", [{}]); // A new journal line marks the run as still in progress.
+    const [first, second] = await Promise.all([
+      openServed(chromium, server.url, pages().now),
+      openServed(chromium, server.url, server.links.now(), { scheme: "dark" }),
     ]);
-    for (const { page } of [one, other]) await page.locator("text=18 of 35 s").waitFor();
+    for (const { page } of [first, second]) await page.locator("text=18 of 35 s").waitFor();
     await writeJournal(results, "20260118-120000", linesUntil(25).slice(-4));
-    for (const { page } of [one, other]) await page.locator("text=25 of 35 s").waitFor();
-    await one.close();
-    await other.page.locator("#members-part td:has-text('kill at 10 s, not seen back')").waitFor();
-    expect(other.errors).toEqual([]);
-    await other.close();
+    for (const { page } of [first, second]) await page.locator("text=25 of 35 s").waitFor();
+    await first.close();
+    await second.page.locator("#members-part td:has-text('kill at 10 s, not seen back')").waitFor();
+    expect(second.errors).toEqual([]);
+    await second.close();
   });
 });

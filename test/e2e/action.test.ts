@@ -12,7 +12,7 @@ import { expectVerdict } from "../support/verdict.ts";
 
 const name = `e2e-action-${process.pid}`;
 
-/** The objective that leads to each verdict. A p999 needs 10,000 operations, far more than one user sends in this time. */
+/** The objective that causes each verdict. A p999 needs 10,000 operations, far more than one user sends in this run. */
 const objectives = {
   pass: { metric: "success_ratio", min: 0.9 },
   fail: { metric: "success_ratio", max: 0.5 },
@@ -55,33 +55,36 @@ describe.skipIf(!cluster.available)("the shell steps of the GitHub Action, on th
     ["pass", 0],
     ["fail", 1],
     ["invalid", 2],
-  ] as const)("%s: exit code %i, summary, JUnit and outputs", async ([verdict, exitCode]) => {
-    const env = { ...cluster.environment(), GITHUB_BASE_REF: "main" };
-    const { code, log, outputs, summary } = await runAction(
-      workspace,
-      { files: `${verdict}.yaml`, target: "local" },
-      env,
-    );
-    expect(outputs.verdict, log).not.toBe("error");
+  ] as const)(
+    "verdict %s: exits with code %i and writes the summary, the JUnit file and the outputs",
+    async ([verdict, exitCode]) => {
+      const env = { ...cluster.environment(), GITHUB_BASE_REF: "main" };
+      const { code, log, outputs, summary } = await runAction(
+        workspace,
+        { files: `${verdict}.yaml`, target: "local" },
+        env,
+      );
+      expect(outputs.verdict, log).not.toBe("error");
 
-    const runsFolder = join(outputs.results ?? "", name);
-    const ids = (await readdir(runsFolder)).filter((entry) => /^[\d-]+$/.test(entry)).sort();
-    const runs = await Promise.all(ids.map((id) => readSummary(join(runsFolder, id))));
-    const last = runs.at(-1);
-    if (last === undefined) throw new Error(`no run was recorded: ${log}`);
-    expectVerdict({ summary: last, discarded: runs.at(-2) ?? null }, verdict);
-    const isRepeated = runs[0]?.verdict === "invalid";
-    expect(runs).toHaveLength(isRepeated ? 2 : 1);
+      const runsFolder = join(outputs.results ?? "", name);
+      const ids = (await readdir(runsFolder)).filter((entry) => /^[\d-]+$/.test(entry)).sort();
+      const runs = await Promise.all(ids.map((id) => readSummary(join(runsFolder, id))));
+      const last = runs.at(-1);
+      if (last === undefined) throw new Error(`no run was recorded: ${log}`);
+      expectVerdict({ summary: last, discarded: runs.at(-2) ?? null }, verdict);
+      const isRepeated = runs[0]?.verdict === "invalid";
+      expect(runs).toHaveLength(isRepeated ? 2 : 1);
 
-    expect(code, log).toBe(exitCode);
-    expect(outputs).toMatchObject({ verdict, repeated: isRepeated ? "1" : "0" });
-    expect(summary).toContain(`Orrery: ${verdict}`);
-    expect(summary.includes(`${ids[0]} was invalid and was repeated`)).toBe(isRepeated);
-    const junit = await readFile(outputs.junit ?? "", "utf8");
-    expect(junit).toContain(`<testsuite name="${name} validity"`);
-    expect(junit.includes("<failure")).toBe(verdict !== "pass");
-    expect(log.match(/^stack \S+ is destroyed$/gm)).toHaveLength(runs.length);
-    const { items } = await cluster.config().makeApiClient(CoreV1Api).listNamespace();
-    expect(items.map(({ metadata }) => metadata?.name)).not.toContain(`orrery-${name}`);
-  });
+      expect(code, log).toBe(exitCode);
+      expect(outputs).toMatchObject({ verdict, repeated: isRepeated ? "1" : "0" });
+      expect(summary).toContain(`Orrery: ${verdict}`);
+      expect(summary.includes(`${ids[0]} was invalid and was repeated`)).toBe(isRepeated);
+      const junit = await readFile(outputs.junit ?? "", "utf8");
+      expect(junit).toContain(`<testsuite name="${name} validity"`);
+      expect(junit.includes("<failure")).toBe(verdict !== "pass");
+      expect(log.match(/^stack \S+ is destroyed$/gm)).toHaveLength(runs.length);
+      const { items } = await cluster.config().makeApiClient(CoreV1Api).listNamespace();
+      expect(items.map(({ metadata }) => metadata?.name)).not.toContain(`orrery-${name}`);
+    },
+  );
 });

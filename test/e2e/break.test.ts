@@ -9,16 +9,16 @@ import { cluster } from "../support/cluster.ts";
 import { enduranceSeed, isFullLength } from "../support/level.ts";
 import { checkoutWithForgetfulStore } from "../support/stubs/forgetful-kv.ts";
 
-/** Known faults of networks; nothing tells the search where to look. */
-const known: readonly (readonly [what: string, example: string, finding: string])[] = [
-  ["old values that the second API of etcd returns", "custom-stale-reads", "old-values"],
-  ["writes that Redis loses", "custom-redis", "lost-writes"],
-  ["writes of a service that copies them late", "custom-script", "lost-writes"],
-  ["writes that a key-value store loses when its leader changes twice", "kv", "lost-writes"],
+/** Known bugs in example networks. The search gets no hint about them. */
+const knownBugs: readonly (readonly [what: string, example: string, finding: string])[] = [
+  ["stale reads from etcd's v2 API", "custom-stale-reads", "old-values"],
+  ["lost writes in Redis", "custom-redis", "lost-writes"],
+  ["lost writes in a service that replicates too late", "custom-script", "lost-writes"],
+  ["lost writes in a key-value store whose leader changes twice", "kv", "lost-writes"],
 ];
 const hourMs = 3_600_000;
 
-describe.skipIf(!cluster.available)("a search for faults", () => {
+describe.skipIf(!cluster.available)("fault search", () => {
   let folder: string;
   let hasFailed = false;
   beforeAll(async () => {
@@ -28,37 +28,37 @@ describe.skipIf(!cluster.available)("a search for faults", () => {
     if (folder !== undefined && !hasFailed) await rm(folder, { recursive: true, force: true });
   });
 
-  test("finds the data that a service loses within a minute, and writes the experiment that shows it", async () => {
+  test("finds a service's data loss within a minute, and writes an experiment that reproduces it", async () => {
     const file = join(folder, "break.yaml");
     const experiment = resolve("examples/custom-script.yaml");
     await writeFile(file, `schema: orrery/study/v1\nexperiment: ${experiment}\nbreak: {with: [kill], for: 1m}\n`);
     const values = [`name=break-${process.pid}`, "network.cpu=150m", `seed=${enduranceSeed}`];
-    const found = join(folder, "found");
-    const flags = ["--results", folder, "--found", found, "--destroy", "--json"];
+    const foundFolder = join(folder, "found");
+    const flags = ["--results", folder, "--found", foundFolder, "--destroy", "--json"];
     const args = ["study", file, ...flags, ...values.flatMap((value) => ["--set", value])];
     const outcome = await orrery(args, cluster.environment());
     expect(outcome.code, outcome.stderr).toBe(1);
     expect(outcome.stdout).toContain("different-data");
-    const { faults, recover } = (await loadExperiment(join(found, "different-data.yaml"))).experiment;
+    const { faults, recover } = (await loadExperiment(join(foundFolder, "different-data.yaml"))).experiment;
     expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(["kill"]));
     expect(recover).toBe(15_000);
   });
 
-  test.each(isFullLength ? known : [])(
-    "finds %s within ten minutes, and hands back an experiment with two faults at most that shows them in 8 of 10 runs",
+  test.each(isFullLength ? knownBugs : [])(
+    "finds %s within ten minutes, and reproduces the bug with at most two faults in 8 of 10 runs",
     { timeout: hourMs },
-    async (what, example, finding) => {
+    async (description, example, finding) => {
       onTestFailed(() => {
         hasFailed = true;
         console.log(`studies and what they found are kept in ${folder}`);
       });
       const project = example === "kv" ? await checkoutWithForgetfulStore(join(folder, "checkout")) : resolve(".");
-      const place = join(folder, example);
-      await mkdir(place);
+      const exampleFolder = join(folder, example);
+      await mkdir(exampleFolder);
       const study = async (content: object): Promise<StudyRecord> => {
-        const file = join(place, "study.yaml");
+        const file = join(exampleFolder, "study.yaml");
         await writeFile(file, JSON.stringify({ schema: "orrery/study/v1", ...content }));
-        const flags = ["--json", "--destroy", "--found", place, "--results", place];
+        const flags = ["--json", "--destroy", "--found", exampleFolder, "--results", exampleFolder];
         const args = [join(project, "cli/orrery.js"), "study", file, ...flags];
         const { code, stdout, stderr } = await execute(process.execPath, args, { env: cluster.environment() });
         expect(code, stderr).toBe(1);
@@ -70,14 +70,14 @@ describe.skipIf(!cluster.available)("a search for faults", () => {
         break: { with: ["kill", "pause", "partition", "delay"], for: "10m" },
       });
       expect(found.map(({ what }) => what)).toContain(finding);
-      const handedBack = join(place, `${finding}.yaml`);
-      const { experiment } = parseExperiment(await readFile(handedBack, "utf8"), finding);
+      const reproducerFile = join(exampleFolder, `${finding}.yaml`);
+      const { experiment } = parseExperiment(await readFile(reproducerFile, "utf8"), finding);
       expect(experiment.faults.length).toBeLessThanOrEqual(2);
 
       const seeds = Array.from({ length: 10 }, (_, index) => index + 1);
-      const { runs } = await study({ experiment: handedBack, vary: { seed: seeds }, repeat: 1 });
+      const { runs } = await study({ experiment: reproducerFile, vary: { seed: seeds }, repeat: 1 });
       const verdicts = runs.map(({ verdict }) => verdict).filter((verdict) => verdict !== "invalid");
-      console.log(`${what}: ${verdicts.join(", ")}`);
+      console.log(`${description}: ${verdicts.join(", ")}`);
       expect(verdicts.filter((verdict) => verdict === "fail").length).toBeGreaterThanOrEqual(8);
     },
   );

@@ -12,7 +12,7 @@ import { askPod } from "../support/pod-proxy.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** A Ceramic network with a chain and an anchor service of its own: what is written becomes anchored, and stays so. */
+/** A Ceramic network with a local chain and anchor service. Written documents become anchored and stay anchored. */
 const name = `e2e-ca-${process.pid}`;
 const namespace = `orrery-${name}`;
 const experiment = `schema: orrery/v1
@@ -35,8 +35,8 @@ objectives:
   - {metric: bad_anchors, max: 0}
   - {metric: anchored_ratio, min: 1}
 `;
-/** A peer asks for its anchors about once a minute; pods may have a busy machine. */
-const patience = { timeout: 300_000, interval: 3_000 };
+/** A peer polls for its anchors about once a minute, and the machine may be busy. */
+const pollOptions = { timeout: 300_000, interval: 3_000 };
 const eventsSchema = z.array(z.object({ event: z.string() })).min(1);
 const streamSchema = z.object({
   state: z.object({
@@ -53,7 +53,7 @@ describe.skipIf(!cluster.available)("anchors on the local cluster", () => {
   let env: NodeJS.ProcessEnv;
   let config: KubeConfig;
   let run: Run;
-  /** A document, and the commit that it began with. */
+  /** A document and its genesis commit. */
   let document: { readonly id: string; readonly genesis: string };
 
   const peer = async (ordinal: number, path: string) =>
@@ -64,8 +64,8 @@ describe.skipIf(!cluster.available)("anchors on the local cluster", () => {
   };
   const blocks = async (): Promise<number> => {
     const call = { jsonrpc: "2.0", id: 1, method: "eth_blockNumber", params: [] };
-    const answer = await askPod(config, { namespace, pod: "ganache-0", port: 8545 }, "", call);
-    return Number(z.object({ result: z.string() }).parse(answer).result);
+    const response = await askPod(config, { namespace, pod: "ganache-0", port: 8545 }, "", call);
+    return Number(z.object({ result: z.string() }).parse(response).result);
   };
   const uidOf = async (pod: string): Promise<string | undefined> => {
     const found = await config.makeApiClient(CoreV1Api).readNamespacedPod({ name: pod, namespace });
@@ -95,15 +95,15 @@ describe.skipIf(!cluster.available)("anchors on the local cluster", () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  test("every document of a run is anchored where it was made", () => {
+  test("every document of a run is anchored on the peer that created it", () => {
     expectVerdict(run, "pass");
     expect(run.summary.metrics).toMatchObject({ bad_anchors: 0, anchored_ratio: 1 });
   });
 
-  test("the peer that did not make a document has checked its anchor too", async () => {
+  test("the peer that did not create a document also verifies its anchor", async () => {
     const path = `api/v0/streams/${document.id}`;
     const statuses = async () => [await peer(0, path), await peer(1, path)].map(({ state }) => state.anchorStatus);
-    await expect.poll(statuses, patience).toEqual(["ANCHORED", "ANCHORED"]);
+    await expect.poll(statuses, pollOptions).toEqual(["ANCHORED", "ANCHORED"]);
   });
 
   test("the key of the account that pays for anchors is not in the chain's log", async () => {
@@ -111,7 +111,7 @@ describe.skipIf(!cluster.available)("anchors on the local cluster", () => {
     expect(text).toContain("(0) 0x(hidden)");
   });
 
-  test("chain and anchor service keep what they had when their pods are replaced", async () => {
+  test("the chain and the anchor service keep their data when their pods are replaced", async () => {
     const before = { blocks: await blocks(), request: await request() };
     expect(before.blocks).toBeGreaterThan(0);
     expect(before.request.status).toBe("COMPLETED");
@@ -119,10 +119,10 @@ describe.skipIf(!cluster.available)("anchors on the local cluster", () => {
       const uid = await uidOf(pod);
       await config.makeApiClient(CoreV1Api).deleteNamespacedPod({ name: pod, namespace });
       const replaced = async () => {
-        const now = await uidOf(pod).catch(() => undefined); // gone, and not there again yet
+        const now = await uidOf(pod).catch(() => undefined); // The pod is deleted and not yet recreated.
         return now !== undefined && now !== uid;
       };
-      await expect.poll(replaced, patience).toBe(true);
+      await expect.poll(replaced, pollOptions).toBe(true);
     }
     expect(await blocks()).toBeGreaterThanOrEqual(before.blocks);
     expect(await request()).toEqual(before.request);

@@ -13,16 +13,16 @@ import { askPod } from "../support/pod-proxy.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** A real Ceramic network on a real cluster: a run, a peer that goes and returns, a peer more and one less. */
+/** Tests a real Ceramic network on a real cluster: a run, a peer restart, and scaling up and down. */
 const name = `e2e-c-${process.pid}`;
-const usual = {
+const defaultWorkload = {
   operations: { create: 1, update: 1, read: 1 },
   arrival: { users: 2, thinkTime: "300ms" },
   phases: { warmup: "2s", measure: "10s", cooldown: "5s" },
   timeout: "30s",
   parameters: { authors: 2 },
 };
-const experiment = (replicas: number, rest = "", workload: object = usual): string => `schema: orrery/v1
+const experiment = (replicas: number, rest = "", workload: object = defaultWorkload): string => `schema: orrery/v1
 name: ${name}
 seed: 11
 network:
@@ -32,16 +32,16 @@ network:
   groups: [{storage: 256Mi, ipfs: {kind: go, storage: 256Mi}}]
 workload: ${JSON.stringify(workload)}
 ${rest}`;
-/** A replacement has its volumes, its image and its start to wait for. */
-const patience = { timeout: 300_000, interval: 3_000 };
-/** Streams are asked for that many at most: each is a request through the API server. */
-const mostStreams = 12;
+/** A replacement pod must wait for its volumes, its image and its startup. */
+const pollOptions = { timeout: 300_000, interval: 3_000 };
+/** The maximum number of streams to query, because each query is a request through the API server. */
+const maxStreams = 12;
 const replicated = `observe: {replication: {deadline: 60s}}
 objectives:
   - {metric: persisted_ratio, min: 1}
   - {metric: replicated_ratio, min: 1}
 `;
-/** Those that write documents, and need no anchors and no ceramic-one. */
+/** The scenarios that write documents and need neither anchors nor ceramic-one. */
 const scenarios = [
   "ceramic-simple",
   "ceramic-write-only",
@@ -50,15 +50,15 @@ const scenarios = [
   "ceramic-new-streams",
   "ceramic-new-streams-benchmark",
 ] as const;
-/** One of Keramik's scenarios as a short window: what users do is its own, how long is not. */
-const windowOf = (scenario: (typeof scenarios)[number] | "ipfs-rpc"): object => {
+/** Returns a short workload with the operations and parameters of a Keramik scenario. */
+const shortWorkloadOf = (scenario: (typeof scenarios)[number] | "ipfs-rpc"): object => {
   const { operations, parameters } = ceramicScenarios[scenario];
   const workers = "lead" in ceramicScenarios[scenario] ? 1 : 2;
   return {
-    ...usual,
+    ...defaultWorkload,
     operations,
     workers,
-    arrival: { ...usual.arrival, users: workers },
+    arrival: { ...defaultWorkload.arrival, users: workers },
     parameters: { ...parameters, authors: 1 },
   };
 };
@@ -93,7 +93,7 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
   let file: string;
   let env: NodeJS.ProcessEnv;
   let first: Run;
-  /** Commits that drivers got an answer for, as ids under which a peer gives the stream's content at that commit. */
+  /** The IDs of acknowledged commits. A peer returns the stream's content at the commit with such an ID. */
   let commits: readonly string[];
   const namespace = `orrery-${name}`;
   const group = "ceramic-0";
@@ -106,7 +106,7 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
     return await runExperiment([file, "--results", join(folder, "results")], env);
   };
   /** Runs an experiment, asserts that it passes, and returns its summary. */
-  const passing = async (text: string): Promise<Summary> => {
+  const runPassing = async (text: string): Promise<Summary> => {
     const run = await runOf(text);
     expectVerdict(run, "pass");
     return run.summary;
@@ -122,7 +122,7 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
     expect(outcome.code, outcome.stderr).toBe(0);
     return statusSchema.parse(JSON.parse(outcome.stdout));
   };
-  /** UIDs of the peers' pods: they are others once the network is made anew. */
+  /** Returns the UIDs and restart counts of the peers' pods. The UIDs change if the network is recreated. */
   const podIds = async (): Promise<unknown[]> => {
     const { items } = await api().listNamespacedPod({ namespace, labelSelector: `orrery.dev/group=${group}` });
     return items.map(({ metadata, status }) => [
@@ -130,10 +130,10 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
       status?.containerStatuses?.map((container) => container.restartCount),
     ]);
   };
-  /** Asks a peer's js-ceramic through the API server. */
+  /** Queries a peer's js-ceramic through the API server. */
   const get = (ordinal: number, path: string): Promise<unknown> =>
     askPod(cluster.config(), { namespace, pod: `${group}-${ordinal}`, port: 7007 }, path);
-  /** A peer's contents of the streams at their commits. */
+  /** Returns the content of each stream at its commit, as one peer reports it. */
   const contents = async (ordinal: number): Promise<unknown[]> => {
     const found: unknown[] = [];
     for (const commit of commits) {
@@ -157,7 +157,7 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
       .array(z.object({ event: z.string() }))
       .parse(JSON.parse(rows.stdout))
       .map(({ event }) => event);
-    commits = commits.slice(0, mostStreams);
+    commits = commits.slice(0, maxStreams);
   });
 
   afterAll(async () => {
@@ -166,14 +166,14 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  test("the first run is valid: every write is kept by its peer and shows at the other one", () => {
+  test("the first run passes: every write is persisted by its peer and replicated to the other peer", () => {
     expectVerdict(first, "pass");
     const { summary } = first;
     expect(summary.replication).toMatchObject({ persisted_ratio: 1, replicated_ratio: 1, unknown: 0 });
     expect(summary.replication?.events).toBeGreaterThan(0);
   });
 
-  test("every peer is ready, connected to the other one and who the plan says", async () => {
+  test("both peers are ready, are connected to each other and use the in-memory chain", async () => {
     const { ready, members } = await status();
     expect(ready).toBe(2);
     expect(members.map(({ pod, connections }) => [pod, connections])).toEqual([
@@ -185,14 +185,14 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
   });
 
   describeExtended("scenarios and faults on the deployed network", () => {
-    test("a slowed peer has little CPU in the container it had, and gets back what it had", async () => {
+    test("a slow fault lowers a peer's CPU limit without a restart, and then restores the limit", async () => {
       const limits = async () => {
         const { status: pod } = await api().readNamespacedPod({ name: `${group}-1`, namespace });
         return pod?.containerStatuses?.map(({ resources, restartCount }) => [resources?.limits, restartCount]);
       };
       const before = await limits();
-      const workload = { ...usual, phases: { ...usual.phases, measure: "25s" } };
-      const { faults } = await passing(experiment(2, slowed, workload));
+      const workload = { ...defaultWorkload, phases: { ...defaultWorkload.phases, measure: "25s" } };
+      const { faults } = await runPassing(experiment(2, slowed, workload));
       expect(faults).toMatchObject([
         { kind: "slow", applied: true, cpu: 0.1, members: [{ pod: `${group}-1`, cpu: [{ container: "ceramic" }] }] },
       ]);
@@ -200,30 +200,30 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
       expect(await limits()).toEqual(before);
     });
 
-    test.each(scenarios)("%s is a valid run on the network that is there", async (scenario) => {
+    test.each(scenarios)("scenario %s passes on the deployed network without restarting a peer", async (scenario) => {
       const before = await podIds();
-      const found = await passing(experiment(2, replicated, windowOf(scenario)));
-      expect(found.replication).toMatchObject({ persisted_ratio: 1, replicated_ratio: 1, unknown: 0 });
-      expect(found.replication?.events).toBeGreaterThan(0);
-      expect(Object.keys(found.operations)).toEqual(Object.keys(ceramicScenarios[scenario].operations));
-      expect(Object.values(found.operations).map(({ errors }) => errors)).toEqual(
-        Object.keys(found.operations).map(() => 0),
+      const summary = await runPassing(experiment(2, replicated, shortWorkloadOf(scenario)));
+      expect(summary.replication).toMatchObject({ persisted_ratio: 1, replicated_ratio: 1, unknown: 0 });
+      expect(summary.replication?.events).toBeGreaterThan(0);
+      expect(Object.keys(summary.operations)).toEqual(Object.keys(ceramicScenarios[scenario].operations));
+      expect(Object.values(summary.operations).map(({ errors }) => errors)).toEqual(
+        Object.keys(summary.operations).map(() => 0),
       );
       if (scenario === "ceramic-new-streams-benchmark") {
-        // All are made at the first peer; what the other one gained came by replication.
-        expect(found.metrics.member_rate).toBeGreaterThan(0);
-        expect(found.nodes?.map(({ accepted }) => accepted > 0)).toEqual([true, false]);
+        // The first peer creates all streams, so the second peer gets them only through replication.
+        expect(summary.metrics.member_rate).toBeGreaterThan(0);
+        expect(summary.nodes?.map(({ accepted }) => accepted > 0)).toEqual([true, false]);
       }
       expect(await podIds()).toEqual(before);
     });
 
-    test("ipfs-rpc is a valid run: blocks come over, and those that were stored stay", async () => {
-      const found = await passing(experiment(2, "", windowOf("ipfs-rpc")));
-      expect(Object.values(found.operations).map(({ errors }) => errors)).toEqual([0, 0]);
-      expect(found.durability).toMatchObject({ lost: 0, keys_unread: 0 });
+    test("scenario ipfs-rpc passes without errors and loses no stored block", async () => {
+      const summary = await runPassing(experiment(2, "", shortWorkloadOf("ipfs-rpc")));
+      expect(Object.values(summary.operations).map(({ errors }) => errors)).toEqual([0, 0]);
+      expect(summary.durability).toMatchObject({ lost: 0, keys_unread: 0 });
     });
 
-    test("a peer that lost all its connections is connected again by itself", async () => {
+    test("a peer that loses all its connections reconnects automatically", async () => {
       const config = cluster.config();
       const kubo = (path: string) => askPod(config, { namespace, pod: `${group}-1`, port: 5101 }, `api/v0/${path}`, {});
       const peers = async (): Promise<string[]> => {
@@ -232,29 +232,29 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
       };
       const before = await peers();
       expect(before).toHaveLength(1);
-      const answer = await kubo(`swarm/disconnect?arg=${encodeURIComponent(`/p2p/${before[0]}`)}`);
-      expect(JSON.stringify(answer)).toContain("success");
-      await expect.poll(peers, patience).toEqual(before);
+      const response = await kubo(`swarm/disconnect?arg=${encodeURIComponent(`/p2p/${before[0]}`)}`);
+      expect(JSON.stringify(response)).toContain("success");
+      await expect.poll(peers, pollOptions).toEqual(before);
     });
 
-    test("a peer that crashes in a run returns as who it was, with its data, and is connected again", async () => {
+    test("a peer that crashes during a run restarts with the same identity and data, and reconnects", async () => {
       const before = await status();
       expect(commits.length).toBeGreaterThan(3);
       const written = await contents(1);
-      expect(new Set(written.map((one) => JSON.stringify(one))).size).toBe(commits.length);
-      const { faults } = await passing(experiment(2, killed));
+      expect(new Set(written.map((entry) => JSON.stringify(entry))).size).toBe(commits.length);
+      const { faults } = await runPassing(experiment(2, killed));
       expect(faults).toMatchObject([{ kind: "kill", applied: true, members: [{ pod: `${group}-1`, crashed: true }] }]);
       await expect
         .poll(async () => {
           const member = (await status()).members[1];
           return member?.ready === true && member.connections === 1;
-        }, patience)
+        }, pollOptions)
         .toBe(true);
       expect((await status()).members[1]?.attributes).toEqual(before.members[1]?.attributes);
       expect(await contents(1)).toEqual(written);
     });
 
-    test("2 -> 3 -> 2 peers lose no stream: the new one gets it, the old ones keep it", async () => {
+    test("scaling from 2 to 3 to 2 peers loses no stream on the new peer or the existing peers", async () => {
       await up(3);
       const { ready, members } = await status();
       expect(ready).toBe(3);
@@ -262,14 +262,14 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
       const written = await contents(0);
       expect(await contents(2)).toEqual(written);
       await up(2);
-      expect((await status()).members.map(({ pod, ready: is }) => [pod, is])).toEqual([
+      expect((await status()).members.map(({ pod, ready: isReady }) => [pod, isReady])).toEqual([
         [`${group}-0`, true],
         [`${group}-1`, true],
       ]);
       for (const ordinal of [0, 1]) expect(await contents(ordinal)).toEqual(written);
     });
 
-    test("a second preview shows no change, and destroy leaves nothing", async () => {
+    test("a second preview shows no change, and destroy removes the namespace", async () => {
       const preview = await orrery(["preview", file, "--json"], env);
       expect(JSON.parse(preview.stdout)).toMatchObject({ cluster: true, changes: 0 });
       const outcome = await orrery(["destroy", file], env);

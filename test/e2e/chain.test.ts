@@ -28,7 +28,7 @@ workload: {operations: {health: 1}, arrival: {rate: 5/s}, phases: {warmup: 1s, m
 objectives: [{metric: success_ratio, min: 0.9}]
 `;
 
-describe.skipIf(!cluster.available)("blockchains that an experiment file describes", () => {
+describe.skipIf(!cluster.available)("blockchains defined in an experiment file", () => {
   let folder: string;
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-chain-"));
@@ -37,7 +37,7 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
     if (folder !== undefined) await rm(folder, { recursive: true, force: true });
   });
 
-  /** Runs an experiment under a unique name. It asks no registry, so every machine tests the image that Go builds. */
+  /** Runs an experiment under a unique name. It runs offline, so every machine tests the image that Go builds. */
   const run = (file: string, name: string, ...settings: string[]) =>
     runExperiment(
       [
@@ -45,7 +45,7 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
         "--results",
         join(folder, "results"),
         "--destroy",
-        ...[`name=${name}-${process.pid}`, ...settings].flatMap((one) => ["--set", one]),
+        ...[`name=${name}-${process.pid}`, ...settings].flatMap((setting) => ["--set", setting]),
       ],
       {
         ...cluster.environment(),
@@ -63,14 +63,14 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
       { kind: "partition", applied: true },
     ]);
     expect(outcome.summary.objectives[0]).toMatchObject({ metric: "lost_transactions", met: true });
-    const ofChain = outcome.summary.properties?.filter(({ checker }) => checker === "chain");
-    expect(ofChain?.map(({ state }) => state)).toEqual(Array(6).fill("held"));
+    const chainProperties = outcome.summary.properties?.filter(({ checker }) => checker === "chain");
+    expect(chainProperties?.map(({ state }) => state)).toEqual(Array(6).fill("held"));
     expect(outcome.summary.properties?.filter(({ checker }) => checker === "state")).toMatchObject([
       { name: "state", state: "held", text: expect.stringContaining("after 1 of 1 restart") },
     ]);
   });
 
-  test("a fork fails a run that meets its objectives, and the first sentence names it", async () => {
+  test("a fork fails a run that meets its objectives, and the report names the fork as the reason", async () => {
     await writeFile(join(folder, "forked.yaml"), forked);
     const outcome = await run(join(folder, "forked.yaml"), "forked");
     expectVerdict(outcome, "fail");
@@ -101,8 +101,8 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
   }
 
   /**
-   * Runs a file with twins. A twin can stall before the partition. Orrery then reports that the twin tested nothing, which is
-   * correct, so a new network is deployed up to two more times.
+   * Runs a file with twins. A twin can stall before the partition. Orrery then correctly reports that the twin tested
+   * nothing, so this function retries on a new network up to two more times.
    */
   async function runTwins(file: string, ...settings: string[]) {
     for (let attempt = 1; ; attempt += 1) {
@@ -114,7 +114,7 @@ describe.skipIf(!cluster.available)("blockchains that an experiment file describ
     }
   }
 
-  test("two more lines in the CometBFT example give it two twins, which fork the chain", async () => {
+  test("adding two lines to the CometBFT example creates two twins that fork the chain", async () => {
     const { file, addedLines } = await writeWithTwins("[0, 1]");
     expect(addedLines).toHaveLength(2);
     // These settings only shorten the run.

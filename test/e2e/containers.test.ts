@@ -48,13 +48,13 @@ describe.skipIf(!cluster.available)("a custom network with several containers in
     await rm(results, { recursive: true, force: true });
   });
 
-  test("a pull secret without registry credentials is refused before the deployment", async () => {
+  test("a pull secret without registry credentials is rejected before deployment", async () => {
     const { code, stderr } = await up();
     expect(stderr).toContain("kubectl create secret docker-registry");
     expect(code).toBe(3);
   });
 
-  test("the containers share the address, /tmp, the setup result and the volume that init containers prepared", async () => {
+  test("the containers share the IP address, /tmp, the setup output and the volume that init containers prepared", async () => {
     const body = { metadata: { name }, stringData: { ".dockerconfigjson": '{"auths": {}}' } };
     await api().replaceNamespacedSecret({ namespace: "default", name, body });
     const { code, stderr } = await up();
@@ -79,19 +79,19 @@ describe.skipIf(!cluster.available)("a custom network with several containers in
     expect(copy.type).toBe("kubernetes.io/dockerconfigjson");
   });
 
-  test("a member is ready only while all its containers are", async () => {
+  test("a member is ready only while all its containers are ready", async () => {
     for (const expected of [false, true]) {
       await get(0, ports.consensus, "/toggle");
       await expect.poll(async () => isReady(await podOf(0)), { timeout: 60_000, interval: 500 }).toBe(expected);
     }
   });
 
-  test("load, metrics and logs reach each container, and an upgrade changes only one", async () => {
+  test("load, metrics and logs work for each container, and an upgrade changes only the target container", async () => {
     const outcome = await runExperiment([file, "--results", results, ...settings], env);
     expectVerdict(outcome, "pass");
     expect(outcome.summary.faults).toMatchObject([{ applied: true }, { applied: true }]);
     expect(await versions()).toEqual(["one", "two", "three", "two"]);
-    expect((await podOf(1)).spec?.containers.map((one) => one.name)).toEqual([
+    expect((await podOf(1)).spec?.containers.map((container) => container.name)).toEqual([
       "execution",
       "consensus",
       "signer",
@@ -103,7 +103,7 @@ describe.skipIf(!cluster.available)("a custom network with several containers in
     expect(stdout).toMatch(/member-1\/execution +execution runs version three/);
   });
 
-  test("the next deployment restores the versions of the file", async () => {
+  test("the next deployment restores the versions in the experiment file", async () => {
     const { code, stderr } = await up();
     expect(code, stderr).toBe(0);
     expect(await versions()).toEqual(["one", "one", "one", "one"]);

@@ -13,7 +13,7 @@ import { OrreryHome } from "../../toolchain/home.ts";
 import { execute, orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 
-/** The path of any existing cluster, on the real local one under another name: nothing may lead it back to "local". */
+/** Tests the target for existing clusters. The local cluster is renamed so that Orrery cannot treat it as "local". */
 const name = `context-${process.pid}`;
 const context = "other-name";
 const experiment = (cpu: string) => `schema: orrery/v1
@@ -31,11 +31,11 @@ interface Manifest {
   readonly metadata: { readonly name: string; readonly namespace?: string };
 }
 
-/** Path of the API below which objects of a kind are. */
+/** Returns the API path of the collection that holds objects of a manifest's kind. */
 function collectionOf({ apiVersion, kind, metadata: { namespace } }: Manifest): string {
   const group = `${apiVersion.includes("/") ? "/apis" : "/api"}/${apiVersion}`;
-  const place = namespace === undefined ? "" : `/namespaces/${namespace}`;
-  return `${group}${place}/${kind.toLowerCase().replace(/y$/, "ie")}s`;
+  const namespacePath = namespace === undefined ? "" : `/namespaces/${namespace}`;
+  return `${group}${namespacePath}/${kind.toLowerCase().replace(/y$/, "ie")}s`;
 }
 
 describe.skipIf(!cluster.available)("a kubeconfig context", () => {
@@ -52,8 +52,8 @@ describe.skipIf(!cluster.available)("a kubeconfig context", () => {
     await writeFile(join(folder, "contexts"), stringify({ contexts }));
     await writeFile(join(folder, "clusters"), stringify(others));
     env = { ...cluster.environment(), KUBECONFIG: `${join(folder, "contexts")}:${join(folder, "clusters")}` };
-    // The images come into the cluster by the local target, as a registry would bring them elsewhere.
-    const file = await written("100m");
+    // The local target loads the images into the cluster. On other clusters, a registry provides them.
+    const file = await writeExperiment("100m");
     const local = await orrery(["up", file], env);
     expect(local.code, local.stderr).toBe(0);
     await removeStack(file, env);
@@ -71,12 +71,12 @@ describe.skipIf(!cluster.available)("a kubeconfig context", () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  const written = async (cpu: string) => {
+  const writeExperiment = async (cpu: string) => {
     const file = join(folder, "experiment.yaml");
     await writeFile(file, experiment(cpu));
     return file;
   };
-  /** Runs `ci preview --engine` for an experiment in a repository of its own. */
+  /** Runs `ci preview --engine` for an experiment in a new Git repository. */
   const pullRequestPreview = async (file: string): Promise<unknown> => {
     const identity = ["-c", "user.name=test", "-c", "user.email=test@example.org", "-c", "commit.gpgsign=false"];
     for (const args of [["init"], [...identity, "commit", "--allow-empty", "--message", "base"]]) {
@@ -103,23 +103,26 @@ describe.skipIf(!cluster.available)("a kubeconfig context", () => {
       .listNamespacedPod({ namespace: `orrery-${name}` });
     return items.map((item) => item.metadata?.uid).sort();
   };
-  /** Leads to the same cluster by other settings, which Pulumi's provider takes for another cluster. */
-  const otherWay = async () => {
+  /** Returns an environment with other settings for the same cluster, which Pulumi's provider treats as a new one. */
+  const envWithChangedKubeconfig = async () => {
     const { clusters, ...others } = parse(await readFile(join(folder, "clusters"), "utf8"));
     clusters[0].cluster["disable-compression"] = true;
     await writeFile(join(folder, "other-clusters"), stringify({ clusters, ...others }));
     return { ...env, KUBECONFIG: `${join(folder, "contexts")}:${join(folder, "other-clusters")}` };
   };
 
-  test("what does not fit is refused before anything is made, with the reason", async () => {
-    const outcome = await orrery(["up", await written('"64"'), "--context", context, ...images], env);
+  test("up rejects a network that exceeds the free capacity before it creates anything, and gives the reason", async () => {
+    const outcome = await orrery(["up", await writeExperiment('"64"'), "--context", context, ...images], env);
     expect(outcome.stderr).toMatch(/failed the preflight checks for context "other-name".*room: .*StatefulSet kv/s);
     expect(outcome.code).toBe(3);
     expect(await namespaces()).not.toContain(`orrery-${name}`);
   });
 
-  test("doctor reads what the cluster has left", async () => {
-    const outcome = await orrery(["doctor", await written("100m"), "--context", context, "--json", ...images], env);
+  test("doctor passes its checks of the cluster, free capacity, storage, permissions and images", async () => {
+    const outcome = await orrery(
+      ["doctor", await writeExperiment("100m"), "--context", context, "--json", ...images],
+      env,
+    );
     const checks = JSON.parse(outcome.stdout) as { readonly name: string; readonly status: string }[];
     const failed = checks.filter((check) => check.status === "fail");
     expect(failed, outcome.stdout).toEqual([]);
@@ -129,27 +132,30 @@ describe.skipIf(!cluster.available)("a kubeconfig context", () => {
     expect(checks).toContainEqual(expect.objectContaining({ name: "images", status: "ok", found: "all on the nodes" }));
   });
 
-  test("up, a preview without change, and destroy", async () => {
-    const file = await written("100m");
+  test("deploys, previews, redeploys without replacing pods, and destroys a network", async () => {
+    const file = await writeExperiment("100m");
     const up = await orrery(["up", file, "--context", context, ...images], env);
     expect(up.code, up.stderr).toBe(0);
     expect(await namespaces()).toContain(`orrery-${name}`);
     const preview = await orrery(["preview", file, "--context", context, "--json"], env);
     const stack = `${name}-context-${context}`;
     expect(JSON.parse(preview.stdout)).toMatchObject({ cluster: true, stack, changes: 0 });
-    expect(await pullRequestPreview(await written("150m"))).toMatchObject([
+    expect(await pullRequestPreview(await writeExperiment("150m"))).toMatchObject([
       { stack, source: "engine", changes: [{ kind: "update", name: "kv" }] },
     ]);
     const before = await pods();
-    const again = await orrery(["up", await written("100m"), "--context", context], await otherWay());
+    const again = await orrery(
+      ["up", await writeExperiment("100m"), "--context", context],
+      await envWithChangedKubeconfig(),
+    );
     expect(again.code, again.stderr).toBe(0);
     expect(await pods()).toEqual(before);
     await removeStack(file, env, "--context", context);
     expect(await namespaces()).not.toContain(`orrery-${name}`);
   });
 
-  test("rendered manifests, applied as they are, are a network that serves and a run that ends", async () => {
-    const args = ["render", await written("100m"), "--root-secret", join(folder, "root"), ...images];
+  test("applying the rendered manifests unchanged produces a ready network and a completed run", async () => {
+    const args = ["render", await writeExperiment("100m"), "--root-secret", join(folder, "root"), ...images];
     const rendered = await orrery(args, env);
     expect(rendered).toMatchObject({ code: 0, stderr: "" });
     const api = await ClusterApi.fromKubeconfig(cluster.kubeconfig());
@@ -169,8 +175,8 @@ describe.skipIf(!cluster.available)("a kubeconfig context", () => {
     await expect.poll(namespaces, { timeout: 120_000, interval: 1_000 }).not.toContain(namespace);
   });
 
-  test("a context that is not there is one clear error", async () => {
-    const outcome = await orrery(["up", await written("100m"), "--context", "nowhere", ...images], env);
+  test("reports a clear error for an unknown context", async () => {
+    const outcome = await orrery(["up", await writeExperiment("100m"), "--context", "nowhere", ...images], env);
     expect(outcome.stderr).toMatch(/has no context "nowhere".*other-name/s);
     expect(outcome.code).toBe(3);
   });

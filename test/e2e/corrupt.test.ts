@@ -35,7 +35,7 @@ exec httpd -f -p 8080
 `;
 
 test.skipIf(!cluster.available)(
-  "members restart with the damage, and a fault without a file gives no verdict",
+  "members restart with the corrupted files, and a fault that matches no file makes the run invalid",
   async () => {
     const env = cluster.environment();
     const folder = await mkdtemp(join(tmpdir(), "orrery-corrupt-"));

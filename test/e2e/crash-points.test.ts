@@ -7,7 +7,7 @@ const fragile = "test/e2e/crash-points.yaml";
 const kill = { at: "2s", kind: "kill", target: { ordinals: [1] } };
 
 describe.skipIf(!cluster.available || process.arch !== "x64")("crashes at disk operations", () => {
-  test("etcd survives them, also during recovery, and the evidence names the files", async () => {
+  test("etcd survives the crashes, including crashes during recovery, and the evidence names the files", async () => {
     const run = await runWithFaults("examples/custom.yaml", "45s", [
       { at: "2s", kind: "power", target: { role: "leader" }, crashPoint: { call: "sync", file: "*.wal", nth: 3 } },
       { ...kill, at: "15s", crashAgain: { call: "write", when: "after" } },
@@ -16,7 +16,7 @@ describe.skipIf(!cluster.available || process.arch !== "x64")("crashes at disk o
     expectVerdict(run, "pass");
     expect(run.summary.faults.map(({ members }) => members)).toMatchObject([
       [{ crashPath: expect.stringMatching(/^\/data\/etcd\/member\/wal\/.+\.wal$/) }],
-      // This is etcd's first write, with which it tests its data directory.
+      // This is etcd's first write, which checks that its data directory is writable.
       [{ secondCrash: { path: "/data/etcd/.touch", crashed: true } }],
       [{ secondCrash: { path: "/data/etcd/member/snap/db", crashed: true } }],
     ]);
@@ -25,14 +25,14 @@ describe.skipIf(!cluster.available || process.arch !== "x64")("crashes at disk o
   test.each([
     ["before", "fail"],
     ["after", "pass"],
-  ] as const)("a crash %s the write to a truncated file is a %s", async (when, verdict) => {
+  ] as const)("a crash %s the write to a truncated file gives the verdict %s", async (when, verdict) => {
     const run = await runWithFaults(fragile, "25s", [{ ...kill, crashPoint: { when, call: "write", file: "state" } }]);
     expectVerdict(run, verdict);
     const missed = run.summary.objectives.filter(({ met }) => !met).map(({ metric }) => metric);
     expect(missed).toEqual(verdict === "fail" ? ["restarts"] : []);
   });
 
-  test("an operation that never happens makes the run invalid, and the reason lists the others", async () => {
+  test("a crash point that is never reached makes the run invalid, and the reason lists the observed operations", async () => {
     const run = await runWithFaults(fragile, "10s", [{ ...kill, crashPoint: { call: "rename", within: "2s" } }]);
     expectVerdict(run, "invalid");
     expect(run.summary.faults[0]?.reason).toMatch(/did not reach a rename within 2 s.*write \/data\/state/);

@@ -19,8 +19,8 @@ import { podProcesses } from "../support/pod-processes.ts";
 import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** Whatever is killed at whatever moment: no result is wrong, no data is lost, and the next command goes through. */
-const moments = Number(process.env.CRASHES ?? (isFullLength ? 100 : 8));
+/** Kills components at random times. No result may be wrong, no data may be lost, and the next command must succeed. */
+const crashCount = Number(process.env.CRASHES ?? (isFullLength ? 100 : 8));
 const seed = Number(process.env.CRASH_SEED ?? enduranceSeed);
 const victims = [
   "the command",
@@ -34,7 +34,7 @@ const victims = [
 ] as const;
 type Victim = (typeof victims)[number];
 
-/** From the command to its verdict, as long as nobody disturbs it. */
+/** The duration of an undisturbed run, from the start of the command to the verdict. */
 const runMs = 16_000;
 const crashesPerRun = 3;
 const hourMs = 3_600_000;
@@ -73,19 +73,19 @@ describe.skipIf(!cluster.available)("crashes", () => {
     return await cluster.config().makeApiClient(CoreV1Api).listNamespacedPod({ namespace, labelSelector });
   };
 
-  /** Has killed pods replaced: Kubernetes starts them again five minutes later, once that has happened often. */
+  /** Deletes pods that were killed repeatedly, because Kubernetes would delay their restart by up to five minutes. */
   async function replaceKilled(): Promise<void> {
     for (const { metadata, status } of [...(await podsOf("conductor")).items, ...(await podsOf("fault-agent")).items]) {
       if (status?.containerStatuses?.every(({ restartCount }) => restartCount < 3)) continue;
-      const place = { namespace: metadata?.namespace ?? "", name: metadata?.name ?? "" };
-      await cluster.config().makeApiClient(CoreV1Api).deleteNamespacedPod(place);
+      const podRef = { namespace: metadata?.namespace ?? "", name: metadata?.name ?? "" };
+      await cluster.config().makeApiClient(CoreV1Api).deleteNamespacedPod(podRef);
     }
   }
 
-  /** Ids of the processes that a crash ends. */
+  /** Returns the IDs of the processes to kill for a victim. */
   async function processesOf(victim: Victim, command: number): Promise<number[]> {
     if (victim === "the command") return [command];
-    if (victim === "pulumi") return await named("pulumi", await below(command));
+    if (victim === "pulumi") return await filterByName("pulumi", await descendantsOf(command));
     if (victim === "containerd" || victim === "etcd" || victim === "kube-apiserver") {
       return (await clusterProcesses(new OrreryHome({ root: cluster.home() }))).flatMap(({ pid, program }) =>
         program === victim ? pid : [],
@@ -93,66 +93,70 @@ describe.skipIf(!cluster.available)("crashes", () => {
     }
     const { items } = await podsOf(victim);
     const folders = await Promise.all(items.map(({ metadata }) => podProcesses(metadata?.uid ?? "none")));
-    return folders.flat().map((one) => Number(basename(one)));
+    return folders.flat().map((path) => Number(basename(path)));
   }
 
-  /** Starts a run, and kills whom it is told when it is told, or as soon as there is somebody; answers with those it killed. */
+  /** Starts a run and kills each victim at its planned time, or as soon as it exists. Returns the killed victims. */
   async function crash(planned: readonly { readonly victim: Victim; readonly afterMs: number }[]) {
     const args = [resolve("cli/orrery.js"), "run", file, "--results", results];
     const child = spawn(process.execPath, args, {
       env: { ...process.env, ...env },
       stdio: ["ignore", "ignore", "pipe"],
     });
-    const beganMs = performance.now();
+    const startedMs = performance.now();
     let stderr = "";
     child.stderr.on("data", (text: Buffer) => {
       stderr += text.toString();
     });
-    const ended = new Promise<number | null>((done) => child.on("exit", done));
-    const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
+    const exited = new Promise<number | null>((done) => child.on("exit", done));
+    const hasExited = () => child.exitCode !== null || child.signalCode !== null;
     const killed: Victim[] = [];
     for (const { victim, afterMs } of planned) {
-      await Promise.race([delay(Math.max(0, beganMs + afterMs - performance.now())), ended]);
+      await Promise.race([delay(Math.max(0, startedMs + afterMs - performance.now())), exited]);
       for (let pids: number[] = []; pids.length === 0; await delay(100)) {
         pids = await processesOf(victim, child.pid ?? 0).catch(() => []);
-        if (hasEnded() && (pids.length === 0 || victim === "the command")) break;
+        if (hasExited() && (pids.length === 0 || victim === "the command")) break;
         for (const pid of pids) sendSignal(pid, "SIGKILL");
         if (pids.length > 0) killed.push(victim);
       }
     }
-    return { code: await ended, stderr, killed };
+    return { code: await exited, stderr, killed };
   }
 
-  test(`${moments} moments, drawn by seed ${seed}`, { timeout: 2 * hourMs }, async () => {
+  test(`survives ${crashCount} kills at random times without a wrong verdict or data loss (seed ${seed})`, {
+    timeout: 2 * hourMs,
+  }, async () => {
     const up = await orrery(["up", file], env);
     expect(up.code, up.stderr).toBe(0);
     expect((await orrery(["kv", name, "put", "kept", "yes"], env)).code).toBe(0);
     const random = seededRandom(seed, 0);
-    const all: Victim[] = [];
-    for (let run = 0; all.length < moments; run += 1) {
+    const allKilled: Victim[] = [];
+    for (let run = 0; allKilled.length < crashCount; run += 1) {
       const planned = Array.from({ length: crashesPerRun }, (_, index) => ({
         victim: victims[(run * crashesPerRun + index) % victims.length] ?? "the command",
         afterMs: Math.round(random.next() * runMs),
       })).sort((a, b) => a.afterMs - b.afterMs);
       const { code, stderr, killed } = await crash(planned);
-      all.push(...killed);
-      const told = planned.map(({ victim, afterMs }) => `${victim} after ${afterMs} ms`).join(", ");
-      const text = `run ${run}: ${told}; killed ${killed.join(", ")}; exit code ${code}: ${stderr.trim().split("\n").slice(-3).join(" ")}`;
+      allKilled.push(...killed);
+      const plan = planned.map(({ victim, afterMs }) => `${victim} after ${afterMs} ms`).join(", ");
+      const text = `run ${run}: ${plan}; killed ${killed.join(", ")}; exit code ${code}: ${stderr.trim().split("\n").slice(-3).join(" ")}`;
       process.stderr.write(`${text}\n`);
       expect.soft(killed.includes("the command") ? [null] : [0, 2, 3, 4], text).toContain(code);
-      expect.soft(stderr, text).not.toMatch(/^ +at .+:\d+:\d+\)?$/m); // a stack trace is no clear state
+      expect.soft(stderr, text).not.toMatch(/^ +at .+:\d+:\d+\)?$/m); // A stack trace is not a clear error message.
       const next = code === 0 ? { code, stderr } : await orrery(["up", file], env);
       expect.soft(next.code, `${text}\n${next.stderr}`).toBe(0);
       const kept = await orrery(["kv", name, "get", "kept"], env);
       expect.soft(kept.stdout, `${text}\n${kept.stderr}`).toContain("yes");
       await replaceKilled();
     }
-    console.table(Object.fromEntries(victims.map((victim) => [victim, all.filter((one) => one === victim).length])));
+    console.table(
+      Object.fromEntries(victims.map((victim) => [victim, allKilled.filter((killed) => killed === victim).length])),
+    );
 
     const listed = await orrery(["results", name, "--results", results], env);
     for (const [, run] of listed.stdout.matchAll(/^(\S+) +in progress/gm)) {
       const collected = await orrery(["collect", run ?? "", "--results", results], env);
-      expect([0, 2, 3], `${run}: ${collected.stderr}`).toContain(collected.code); // 3: the cluster has none of it
+      expect([0, 2, 3], `${run}: ${collected.stderr}`).toContain(collected.code); // 3: The cluster has no results.
     }
     const verdicts = new Map<string, number>();
     for (const run of await readdir(join(results, name))) {
@@ -169,55 +173,55 @@ describe.skipIf(!cluster.available)("crashes", () => {
     expectVerdict(undisturbed, "pass");
   });
 
-  test("a power failure of the whole cluster", { timeout: hourMs }, async () => {
-    // Its data is on a file system of its own, which forgets what was not synced.
+  test("keeps stored data after a power failure of the entire cluster", { timeout: hourMs }, async () => {
+    // The cluster's data is on a separate file system, which loses unsynced writes when it is shut down.
     const home = join(folder, "home");
     const disk = join(folder, "disk");
     const mounted = join(home, "clusters");
-    const own = { ...env, ORRERY_HOME: home };
-    const must = async (program: string, ...args: string[]) => {
+    const isolatedEnv = { ...env, ORRERY_HOME: home };
+    const mustSucceed = async (program: string, ...args: string[]) => {
       const { code, stderr } = await execute(program, args);
       expect(code, `${program}: ${stderr}`).toBe(0);
     };
     await mkdir(mounted, { recursive: true });
-    await must("truncate", "--size", "12G", disk);
-    await must("mkfs.ext4", "-q", disk);
-    await must("mount", "-o", "loop", disk, mounted);
+    await mustSucceed("truncate", "--size", "12G", disk);
+    await mustSucceed("mkfs.ext4", "-q", disk);
+    await mustSucceed("mount", "-o", "loop", disk, mounted);
     try {
-      const up = await orrery(["up", file], own);
+      const up = await orrery(["up", file], isolatedEnv);
       expect(up.code, up.stderr).toBe(0);
-      expect((await orrery(["kv", name, "put", "kept", "yes"], own)).code).toBe(0);
-      const processes = await clusterProcesses(new OrreryHome({ root: home })); // nobody can tell once the files are gone
-      await must("perl", "-e", shutDown, mounted);
+      expect((await orrery(["kv", name, "put", "kept", "yes"], isolatedEnv)).code).toBe(0);
+      const processes = await clusterProcesses(new OrreryHome({ root: home })); // This needs the cluster's files.
+      await mustSucceed("perl", "-e", shutDown, mounted);
       for (const { pid } of processes) sendSignal(pid, "SIGKILL");
-      const left = () => processes.filter(({ pid }) => existsSync(`/proc/${pid}`)); // they hold the file system
-      await expect.poll(left, { timeout: 60_000, interval: 500 }).toEqual([]);
-      await must("umount", mounted);
-      await must("mount", "-o", "loop", disk, mounted);
+      const remaining = () => processes.filter(({ pid }) => existsSync(`/proc/${pid}`)); // These processes block umount.
+      await expect.poll(remaining, { timeout: 60_000, interval: 500 }).toEqual([]);
+      await mustSucceed("umount", mounted);
+      await mustSucceed("mount", "-o", "loop", disk, mounted);
 
-      const again = await orrery(["up", file], own);
+      const again = await orrery(["up", file], isolatedEnv);
       expect(again.code, again.stderr).toBe(0);
-      expect((await orrery(["kv", name, "get", "kept"], own)).stdout).toContain("yes");
-      await removeStack(file, own);
-      expect((await orrery(["local", "reset"], own)).code).toBe(0);
+      expect((await orrery(["kv", name, "get", "kept"], isolatedEnv)).stdout).toContain("yes");
+      await removeStack(file, isolatedEnv);
+      expect((await orrery(["local", "reset"], isolatedEnv)).code).toBe(0);
     } finally {
-      await execute(process.execPath, [resolve("cli/orrery.js"), "local", "down"], { env: own });
+      await execute(process.execPath, [resolve("cli/orrery.js"), "local", "down"], { env: isolatedEnv });
       await execute("umount", [mounted]);
     }
   });
 });
 
-/** EXT4_IOC_SHUTDOWN without writing the journal first. */
+/** A Perl script that calls EXT4_IOC_SHUTDOWN without flushing the journal. */
 const shutDown = 'open(F, "<", $ARGV[0]) or die $!; $how = pack("L", 2); ioctl(F, 0x8004587D, $how) or die $!';
 
-/** All processes that a process has started, and those that they have. */
-async function below(pid: number): Promise<number[]> {
+/** Returns the IDs of all descendants of a process. */
+async function descendantsOf(pid: number): Promise<number[]> {
   const text = await readFile(`/proc/${pid}/task/${pid}/children`, "utf8").catch(() => "");
   const children = text.split(" ").filter(Boolean).map(Number);
-  return [...children, ...(await Promise.all(children.map(below))).flat()];
+  return [...children, ...(await Promise.all(children.map(descendantsOf))).flat()];
 }
 
-async function named(program: string, pids: readonly number[]): Promise<number[]> {
+async function filterByName(program: string, pids: readonly number[]): Promise<number[]> {
   const names = await Promise.all(pids.map((pid) => readFile(`/proc/${pid}/comm`, "utf8").catch(() => "")));
   return pids.filter((_, index) => names[index]?.trim() === program);
 }

@@ -15,14 +15,14 @@ const name = `setup-${process.pid}`;
 const namespace = `orrery-${name}`;
 const set = (...values: string[]) => [`name=${name}`, ...values].flatMap((value) => ["--set", value]);
 
-/** The files that a member's program sees, as `<mode> <content>`, and the numbers of the UDP packets that it has received. */
+/** Returns a member's files, as `<mode> <content>`, and the sequence numbers of the UDP packets that it received. */
 async function stateOf(ordinal: number): Promise<{ files: Record<string, string>; heard: number[] }> {
   const pod = { namespace, kind: "pods", name: `member-${ordinal}`, port: 8080 } as const;
   return JSON.parse((await sendProxiedRequest(cluster.config(), pod, { path: "/state" })).body.toString());
 }
 const filesOfMembers = () => Promise.all([0, 1].map(async (ordinal) => (await stateOf(ordinal)).files));
 
-async function textBelow(folder: string): Promise<string> {
+async function readAllFiles(folder: string): Promise<string> {
   const files = (await readdir(folder, { recursive: true, withFileTypes: true })).filter((entry) => entry.isFile());
   return (await Promise.all(files.map((entry) => readFile(join(entry.parentPath, entry.name), "latin1")))).join("\n");
 }
@@ -41,7 +41,7 @@ describe.skipIf(!cluster.available)("a custom network with a setup command", () 
     await rm(results, { recursive: true, force: true });
   });
 
-  describeExtended("that fails", () => {
+  describeExtended("when the setup command fails", () => {
     test("shows the command's output", async () => {
       const { code, stderr } = await up('network.env.FAIL="yes"');
       expect(stderr).toMatch(/network\.setup failed: .* exit code 1\.\s+\| the genesis template is broken/);
@@ -49,7 +49,7 @@ describe.skipIf(!cluster.available)("a custom network with a setup command", () 
     });
   });
 
-  test("each member sees the shared folder and only its own keys, and starts when all names resolve", async () => {
+  test("each member sees the shared folder and only its own keys, and starts after all host names resolve", async () => {
     const { code, stderr } = await up();
     expect(code, stderr).toBe(0);
     first = await filesOfMembers();
@@ -68,27 +68,27 @@ describe.skipIf(!cluster.available)("a custom network with a setup command", () 
     expect(items.map(({ status }) => status?.containerStatuses?.[0]?.restartCount)).toEqual([0, 0]);
   });
 
-  test("a change to the setup's inputs is refused", async () => {
+  test("a change to the inputs of the setup command is rejected", async () => {
     const { code, stderr } = await up("network.replicas=3", "network.env.FAIL=never");
     expect(stderr).toMatch(/network\.env\.FAIL.*network\.replicas.*--discard-data/s);
     expect(code).toBe(3);
   });
 
-  test("a partition drops UDP packets; the result survives a wipe and stays out of state and results", async () => {
+  test("a partition drops UDP packets; the setup output survives a wipe and does not leak into the state or results", async () => {
     const outcome = await runExperiment([file, "--results", results, ...set()], env);
     expectVerdict(outcome, "pass");
     expect(outcome.summary.faults).toMatchObject([{ applied: true }, { applied: true }]);
-    await expect.poll(filesOfMembers, { timeout: 120_000, interval: 1_000 }).toEqual(first); // the wiped member restarts
+    await expect.poll(filesOfMembers, { timeout: 120_000, interval: 1_000 }).toEqual(first); // Waits for the restart.
 
     const { heard } = await stateOf(0);
     const gaps = heard.slice(1).map((number, index) => number - (heard[index] ?? 0));
     expect(Math.max(...gaps)).toBeGreaterThan(5);
 
-    const state = await textBelow(join(cluster.home(), "state"));
+    const state = await readAllFiles(join(cluster.home(), "state"));
     expect(state).toContain(`${namespace}/stored-setup`);
     expect(state).not.toContain(`${namespace}/setup-0`);
-    const written = state + (await textBelow(results)) + outcome.stdout + outcome.stderr;
-    for (const files of first) expect(written).not.toContain(files["/data/config/key"]?.split(":")[1]);
+    const allOutput = state + (await readAllFiles(results)) + outcome.stdout + outcome.stderr;
+    for (const files of first) expect(allOutput).not.toContain(files["/data/config/key"]?.split(":")[1]);
   });
 
   describeExtended("after a change to the members", () => {

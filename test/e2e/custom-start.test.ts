@@ -22,7 +22,7 @@ interface State {
   readonly deployed: number;
   /** The source addresses of the peers that have contacted the pod. */
   readonly sources: string[];
-  /** The numbers that a peer has sent as replies from its stable address, ten per second. */
+  /** The sequence numbers of the replies that a peer sends from its stable address, ten per second. */
   readonly heard: number[];
   readonly files: Record<string, string>;
 }
@@ -32,7 +32,7 @@ async function stateOf(pod: string): Promise<State> {
   return JSON.parse((await sendProxiedRequest(cluster.config(), target, { path: "/state" })).body.toString());
 }
 
-describe.skipIf(!cluster.available)("the start of a custom network", () => {
+describe.skipIf(!cluster.available)("startup of a custom network", () => {
   let results: string;
   let env: NodeJS.ProcessEnv;
   const up = (...values: string[]) => orrery(["up", file, "--discard-data", ...set(...values)], env);
@@ -45,13 +45,13 @@ describe.skipIf(!cluster.available)("the start of a custom network", () => {
     await rm(results, { recursive: true, force: true });
   });
 
-  test.each(["at first", "on a retry"])("fails %s if the pods miss the start time", async () => {
+  test.each(["on the first attempt", "on a retry"])("fails %s if the pods miss the start time", async () => {
     const { code, stderr } = await up("network.setup.startsIn=1s");
     expect(stderr).toMatch(/3 pods missed the start time.* started \d+ s late\. Raise network\.setup\.startsIn/);
     expect(code).toBe(4);
   });
 
-  test("fails with the output of afterStart, and gives each pod its own folder and one start time", async () => {
+  test("shows the output of a failed afterStart, and gives each pod a separate folder and the same start time", async () => {
     const { code, stderr } = await up('network.env.FAIL="yes"');
     expect(stderr).toMatch(/network\.afterStart failed: .* exit code 1\.\s+\| the contract was rejected/);
     expect(code).toBe(4);
@@ -68,13 +68,13 @@ describe.skipIf(!cluster.available)("the start of a custom network", () => {
     expect(code).toBe(4);
   });
 
-  test("runs the fixed afterStart before the load; a partition also cuts replies from stable addresses", async () => {
+  test("runs the corrected afterStart before the load; a partition also blocks replies from stable addresses", async () => {
     const before = await stateOf("member-0");
     const outcome = await runExperiment([file, "--results", results, ...set()], env);
     expectVerdict(outcome, "pass");
     expect(outcome.summary.faults).toMatchObject([{ applied: true }]);
 
-    // The change of the variable has replaced the pods.
+    // Changing the environment variable replaced the pods.
     const { heard, sources, ...state } = await stateOf("member-0");
     expect(state).toMatchObject({ address: before.address, startTime: before.startTime, deployed: 1 });
     const peer = await coreApi(cluster.config()).readNamespacedPod({ namespace, name: "member-1" });
@@ -83,7 +83,7 @@ describe.skipIf(!cluster.available)("the start of a custom network", () => {
     expect(Math.max(...gaps)).toBeGreaterThan(20);
   });
 
-  test("repeats nothing on the kept network, even if a Job was deleted", async () => {
+  test("does not repeat setup or afterStart on a deployed network, even if a Job was deleted", async () => {
     const batch = cluster.config().makeApiClient(BatchV1Api);
     await batch.deleteNamespacedJob({ namespace, name: "after-start", propagationPolicy: "Background" });
     const script = `eval "$("$0" cli/orrery.js env)" && pulumi refresh --yes --skip-preview --stack ${name}-local`;

@@ -9,8 +9,8 @@ import { describeExtended } from "../support/extended.ts";
 import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** Programs that nobody here wrote, as their examples describe them. */
-describe.skipIf(!cluster.available)("networks of one's own", () => {
+/** Runs the examples that deploy custom programs. */
+describe.skipIf(!cluster.available)("custom networks", () => {
   let results: string;
   let env: NodeJS.ProcessEnv;
   beforeAll(async () => {
@@ -30,7 +30,7 @@ describe.skipIf(!cluster.available)("networks of one's own", () => {
     return outcome.summary;
   }
 
-  test("a power failure of all members takes nothing from etcd, unless it does not sync what it writes", async () => {
+  test("etcd loses no writes in a power failure of all members, unless fsync is disabled", async () => {
     const example = "custom-power.yaml";
     await run(example, "pass");
     const { objectives, faults, durability } = await run(example, "fail", "network.args=[--unsafe-no-fsync]");
@@ -40,14 +40,14 @@ describe.skipIf(!cluster.available)("networks of one's own", () => {
   });
 
   describeExtended("other examples", () => {
-    test("a service in a script of sixty lines that copies its data too late has lost writes and old values", async () => {
+    test("a scripted service that replicates too late has lost writes and stale reads", async () => {
       const { objectives, history } = await run("custom-script.yaml", "fail");
       const missed = objectives.filter(({ met }) => !met).map(({ metric }) => metric);
       expect(missed.toSorted()).toEqual(["linearizable", "lost_writes", "missing_writes"]);
       expect(history?.proof?.operations.length).toBeLessThan(5);
     });
 
-    test("etcd answers with old values while its leader is cut off, unless it asks the others", async () => {
+    test("etcd returns stale reads while its leader is partitioned, unless reads use a quorum", async () => {
       const example = "custom-stale-reads.yaml";
       const { objectives, faults } = await run(example, "fail");
       expect(faults).toMatchObject([{ applied: true }]);
@@ -55,13 +55,13 @@ describe.skipIf(!cluster.available)("networks of one's own", () => {
       await run(example, "pass", "network.operations.get.get=/v2/keys/{key}?quorum=true");
     });
 
-    test("Redis, asked in its own language, loses what its primary had not on disk", async () => {
+    test("Redis, accessed over its native protocol, loses writes that its primary had not saved to disk", async () => {
       const { objectives, faults } = await run("custom-redis.yaml", "fail");
       expect(faults).toMatchObject([{ applied: true }]);
       expect(objectives[0]).toMatchObject({ metric: "lost_writes", met: false });
     });
 
-    test("a run on a changed network begins when all members are the new ones", async () => {
+    test("a run on a changed network starts only after all members are replaced", async () => {
       const set = [`name=custom-redis-${process.pid}`, "network.cpu=150m"].flatMap((value) => ["--set", value]);
       const deployed = await orrery(["up", "examples/custom-redis.yaml", ...set], env);
       expect(deployed.code, deployed.stderr).toBe(0);

@@ -11,7 +11,7 @@ import { describeExtended } from "../support/extended.ts";
 import { parseRun, type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict, measure } from "../support/verdict.ts";
 
-/** Three fleets and two implementations in one network; a member is killed while records are looked up. */
+/** One network has three fleets and two implementations. A member is killed during record lookups. */
 const name = `e2e-dht-${process.pid}`;
 const experiment = `schema: orrery/v1
 name: ${name}
@@ -58,17 +58,17 @@ describe.skipIf(!cluster.available)("a DHT network", () => {
     expect(written).toEqual(events);
   }
 
-  /** Replaces the database's pod once measuring is well under way. */
+  /** Deletes the database's pod in the middle of the measure phase. */
   async function replaceDatabase(command: Promise<unknown>): Promise<void> {
     const api = cluster.config().makeApiClient(CoreV1Api);
     const namespace = `orrery-${name}`;
-    const runs = async () => {
+    const isRunning = async () => {
       const { items } = await api.listNamespacedPod({ namespace });
       return items.some(({ metadata, status }) => /^run-/.test(metadata?.name ?? "") && status?.phase === "Running");
     };
-    const ended = command.then(() => true);
-    while (!(await runs())) {
-      if (await Promise.race([ended, sleep(500, false)])) return; // The command failed early, and its output has the cause.
+    const finished = command.then(() => true);
+    while (!(await isRunning())) {
+      if (await Promise.race([finished, sleep(500, false)])) return; // The command failed early; see its output.
     }
     await sleep(12_000);
     await api.deleteNamespacedPod({ namespace, name: "dht-database-0" });
@@ -91,7 +91,7 @@ describe.skipIf(!cluster.available)("a DHT network", () => {
     expectVerdict(run, "pass");
   });
 
-  test("records are found by members of all fleets, whoever published them", () => {
+  test("members find records that were published by members of other fleets", () => {
     expect(summary.metrics.found_ratio).toBeGreaterThan(0.9);
     for (const pair of ["default.fullrt", "fullrt.default", "default.js", "js.fullrt"]) {
       expect(summary.metrics[`found_ratio.${pair}`], pair).toBeGreaterThan(0.9);
@@ -100,19 +100,19 @@ describe.skipIf(!cluster.available)("a DHT network", () => {
 
   test("every measurement is in the database", expectAllMeasurements);
 
-  test("the member that was killed went offline, and came back as a row of its own with what it measured since", async () => {
+  test("the killed member is recorded as offline, and gets a new row with its measurements after the restart", async () => {
     expect(summary.faults).toMatchObject([{ kind: "kill", applied: true, members: [{ crashed: true }] }]);
     const nodes = await rows(`SELECT peer_id, offline_since IS NULL AS online,
       id IN (SELECT node_id FROM retrievals_ecs) AS measured FROM nodes_ecs ORDER BY id`);
-    const twice = nodes.filter(({ peer_id }) => nodes.filter((other) => other.peer_id === peer_id).length === 2);
-    expect(twice).toMatchObject([
+    const duplicates = nodes.filter(({ peer_id }) => nodes.filter((other) => other.peer_id === peer_id).length === 2);
+    expect(duplicates).toMatchObject([
       { online: false, measured: true },
       { online: true, measured: true },
     ]);
   });
 
   describeExtended("the database", () => {
-    test("deleting its pod in mid-run makes the run invalid, but loses no measurement", async () => {
+    test("deleting its pod during a run makes the run invalid, but loses no measurement", async () => {
       const disturbed = await measure(async () => {
         const command = orrery(
           ["run", file(), "--set", "faults=[]", "--results", join(folder, "results"), "--json"],

@@ -12,7 +12,7 @@ import { podProcesses } from "../support/pod-processes.ts";
 import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** Failures must leave nothing half-made behind, and end in a clear error. */
+/** A failure must end with a clear error and leave no partially created resources. */
 const name = `recovery-${process.pid}`;
 const experiment = (network: string, measure = "2s") => `schema: orrery/v1
 name: ${name}
@@ -60,14 +60,14 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
     const { items } = await config.makeApiClient(CoreV1Api).listNamespace();
     return items.map((item) => item.metadata?.name);
   };
-  const written = async (network: string, measure?: string) => {
+  const writeExperiment = async (network: string, measure?: string) => {
     const file = join(folder, "experiment.yaml");
     await writeFile(file, experiment(network, measure));
     return file;
   };
 
-  test("an image that is not there is said before anything is made", async () => {
-    const file = await written("{system: kv, image: '127.0.0.1:1/kv:none'}");
+  test("reports an image that cannot be pulled before it creates any resource", async () => {
+    const file = await writeExperiment("{system: kv, image: '127.0.0.1:1/kv:none'}");
     const outcome = await orrery(["run", file], env);
     expect(outcome.stderr).toMatch(/image 127\.0\.0\.1:1\/kv:none cannot be pulled: .*connection refused/);
     expect(outcome.code).toBe(3);
@@ -76,9 +76,9 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
 
   const network = "{system: kv, replicas: 3, storage: 64Mi, cpu: 100m, memory: 128Mi}";
 
-  /** Starts a command in a process group of its own. */
-  const start = (...words: string[]) => {
-    const child = spawn(process.execPath, [resolve("cli/orrery.js"), ...words], {
+  /** Starts a command in a new process group. */
+  const start = (...args: string[]) => {
+    const child = spawn(process.execPath, [resolve("cli/orrery.js"), ...args], {
       env: { ...process.env, ...env },
       stdio: ["ignore", "ignore", "pipe"],
       detached: true,
@@ -87,51 +87,51 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
     child.stderr.on("data", (chunk: Buffer) => {
       output.stderr += chunk.toString();
     });
-    const ended = new Promise<number | null>((done) => child.on("close", done));
-    return { child, ended, output };
+    const exited = new Promise<number | null>((done) => child.on("close", done));
+    return { child, ended: exited, output };
   };
 
-  /** Starts `orrery up` and answers once its namespace is there. */
-  const deploying = async (file: string) => {
-    const { child, ended, output } = start("up", file);
+  /** Starts `orrery up` and returns when its namespace exists. */
+  const startDeployment = async (file: string) => {
+    const { child, ended: exited, output } = start("up", file);
     while (child.exitCode === null && !(await namespaces()).includes(`orrery-${name}`)) {
       await delay(50);
     }
-    return { child, ended, output };
+    return { child, ended: exited, output };
   };
 
-  /** Starts `orrery run` and answers once there is load. */
-  const running = async (file: string) => {
-    const { child, ended, output } = start("run", file, "--results", join(folder, "results"));
+  /** Starts `orrery run` and returns when the load has started. */
+  const startRun = async (file: string) => {
+    const { child, ended: exited, output } = start("run", file, "--results", join(folder, "results"));
     while (child.exitCode === null && !output.stderr.includes("drivers have joined")) await delay(50);
-    await delay(5_000); // so that drivers have something to deliver
-    return { child, ended, output };
+    await delay(5_000); // Gives the drivers time to produce results.
+    return { child, ended: exited, output };
   };
 
-  test("an interrupt in mid-deployment ends with 130 and leaves a stack that destroy cleans", async () => {
-    const file = await written(network);
-    const { child, ended, output } = await deploying(file);
+  test("an interrupt during deployment exits with code 130 and leaves a stack that destroy can remove", async () => {
+    const file = await writeExperiment(network);
+    const { child, ended: exited, output } = await startDeployment(file);
     child.kill("SIGINT");
-    expect(await ended, output.stderr).toBe(130);
+    expect(await exited, output.stderr).toBe(130);
     expect(output.stderr).toMatch(/interrupted; `orrery destroy <experiment>`/);
 
     await removeStack(file, env);
     expect(await namespaces()).not.toContain(`orrery-${name}`);
   });
 
-  test("what a killed command left half-made is finished by the next one, and refused to another checkout", async () => {
-    const file = await written(network);
-    const { child, ended, output } = await deploying(file);
+  test("the next `up` completes a killed deployment, and `up` from another checkout is rejected", async () => {
+    const file = await writeExperiment(network);
+    const { child, ended: exited, output } = await startDeployment(file);
     expect(child.exitCode, output.stderr).toBeNull();
     process.kill(-(child.pid ?? Number.NaN), "SIGKILL");
-    await ended;
+    await exited;
 
     const again = await orrery(["up", file], env);
     expect(again.code, again.stderr).toBe(0);
     expect(again.stderr).toMatch(/was left locked by an interrupted command/);
 
-    const elsewhere = await checkout(join(folder, "checkout"));
-    const refused = await execute(process.execPath, [join(elsewhere, "cli", "orrery.js"), "up", file], { env });
+    const otherCheckout = await checkout(join(folder, "checkout"));
+    const refused = await execute(process.execPath, [join(otherCheckout, "cli", "orrery.js"), "up", file], { env });
     expect(refused.code, refused.stderr).toBe(3);
     expect(refused.stderr).toMatch(/is deployed, but its settings file, .*, is not in this project/);
 
@@ -151,22 +151,27 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
     await removeStack(file, env);
   });
 
-  test("a destroy that cannot reach the cluster costs nothing, by orrery or by pulumi", async () => {
-    const file = await written(network);
+  test("a destroy that cannot reach the cluster loses no data, whether orrery or pulumi runs it", async () => {
+    const file = await writeExperiment(network);
     const deployed = await orrery(["up", file], env);
     expect(deployed.code, deployed.stderr).toBe(0);
     expect((await orrery(["kv", name, "put", "kept", "yes"], env)).code).toBe(0);
 
-    const gone = join(folder, "kubeconfig");
-    await writeFile(gone, (await readFile(cluster.kubeconfig(), "utf8")).replace(/https:[^"]+/, "https://127.0.0.1:9"));
-    const mounted = 'mount --bind "$0" "$1" && shift && exec "$@"'; // other suites read the real one at this moment
-    const cutOff = ["--mount", "sh", "-c", mounted, gone, cluster.kubeconfig()];
-    const refused = await execute("unshare", [...cutOff, process.execPath, "cli/orrery.js", "destroy", name], { env });
+    const unreachableKubeconfig = join(folder, "kubeconfig");
+    await writeFile(
+      unreachableKubeconfig,
+      (await readFile(cluster.kubeconfig(), "utf8")).replace(/https:[^"]+/, "https://127.0.0.1:9"),
+    );
+    const mountScript = 'mount --bind "$0" "$1" && shift && exec "$@"'; // Other suites are reading the real kubeconfig.
+    const unshareArgs = ["--mount", "sh", "-c", mountScript, unreachableKubeconfig, cluster.kubeconfig()];
+    const refused = await execute("unshare", [...unshareArgs, process.execPath, "cli/orrery.js", "destroy", name], {
+      env,
+    });
     expect(refused.code, refused.stderr).toBe(3);
     expect(refused.stderr).toMatch(/nothing was changed/);
     const destroy = ["pulumi", "destroy", "--stack", `${name}-local`, "--yes", "--skip-preview", "--non-interactive"];
     const pulumi = JSON.parse((await orrery(["env", "--json"], env)).stdout);
-    const failed = await execute("unshare", [...cutOff, ...destroy], { env: pulumi });
+    const failed = await execute("unshare", [...unshareArgs, ...destroy], { env: pulumi });
     expect(failed.code).not.toBe(0);
     expect(failed.stderr + failed.stdout).toContain("127.0.0.1:9");
 
@@ -176,9 +181,9 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
     await removeStack(file, env);
   });
 
-  test("`gc` deletes a network whose time is over, with its data only when asked, and the stack begins anew", async () => {
-    const file = await written(network);
-    const place = { name: `orrery-${name}` };
+  test("`gc` deletes an expired network with data only if --volumes is given, and the stack can be deployed again", async () => {
+    const file = await writeExperiment(network);
+    const namespaceRef = { name: `orrery-${name}` };
     const core = cluster.config().makeApiClient(CoreV1Api);
     expect((await orrery(["up", file, "--set", "ttl=8h"], env)).code).toBe(0);
     const collect = async (...options: string[]) => {
@@ -194,42 +199,42 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
 
     const annotations = { "orrery.dev/expires": new Date(Date.now() - 1_000).toISOString() };
     const asMerge = setHeaderOptions("Content-Type", PatchStrategy.MergePatch);
-    await core.patchNamespace({ ...place, body: { metadata: { annotations } } }, asMerge);
+    await core.patchNamespace({ ...namespaceRef, body: { metadata: { annotations } } }, asMerge);
     expect(await collect("--yes")).toMatchObject({
       found: { stays: expect.stringContaining("--volumes") },
       deleted: [],
     });
     expect(await collect("--volumes", "--dry-run")).toMatchObject({ found: { volumes: 4 }, deleted: [] });
     expect(await collect("--volumes", "--yes")).toMatchObject({ deleted: [name] });
-    expect(await namespaces()).not.toContain(place.name);
+    expect(await namespaces()).not.toContain(namespaceRef.name);
 
     const again = await orrery(["up", file], env);
     expect(again.code, again.stderr).toBe(0);
-    expect((await core.readNamespace(place)).metadata?.annotations?.["orrery.dev/expires"]).toBeUndefined();
+    expect((await core.readNamespace(namespaceRef)).metadata?.annotations?.["orrery.dev/expires"]).toBeUndefined();
     await removeStack(file, env);
   });
 
-  test("a run that was interrupted or lost a driver ends with all its drivers, and the next one does not feel it", async () => {
+  test("a run that is interrupted or loses a driver stops all its drivers and does not affect the next run", async () => {
     const api = cluster.config().makeApiClient(CoreV1Api);
-    const place = { namespace: `orrery-${name}`, labelSelector: "app.kubernetes.io/name=driver" };
+    const driverQuery = { namespace: `orrery-${name}`, labelSelector: "app.kubernetes.io/name=driver" };
     const drivers = async () => {
-      const { items } = await api.listNamespacedPod(place);
+      const { items } = await api.listNamespacedPod(driverQuery);
       return items.filter(({ status }) => status?.phase === "Running").map(({ metadata }) => metadata?.uid ?? "");
     };
-    const long = await written(network, "10m");
-    const interrupted = await running(long);
+    const long = await writeExperiment(network, "10m");
+    const interrupted = await startRun(long);
     expect(await drivers()).toHaveLength(2);
     interrupted.child.kill("SIGINT");
     expect(await interrupted.ended, interrupted.output.stderr).toBe(130);
     await expect.poll(drivers, { timeout: 60_000, interval: 500 }).toEqual([]);
 
-    const bereft = await running(long);
+    const runWithLostDriver = await startRun(long);
     const [lost = "none"] = await drivers();
     for (const folder of await podProcesses(lost)) process.kill(Number(basename(folder)), "SIGKILL");
-    expect(await bereft.ended, bereft.output.stderr).toBe(2);
-    expect(bereft.output.stderr).toMatch(/judging the partial results of its drivers/);
+    expect(await runWithLostDriver.ended, runWithLostDriver.output.stderr).toBe(2);
+    expect(runWithLostDriver.output.stderr).toMatch(/judging the partial results of its drivers/);
 
-    const next = await runExperiment([await written(network), "--results", join(folder, "results")], env);
+    const next = await runExperiment([await writeExperiment(network), "--results", join(folder, "results")], env);
     await removeStack(long, env);
     expectVerdict(next, "pass");
   });

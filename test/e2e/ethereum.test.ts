@@ -11,7 +11,7 @@ const epochMs = 16_000;
 
 describe.skipIf(!cluster.available)("the proof-of-stake example", () => {
   const name = ["--set", `name=ethereum-${process.pid}`];
-  // No image registry is asked, so every machine tests the images that Orrery builds.
+  // The tests run offline, so every machine tests the images that Orrery builds.
   const environment = () => ({ ...cluster.environment(), ORRERY_OFFLINE: "1" });
   let folder: string;
   let file: string;
@@ -31,7 +31,7 @@ describe.skipIf(!cluster.available)("the proof-of-stake example", () => {
   /** Runs the example on the network that the tests share. */
   const run = (...settings: string[]) =>
     runExperiment(
-      [file, "--results", join(folder, "results"), ...name, ...settings.flatMap((one) => ["--set", one])],
+      [file, "--results", join(folder, "results"), ...name, ...settings.flatMap((setting) => ["--set", setting])],
       environment(),
     );
 
@@ -44,7 +44,7 @@ describe.skipIf(!cluster.available)("the proof-of-stake example", () => {
     expect(chainStates(outcome)).toEqual(Array(9).fill("held"));
   });
 
-  test("finality stops while half of the stake is partitioned, and returns", async () => {
+  test("finality stops while half of the stake is partitioned, and resumes afterward", async () => {
     const outcome = await run(
       "faults=[{at: 5s, for: 48s, kind: partition, links: {between: [{ordinals: [0, 1]}, others]}}]",
     );

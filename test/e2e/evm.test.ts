@@ -8,7 +8,7 @@ import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
 const example = "examples/geth-clique.yaml";
-const overrides = (...settings: string[]) => settings.flatMap((one) => ["--set", one]);
+const overrides = (...settings: string[]) => settings.flatMap((setting) => ["--set", setting]);
 const statesOf = ({ summary }: Run) =>
   Object.fromEntries(
     summary.properties?.filter(({ checker }) => checker === "state").map(({ name, state }) => [name, state]) ?? [],
@@ -16,7 +16,7 @@ const statesOf = ({ summary }: Run) =>
 const allHeld = { balances: "held", receipts: "held", tokens: "held" };
 
 describe.skipIf(!cluster.available)("the evm preset on geth with Clique", () => {
-  // No image registry is asked, so every machine tests the image that Go builds.
+  // The tests run offline, so every machine tests the image that Go builds.
   const environment = () => ({ ...cluster.environment(), ORRERY_OFFLINE: "1" });
   let results: string;
   beforeAll(async () => {
@@ -33,7 +33,7 @@ describe.skipIf(!cluster.available)("the evm preset on geth with Clique", () => 
       { at: "20s", kind: "power", target: { ordinals: [3] } },
       { at: "60s", for: "10s", kind: "partition", links: { between: [{ ordinals: [0, 2] }, { ordinals: [1, 3, 4] }] } },
     ];
-    // The second stage begins five blocks after the partition has healed.
+    // The second stage starts five blocks after the partition has healed.
     const stages = "[{rate: 20/s, for: 80s}, {name: recovered, rate: 20/s, for: 20s}]";
     const outcome = await run(
       "--destroy",

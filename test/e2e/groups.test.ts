@@ -16,7 +16,7 @@ describe.skipIf(!cluster.available)("CometBFT validators behind sentries, with t
     if (results !== undefined) await rm(results, { recursive: true, force: true });
   });
 
-  /** Runs the example with changed fields. It asks no registry, so every machine tests the image that Go builds. */
+  /** Runs the example with changed fields. It runs offline, so every machine tests the image that Go builds. */
   const run = (name: string, changes: Readonly<Record<string, unknown>> = {}) =>
     runExperiment(
       [
@@ -32,7 +32,7 @@ describe.skipIf(!cluster.available)("CometBFT validators behind sentries, with t
       { ...cluster.environment(), ORRERY_OFFLINE: "1" },
     );
 
-  test("the example passes, and reports the loss of both sentries as an outage of the load", async () => {
+  test("the example passes, and reports an outage while both sentries are down", async () => {
     const outcome = await run("sentries");
     expectVerdict(outcome, "pass");
     const { experiment, run: id, faults, properties = [] } = outcome.summary;
@@ -52,7 +52,7 @@ describe.skipIf(!cluster.available)("CometBFT validators behind sentries, with t
     expect(report).toContain("4 × member, 2 × sentry, 1 × rpc");
   });
 
-  test("a full node without peers fails the run by name, while other pods of groups recover from faults", async () => {
+  test("a full node without peers fails the run and is named, while pods of other groups recover from faults", async () => {
     const start = "cometbft init && cp /setup/shared/genesis.json /tmp/node/config && exec cometbft node";
     const outcome = await run("stuck", {
       "network.replicas": 1,

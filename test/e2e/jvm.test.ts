@@ -6,12 +6,15 @@ import { cluster } from "../support/cluster.ts";
 import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-// An operation succeeds only if the packaged awk ran in setup's image, and the JVM took its heap size from the memory limit.
-test.skipIf(!cluster.available)("images of packages have a shell, and java and awk on the PATH", async () => {
-  const results = await mkdtemp(join(tmpdir(), "orrery-jvm-"));
-  onTestFinished(() => rm(results, { recursive: true, force: true }));
-  const args = ["test/e2e/jvm.yaml", "--results", results, "--destroy", "--set", `name=jvm-${process.pid}`];
-  const outcome = await runExperiment(args, cluster.environment());
-  expectVerdict(outcome, "pass");
-  expect(outcome.summary.objectives).toMatchObject([{ metric: "success_ratio", met: true }]);
-});
+// An operation succeeds only if awk ran in the setup image and the JVM derived its heap size from the memory limit.
+test.skipIf(!cluster.available)(
+  "images built from packages have a shell, and have java and awk on the PATH",
+  async () => {
+    const results = await mkdtemp(join(tmpdir(), "orrery-jvm-"));
+    onTestFinished(() => rm(results, { recursive: true, force: true }));
+    const args = ["test/e2e/jvm.yaml", "--results", results, "--destroy", "--set", `name=jvm-${process.pid}`];
+    const outcome = await runExperiment(args, cluster.environment());
+    expectVerdict(outcome, "pass");
+    expect(outcome.summary.objectives).toMatchObject([{ metric: "success_ratio", met: true }]);
+  },
+);

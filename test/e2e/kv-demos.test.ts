@@ -11,7 +11,7 @@ import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { shownSessions, typeAsShown } from "../support/shown-sessions.ts";
 
-/** The demos of docs/kv.md on one network, one after the other: the page says what is typed, and what it prints. */
+/** Runs the demos of docs/kv.md in order on one network. The page provides the commands and their expected output. */
 const name = `e2e-demos-${process.pid}`;
 const namespace = `orrery-${name}`;
 const experiment = `schema: orrery/v1
@@ -27,8 +27,8 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
   let env: NodeJS.ProcessEnv;
   const file = () => join(folder, "experiment.yaml");
 
-  /** Carries out what a demo has readers type at the shell. */
-  async function atShell(demo: string): Promise<void> {
+  /** Runs the shell commands of a demo and checks their output. */
+  async function runShellCommands(demo: string): Promise<void> {
     for (const { command, answers } of shownSessions(page, demo, "$").flat()) {
       const replicas = /^kubectl .* scale .*--replicas=(\d)$/.exec(command)?.[1];
       if (replicas !== undefined) {
@@ -40,23 +40,23 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
       const isFailure = answers.some((line) => line.startsWith("orrery: "));
       expect(code, stderr).toBe(isFailure ? 4 : 0);
       if (answers.length > 0) {
-        expect(`${stdout}${stderr}`.trim().split("\n").map(general), command).toEqual(answers.map(general));
+        expect(`${stdout}${stderr}`.trim().split("\n").map(normalize), command).toEqual(answers.map(normalize));
       }
     }
   }
 
-  /** The same at the prompt of `orrery kv`; each session begins when all members serve. */
-  async function atPrompt(demo: string): Promise<void> {
+  /** Runs a demo's commands at the `orrery kv` prompt. Each session starts when all members are ready. */
+  async function runPromptSessions(demo: string): Promise<void> {
     for (const session of shownSessions(page, demo, "kv>")) {
       await untilReady(3);
       const args = [resolve("cli/orrery.js"), "kv", name];
       const prompt = spawn(process.execPath, args, { env: { ...process.env, ...env } });
-      const ended = once(prompt, "close");
+      const closed = once(prompt, "close");
       try {
-        await typeAsShown(session, { input: prompt.stdin, outputs: [prompt.stdout, prompt.stderr] }, general);
+        await typeAsShown(session, { input: prompt.stdin, outputs: [prompt.stdout, prompt.stderr] }, normalize);
       } finally {
         prompt.stdin.end();
-        await ended;
+        await closed;
       }
     }
   }
@@ -67,14 +67,14 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
     return JSON.parse(stdout);
   }
 
-  /** Waits until so many members serve, none of which is about to go. */
+  /** Waits until exactly `count` members are ready and none is terminating. */
   async function untilReady(count: number): Promise<void> {
     const labelSelector = "app.kubernetes.io/name=kv";
     const pods = async () =>
       (await cluster.config().makeApiClient(CoreV1Api).listNamespacedPod({ namespace, labelSelector })).items.map(
         ({ metadata, status }) =>
           metadata?.deletionTimestamp === undefined &&
-          status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True") === true,
+          status?.conditions?.some(({ type, status: value }) => type === "Ready" && value === "True") === true,
       );
     await eventually(`${count} members`, pods, (ready) => ready.length === count && ready.every(Boolean));
   }
@@ -100,33 +100,33 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  test("demo 0: without a server no command succeeds; when there are servers again, so is the data", async () => {
-    await atShell("Demo 0");
+  test("demo 0: commands fail while no server runs, and the data is intact after the servers restart", async () => {
+    await runShellCommands("Demo 0");
   });
 
-  test("demo 1: commands succeed with a majority; in the end all servers have the same entries in one order", async () => {
-    await atPrompt("Demo 1");
+  test("demo 1: commands succeed with a majority, and all servers end with the same entries in the same order", async () => {
+    await runPromptSessions("Demo 1");
     const digests = async () =>
       await Promise.all(["8001", "8002", "8003"].map(async (member) => (await log(member)).digest));
     await eventually("equal digests", digests, (found) => new Set(found).size === 1);
   });
 
-  test("demo 2: after five entries the log is trimmed, and what they did is kept", async () => {
-    await atShell("Demo 2");
-    await atPrompt("Demo 2");
+  test("demo 2: the log is compacted after five entries, and their effects are kept", async () => {
+    await runShellCommands("Demo 2");
+    await runPromptSessions("Demo 2");
     expect((await log("8003")).compactedIndex).toBeGreaterThan(0);
   });
 
-  test("a fourth server that joins has what was written before", async () => {
+  test("a fourth server that joins has the data written earlier", async () => {
     const { stdout, stderr } = await orrery(["kv", name], env, "reconfigure 4\nget a 8004");
     expect(stdout, stderr).toBe("the members are kv-0, kv-1, kv-2, kv-3\n3\n");
   });
 });
 
-/** The part of a line of `orrery kv` that is the same in every run of the demos in docs/kv.md. */
-function general(line: string): string {
+/** Removes the parts of a line of `orrery kv` output that vary between runs of the demos in docs/kv.md. */
+function normalize(line: string): string {
   if (/^(no member is available: kv-|kv-\d: no majority confirmed a leader)/.test(line)) return "no majority answers";
-  // The length of a member's log depends on whether it was behind; copies of entries move the positions of others.
+  // The length of a member's log depends on whether the member lagged, and duplicate entries shift later indexes.
   if (/^ *\d+ {2}(put|delete) \w+ +by kv-\d(, duplicate, ignored)?$/.test(line)) return "entries";
   if (/^entries 1 to \d+ are compacted; their effects are kept$/.test(line)) return "entries";
   return line

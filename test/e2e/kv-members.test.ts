@@ -11,7 +11,7 @@ import { requestPod } from "../support/pod-proxy.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** Members that change while they serve, by each of the ways to ask for it; one key is written first and is there to the end. */
+/** Tests each way to change the membership of a live network. One key is written first and must survive all changes. */
 const name = `e2e-members-${process.pid}`;
 const namespace = `orrery-${name}`;
 const experiment = (replicas: number): string => `schema: orrery/v1
@@ -44,23 +44,23 @@ describe.skipIf(!cluster.available)("members of a kv network", () => {
   const conductor = async (body?: object) => {
     const labelSelector = "app.kubernetes.io/name=conductor";
     const { items } = await config.makeApiClient(CoreV1Api).listNamespacedPod({ namespace, labelSelector });
-    const place = { namespace, pod: items[0]?.metadata?.name ?? "", port: 8070 };
-    return await requestPod(config, place, "members", {
+    const conductorPod = { namespace, pod: items[0]?.metadata?.name ?? "", port: 8070 };
+    return await requestPod(config, conductorPod, "members", {
       ...(body === undefined ? {} : { method: "POST", type: "application/json", body: JSON.stringify(body) }),
     });
   };
   const members = async (): Promise<MembersState> => membersSchema.parse(JSON.parse((await conductor()).text));
   const settled = async (count: number) => {
-    const isThere = (state: MembersState) => state.members.length === count && state.change === null;
-    await eventually(`${count} members`, members, isThere);
+    const isSettled = (state: MembersState) => state.members.length === count && state.change === null;
+    await eventually(`${count} members`, members, isSettled);
     const pods = async () => (await config.makeApiClient(AppsV1Api).readNamespacedStatefulSet(set)).status?.replicas;
     await eventually(`${count} pods`, pods, (found) => found === count);
   };
   const set = { namespace, name: "kv" };
-  /** The first answer of a member. The API server refuses with 400 until it knows the pod's address, a little late. */
-  const kept = async (pod: string) => {
-    const ask = async () => await requestPod(config, { namespace, pod, port: 8080 }, "kv/kept");
-    return await eventually(`an address of ${pod}`, ask, ({ status }) => status !== 400);
+  /** Reads the key from a member. Retries while the API server returns 400 because it lacks the pod's address. */
+  const readKey = async (pod: string) => {
+    const request = async () => await requestPod(config, { namespace, pod, port: 8080 }, "kv/kept");
+    return await eventually(`an address of ${pod}`, request, ({ status }) => status !== 400);
   };
 
   beforeAll(async () => {
@@ -83,10 +83,10 @@ describe.skipIf(!cluster.available)("members of a kv network", () => {
     }
   });
 
-  test("three become five and three again under load, the leader killed in between: nothing fails, nothing is lost", () => {
+  test("scaling from 3 to 5 to 3 members under load, with a leader kill, fails no operation and loses no write", () => {
     expectVerdict(run, "pass");
     const { summary } = run;
-    expect(summary.faults.map(({ kind, applied, members: hit }) => [kind, applied, hit.length])).toEqual([
+    expect(summary.faults.map(({ kind, applied, members: affected }) => [kind, applied, affected.length])).toEqual([
       ["kill", true, 1],
       ["reconfigure", true, 2],
       ["reconfigure", true, 2],
@@ -94,7 +94,7 @@ describe.skipIf(!cluster.available)("members of a kv network", () => {
     expect(summary.metrics.gap).toBeGreaterThan(0);
   });
 
-  test("the scale of the StatefulSet is a wish, as `kubectl scale` sets it", async () => {
+  test("scaling the StatefulSet, as `kubectl scale` does, changes the membership and keeps the data", async () => {
     const scale = async (replicas: number) =>
       await config
         .makeApiClient(AppsV1Api)
@@ -104,20 +104,20 @@ describe.skipIf(!cluster.available)("members of a kv network", () => {
         );
     await scale(5);
     await settled(5);
-    expect(await kept("kv-4")).toMatchObject({ status: 200, text: "value" });
-    await scale(2); // takes a majority away, which comes back until it has agreed
+    expect(await readKey("kv-4")).toMatchObject({ status: 200, text: "value" });
+    await scale(2); // This removes a majority, so the pods are restored until they have agreed to the change.
     await settled(2);
-    expect(await kept("kv-1")).toMatchObject({ status: 200, text: "value" });
+    expect(await readKey("kv-1")).toMatchObject({ status: 200, text: "value" });
     const record = await config.makeApiClient(CoreV1Api).readNamespacedConfigMap({ namespace, name: "kv-config" });
     expect(record.data).toMatchObject({ NODES: "[1, 2]", CONFIG_ID: expect.stringMatching(/^\d+$/) });
   });
 
-  test("another number in the file keeps the data, and then no preview shows a change", async () => {
+  test("changing the replica count in the file keeps the data, and a later preview shows no change", async () => {
     await writeFile(file, experiment(4));
     const up = await orrery(["up", file], env);
     expect(up.code, up.stderr).toBe(0);
     await settled(4);
-    expect(await kept("kv-3")).toMatchObject({ status: 200, text: "value" });
+    expect(await readKey("kv-3")).toMatchObject({ status: 200, text: "value" });
     const preview = await orrery(["preview", file, "--json"], env);
     expect(JSON.parse(preview.stdout)).toMatchObject({ changes: 0, data: { outcome: "kept", changes: [] } });
   });
@@ -125,7 +125,7 @@ describe.skipIf(!cluster.available)("members of a kv network", () => {
   test.each([
     [0, 400, "there cannot be 0 members"],
     [4, 409, "there are 4 members already"],
-  ])("%d members are refused, and nothing changes", async (replicas, status, reason) => {
+  ])("a request for %d members is rejected and changes nothing", async (replicas, status, reason) => {
     expect(await conductor({ replicas })).toMatchObject({ status, text: expect.stringContaining(reason) });
     expect(await members()).toMatchObject({ members: [0, 1, 2, 3], change: null, problem: null });
   });

@@ -9,7 +9,7 @@ import { cluster } from "../support/cluster.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** The whole path on a real cluster: deploy, load, kill the leader, judge, preview, destroy. */
+/** Tests the full workflow on a real cluster: deploy, load, kill the leader, evaluate, preview and destroy. */
 const name = `e2e-${process.pid}`;
 const experiment = `schema: orrery/v1
 name: ${name}
@@ -39,15 +39,15 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
   let run: Run;
   let summary: Summary;
   let runFolder: string;
-  /** Stands for what else is in the environment of whoever runs an experiment. */
-  const planted = `planted-${"5e".repeat(16)}`;
+  /** A fake secret that represents unrelated credentials in the user's environment. */
+  const fakeSecret = `planted-${"5e".repeat(16)}`;
   const api = () => {
     const config = cluster.config();
     return config.makeApiClient(CoreV1Api);
   };
 
   beforeAll(async () => {
-    env = { ...cluster.environment(), AWS_SECRET_ACCESS_KEY: planted, GITHUB_TOKEN: planted };
+    env = { ...cluster.environment(), AWS_SECRET_ACCESS_KEY: fakeSecret, GITHUB_TOKEN: fakeSecret };
     folder = await mkdtemp(join(tmpdir(), "orrery-e2e-"));
     file = join(folder, "experiment.yaml");
     await writeFile(file, experiment);
@@ -74,23 +74,23 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
     expect(summary.durability?.keys_checked).toBeGreaterThan(50);
   });
 
-  test("every acknowledged write showed at every member in the end, the killed one included, and when is known", () => {
+  test("every acknowledged write reaches every member, including the killed member, and replication times are recorded", () => {
     const { replication, nodes = [], operations } = summary;
-    const good = (name: string): number => (operations[name]?.count ?? 0) - (operations[name]?.errors ?? 0);
+    const successes = (name: string): number => (operations[name]?.count ?? 0) - (operations[name]?.errors ?? 0);
     expect(replication).toMatchObject({ persisted_ratio: 1, replicated_ratio: 1, unknown: 0, majority: 2 });
-    expect(replication?.events).toBe(good("put") + good("delete"));
+    expect(replication?.events).toBe(successes("put") + successes("delete"));
     expect(nodes.map((node) => node.ordinal)).toEqual([0, 1, 2]);
     for (const { replication_ms: times, accepted } of nodes) {
       expect(accepted).toBeGreaterThan(0);
       expect(times.max).toBeGreaterThanOrEqual(times.p50 ?? Number.NaN);
     }
-    // The killed member shows writes of the time it was away only after its return.
+    // The killed member receives the writes that it missed only after it restarts.
     const [fault] = summary.faults;
     const killed = nodes.find((node) => node.pod === fault?.members[0]?.pod);
     expect(killed?.replication_ms.max).toBeGreaterThan(0);
   });
 
-  test("the leader was killed, proved, and another took over", () => {
+  test("the evidence shows that the leader was killed and a new leader was elected", () => {
     const [fault] = summary.faults;
     expect(fault).toMatchObject({ kind: "kill", applied: true });
     expect(fault?.leaderBefore).toBe(fault?.members[0]?.pod);
@@ -100,13 +100,13 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
     expect(fault?.failover_ms ?? Number.NaN).toBeGreaterThan(0);
   });
 
-  test("no container of the killed member was started twice: its volume was free when its replacement came", async () => {
+  test("the replacement of the killed member finds its volume free and starts without a container restart", async () => {
     const { stdout } = await orrery(["status", file, "--json"], env);
     const { members } = JSON.parse(stdout) as { readonly members: readonly { readonly restarts: number }[] };
     expect(members.map(({ restarts }) => restarts)).toEqual([0, 0, 0]);
   });
 
-  test("the results say where and with what they were made", async () => {
+  test("the results record the target and the images, and contain the expected files", async () => {
     expect(summary.environment).toMatchObject({ target: "local", kubernetesPlugin: "official" });
     const images = summary.environment?.images.map((image) => image.name);
     expect(images?.sort()).toEqual(["conductor", "driver", "kv", "shell"]);
@@ -128,7 +128,7 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
     expect(await readFile(join(runFolder, "report.html"), "utf8")).toContain(name);
   });
 
-  test("another reader finds in the event logs what the summary says", async () => {
+  test("a SQL query of the event logs returns the same operation counts as the summary", async () => {
     const query = "SELECT operation, count(*) AS answered FROM events WHERE phase = 'measure' GROUP BY ALL";
     const folders = ["--results", join(folder, "results")];
     const outcome = await orrery(["sql", `${name}/${basename(runFolder)}`, query, ...folders, "--json"], env);
@@ -140,15 +140,15 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
     );
   });
 
-  test("no secret is in Pulumi's state, the results, what commands print, or a pod's environment", async () => {
+  test("no secret appears in Pulumi's state, the results, command output or a pod's environment", async () => {
     const variables = JSON.parse((await orrery(["env", "--json"], env)).stdout) as NodeJS.ProcessEnv;
-    const ask = ["config", "get", "orrery:rootSecret", "--stack", `${name}-local`];
-    const { stdout: rootSecret } = await execute("pulumi", ask, { env: { ...env, ...variables } });
+    const args = ["config", "get", "orrery:rootSecret", "--stack", `${name}-local`];
+    const { stdout: rootSecret } = await execute("pulumi", args, { env: { ...env, ...variables } });
     const { items } = await api().listNamespacedSecret({ namespace: `orrery-${name}` });
     const encoded = items.flatMap((secret) => Object.values(secret.data ?? {}));
     expect(encoded.length).toBeGreaterThanOrEqual(3);
     const keys = encoded.map((value) => Buffer.from(value, "base64").toString());
-    const secrets = [planted, rootSecret.trim(), ...encoded, ...keys];
+    const secrets = [fakeSecret, rootSecret.trim(), ...encoded, ...keys];
     expect(Math.min(...secrets.map(({ length }) => length))).toBeGreaterThan(15);
 
     const pods = await api().listNamespacedPod({ namespace: `orrery-${name}` });
@@ -162,18 +162,18 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
         render: rendered.stdout,
       }),
     ]);
-    for (const place of [join(env.ORRERY_HOME ?? "", "state"), folder]) {
-      for (const entry of await readdir(place, { recursive: true, withFileTypes: true })) {
+    for (const location of [join(env.ORRERY_HOME ?? "", "state"), folder]) {
+      for (const entry of await readdir(location, { recursive: true, withFileTypes: true })) {
         const path = join(entry.parentPath, entry.name);
         if (entry.isFile()) texts.set(path, await readFile(path, "latin1"));
       }
     }
     expect(texts.size).toBeGreaterThan(15);
     const found = [...texts].filter(([, text]) => secrets.some((secret) => text.includes(secret)));
-    expect(found.map(([place]) => place)).toEqual([]);
+    expect(found.map(([location]) => location)).toEqual([]);
   });
 
-  test("another number of members keeps the data; then no preview shows a change", async () => {
+  test("changing the number of members succeeds, and later previews by orrery and pulumi show no change", async () => {
     await writeFile(file, experiment.replace("replicas: 3", "replicas: 2"));
     const up = await orrery(["up", file], env);
     expect(up.code, up.stderr).toBe(0);
@@ -192,7 +192,7 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
     expect(plain.code, plain.stdout + plain.stderr).toBe(0);
   });
 
-  test("destroy leaves nothing", async () => {
+  test("destroy removes the namespace and the volumes", async () => {
     const outcome = await orrery(["destroy", file], env);
     expect(outcome.code, outcome.stderr).toBe(0);
     const namespaces = await api().listNamespace();

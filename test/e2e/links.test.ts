@@ -14,7 +14,7 @@ import { podProcesses } from "../support/pod-processes.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** Faults on the links of a real network: each does what it says to the links it names, and nothing to others. */
+/** Tests link faults on a real network. Each fault must affect the links that it selects, and no others. */
 const name = `links-${process.pid}`;
 const experiment = (measure: string, faults: string) => `schema: orrery/v1
 name: ${name}
@@ -70,44 +70,46 @@ describe.skipIf(!cluster.available)("links between members on the local cluster"
     return await runExperiment([file, "--results", join(folder, "results")], env);
   };
 
-  test("each kind moves its own measure, on the named link and no other", async () => {
+  test("each kind of link fault takes effect on the selected link and on no other link", async () => {
     const run = await runWith("58s", kinds);
     expectVerdict(run, "pass");
     expect(run.summary.faults.map(({ kind }) => kind).sort()).toEqual([...linkFaultKinds].sort());
     const conductor = await readFile(join(folder, "results", name, run.summary.run, "conductor.json"), "utf8");
     const network = conductorResultSchema.parse(JSON.parse(conductor)).network ?? expect.fail("no evidence of links");
     expect(network.undisturbed).toBe(true);
-    const seen = network.periods.flatMap(({ faults: [fault], links }) =>
+    const changesByFault = network.periods.flatMap(({ faults: [fault], links }) =>
       fault === undefined ? [] : [{ fault, changed: links.filter(({ shape }) => shape !== undefined) }],
     );
-    expect(seen.map(({ fault, changed }) => [fault, changed.map(({ from, to }) => `${from} ${to}`)])).toEqual(
+    expect(changesByFault.map(({ fault, changed }) => [fault, changed.map(({ from, to }) => `${from} ${to}`)])).toEqual(
       [0, 1, 2, 3, 4, 5].map((fault) => [fault, ["kv-0 kv-1"]]),
     );
   });
 
-  test("doctor tries link faults on the node, with the images that the run has loaded", async () => {
+  test("doctor tests link faults on the node, using the images that the run loaded", async () => {
     const { stdout, stderr } = await orrery(["doctor", "--json"], env);
-    const tried = ["packet queue", "packet duplication"].map((name) => expect.objectContaining({ name, status: "ok" }));
-    expect(JSON.parse(stdout), stderr).toEqual(expect.arrayContaining(tried));
+    const expectedChecks = ["packet queue", "packet duplication"].map((name) =>
+      expect.objectContaining({ name, status: "ok" }),
+    );
+    expect(JSON.parse(stdout), stderr).toEqual(expect.arrayContaining(expectedChecks));
   });
 
   describeExtended("partitions and interruptions", () => {
-    test("a store goes on where some member reaches a majority, stops where none does, and agrees in the end", async () => {
+    test("the store stays available while a member reaches a majority, stops otherwise, and converges afterward", async () => {
       const run = await runWith("45s", partitions);
-      expectVerdict(run, "pass"); // nothing lost, and every write shows at every member
+      expectVerdict(run, "pass"); // No write is lost, and every write reaches every member.
       const { summary } = run;
-      const [isolated, bridged, apart] = summary.faults;
+      const [isolated, bridged, fullyPartitioned] = summary.faults;
       expect(isolated).toMatchObject({ applied: true, leaderAfter: expect.stringMatching(/^kv-/) });
       expect(isolated?.leaderAfter).not.toBe(isolated?.leaderBefore);
       expect(isolated?.failover.state).toBe("recovered");
       expect(isolated?.failover_ms).toBeLessThan(8_000);
       expect(bridged).toMatchObject({ applied: true });
       expect(bridged?.failover_ms ?? 0).toBeLessThan(8_000);
-      expect(apart?.failover_ms).toBeGreaterThan(5_000); // no quorum, no writes
+      expect(fullyPartitioned?.failover_ms).toBeGreaterThan(5_000); // Writes fail without a quorum.
       expect(summary.operations.get_local?.errors).toBe(0);
     });
 
-    /** The processes of each pod of the network, by its name. */
+    /** Returns the processes of each pod of the network, by pod name. */
     const processes = async (): Promise<ReadonlyMap<string, readonly string[]>> => {
       const namespace = `orrery-${name}`;
       const { items } = await cluster.config().makeApiClient(CoreV1Api).listNamespacedPod({ namespace });
@@ -117,18 +119,18 @@ describe.skipIf(!cluster.available)("links between members on the local cluster"
       return new Map(await Promise.all(folders));
     };
 
-    /** Members whose packets wait for an agent: the kernel lists the queues of each network namespace. */
-    const disturbed = async (pods?: ReadonlyMap<string, readonly string[]>): Promise<readonly string[]> => {
+    /** Returns the members whose network namespace has a packet queue for a fault agent. */
+    const membersWithFaults = async (pods?: ReadonlyMap<string, readonly string[]>): Promise<readonly string[]> => {
       const names: string[] = [];
       for (const [pod, folders] of pods ?? (await processes())) {
         const queues = folders.map((folder) => readFile(join(folder, "net/netfilter/nfnetlink_queue"), "utf8"));
-        const found = await Promise.allSettled(queues); // processes end meanwhile
+        const found = await Promise.allSettled(queues); // A process may exit before its file is read.
         if (found.some((result) => result.status === "fulfilled" && result.value !== "")) names.push(pod);
       }
       return names.sort();
     };
 
-    test("links are left alone when their agent is deleted, and when the run is broken off", async () => {
+    test("link faults are removed when the fault agent is deleted and when the run is interrupted", async () => {
       await writeFile(file, experiment("10m", "  - {at: 0s, for: 9m, kind: delay, delay: 20ms}"));
       const run = spawn(
         process.execPath,
@@ -141,26 +143,26 @@ describe.skipIf(!cluster.available)("links between members on the local cluster"
       const exit = once(run, "exit");
       try {
         const all = ["kv-0", "kv-1", "kv-2", "kv-3", "kv-4"];
-        const soon = { timeout: 180_000, interval: 100 };
-        await expect.poll(() => disturbed(), soon).toEqual(all);
-        const pods = await processes(); // known beforehand, to see the moment without an agent on a busy machine
+        const pollOptions = { timeout: 180_000, interval: 100 };
+        await expect.poll(() => membersWithFaults(), pollOptions).toEqual(all);
+        const pods = await processes(); // Listing these in advance lets a busy machine catch the gap between agents.
         const namespace = `orrery-${name}-faults`;
         await cluster
           .config()
           .makeApiClient(CoreV1Api)
           .deleteCollectionNamespacedPod({ namespace, gracePeriodSeconds: 0 });
-        await expect.poll(() => disturbed(pods), { ...soon, interval: 10 }).toEqual([]);
-        await expect.poll(() => disturbed(), soon).toEqual(all); // by the agent that took its place
+        await expect.poll(() => membersWithFaults(pods), { ...pollOptions, interval: 10 }).toEqual([]);
+        await expect.poll(() => membersWithFaults(), pollOptions).toEqual(all); // The replacement agent applies the fault again.
         run.kill("SIGINT");
-        await expect.poll(() => disturbed(), soon).toEqual([]);
+        await expect.poll(() => membersWithFaults(), pollOptions).toEqual([]);
         expect(await exit).toEqual([130, null]);
       } finally {
-        run.kill("SIGINT"); // it has ended, unless something failed
+        run.kill("SIGINT"); // The command has already exited, unless an assertion failed.
         await exit;
       }
     });
 
-    test("agents are gone with the last fault", async () => {
+    test("fault agents are removed when the experiment no longer has faults", async () => {
       await writeFile(file, experiment("2s", "  []"));
       const up = await orrery(["up", file], env);
       expect(up.code, up.stderr).toBe(0);

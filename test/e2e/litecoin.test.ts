@@ -26,11 +26,11 @@ describe.skipIf(!cluster.available)("the proof-of-work examples", () => {
     const outcome = await run("litecoin");
     expectVerdict(outcome, "pass");
     expect(outcome.summary.metrics.reorg_depth).toBeGreaterThan(0);
-    const ofChain = outcome.summary.properties?.filter(({ checker }) => checker === "chain");
-    expect(ofChain?.map(({ state }) => state)).toEqual(Array(6).fill("held"));
+    const chainProperties = outcome.summary.properties?.filter(({ checker }) => checker === "chain");
+    expect(chainProperties?.map(({ state }) => state)).toEqual(Array(6).fill("held"));
   });
 
-  test("a double spend during a long partition fails with payments that are not included again", async () => {
+  test("a double spend during a long partition fails the run, and the report lists the reversed payments", async () => {
     const outcome = await run("litecoin-double-spend");
     expectVerdict(outcome, "fail");
     const { experiment, run: id, metrics } = outcome.summary;

@@ -19,8 +19,8 @@ import { parseRun } from "../support/run-experiment.ts";
 import { expectVerdict, measure } from "../support/verdict.ts";
 
 /**
- * A network under load, with every kind of fault that it supports, uses no more resources at the end than at the start, and
- * leaves the machine unchanged. The slice runs one of the networks, and starts at a kind of fault that depends on the seed.
+ * A network under load and every supported kind of fault must use no more resources at the end than at the start, and
+ * must leave the machine unchanged. The short version tests one network. The seed selects the first kind of fault.
  */
 const minutes = Number(process.env.LONG_MINUTES ?? (isFullLength ? 30 : 4));
 const networks: readonly { readonly system: string; readonly settings: Readonly<Record<string, string>> }[] = [
@@ -35,7 +35,7 @@ const networks: readonly { readonly system: string; readonly settings: Readonly<
   { system: "mesh", settings: { "network.peers": "6" } },
 ];
 const selected = networks.filter((_, index) => isFullLength || index === enduranceSeed % networks.length);
-/** About 30 samples per run; the half step keeps them from falling into the same part of every fault. */
+/** Gives about 30 samples per run. The extra 500 ms keeps samples from always hitting the same part of a fault. */
 const betweenSamplesMs = minutes * 2_000 + 500;
 const betweenFaultsMs = 20_000;
 const hourMs = 3_600_000;
@@ -50,8 +50,8 @@ describe.skipIf(!cluster.available)(`${minutes} minutes of load and faults`, () 
     if (folder !== undefined && !hasFailed) await rm(folder, { recursive: true, force: true });
   });
 
-  /** An example with one fault after the other, until the time is over. */
-  async function written(example: string, settings: Readonly<Record<string, string>>): Promise<string> {
+  /** Writes a copy of an example with consecutive faults for the entire run, and returns its path. */
+  async function writeExperiment(example: string, settings: Readonly<Record<string, string>>): Promise<string> {
     const common = { actions: "[]", observe: "{}", objectives: "[]", seed: String(enduranceSeed), ...settings };
     const { experiment } = await loadExperiment(example, { ...common, faults: "[]" });
     const power = systemOf(experiment.network).faults.includes("power") ? faultChoices(experiment, ["power"]) : [];
@@ -83,15 +83,18 @@ describe.skipIf(!cluster.available)(`${minutes} minutes of load and faults`, () 
   }
 
   test.for(selected)(
-    "$system leaves nothing behind",
+    "$system leaks no resources during or after the run",
     { timeout: 2 * hourMs },
     async ({ system, settings }, { onTestFailed }) => {
       onTestFailed(() => {
         hasFailed = true;
         console.log(`experiments and results are kept in ${folder}`);
       });
-      const file = await written(`examples/${system}.yaml`, { name: `long-${system}-${process.pid}`, ...settings });
-      await run(file, "--set", "workload.phases.measure=2s", "--set", "faults=[]"); // loads images and fills caches
+      const file = await writeExperiment(`examples/${system}.yaml`, {
+        name: `long-${system}-${process.pid}`,
+        ...settings,
+      });
+      await run(file, "--set", "workload.phases.measure=2s", "--set", "faults=[]"); // Loads images and fills caches.
       const before = await footprint();
       const measured = await measure(async () => {
         const running = run(file);
@@ -101,8 +104,8 @@ describe.skipIf(!cluster.available)(`${minutes} minutes of load and faults`, () 
       const after = await footprint();
       const { summary, samples } = measured;
       const startMs = Date.parse(summary.started ?? "");
-      const early = usualBetween(samples, startMs, 0.1, 0.3);
-      const late = usualBetween(samples, startMs, 0.75, 0.95);
+      const early = medianBetween(samples, startMs, 0.1, 0.3);
+      const late = medianBetween(samples, startMs, 0.75, 0.95);
       console.table({ before, early, late, after });
       console.log(`${system}: ${summary.verdict}; faults: ${summary.faults.map(({ kind }) => kind).join(", ")}`);
       expectVerdict(measured, "pass");
@@ -116,35 +119,35 @@ describe.skipIf(!cluster.available)(`${minutes} minutes of load and faults`, () 
 
 type Footprint = Readonly<Record<string, number>>;
 
-/** @param factor By which the number of processes, namespaces, rules and the like may differ */
+/** @param factor The allowed growth factor for counts such as processes, namespaces and iptables rules. */
 function expectNoGrowth(first: Footprint, last: Footprint, factor: number): void {
   const factors: Footprint = { memoryMiB: 1.5, descriptors: 1.2 };
   for (const [name, value] of Object.entries(last)) {
-    const most = name === "diskMiB" ? (first[name] ?? 0) + 500 : (first[name] ?? 0) * (factors[name] ?? factor);
-    expect(value, name).toBeLessThanOrEqual(most);
+    const limit = name === "diskMiB" ? (first[name] ?? 0) + 500 : (first[name] ?? 0) * (factors[name] ?? factor);
+    expect(value, name).toBeLessThanOrEqual(limit);
   }
 }
 
-/** Footprints by their time, until something has ended. */
+/** Samples the footprint until `end` settles, and returns the samples by time. */
 async function sampleUntil(end: Promise<unknown>): Promise<Map<number, Footprint>> {
   const samples = new Map<number, Footprint>();
-  const ended = Promise.allSettled([end]).then(() => true);
-  while (!(await Promise.race([ended, delay(betweenSamplesMs, false)]))) samples.set(Date.now(), await footprint());
+  const settled = Promise.allSettled([end]).then(() => true);
+  while (!(await Promise.race([settled, delay(betweenSamplesMs, false)]))) samples.set(Date.now(), await footprint());
   return samples;
 }
 
-/** The median of each figure between two shares of the load's time: some samples fall into a fault. */
-function usualBetween(samples: ReadonlyMap<number, Footprint>, startMs: number, from: number, to: number): Footprint {
-  const shareOf = (atMs: number): number => (atMs - startMs) / (minutes * 60_000);
+/** Returns the median of each value between two fractions of the run. The median discounts samples taken in faults. */
+function medianBetween(samples: ReadonlyMap<number, Footprint>, startMs: number, from: number, to: number): Footprint {
+  const fractionOf = (atMs: number): number => (atMs - startMs) / (minutes * 60_000);
   const within = [...samples].flatMap(([atMs, sample]) =>
-    shareOf(atMs) >= from && shareOf(atMs) < to ? [sample] : [],
+    fractionOf(atMs) >= from && fractionOf(atMs) < to ? [sample] : [],
   );
   expect(within).not.toEqual([]);
   const names = new Set(within.flatMap((sample) => Object.keys(sample)));
   return Object.fromEntries([...names].map((name) => [name, median(within.map((sample) => sample[name] ?? 0))]));
 }
 
-/** The part of the machine that the cluster takes, with its pods. */
+/** Returns the machine resources that the cluster and its pods use. */
 async function footprint(): Promise<Footprint> {
   const home = new OrreryHome({ root: cluster.home() });
   const paths = clusterPaths(home);
@@ -161,11 +164,11 @@ async function footprint(): Promise<Footprint> {
     Promise.all(pids.map(residentMiB)),
     Promise.all(pids.map(openFiles)),
   ]);
-  const made = Object.fromEntries(
+  const counts = Object.fromEntries(
     [...Map.groupBy(found, ({ kind }) => kind)].map(([kind, all]) => [kind, all.length] as const),
   );
   return {
-    ...made,
+    ...counts,
     mounts: (await readFile(`/proc/${init.pid}/mountinfo`, "utf8")).trim().split("\n").length,
     rules: rules.stdout.split("\n").filter((line) => line.startsWith("-A")).length,
     memoryMiB: Math.round(sum(memory)),

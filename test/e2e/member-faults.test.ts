@@ -10,7 +10,10 @@ import { cluster } from "../support/cluster.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** One run with every kind of member fault, except `kill`, `start` (downtime.test.ts), `corrupt` (corrupt.test.ts) and `rewire` (mesh.test.ts). */
+/**
+ * One run with every kind of member fault, except `kill`, `start` (downtime.test.ts), `corrupt` (corrupt.test.ts) and
+ * `rewire` (mesh.test.ts).
+ */
 const name = `member-faults-${process.pid}`;
 const experiment = `schema: orrery/v1
 name: ${name}
@@ -36,16 +39,16 @@ objectives:
   - {metric: lost_writes, max: 0}
 `;
 
-describe.skipIf(!cluster.available)("faults of members on the local cluster", () => {
+describe.skipIf(!cluster.available)("member faults on the local cluster", () => {
   let folder: string;
   let file: string;
   let env: NodeJS.ProcessEnv;
   let run: Run;
   let faults: readonly FaultEvidence[];
 
-  /** Returns the evidence of the one member that a kind of fault hit. */
+  /** Returns the evidence for the member that a kind of fault affected. */
   const hitBy = (kind: FaultKind) => {
-    const fault = faults.find((one) => one.kind === kind);
+    const fault = faults.find((candidate) => candidate.kind === kind);
     expect(fault, fault?.reason).toMatchObject({ applied: true, members: [{ readyAtMs: expect.any(Number) }] });
     return fault?.members[0] ?? expect.fail();
   };
@@ -85,7 +88,7 @@ describe.skipIf(!cluster.available)("faults of members on the local cluster", ()
     expect(hitBy("disk").calls).toBeGreaterThan(0);
   });
 
-  test("pause: the member stops answering and resumes in the same pod", () => {
+  test("pause: the member stops responding and resumes in the same pod", () => {
     expect(hitBy("pause")).toMatchObject({ paused: true, goneAtMs: expect.any(Number), replacementUid: null });
   });
 
@@ -99,7 +102,7 @@ describe.skipIf(!cluster.available)("faults of members on the local cluster", ()
     expect(hitBy("memory")).toMatchObject({ ended: "OOMKilled", replacementUid: null });
   });
 
-  test("power: the volume is cut off and the pod is replaced", () => {
+  test("power: the volume loses power and the pod is replaced", () => {
     const { volumes, uid, replacementUid } = hitBy("power");
     expect(volumes).toMatchObject([{ isCut: true }]);
     expect([uid, null]).not.toContain(replacementUid);

@@ -13,9 +13,9 @@ import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
 /**
- * Ten peers in a star, so that there is one way between any two. All the time, packets between peer 0 and peers 1, 2 and 3
- * take 50 ms longer, peer 8 loses a fifth of its packets, and peer 9 has little bandwidth. Peer 6 is cut off for ten
- * seconds, and peer 7 is killed. When all that is over, peer 5 moves: the only other place is the middle.
+ * Ten peers form a star, so there is one path between any two. For most of the run, packets between peer 0 and peers 1,
+ * 2 and 3 are delayed by 50 ms, peer 8 loses 20 % of its packets, and peer 9 has limited bandwidth. Peer 6 is isolated
+ * for ten seconds, and peer 7 is killed. Finally, peer 5 is rewired to the only other position, the center.
  */
 const name = `e2e-mesh-${process.pid}`;
 const addedMs = 50;
@@ -39,10 +39,10 @@ objectives:
   - {metric: delivered_ratio, min: 1}
 `;
 
-const patience = { timeout: 120_000, interval: 500 };
+const pollOptions = { timeout: 120_000, interval: 500 };
 
-/** Line of a peer's log about writes that it had missed. */
-interface CaughtUp {
+/** A peer's log line about writes that the peer missed and received later. */
+interface CatchUpLogLine {
   readonly from_ms: number;
   readonly until_ms: number;
 }
@@ -58,7 +58,7 @@ describe.skipIf(!cluster.available)("a mesh", () => {
     expect(outcome.code, outcome.stderr).toBe(0);
     return JSON.parse(outcome.stdout);
   };
-  const one = async (query: string): Promise<number> => {
+  const scalar = async (query: string): Promise<number> => {
     const [row] = await rows(`SELECT (${query})::DOUBLE AS value`);
     return Number(row?.value);
   };
@@ -82,7 +82,7 @@ describe.skipIf(!cluster.available)("a mesh", () => {
     expectVerdict(run, "pass");
   });
 
-  test("each fault is seen to have happened", () => {
+  test("every fault is recorded as applied", () => {
     expect(summary.faults.map(({ kind, applied }) => [kind, applied])).toEqual([
       ["delay", true],
       ["loss", true],
@@ -93,18 +93,18 @@ describe.skipIf(!cluster.available)("a mesh", () => {
     ]);
   });
 
-  test("a delay of links is added once for each of them on the way, and nowhere else", async () => {
-    const median = (pairs: string) => one(`SELECT median(p50_ms) FROM pairs WHERE ${pairs}`);
+  test("a link delay is added once for each delayed link on the path, and not on other paths", async () => {
+    const median = (pairs: string) => scalar(`SELECT median(p50_ms) FROM pairs WHERE ${pairs}`);
     const near = await median("(writer, reader) IN ((0, 4), (4, 0))");
     const far = await median("(writer, reader) IN ((4, 6), (6, 4))");
     const overOne = await median("(writer = 0 AND reader IN (1, 2, 3)) OR (reader = 0 AND writer IN (1, 2, 3))");
     const overTwo = await median("writer IN (1, 2, 3) AND reader IN (1, 2, 3)");
-    const tolerance = addedMs / 10 + Math.min(far, addedMs / 2); // what a busy machine adds is in the others, too
+    const tolerance = addedMs / 10 + Math.min(far, addedMs / 2); // A busy machine also slows the undelayed paths.
     expect(Math.abs(overOne - near - addedMs)).toBeLessThan(tolerance);
     expect(Math.abs(overTwo - far - 2 * addedMs)).toBeLessThan(2 * tolerance);
   });
 
-  test("loss makes some writes late, and little bandwidth is no delay", async () => {
+  test("packet loss raises tail latency, and a bandwidth limit caps throughput without raising median latency", async () => {
     const [clean, lossy, narrow] = await Promise.all(
       [4, 8, 9].map((peer) =>
         rows(
@@ -115,58 +115,58 @@ describe.skipIf(!cluster.available)("a mesh", () => {
     if (clean === undefined || lossy === undefined || narrow === undefined) expect.fail();
     const tolerance = addedMs / 10 + clean.half;
     expect(lossy.half - clean.half).toBeLessThan(tolerance);
-    expect(lossy.late - clean.late).toBeGreaterThan(2 * addedMs); // TCP sends again after 200 ms or so
+    expect(lossy.late - clean.late).toBeGreaterThan(2 * addedMs); // TCP retransmits after about 200 ms.
     expect(narrow.half - clean.half).toBeLessThan(tolerance);
-    const measured = await one(
+    const measured = await scalar(
       "SELECT median(measured_bits_per_second) FROM links WHERE 'mesh-9' IN (sender, receiver) AND bits_per_second IS NOT NULL",
     );
     expect(Math.abs(measured - bitsPerSecond)).toBeLessThan(bitsPerSecond / 5);
   });
 
-  test("every write came to every peer, also to the one that was cut off", async () => {
+  test("every write reaches every peer, including the partitioned peer", async () => {
     expect(summary.metrics.delivered_ratio).toBe(1);
     expect(await rows("SELECT count(*)::INT AS pairs FROM pairs WHERE received = written AND written > 0")).toEqual([
-      { pairs: 9 * 9 }, // the one that was killed has forgotten what it had received
+      { pairs: 9 * 9 }, // The killed peer lost its record of received writes.
     ]);
   });
 
-  test("only the killed peer could not be used meanwhile", async () => {
-    expect(await one("SELECT count(*) FROM events WHERE outcome <> 'ok' AND endpoint <> 7")).toBe(0);
+  test("operations fail only on the killed peer", async () => {
+    expect(await scalar("SELECT count(*) FROM events WHERE outcome <> 'ok' AND endpoint <> 7")).toBe(0);
   });
 
-  test("after the cut, only changes travelled, and all caught up when their own logs say", async () => {
+  test("after the partition, peers exchange only changes, and the reported catch-up time matches their logs", async () => {
     const [resync] = await rows("SELECT peers, last_ms, sent, whole FROM resyncs WHERE fault = 4");
-    const { last_ms: lastMs, sent, whole } = resync as { last_ms: number; sent: number; whole: number };
-    expect(resync?.peers).toBe(9); // the others lacked its writes; the one that was killed has forgotten
+    const { last_ms: lastMs, sent, whole: fullSize } = resync as { last_ms: number; sent: number; whole: number };
+    expect(resync?.peers).toBe(9); // The other peers also lacked peer 6's writes. The killed peer lost its record.
     expect(sent).toBeGreaterThan(0);
-    expect(sent).toBeLessThan(whole / 2);
+    expect(sent).toBeLessThan(fullSize / 2);
     const endMs = summary.faults[3]?.healedAtMs ?? expect.fail();
     const core = cluster.config().makeApiClient(CoreV1Api);
     const logs = [0, 1, 2, 3, 4, 5, 6, 8, 9].map((ordinal) =>
       core.readNamespacedPodLog({ name: `mesh-${ordinal}`, namespace: namespaceOf(name), container: "peer" }),
     );
-    const told = (await Promise.all(logs)).flatMap((log) =>
+    const catchUps = (await Promise.all(logs)).flatMap((log) =>
       log
         .split("\n")
         .filter((line) => line.includes("the peer had missed writes"))
-        .map((line) => JSON.parse(line) as CaughtUp)
+        .map((line) => JSON.parse(line) as CatchUpLogLine)
         .filter(({ from_ms, until_ms }) => from_ms < endMs && until_ms > endMs),
     );
-    const toldMs = Math.max(endMs, ...told.map(({ until_ms }) => until_ms)) - endMs;
-    expect(Math.abs(lastMs - toldMs)).toBeLessThanOrEqual(toldMs / 10);
+    const loggedMs = Math.max(endMs, ...catchUps.map(({ until_ms }) => until_ms)) - endMs;
+    expect(Math.abs(lastMs - loggedMs)).toBeLessThanOrEqual(loggedMs / 10);
   });
 
-  test("links carried less than the network interfaces, which had probes and clients as well", async () => {
-    const sum = (which: string) => one(`SELECT sum(sent) FROM link_use WHERE neighbour IS ${which}`);
+  test("peer links carry less traffic than the network interfaces, which also carry probes and client requests", async () => {
+    const sum = (condition: string) => scalar(`SELECT sum(sent) FROM link_use WHERE neighbour IS ${condition}`);
     const links = await sum("NOT NULL");
     const interfaces = await sum("NULL");
     expect(links).toBeLessThan(interfaces);
     expect(links).toBeGreaterThan(0);
-    expect(await one("SELECT count(DISTINCT neighbour) FROM link_use WHERE peer = 5 AND sent > 0")).toBe(9);
+    expect(await scalar("SELECT count(DISTINCT neighbour) FROM link_use WHERE peer = 5 AND sent > 0")).toBe(9);
   });
 
   describeExtended("after the run", () => {
-    test("an image of one's own finds the user's Secret as files, unchanged", async () => {
+    test("a custom image gets the user's Secret unchanged as mounted files", async () => {
       const config = cluster.config();
       const core = config.makeApiClient(CoreV1Api);
       const apps = config.makeApiClient(AppsV1Api);
@@ -175,10 +175,10 @@ describe.skipIf(!cluster.available)("a mesh", () => {
       try {
         const peers = { name: "mesh", namespace: namespaceOf(name) };
         const { spec } = await apps.readNamespacedStatefulSet(peers);
-        const image = spec?.template.spec?.containers.find((one) => one.name === "peer")?.image;
+        const image = spec?.template.spec?.containers.find((container) => container.name === "peer")?.image;
         const settings = ["network.peers=10", `network.image=${image}`, `network.secret=default/${name}`];
         const outcome = await orrery(["up", file(), ...settings.flatMap((setting) => ["--set", setting])], env);
-        expect(outcome.code, outcome.stderr).toBe(0); // the pods started, so their volume was there
+        expect(outcome.code, outcome.stderr).toBe(0); // The pods started, so the volume was mounted.
         const pod = await core.readNamespacedPod({ ...peers, name: "mesh-1" });
         const volume =
           pod.spec?.volumes?.find(({ secret }) => secret !== undefined)?.secret?.secretName ?? expect.fail();
@@ -188,7 +188,7 @@ describe.skipIf(!cluster.available)("a mesh", () => {
       }
     });
 
-    test("peers go on without the coordinator; those that start without it say so", async () => {
+    test("running peers keep working without the coordinator, and restarted peers report that it is unreachable", async () => {
       const namespace = namespaceOf(name);
       const config = cluster.config();
       const scale = { name: "mesh-coordinator", namespace };
@@ -197,16 +197,16 @@ describe.skipIf(!cluster.available)("a mesh", () => {
         .replaceNamespacedDeploymentScale({ ...scale, body: { metadata: scale, spec: { replicas: 0 } } });
       const core = config.makeApiClient(CoreV1Api);
       const coordinators = { namespace, labelSelector: "app.kubernetes.io/name=mesh-coordinator" };
-      await expect.poll(async () => (await core.listNamespacedPod(coordinators)).items.length, patience).toBe(0);
+      await expect.poll(async () => (await core.listNamespacedPod(coordinators)).items.length, pollOptions).toBe(0);
 
-      const ask = (ordinal: number, path: string, request?: PodRequest) =>
+      const requestPeer = (ordinal: number, path: string, request?: PodRequest) =>
         requestPod(config, { namespace, pod: `mesh-${ordinal}`, port: 8080 }, path, request);
-      await ask(1, "entries/greeting", { method: "PUT", body: "still here" });
-      await expect.poll(async () => (await ask(4, "entries/greeting")).text, patience).toBe("still here");
+      await requestPeer(1, "entries/greeting", { method: "PUT", body: "still here" });
+      await expect.poll(async () => (await requestPeer(4, "entries/greeting")).text, pollOptions).toBe("still here");
 
       await core.deleteCollectionNamespacedPod({ namespace, labelSelector: "app.kubernetes.io/name=mesh" });
       await expect
-        .poll(async () => (await ask(1, "readyz")).text, patience)
+        .poll(async () => (await requestPeer(1, "readyz")).text, pollOptions)
         .toMatch(/the coordinator at .* cannot be reached/);
     });
   });

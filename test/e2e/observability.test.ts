@@ -13,7 +13,7 @@ import { cluster } from "../support/cluster.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** Prometheus, collector and Jaeger as they really run, watching a short load without a fault. */
+/** A real Prometheus, OpenTelemetry Collector and Jaeger observe a short run without faults. */
 const name = `obs-${process.pid}`;
 const namespace = `orrery-${name}`;
 const experiment = `schema: orrery/v1
@@ -37,7 +37,7 @@ interface Vector {
   readonly data: { readonly result: { readonly metric: Record<string, string>; readonly value: [number, string] }[] };
 }
 
-describe.skipIf(!cluster.available)("an observed run on the local cluster", () => {
+describe.skipIf(!cluster.available)("observability on the local cluster", () => {
   let folder: string;
   let file: string;
   let run: Run;
@@ -49,7 +49,7 @@ describe.skipIf(!cluster.available)("an observed run on the local cluster", () =
     return loaded;
   };
 
-  /** The series of an instant query; asked again until there are some, since scrapes are five seconds apart. */
+  /** Returns the series of an instant query. Retries while the result is empty, because scrapes are 5 s apart. */
   async function series(query: string): Promise<Vector["data"]["result"]> {
     for (let attempt = 0; ; attempt += 1) {
       const path = `api/v1/query?${new URLSearchParams({ query })}`;
@@ -68,7 +68,7 @@ describe.skipIf(!cluster.available)("an observed run on the local cluster", () =
     run = await runExperiment([file, "--results", results], env);
     expect(run.stderr).not.toContain("was not saved");
     runFolder = join(results, name, run.summary.run);
-  }, 3_600_000); // with an empty cache the collector and Jaeger are compiled first
+  }, 3_600_000); // With an empty cache, the collector and Jaeger are compiled first.
 
   afterAll(async () => {
     if (file !== undefined) {
@@ -81,7 +81,7 @@ describe.skipIf(!cluster.available)("an observed run on the local cluster", () =
     expectVerdict(run, "pass");
   });
 
-  test("every target is up: the three members, conductor, collector twice, and the kubelet three times", async () => {
+  test("all scrape targets are up: three members, the conductor, two collector endpoints and three kubelet endpoints", async () => {
     await expect
       .poll(async () => (await series("up == 1")).map(({ metric }) => metric.job).sort(), {
         timeout: 120_000,
@@ -91,7 +91,7 @@ describe.skipIf(!cluster.available)("an observed run on the local cluster", () =
     expect((await series('up{job="kv"}')).map(({ metric }) => metric.pod).sort()).toEqual(["kv-0", "kv-1", "kv-2"]);
   });
 
-  test("members', drivers', containers' and nodes' metrics have values", async () => {
+  test("Prometheus has metrics for members, drivers, containers and nodes", async () => {
     for (const query of [
       'sum(orrery_kv_request_seconds_count{operation="put",code="ok"}) > 50',
       "sum(orrery_worker_completed_total) > 200",
@@ -101,32 +101,36 @@ describe.skipIf(!cluster.available)("an observed run on the local cluster", () =
     ]) {
       expect(await series(query), query).not.toEqual([]);
     }
-    const kept = metricsFileSchema.parse(JSON.parse(await readFile(join(runFolder, "metrics.json"), "utf8")));
-    const memory = kept.series.filter((one) => one.name === "pod_memory_bytes" && one.points.length > 0);
+    const saved = metricsFileSchema.parse(JSON.parse(await readFile(join(runFolder, "metrics.json"), "utf8")));
+    const memory = saved.series.filter(
+      (candidate) => candidate.name === "pod_memory_bytes" && candidate.points.length > 0,
+    );
     expect(memory.map(({ labels }) => labels.pod)).toEqual(expect.arrayContaining(["kv-0", "kv-1", "kv-2"]));
   });
 
-  test("the collector took spans, and Jaeger answers with a trace", async () => {
-    const [taken] = await series("sum(otelcol_receiver_accepted_spans_total or otelcol_receiver_accepted_spans) > 0");
-    expect(Number(taken?.value[1])).toBeGreaterThan(0);
+  test("the collector receives spans, and Jaeger returns the driver's traces", async () => {
+    const [accepted] = await series(
+      "sum(otelcol_receiver_accepted_spans_total or otelcol_receiver_accepted_spans) > 0",
+    );
+    expect(Number(accepted?.value[1])).toBeGreaterThan(0);
     const { traces } = tracesFileSchema.parse(JSON.parse(await readFile(join(runFolder, "traces.json"), "utf8")));
     const driver = traces.flatMap(({ spans }) => spans).filter(({ service }) => service === "orrery-driver");
     expect(driver.length).toBeGreaterThan(10);
     expect(new Set(driver.map(({ operation }) => operation))).toEqual(new Set(["put", "get"]));
   });
 
-  test("a trace crosses driver and member: the member's span lies below the driver's", async () => {
+  test("a trace spans the driver and a member, and the member's span is a child of the driver's span", async () => {
     const { traces } = tracesFileSchema.parse(JSON.parse(await readFile(join(runFolder, "traces.json"), "utf8")));
     const crossing = traces.filter(({ spans }) => {
       const client = spans.find(({ service }) => service === "orrery-driver");
       return spans.some(({ service, parent }) => service === "orrery-kv" && parent === client?.id);
     });
     expect(crossing.length).toBeGreaterThan(10);
-    const inside = crossing.flatMap(({ spans }) => spans.map(({ operation }) => operation));
-    expect(inside).toEqual(expect.arrayContaining(["consensus", "store commit"]));
+    const operations = crossing.flatMap(({ spans }) => spans.map(({ operation }) => operation));
+    expect(operations).toEqual(expect.arrayContaining(["consensus", "store commit"]));
   });
 
-  test("orrery open serves Prometheus until it is interrupted, and finds the experiment by itself", async () => {
+  test("`orrery open` detects the experiment and serves Prometheus until it is interrupted", async () => {
     const child = spawn(process.execPath, [resolve("cli/orrery.js"), "open", "prometheus", "--no-browser", "--json"], {
       env: { ...process.env, ...env },
       stdio: ["ignore", "pipe", "inherit"],
@@ -137,19 +141,19 @@ describe.skipIf(!cluster.available)("an observed run on the local cluster", () =
       expect(await (await fetch(`${url}/-/ready`)).text()).toContain("Ready");
       expect(await (await fetch(`${url}/graph`)).text()).toContain("Prometheus");
     } finally {
-      const ended = once(child, "exit");
+      const exited = once(child, "exit");
       child.kill("SIGINT");
-      expect(await ended).toEqual([0, null]);
+      expect(await exited).toEqual([0, null]);
     }
   });
 
-  test("a page that is not deployed is bad input that says what to set", async () => {
+  test("opening a UI that is not deployed exits with code 3 and names the field to set", async () => {
     const outcome = await orrery(["open", "grafana", name], env);
     expect([outcome.code, outcome.stderr]).toEqual([3, expect.stringContaining("observe.grafana")]);
   });
 
-  test("a second preview shows no change, and destroy leaves nothing that is cluster-wide", async () => {
-    const up = await orrery(["up", file], env); // takes away what the run left
+  test("a second preview shows no change, and destroy removes the ClusterRoles", async () => {
+    const up = await orrery(["up", file], env); // Removes the resources that the run left.
     expect(up.code, up.stderr).toBe(0);
     const preview = await orrery(["preview", file, "--json"], env);
     expect(JSON.parse(preview.stdout)).toMatchObject({ changes: 0 });

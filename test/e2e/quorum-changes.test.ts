@@ -8,8 +8,8 @@ import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 
 /**
- * A chain of three validators on a real cluster: restarted, grown by a validator and an observer, made smaller by the
- * observer, and with one validator down.
+ * Tests a chain of three validators on a real cluster: a pod restart, adding a validator and an observer, removing the
+ * observer, and one validator going down.
  */
 const name = `e2e-grow-${process.pid}`;
 const namespace = `orrery-${name}`;
@@ -36,10 +36,10 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
   };
   const scale = async (replicas: number): Promise<void> => {
     const api = config.makeApiClient(AppsV1Api);
-    const place = { name: "quorum", namespace };
-    const body = await api.readNamespacedStatefulSetScale(place);
+    const statefulSet = { name: "quorum", namespace };
+    const body = await api.readNamespacedStatefulSetScale(statefulSet);
     body.spec = { ...body.spec, replicas };
-    await api.replaceNamespacedStatefulSetScale({ ...place, body });
+    await api.replaceNamespacedStatefulSetScale({ ...statefulSet, body });
     const pods = config.makeApiClient(CoreV1Api);
     await eventually(
       `${replicas} nodes`,
@@ -69,7 +69,7 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
     expect(JSON.parse(preview.stdout)).toMatchObject({ cluster: true, changes: 0 });
   });
 
-  test("a pod that is deleted comes back as the same node, with its blocks", async () => {
+  test("a deleted pod restarts as the same node and keeps its blocks", async () => {
     const pods = config.makeApiClient(CoreV1Api);
     const pod = { name: "quorum-1", namespace };
     const uid = async () => (await pods.readNamespacedPod(pod)).metadata?.uid;
@@ -87,22 +87,22 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
     await chain.grows(1, number, 3);
   });
 
-  test("a fourth node joins the same chain, is voted in, and makes blocks; a fifth observes", async () => {
+  test("a fourth node joins the chain, is voted in as a validator and produces blocks; a fifth joins as an observer", async () => {
     const first = await chain.block(0, 0);
     const before = await chain.block(0);
     await up(5, 4);
     for (const ordinal of [0, 3, 4]) expect(await chain.block(ordinal, 0)).toEqual(first);
     await chain.grows(0, before.number, 1);
-    const own = String(await chain.call(3, "istanbul_nodeAddress")).toLowerCase();
+    const fourthAddress = String(await chain.call(3, "istanbul_nodeAddress")).toLowerCase();
     await eventually(
       "four validators",
       () => chain.call(0, "istanbul_getValidators", null),
-      (validators) => JSON.stringify(validators).toLowerCase().includes(own),
+      (validators) => JSON.stringify(validators).toLowerCase().includes(fourthAddress),
     );
     await eventually(
       "a block of the fourth node",
       () => chain.author(0),
-      (author) => author === own,
+      (author) => author === fourthAddress,
     );
     await chain.grows(4, before.number, 1);
     expect(await chain.block(4, before.number)).toEqual(before);
@@ -116,7 +116,7 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
     expect(validators.map((address) => address.toLowerCase())).not.toContain(observer);
   });
 
-  test("the observer leaves, and the four validators go on with the same chain", async () => {
+  test("removing too many validators is rejected, and removing the observer keeps the chain running", async () => {
     const before = await chain.block(0);
     await writeFile(file, experiment(2, 2));
     const refused = await orrery(["up", file], env);
@@ -128,7 +128,7 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
     await chain.grows(0, before.number, 3);
   });
 
-  test("larger volumes hold the same chain; what would begin another one is refused", async () => {
+  test("growing the volumes keeps the chain, and changing the chain ID is rejected", async () => {
     const { number, hash } = await chain.block(0);
     const larger = experiment(4, 4).replace("storage: 256Mi", "storage: 512Mi");
     await writeFile(file, larger.replace("accounts: 8", "accounts: 8, chainId: 4242"));
@@ -142,7 +142,7 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
     await chain.grows(0, number, 3);
   });
 
-  test("with one of four validators away the chain goes on, and once it is back it catches up", async () => {
+  test("the chain continues with one of four validators down, and the validator catches up after it restarts", async () => {
     await scale(3);
     await chain.grows(0, await chain.height(0), 3);
     const { number } = await chain.block(0);

@@ -9,7 +9,7 @@ import { cluster } from "../support/cluster.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** Networks that differ from the default in everything else that can be chosen: each is deployed, loaded and judged. */
+/** Networks that cover the non-default options. Each network is deployed, loaded and evaluated. */
 const networks = [
   {
     name: "raft",
@@ -33,15 +33,15 @@ const networks = [
 ] as const;
 const nodes = [0, 1, 2];
 
-/** Volumes in folders of the Kubernetes node, whose /tmp is in the cluster's home. */
+/** Creates volume folders on the Kubernetes node, whose /tmp is in the cluster's home, and returns the setting. */
 async function volumesOf(config: KubeConfig, name: string): Promise<string> {
   const { items } = await config.makeApiClient(CoreV1Api).listNode();
-  const place = join(cluster.home(), "clusters", "local", "data", "tmp", name);
-  await Promise.all(nodes.map((ordinal) => mkdir(join(place, `qdata_${ordinal + 1}`), { recursive: true })));
+  const volumeFolder = join(cluster.home(), "clusters", "local", "data", "tmp", name);
+  await Promise.all(nodes.map((ordinal) => mkdir(join(volumeFolder, `qdata_${ordinal + 1}`), { recursive: true })));
   return `volumes: {path: /tmp/${name}, hosts: [${items[0]?.metadata?.labels?.["kubernetes.io/hostname"]}]}`;
 }
 
-describe.skipIf(!cluster.available).each(networks)("a quorum network of $network", (kind) => {
+describe.skipIf(!cluster.available).each(networks)("a quorum network with $network", (kind) => {
   const name = `e2e-${kind.name}-${process.pid}`;
   const namespace = `orrery-${name}`;
   let folder: string;
@@ -90,7 +90,7 @@ workload:
     }
   });
 
-  test("the nodes are one chain: each has all others as peers, and the same blocks", async () => {
+  test("every node has all other nodes as peers and has the same blocks", async () => {
     for (const ordinal of nodes) {
       await eventually(
         `peers of node ${ordinal}`,
@@ -101,36 +101,36 @@ workload:
     const height = await eventually(
       "blocks at every node",
       async () => Math.min(...(await Promise.all(nodes.map((ordinal) => chain.height(ordinal))))),
-      (least) => least > 0,
+      (minHeight) => minHeight > 0,
     );
     const hashes = await Promise.all(nodes.map(async (ordinal) => (await chain.block(ordinal, height)).hash));
     expect(new Set(hashes).size).toBe(1);
   });
 
   if (kind.name === "raft") {
-    test("one leads, all are members, and each node has a set and a volume of its own", async () => {
+    test("the Raft cluster has one leader and two followers, and each node has a separate StatefulSet and volume", async () => {
       const members = (await chain.call(0, "raft_cluster")) as readonly { readonly role: string }[];
       expect(members.map(({ role }) => role).sort()).toEqual(["minter", "verifier", "verifier"]);
       const sets = await config.makeApiClient(AppsV1Api).listNamespacedStatefulSet({ namespace });
-      const own = nodes.map((ordinal) => `node-set-${ordinal + 1}`);
-      expect(sets.items.map(({ metadata }) => metadata?.name)).toEqual(expect.arrayContaining(own));
+      const setNames = nodes.map((ordinal) => `node-set-${ordinal + 1}`);
+      expect(sets.items.map(({ metadata }) => metadata?.name)).toEqual(expect.arrayContaining(setNames));
       const claims = await config.makeApiClient(CoreV1Api).listNamespacedPersistentVolumeClaim({ namespace });
       const bound = claims.items.filter(({ status }) => status?.phase === "Bound");
-      const volumes = own.map(
+      const volumes = setNames.map(
         (_, index) => bound.find(({ metadata }) => metadata?.name === `node-${index + 1}-pv-claim`)?.spec?.volumeName,
       );
       expect(new Set(volumes).size).toBe(nodes.length);
       expect(volumes).not.toContain(undefined);
     });
 
-    test("the managers are taken for Tessera's, and say that they are none", async () => {
+    test("nodes recognize the transaction managers as Tessera, and the managers log that they are substitutes", async () => {
       const pods = config.makeApiClient(CoreV1Api);
       const pod = { name: kind.podOf(0), namespace };
       expect(await pods.readNamespacedPodLog({ ...pod, container: "node" })).toMatch(/name=Tessera/);
       expect(await pods.readNamespacedPodLog({ ...pod, container: "ptm" })).toMatch(/stand-in/);
     });
 
-    test("the Services have the addresses that were asked for", async () => {
+    test("the Services have the configured IP addresses", async () => {
       const services = config.makeApiClient(CoreV1Api);
       const addresses = ["node-service", "bootnode-service"].map(
         async (service) => (await services.readNamespacedService({ name: service, namespace })).spec?.clusterIP,
@@ -138,7 +138,7 @@ workload:
       expect(await Promise.all(addresses)).toEqual(["198.19.0.99", "198.19.0.100"]);
     });
   } else {
-    test("every node may seal, and more than one did", async () => {
+    test("every node is an authorized sealer, and more than one node seals blocks", async () => {
       const clique = kind.name === "clique";
       const signers = await chain.call(0, clique ? "clique_getSigners" : "istanbul_getValidators", null);
       expect(signers).toHaveLength(nodes.length);

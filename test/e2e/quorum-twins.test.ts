@@ -9,7 +9,10 @@ import { expectVerdict } from "../support/verdict.ts";
 test.skipIf(!cluster.available)("two twins among four QBFT validators fork the chain", async () => {
   const results = await mkdtemp(join(tmpdir(), "orrery-twins-"));
   onTestFinished(() => rm(results, { recursive: true, force: true }));
-  const settings = [`name=quorum-twins-${process.pid}`, "network.twins.of=[0, 1]"].flatMap((one) => ["--set", one]);
+  const settings = [`name=quorum-twins-${process.pid}`, "network.twins.of=[0, 1]"].flatMap((setting) => [
+    "--set",
+    setting,
+  ]);
   const run = await runExperiment(
     ["examples/quorum-twins.yaml", "--results", results, "--destroy", ...settings],
     cluster.environment(),

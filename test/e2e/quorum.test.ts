@@ -38,7 +38,7 @@ objectives:
   - {metric: success_ratio, min: 0.99}
 `;
 
-/** The keys of members and accounts under a group's key, whichever group it is of. */
+/** Returns the member and account keys that a group key would derive for each group. */
 function derivedFrom(groupKey: string): string[] {
   const ordinals = Array.from({ length: 8 }, (_, ordinal) => ordinal);
   return ["node", "bootnode", "account"].flatMap((group) =>
@@ -77,7 +77,7 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
     }
   });
 
-  test("the chain halts while two validators are paused, the report says so, and the run passes", () => {
+  test("the chain halts while two validators are paused, and the run passes with a warning about the halt", () => {
     expectVerdict(run, "pass");
     const { metrics, warnings, faults } = run.summary;
     expect(faults).toMatchObject([
@@ -91,7 +91,7 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
     expect(warnings.map(({ text }) => text).join()).toMatch(/The network halted for/);
   });
 
-  test("the blocks of all nodes were compared, and the transactions of both operations were found", () => {
+  test("the checker compares the blocks of all nodes and finds the transactions of both operations", () => {
     const { metrics, checks, properties = [] } = run.summary;
     expect(checks.find(({ check }) => check === "chain")?.text).toMatch(/final heights were compared at 4 members/);
     expect(properties.find(({ name }) => name === "inclusion")).toMatchObject({
@@ -104,7 +104,7 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
       expect(metrics[`${operation}.finality.p50`]).toBeGreaterThan(0);
   });
 
-  test("afterwards each node has all others as peers, and all extend the same chain", async () => {
+  test("after the run, each node has all other nodes as peers, and all nodes extend the same chain", async () => {
     const height = await chain.height(0);
     for (const ordinal of nodes) {
       await eventually(
@@ -119,9 +119,9 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
     expect(new Set(hashes).size).toBe(1);
   });
 
-  test("no private key, nor one that others are derived from, is in the state, the plan, a pod's spec or a log", async () => {
-    const folderOfState = join(env.ORRERY_HOME ?? "", "state", ".pulumi", "stacks", "orrery");
-    const state = await readFile(join(folderOfState, `${name}-local.json`), "utf8");
+  test("no private key or group key appears in the state, the plan, a pod spec or a log", async () => {
+    const stateFolder = join(env.ORRERY_HOME ?? "", "state", ".pulumi", "stacks", "orrery");
+    const state = await readFile(join(stateFolder, `${name}-local.json`), "utf8");
     const api = config.makeApiClient(CoreV1Api);
     const { items: pods } = await api.listNamespacedPod({ namespace });
     const { items: configMaps } = await api.listNamespacedConfigMap({ namespace });
@@ -136,10 +136,10 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
     const groupKeys = secrets
       .flatMap(({ data = {} }) => Object.values(data).map((value) => Buffer.from(value, "base64").toString().trim()))
       .filter((value) => /^[0-9a-f]{64}$/.test(value));
-    expect(groupKeys.length).toBeGreaterThanOrEqual(3); // of nodes, bootnode and accounts
-    const shown = [state, JSON.stringify(pods), JSON.stringify(configMaps), ...logs].join().toLowerCase();
+    expect(groupKeys.length).toBeGreaterThanOrEqual(3); // The nodes, the bootnode and the accounts each have a key.
+    const exposedText = [state, JSON.stringify(pods), JSON.stringify(configMaps), ...logs].join().toLowerCase();
     for (const key of groupKeys.flatMap((groupKey) => [groupKey, ...derivedFrom(groupKey)])) {
-      expect(shown.includes(key)).toBe(false); // not the text itself: a failure would show it
+      expect(exposedText.includes(key)).toBe(false); // Compares a boolean, so that a failure does not print the key.
     }
   });
 });

@@ -16,8 +16,8 @@ import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
 /**
- * examples/quorum.yaml up to its verdict: one chain, private transactions, and the page as people reach it, through the
- * ingress, from a Deployment. There are two pods of the page here, to take one away.
+ * Runs examples/quorum.yaml and checks the chain, private transactions, and the racecourse page through the ingress.
+ * The page's Deployment has two replicas here, so that the test can replace its pods.
  */
 const name = `race-${process.pid}`;
 const namespace = `orrery-${name}`;
@@ -32,11 +32,11 @@ const stateSchema = z.object({
   ),
 });
 
-describe.skipIf(!cluster.available || !browser.available)("the example of a quorum network", () => {
+describe.skipIf(!cluster.available || !browser.available)("the quorum example", () => {
   let folder: string;
   let file: string;
   let env: NodeJS.ProcessEnv;
-  let running: Browser;
+  let chromium: Browser;
   let url: string;
   let chain: QuorumNodes;
   let run: Run;
@@ -54,18 +54,18 @@ describe.skipIf(!cluster.available || !browser.available)("the example of a quor
     );
     chain = new QuorumNodes(config, namespace);
     run = await runExperiment([file, "--results", join(folder, "results")], env);
-    running = await browser.start();
-  }, 3_600_000); // with an empty cache GoQuorum is compiled first
+    chromium = await browser.start();
+  }, 3_600_000); // With an empty cache, GoQuorum is compiled first.
 
   afterAll(async () => {
-    await running?.close();
+    await chromium?.close();
     if (file !== undefined) {
       await removeStack(file, env);
       await rm(folder, { recursive: true, force: true });
     }
   });
 
-  /** The last transaction of the run that is private, which its signature tells. */
+  /** Returns a private transaction from the latest block that has one. The signature's `v` marks it as private. */
   const lastPrivate = async (): Promise<{ readonly input: string }> => {
     for (let number = await chain.height(0); number > 0; number -= 1) {
       const block = await chain.call(0, "eth_getBlockByNumber", `0x${number.toString(16)}`, true);
@@ -77,7 +77,7 @@ describe.skipIf(!cluster.available || !browser.available)("the example of a quor
   };
   const state = async () => stateSchema.parse(await (await fetch(`${url}api/state`)).json());
 
-  test("the run passes, and every kind of operation got through", () => {
+  test("the run passes, and every type of operation succeeds at least once", () => {
     expectVerdict(run, "pass");
     const { summary } = run;
     expect(Object.keys(summary.operations).sort()).toEqual([
@@ -91,7 +91,7 @@ describe.skipIf(!cluster.available || !browser.available)("the example of a quor
     }
   });
 
-  test("the five nodes are one chain: each has the four others as peers, and the same blocks", async () => {
+  test("each of the five nodes has the other four as peers and has the same blocks", async () => {
     await expect
       .poll(() => Promise.all(nodes.map((node) => chain.peers(node))), { timeout: 120_000, interval: 2_000 })
       .toEqual([4, 4, 4, 4, 4]);
@@ -108,7 +108,7 @@ describe.skipIf(!cluster.available || !browser.available)("the example of a quor
     expect(readable[0]).toBe(readable[1]);
   });
 
-  test("orrery open says where the ingress serves it", async () => {
+  test("`orrery open` prints the ingress URL of the racecourse page", async () => {
     const ingresses = config.makeApiClient(NetworkingV1Api);
     await expect
       .poll(
@@ -125,59 +125,61 @@ describe.skipIf(!cluster.available || !browser.available)("the example of a quor
     expect(new URL(url).hostname).not.toBe("127.0.0.1");
   });
 
-  test("a race is played by two visitors to the winner that every node knows", async () => {
-    const one = await openRacecourse(running, url);
-    const other = await openRacecourse(running, url);
-    await betAs(one.page, 0, 1, 120);
-    await betAs(other.page, 1, 3, 250);
-    await one.page.locator("#players tr:nth-child(2):has-text('250 on Night Transit')").waitFor();
-    await readyAs(one.page, 0);
-    await readyAs(other.page, 1);
-    await one.page.locator(".lane.running").first().waitFor();
-    await one.page.waitForTimeout(3_000); // half of the way
-    const table = await one.page.locator("#nodes").boundingBox();
+  test("two visitors play a race, and the page shows the winner that the nodes recorded", async () => {
+    const first = await openRacecourse(chromium, url);
+    const second = await openRacecourse(chromium, url);
+    await betAs(first.page, 0, 1, 120);
+    await betAs(second.page, 1, 3, 250);
+    await first.page.locator("#players tr:nth-child(2):has-text('250 on Night Transit')").waitFor();
+    await readyAs(first.page, 0);
+    await readyAs(second.page, 1);
+    await first.page.locator(".lane.running").first().waitFor();
+    await first.page.waitForTimeout(3_000); // Waits until the middle of the race.
+    const table = await first.page.locator("#nodes").boundingBox();
     const clip = { x: 0, y: 0, width: 1_100, height: Math.ceil((table?.y ?? 800) + (table?.height ?? 0) + 24) };
     const results = join(folder, "results");
     const path = join(results, name, run.summary.run, "racecourse.png");
-    await one.page.screenshot({ path, fullPage: true, clip });
+    await first.page.screenshot({ path, fullPage: true, clip });
     const report = await orrery(["report", name, "--results", results, "--format", "html"], env);
     expect(report.stdout).toMatch(/<img src="data:image\/png;base64,[^"]+" alt="racecourse">/);
     if (process.env.ORRERY_SCREENSHOTS !== undefined) {
       await copyFile(path, join(process.env.ORRERY_SCREENSHOTS, "racecourse.png"));
     }
-    const said = await outcomeOf(one.page, 1);
-    expect(await outcomeOf(other.page, 1)).toBe(said);
+    const outcomeText = await outcomeOf(first.page, 1);
+    expect(await outcomeOf(second.page, 1)).toBe(outcomeText);
     const { contract, horses } = await state();
     for (const pod of ["quorum-0", "quorum-4"]) {
       const forwarding = await forwardPort(config, { namespace, pod, port: 8545 }, 0, () => {});
       try {
-        const standing = await readRaceState(createRpcProvider(forwarding.url, 20_000), contract);
-        expect(standing).toMatchObject({ race: 1, finished: true, bets: [{ amount: 120 }, { amount: 250 }] });
-        expect(said).toContain(`${horses[standing.winner]} wins race 1`);
+        const raceState = await readRaceState(createRpcProvider(forwarding.url, 20_000), contract);
+        expect(raceState).toMatchObject({ race: 1, finished: true, bets: [{ amount: 120 }, { amount: 250 }] });
+        expect(outcomeText).toContain(`${horses[raceState.winner]} wins race 1`);
       } finally {
         await forwarding.close();
       }
     }
-    for (const { errors, foreign, close } of [one, other]) {
+    for (const { errors, foreign, close } of [first, second]) {
       expect({ errors, foreign }).toEqual({ errors: [], foreign: [] });
       await close();
     }
   });
 
-  test("tells of each node what it is", async () => {
+  test("the API reports the name, status, role and peer count of each node", async () => {
     await expect
       .poll(async () => (await state()).nodes, { timeout: 60_000, interval: 2_000 })
       .toEqual(nodes.map((node) => ({ name: `quorum-${node}`, up: true, role: "validator", peers: 4 })));
   });
 
-  test("an open page outlives the pods that serve it, and the race stays as it was", async () => {
-    const { page, close } = await openRacecourse(running, url);
+  test("an open page keeps working after its server pods are replaced, and uses the same contract", async () => {
+    const { page, close } = await openRacecourse(chromium, url);
     const { contract } = await state();
     const core = config.makeApiClient(CoreV1Api);
     const labelSelector = "app.kubernetes.io/name=racecourse";
     const ready = async () =>
       (await core.listNamespacedPod({ namespace, labelSelector })).items
-        .filter(({ status }) => status?.conditions?.some((one) => one.type === "Ready" && one.status === "True"))
+        .filter(({ status }) =>
+          status?.conditions?.some((condition) => condition.type === "Ready" && condition.status === "True"),
+        )
         .map(({ metadata }) => metadata?.name ?? "");
     const before = await ready();
     expect(before).toHaveLength(2);
@@ -189,7 +191,7 @@ describe.skipIf(!cluster.available || !browser.available)("the example of a quor
       })
       .toBe(2);
     await page.locator("#state:has-text('Live')").waitFor();
-    await betAs(page, 2, 4, 10); // through the connection that was made anew
+    await betAs(page, 2, 4, 10); // This bet uses the new connection.
     await expect.poll(async () => (await state()).contract, { timeout: 120_000, interval: 2_000 }).toBe(contract);
     await close();
   });

@@ -14,10 +14,10 @@ import { deployReleased } from "../support/released-stack.ts";
 import { recordedPath, releasesToOpen } from "../support/releases.ts";
 
 const name = "released-kv";
-const keys = Array.from({ length: 300 }, (_, index) => index); // as scripts/release/record-deployments.ts writes them
+const keys = Array.from({ length: 300 }, (_, index) => index); // Matches scripts/release/record-deployments.ts.
 
-/** Today's images by name, in the tests' cluster. */
-async function todaysImages(): Promise<(name: string) => string> {
+/** Loads the current images into the test cluster, and returns a function that finds an image reference by name. */
+async function loadCurrentImages(): Promise<(name: string) => string> {
   const { ORRERY_HOME: root = "", ORRERY_CACHE: cache } = cluster.environment();
   const home = new OrreryHome({ root, cache });
   const images = await buildImages(home, await resolveTools(home, imageTools), ["kv", "driver", "shell"]);
@@ -27,24 +27,24 @@ async function todaysImages(): Promise<(name: string) => string> {
 
 const deployed = releasesToOpen.filter((release) => existsSync(recordedPath(release, "stacks", name)));
 
-describe.skipIf(!cluster.available).each(deployed)("a key-value store that %s deployed", (release) => {
+describe.skipIf(!cluster.available).each(deployed)("a key-value store deployed by release %s", (release) => {
   const file = recordedPath(release, `stacks/${name}/${name}.json`);
 
   afterEach(async () => await removeStack(file, cluster.environment()));
 
-  test("goes on with `orrery up`: every key is there, and writes are taken meanwhile", async () => {
+  test("`orrery up` upgrades the store, which keeps every key and accepts writes during the upgrade", async () => {
     const env = cluster.environment();
     const config = cluster.config();
     const volumes = clusterPaths(new OrreryHome({ root: cluster.home() })).volumes;
-    const image = await todaysImages();
+    const image = await loadCurrentImages();
     await deployReleased(release, name, { config, kubeconfig: cluster.kubeconfig(), volumes, env, image });
-    const ask = async (key: string, member: number, request = {}) =>
+    const requestKey = async (key: string, member: number, request = {}) =>
       await requestPod(config, { namespace: `orrery-${name}`, pod: `kv-${member}`, port: 8080 }, `kv/${key}`, request);
     const read = async (key: string) =>
       (
         await eventually(
           key,
-          () => ask(key, 0),
+          () => requestKey(key, 0),
           ({ status }) => status === 200 || status === 404,
         )
       ).text;
@@ -54,8 +54,8 @@ describe.skipIf(!cluster.available).each(deployed)("a key-value store that %s de
     let isUp = false;
     const writes = (async () => {
       for (let index = 0; !isUp; index += 1) {
-        const put = ask(`meanwhile-${index}`, index % 3, { method: "PUT", body: "value" });
-        const { status } = await put.catch(() => ({ status: 0 })); // members restart, one after the other
+        const put = requestKey(`meanwhile-${index}`, index % 3, { method: "PUT", body: "value" });
+        const { status } = await put.catch(() => ({ status: 0 })); // Requests can fail during the rolling restart.
         if (status === 200) written.push(`meanwhile-${index}`);
         await delay(100);
       }

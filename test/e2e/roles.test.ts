@@ -8,7 +8,7 @@ import { describeExtended } from "../support/extended.ts";
 import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** Answers `GET /` itself, and forwards `GET /<host:port>/<rest>` to that host. */
+/** An HTTP server that responds to `GET /` directly, and forwards `GET /<host:port>/<rest>` to that host. */
 const proxy = `import http.server, sys, urllib.request
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
@@ -29,7 +29,7 @@ http.server.ThreadingHTTPServer(("", int(sys.argv[1])), Handler).serve_forever()
 const program = (port: number): string =>
   `command: [python3, /proxy.py, "${port}"], files: {/proxy.py: !file proxy.py}, cpu: 100m, memory: 64Mi`;
 
-/** Runs an experiment on a network of its own, and returns the result and the text of its report. */
+/** Runs an experiment on a new network, and returns the result and the text of its report. */
 async function run(name: string, sections: string) {
   const env = cluster.environment();
   const folder = await mkdtemp(join(tmpdir(), "orrery-roles-"));
@@ -44,8 +44,8 @@ async function run(name: string, sections: string) {
   return { ...result, report: await readFile(join(folder, name, result.summary.run, "report.html"), "utf8") };
 }
 
-describe.skipIf(!cluster.available)("members with a group in front of them", () => {
-  test("load on the group fails while a container behind it is down, and while a partition includes the group", async () => {
+describe.skipIf(!cluster.available)("members behind a gateway or relay group", () => {
+  test("requests to the gateway fail while a backend container is down or a partition separates it from the backend", async () => {
     const result = await run(
       `roles-${process.pid}`,
       `network: {
@@ -72,7 +72,7 @@ objectives:
     expect(result.stderr).not.toContain("neither side");
   });
 
-  describeExtended("a relay on neither side", () => {
+  describeExtended("a relay on neither side of a partition", () => {
     test("bridges the partition, and the run does not claim that the sides were separated", async () => {
       const result = await run(
         `relay-${process.pid}`,

@@ -11,8 +11,8 @@ async function faultsIn(example: string, faults: readonly object[]) {
   return run.summary.faults.map((fault) => ({ ...fault, endMs: endOfFault(fault) ?? Number.NaN }));
 }
 
-describe.skipIf(!cluster.available)("faults that follow the state of the network", () => {
-  test("an etcd leader stays down until its successor has been paused, and is paused when it returns", async () => {
+describe.skipIf(!cluster.available)("faults triggered by the state of the network", () => {
+  test("a killed etcd leader stays down until its successor has been paused, and is paused after it restarts", async () => {
     const [down, successor, pause] = await faultsIn("custom", [
       { name: "down", at: "2s", for: "45s", until: { after: "successor" }, kind: "kill", target: { role: "leader" } },
       {
@@ -31,7 +31,7 @@ describe.skipIf(!cluster.available)("faults that follow the state of the network
     expect(pause?.actedAtMs).toBeGreaterThanOrEqual(Number(down?.endMs) + 1_000);
   });
 
-  test("the validator that is furthest behind is paused in a partition, and another one once it has caught up", async () => {
+  test("the validator furthest behind is paused during a partition, and a second pause waits until it catches up", async () => {
     const [cut, behind, pause] = await faultsIn("cometbft", [
       {
         name: "cut",

@@ -15,8 +15,8 @@ import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
 /**
- * One deployed network and a dozen changes of its experiment: what `preview` says of its data is what `up` does to it.
- * A key is written once; it is there until its data is discarded.
+ * Applies a series of experiment changes to one deployed network. `up` must treat the data as `preview` predicts.
+ * One key is written at the start and must exist until the data is discarded.
  */
 const name = `e2e-data-${process.pid}`;
 const namespace = `orrery-${name}`;
@@ -46,8 +46,8 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
     await writeFile(file, text);
     return await orrery([command, file, ...options], env);
   };
-  const key = (request = {}) => requestPod(config, { namespace, pod: "kv-0", port: 8080 }, "kv/kept", request);
-  const written = async () => (await key()).text;
+  const requestKey = (request = {}) => requestPod(config, { namespace, pod: "kv-0", port: 8080 }, "kv/kept", request);
+  const readValue = async () => (await requestKey()).text;
   const pods = async () => {
     const { items } = await config.makeApiClient(CoreV1Api).listNamespacedPod({ namespace });
     return items.filter(({ metadata }) => metadata?.name?.startsWith("kv-")).map(({ metadata }) => metadata?.uid);
@@ -71,7 +71,7 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
     config = cluster.config();
     const outcome = await deploy(experiment(kv({ storage: "64Mi" })));
     expect(outcome.code, outcome.stderr).toBe(0);
-    expect(await key({ method: "PUT", body: "value" })).toMatchObject({ status: 200 });
+    expect(await requestKey({ method: "PUT", body: "value" })).toMatchObject({ status: 200 });
   });
 
   afterAll(async () => {
@@ -81,7 +81,7 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
     }
   });
 
-  test("larger volumes are the same volumes, grown; members restart in turn to use them", async () => {
+  test("increasing the storage size expands the existing volumes and keeps the data", async () => {
     const before = await volumes();
     const preview = await deploy(experiment(kv()), "preview", "--json");
     expect(JSON.parse(preview.stdout).data).toMatchObject({
@@ -93,45 +93,45 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
     expect(up.stderr).toContain("network.storage: volumes grow from 64Mi to 128Mi.");
     expect(await volumes()).toEqual(before);
     await eventually("grown volumes", capacities, (sizes) => sizes.every((size) => size === "128Mi"));
-    expect(await written()).toBe("value");
+    expect(await readValue()).toBe("value");
     const again = await orrery(["preview", file, "--json"], env);
     expect(JSON.parse(again.stdout)).toMatchObject({ changes: 0, data: { outcome: "kept", changes: [] } });
   });
 
   test.each([
-    ["other settings and another seed", experiment(kv({ memory: "96Mi", snapshotEvery: 50 }), "put", 2)],
-    ["another member", experiment(kv({ replicas: 3 }))],
-  ])("%s: it is kept", async (_, text) => {
+    ["changing settings and the seed", experiment(kv({ memory: "96Mi", snapshotEvery: 50 }), "put", 2)],
+    ["adding a member", experiment(kv({ replicas: 3 }))],
+  ])("%s keeps the data", async (_, text) => {
     const preview = await deploy(text, "preview", "--json");
     expect(JSON.parse(preview.stdout).data).toEqual({ outcome: "kept", changes: [] });
     const up = await orrery(["up", file], env);
     expect(up.code, up.stderr).toBe(0);
-    expect(await written()).toBe("value");
+    expect(await readValue()).toBe("value");
   });
 
   test.each([
     [
-      "smaller volumes",
+      "shrinking the volumes",
       ["preview", "up", "run"],
       kv({ storage: "64Mi" }),
       "put",
       /a volume of 128Mi cannot shrink to 64Mi/,
     ],
     [
-      "quorum instead",
+      "changing the system to quorum",
       ["up"],
       { system: "quorum" },
       "transfer",
       /network\.system: .* created with kv .* used with quorum/,
     ],
     [
-      "ceramic instead",
+      "changing the system to ceramic",
       ["up"],
       { system: "ceramic" },
       "create",
       /network\.system: .* created with kv .* used with ceramic/,
     ],
-  ])("%s: refused, and nothing changes", async (_, commands, network, operation, reason) => {
+  ])("%s is rejected and changes nothing", async (_, commands, network, operation, reason) => {
     const before = await pods();
     for (const command of commands) {
       const outcome = await deploy(experiment(network, operation), command);
@@ -140,10 +140,10 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
       expect(outcome.stderr).toContain("--discard-data");
     }
     expect(await pods()).toEqual(before);
-    expect(await written()).toBe("value");
+    expect(await readValue()).toBe("value");
   });
 
-  test("volumes that their StorageClass cannot grow would be lost", async () => {
+  test("growing volumes is reported as data loss if the StorageClass does not allow expansion", async () => {
     const api = config.makeApiClient(StorageV1Api);
     const allow = async (allowVolumeExpansion: boolean) =>
       await api.patchStorageClass(
@@ -152,24 +152,24 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
       );
     await writeFile(file, experiment(kv({ storage: "256Mi" })));
     const wanted = storedData((await loadExperiment(file)).experiment, { pullsImages: false });
-    const place = { config, namespace };
-    const known = deployedDataRecord(await readDeployedObjects(place), wanted);
+    const location = { config, namespace };
+    const deployed = deployedDataRecord(await readDeployedObjects(location), wanted);
     await allow(false);
     try {
       const reason = "volumes of StorageClass standard cannot grow from 128Mi to 256Mi here.";
-      expect(await dataChangesOnCluster(place, known, wanted)).toMatchObject([{ outcome: "lost", reason }]);
+      expect(await dataChangesOnCluster(location, deployed, wanted)).toMatchObject([{ outcome: "lost", reason }]);
     } finally {
       await allow(true);
     }
   });
 
-  test("plain pulumi refuses the same, another name of the experiment too, and grows volumes", async () => {
+  test("`pulumi up` also rejects a changed system or experiment name, and expands volumes", async () => {
     for (const text of [experiment({ system: "quorum" }, "transfer"), experiment(kv()).replace(name, `${name}-2`)]) {
       await writeFile(file, text);
       const outcome = await plainPulumi("up", "--yes");
       expect(outcome.code).not.toBe(0);
       expect(outcome.stdout + outcome.stderr).toMatch(/cannot be used with .* pulumi destroy --stack/);
-      expect(await written()).toBe("value");
+      expect(await readValue()).toBe("value");
     }
     const before = await volumes();
     await writeFile(file, experiment(kv({ storage: "256Mi" })));
@@ -177,30 +177,30 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
     expect(outcome.code, outcome.stdout + outcome.stderr).toBe(0);
     expect(await volumes()).toEqual(before);
     await eventually("grown volumes", capacities, (sizes) => sizes.every((size) => size === "256Mi"));
-    expect(await written()).toBe("value");
+    expect(await readValue()).toBe("value");
   });
 
-  test("a run that ends with --destroy keeps what was deployed before it", async () => {
+  test("`run --destroy` keeps a network that was deployed before the run", async () => {
     await writeFile(file, experiment(kv({ storage: "256Mi" })));
     const run = await runExperiment(
       [file, "--destroy", "--results", folder, "--set", "workload.arrival.rate=20/s"],
       env,
     );
     expect(run.stderr).toMatch(/was already deployed and is kept with its data; `orrery destroy /);
-    expect(await written()).toBe("value");
+    expect(await readValue()).toBe("value");
     expectVerdict(run, "pass");
   });
 
-  test("--discard-data says what is lost, and begins anew without it", async () => {
+  test("--discard-data previews the change that loses data, and redeploys with empty volumes", async () => {
     const text = experiment(kv({ storage: "64Mi", replicas: 3 }));
     const preview = await deploy(text, "preview", "--discard-data", "--json");
     const { data } = JSON.parse(preview.stdout);
     expect(data.outcome).toBe("discarded");
     expect(data.changes.map(({ field }: { readonly field: string }) => field)).toEqual(["network.storage"]);
-    expect(await written()).toBe("value");
+    expect(await readValue()).toBe("value");
     const up = await deploy(text, "up", "--discard-data");
     expect(up.code, up.stderr).toBe(0);
-    expect(await key()).toMatchObject({ status: 404 });
+    expect(await requestKey()).toMatchObject({ status: 404 });
     expect(await capacities()).toEqual(["64Mi", "64Mi", "64Mi"]);
   });
 });

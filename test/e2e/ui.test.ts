@@ -25,17 +25,17 @@ objectives:
   - {metric: lost_writes, max: 0}
 `;
 
-/** Runs the experiment on a new network, and follows it in a page from its deployment to its report. */
-async function watchedRun(running: Browser): Promise<RunOutcome> {
+/** Runs the experiment on a new network, and follows the run in the web UI from deployment to report. */
+async function watchedRun(chromium: Browser): Promise<RunOutcome> {
   const env = cluster.environment();
   const folder = await mkdtemp(join(tmpdir(), "orrery-ui-"));
   const file = join(folder, "experiment.yaml");
   const results = join(folder, "results");
   await writeFile(file, experiment);
-  const served = await serveUi({ results, warn: (text) => process.stderr.write(`${text}\n`) });
-  const { page, errors, foreign } = await openServed(running, served.url, served.links.now());
+  const server = await serveUi({ results, warn: (text) => process.stderr.write(`${text}\n`) });
+  const { page, errors, foreign } = await openServed(chromium, server.url, server.links.now());
   try {
-    page.setDefaultTimeout(600_000); // images may have to be built first
+    page.setDefaultTimeout(600_000); // The images may have to be built first.
     await page.locator("h1:has-text('No run in progress')").waitFor();
 
     const address = Promise.withResolvers<string>();
@@ -58,17 +58,17 @@ async function watchedRun(running: Browser): Promise<RunOutcome> {
     return run;
   } finally {
     await page.close();
-    await served.close();
+    await server.close();
     await removeStack(file, env);
     await rm(folder, { recursive: true, force: true });
   }
 }
 
 test.skipIf(!cluster.available || !browser.available)(
-  "a run is watched in a browser from its deployment to its verdict",
+  "the web UI shows a live run from deployment to verdict",
   async () => {
-    const running = await browser.start();
-    onTestFinished(() => running.close());
-    expectVerdict(await measure(() => watchedRun(running)), "pass");
+    const chromium = await browser.start();
+    onTestFinished(() => chromium.close());
+    expectVerdict(await measure(() => watchedRun(chromium)), "pass");
   },
 );

@@ -14,7 +14,7 @@ import { requestPod } from "../support/pod-proxy.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** Today's image under another name is the next version; one that holds no key-value store is a broken one. */
+/** The next version is the current image under another tag. The broken version is an image without the store. */
 const next = "orrery.dev/kv:next";
 const name = `e2e-upgrade-${process.pid}`;
 const namespace = `orrery-${name}`;
@@ -36,7 +36,7 @@ const experiment = (actions: readonly object[], measure: string, faults: readonl
     objectives: [{ metric: "lost_writes", max: 0 }],
   });
 
-describe.skipIf(!cluster.available)("a key-value store that is upgraded while it serves", () => {
+describe.skipIf(!cluster.available)("rolling upgrade of a key-value store under load", () => {
   let folder: string;
   let file: string;
   let env: NodeJS.ProcessEnv;
@@ -62,7 +62,7 @@ describe.skipIf(!cluster.available)("a key-value store that is upgraded while it
     images = await buildImages(home, await resolveTools(home, imageTools), ["kv", "shell"]);
     const [kv] = images;
     await importImages(home, [{ reference: next, archive: kv?.archive ?? "", archived: kv?.reference ?? "" }]);
-    await importImages(home, images); // the name that the archive has was taken from the cluster
+    await importImages(home, images); // The import above removed the archive's original tag from the cluster.
   });
 
   afterAll(async () => {
@@ -72,7 +72,7 @@ describe.skipIf(!cluster.available)("a key-value store that is upgraded while it
     }
   });
 
-  test("one member, then all, the leader killed in between: nothing is lost; `up` goes back to the file's version", async () => {
+  test("a staged upgrade with a leader kill loses no write, and `up` restores the version in the file", async () => {
     const actions = [
       { at: "4s", upgrade: { image: next, members: 1 } },
       { at: "16s", upgrade: { image: next } },
@@ -82,7 +82,7 @@ describe.skipIf(!cluster.available)("a key-value store that is upgraded while it
     const { summary } = run;
     expect(summary.faults.map(({ kind }) => kind)).toEqual(["kill", "upgrade", "upgrade"]);
     expect(summary.faults[1]?.members).toHaveLength(1);
-    // A member that was killed may come back with the old version, and is then upgraded again.
+    // A killed member may restart with the old version, and is then upgraded again.
     expect(summary.faults[2]?.members.length).toBeGreaterThanOrEqual(2);
     expect(await versions()).toEqual(new Set([next]));
     // The upgrade is rolling: each member serves again before the next one stops.
@@ -100,7 +100,7 @@ describe.skipIf(!cluster.available)("a key-value store that is upgraded while it
   });
 
   describeExtended("with a version that does not start", () => {
-    test("a broken version stops after one member and makes the run invalid; the network serves, and `up` mends it", async () => {
+    test("the upgrade stops after one member and makes the run invalid; the store stays available, and `up` repairs it", async () => {
       const broken = images[1]?.reference ?? "";
       const run = await runOf(experiment([{ at: "2s", upgrade: { image: broken } }], "20s"));
       const text = expect.stringContaining(`kv-2 does not serve with ${broken}: container kv does not start`);

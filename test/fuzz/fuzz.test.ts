@@ -9,7 +9,7 @@ const cases = isFullLength ? 10_000 : 300;
 const first = (enduranceSeed % 100_000) * 10_000;
 
 test.each(Object.keys(readers) as ReaderName[])(
-  `${cases} malformed inputs for %s are read or refused, in ${heapMiB} MiB`,
+  `${cases} malformed inputs for %s are accepted or rejected cleanly, within ${heapMiB} MiB of heap`,
   async (reader) => expect(await failuresOf(reader, cases, first)).toEqual([]),
-  hourMs, // some take ten minutes on a busy machine
+  hourMs, // Some readers take ten minutes on a busy machine.
 );

@@ -6,23 +6,23 @@ import { join } from "node:path";
 import { memberPublicKey } from "../../components/kubernetes/identity.ts";
 import { freePort, until } from "../unit/workloads/support/processes.ts";
 
-/** Members written in Rust, of which the first is sent malformed input. */
+/** Running members that are written in Rust. The first member receives the malformed input. */
 export interface Members {
   readonly port: number;
-  /** Ends them. */
+  /** Stops the members. */
   readonly close: () => Promise<void>;
 }
 
-/** Address space of each, in KiB: one that would take more ends. */
-const mostKiB = 2 ** 20;
+/** The address space limit of each member, in KiB. A member that exceeds the limit crashes. */
+const maxKiB = 2 ** 20;
 
-/** Starts a program with a limit for its memory, and with an end of its own should nobody be left to end it. */
+/** Starts a program with a memory limit and a one-hour timeout, in case the test exits without stopping it. */
 function start(program: string, args: readonly string[], env: NodeJS.ProcessEnv = {}): ChildProcess {
-  const limited = `ulimit -v ${mostKiB}; exec timeout 1h "$0" "$@"`;
+  const limited = `ulimit -v ${maxKiB}; exec timeout 1h "$0" "$@"`;
   return spawn("sh", ["-c", limited, program, ...args], { env: { ...process.env, ...env }, stdio: "ignore" });
 }
 
-async function serving(port: number, started: readonly ChildProcess[], folder?: string): Promise<Members> {
+async function waitUntilReady(port: number, started: readonly ChildProcess[], folder?: string): Promise<Members> {
   await until(async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).ok);
   return {
     port,
@@ -36,7 +36,7 @@ async function serving(port: number, started: readonly ChildProcess[], folder?: 
   };
 }
 
-/** A group of the key-value store. */
+/** Starts a key-value store with three members. */
 export async function kvMembers(program: string): Promise<Members> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-kv-"));
   const groupKey = "5e".repeat(32);
@@ -56,19 +56,20 @@ export async function kvMembers(program: string): Promise<Members> {
       KV_PEER_ADDR: `127.0.0.1:${peer}`,
     }),
   );
-  return await serving(ports[0]?.http ?? 0, started, folder);
+  return await waitUntilReady(ports[0]?.http ?? 0, started, folder);
 }
 
-/** Two peers of a mesh, and their coordinator. */
+/** Starts two mesh peers and their coordinator. */
 export async function meshMembers(program: string): Promise<Members> {
-  const begin = async (...args: readonly string[]) => {
+  const startProcess = async (...args: readonly string[]) => {
     const peer = await freePort();
     const http = await freePort();
     return { peer, http, child: start(program, [...args, "--peer-port", `${peer}`, "--http-port", `${http}`]) };
   };
-  const coordinator = await begin("coordinator", "--peers", "2", "--graph", "ring");
-  const join = (name: string) => begin("peer", "--name", name, "--coordinator", `127.0.0.1:${coordinator.peer}`);
-  const first = await join("mesh-0");
-  const second = await join("mesh-1");
-  return await serving(first.http, [coordinator.child, first.child, second.child]);
+  const coordinator = await startProcess("coordinator", "--peers", "2", "--graph", "ring");
+  const startPeer = (name: string) =>
+    startProcess("peer", "--name", name, "--coordinator", `127.0.0.1:${coordinator.peer}`);
+  const first = await startPeer("mesh-0");
+  const second = await startPeer("mesh-1");
+  return await waitUntilReady(first.http, [coordinator.child, first.child, second.child]);
 }

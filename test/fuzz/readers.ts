@@ -32,26 +32,26 @@ import { makeRunFolder } from "../support/results/results.ts";
 import { kvMembers, type Members, meshMembers } from "./members.ts";
 import { malformed } from "./mutations.ts";
 
-/** Something that reads text from outside. */
+/** A fuzz target: a component that parses external input. */
 interface Reader {
-  /** Texts that it takes. */
+  /** Valid inputs to mutate. */
   readonly examples: readonly string[];
-  /** Reads malformed input; fails where that ends in anything else than an answer or a refusal. */
+  /** Reads malformed input, and throws unless the input is accepted or cleanly rejected. */
   readonly read: (text: string, seed: number) => Promise<void>;
   readonly close?: () => Promise<unknown>;
 }
 
-const textsOf = (pattern: string): string[] =>
+const readFiles = (pattern: string): string[] =>
   globSync(pattern)
     .sort()
     .map((file) => readFileSync(file, "utf8"));
 const experiments = examples
   .filter((file) => file.endsWith("yaml"))
   .map((file) => readFileSync(`examples/${file}`, "utf8"));
-const temporary = async (): Promise<string> => await mkdtemp(join(tmpdir(), "orrery-fuzz-"));
+const createTempFolder = async (): Promise<string> => await mkdtemp(join(tmpdir(), "orrery-fuzz-"));
 
-/** Takes a refusal as an answer. */
-async function refusable(read: () => unknown): Promise<void> {
+/** Calls `read` and ignores an InputError, which is a clean rejection. */
+async function ignoreInputError(read: () => unknown): Promise<void> {
   try {
     await read();
   } catch (error) {
@@ -60,77 +60,77 @@ async function refusable(read: () => unknown): Promise<void> {
 }
 
 /**
- * Requests to a server. A text has method and path in its first line, and the body in the others.
+ * Returns a reader that sends each input to a server. The first line has the method and path, and the rest is the body.
  *
- * @param ask Answers a request as the server does
+ * @param send Returns the server's response to a request.
  */
 const requests = (
-  written: readonly string[],
-  ask: (request: Request) => Response | Promise<Response>,
+  validRequests: readonly string[],
+  send: (request: Request) => Response | Promise<Response>,
   headers: Readonly<Record<string, string>> = {},
   close?: Reader["close"],
 ): Reader => ({
-  examples: written,
+  examples: validRequests,
   read: async (text) => {
     const [first = "", ...body] = text.split("\n");
     const [, method = "POST", path = ""] = /^(?:(POST|PUT|DELETE) )?(.*)$/.exec(first.toWellFormed()) ?? [];
     const url = new URL(`http://127.0.0.1/${encodeURI(path).replace(/^\/+/, "")}`);
-    const all = { "content-type": "application/json", ...headers };
-    const response = await ask(new Request(url, { method, headers: all, body: body.join("\n") }));
-    const answer = await response.text();
-    if (response.status >= 500) throw new Error(`${method} ${url.pathname}: ${response.status} ${answer}`);
+    const allHeaders = { "content-type": "application/json", ...headers };
+    const response = await send(new Request(url, { method, headers: allHeaders, body: body.join("\n") }));
+    const responseText = await response.text();
+    if (response.status >= 500) throw new Error(`${method} ${url.pathname}: ${response.status} ${responseText}`);
   },
   ...(close && { close }),
 });
 
-/** Asks a server that listens on the loopback interface. */
-const over = (port: number) => async (request: Request) => {
+/** Returns a function that sends requests to a server on the loopback interface. */
+const sendToPort = (port: number) => async (request: Request) => {
   const { pathname, search } = new URL(request.url);
   const { method, headers } = request;
   return await fetch(`http://127.0.0.1:${port}${pathname}${search}`, { method, headers, body: await request.text() });
 };
 
-/** Requests to a member that is a program of its own. It may be busy, as after malformed input that it has taken. */
-const toMember = ({ port, close }: Members, written: readonly string[]): Reader => {
-  const ask = over(port);
-  const answer = async (request: Request) => {
-    const response = await ask(request);
+/** Returns a reader for a member process. It allows 503, because accepted malformed input can keep a member busy. */
+const toMember = ({ port, close }: Members, validRequests: readonly string[]): Reader => {
+  const send = sendToPort(port);
+  const sendAllowingBusy = async (request: Request) => {
+    const response = await send(request);
     return response.status === 503 ? new Response() : response;
   };
-  return requests(written, answer, {}, close);
+  return requests(validRequests, sendAllowingBusy, {}, close);
 };
 
-/** A program of a crate, compiled. */
+/** Compiles a program of a crate and returns its path. */
 const compiled = (crate: string, program: string): Promise<string> =>
   cargoBuild(crate, program, { home: OrreryHome.fromEnvironment() });
 
-/** Everything that reads text from outside, by name. */
+/** All fuzz targets, by name. */
 export const readers = {
   experiment: async (): Promise<Reader> => ({
     examples: experiments,
-    read: (text) => refusable(() => parseExperiment(text, "nowhere/fuzz.yaml")),
+    read: (text) => ignoreInputError(() => parseExperiment(text, "nowhere/fuzz.yaml")),
   }),
 
   keramik: async (): Promise<Reader> => ({
-    examples: textsOf("test/fixtures/keramik/*.yaml"),
-    read: (text) => refusable(() => parseExperiment(text, "nowhere/fuzz.yaml")),
+    examples: readFiles("test/fixtures/keramik/*.yaml"),
+    read: (text) => ignoreInputError(() => parseExperiment(text, "nowhere/fuzz.yaml")),
   }),
 
   study: async (): Promise<Reader> => {
-    const folder = await temporary();
+    const folder = await createTempFolder();
     cpSync("examples", folder, { recursive: true });
     const file = join(folder, "fuzz.yaml");
     return {
-      examples: textsOf("examples/{study,capacity}-*.yaml"),
+      examples: readFiles("examples/{study,capacity}-*.yaml"),
       read: async (text) => {
         await writeFile(file, text);
-        await refusable(() => loadStudy(file));
+        await ignoreInputError(() => loadStudy(file));
       },
       close: () => rm(folder, { recursive: true }),
     };
   },
 
-  /** `--set <path>=<value>`. */
+  /** Parses `--set <path>=<value>`. */
   override: async (): Promise<Reader> => ({
     examples: [
       "network.replicas=5",
@@ -142,21 +142,23 @@ export const readers = {
     ],
     read: async (text) => {
       const [path = "", ...value] = text.split("=");
-      await refusable(() => loadExperiment("examples/kv.yaml", { [path]: value.join("=") }));
+      await ignoreInputError(() => loadExperiment("examples/kv.yaml", { [path]: value.join("=") }));
     },
   }),
 
   results: async (): Promise<Reader> => {
-    const folder = await temporary();
+    const folder = await createTempFolder();
     await makeRunFolder(folder, { ratePerSecond: 20, warmupMs: 1_000, measureMs: 6_000, killAtMs: 2_000, workers: 1 });
     const files = ["spec.json", "experiment.yaml", "conductor.json", "environment.json", "workers/0/worker.json"];
-    const all = [...files, "workers/0/events.parquet"].map((file) => join(folder, file));
-    const whole = new Map(await Promise.all(all.map(async (file) => [file, await readFile(file, "latin1")] as const)));
+    const paths = [...files, "workers/0/events.parquet"].map((file) => join(folder, file));
+    const originals = new Map(
+      await Promise.all(paths.map(async (file) => [file, await readFile(file, "latin1")] as const)),
+    );
     return {
       examples: [""],
       read: async (_, seed) => {
-        const file = all[seed % all.length] as string;
-        const content = whole.get(file) as string;
+        const file = paths[seed % paths.length] as string;
+        const content = originals.get(file) as string;
         await writeFile(file, malformed([content], seed), "latin1");
         await analyseRun(folder).finally(() => writeFile(file, content, "latin1"));
       },
@@ -165,7 +167,7 @@ export const readers = {
   },
 
   conductor: async (): Promise<Reader> => {
-    const folder = await temporary();
+    const folder = await createTempFolder();
     await makeRunFolder(folder, { workers: 100, run: "one", ratePerSecond: 20 });
     const spec = await readFile(join(folder, "spec.json"), "utf8");
     const runKey = "5e".repeat(32);
@@ -200,21 +202,21 @@ export const readers = {
   racecourse: async (): Promise<Reader> => {
     const course = { ready: true, text: "{}", act: async () => ({}), listen: () => () => {} };
     const server = await startServer(course as unknown as RaceController, 0);
-    const written = ['POST api/bets\n{"player":1,"horse":2,"amount":10}', 'POST api/ready\n{"player":1}'];
-    return requests(written, over(server.port), {}, () => server.close());
+    const validRequests = ['POST api/bets\n{"player":1,"horse":2,"amount":10}', 'POST api/ready\n{"player":1}'];
+    return requests(validRequests, sendToPort(server.port), {}, () => server.close());
   },
 
   "private-transactions": async (): Promise<Reader> => {
-    const folder = await temporary();
-    const own = memberKeys("5e".repeat(32), 0);
+    const folder = await createTempFolder();
+    const keys = memberKeys("5e".repeat(32), 0);
     const metrics = new Metrics();
     const peersFile = join(folder, "peers.json");
-    const publicKey = Buffer.from(own.publicKey).toString("hex");
+    const publicKey = Buffer.from(keys.publicKey).toString("hex");
     await writeFile(peersFile, JSON.stringify({ peers: [{ ordinal: 0, url: "http://127.0.0.1:9", publicKey }] }));
     const store = await PayloadStore.open(folder);
-    const key = toBase64(own.publicKey);
+    const key = toBase64(keys.publicKey);
     const known = [{ ordinal: 0, url: "http://127.0.0.1:9", publicKey: key }];
-    const manager = new Manager(own, store, new Peers(peersFile, known, own, 1, metrics), metrics);
+    const manager = new Manager(keys, store, new Peers(peersFile, known, keys, 1, metrics), metrics);
     const parts = { manager, metrics, mode: "tessera", store } as const;
     const apis = { peer: createPeerApi(parts), client: createClientApi(parts), node: createNodeApi(parts) };
     const payload = Buffer.from("secret").toString("base64");
@@ -228,8 +230,8 @@ export const readers = {
         "POST sendraw\npayload",
       ],
       async (request) => {
-        const answers = await Promise.all(Object.values(apis).map((api) => api.fetch(request.clone())));
-        return answers.find(({ status }) => status >= 500) ?? (answers[0] as Response);
+        const responses = await Promise.all(Object.values(apis).map((api) => api.fetch(request.clone())));
+        return responses.find(({ status }) => status >= 500) ?? (responses[0] as Response);
       },
       {},
       () => rm(folder, { recursive: true }),
@@ -237,7 +239,7 @@ export const readers = {
   },
 
   "anchor-service": async (): Promise<Reader> => {
-    const folder = await temporary();
+    const folder = await createTempFolder();
     const queue = await AnchorQueue.open(folder);
     const app = createAnchorApp(queue, { id: async () => "eip155:1337" } as never);
     const cid = "bagcqcerakszw2vsovxznyp5gfnpdj4cqm2xiv76yd24wkjewhhykovorwo6a";
@@ -261,7 +263,7 @@ export const readers = {
     const cid = "bafkreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy";
     return requests(
       ['POST provide\n{"Content":"aGVsbG8="}', 'POST provide\n{"Content":[1,2,3]}', `POST retrieve/${cid}\n{}`],
-      over((server.address() as AddressInfo).port),
+      sendToPort((server.address() as AddressInfo).port),
       {},
       () => new Promise((done) => server.close(done)),
     );
@@ -285,6 +287,6 @@ export const readers = {
 
 export type ReaderName = keyof typeof readers;
 
-function refuse(refusal: string): never {
-  throw new RequestError(400, refusal);
+function refuse(message: string): never {
+  throw new RequestError(400, message);
 }

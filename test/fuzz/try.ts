@@ -1,26 +1,26 @@
 import { Worker } from "node:worker_threads";
 import type { ReaderName } from "./readers.ts";
 
-/** Heap that reading malformed input may take, that of the program itself included. */
+/** The heap limit for reading malformed input, including the heap that the program itself uses. */
 export const heapMiB = 512;
-/** A case that takes longer hangs; the slowest takes a second on a busy machine. */
-const patienceMs = 60_000;
+/** A case that takes longer counts as a hang. The slowest case takes a second on a busy machine. */
+const hangTimeoutMs = 60_000;
 
-/** A worker's message: the case that it begins, or one that ended in another way than a refusal. */
+/** A worker's message: the seed of the case that is starting, or the seed and error of a case that failed. */
 export type Told = { readonly begins: number } | { readonly fails: number; readonly why: string };
 
 /**
- * Has a reader read malformed input in a thread of its own, whose memory is limited and which is ended when it hangs.
+ * Feeds malformed input to a reader in a worker thread. The thread has a memory limit and is terminated if it hangs.
  *
- * @param cases Number of cases
- * @param first Seed of the first case; the others follow consecutively
- * @returns the cases that did not end as they should, by seed
+ * @param cases The number of cases.
+ * @param first The seed of the first case. The other seeds are consecutive.
+ * @returns The seed and error of each failed case.
  */
 export async function failuresOf(reader: ReaderName, cases: number, first = 0): Promise<string[]> {
   const failures: string[] = [];
   const worker = new Worker(new URL("worker.ts", import.meta.url), {
     workerData: { reader, cases, first },
-    stderr: true, // servers log there what they refuse
+    stderr: true, // Hides the servers' log lines about rejected requests.
     resourceLimits: { maxOldGenerationSizeMb: heapMiB },
   });
   let current = -1;
@@ -29,16 +29,16 @@ export async function failuresOf(reader: ReaderName, cases: number, first = 0): 
       void worker.terminate();
       reject(new Error(`${reader}: seed ${current} hangs`));
     };
-    let alarm: NodeJS.Timeout | undefined; // none until the first case: members are compiled before it
-    worker.on("message", (told: Told) => {
-      clearTimeout(alarm);
-      alarm = setTimeout(hang, patienceMs);
-      if ("begins" in told) current = told.begins;
-      else failures.push(`seed ${told.fails}: ${told.why}`);
+    let timer: NodeJS.Timeout | undefined; // The timer starts with the first case, after the members are compiled.
+    worker.on("message", (message: Told) => {
+      clearTimeout(timer);
+      timer = setTimeout(hang, hangTimeoutMs);
+      if ("begins" in message) current = message.begins;
+      else failures.push(`seed ${message.fails}: ${message.why}`);
     });
     worker.once("error", (error) => reject(new Error(`${reader}: seed ${current} ends the program`, { cause: error })));
     worker.once("exit", () => {
-      clearTimeout(alarm);
+      clearTimeout(timer);
       resolve();
     });
   });

@@ -9,14 +9,14 @@ const { reader, cases, first } = workerData as {
   readonly cases: number;
   readonly first: number;
 };
-const tell = (told: Told): void => parentPort?.postMessage(told);
+const post = (message: Told): void => parentPort?.postMessage(message);
 const { examples, read, close } = await readers[reader]();
 
 for (let seed = first; seed < first + cases; seed += 1) {
-  tell({ begins: seed });
+  post({ begins: seed });
   await read(malformed(examples, seed), seed).catch((error: unknown) =>
-    tell({ fails: seed, why: error instanceof Error ? (error.stack ?? error.message) : String(error) }),
+    post({ fails: seed, why: error instanceof Error ? (error.stack ?? error.message) : String(error) }),
   );
 }
 await close?.();
-process.exit(); // servers may still wait for others
+process.exit(); // Servers may still have open connections.

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { clusterGraph } from "../../ci/cluster-stack.ts";
 import { goldenGraph, goldenText } from "../support/golden.ts";
 
-test("the stack that makes a cluster on EKS renders as recorded", async () => {
+test("the stack that creates an EKS cluster matches its golden file", async () => {
   const recorded = goldenText(goldenGraph(await clusterGraph()));
   await expect(recorded).toMatchFileSnapshot(resolve("test/golden/cluster-eks.yaml"));
 });

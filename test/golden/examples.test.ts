@@ -7,11 +7,11 @@ import { targetTraits } from "../../targets/registry.ts";
 import { examples } from "../support/examples.ts";
 import { goldenGraph, goldenText } from "../support/golden.ts";
 
-/** The example that another one varies: `kv.yaml` for `kv-world.yaml`. */
+/** Returns the example that a variant is based on, such as `kv.yaml` for `kv-world.yaml`. */
 const baseOf = (file: string): string | undefined =>
   examples.find((base) => file.startsWith(`${basename(base, ".yaml")}-`));
 
-/** An example with all defaults, and all its resources; under the given name. */
+/** Renders an example with all defaults and all resources, optionally under another name. */
 async function rendered(file: string, name?: string): Promise<{ readonly name: string; readonly text: string }> {
   const { experiment, warnings } = await loadExperiment(`examples/${file}`);
   expect(warnings).toEqual([]);
@@ -24,17 +24,17 @@ async function rendered(file: string, name?: string): Promise<{ readonly name: s
 }
 
 describe("examples", () => {
-  test("there are some", () => expect(examples).toContain("kv.yaml"));
+  test("the list of examples includes kv.yaml", () => expect(examples).toContain("kv.yaml"));
 
-  test.each(examples)("%s resolves and renders as recorded", async (file) => {
+  test.each(examples)("%s resolves and renders to match its golden file", async (file) => {
     const base = baseOf(file);
     if (base === undefined) {
       await expect((await rendered(file)).text).toMatchFileSnapshot(resolve(`test/golden/${file}.golden.yaml`));
       return;
     }
-    const usual = await rendered(base);
-    const { name, text } = await rendered(file, usual.name);
-    const difference = createPatch(file, usual.text, text, usual.name, name, { context: 2 });
+    const baseline = await rendered(base);
+    const { name, text } = await rendered(file, baseline.name);
+    const difference = createPatch(file, baseline.text, text, baseline.name, name, { context: 2 });
     await expect(difference).toMatchFileSnapshot(resolve(`test/golden/${file}.golden.diff`));
   });
 });

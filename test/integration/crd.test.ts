@@ -23,14 +23,14 @@ interface Definition {
   readonly spec: unknown;
 }
 
-const definitionsOf = (spelling: KeramikFormat): Definition[] =>
-  customResourceDefinitions(spelling) as unknown as Definition[];
+const definitionsOf = (format: KeramikFormat): Definition[] =>
+  customResourceDefinitions(format) as unknown as Definition[];
 
-/** CRDs as plain objects: the client's own type of them would drop the extensions of a schema. */
+/** The CRDs are sent as plain objects, because the client's CRD type would drop the schema extensions. */
 const crds = { group: "apiextensions.k8s.io", version: "v1", plural: "customresourcedefinitions" };
 
-/** Only a real API server can tell that a schema is structural, and run its rules. */
-describe.skipIf(!cluster.available)("Keramik's resources at an API server", () => {
+/** Only a real API server can verify that a schema is structural, and evaluate its validation rules. */
+describe.skipIf(!cluster.available)("Keramik resources on a real API server", () => {
   let objects: CustomObjectsApi;
 
   beforeAll(async () => {
@@ -52,17 +52,17 @@ describe.skipIf(!cluster.available)("Keramik's resources at an API server", () =
     }
   });
 
-  /** Has the server check a resource, unknown fields too, without keeping it. */
+  /** Validates a resource on the server, including unknown fields, without storing the resource. */
   async function dryRun({ kind, spec }: Resource): Promise<void> {
     const version = "v1alpha1";
     const body = { apiVersion: `${group}/${version}`, kind, metadata: { name: "checked" }, spec };
-    const how = { group, version, body, dryRun: "All", fieldValidation: "Strict" };
+    const options = { group, version, body, dryRun: "All", fieldValidation: "Strict" };
     await (kind === "Network"
-      ? objects.createClusterCustomObject({ ...how, plural: "networks" })
-      : objects.createNamespacedCustomObject({ ...how, plural: "simulations", namespace: "default" }));
+      ? objects.createClusterCustomObject({ ...options, plural: "networks" })
+      : objects.createNamespacedCustomObject({ ...options, plural: "simulations", namespace: "default" }));
   }
 
-  async function refusal(resource: Resource): Promise<string> {
+  async function validationError(resource: Resource): Promise<string> {
     try {
       await dryRun(resource);
     } catch (error) {
@@ -75,7 +75,7 @@ describe.skipIf(!cluster.available)("Keramik's resources at an API server", () =
   }
 
   test.each(resources)("$name is valid", async ({ resource }) => {
-    expect(await refusal(resource)).toBe("");
+    expect(await validationError(resource)).toBe("");
   });
 
   test.each([
@@ -90,15 +90,20 @@ describe.skipIf(!cluster.available)("Keramik's resources at an API server", () =
       { scenario: "ipfs-rpc", users: 1, runTime: 1, run_time: 1 },
       /give the run time once/,
     ],
-  ])("%s is refused", async (_, kind, spec, message) => {
-    expect(await refusal({ kind, spec })).toMatch(message);
+  ])("a resource with %s is rejected", async (_, kind, spec, message) => {
+    expect(await validationError({ kind, spec })).toMatch(message);
   });
 
-  test.each<KeramikFormat>(["today", "seed"])("the CRDs of the spelling %s are accepted as well", async (spelling) => {
-    for (const body of definitionsOf(spelling)) {
+  test.each<KeramikFormat>(["today", "seed"])("the server accepts the CRDs in the `%s` format", async (format) => {
+    for (const body of definitionsOf(format)) {
       const { name } = body.metadata;
       const current = (await objects.getClusterCustomObject({ ...crds, name })) as object;
-      await objects.replaceClusterCustomObject({ ...crds, name, body: { ...current, spec: body.spec }, dryRun: "All" });
+      await objects.replaceClusterCustomObject({
+        ...crds,
+        name,
+        body: { ...current, spec: body.spec },
+        dryRun: "All",
+      });
     }
   });
 });

@@ -11,7 +11,7 @@ import { resolveTools } from "../../toolchain/toolchain.ts";
 import { checkServer } from "../../workloads/dht/conformance.ts";
 import { freePorts } from "../support/ports.ts";
 
-describe("a network of both implementations", () => {
+describe("a DHT network of Go and JavaScript members", () => {
   const jsProgram = resolve("nodes/dht-js/main.ts");
   const processes: ChildProcess[] = [];
   let folder = "";
@@ -21,11 +21,11 @@ describe("a network of both implementations", () => {
     await writeFile(join(folder, "group-key"), randomBytes(32).toString("hex"));
   });
   afterEach(async () => {
-    await Promise.all(processes.map(end));
+    await Promise.all(processes.map(stop));
     await rm(folder, { recursive: true });
   });
 
-  test("finds what each member published, from every other", async () => {
+  test("every member finds the records that the other members published", async () => {
     const goProgram = (await resolveTools(OrreryHome.fromEnvironment(), ["dht"])).path("orrery-dht");
     const programs = [[goProgram], [process.execPath, jsProgram], [process.execPath, jsProgram]];
     const ports = await freePorts(2 * programs.length);
@@ -48,16 +48,16 @@ describe("a network of both implementations", () => {
     for (const url of urls) {
       const { CID: cid, Error: error } = await post(`${url}/provide`, { Content: randomBytes(32).toString("base64") });
       expect(error).toBe("");
-      await sleep(200); // writes of records have no answer
+      await sleep(200); // Record writes are not acknowledged.
       const { id } = await jsonOf(await fetch(`${url}/peer`));
-      for (const other of urls.filter((one) => one !== url)) {
+      for (const other of urls.filter((candidate) => candidate !== url)) {
         expect(await post(`${other}/retrieve/${cid}`, {})).toMatchObject({ Error: "", Records: 1, Provider: id });
       }
     }
     expect((await checkServer(urls[1] ?? "")).filter(({ problem }) => problem !== undefined)).toEqual([]);
 
     const start = performance.now();
-    expect(await end(processes[1])).toBe(0);
+    expect(await stop(processes[1])).toBe(0);
     expect(performance.now() - start).toBeLessThan(5_000);
   });
 });
@@ -75,8 +75,8 @@ async function ready(url: string): Promise<void> {
   }
 }
 
-/** Ends a process and returns its exit code. */
-async function end(child: ChildProcess | undefined): Promise<number | null | undefined> {
+/** Stops a process and returns its exit code. */
+async function stop(child: ChildProcess | undefined): Promise<number | null | undefined> {
   if (child !== undefined && child.exitCode === null && child.signalCode === null) {
     child.kill("SIGTERM");
     await once(child, "exit");

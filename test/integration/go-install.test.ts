@@ -77,7 +77,7 @@ test("a program is built from the module proxy", async () => {
   expect(await install("example.com/plain/cmd/node@v1.0.0")).toBe("sibling original");
 });
 
-test("replacements by modules apply, and replacements by folders outside the module are dropped", async () => {
+test("replace directives that name modules apply, and directives that name folders outside the module are dropped", async () => {
   expect(await install("example.com/replacing/cmd/node@v1.0.0")).toBe("sibling fork");
 });
 
@@ -87,6 +87,6 @@ test("a program with C code needs cgo, and keeps the shared library of its modul
   expect(await install(program, true)).toBe("42");
 });
 
-test("a version that does not exist is an error with Go's message", async () => {
+test("a nonexistent version fails with Go's error message", async () => {
   await expect(install("example.com/plain/cmd/node@v2.0.1")).rejects.toThrow(/node@v2.0.1 cannot be built.*go: /s);
 });

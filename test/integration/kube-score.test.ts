@@ -12,7 +12,7 @@ import { execute } from "../support/cli.ts";
 import { examples } from "../support/examples.ts";
 import { goEnvironment } from "../support/go.ts";
 
-/** kube-score's own output, as far as it is read. */
+/** The fields of kube-score's output that the tests read. */
 const outputSchema = z.array(
   z.object({
     type_meta: z.object({ kind: z.string() }),
@@ -32,7 +32,7 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** Critical findings of manifests, as `check, Kind name`. */
+/** Returns the critical findings in the manifests, each with its check and its object as `Kind name`. */
 async function findings(text: string): Promise<{ readonly check: string; readonly object: string }[]> {
   const file = join(folder, "manifests.yaml");
   await writeFile(file, text);
@@ -49,12 +49,12 @@ async function findings(text: string): Promise<{ readonly check: string; readonl
 }
 
 const isAccepted = ({ check, object }: { readonly check: string; readonly object: string }): boolean =>
-  exceptions.some((one) => one.check === check && (one.objects?.includes(object) ?? true));
+  exceptions.some((exception) => exception.check === check && (exception.objects?.includes(object) ?? true));
 
-/** Checks whose findings were met on some target. */
+/** The checks that had a finding on at least one target. */
 const used = new Set<string>();
 
-test.each(targetNames)("no critical finding on %s but those that were reviewed", async (target) => {
+test.each(targetNames)("kube-score has no critical findings on %s other than the listed exceptions", async (target) => {
   for (const example of examples) {
     const { experiment } = await loadExperiment(join("examples", example));
     const found = await findings(
@@ -65,11 +65,11 @@ test.each(targetNames)("no critical finding on %s but those that were reviewed",
   }
 });
 
-test("no exception is left over", () => {
+test("every listed exception is still needed", () => {
   expect(exceptions.map(({ check }) => check).filter((check) => !used.has(check))).toEqual([]);
 });
 
-test("a container that runs as root is found", async () => {
+test("kube-score detects a privileged container", async () => {
   const { experiment } = await loadExperiment("examples/kv.yaml");
   const text = manifests(await sampleGraph(experiment)).replaceAll(
     "allowPrivilegeEscalation: false",

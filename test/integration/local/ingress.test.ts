@@ -11,7 +11,7 @@ import { imageTools, resolveTools } from "../../../toolchain/toolchain.ts";
 import { cluster as shared } from "../../support/cluster.ts";
 import { create, restrictedNamespace, scriptPodSpec, startCluster, type TestCluster, until } from "./support.ts";
 
-interface Answer {
+interface HttpResult {
   readonly status: number;
   readonly text: string;
   readonly location: string | undefined;
@@ -20,7 +20,7 @@ interface Answer {
 const namespace = "ingress-test";
 const metadata = (name: string) => ({ name, namespace });
 
-/** Answers with its name, the path and the host it was asked for; echoes one line after an upgrade. */
+/** A server that responds with its name and the requested path and host, and echoes data after an upgrade. */
 const webScript = `
   const server = require("node:http").createServer((request, answer) =>
     answer.end([process.env.HOSTNAME.split("-")[0], request.url, request.headers.host].join(" ")));
@@ -35,8 +35,8 @@ describe.skipIf(!shared.available)("Ingress objects on the local cluster", () =>
   let cluster: TestCluster;
   let ingresses: NetworkingV1Api;
 
-  /** Asks the node's address as a browser would that finds `host` there. */
-  async function ask(url: string): Promise<Answer> {
+  /** Sends a request to the node's address, as a browser would if the URL's host resolved to that address. */
+  async function get(url: string): Promise<HttpResult> {
     const { protocol, hostname, pathname } = new URL(url);
     const request = protocol === "https:" ? secureRequest : plainRequest;
     const sent = request({
@@ -54,11 +54,12 @@ describe.skipIf(!shared.available)("Ingress objects on the local cluster", () =>
     return { status: response.statusCode, text, location: response.headers.location };
   }
 
-  const answers = (url: string, expected: Partial<Answer>) =>
+  const waitForResponse = (url: string, expected: Partial<HttpResult>) =>
     until(`${url} answers ${JSON.stringify(expected)}`, async () => {
-      const answer = await ask(url).catch(() => undefined);
+      const result = await get(url).catch(() => undefined);
       return (
-        answer !== undefined && Object.entries(expected).every(([key, value]) => answer[key as keyof Answer] === value)
+        result !== undefined &&
+        Object.entries(expected).every(([key, value]) => result[key as keyof HttpResult] === value)
       );
     });
 
@@ -105,22 +106,22 @@ describe.skipIf(!shared.available)("Ingress objects on the local cluster", () =>
     await web("api");
   });
 
-  test("host and path decide which Service answers, and the object says where it is served", async () => {
+  test("routes requests to Services by host and path, and sets the node's address in the Ingress status", async () => {
     await ingress("shop", {
       ingressClassName: "caddy",
       rules: [{ host: "shop.test", http: { paths: [path("/", "front"), path("/api", "api")] } }],
     });
-    await answers("http://shop.test/", { status: 200, text: "front / shop.test" });
-    await answers("http://shop.test/api/v1", { status: 200, text: "api /api/v1 shop.test" });
-    await answers("http://shop.test/apish", { status: 200, text: "front /apish shop.test" });
-    expect((await ask("http://other.test/")).status).toBe(404);
+    await waitForResponse("http://shop.test/", { status: 200, text: "front / shop.test" });
+    await waitForResponse("http://shop.test/api/v1", { status: 200, text: "api /api/v1 shop.test" });
+    await waitForResponse("http://shop.test/apish", { status: 200, text: "front /apish shop.test" });
+    expect((await get("http://other.test/")).status).toBe(404);
     await until("the status holds the node's address", async () => {
       const { status } = await ingresses.readNamespacedIngress({ name: "shop", namespace });
       return status?.loadBalancer?.ingress?.[0]?.ip === cluster.nodeAddress;
     });
   });
 
-  test("an upgraded connection is passed on in both directions", async () => {
+  test("proxies an upgraded connection in both directions", async () => {
     const headers = { host: "shop.test", connection: "Upgrade", upgrade: "echo" };
     const sent = plainRequest({ host: cluster.nodeAddress, headers, agent: false }).end();
     const [, socket] = await once(sent, "upgrade");
@@ -130,29 +131,29 @@ describe.skipIf(!shared.available)("Ingress objects on the local cluster", () =>
     socket.destroy();
   });
 
-  test("a host with TLS is served over it, and plain requests are sent there", async () => {
+  test("serves a TLS host over HTTPS, and redirects HTTP requests to HTTPS", async () => {
     await ingress("secure", {
       tls: [{ hosts: ["secure.test"] }],
       rules: [{ host: "secure.test", http: { paths: [path("/", "front")] } }],
     });
-    await answers("https://secure.test/x", { status: 200, text: "front /x secure.test" });
-    expect(await ask("http://secure.test/x")).toMatchObject({ status: 308, location: "https://secure.test/x" });
+    await waitForResponse("https://secure.test/x", { status: 200, text: "front /x secure.test" });
+    expect(await get("http://secure.test/x")).toMatchObject({ status: 308, location: "https://secure.test/x" });
   });
 
-  test("a Service that is not there is a 503, and no harm to other hosts", async () => {
+  test("returns 503 for a missing Service without affecting other hosts", async () => {
     await ingress("broken", { rules: [{ host: "broken.test", http: { paths: [path("/", "nobody")] } }] });
-    await answers("http://broken.test/", { status: 503 });
-    expect((await ask("http://shop.test/")).status).toBe(200);
+    await waitForResponse("http://broken.test/", { status: 503 });
+    expect((await get("http://shop.test/")).status).toBe(200);
   });
 
-  test("another controller's class is left alone, and what is deleted is not served any more", async () => {
+  test("ignores an Ingress of another class, and stops serving a deleted Ingress", async () => {
     await ingress("foreign", {
       ingressClassName: "nginx",
       rules: [{ host: "foreign.test", http: { paths: [path("/", "front")] } }],
     });
     await ingresses.deleteNamespacedIngress({ name: "shop", namespace });
-    await answers("http://shop.test/", { status: 404 });
-    expect((await ask("http://foreign.test/")).status).toBe(404);
+    await waitForResponse("http://shop.test/", { status: 404 });
+    expect((await get("http://foreign.test/")).status).toBe(404);
     const { status } = await ingresses.readNamespacedIngress({ name: "foreign", namespace });
     expect(status?.loadBalancer?.ingress).toBeUndefined();
   });

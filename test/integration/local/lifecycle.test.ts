@@ -17,7 +17,7 @@ import { create, restrictedNamespace, runScript, startCluster, until } from "./s
 const project = join(import.meta.dirname, "../../..");
 const leftovers = (home: OrreryHome) => leftoversOf(clusterPaths(home));
 
-describe.skipIf(!shared.available)("life of a local cluster", () => {
+describe.skipIf(!shared.available)("local cluster lifecycle", () => {
   const { cache } = OrreryHome.fromEnvironment();
   let home: OrreryHome;
 
@@ -31,7 +31,7 @@ describe.skipIf(!shared.available)("life of a local cluster", () => {
     await rm(home.root, { recursive: true, force: true });
   });
 
-  test("a first boot and a second up", async () => {
+  test("up boots the cluster, and a second up finds all components running", async () => {
     const first = performance.now();
     expect((await clusterUp(home)).state).toBe("running");
     const bootMs = performance.now() - first;
@@ -43,17 +43,17 @@ describe.skipIf(!shared.available)("life of a local cluster", () => {
     expect(again.components.every(({ state }) => state === "up")).toBe(true);
   });
 
-  test("a cluster that is too busy to answer is waited for and not started anew", async () => {
+  test("up waits for a cluster that is too busy to respond, and does not restart it", async () => {
     const processes = (await leftovers(home)).filter(({ kind }) => kind === "process");
     const server = processes.find(({ what }) => what.includes("kube-apiserver"));
     const pid = Number(server?.what.split(" ")[0]);
     expect(pid).toBeGreaterThan(0);
-    sendSignal(pid, "SIGSTOP"); // it is there and says nothing, as under load
+    sendSignal(pid, "SIGSTOP"); // The process exists but does not respond, as under heavy load.
     const notes: string[] = [];
     try {
       const up = clusterUp(home, { progress: { ...silentProgress, note: (text) => notes.push(text) } });
       await until("the note that it is waited for", async () => notes.length > 0);
-      await sleep(20_000); // longer than a dead service is given
+      await sleep(20_000); // This is longer than the timeout for a dead service.
       sendSignal(pid, "SIGCONT");
       expect((await up).state).toBe("running");
     } finally {
@@ -63,12 +63,12 @@ describe.skipIf(!shared.available)("life of a local cluster", () => {
     expect((await leftovers(home)).map(({ what }) => what)).toContain(server?.what);
   });
 
-  test("a second cluster beside it, under the same name", async () => {
+  test("a second cluster with the same name runs independently of the first", async () => {
     const other = new OrreryHome({ root: await mkdtemp(join(tmpdir(), "orrery-side-")), cache });
     try {
-      const mine = await clusterStatus(home);
-      const its = await clusterUp(other);
-      expect(its.nodeAddress).not.toBe(mine.nodeAddress);
+      const firstStatus = await clusterStatus(home);
+      const secondStatus = await clusterUp(other);
+      expect(secondStatus.nodeAddress).not.toBe(firstStatus.nodeAddress);
       const left = await startCluster(home);
       const right = await startCluster(other);
       await restrictedNamespace(left, "only-here");
@@ -83,7 +83,7 @@ describe.skipIf(!shared.available)("life of a local cluster", () => {
     }
   });
 
-  test("kill -9 of everything, then up: objects, images and volumes are there", async () => {
+  test("objects, images and volumes survive SIGKILL of all cluster processes", async () => {
     const before = await startCluster(home);
     await restrictedNamespace(before, "kept");
     await create(before, {
@@ -105,8 +105,8 @@ describe.skipIf(!shared.available)("life of a local cluster", () => {
     expect(await runScript(after, { name: "reader", namespace: "kept", script: read, claim: "data" })).toBe("before");
   });
 
-  test("down leaves nothing, and the data stays", async () => {
-    expect(await leftovers(home)).not.toEqual([]); // what down has to clear is seen at all
+  test("down releases all host resources and keeps the data", async () => {
+    expect(await leftovers(home)).not.toEqual([]); // Confirms that the check detects a running cluster's resources.
     expect((await clusterDown(home)).state).toBe("stopped");
     expect(await leftovers(home)).toEqual([]);
     await clusterUp(home);
@@ -114,7 +114,7 @@ describe.skipIf(!shared.available)("life of a local cluster", () => {
     expect((await cluster.core.readNamespace({ name: "kept" })).metadata?.name).toBe("kept");
   });
 
-  test("an up that is killed half-way leaves nothing after down, and the next up works", async () => {
+  test("down cleans up after an up that was killed midway, and the next up works", async () => {
     const crashed = new OrreryHome({ root: await mkdtemp(join(tmpdir(), "orrery-crash-")), cache });
     try {
       const script = `

@@ -17,16 +17,16 @@ import { askPod } from "../../support/pod-proxy.ts";
 import { type Attempt, controlPort, type Port, standIn } from "./stand-in.ts";
 import { create, restrictedNamespace, scriptPodSpec, startCluster, type TestCluster, until } from "./support.ts";
 
-/** Ports that answer, by who asks and whom: `{driver: {kv: "tcp 8080"}}`. */
+/** Reachable ports by source and destination, such as `{driver: {kv: "tcp 8080"}}`. */
 type Traffic = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 /** The API server, through its Service and at the node. */
 const api = "tcp 443, tcp 6443";
 
 /**
- * All the traffic that each example needs. Whatever else is tried between its pods has to fail, and so has whatever a
- * `stranger` tries: a pod of another namespace with the labels of the example's own driver. `outside` is an address
- * beyond the cluster.
+ * All the traffic that each example needs. All other connections between its pods must fail. So must other connections
+ * from `stranger`, a pod in another namespace with the labels of the example's driver. `outside` is an address outside
+ * the cluster.
  */
 const needed: Readonly<Record<string, Traffic>> = {
   "kv-partition.yaml": {
@@ -52,7 +52,7 @@ const needed: Readonly<Record<string, Traffic>> = {
     quorum: { quorum: "tcp 30303, tcp 8545, tcp 9000, udp 30303", "quorum-bootnode": "udp 30301" },
     "quorum-bootnode": { quorum: "udp 30303" },
     racecourse: { quorum: "tcp 8545" },
-    stranger: { racecourse: "tcp 3000" }, // it is a page for browsers, behind whatever serves Ingress objects
+    stranger: { racecourse: "tcp 3000" }, // This web page must be reachable from any ingress controller.
   },
   "dht.yaml": {
     conductor: { api, dht: "tcp 7070" },
@@ -74,15 +74,15 @@ const needed: Readonly<Record<string, Traffic>> = {
   },
 };
 
-/** Something that has an address, and the ports on which it answers. */
-interface Place {
+/** A destination: an address and the ports that it listens on. */
+interface Destination {
   readonly role: string;
   readonly address: string;
   readonly ports: readonly Port[];
 }
 
-/** A pod that stands in the place of one of the example's. */
-interface StandIn extends Place {
+/** A stub pod that replaces one of the example's pods. */
+interface StubPod extends Destination {
   readonly namespace: string;
   readonly name: string;
 }
@@ -92,7 +92,7 @@ interface PolicyPort {
   readonly protocol: string;
 }
 
-/** Kubernetes objects of an example, as far as they are read here. */
+/** The fields of an example's Kubernetes objects that the tests read. */
 interface Rendered extends KubernetesObject {
   readonly metadata: { readonly name: string; readonly namespace?: string };
   readonly spec?: {
@@ -116,7 +116,7 @@ describe.skipIf(!shared.available)("NetworkPolicies on the local cluster", () =>
     await restrictedNamespace(cluster, strangers);
   });
 
-  test.each(Object.keys(needed))("%s: what it needs goes, and nothing else", async (example) => {
+  test.each(Object.keys(needed))("%s: allows the required traffic and blocks all other traffic", async (example) => {
     const objects = await render(example);
     const ports = portsOf(objects);
     await using outside = await startOutside(cluster, ports);
@@ -127,40 +127,40 @@ describe.skipIf(!shared.available)("NetworkPolicies on the local cluster", () =>
         if (object.kind === "NetworkPolicy") await create(cluster, forClient(object));
       }
       const pods = await startPods(cluster, objects, ports);
-      const places: readonly Place[] = [
+      const destinations: readonly Destination[] = [
         ...pods,
         { role: "outside", address: outside.address, ports },
         { role: "api", address: apiServiceAddress, ports: [{ protocol: "tcp", port: 443 }] },
         { role: "api", address: cluster.nodeAddress, ports: [{ protocol: "tcp", port: apiPort }] },
         { role: "kubelet", address: cluster.nodeAddress, ports: [{ protocol: "tcp", port: kubeletPort }] },
       ];
-      const asking = pods.filter(({ name }) => !name.endsWith("-1")); // the second of a kind only answers
-      const patience = { timeout: 60_000, interval: 1_000 };
-      await expect.poll(() => traffic(cluster, asking, places), patience).toEqual(needed[example]);
+      const sources = pods.filter(({ name }) => !name.endsWith("-1")); // The second pod of a role is only a target.
+      const pollOptions = { timeout: 60_000, interval: 1_000 };
+      await expect.poll(() => traffic(cluster, sources, destinations), pollOptions).toEqual(needed[example]);
 
-      // The policies refused the rest, not the pods: without them everybody reaches everything.
+      // Without the policies every connection succeeds, which shows that the policies blocked the other traffic.
       const networking = cluster.config.makeApiClient(NetworkingV1Api);
       for (const namespace of namespaces) await networking.deleteCollectionNamespacedNetworkPolicy({ namespace });
-      const all = describeTraffic(asking.map((from) => [from, attemptsOf(from, places)] as const));
-      await expect.poll(() => traffic(cluster, asking, places), patience).toEqual(all);
+      const all = describeTraffic(sources.map((from) => [from, attemptsOf(from, destinations)] as const));
+      await expect.poll(() => traffic(cluster, sources, destinations), pollOptions).toEqual(all);
     } finally {
       for (const name of namespaces) await cluster.core.deleteNamespace({ name });
       await cluster.core.deleteCollectionNamespacedPod({ namespace: strangers });
     }
   });
 
-  test("their program is killed: they hold on, new pods included, and changes are followed again", async () => {
+  test("policies stay enforced for old and new pods after the controller is killed, and later changes apply", async () => {
     const namespace = "unwatched";
     const ports: Port[] = [{ protocol: "tcp", port: 7000 }];
-    const start = async (role: string): Promise<StandIn[]> => {
+    const start = async (role: string): Promise<StubPod[]> => {
       const template = { metadata: { labels: { "app.kubernetes.io/name": role } }, spec: { containers: [] } };
       return await startPods(cluster, [{ metadata: { name: role, namespace }, spec: { template } }], ports);
     };
-    const refuseAll = { podSelector: {}, policyTypes: ["Ingress"] };
+    const denyAll = { podSelector: {}, policyTypes: ["Ingress"] };
     await restrictedNamespace(cluster, namespace);
     try {
       const kind = { apiVersion: "networking.k8s.io/v1", kind: "NetworkPolicy" };
-      await create(cluster, { ...kind, metadata: { name: "refuse-all", namespace }, spec: refuseAll });
+      await create(cluster, { ...kind, metadata: { name: "refuse-all", namespace }, spec: denyAll });
       const before = [...(await start("one")), ...(await start("two"))];
       expect(await traffic(cluster, before, before)).toEqual({});
       await killInside(cluster, "network-policy");
@@ -181,7 +181,7 @@ describe.skipIf(!shared.available)("NetworkPolicies on the local cluster", () =>
   });
 });
 
-/** Kills a program of the cluster, by the name of its file. A child that it is just starting has that name too. */
+/** Kills a cluster process by its executable name. Skips a newly forked child, which still has the same name. */
 async function killInside({ home }: TestCluster, program: string): Promise<void> {
   const { init } = await findInit(clusterPaths(home));
   const inside = await namespaceOf(init?.pid ?? 0, "pid");
@@ -196,7 +196,7 @@ async function killInside({ home }: TestCluster, program: string): Promise<void>
   expect(found).toHaveLength(1);
 }
 
-/** The example's objects as they are on the local target, with a run. */
+/** Returns the example's objects for the local target, including the objects of a run. */
 async function render(example: string): Promise<Rendered[]> {
   const { experiment } = await loadExperiment(`examples/${example}`);
   const graph = await sampleGraph(experiment, { run: "sample", target: await targetTraits("local") });
@@ -205,13 +205,13 @@ async function render(example: string): Promise<Rendered[]> {
     .map(({ name, inputs }) => ({ ...inputs, metadata: { name, ...(inputs.metadata as object) } }) as Rendered);
 }
 
-/** The client calls the field `from` by another name, and leaves out what it does not know. */
+/** Renames `from` to `_from`, because the Kubernetes client uses that name and drops unknown fields. */
 function forClient(policy: Rendered): KubernetesObject {
   const ingress = policy.spec?.ingress?.map(({ from, ports }) => ({ _from: from, ports }));
   return { ...policy, spec: { ...policy.spec, ...(ingress === undefined ? {} : { ingress }) } } as KubernetesObject;
 }
 
-/** Every port that any program of the example has or any policy names: each is tried at each pod. */
+/** Returns every port that a container of the example exposes or a policy names. Each port is tried on each pod. */
 function portsOf(objects: readonly Rendered[]): Port[] {
   const found = objects.flatMap(({ spec }) => [
     ...(spec?.ingress ?? []).flatMap(({ ports = [] }) => ports),
@@ -226,12 +226,12 @@ function portsOf(objects: readonly Rendered[]): Port[] {
   });
 }
 
-/** Starts a small pod for each program of the example, with its labels; two where it has several members. */
+/** Starts a stub pod with the labels of each workload in the example, or two pods if the workload has replicas. */
 async function startPods(
   cluster: TestCluster,
   objects: readonly Rendered[],
   ports: readonly Port[],
-): Promise<StandIn[]> {
+): Promise<StubPod[]> {
   const wanted = new Map<string, { role: string; namespace: string; labels: Readonly<Record<string, string>> }>();
   for (const { metadata, spec } of objects) {
     if (spec?.template === undefined) continue;
@@ -258,10 +258,10 @@ async function startPods(
         return address !== "";
       });
       await until(`${name} answers`, async () => {
-        const asked = askPod(cluster.config, { namespace, pod: name, port: controlPort }, "", []);
-        return await asked.then(
+        const response = askPod(cluster.config, { namespace, pod: name, port: controlPort }, "", []);
+        return await response.then(
           () => true,
-          () => false, // not listening yet
+          () => false, // The pod is not listening yet.
         );
       });
       return { role, namespace, name, address, ports };
@@ -269,27 +269,33 @@ async function startPods(
   );
 }
 
-/** All a pod can try; its own address would not leave it. Nothing keeps the stranger from what is no pod. */
-const attemptsOf = (from: StandIn, places: readonly Place[]): (Attempt & { readonly role: string })[] =>
-  places
-    .filter((place) => place.address !== from.address && (from.role !== "stranger" || "namespace" in place))
+/** Returns the connections that a pod tries. Skips its own address and, for the stranger, unprotected non-pods. */
+const attemptsOf = (from: StubPod, destinations: readonly Destination[]): (Attempt & { readonly role: string })[] =>
+  destinations
+    .filter(
+      (destination) => destination.address !== from.address && (from.role !== "stranger" || "namespace" in destination),
+    )
     .flatMap(({ role, address, ports }) => ports.map((port) => ({ role, address, ...port })));
 
-/** Has every pod try every port of every place. */
-async function traffic(cluster: TestCluster, pods: readonly StandIn[], places: readonly Place[]): Promise<Traffic> {
-  const answered = pods.map(async (from) => {
-    const place = { namespace: from.namespace, pod: from.name, port: controlPort };
-    const attempts = await askPod(cluster.config, place, "", attemptsOf(from, places));
+/** Tries every port of every destination from every pod, and returns the traffic that succeeded. */
+async function traffic(
+  cluster: TestCluster,
+  pods: readonly StubPod[],
+  destinations: readonly Destination[],
+): Promise<Traffic> {
+  const results = pods.map(async (from) => {
+    const controlEndpoint = { namespace: from.namespace, pod: from.name, port: controlPort };
+    const attempts = await askPod(cluster.config, controlEndpoint, "", attemptsOf(from, destinations));
     return [from, attempts as ReturnType<typeof attemptsOf>] as const;
   });
-  return describeTraffic(await Promise.all(answered));
+  return describeTraffic(await Promise.all(results));
 }
 
 function describeTraffic(
-  answered: readonly (readonly [from: StandIn, attempts: ReturnType<typeof attemptsOf>])[],
+  results: readonly (readonly [from: StubPod, attempts: ReturnType<typeof attemptsOf>])[],
 ): Traffic {
   const traffic: Record<string, Record<string, string>> = {};
-  for (const [from, attempts] of answered) {
+  for (const [from, attempts] of results) {
     const open = Map.groupBy(attempts, ({ role }) => role);
     for (const [role, list] of open) {
       const ports = new Set(list.map(({ protocol, port }) => `${protocol} ${port}`));
@@ -299,7 +305,7 @@ function describeTraffic(
   return traffic;
 }
 
-/** Puts a stand-in behind a link of its own at the cluster's node: its address is neither a pod's nor the node's. */
+/** Starts a stub behind a separate veth link on the node, so that its address belongs to no pod or node. */
 async function startOutside(
   { home }: TestCluster,
   ports: readonly Port[],
@@ -316,18 +322,18 @@ async function startOutside(
   const link = `ip link add outside type veth peer name eth0 netns ${child.pid}
     ip address add ${near}/30 dev outside
     ip link set outside up`;
-  const end = `ip address add ${far}/30 dev eth0
+  const farEndSetup = `ip address add ${far}/30 dev eth0
     ip link set eth0 up
     ip route add default via ${near}`;
   await run("nsenter", [...node, "sh", "-ec", link]);
-  await run("nsenter", [...enter(child.pid), "sh", "-ec", end]);
+  await run("nsenter", [...enter(child.pid), "sh", "-ec", farEndSetup]);
   return {
     address: far,
     [Symbol.asyncDispose]: async () => {
       await run("nsenter", [...node, "ip", "link", "delete", "outside"]);
-      const ended = once(child, "exit");
+      const exited = once(child, "exit");
       child.kill("SIGKILL");
-      await ended;
+      await exited;
     },
   };
 }
