@@ -8,10 +8,10 @@ import { checkServer } from "../../workloads/mesh/conformance.ts";
 import { YjsPeer } from "../support/stubs/yjs-peer.ts";
 import { freePort, Stage, until } from "../unit/workloads/support/processes.ts";
 
-/** Real peers over loopback, with the real driver and conductor. */
+/** These tests run real peers on loopback, with the real driver and conductor. */
 const size = 6;
 const children: ChildProcess[] = [];
-/** For neighbours, by ordinal. */
+/** The ports on which the peers accept connections from neighbors, by ordinal. */
 const peerPorts: number[] = [];
 let stage: Stage;
 let endpoints: readonly Endpoint[];
@@ -28,16 +28,16 @@ beforeAll(async () => {
   };
   const { peerPort: coordinator } = await start("coordinator", "--peers", String(size), "--graph", "ring");
   stage = await Stage.set();
-  const all: Endpoint[] = [];
+  const peerEndpoints: Endpoint[] = [];
   for (let ordinal = 0; ordinal < size; ordinal += 1) {
     const pod = `mesh-${ordinal}`;
     const { peerPort, httpPort } = await start("peer", "--name", pod, "--coordinator", `127.0.0.1:${coordinator}`);
     peerPorts.push(peerPort);
     stage.kubernetes.create(pod, true);
-    all.push({ group: "peer", ordinal, pod, url: `http://127.0.0.1:${httpPort}` });
+    peerEndpoints.push({ group: "peer", ordinal, pod, url: `http://127.0.0.1:${httpPort}` });
   }
-  endpoints = all;
-  for (const { url } of all) {
+  endpoints = peerEndpoints;
+  for (const { url } of peerEndpoints) {
     await until(async () => (await fetch(`${url}/readyz`)).ok);
   }
 }, 1_200_000);
@@ -50,7 +50,7 @@ afterAll(async () => {
   }
 });
 
-test("a driver gives real peers their plan, one moves meanwhile, and every write comes to every peer", async () => {
+test("every write reaches every peer while a rewire fault changes the neighbors of one peer", async () => {
   const faults = [{ index: 0, kind: "rewire", atMs: 1_000, target: { ordinals: [2] } }] satisfies RunSpec["faults"];
   const spec = stage.publish({
     experiment: "mesh",
@@ -65,27 +65,30 @@ test("a driver gives real peers their plan, one moves meanwhile, and every write
   const conductor = await stage.startConductor();
   const driver = await stage.startDriver(spec);
   expect(await driver.exitCode(), driver.output).toBe(0);
-  const { faults: seen } = await stage.untilComplete(spec.run, conductor);
-  const { own, durability } = await stage.workerResult(spec.run);
+  const { faults: faultEvidence } = await stage.untilComplete(spec.run, conductor);
+  const { own: applicationMetrics, durability } = await stage.workerResult(spec.run);
   expect(durability).toMatchObject({ lost: 0, keysUnread: 0 });
-  const { part = 0, of = 0 } = { ...own?.delivered_ratio } as { part?: number; of?: number };
+  const { part = 0, of = 0 } = { ...applicationMetrics?.delivered_ratio } as { part?: number; of?: number };
   expect(of).toBeGreaterThan(0);
   expect(part).toBe(of);
-  expect(own).toMatchObject({ message_latency: { value: expect.any(Number) }, resync_bytes_ratio: { note: /times/ } });
-  expect(seen).toMatchObject([{ kind: "rewire", applied: true }]);
+  expect(applicationMetrics).toMatchObject({
+    message_latency: { value: expect.any(Number) },
+    resync_bytes_ratio: { note: /times/ },
+  });
+  expect(faultEvidence).toMatchObject([{ kind: "rewire", applied: true }]);
 }, 120_000);
 
-test("an application with yjs is a neighbour like any other", async () => {
+test("a Yjs application connects as a neighbor and exchanges writes with a distant peer", async () => {
   const application = new YjsPeer("application", peerPorts[0] ?? 0);
   onTestFinished(() => application.close());
-  const far = `${endpoints[3]?.url}/entries/greeting`;
-  await fetch(far, { method: "PUT", body: "from afar" });
+  const distantEntryUrl = `${endpoints[3]?.url}/entries/greeting`;
+  await fetch(distantEntryUrl, { method: "PUT", body: "from afar" });
   await until(() => application.entries.get("client/greeting") === "from afar");
   application.entries.set("client/greeting", "from yjs");
-  await until(async () => (await (await fetch(far)).text()) === "from yjs");
+  await until(async () => (await (await fetch(distantEntryUrl)).text()) === "from yjs");
 });
 
-test("they keep the rules that other stores are held against", async () => {
+test("a peer passes the conformance checks for mesh servers", async () => {
   const findings = await checkServer(endpoints[2]?.url ?? "");
   expect(findings.filter(({ problem }) => problem !== undefined)).toEqual([]);
 }, 120_000);

@@ -16,13 +16,13 @@ test("new Rust and Go files pass clippy, rustfmt, go vet and gofmt", async () =>
   expect(findings.map(({ file, tool, message }) => `${file}: ${tool}: ${message}`)).toEqual([]);
 });
 
-test("the exempt list does not grow, and names no deleted file whose name a new file could take", () => {
+test("the exempt list does not grow and contains no deleted files", () => {
   expect(exempt.length).toBeLessThanOrEqual(215);
   expect(exempt.filter((file) => !existsSync(file))).toEqual([]);
 });
 
 describe("the lint check", () => {
-  /** Exempt files with findings of every tool. The comparison in lib.rs is an error in clippy's default settings. */
+  /** Exempt files with findings from every tool. The comparison in lib.rs is an error in clippy's default settings. */
   const legacy = {
     "crate/Cargo.toml": '[package]\nname = "sample"\nversion = "0.1.0"\nedition = "2024"\n',
     "crate/Cargo.lock": 'version = 4\n\n[[package]]\nname = "sample"\nversion = "0.1.0"\n',
@@ -35,7 +35,7 @@ describe("the lint check", () => {
     "module/added.go": "package sample\n\nfunc One() int { return 1 }\n",
   };
 
-  /** Lints a new repository of the legacy files and some others, and returns each finding's file and tool. */
+  /** Lints a new repository with the legacy files and the added files, and returns each finding's file and tool. */
   async function lint(added: Readonly<Record<string, string>>): Promise<string[]> {
     const folder = await mkdtemp(join(tmpdir(), "orrery-lint-"));
     onTestFinished(() => rm(folder, { recursive: true }));
@@ -53,7 +53,7 @@ describe("the lint check", () => {
     expect(await lint({})).toEqual([]);
   });
 
-  test("reports each tool's findings in new files, tests included", async () => {
+  test("reports each tool's findings in new files, including test files", async () => {
     const findings = await lint({
       "crate/src/added.rs": "pub fn one()->u8{1}\n",
       "crate/tests/added.rs":
@@ -77,7 +77,10 @@ describe("the lint check", () => {
       /cargo clippy in crate failed.*missing/s,
     ],
     ["module/old.go", "package sample\n\nfunc Broken() int { return missing }\n", /go vet in module failed.*missing/s],
-  ])("fails if the exempt %s does not compile, because new files are then not checked", async (file, text, error) => {
-    await expect(lint({ [file]: text })).rejects.toThrow(error);
-  });
+  ])(
+    "fails if the exempt file %s does not compile, because new files then cannot be checked",
+    async (file, text, error) => {
+      await expect(lint({ [file]: text })).rejects.toThrow(error);
+    },
+  );
 });

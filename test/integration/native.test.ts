@@ -12,7 +12,7 @@ import { describeExtended } from "../support/extended.ts";
 import { goEnvironment } from "../support/go.ts";
 import { git } from "../support/repository.ts";
 
-/** The tests of the parts that are not TypeScript, by their own runners; compiled into the user's tool cache. */
+/** These tests run the Rust and Go test suites with their native runners. Build output goes to the tool cache. */
 const home = OrreryHome.fromEnvironment();
 
 /** With empty caches, compiling takes minutes. */
@@ -40,17 +40,21 @@ const goTest =
     expect(stdout.match(/^ok\s/gm)).toHaveLength(packages.length);
   };
 
-test("nodes/fault-agent: cargo test", { timeout }, cargoTest("fault-agent"));
-test("nodes/mesh: cargo test", { timeout }, cargoTest("mesh"));
-test("the agent of quorum nodes: go test", { timeout }, goTest("nodes/quorum", ["./agent"]));
+test("nodes/fault-agent passes cargo test", { timeout }, cargoTest("fault-agent"));
+test("nodes/mesh passes cargo test", { timeout }, cargoTest("mesh"));
+test("the Quorum node agent passes go test", { timeout }, goTest("nodes/quorum", ["./agent"]));
 
-// With empty caches on a slow machine, these three would take the fixed set past CI's 90 minutes.
-describeExtended("programs that take long to compile", () => {
+// With empty caches on a slow machine, these three tests would push CI past its 90-minute limit.
+describeExtended("programs with long compile times", () => {
   const clusterPrograms = ["./cmd/network-policy", "./cmd/volume-provisioner"];
   const clusterFlags = tools.kubernetes.build.flatMap(compilerFlags);
-  test("nodes/kv: cargo test", { timeout }, cargoTest("kv"));
-  test("the cluster's own programs: go test", { timeout }, goTest("toolchain", clusterPrograms, clusterFlags));
-  test("the member of a DHT network: go test", { timeout }, goTest("nodes/dht", ["."]));
+  test("nodes/kv passes cargo test", { timeout }, cargoTest("kv"));
+  test(
+    "the local cluster's network policy controller and volume provisioner pass go test",
+    { timeout },
+    goTest("toolchain", clusterPrograms, clusterFlags),
+  );
+  test("nodes/dht passes go test", { timeout }, goTest("nodes/dht", ["."]));
 });
 
 async function actionlint(folder: string, signal: AbortSignal) {
@@ -61,12 +65,15 @@ async function actionlint(folder: string, signal: AbortSignal) {
   return { code, output: stdout + stderr };
 }
 
-test("the workflows: actionlint", { timeout }, async ({ signal }) => {
+test("the repository's GitHub workflows pass actionlint", { timeout }, async ({ signal }) => {
   const { code, output } = await actionlint(".github/workflows", signal);
   expect(code, output).toBe(0);
 });
 
-test("the action and the workflows of a new project: actionlint", { timeout }, async ({ signal, onTestFinished }) => {
+test("the GitHub Action and the workflows of a new project pass actionlint", { timeout }, async ({
+  signal,
+  onTestFinished,
+}) => {
   const project = await mkdtemp(join(tmpdir(), "orrery-workflows-"));
   onTestFinished(() => rm(project, { recursive: true }));
   git(project, "init", "--quiet");

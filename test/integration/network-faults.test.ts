@@ -16,12 +16,12 @@ import { execute } from "../support/cli.ts";
 import { goEnvironment } from "../support/go.ts";
 import { BareApiServer } from "../support/stubs/api-server.ts";
 
-/** Its CRDs come with the module. Its images are in no package registry, so the test plays its controller. */
+/** The module contains the CRDs. No package registry has the images, so the test simulates the controller. */
 const chaosMeshModule = "github.com/chaos-mesh/chaos-mesh@v0.9.1-0.20260902003049-47411975a8cb";
 const chaosPath = "/apis/chaos-mesh.org/v1alpha1/namespaces/default/networkchaos";
 
-const patience = { timeout: 30_000, interval: 100 };
-const merge = "application/merge-patch+json";
+const pollOptions = { timeout: 30_000, interval: 100 };
+const mergePatch = "application/merge-patch+json";
 
 let server: BareApiServer;
 let folder: string;
@@ -39,12 +39,12 @@ afterAll(async () => {
   if (folder !== undefined) await rm(folder, { recursive: true, force: true });
 });
 
-const made = async (path: string, body: object): Promise<void> => {
-  const answer = await server.send("POST", path, body);
-  expect(answer.status, JSON.stringify(answer.body)).toBe(201);
+const createObject = async (path: string, body: object): Promise<void> => {
+  const response = await server.send("POST", path, body);
+  expect(response.status, JSON.stringify(response.body)).toBe(201);
 };
 
-describe("whether agents may change links", () => {
+describe("preflight check for the fault agents that modify links", () => {
   const check = () =>
     linkAgentCheck(
       config,
@@ -53,11 +53,11 @@ describe("whether agents may change links", () => {
   const addNode = async (name: string, operatingSystem: string): Promise<void> => {
     const conditions = [{ type: "Ready", status: "True" }];
     const status = { conditions, nodeInfo: { operatingSystem, kernelVersion: "4.18.0" } };
-    await made("/api/v1/nodes", { metadata: { name }, status });
-    await server.send("PATCH", `/api/v1/nodes/${name}`, { spec: { taints: null } }, merge); // each comes with one
+    await createObject("/api/v1/nodes", { metadata: { name }, status });
+    await server.send("PATCH", `/api/v1/nodes/${name}`, { spec: { taints: null } }, mergePatch); // New nodes are tainted.
   };
 
-  test("a node without Linux is named, and the kernel version decides nothing", async () => {
+  test("reports a node that does not run Linux, and accepts an old kernel version", async () => {
     await addNode("one", "linux");
     expect(await check()).toMatchObject({ status: "ok" });
     await addNode("other", "windows");
@@ -65,10 +65,10 @@ describe("whether agents may change links", () => {
     await server.send("DELETE", "/api/v1/nodes/other");
   });
 
-  test("a policy of the cluster is asked, and its reason told", async () => {
+  test("fails with the policy's message if an admission policy rejects the agent pods", async () => {
     const api = "/apis/admissionregistration.k8s.io/v1";
     const metadata = { name: "no-host-processes" };
-    await made(`${api}/validatingadmissionpolicies`, {
+    await createObject(`${api}/validatingadmissionpolicies`, {
       metadata,
       spec: {
         matchConstraints: {
@@ -77,18 +77,18 @@ describe("whether agents may change links", () => {
         validations: [{ expression: "!has(object.spec.hostPID)", message: "pods may not see the node's processes" }],
       },
     });
-    await made(`${api}/validatingadmissionpolicybindings`, {
+    await createObject(`${api}/validatingadmissionpolicybindings`, {
       metadata,
       spec: { policyName: metadata.name, validationActions: ["Deny"] },
     });
     await expect
-      .poll(check, patience)
+      .poll(check, pollOptions)
       .toMatchObject({ status: "fail", found: expect.stringContaining("pods may not see the node's processes") });
   });
 });
 
-describe("resources of Chaos Mesh", () => {
-  const written = [
+describe("Chaos Mesh resources", () => {
+  const faultInputs = [
     { kind: "delay", delay: "50ms", jitter: "10ms" },
     { kind: "loss", share: 0.05 },
     { kind: "duplicate", share: 0.015 },
@@ -96,10 +96,17 @@ describe("resources of Chaos Mesh", () => {
     { kind: "bandwidth", rate: "10Mbit/s" },
     { kind: "partition" },
   ];
-  const faults = written.map((fault, index) => {
-    const read = faultSchema(["leader"], ["kill"]).parse({ at: "1s", for: "10s", ...fault });
-    if (!("links" in read)) throw new Error("not a fault on links");
-    return { index, kind: read.kind, atMs: read.at, forMs: read.for, links: read.links, shape: shapeOf(read) };
+  const faults = faultInputs.map((fault, index) => {
+    const parsed = faultSchema(["leader"], ["kill"]).parse({ at: "1s", for: "10s", ...fault });
+    if (!("links" in parsed)) throw new Error("not a fault on links");
+    return {
+      index,
+      kind: parsed.kind,
+      atMs: parsed.at,
+      forMs: parsed.for,
+      links: parsed.links,
+      shape: shapeOf(parsed),
+    };
   });
   const links = [
     { from: "kv-0", to: "kv-1" },
@@ -115,9 +122,9 @@ describe("resources of Chaos Mesh", () => {
     expect(download.code, download.stderr).toBe(0);
     const { Dir } = JSON.parse(download.stdout) as { readonly Dir: string };
     const crd = await readFile(join(Dir, "config/crd/bases/chaos-mesh.org_networkchaos.yaml"), "utf8");
-    await made("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", parse(crd));
+    await createObject("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", parse(crd));
     const isServed = async () => expect(await server.send("GET", chaosPath)).toMatchObject({ status: 200 });
-    await vi.waitFor(isServed, patience);
+    await vi.waitFor(isServed, pollOptions);
     const { clusters, users } = JSON.parse(server.kubeconfig());
     const tokenFile = join(folder, "token");
     await writeFile(tokenFile, users[0].user.token);
@@ -132,44 +139,47 @@ describe("resources of Chaos Mesh", () => {
   interface NetworkChaos {
     readonly metadata: { readonly name: string };
   }
-  const present = async (): Promise<NetworkChaos[]> =>
+  const listChaosObjects = async (): Promise<NetworkChaos[]> =>
     ((await server.send("GET", chaosPath)).body as { items: NetworkChaos[] }).items;
 
-  /** Does to the objects what Chaos Mesh's controller does when it has changed the links. */
+  /** Updates the objects as the Chaos Mesh controller does after it has injected a fault. */
   async function inject(count: number): Promise<NetworkChaos[]> {
-    await expect.poll(async () => (await present()).length, patience).toBe(count);
-    const objects = await present();
+    await expect.poll(async () => (await listChaosObjects()).length, pollOptions).toBe(count);
+    const objects = await listChaosObjects();
     const conditions = [{ type: "AllInjected", status: "True" }];
     const change = { metadata: { finalizers: ["chaos-mesh/records"] }, status: { conditions, experiment: {} } };
     for (const { metadata } of objects) {
       const path = `${chaosPath}/${metadata.name}`;
-      expect(await server.send("PATCH", path, change, merge)).toMatchObject({ status: 200 });
+      expect(await server.send("PATCH", path, change, mergePatch)).toMatchObject({ status: 200 });
     }
     return objects;
   }
 
-  test.each(faults)("$kind is accepted, and waited for until it is there and gone", async ({ index, shape }) => {
-    const putting = chaosMesh.put(index, links, shape);
-    const objects = await inject(2); // one for the leader's links to both others, one for theirs to it
-    await putting;
-    let isLifted = false;
-    const lifting = chaosMesh.lift(index).then(() => {
-      isLifted = true;
-    });
-    const isEnding = async () => JSON.stringify(await present()).match(/deletionTimestamp/g)?.length;
-    await expect.poll(isEnding, patience).toBe(2);
-    expect(isLifted).toBe(false);
-    for (const { metadata } of objects) {
-      const change = { metadata: { finalizers: null } };
-      await server.send("PATCH", `${chaosPath}/${metadata.name}`, change, merge);
-    }
-    await lifting;
-    expect(await present()).toEqual([]);
-  });
+  test.each(faults)(
+    "creates valid objects for a $kind fault, and waits for their injection and deletion",
+    async ({ index, shape }) => {
+      const applying = chaosMesh.put(index, links, shape);
+      const objects = await inject(2); // One object covers the links from the leader, and one the links to the leader.
+      await applying;
+      let isLifted = false;
+      const lifting = chaosMesh.lift(index).then(() => {
+        isLifted = true;
+      });
+      const countTerminating = async () => JSON.stringify(await listChaosObjects()).match(/deletionTimestamp/g)?.length;
+      await expect.poll(countTerminating, pollOptions).toBe(2);
+      expect(isLifted).toBe(false);
+      for (const { metadata } of objects) {
+        const change = { metadata: { finalizers: null } };
+        await server.send("PATCH", `${chaosPath}/${metadata.name}`, change, mergePatch);
+      }
+      await lifting;
+      expect(await listChaosObjects()).toEqual([]);
+    },
+  );
 
-  test("what an API server refuses is an error with its reason, and leaves nothing", async () => {
-    const wrong = shapeOf({ kind: "delay", delay: 5, jitter: -1, inOrder: false });
-    await expect(chaosMesh.put(0, links, wrong)).rejects.toThrow(/returned 422 .*spec\.delay\.jitter/);
-    expect(await present()).toEqual([]);
+  test("reports the API server's reason for rejecting an object, and leaves no objects behind", async () => {
+    const invalidShape = shapeOf({ kind: "delay", delay: 5, jitter: -1, inOrder: false });
+    await expect(chaosMesh.put(0, links, invalidShape)).rejects.toThrow(/returned 422 .*spec\.delay\.jitter/);
+    expect(await listChaosObjects()).toEqual([]);
   });
 });

@@ -7,7 +7,7 @@ import { run } from "../../toolchain/exec.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { execute } from "../support/cli.ts";
 
-/** The oldest version that cli/orrery.js accepts. On macOS, no newer Node.js is installed with Orrery. */
+/** The oldest Node.js version that cli/orrery.js accepts. On macOS, Orrery does not install a newer Node.js. */
 const oldest = "22.19.0";
 const nodePackage =
   process.platform === "darwin" && process.arch === "arm64"
@@ -39,19 +39,19 @@ const orrery = (args: readonly string[]) =>
     env: { ORRERY_HOME: join(folder, "home"), ORRERY_CACHE: OrreryHome.fromEnvironment().cache },
   });
 
-test("the launcher runs commands in this version itself", async () => {
+test("the Node.js version under test is the minimum version that the launcher accepts", async () => {
   expect((await run(node, ["--version"])).trim()).toBe(`v${oldest}`);
   const [major, minor] = oldest.split(".");
   expect(await readFile("cli/orrery.js", "utf8")).toContain(`(major === ${major} && minor >= ${minor})`);
 });
 
-test("every module that a command or the Pulumi program can import loads", async () => {
+test("loads every module that a command or the Pulumi program can import", async () => {
   const folders =
     "analysis checkers ci cli components eks images kind library local minikube schema stacks targets toolchain";
   const files = (await run("git", ["ls-files", ...folders.split(" ").map((name) => `${name}/*.ts`)]))
     .trim()
     .split("\n");
-  const entryPoints = /\/main\.ts$|^eks\/program\.ts$/; // Importing one would run it.
+  const entryPoints = /\/main\.ts$|^eks\/program\.ts$/; // Importing an entry point would run it.
   const modules = files.filter((file) => !entryPoints.test(file) && !file.endsWith(".d.ts"));
   expect(modules).toEqual(expect.arrayContaining(cliCommandNames.map((name) => `cli/commands/${name}.ts`)));
   const script = `for (const file of process.argv.slice(1)) {

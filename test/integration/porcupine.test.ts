@@ -16,7 +16,7 @@ const kinds: readonly Omit<Register, "seed">[] = [
   { accesses: 60, clients: 8, values: "unique", deletes: 0.1, stale: 0.02, pause: { fromUs: 200, toUs: 600 } },
 ];
 
-test("random histories, good and bad, are judged as porcupine judges them", async () => {
+test("the linearizability checker agrees with Porcupine on random valid and invalid histories", async () => {
   const histories = Array.from({ length: 600 }, (_, seed) => {
     const kind = kinds[seed % kinds.length];
     if (kind === undefined) throw new Error("there are kinds");
@@ -40,9 +40,9 @@ test("random histories, good and bad, are judged as porcupine judges them", asyn
   const options = { cwd: "test/tools", env: goEnvironment };
   const { code, stdout, stderr } = await execute("go", ["run", "./porcupine", file], options);
   expect(code, stderr).toBe(0);
-  const theirs = stdout.trim().split("\n");
-  const ours = histories.map((accesses) => String(isLinearizable(accesses, null, { steps: 1e7 })));
-  expect(ours).toEqual(theirs);
-  expect(theirs.filter((answer) => answer === "true").length).toBeGreaterThan(100);
-  expect(theirs.filter((answer) => answer === "false").length).toBeGreaterThan(100);
+  const porcupineResults = stdout.trim().split("\n");
+  const checkerResults = histories.map((accesses) => String(isLinearizable(accesses, null, { steps: 1e7 })));
+  expect(checkerResults).toEqual(porcupineResults);
+  expect(porcupineResults.filter((result) => result === "true").length).toBeGreaterThan(100);
+  expect(porcupineResults.filter((result) => result === "false").length).toBeGreaterThan(100);
 });

@@ -13,10 +13,10 @@ import { OrreryHome } from "../../toolchain/home.ts";
 import { resolveTools } from "../../toolchain/toolchain.ts";
 import { eventually } from "../support/chains/quorum-nodes.ts";
 
-/** The agent with real clients, one node each: first blocks are accepted, blocks are made, mistakes are named. */
+/** These tests run the agent with real clients on single-node networks: genesis, block production and error reports. */
 const key = (group: string): string => groupKey("01".repeat(32), "quorum", group);
 const keys = buildGroupKeys(key);
-type Written = Omit<z.input<typeof quorum.network>, "system">;
+type NetworkInput = Omit<z.input<typeof quorum.network>, "system">;
 
 let folder: string;
 let agent: string;
@@ -40,7 +40,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** Ports that were free a moment ago. */
+/** Returns ports that were free at the time of the call. */
 async function freePorts(count: number): Promise<number[]> {
   const servers = await Promise.all(
     Array.from({ length: count }, async () => {
@@ -66,54 +66,58 @@ class Node {
     for (const stream of [child.stdout, child.stderr]) stream?.on("data", (chunk) => (this.log += String(chunk)));
   }
 
-  get ended(): Promise<number | null> {
+  get exitCode(): Promise<number | null> {
     const { exitCode } = this.#child;
     return exitCode !== null ? Promise.resolve(exitCode) : new Promise((done) => this.#child.once("exit", done));
   }
 
   async ready(): Promise<string> {
-    const answer = await fetch(`http://127.0.0.1:${this.#agent}/readyz`);
-    return answer.ok ? "ready" : await answer.text();
+    const response = await fetch(`http://127.0.0.1:${this.#agent}/readyz`);
+    return response.ok ? "ready" : await response.text();
   }
 
   async call(method: string, ...params: readonly unknown[]): Promise<unknown> {
     const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method, params });
     const headers = { "content-type": "application/json" };
-    const answer = await fetch(`http://127.0.0.1:${this.rpc}`, { method: "POST", headers, body });
-    return ((await answer.json()) as { readonly result?: unknown }).result;
+    const response = await fetch(`http://127.0.0.1:${this.rpc}`, { method: "POST", headers, body });
+    return ((await response.json()) as { readonly result?: unknown }).result;
   }
 
   async stop(): Promise<number | null> {
     this.#child.kill("SIGTERM");
-    return await this.ended;
+    return await this.exitCode;
   }
 }
 
-/** A network of one node in a folder; `change` may alter its files before the agent starts. */
-async function start(name: string, network: Written, change?: (place: string) => Promise<void>): Promise<Node> {
+/** Starts a single-node network in a folder. `change` can modify its files before the agent starts. */
+async function start(
+  name: string,
+  network: NetworkInput,
+  change?: (nodeFolder: string) => Promise<void>,
+): Promise<Node> {
   const section = quorum.network.parse({ system: "quorum", nodes: 1, accounts: 1, bootnode: false, ...network });
   const documents = buildNetworkFiles(section, "ns", keys);
   const [rpc = 0, ws = 0, p2p = 0, raft = 0, metrics = 0, health = 0] = await freePorts(6);
   const document = { ...JSON.parse(documents.network), ports: { rpc, ws, p2p, raft, metrics } };
-  const place = join(folder, name);
-  await mkdir(join(place, "run"), { recursive: true });
-  await writeFile(join(place, "network.json"), JSON.stringify(document));
-  await writeFile(join(place, "genesis.json"), documents.genesis);
-  await writeFile(join(place, "origin.json"), documents.origin);
-  await writeFile(join(place, "group-key"), keys.node);
-  await change?.(place);
+  const nodeFolder = join(folder, name);
+  await mkdir(join(nodeFolder, "run"), { recursive: true });
+  await writeFile(join(nodeFolder, "network.json"), JSON.stringify(document));
+  await writeFile(join(nodeFolder, "genesis.json"), documents.genesis);
+  await writeFile(join(nodeFolder, "origin.json"), documents.origin);
+  await writeFile(join(nodeFolder, "group-key"), keys.node);
+  await change?.(nodeFolder);
   const child = spawn(agent, ["node"], {
     stdio: ["ignore", "pipe", "pipe"],
     env: {
       PATH: `${bins.get(section.client)}`,
-      HOME: join(place, "run"),
+      HOME: join(nodeFolder, "run"),
       QUORUM_POD_NAME: "quorum-0",
       QUORUM_POD_IP: "127.0.0.1",
-      QUORUM_GROUP_KEY_FILE: join(place, "group-key"),
-      QUORUM_NETWORK_FILE: join(place, "network.json"),
-      QUORUM_GENESIS_DIR: place,
-      QUORUM_DATA_DIR: join(place, "data"),
-      QUORUM_RUN_DIR: join(place, "run"),
+      QUORUM_GROUP_KEY_FILE: join(nodeFolder, "group-key"),
+      QUORUM_NETWORK_FILE: join(nodeFolder, "network.json"),
+      QUORUM_GENESIS_DIR: nodeFolder,
+      QUORUM_DATA_DIR: join(nodeFolder, "data"),
+      QUORUM_RUN_DIR: join(nodeFolder, "run"),
       QUORUM_LISTEN: `127.0.0.1:${health}`,
     },
   });
@@ -122,48 +126,53 @@ async function start(name: string, network: Written, change?: (place: string) =>
   return node;
 }
 
-describe("one node", () => {
+describe("the Quorum agent on a single-node network", () => {
   test.each([
     ["goquorum", "qbft"],
     ["goquorum", "ibft"],
     ["goquorum", "clique"],
     ["geth", "clique"],
-  ] as const)("%s makes blocks by %s, tells when it serves, and stops when asked", async (client, consensus) => {
-    const node = await start(`${client}-${consensus}`, { client, consensus });
-    await eventually(
-      "ready",
-      () => node.ready(),
-      (answer) => answer === "ready",
-    );
-    expect(Number(await node.call("eth_blockNumber"))).toBeGreaterThan(0);
-    expect(await node.call("net_version")).toBe("1337");
-    expect(await node.call("eth_getBlockByNumber", "0x1", false)).toMatchObject({ gasLimit: "0x1c9c3800" }); // the default
-    const { address } = identityOf(keys.node, "node", 0);
-    const list = consensus === "clique" ? "clique_getSigners" : "istanbul_getValidators";
-    expect(JSON.stringify(await node.call(list, null)).toLowerCase()).toBe(`["${address.toLowerCase()}"]`);
-    expect(await node.call("admin_nodeInfo")).toBeUndefined(); // closed to everybody but the agent
-    expect(await node.stop()).toBe(0);
-  });
+  ] as const)(
+    "runs %s with %s consensus, reports readiness, and exits cleanly on SIGTERM",
+    async (client, consensus) => {
+      const node = await start(`${client}-${consensus}`, { client, consensus });
+      await eventually(
+        "ready",
+        () => node.ready(),
+        (status) => status === "ready",
+      );
+      expect(Number(await node.call("eth_blockNumber"))).toBeGreaterThan(0);
+      expect(await node.call("net_version")).toBe("1337");
+      expect(await node.call("eth_getBlockByNumber", "0x1", false)).toMatchObject({ gasLimit: "0x1c9c3800" }); // Default.
+      const { address } = identityOf(keys.node, "node", 0);
+      const validatorsMethod = consensus === "clique" ? "clique_getSigners" : "istanbul_getValidators";
+      expect(JSON.stringify(await node.call(validatorsMethod, null)).toLowerCase()).toBe(
+        `["${address.toLowerCase()}"]`,
+      );
+      expect(await node.call("admin_nodeInfo")).toBeUndefined(); // Only the agent can use the admin API.
+      expect(await node.stop()).toBe(0);
+    },
+  );
 
-  test("before its key is there it says so and ends; once it is there it runs", async () => {
-    const without = await start("no-key", {}, (place) => rm(join(place, "group-key")));
-    expect(await without.ended).toBe(1);
-    expect(without.log).toMatch(/no key yet: .*group-key.*it comes with the Secret/);
+  test("exits with an error if its key is missing, and starts once the key exists", async () => {
+    const nodeWithoutKey = await start("no-key", {}, (nodeFolder) => rm(join(nodeFolder, "group-key")));
+    expect(await nodeWithoutKey.exitCode).toBe(1);
+    expect(nodeWithoutKey.log).toMatch(/no key yet: .*group-key.*it comes with the Secret/);
     const node = await start("no-key", {});
     await eventually(
       "ready",
       () => node.ready(),
-      (answer) => answer === "ready",
+      (status) => status === "ready",
     );
   });
 
-  test("refuses keys of another stack", async () => {
-    const node = await start("other-key", {}, (place) => writeFile(join(place, "group-key"), key("account")));
-    expect(await node.ended).toBe(1);
+  test("rejects a key from another stack", async () => {
+    const node = await start("other-key", {}, (nodeFolder) => writeFile(join(nodeFolder, "group-key"), key("account")));
+    expect(await node.exitCode).toBe(1);
     expect(node.log).toMatch(/Secret and ConfigMap are of different stacks/);
   });
 
-  test("refuses a volume that holds another chain, and keeps it", async () => {
+  test("rejects a volume that contains another chain, and preserves the data", async () => {
     const first = await start("chains", {});
     await eventually(
       "a block",
@@ -172,24 +181,24 @@ describe("one node", () => {
     );
     await first.stop();
     const other = await start("chains", { chainId: 7 });
-    expect(await other.ended).toBe(1);
+    expect(await other.exitCode).toBe(1);
     expect(other.log).toMatch(/the volume holds a chain with another first block/);
-    const again = await start("chains", {});
+    const restarted = await start("chains", {});
     await eventually(
-      "the chain goes on",
-      () => again.call("eth_blockNumber"),
+      "the chain continues",
+      () => restarted.call("eth_blockNumber"),
       (height) => Number(height) > 1,
     );
   });
 
-  test("waits for a place in the network, and says so", async () => {
-    const node = await start("absent", {}, async (place) => {
-      const document = JSON.parse(await readFile(join(place, "network.json"), "utf8")) as { members: unknown[] };
+  test("waits and logs a message while its node is missing from the member list", async () => {
+    const node = await start("absent", {}, async (nodeFolder) => {
+      const document = JSON.parse(await readFile(join(nodeFolder, "network.json"), "utf8")) as { members: unknown[] };
       document.members = [];
-      await writeFile(join(place, "network.json"), JSON.stringify(document));
+      await writeFile(join(nodeFolder, "network.json"), JSON.stringify(document));
     });
     await eventually(
-      "a word about it",
+      "the log message about waiting",
       async () => node.log,
       (log) => log.includes("waiting for node 0 to be in the network's document: it has 0 members"),
     );

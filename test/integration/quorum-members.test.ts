@@ -18,12 +18,12 @@ import { execute } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 
 /**
- * Members come and go while the chain goes on: the agent with real GoQuorum nodes, each in a network namespace of its own
- * on one bridge, without Kubernetes. The document is what `up` changes in a cluster.
+ * These tests add and remove members of a running chain. They run the agent with real GoQuorum nodes without
+ * Kubernetes, each in a separate network namespace on one bridge. They rewrite network.json as `up` does in a cluster.
  */
 const key = (group: string): string => groupKey("01".repeat(32), "quorum", group);
 const keys = buildGroupKeys(key);
-/** Comes from iproute2, as the local cluster needs it too. */
+/** The `ip` command of iproute2, which the local cluster also requires. */
 const iproute = "ip";
 const hub = `oq${process.pid}`;
 const addressOf = (ordinal: number): string => `198.18.77.${10 + ordinal}`;
@@ -39,46 +39,46 @@ async function ip(...args: readonly string[]): Promise<void> {
   if (outcome.code !== 0) throw new Error(`ip ${args.join(" ")}: ${outcome.stderr}`);
 }
 
-/** A namespace with one address, linked to the bridge. */
-async function addSpace(ordinal: number): Promise<void> {
-  const space = `${hub}-${ordinal}`;
+/** Creates a network namespace with one address and connects it to the bridge. */
+async function addNamespace(ordinal: number): Promise<void> {
+  const namespace = `${hub}-${ordinal}`;
   const port = `v${ordinal}`;
-  await ip("netns", "add", space);
-  await ip("-n", space, "link", "add", "e0", "type", "veth", "peer", "name", port, "netns", hub);
-  await ip("-n", space, "address", "add", `${addressOf(ordinal)}/24`, "dev", "e0");
-  await ip("-n", space, "link", "set", "e0", "up");
-  await ip("-n", space, "link", "set", "lo", "up");
+  await ip("netns", "add", namespace);
+  await ip("-n", namespace, "link", "add", "e0", "type", "veth", "peer", "name", port, "netns", hub);
+  await ip("-n", namespace, "address", "add", `${addressOf(ordinal)}/24`, "dev", "e0");
+  await ip("-n", namespace, "link", "set", "e0", "up");
+  await ip("-n", namespace, "link", "set", "lo", "up");
   await ip("-n", hub, "link", "set", port, "master", "bridge", "up");
 }
 
-/** Writes who belongs to the network; the first block is that of the first time. */
-async function publish(nodes: number, validators: number, first = false): Promise<void> {
-  const written = { consensus, accounts: 1, bootnode: false, nodes, validators };
-  const section = quorum.network.parse({ system: "quorum", ...written });
+/** Writes the network's member list. The genesis files are written only if `isInitial` is true. */
+async function publish(nodes: number, validators: number, isInitial = false): Promise<void> {
+  const input = { consensus, accounts: 1, bootnode: false, nodes, validators };
+  const section = quorum.network.parse({ system: "quorum", ...input });
   const documents = buildNetworkFiles(section, "ns", keys);
   const network = JSON.parse(documents.network) as { readonly members: { readonly ordinal: number; host: string }[] };
   for (const member of network.members) member.host = addressOf(member.ordinal);
   await writeFile(join(folder, "network.json"), JSON.stringify(network));
-  if (!first) return;
+  if (!isInitial) return;
   await writeFile(join(folder, "genesis.json"), documents.genesis);
   await writeFile(join(folder, "origin.json"), documents.origin);
 }
 
 async function start(ordinal: number): Promise<void> {
-  const place = join(folder, `node-${ordinal}`);
-  await mkdir(join(place, "run"), { recursive: true });
+  const nodeFolder = join(folder, `node-${ordinal}`);
+  await mkdir(join(nodeFolder, "run"), { recursive: true });
   const child = spawn(iproute, ["netns", "exec", `${hub}-${ordinal}`, agent, "node"], {
     stdio: "ignore",
     env: {
       PATH: `${join(folder, "bin")}:${process.env.PATH}`,
-      HOME: join(place, "run"),
+      HOME: join(nodeFolder, "run"),
       QUORUM_POD_NAME: `quorum-${ordinal}`,
       QUORUM_POD_IP: addressOf(ordinal),
       QUORUM_GROUP_KEY_FILE: join(folder, "group-key"),
       QUORUM_NETWORK_FILE: join(folder, "network.json"),
       QUORUM_GENESIS_DIR: folder,
-      QUORUM_DATA_DIR: join(place, "data"),
-      QUORUM_RUN_DIR: join(place, "run"),
+      QUORUM_DATA_DIR: join(nodeFolder, "data"),
+      QUORUM_RUN_DIR: join(nodeFolder, "run"),
       QUORUM_LISTEN: "0.0.0.0:8080",
     },
   });
@@ -89,12 +89,12 @@ async function stop(ordinal: number): Promise<void> {
   const child = running.get(ordinal);
   running.delete(ordinal);
   if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
-  const ended = once(child, "exit");
+  const exited = once(child, "exit");
   child.kill("SIGTERM");
-  await ended;
+  await exited;
 }
 
-/** Asks a node over its socket, which is a file and so is reached from outside its namespace. */
+/** Calls a node over its IPC socket, which is a file and is therefore reachable from outside the network namespace. */
 async function call(ordinal: number, method: string, ...params: readonly unknown[]): Promise<unknown> {
   const socket = createConnection(join(folder, `node-${ordinal}`, "run", "geth.ipc"));
   socket.setTimeout(10_000, () => socket.destroy(new Error(`${method}: no answer within 10 s`)));
@@ -116,18 +116,18 @@ const blockHash = async (ordinal: number, number: number): Promise<string> => {
   return (block as { readonly hash: string }).hash;
 };
 const validators = async (): Promise<number> => ((await call(0, "istanbul_getValidators", null)) as string[]).length;
-const grows = async (ordinal: number, from: number): Promise<number> =>
+const waitForGrowth = async (ordinal: number, from: number): Promise<number> =>
   await eventually(
     `node ${ordinal} has more than block ${from}`,
     () => height(ordinal),
-    (now) => now > from + 2,
+    (current) => current > from + 2,
   );
-const decides = async (count: number): Promise<number> =>
-  await eventually(`${count} validators`, validators, (now) => now === count);
+const waitForValidators = async (count: number): Promise<number> =>
+  await eventually(`${count} validators`, validators, (current) => current === count);
 
-/** Begins a chain of three nodes, with a volume each in a folder of its own. */
-async function begin(by: typeof consensus): Promise<void> {
-  consensus = by;
+/** Starts a chain of three nodes, each with a separate data folder. */
+async function startChain(algorithm: typeof consensus): Promise<void> {
+  consensus = algorithm;
   folder = await mkdtemp(join(tmpdir(), "orrery-members-"));
   await mkdir(join(folder, "bin"));
   await symlink(geth, join(folder, "bin", "geth"));
@@ -136,12 +136,12 @@ async function begin(by: typeof consensus): Promise<void> {
   for (const ordinal of [0, 1, 2]) await start(ordinal);
 }
 
-async function end(): Promise<void> {
+async function stopChain(): Promise<void> {
   for (const ordinal of [...running.keys()]) await stop(ordinal);
   await rm(folder, { recursive: true, force: true });
 }
 
-describe.skipIf(!cluster.available)("members of a running chain", () => {
+describe.skipIf(!cluster.available)("membership changes in a running chain", () => {
   beforeAll(async () => {
     const tools = await resolveTools(OrreryHome.fromEnvironment(), ["goquorum", "quorum-agent"]);
     agent = tools.path("orrery-quorum");
@@ -149,7 +149,7 @@ describe.skipIf(!cluster.available)("members of a running chain", () => {
     await ip("netns", "add", hub);
     await ip("-n", hub, "link", "add", "bridge", "type", "bridge");
     await ip("-n", hub, "link", "set", "bridge", "up");
-    for (const ordinal of [0, 1, 2, 3, 4]) await addSpace(ordinal);
+    for (const ordinal of [0, 1, 2, 3, 4]) await addNamespace(ordinal);
   });
 
   afterAll(async () => {
@@ -157,63 +157,63 @@ describe.skipIf(!cluster.available)("members of a running chain", () => {
     await execute(iproute, ["netns", "delete", hub]);
   });
 
-  describe("of qbft", () => {
-    let first: string;
-    let mark: { readonly number: number; readonly hash: string };
+  describe("with QBFT", () => {
+    let genesisHash: string;
+    let checkpoint: { readonly number: number; readonly hash: string };
 
     beforeAll(async () => {
-      await begin("qbft");
-      const number = await grows(0, 0);
-      first = await blockHash(0, 0);
-      mark = { number: number - 1, hash: await blockHash(0, number - 1) };
+      await startChain("qbft");
+      const number = await waitForGrowth(0, 0);
+      genesisHash = await blockHash(0, 0);
+      checkpoint = { number: number - 1, hash: await blockHash(0, number - 1) };
     });
-    afterAll(end);
+    afterAll(stopChain);
 
-    test("an observer that joins gets the whole chain, follows it, and takes no part in making blocks", async () => {
+    test("a new observer syncs the complete chain and follows it without producing blocks", async () => {
       await publish(4, 3);
       await start(3);
-      await grows(3, mark.number);
-      expect(await blockHash(3, 0)).toBe(first);
-      expect(await blockHash(3, mark.number)).toBe(mark.hash);
+      await waitForGrowth(3, checkpoint.number);
+      expect(await blockHash(3, 0)).toBe(genesisHash);
+      expect(await blockHash(3, checkpoint.number)).toBe(checkpoint.hash);
       expect(await call(3, "eth_mining")).toBe(false);
       expect(await validators()).toBe(3);
     });
 
-    test("it is voted in with another that joins, and the other is voted out again and follows as an observer", async () => {
+    test("an observer and a new node are voted in as validators, and the new node follows the chain after it is voted out", async () => {
       await publish(5, 5);
       await start(4);
-      await decides(5);
+      await waitForValidators(5);
       await publish(5, 4);
-      await decides(4);
-      await grows(4, await height(4));
+      await waitForValidators(4);
+      await waitForGrowth(4, await height(4));
     });
 
-    test("when both are gone three validators go on with the same chain", async () => {
+    test("three validators continue the same chain after the two added nodes are removed", async () => {
       await publish(3, 3);
       await stop(4);
       await stop(3);
-      await decides(3);
-      for (const ordinal of [0, 1, 2]) await grows(ordinal, await height(ordinal));
-      expect(await blockHash(0, mark.number)).toBe(mark.hash);
+      await waitForValidators(3);
+      for (const ordinal of [0, 1, 2]) await waitForGrowth(ordinal, await height(ordinal));
+      expect(await blockHash(0, checkpoint.number)).toBe(checkpoint.hash);
     });
   });
 
-  describe("of raft", () => {
-    const player = new Wallet(`0x${memberKey(keys.account, "account", 0, "secp256k1")}`);
+  describe("with Raft", () => {
+    const sender = new Wallet(`0x${memberKey(keys.account, "account", 0, "secp256k1")}`);
     let nonce = 0;
-    /** Raft makes a block for a transaction. Answers its hash, once a node has it. */
+    /** Sends a transaction, for which Raft creates a block. Returns the block's hash once the given node has it. */
     const extend = async (ordinal: number): Promise<string> => {
-      const transfer = { to: player.address, gasLimit: 21_000, gasPrice: 0, chainId: 1337, type: 0, nonce };
-      await call(0, "eth_sendRawTransaction", await player.signTransaction(transfer));
+      const transfer = { to: sender.address, gasLimit: 21_000, gasPrice: 0, chainId: 1337, type: 0, nonce };
+      await call(0, "eth_sendRawTransaction", await sender.signTransaction(transfer));
       nonce += 1;
       await eventually(
         `block ${nonce} at node ${ordinal}`,
         () => height(ordinal),
-        (now) => now === nonce,
+        (current) => current === nonce,
       );
       return await blockHash(ordinal, nonce);
     };
-    /** Numbers of the members, once there are so many and all are connected. */
+    /** Waits until the cluster has `count` members and all are connected, and returns their Raft IDs. */
     const members = async (count: number): Promise<number[]> => {
       const group = await eventually(
         `${count} members`,
@@ -224,12 +224,12 @@ describe.skipIf(!cluster.available)("members of a running chain", () => {
     };
 
     beforeAll(async () => {
-      await begin("raft");
+      await startChain("raft");
       await members(3);
     });
-    afterAll(end);
+    afterAll(stopChain);
 
-    test("one that joins gets the whole chain; when it is gone the others take it off the list; it may come back", async () => {
+    test("a new member syncs the complete chain, is removed from the member list when it leaves, and can rejoin", async () => {
       await extend(2);
       await publish(4, 4);
       await start(3);
@@ -246,7 +246,7 @@ describe.skipIf(!cluster.available)("members of a running chain", () => {
       expect(await blockHash(3, 3)).toBe(await blockHash(0, 3));
     });
 
-    test("a member of the beginning is restarted while another is away", async () => {
+    test("an initial member restarts and receives new blocks while another member is down", async () => {
       await stop(2);
       await stop(1);
       await start(1);

@@ -10,7 +10,7 @@ import { decodeGet, encodeGet } from "../../workloads/evm/storage-contract.ts";
 import { connect, role } from "../../workloads/quorum/connector.ts";
 import { type ChainOptions, QuorumChain } from "../support/chains/quorum-chain.ts";
 
-/** The connector and the private-transaction manager with real GoQuorum nodes, all on loopback; needs no cluster. */
+/** These tests run the connector and the private transaction manager with real GoQuorum nodes on loopback. */
 let geth: string;
 let chain: QuorumChain | undefined;
 let connector: Connector | undefined;
@@ -43,7 +43,7 @@ async function start(options: Omit<ChainOptions, "geth">, operations: readonly s
 }
 
 let sequence = 0;
-async function operate(on: Connector, name: string, limitMs = 60_000): Promise<Outcome> {
+async function operate(target: Connector, name: string, limitMs = 60_000): Promise<Outcome> {
   sequence += 1;
   const endMs = performance.now() + limitMs;
   const context: OperationContext = {
@@ -52,22 +52,22 @@ async function operate(on: Connector, name: string, limitMs = 60_000): Promise<O
     headers: {},
     remainingMs: () => endMs - performance.now(),
   };
-  const operation = on.operations[name];
+  const operation = target.operations[name];
   if (operation === undefined) throw new Error(`there is no operation ${name}`);
   return await operation(context);
 }
 
-/** Waits for what must come true at last. */
-async function until(what: string, holds: () => Promise<boolean> | boolean): Promise<void> {
+/** Waits until a condition is true, for at most two minutes. */
+async function until(description: string, condition: () => Promise<boolean> | boolean): Promise<void> {
   const endMs = Date.now() + 120_000;
-  while (!(await holds())) {
-    if (Date.now() > endMs) throw new Error(`not within two minutes: ${what}`);
+  while (!(await condition())) {
+    if (Date.now() > endMs) throw new Error(`not within two minutes: ${description}`);
     await sleep(200);
   }
 }
 
 test.each(["tessera", "constellation"] as const)(
-  "%s: a private transaction is read by its two parties only",
+  "%s: only the two parties of a private transaction can read it",
   async (privacy) => {
     const running = await start({ nodes: 3, privacy }, ["private_transfer"]);
     const engine = privacy === "tessera" ? "Tessera" : "Constellation";
@@ -80,8 +80,8 @@ test.each(["tessera", "constellation"] as const)(
       sent.event,
     );
     expect(["0x25", "0x26"]).toContain(v);
-    const [own, partner, stranger] = [0, 1, 2].map((step) => (sent.endpoint + step) % 3);
-    const see = async (node = 0) => {
+    const [sender, recipient, outsider] = [0, 1, 2].map((step) => (sent.endpoint + step) % 3);
+    const readAt = async (node = 0) => {
       await until(`node ${node} has the block`, async () => {
         return Number(await running.chain.call(node, "eth_blockNumber")) >= Number(blockNumber);
       });
@@ -90,9 +90,9 @@ test.each(["tessera", "constellation"] as const)(
         payload: await running.chain.call<string>(node, "eth_getQuorumPayload", input),
       };
     };
-    const first = await see(own);
-    const second = await see(partner);
-    const third = await see(stranger);
+    const first = await readAt(sender);
+    const second = await readAt(recipient);
+    const third = await readAt(outsider);
     expect(Buffer.from(decodeGet(first.value) ?? []).toString()).toMatch(/^0-\w+\./);
     expect(second).toEqual(first);
     expect(first.payload.length).toBeGreaterThan(2);
@@ -100,27 +100,27 @@ test.each(["tessera", "constellation"] as const)(
   },
 );
 
-test("every operation succeeds on real nodes, and what was written shows at every member", async () => {
+test("every operation succeeds on real nodes, and every write becomes visible on every member", async () => {
   const operations = ["transfer", "contract_call", "contract_read", "deploy"];
   const running = await start({ nodes: 3 }, operations);
   expect(await Promise.all(running.chain.endpoints.map((endpoint) => role(endpoint, running.chain.endpoints)))).toEqual(
     [0, 1, 2].map((ordinal) => ({ pod: `quorum-${ordinal}`, ordinal, role: "validator" })),
   );
   const seen = running.chain.endpoints.map(() => new Set<string>());
-  const over = new AbortController();
+  const abort = new AbortController();
   const feeds = running.chain.endpoints.map(async (endpoint, index) => {
     const feed: MemberFeed = {
       endpoint,
       cursor: null,
-      delivered: (take) =>
-        take({
-          opened: (whole) => expect(whole).toBe(true),
+      delivered: (receive) =>
+        receive({
+          opened: (isComplete) => expect(isComplete).toBe(true),
           seen: (event) => void seen[index]?.add(event),
           caughtUp: () => undefined,
           reached: () => undefined,
         }),
     };
-    await expect(running.connector.observe?.(feed, over.signal)).rejects.toThrow();
+    await expect(running.connector.observe?.(feed, abort.signal)).rejects.toThrow();
   });
   const outcomes: Outcome[] = [];
   for (const name of operations) {
@@ -133,18 +133,20 @@ test("every operation succeeds on real nodes, and what was written shows at ever
   expect(possible).toContain(await running.connector.readBackAt?.(key, 0));
   const events = outcomes.flatMap(({ event }) => event ?? []);
   expect(events).toHaveLength(9);
-  await until("every event shows at every member", () => seen.every((of) => events.every((event) => of.has(event))));
-  over.abort();
+  await until("every event is visible on every member", () =>
+    seen.every((memberEvents) => events.every((event) => memberEvents.has(event))),
+  );
+  abort.abort();
   await Promise.all(feeds);
 });
 
-test("under a steady load the chain goes on without one of its four validators", async () => {
+test("the chain keeps growing under steady load after one of its four validators is killed", async () => {
   const running = await start({ nodes: 4 }, ["transfer"]);
   const height = async () => Number(await running.chain.call(0, "eth_blockNumber"));
-  let over = false;
+  let isDone = false;
   const load = (async () => {
     const sent: Promise<Outcome>[] = [];
-    while (!over) {
+    while (!isDone) {
       sent.push(operate(running.connector, "transfer", 240_000));
       await sleep(250);
     }
@@ -152,20 +154,23 @@ test("under a steady load the chain goes on without one of its four validators",
   })();
   try {
     await running.chain.kill(3);
-    const killed = await height();
-    await until("each of the four has had its turn twice", async () => (await height()) >= killed + 8);
-    const told = await (await fetch(running.chain.metricsUrl(0))).text();
+    const heightAtKill = await height();
+    await until(
+      "each of the four validators has had two turns to propose",
+      async () => (await height()) >= heightAtKill + 8,
+    );
+    const metrics = await (await fetch(running.chain.metricsUrl(0))).text();
     const names = quorumSeries.flatMap(({ query }) => query.match(/\b[a-z0-9]+(_[a-z0-9]+)+\b/g) ?? []);
-    expect(names).toContain("p2p_ingress_istanbul_100_0x15_packets"); // rounds have been given up
-    for (const name of names) expect(told).toMatch(new RegExp(`^${name} \\d`, "m"));
+    expect(names).toContain("p2p_ingress_istanbul_100_0x15_packets"); // This metric counts round change messages.
+    for (const name of names) expect(metrics).toMatch(new RegExp(`^${name} \\d`, "m"));
   } finally {
-    over = true;
+    isDone = true;
   }
   const outcomes = await Promise.all(await load);
   expect(outcomes.filter(({ ok }) => !ok)).toEqual([]);
 });
 
-test("one of three validators that is killed under load costs no transaction", async () => {
+test("no transaction fails when one of three validators is killed under load", async () => {
   const running = await start({ nodes: 3 }, ["transfer"]);
   const before = await Promise.all(Array.from({ length: 20 }, () => operate(running.connector, "transfer")));
   const during = Array.from({ length: 40 }, async (_, index) => {

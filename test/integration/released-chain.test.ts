@@ -14,7 +14,7 @@ import { execute } from "../support/cli.ts";
 import { freePorts } from "../support/ports.ts";
 import { recorded, recordedPath, releasesToOpen } from "../support/releases.ts";
 
-/** A network of two nodes that grew to three, with the data that its first node left. */
+/** A recorded network that grew from two nodes to three, with the data of its first node. */
 const name = "released-quorum";
 const withChain = releasesToOpen.filter((release) =>
   existsSync(recordedPath(release, `stacks/${name}/volumes.tar.gz`)),
@@ -25,7 +25,7 @@ const stateSchema = z.object({
   }),
 });
 
-describe.each(withChain)("the chain of a network that %s deployed", (release) => {
+describe.each(withChain)("chain data of a network deployed by release %s", (release) => {
   let folder: string;
   let data: string;
   let geth: string;
@@ -42,35 +42,47 @@ describe.each(withChain)("the chain of a network that %s deployed", (release) =>
   });
   afterAll(async () => {
     if (node?.exitCode === null) {
-      const ended = once(node, "exit");
+      const exited = once(node, "exit");
       node.kill("SIGKILL");
-      await ended;
+      await exited;
     }
     await rm(folder, { recursive: true, force: true });
   });
 
-  test("today's GoQuorum goes on with it, and its blocks are all there", async () => {
+  test("the current GoQuorum version opens the recorded data and finds existing blocks", async () => {
     const { deployment } = await recorded(release, `stacks/${name}/state.json.gz`, stateSchema);
     const { configMaps } = parseDeployedObjects(deployment.resources.map(({ inputs }) => inputs));
-    const blocks = Object.values(configMaps).flatMap((files) => files["genesis.json"] ?? []);
-    expect(blocks).toHaveLength(1);
-    await writeFile(join(folder, "genesis.json"), blocks[0] ?? "");
-    const begun = await execute(geth, ["--datadir", data, "init", join(folder, "genesis.json")]);
-    expect(begun.code, begun.stderr).toBe(0);
+    const genesisFiles = Object.values(configMaps).flatMap((files) => files["genesis.json"] ?? []);
+    expect(genesisFiles).toHaveLength(1);
+    await writeFile(join(folder, "genesis.json"), genesisFiles[0] ?? "");
+    const init = await execute(geth, ["--datadir", data, "init", join(folder, "genesis.json")]);
+    expect(init.code, init.stderr).toBe(0);
 
     const [port = 0, peers = 0] = await freePorts(2);
-    const web = ["--http", "--http.addr", "127.0.0.1", "--http.port", String(port)];
-    const alone = ["--nodiscover", "--maxpeers", "0", "--port", String(peers), "--nat", "none", "--ipcdisable"];
-    node = spawn(geth, ["--datadir", data, ...web, ...alone], { stdio: "ignore", env: { HOME: folder } });
+    const httpFlags = ["--http", "--http.addr", "127.0.0.1", "--http.port", String(port)];
+    const isolationFlags = [
+      "--nodiscover",
+      "--maxpeers",
+      "0",
+      "--port",
+      String(peers),
+      "--nat",
+      "none",
+      "--ipcdisable",
+    ];
+    node = spawn(geth, ["--datadir", data, ...httpFlags, ...isolationFlags], {
+      stdio: "ignore",
+      env: { HOME: folder },
+    });
     const height = async () => {
       const request = { jsonrpc: "2.0", id: 1, method: "eth_blockNumber", params: [] };
       const headers = { "content-type": "application/json" };
-      const answer = await fetch(`http://127.0.0.1:${port}`, {
+      const response = await fetch(`http://127.0.0.1:${port}`, {
         method: "POST",
         headers,
         body: JSON.stringify(request),
       });
-      return Number(z.object({ result: z.string() }).parse(await answer.json()).result);
+      return Number(z.object({ result: z.string() }).parse(await response.json()).result);
     };
     expect(await eventually("the node has its blocks", height, (blocks) => blocks > 0)).toBeGreaterThan(0);
   });

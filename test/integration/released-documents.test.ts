@@ -25,9 +25,9 @@ const stateSchema = z.object({
 });
 const streamSchema = z.object({ state: z.object({ metadata: z.object({ tags: z.array(z.string()) }) }) });
 
-/** js-ceramic and the kubo below it, as today's images have them, with the data that a release left at one peer. */
+/** Runs the js-ceramic and kubo versions of the current images on the data that a release stored on one peer. */
 describe.each(releasesToOpen.filter((release) => existsSync(recordedPath(release, documents))))(
-  "the documents of a network that %s deployed",
+  "Ceramic documents of a network deployed by release %s",
   (release) => {
     const processes: ChildProcess[] = [];
     let folder: string;
@@ -43,7 +43,7 @@ describe.each(releasesToOpen.filter((release) => existsSync(recordedPath(release
       await execute("tar", ["-xf", recordedPath(release, `stacks/${name}/volumes.tar.gz`), "-C", folder]);
       const volumes = await readdir(folder);
       const volume = (claim: string) =>
-        join(folder, volumes.find((one) => one.includes(`_${claim}-ceramic-0-0_`)) ?? "");
+        join(folder, volumes.find((entry) => entry.includes(`_${claim}-ceramic-0-0_`)) ?? "");
       const [api = 0, rpc = 0, swarm = 0, metrics = 0] = await freePorts(4);
       url = `http://127.0.0.1:${api}`;
 
@@ -77,19 +77,19 @@ describe.each(releasesToOpen.filter((release) => existsSync(recordedPath(release
     });
     afterAll(async () => {
       const running = processes.filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
-      const ended = running.map((one) => once(one, "exit"));
-      for (const one of running) one.kill("SIGKILL");
-      await Promise.all(ended);
+      const exits = running.map((child) => once(child, "exit"));
+      for (const child of running) child.kill("SIGKILL");
+      await Promise.all(exits);
       await rm(folder, { recursive: true, force: true });
     });
 
-    test("today's js-ceramic has them all", async () => {
+    test("the current js-ceramic version loads every recorded document", async () => {
       const health = async () => (await fetch(`${url}/api/v0/node/healthcheck`)).status;
       await eventually("the peer is healthy", health, (status) => status === 200);
       const written = await recorded(release, documents, z.record(z.string(), z.string()));
       const found = Object.keys(written).map(async (stream) => {
-        const answer = await fetch(`${url}/api/v0/streams/${stream}?sync=0`);
-        return [stream, streamSchema.parse(await answer.json()).state.metadata.tags[0]] as const;
+        const response = await fetch(`${url}/api/v0/streams/${stream}?sync=0`);
+        return [stream, streamSchema.parse(await response.json()).state.metadata.tags[0]] as const;
       });
       expect(Object.fromEntries(await Promise.all(found))).toEqual(written);
       expect(Object.keys(written).length).toBeGreaterThan(0);

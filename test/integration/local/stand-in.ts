@@ -1,20 +1,20 @@
-/** A port of the examples, as a pod's specification names it. */
+/** A port of an example experiment, as declared in a pod specification. */
 export interface Port {
   readonly protocol: "tcp" | "udp";
   readonly port: number;
 }
 
-/** An address and a port of it that a stand-in is to try. */
+/** An address and a port that a stub pod tries to connect to. */
 export interface Attempt extends Port {
   readonly address: string;
 }
 
-/** Port on which a stand-in takes a list of attempts; it answers with a list of those that were answered. */
+/** The port on which a stub pod accepts a list of connection attempts and returns the attempts that succeeded. */
 export const controlPort = 2_000;
 
 /**
- * Script of a pod that stands in the place of an experiment's program: it answers on every port, and tries ports of
- * others when it is asked to.
+ * Returns the script of a stub pod that replaces an experiment's program. The stub responds on every given port, and
+ * connects to the ports of other pods on request.
  */
 export const standIn = (ports: readonly Port[]): string => `
 const net = require("node:net");

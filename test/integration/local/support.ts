@@ -5,7 +5,7 @@ import { clusterUp, importImages } from "../../../local/cluster/index.ts";
 import type { OrreryHome } from "../../../toolchain/home.ts";
 import { clusterTools, imageTools, resolveTools } from "../../../toolchain/toolchain.ts";
 
-/** A cluster of these tests, with clients and an image that can run JavaScript. */
+/** A test cluster, with API clients and an image that can run JavaScript. */
 export interface TestCluster {
   readonly home: OrreryHome;
   readonly core: CoreV1Api;
@@ -15,7 +15,7 @@ export interface TestCluster {
   readonly nodeAddress: string;
 }
 
-/** Brings a cluster up, with the driver image in it. */
+/** Starts a cluster and imports the driver image into it. */
 export async function startCluster(home: OrreryHome): Promise<TestCluster> {
   const info = await clusterUp(home);
   const tools = await resolveTools(home, [...clusterTools, ...imageTools]);
@@ -33,7 +33,7 @@ export async function startCluster(home: OrreryHome): Promise<TestCluster> {
   };
 }
 
-/** Settings of {@link scriptPod}. */
+/** Options of {@link runScript}. */
 export interface ScriptPodOptions {
   readonly name: string;
   readonly namespace: string;
@@ -42,7 +42,7 @@ export interface ScriptPodOptions {
   readonly claim?: string;
 }
 
-/** The pod template of a program that meets the restricted Pod Security level. */
+/** Returns the spec of a pod that runs a script and meets the restricted Pod Security level. */
 export function scriptPodSpec(image: string, { script, claim }: Pick<ScriptPodOptions, "script" | "claim">) {
   return {
     terminationGracePeriodSeconds: 1,
@@ -85,7 +85,7 @@ export async function restrictedNamespace(cluster: TestCluster, name: string): P
   });
 }
 
-/** Runs a script in a pod to its end and returns what it printed; fails with its log when it does not succeed. */
+/** Runs a script in a pod to completion and returns its output. Throws an error with the log if the pod fails. */
 export async function runScript(cluster: TestCluster, options: ScriptPodOptions): Promise<string> {
   const { name, namespace, labels } = options;
   await create(cluster, {
@@ -109,11 +109,15 @@ export async function create(cluster: TestCluster, object: KubernetesObject & { 
   await cluster.objects.create(object);
 }
 
-/** Waits for a condition, two minutes at most. */
-export async function until(what: string, condition: () => Promise<boolean>, timeoutMs = 120_000): Promise<void> {
-  const end = Date.now() + timeoutMs;
+/** Waits until a condition is true, for at most two minutes by default. */
+export async function until(
+  description: string,
+  condition: () => Promise<boolean>,
+  timeoutMs = 120_000,
+): Promise<void> {
+  const deadlineMs = Date.now() + timeoutMs;
   while (!(await condition())) {
-    if (Date.now() > end) throw new Error(`not within ${timeoutMs / 1000} s: ${what}`);
+    if (Date.now() > deadlineMs) throw new Error(`not within ${timeoutMs / 1000} s: ${description}`);
     await sleep(100);
   }
 }

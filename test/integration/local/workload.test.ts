@@ -20,7 +20,7 @@ describe.skipIf(!shared.available)("pods on the local cluster", () => {
   beforeAll(async () => {
     cluster = await startCluster(OrreryHome.fromEnvironment({ ...process.env, ...shared.environment() }));
     await restrictedNamespace(cluster, namespace);
-    const ordered = `
+    const serverScript = `
       const name = process.env.HOSTNAME;
       require("node:http").createServer((_, answer) => answer.end(name)).listen(8080);
     `;
@@ -47,13 +47,13 @@ describe.skipIf(!shared.available)("pods on the local cluster", () => {
         selector: { matchLabels: { app: "peers" } },
         template: {
           metadata: { labels: { app: "peers" } },
-          spec: { ...scriptPodSpec(cluster.image, { script: ordered }), restartPolicy: "Always" },
+          spec: { ...scriptPodSpec(cluster.image, { script: serverScript }), restartPolicy: "Always" },
         },
       },
     });
   });
 
-  test("a pod that is not root writes to a volume of the default class, which goes with its claim", async () => {
+  test("a non-root pod writes to a volume of the default storage class, and deleting the claim deletes the volume", async () => {
     await create(cluster, {
       apiVersion: "v1",
       kind: "PersistentVolumeClaim",
@@ -67,18 +67,18 @@ describe.skipIf(!shared.available)("pods on the local cluster", () => {
       try { fs.writeFileSync("/root-file", ""); } catch (error) { console.log(error.code); }
       console.log(/^Seccomp:\\t(\\d)/m.exec(fs.readFileSync("/proc/self/status", "utf8"))[1]);
     `;
-    const printed = await runScript(cluster, { name: "writer", namespace, script, claim: "data" });
-    expect(printed.split("\n")).toEqual(["written by 65532", "EROFS", "2"]);
+    const output = await runScript(cluster, { name: "writer", namespace, script, claim: "data" });
+    expect(output.split("\n")).toEqual(["written by 65532", "EROFS", "2"]);
 
-    const place = join(cluster.home.clusters, "local", "data", "volumes");
-    const volumes = async () => (await readdir(place)).filter((name) => name.startsWith(`${namespace}_data_`));
+    const volumesFolder = join(cluster.home.clusters, "local", "data", "volumes");
+    const volumes = async () => (await readdir(volumesFolder)).filter((name) => name.startsWith(`${namespace}_data_`));
     expect(await volumes()).toHaveLength(1);
     await cluster.core.deleteNamespacedPod({ name: "writer", namespace });
     await cluster.core.deleteNamespacedPersistentVolumeClaim({ name: "data", namespace });
     await until("the volume's folder is gone", async () => (await volumes()).length === 0);
   });
 
-  test("peers of a StatefulSet resolve by name, ready or not", async () => {
+  test("the DNS names of StatefulSet pods resolve to distinct addresses, and an unknown name fails quickly", async () => {
     const script = `
       const { lookup } = require("node:dns").promises;
       const names = [0, 1].map((ordinal) => "peers-" + ordinal + ".peers.${namespace}.svc.cluster.local");
@@ -102,7 +102,7 @@ describe.skipIf(!shared.available)("pods on the local cluster", () => {
     expect(lines[2]).toBe("ENOTFOUND");
   });
 
-  test("a Service's address leads to all of its pods", async () => {
+  test("a Service routes requests to all of its pods", async () => {
     const script = `
       (async () => {
         const seen = new Set();
@@ -117,21 +117,21 @@ describe.skipIf(!shared.available)("pods on the local cluster", () => {
     expect(await runScript(cluster, { name: "caller", namespace, script })).toBe("peers-0 peers-1");
   });
 
-  test("nothing gets out: neither to the internet, nor to this machine", async () => {
+  test("a pod cannot connect to the internet or to the host", async () => {
     const { createServer } = await import("node:http");
-    const reached: string[] = [];
-    const server = createServer((request, answer) => {
-      reached.push(String(request.socket.remoteAddress));
-      answer.end("host");
+    const clientAddresses: string[] = [];
+    const server = createServer((request, response) => {
+      clientAddresses.push(String(request.socket.remoteAddress));
+      response.end("host");
     });
     await new Promise<void>((resolve) => server.listen(0, "0.0.0.0", resolve));
     const address = server.address();
     const port = typeof address === "object" && address !== null ? address.port : 0;
     const host = cluster.nodeAddress.replace(/\d+$/, (last) => String(Number(last) - 1));
     try {
-      // The same address answers this machine itself, so silence inside is the cluster's doing.
+      // The host can reach this address, so a failed connection from the pod is caused by the cluster's isolation.
       expect(await (await fetch(`http://${host}:${port}/`)).text()).toBe("host");
-      reached.length = 0;
+      clientAddresses.length = 0;
       const script = `
         const { connect } = require("node:net");
         const attempt = (host, port) => new Promise((resolve) => {
@@ -150,7 +150,7 @@ describe.skipIf(!shared.available)("pods on the local cluster", () => {
       const outcomes = (await runScript(cluster, { name: "escapee", namespace, script })).split("\n");
       expect(outcomes).toHaveLength(3);
       expect(outcomes).not.toContain("connected");
-      expect(reached).toEqual([]);
+      expect(clientAddresses).toEqual([]);
     } finally {
       server.close();
     }

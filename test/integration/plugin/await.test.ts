@@ -5,7 +5,7 @@ import { isReady } from "../../../cli/cluster/pods.ts";
 import { awaitedRollout } from "../../../components/kubernetes/await.ts";
 import { conformance, type TestStack, type TestTarget } from "./harness.ts";
 
-const forever = ["sh", "-c", "trap 'exit 0' TERM; while :; do sleep 1; done"];
+const idleCommand = ["sh", "-c", "trap 'exit 0' TERM; while :; do sleep 1; done"];
 
 interface Workload {
   readonly image?: string;
@@ -19,7 +19,7 @@ interface Workload {
 function podSpec(target: TestTarget, workload: Workload): k8s.types.input.core.v1.PodSpec {
   const probe =
     workload.neverReady === true ? { readinessProbe: { exec: { command: ["false"] }, periodSeconds: 1 } } : {};
-  const command = [...(workload.command ?? forever)];
+  const command = [...(workload.command ?? idleCommand)];
   return { containers: [{ name: "main", image: workload.image ?? target.image, command, ...probe }] };
 }
 
@@ -40,10 +40,10 @@ function deployment(stack: TestStack, target: TestTarget, workload: Workload): T
   });
 }
 
-conformance("await: readiness, failures, annotations", (bench) => {
+conformance("await: readiness, failures, annotations", (fixture) => {
   it("waits until a StatefulSet, its Services and a Job are ready", async () => {
-    const stack = await bench.stack("ready");
-    const target = bench.target();
+    const stack = await fixture.stack("ready");
+    const target = fixture.target();
     stack.program(({ namespace, opts }) => {
       const labels = { app: "set" };
       const ports = [{ port: 80 }];
@@ -58,8 +58,12 @@ conformance("await: readiness, failures, annotations", (bench) => {
       const selector = { matchLabels: labels };
       const spec = { serviceName: "set", replicas: 3, podManagementPolicy: "Parallel", selector, template };
       const set = new k8s.apps.v1.StatefulSet("set", { metadata: { namespace, name: "set" }, spec }, opts);
-      const once = { ...podSpec(target, { command: ["sh", "-c", "exit 0"] }), restartPolicy: "Never" };
-      const job = new k8s.batch.v1.Job("job", { metadata: { namespace }, spec: { template: { spec: once } } }, opts);
+      const jobPodSpec = { ...podSpec(target, { command: ["sh", "-c", "exit 0"] }), restartPolicy: "Never" };
+      const job = new k8s.batch.v1.Job(
+        "job",
+        { metadata: { namespace }, spec: { template: { spec: jobPodSpec } } },
+        opts,
+      );
       return { ready: set.status.readyReplicas, succeeded: job.status.succeeded };
     });
     const up = await stack.run("up");
@@ -70,15 +74,15 @@ conformance("await: readiness, failures, annotations", (bench) => {
     await stack.run("destroy");
   });
 
-  it("ends the update of a StatefulSet when every pod is the new one and ready", async () => {
-    const stack = await bench.stack("rollout");
-    const target = bench.target();
+  it("finishes a StatefulSet update only when every pod has the new version and is ready", async () => {
+    const stack = await fixture.stack("rollout");
+    const target = fixture.target();
     const deploy = (version: string) =>
       stack
         .program(({ namespace, opts }) => {
           const labels = { app: "set" };
           const env = [{ name: "VERSION", value: version }];
-          const containers = [{ name: "main", image: target.image, command: [...forever], env }];
+          const containers = [{ name: "main", image: target.image, command: [...idleCommand], env }];
           const template = { metadata: { labels }, spec: { containers } };
           const spec = { serviceName: "set", replicas: 3, selector: { matchLabels: labels }, template };
           const metadata = { namespace, name: "set", annotations: awaitedRollout };
@@ -94,9 +98,9 @@ conformance("await: readiness, failures, annotations", (bench) => {
     await stack.run("destroy");
   });
 
-  it("keeps an object that does not become ready, and goes on once mended", async () => {
-    const stack = await bench.stack("image");
-    const target = bench.target();
+  it("keeps a Deployment that never becomes ready in the state, and updates it after its image is fixed", async () => {
+    const stack = await fixture.stack("image");
+    const target = fixture.target();
     const failure = await deployment(stack, target, { image: "registry.invalid/missing:1", timeout: "10s" }).fails(
       "up",
     );
@@ -104,16 +108,16 @@ conformance("await: readiness, failures, annotations", (bench) => {
     const stored = await stack.resource("app");
     expect(stored?.id).toBe(`${stack.namespace}/awaited`);
     expect(stored?.initErrors?.length).toBeGreaterThan(0);
-    const mended = await deployment(stack, target, {}).run("up");
-    expect(mended.changes).toMatchObject({ update: 1 });
+    const fixed = await deployment(stack, target, {}).run("up");
+    expect(fixed.changes).toMatchObject({ update: 1 });
     expect((await stack.resource("app"))?.initErrors ?? []).toEqual([]);
     expect((await stack.run("preview")).changes).toEqual({ same: 3 });
     await stack.run("destroy");
   });
 
-  it("keeps the good resources of an update in which one fails", async () => {
-    const stack = await bench.stack("partial");
-    const target = bench.target();
+  it("keeps the successfully created resources when another resource in the update fails", async () => {
+    const stack = await fixture.stack("partial");
+    const target = fixture.target();
     const program = (names: readonly string[], neverReady: boolean) =>
       stack.program(({ namespace, opts }) => {
         for (const name of names) new k8s.core.v1.ConfigMap(name, { metadata: { namespace }, data: { name } }, opts);
@@ -129,9 +133,9 @@ conformance("await: readiness, failures, annotations", (bench) => {
     await stack.run("destroy");
   });
 
-  it("ends at once when a Job has failed", async () => {
-    const stack = await bench.stack("job");
-    const target = bench.target();
+  it("fails the update with the Job's failure reason when a Job fails", async () => {
+    const stack = await fixture.stack("job");
+    const target = fixture.target();
     stack.program(({ namespace, opts }) => {
       const spec = {
         ...podSpec(target, { command: ["false"] }),
@@ -146,9 +150,9 @@ conformance("await: readiness, failures, annotations", (bench) => {
     await stack.run("destroy");
   });
 
-  it("makes a failed Job again once its cause is mended", async () => {
-    const target = bench.target();
-    const stack = await bench.stack("mended");
+  it("replaces a failed Job on the next update, after the cause of the failure is fixed", async () => {
+    const target = fixture.target();
+    const stack = await fixture.stack("mended");
     stack.program(({ namespace, opts }) => {
       const command = ["sh", "-c", "test -e /cause/mended"];
       const volumeMounts = [{ name: "cause", mountPath: "/cause" }];
@@ -160,26 +164,29 @@ conformance("await: readiness, failures, annotations", (bench) => {
       new k8s.batch.v1.Job("job", { metadata, spec: { backoffLimit: 0, template } }, opts);
       return {};
     });
-    const where = { name: "cause", namespace: stack.namespace };
-    await target.core.createNamespacedConfigMap({ ...where, body: { metadata: where } });
+    const objectRef = { name: "cause", namespace: stack.namespace };
+    await target.core.createNamespacedConfigMap({ ...objectRef, body: { metadata: objectRef } });
     await stack.fails("up");
-    await target.core.replaceNamespacedConfigMap({ ...where, body: { metadata: where, data: { mended: "yes" } } });
+    await target.core.replaceNamespacedConfigMap({
+      ...objectRef,
+      body: { metadata: objectRef, data: { mended: "yes" } },
+    });
     expect((await stack.run("up")).changes).toEqual({ same: 2, replace: 1 });
     expect((await stack.run("preview")).changes).toEqual({ same: 3 });
     await stack.run("destroy");
   });
 
-  it("does not wait for what pulumi.com/skipAwait names", async () => {
-    const stack = await bench.stack("skip");
+  it("does not wait for an object with the pulumi.com/skipAwait annotation", async () => {
+    const stack = await fixture.stack("skip");
     const annotations = { "pulumi.com/skipAwait": "true" };
-    const up = await deployment(stack, bench.target(), { neverReady: true, annotations }).run("up");
+    const up = await deployment(stack, fixture.target(), { neverReady: true, annotations }).run("up");
     expect(up.changes).toEqual({ create: 3 });
     await stack.run("destroy");
   });
 
-  it("stops waiting when it is cancelled, and keeps what was made", async () => {
-    const stack = await bench.stack("cancel");
-    const target = bench.target();
+  it("stops waiting when the update is canceled, and keeps the created object in the state", async () => {
+    const stack = await fixture.stack("cancel");
+    const target = fixture.target();
     const cancel = new AbortController();
     const failure = await deployment(stack, target, { neverReady: true }).fails("up", {
       signal: cancel.signal,

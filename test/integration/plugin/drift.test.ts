@@ -11,37 +11,37 @@ function service(stack: TestStack): TestStack {
   });
 }
 
-conformance("drift: refresh, repair, recreate", (bench) => {
-  it("shows drift on refresh and mends it on the next up", async () => {
-    const stack = service(await bench.stack("drift"));
-    const { core } = bench.target();
-    const where = { name: "drifting", namespace: stack.namespace };
+conformance("drift: refresh, repair, recreate", (fixture) => {
+  it("detects drift on refresh and corrects it on the next update", async () => {
+    const stack = service(await fixture.stack("drift"));
+    const { core } = fixture.target();
+    const objectRef = { name: "drifting", namespace: stack.namespace };
     await stack.run("up");
-    const live = await core.readNamespacedService(where);
+    const live = await core.readNamespacedService(objectRef);
     delete live.metadata?.labels?.role;
-    await core.replaceNamespacedService({ ...where, body: live });
+    await core.replaceNamespacedService({ ...objectRef, body: live });
     expect((await stack.run("preview")).changes).toEqual({ same: 3 });
     expect((await stack.run("refresh")).changes).toMatchObject({ update: 1 });
     expect((await stack.run("preview")).changes).toEqual({ same: 2, update: 1 });
     expect((await stack.run("up")).changes).toEqual({ same: 2, update: 1 });
-    expect((await core.readNamespacedService(where)).metadata?.labels).toEqual({ role: "main" });
+    expect((await core.readNamespacedService(objectRef)).metadata?.labels).toEqual({ role: "main" });
     await stack.run("destroy");
   });
 
-  it("makes an object again that was deleted behind its back", async () => {
-    const stack = service(await bench.stack("gone"));
+  it("recreates an object that was deleted outside Pulumi", async () => {
+    const stack = service(await fixture.stack("gone"));
     await stack.run("up");
-    await bench.target().core.deleteNamespacedService({ name: "drifting", namespace: stack.namespace });
+    await fixture.target().core.deleteNamespacedService({ name: "drifting", namespace: stack.namespace });
     expect((await stack.run("refresh")).changes).toMatchObject({ delete: 1 });
     expect((await stack.run("up")).changes).toMatchObject({ create: 1 });
-    await bench.target().core.readNamespacedService({ name: "drifting", namespace: stack.namespace });
+    await fixture.target().core.readNamespacedService({ name: "drifting", namespace: stack.namespace });
     await stack.run("destroy");
   });
 
-  it("deletes without complaint what is gone already", async () => {
-    const stack = service(await bench.stack("gone-twice"));
+  it("destroys a stack without error when an object is already deleted", async () => {
+    const stack = service(await fixture.stack("gone-twice"));
     await stack.run("up");
-    await bench.target().core.deleteNamespacedService({ name: "drifting", namespace: stack.namespace });
+    await fixture.target().core.deleteNamespacedService({ name: "drifting", namespace: stack.namespace });
     expect((await stack.run("destroy")).changes).toEqual({ delete: 3 });
   });
 });

@@ -7,30 +7,30 @@ import { OrreryHome } from "../../../toolchain/home.ts";
 import { kubernetesPlugin } from "../../../toolchain/pulumi.ts";
 import { loadExample } from "../../support/experiments.ts";
 
-/** Asks the plugin itself, without a cluster, for the differences of two graphs. */
+/** Returns the differences between two graphs as the real Kubernetes plugin computes them, without a cluster. */
 async function changes(before: readonly RenderedResource[], after: readonly RenderedResource[]) {
   const { pluginPath } = await kubernetesPlugin(OrreryHome.fromEnvironment());
   return await withKubernetesPlugin(pluginPath, (replacingFields) => diffGraphs(before, after, replacingFields));
 }
 
-test("more memory changes a StatefulSet in place, a larger volume replaces it", async () => {
+test("more memory updates a StatefulSet in place, and a larger volume replaces the StatefulSet", async () => {
   const experiment = await loadExample("kv", "kv.yaml");
   const graph = (network: object) =>
     sampleGraph({ ...experiment, network: { ...experiment.network, ...network } }, { run: "sample" });
-  const ofSets = async (network: object) =>
+  const statefulSetChanges = async (network: object) =>
     (await changes(await graph({}), await graph(network))).filter(({ type }) => type.endsWith(":StatefulSet"));
-  expect(await ofSets({ memory: 2 ** 30 })).toMatchObject([{ kind: "update", because: [] }]);
+  expect(await statefulSetChanges({ memory: 2 ** 30 })).toMatchObject([{ kind: "update", because: [] }]);
   const because = ["spec.volumeClaimTemplates[0].spec.resources.requests.storage"];
-  expect(await ofSets({ storage: 2 ** 31 })).toMatchObject([{ kind: "replace", because }]);
+  expect(await statefulSetChanges({ storage: 2 ** 31 })).toMatchObject([{ kind: "replace", because }]);
 });
 
-test("a ConfigMap changes in place unless it is immutable, and another name is another object", async () => {
-  const settings = (value: string, more: object = {}): RenderedResource => ({
+test("a ConfigMap is updated in place unless it is immutable or renamed", async () => {
+  const settings = (value: string, overrides: object = {}): RenderedResource => ({
     type: "kubernetes:core/v1:ConfigMap",
     name: "one",
     urn: "urn:pulumi:render::orrery::kubernetes:core/v1:ConfigMap::one",
     custom: true,
-    inputs: { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" }, data: { value }, ...more },
+    inputs: { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" }, data: { value }, ...overrides },
     secrets: [],
   });
   const immutable = { immutable: true };

@@ -1,6 +1,6 @@
 /**
- * Drives real `pulumi` stacks with inline programs, each in its own namespace and state folder: what our components rely
- * on has to hold with every version of the Kubernetes plugin.
+ * Runs real `pulumi` stacks with inline programs, each with a separate namespace and state file. The tests verify the
+ * behavior that Orrery's components require from every version of the Kubernetes plugin.
  */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
@@ -23,7 +23,7 @@ import { cluster } from "../../support/cluster.ts";
 /** The cluster of this test run. */
 export interface TestTarget {
   readonly kubeconfig: string;
-  /** An image on its nodes that has `sh` and `sleep`. */
+  /** An image that is present on the cluster's nodes and contains `sh` and `sleep`. */
   readonly image: string;
   readonly core: CoreV1Api;
   readonly objects: KubernetesObjectApi;
@@ -37,7 +37,7 @@ export interface ProgramContext {
   readonly opts: { readonly provider: k8s.Provider };
 }
 
-/** A program under test; what it returns becomes the stack's outputs. */
+/** A program under test. Its return value becomes the stack's outputs. */
 export type Program = (context: ProgramContext) => Record<string, unknown> | undefined;
 
 /** One resource step as the engine reported it. */
@@ -55,7 +55,7 @@ export interface Outcome {
   readonly text: string;
 }
 
-/** A pulumi command that failed, with everything it printed. */
+/** The error of a failed pulumi command, with its complete output. */
 export class CommandFailed extends Error {
   readonly text: string;
   constructor(text: string) {
@@ -65,7 +65,7 @@ export class CommandFailed extends Error {
   }
 }
 
-/** A resource as the state file has it. */
+/** A resource as stored in the state file. */
 export interface StateResource {
   readonly urn: string;
   readonly type: string;
@@ -75,7 +75,7 @@ export interface StateResource {
   readonly initErrors?: readonly string[];
 }
 
-/** Provider arguments besides the kubeconfig. */
+/** Provider arguments, with an optional kubeconfig. */
 export type ProviderSettings = Omit<k8s.ProviderArgs, "kubeconfig"> & { readonly kubeconfig?: string };
 
 type Verb = "preview" | "up" | "refresh" | "destroy";
@@ -108,23 +108,26 @@ export class TestStack {
   }
 
   /**
-   * Runs a command. When the inline program could not connect to the engine (a busy machine; nothing has been done
-   * then), it is run once more.
+   * Runs a command. Retries once if the inline program could not connect to the engine, which happens on a busy
+   * machine before any resource is changed.
    *
-   * @throws CommandFailed when pulumi does.
+   * @throws CommandFailed if the pulumi command fails.
    */
   async run(verb: Verb, options: { signal?: AbortSignal; onText?: (text: string) => void } = {}): Promise<Outcome> {
     try {
-      return await this.#once(verb, options);
+      return await this.#attempt(verb, options);
     } catch (error) {
       if (!(error instanceof CommandFailed) || !error.text.includes("UNAVAILABLE: No connection established"))
         throw error;
       console.log(`pulumi ${verb}: the program could not connect to the engine; once more`);
-      return await this.#once(verb, options);
+      return await this.#attempt(verb, options);
     }
   }
 
-  async #once(verb: Verb, options: { signal?: AbortSignal; onText?: (text: string) => void } = {}): Promise<Outcome> {
+  async #attempt(
+    verb: Verb,
+    options: { signal?: AbortSignal; onText?: (text: string) => void } = {},
+  ): Promise<Outcome> {
     const steps: Step[] = [];
     let text = "";
     const common = {
@@ -134,12 +137,12 @@ export class TestStack {
           steps.push({ op: metadata.op, name: metadata.urn.split("::").at(-1) ?? "", type: metadata.type });
         }
       },
-      onOutput: (piece: string) => {
-        text += piece;
+      onOutput: (chunk: string) => {
+        text += chunk;
         options.onText?.(text);
       },
-      onError: (piece: string) => {
-        text += piece;
+      onError: (chunk: string) => {
+        text += chunk;
       },
       ...(options.signal === undefined ? {} : { signal: options.signal }),
     };
@@ -170,7 +173,7 @@ export class TestStack {
     throw new Error(`pulumi ${verb} succeeded, although it should have failed`);
   }
 
-  /** The state file as it lies on disk (an export through the automation API would decrypt its secrets). */
+  /** Returns the raw state file. An export through the Automation API would decrypt its secrets. */
   stateText(): string {
     return readFileSync(this.#stateFile, "utf8");
   }
@@ -180,12 +183,12 @@ export class TestStack {
     this.#stack.workspace.envVars = { ...this.#stack.workspace.envVars, ...variables };
   }
 
-  /** Processes that hold the stack. */
+  /** Returns the processes that hold a lock on the stack. */
   async holders() {
     return (await lockHolders(this.#stack.workspace.envVars.PULUMI_BACKEND_URL ?? "", this.#stack.name)) ?? [];
   }
 
-  /** Does to the state of a killed command what `orrery up` does before it goes on. */
+  /** Recovers the state of a killed command in the same way as `orrery up`. */
   async recover(): Promise<void> {
     await this.#stack.cancel();
     const exported = await this.#stack.exportStack();
@@ -198,25 +201,25 @@ export class TestStack {
     if (deployment !== undefined) await this.#stack.importStack({ ...refreshed, deployment });
   }
 
-  /** The stored resource with this logical name. */
+  /** Returns the stored resource with this logical name. */
   async resource(name: string): Promise<StateResource | undefined> {
     const { deployment } = await this.#stack.exportStack();
     const resources: StateResource[] = deployment.resources ?? [];
-    return resources.find((each) => each.urn.endsWith(`::${name}`));
+    return resources.find((resource) => resource.urn.endsWith(`::${name}`));
   }
 }
 
-/** Helpers of a test file. */
+/** The fixture that a conformance suite receives. */
 export interface Bench {
   target(): TestTarget;
-  /** Makes a stack in a namespace of its own; both are removed after the file. */
+  /** Creates a stack in a new namespace. Both are removed after the suite. */
   stack(name: string): Promise<TestStack>;
 }
 
 let serial = 0;
 
-/** Declares a suite against the cluster of this test run. Everything made is destroyed afterwards. */
-export function conformance(title: string, body: (bench: Bench) => void): void {
+/** Declares a suite that runs against the shared test cluster. Its namespaces and state are deleted afterward. */
+export function conformance(title: string, body: (fixture: Bench) => void): void {
   describe.skipIf(!cluster.available)(title, () => {
     const root = mkdtempSync(join(tmpdir(), "orrery-conformance-"));
     const stacks: TestStack[] = [];
@@ -225,14 +228,14 @@ export function conformance(title: string, body: (bench: Bench) => void): void {
       await mkdir(join(root, "state"));
       const config = cluster.config();
       const { image, path } = cluster.conformance();
-      process.env.PATH = path; // the automation API looks pulumi up on this process's PATH
+      process.env.PATH = path; // The Automation API looks for pulumi on this process's PATH.
       const core = config.makeApiClient(CoreV1Api);
       const objects = KubernetesObjectApi.makeApiClient(config);
       target = { kubeconfig: cluster.kubeconfig(), image, core, objects };
     });
     afterAll(async () => {
-      for (const each of stacks) {
-        await target.core.deleteNamespace({ name: each.namespace }).catch((error: { code?: number }) => {
+      for (const stack of stacks) {
+        await target.core.deleteNamespace({ name: stack.namespace }).catch((error: { code?: number }) => {
           if (error.code !== 404) throw error;
         });
       }
@@ -241,17 +244,17 @@ export function conformance(title: string, body: (bench: Bench) => void): void {
     body({
       target: () => target,
       stack: async (name) => {
-        const made = await makeStack(target, root, name);
-        stacks.push(made);
-        return made;
+        const created = await createStack(target, root, name);
+        stacks.push(created);
+        return created;
       },
     });
   });
 }
 
-async function makeStack(target: TestTarget, root: string, title: string): Promise<TestStack> {
+async function createStack(target: TestTarget, root: string, title: string): Promise<TestStack> {
   serial += 1;
-  const name = `${title}-${serial}`; // of its own at a second try, too
+  const name = `${title}-${serial}`; // The serial number keeps the name unique when a test is retried.
   const namespace = `conformance-${name}-${process.pid}`;
   await target.core.createNamespace({ body: { metadata: { name: namespace } } });
   const workDir = join(root, "work", name);

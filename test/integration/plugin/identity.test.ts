@@ -2,9 +2,9 @@ import * as k8s from "@pulumi/kubernetes";
 import { expect, it } from "vitest";
 import { conformance } from "./harness.ts";
 
-conformance("identity of objects: names, replacements, imports", (bench) => {
-  it("names unnamed objects after their resource and says so in an annotation", async () => {
-    const stack = await bench.stack("autoname");
+conformance("object identity: names, replacements, imports", (fixture) => {
+  it("auto-names an unnamed object after its resource and adds the pulumi.com/autonamed annotation", async () => {
+    const stack = await fixture.stack("autoname");
     stack.program(({ namespace, opts }) => ({
       metadata: new k8s.core.v1.ConfigMap("auto", { metadata: { namespace }, data: {} }, opts).metadata,
     }));
@@ -16,8 +16,8 @@ conformance("identity of objects: names, replacements, imports", (bench) => {
     await stack.run("destroy");
   });
 
-  it("replaces an autonamed ConfigMap by creating the new one first", async () => {
-    const stack = await bench.stack("replace");
+  it("creates the replacement of an auto-named ConfigMap before it deletes the original", async () => {
+    const stack = await fixture.stack("replace");
     const program = (value: string) =>
       stack.program(({ namespace, opts }) => ({
         name: new k8s.core.v1.ConfigMap("map", { metadata: { namespace }, data: { value } }, opts).metadata.name,
@@ -31,8 +31,8 @@ conformance("identity of objects: names, replacements, imports", (bench) => {
     await stack.run("destroy");
   });
 
-  it("deletes a named ConfigMap before it makes its replacement", async () => {
-    const stack = await bench.stack("replace-named");
+  it("deletes an explicitly named ConfigMap before it creates the replacement", async () => {
+    const stack = await fixture.stack("replace-named");
     const program = (value: string) =>
       stack.program(({ namespace, opts }) => {
         new k8s.core.v1.ConfigMap("map", { metadata: { namespace, name: "fixed" }, data: { value } }, opts);
@@ -43,13 +43,13 @@ conformance("identity of objects: names, replacements, imports", (bench) => {
     const order = second.steps.filter((step) => step.name === "map").map((step) => step.op);
     expect(order.indexOf("delete-replaced")).toBeGreaterThanOrEqual(0);
     expect(order.indexOf("delete-replaced")).toBeLessThan(order.indexOf("create-replacement"));
-    const live = await bench.target().core.readNamespacedConfigMap({ name: "fixed", namespace: stack.namespace });
+    const live = await fixture.target().core.readNamespacedConfigMap({ name: "fixed", namespace: stack.namespace });
     expect(live.data).toEqual({ value: "2" });
     await stack.run("destroy");
   });
 
-  it("changes a ConfigMap in place with enableConfigMapMutable", async () => {
-    const stack = await bench.stack("mutable");
+  it("updates a ConfigMap in place with enableConfigMapMutable", async () => {
+    const stack = await fixture.stack("mutable");
     stack.settings = { enableConfigMapMutable: true };
     const program = (value: string) =>
       stack.program(({ namespace, opts }) => {
@@ -61,8 +61,8 @@ conformance("identity of objects: names, replacements, imports", (bench) => {
     await stack.run("destroy");
   });
 
-  it("leaves fields alone that ignoreChanges names", async () => {
-    const stack = await bench.stack("ignore");
+  it("does not update fields that are listed in ignoreChanges", async () => {
+    const stack = await fixture.stack("ignore");
     const program = (value: string, label: string) =>
       stack.program(({ namespace, opts }) => {
         const args = { metadata: { namespace, name: "kept", labels: { label } }, data: { value } };
@@ -72,17 +72,19 @@ conformance("identity of objects: names, replacements, imports", (bench) => {
     await program("1", "a").run("up");
     const second = await program("2", "b").run("up");
     expect(second.changes).toEqual({ same: 2, update: 1 });
-    const live = await bench.target().core.readNamespacedConfigMap({ name: "kept", namespace: stack.namespace });
+    const live = await fixture.target().core.readNamespacedConfigMap({ name: "kept", namespace: stack.namespace });
     expect(live.data).toEqual({ value: "1" });
     expect(live.metadata?.labels).toEqual({ label: "b" });
     await stack.run("destroy");
   });
 
-  it("imports an existing object and gets another one", async () => {
-    const stack = await bench.stack("import");
+  it("imports one existing object, reads another with get(), and deletes only the imported object on destroy", async () => {
+    const stack = await fixture.stack("import");
     const { namespace } = stack;
     for (const name of ["imported", "foreign"]) {
-      await bench.target().core.createNamespacedConfigMap({ namespace, body: { metadata: { name }, data: { name } } });
+      await fixture
+        .target()
+        .core.createNamespacedConfigMap({ namespace, body: { metadata: { name }, data: { name } } });
     }
     stack.program(({ opts }) => {
       const metadata = { namespace, name: "imported" };
@@ -95,9 +97,9 @@ conformance("identity of objects: names, replacements, imports", (bench) => {
     expect(up.outputs.data?.value).toEqual({ name: "foreign" });
     expect((await stack.run("preview")).changes).not.toHaveProperty("update");
     await stack.run("destroy");
-    const left = await bench.target().core.listNamespacedConfigMap({ namespace });
-    expect(left.items.map((each) => each.metadata?.name).filter((name) => name !== "kube-root-ca.crt")).toEqual([
-      "foreign",
-    ]);
+    const remaining = await fixture.target().core.listNamespacedConfigMap({ namespace });
+    expect(
+      remaining.items.map((configMap) => configMap.metadata?.name).filter((name) => name !== "kube-root-ca.crt"),
+    ).toEqual(["foreign"]);
   });
 });

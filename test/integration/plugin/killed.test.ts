@@ -3,12 +3,12 @@ import { expect, it } from "vitest";
 import { runningHolders } from "../../../cli/pulumi/stack-locks.ts";
 import { conformance, type TestStack } from "./harness.ts";
 
-conformance("a killed update", (bench) => {
-  /** A Job of one name, always. */
+conformance("a killed update", (fixture) => {
+  /** Sets a program that declares one Job, always with the same name. */
   const job = (stack: TestStack, command: string[], edition: string, isAwaited = true) =>
     stack.program(({ namespace, opts }) => {
       const annotations: Record<string, string> = isAwaited ? {} : { "pulumi.com/skipAwait": "true" };
-      const containers = [{ name: "main", image: bench.target().image, command }];
+      const containers = [{ name: "main", image: fixture.target().image, command }];
       const spec = { template: { spec: { restartPolicy: "Never", terminationGracePeriodSeconds: 1, containers } } };
       new k8s.batch.v1.Job(
         "job",
@@ -18,17 +18,17 @@ conformance("a killed update", (bench) => {
       return {};
     });
 
-  it("is finished by the next one, where it had replaced an object under the same name", async () => {
-    const stack = await bench.stack("killed");
+  it("is completed by the next update if it was killed while replacing an object with the same name", async () => {
+    const stack = await fixture.stack("killed");
     await job(stack, ["true"], "first").run("up");
-    let isWaiting = () => {};
+    let signalWaiting = () => {};
     const waiting = new Promise<void>((resolve) => {
-      isWaiting = resolve;
+      signalWaiting = resolve;
     });
-    const endless = ["sleep", "3600"];
-    const killed = job(stack, endless, "second").fails("up", {
+    const longCommand = ["sleep", "3600"];
+    const killed = job(stack, longCommand, "second").fails("up", {
       onText: (text) => {
-        if (text.includes("Waiting for Job")) isWaiting();
+        if (text.includes("Waiting for Job")) signalWaiting();
       },
     });
     await Promise.race([waiting, killed]);
@@ -39,7 +39,7 @@ conformance("a killed update", (bench) => {
     expect(runningHolders(await stack.holders())).toEqual([]);
 
     await stack.recover();
-    expect((await job(stack, endless, "third", false).run("up")).changes).toEqual({ same: 2, update: 1 });
+    expect((await job(stack, longCommand, "third", false).run("up")).changes).toEqual({ same: 2, update: 1 });
     expect((await stack.run("preview")).changes).toEqual({ same: 3 });
     await stack.run("destroy");
   });

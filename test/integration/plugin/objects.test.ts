@@ -2,9 +2,9 @@ import * as k8s from "@pulumi/kubernetes";
 import { expect, it } from "vitest";
 import { conformance } from "./harness.ts";
 
-conformance("objects: create, update, make anew, delete", (bench) => {
-  it("creates what the preview announced, and is clean afterwards", async () => {
-    const stack = await bench.stack("create");
+conformance("objects: create, update, delete", (fixture) => {
+  it("creates the objects that the preview listed, and the next preview shows no changes", async () => {
+    const stack = await fixture.stack("create");
     stack.program(({ namespace, opts }) => {
       const map = new k8s.core.v1.ConfigMap("settings", { metadata: { namespace }, data: { a: "1" } }, opts);
       new k8s.core.v1.ServiceAccount("account", { metadata: { namespace } }, opts);
@@ -26,8 +26,8 @@ conformance("objects: create, update, make anew, delete", (bench) => {
     expect((await stack.run("destroy")).changes).toEqual({ delete: 4 });
   });
 
-  it("updates in place and removes what the program no longer says", async () => {
-    const stack = await bench.stack("update");
+  it("updates an object in place and removes the fields that the program no longer sets", async () => {
+    const stack = await fixture.stack("update");
     const program = (labels: Record<string, string>, port: number) =>
       stack.program(({ namespace, opts }) => {
         const spec = { clusterIP: "None", selector: { app: "none" }, ports: [{ port, name: "main" }] };
@@ -37,16 +37,16 @@ conformance("objects: create, update, make anew, delete", (bench) => {
     await program({ first: "1", second: "2" }, 80).run("up");
     const changed = await program({ first: "one" }, 81).run("up");
     expect(changed.changes).toEqual({ same: 2, update: 1 });
-    const live = await bench.target().core.readNamespacedService({ name: "service", namespace: stack.namespace });
+    const live = await fixture.target().core.readNamespacedService({ name: "service", namespace: stack.namespace });
     expect(live.metadata?.labels).toEqual({ first: "one" });
-    expect(live.spec?.ports?.map((each) => each.port)).toEqual([81]);
+    expect(live.spec?.ports?.map((servicePort) => servicePort.port)).toEqual([81]);
     expect((await stack.run("preview")).changes).toEqual({ same: 3 });
     await stack.run("destroy");
   });
 
-  it("deletes in the foreground and leaves nothing", async () => {
-    const stack = await bench.stack("foreground");
-    const { image } = bench.target();
+  it("deletes a Deployment in the foreground, so no pods remain after destroy", async () => {
+    const stack = await fixture.stack("foreground");
+    const { image } = fixture.target();
     stack.program(({ namespace, opts }) => {
       const labels = { app: "leftovers" };
       const containers = [
@@ -62,7 +62,7 @@ conformance("objects: create, update, make anew, delete", (bench) => {
     });
     await stack.run("up");
     await stack.run("destroy");
-    const pods = await bench.target().core.listNamespacedPod({ namespace: stack.namespace });
+    const pods = await fixture.target().core.listNamespacedPod({ namespace: stack.namespace });
     expect(pods.items).toEqual([]);
   });
 });

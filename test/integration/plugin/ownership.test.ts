@@ -3,7 +3,7 @@ import * as k8s from "@pulumi/kubernetes";
 import { expect, it } from "vitest";
 import { conformance, type TestStack, type TestTarget } from "./harness.ts";
 
-/** Takes a field over under another manager's name, as kubectl or a controller would. */
+/** Takes ownership of labels as another field manager, as kubectl or a controller would. */
 async function takeOver(
   target: TestTarget,
   namespace: string,
@@ -22,25 +22,25 @@ function labelled(stack: TestStack, team: string, annotations: Record<string, st
   });
 }
 
-conformance("ownership: server-side apply, patches", (bench) => {
-  it("reports a conflict with another manager, and takes over when told to", async () => {
-    const stack = await bench.stack("conflict");
-    const target = bench.target();
+conformance("ownership: server-side apply, patches", (fixture) => {
+  it("reports a conflict with another field manager, and overwrites the field with pulumi.com/patchForce", async () => {
+    const stack = await fixture.stack("conflict");
+    const target = fixture.target();
     await labelled(stack, "red").run("up");
     await takeOver(target, stack.namespace, "shared", { team: "green" });
     const failure = await labelled(stack, "blue").fails("up");
     expect(failure.text).toMatch(/conflict/i);
     expect(failure.text).toContain("somebody-else");
-    const where = { name: "shared", namespace: stack.namespace };
-    expect((await target.core.readNamespacedConfigMap(where)).metadata?.labels?.team).toBe("green");
+    const objectRef = { name: "shared", namespace: stack.namespace };
+    expect((await target.core.readNamespacedConfigMap(objectRef)).metadata?.labels?.team).toBe("green");
     await labelled(stack, "blue", { "pulumi.com/patchForce": "true" }).run("up");
-    expect((await target.core.readNamespacedConfigMap(where)).metadata?.labels?.team).toBe("blue");
+    expect((await target.core.readNamespacedConfigMap(objectRef)).metadata?.labels?.team).toBe("blue");
     await stack.run("destroy");
   });
 
-  it("leaves other managers' fields alone", async () => {
-    const stack = await bench.stack("coexist");
-    const target = bench.target();
+  it("preserves fields that other field managers own", async () => {
+    const stack = await fixture.stack("coexist");
+    const target = fixture.target();
     await labelled(stack, "red").run("up");
     await takeOver(target, stack.namespace, "shared", { theirs: "yes" });
     await labelled(stack, "blue").run("up");
@@ -49,10 +49,10 @@ conformance("ownership: server-side apply, patches", (bench) => {
     await stack.run("destroy");
   });
 
-  it("patches a foreign object and gives the field back", async () => {
-    const stack = await bench.stack("patch");
-    const target = bench.target();
-    const where = { name: "foreign", namespace: stack.namespace };
+  it("patches an unmanaged object and removes the patched field on destroy", async () => {
+    const stack = await fixture.stack("patch");
+    const target = fixture.target();
+    const objectRef = { name: "foreign", namespace: stack.namespace };
     await target.core.createNamespacedConfigMap({
       namespace: stack.namespace,
       body: { metadata: { name: "foreign" }, data: { theirs: "1" } },
@@ -62,9 +62,9 @@ conformance("ownership: server-side apply, patches", (bench) => {
       return {};
     });
     await stack.run("up");
-    expect((await target.core.readNamespacedConfigMap(where)).data).toEqual({ theirs: "1", ours: "2" });
+    expect((await target.core.readNamespacedConfigMap(objectRef)).data).toEqual({ theirs: "1", ours: "2" });
     expect((await stack.run("preview")).changes).toEqual({ same: 3 });
     await stack.run("destroy");
-    expect((await target.core.readNamespacedConfigMap(where)).data).toEqual({ theirs: "1" });
+    expect((await target.core.readNamespacedConfigMap(objectRef)).data).toEqual({ theirs: "1" });
   });
 });

@@ -5,23 +5,23 @@ import { expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { conformance, type TestStack } from "./harness.ts";
 
-function oneMap(stack: TestStack): TestStack {
+function singleConfigMap(stack: TestStack): TestStack {
   return stack.program(({ namespace, opts }) => {
     new k8s.core.v1.ConfigMap("map", { metadata: { namespace }, data: { a: "1" } }, opts);
     return {};
   });
 }
 
-/** The same kubeconfig, pointing at a port where nothing listens. */
+/** Returns a copy of the kubeconfig that points to a closed port. */
 function unreachable(kubeconfig: string): string {
   const config = parse(readFileSync(kubeconfig, "utf8")) as { clusters: { cluster: { server: string } }[] };
-  for (const each of config.clusters) each.cluster.server = "https://127.0.0.1:9";
+  for (const entry of config.clusters) entry.cluster.server = "https://127.0.0.1:9";
   return stringify(config);
 }
 
-conformance("provider: secrets, outages, restarts", (bench) => {
-  it("keeps secrets out of the state and of plain outputs", async () => {
-    const stack = await bench.stack("secret");
+conformance("provider: secrets, outages, restarts", (fixture) => {
+  it("never stores or prints secrets in plain text, and marks outputs that contain them as secret", async () => {
+    const stack = await fixture.stack("secret");
     const plain = "correct-horse-battery";
     stack.program(({ namespace, opts }) => {
       const first = new k8s.core.v1.Secret("first", { metadata: { namespace }, stringData: { plain } }, opts);
@@ -45,15 +45,15 @@ conformance("provider: secrets, outages, restarts", (bench) => {
     await stack.run("destroy");
   });
 
-  it("previews without the cluster, fails an update, and can forget", async () => {
-    const stack = await bench.stack("outage");
-    await oneMap(stack).run("up");
+  it("with an unreachable cluster, preview works, up fails, and destroy requires PULUMI_K8S_DELETE_UNREACHABLE", async () => {
+    const stack = await fixture.stack("outage");
+    await singleConfigMap(stack).run("up");
     const identity = { clusterIdentifier: "same-cluster" };
     stack.settings = identity;
-    await oneMap(stack).run("up");
-    const kubeconfig = unreachable(bench.target().kubeconfig);
+    await singleConfigMap(stack).run("up");
+    const kubeconfig = unreachable(fixture.target().kubeconfig);
     stack.settings = { ...identity, kubeconfig };
-    const preview = await oneMap(stack).run("preview");
+    const preview = await singleConfigMap(stack).run("preview");
     expect(preview.changes).toMatchObject({ same: 2, update: 1 });
     stack.program(({ namespace, opts }) => {
       new k8s.core.v1.ConfigMap("new", { metadata: { namespace } }, opts);
@@ -61,15 +61,15 @@ conformance("provider: secrets, outages, restarts", (bench) => {
     });
     const failure = await stack.fails("up");
     expect(failure.text).toContain("configured Kubernetes cluster is unreachable");
-    const refusal = await oneMap(stack).fails("destroy");
-    expect(refusal.text).toContain("PULUMI_K8S_DELETE_UNREACHABLE");
+    const destroyFailure = await singleConfigMap(stack).fails("destroy");
+    expect(destroyFailure.text).toContain("PULUMI_K8S_DELETE_UNREACHABLE");
     expect(await stack.resource("map")).toBeDefined();
     stack.environment({ PULUMI_K8S_DELETE_UNREACHABLE: "true" });
     expect((await stack.run("destroy")).changes).toMatchObject({ delete: 3 });
   });
 
-  it("goes on with a stored stack after the plugin was restarted", async () => {
-    const stack = oneMap(await bench.stack("restart"));
+  it("reuses a stored stack without changes after the plugin restarts", async () => {
+    const stack = singleConfigMap(await fixture.stack("restart"));
     await stack.run("up");
     const before = await stack.resource("map");
     expect((await stack.run("refresh")).changes).toEqual({ same: 3 });
@@ -80,8 +80,8 @@ conformance("provider: secrets, outages, restarts", (bench) => {
     await stack.run("destroy");
   });
 
-  it("waits for a custom kind whose definition is made in the same update", async () => {
-    const stack = await bench.stack("custom");
+  it("creates a custom resource whose CRD is created in the same update", async () => {
+    const stack = await fixture.stack("custom");
     const group = `t${process.pid}.conformance.orrery.dev`;
     stack.program(({ namespace, opts }) => {
       const spec = { type: "object", "x-kubernetes-preserve-unknown-fields": true };
