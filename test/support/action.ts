@@ -4,7 +4,7 @@ import { parse } from "yaml";
 import { z } from "zod";
 import { execute } from "./cli.ts";
 
-const texts = z.record(z.string(), z.string());
+const stringMap = z.record(z.string(), z.string());
 
 const actionSchema = z.object({
   inputs: z.record(z.string(), z.object({ default: z.string().optional() })),
@@ -15,7 +15,7 @@ const actionSchema = z.object({
         id: z.string().optional(),
         if: z.string().optional(),
         run: z.string().optional(),
-        env: texts.optional(),
+        env: stringMap.optional(),
         "working-directory": z.string().optional(),
       }),
     ),
@@ -26,7 +26,7 @@ const actionSchema = z.object({
 export const action = actionSchema.parse(parse(await readFile("action.yml", "utf8")));
 
 /**
- * Executes the action's unconditional shell steps as a GitHub runner does. It does not cache, upload or delete a cluster.
+ * Runs the action's unconditional shell steps as a GitHub runner does. It skips caching, uploads and cluster deletion.
  *
  * @param workspace The checked-out repository; temporary files are written to its parent folder
  */

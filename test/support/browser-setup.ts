@@ -14,14 +14,14 @@ declare module "vitest" {
 }
 
 /**
- * Finds the browser of the browser tests: ORRERY_CHROMIUM, the user's tool cache, PATH, or the distribution's package,
- * unpacked into that cache and never installed. Where none can be had the tests are skipped and the reason is printed;
- * with ORRERY_REQUIRE_CLUSTER=1 that is a failure.
+ * Finds a browser for the browser tests: ORRERY_CHROMIUM, the user's tool cache, PATH, or the distribution's package,
+ * which is unpacked into that cache and never installed. If no browser is available, the tests are skipped and the
+ * reason is printed. With ORRERY_REQUIRE_CLUSTER=1, they fail instead.
  */
 export default async function setup(project: TestProject): Promise<void> {
-  const given = process.env.ORRERY_CHROMIUM;
-  if (given !== undefined && given !== "") {
-    project.provide("browser", { executable: given });
+  const configured = process.env.ORRERY_CHROMIUM;
+  if (configured !== undefined && configured !== "") {
+    project.provide("browser", { executable: configured });
     return;
   }
   const root = await mkdtemp(join(tmpdir(), "orrery-browser-"));

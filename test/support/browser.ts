@@ -8,7 +8,7 @@ const provided = inject("browser");
 
 export const browser = {
   available: provided.executable !== undefined,
-  /** Starts a browser without a window; the caller closes it. */
+  /** Starts a headless browser. The caller must close it. */
   async start(): Promise<Browser> {
     if (provided.executable === undefined) {
       throw new Error(`no browser: ${provided.reason}`);
@@ -18,12 +18,12 @@ export const browser = {
   },
 };
 
-/** A page that was opened, and what it did that a report must not. */
+/** An opened report page, with the errors and the forbidden requests that it caused. */
 export interface Visit {
   readonly page: Page;
-  /** Errors on the console or in a script. */
+  /** Console errors, console warnings and uncaught script errors. */
   readonly errors: string[];
-  /** Requests for anything but the file itself; none was let through. */
+  /** Requests for any URL other than the file itself. All of them are blocked. */
   readonly requests: string[];
   readonly bytes: number;
   close(): Promise<void>;
@@ -32,13 +32,13 @@ export interface Visit {
 export interface VisitOptions {
   readonly scheme?: "light" | "dark";
   readonly width?: number;
-  /** Lets a test run scripts of its own where the page's policy forbids all. */
+  /** Bypasses the page's Content Security Policy, so that a test can inject scripts. */
   readonly instrumented?: boolean;
 }
 
-/** Opens a file of this machine as a reader would, with everything else out of reach. */
-export async function visit(running: Browser, file: string, options: VisitOptions = {}): Promise<Visit> {
-  const context = await running.newContext({
+/** Opens a local file in the browser and blocks all other requests. */
+export async function visit(browserInstance: Browser, file: string, options: VisitOptions = {}): Promise<Visit> {
+  const context = await browserInstance.newContext({
     colorScheme: options.scheme ?? "light",
     viewport: { width: options.width ?? 1_100, height: 900 },
     bypassCSP: options.instrumented === true,
@@ -65,7 +65,7 @@ export async function visit(running: Browser, file: string, options: VisitOption
   return { page, errors, requests, bytes: (await stat(file)).size, close: () => context.close() };
 }
 
-/** Findings of axe that are serious or critical, one line each. */
+/** Returns the serious and critical accessibility violations that axe finds, one line for each. */
 export async function seriousFindings(page: Page): Promise<string[]> {
   await page.addScriptTag({ content: axe.source });
   const results = await page.evaluate(async () => {

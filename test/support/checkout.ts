@@ -2,7 +2,7 @@ import { cp, symlink } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { execute } from "./cli.ts";
 
-/** The project's own files in another folder, as a second clone has them, with this one's packages. */
+/** Copies the tracked files to another folder, like a second clone, and links this checkout's node_modules into it. */
 export async function checkout(folder: string): Promise<string> {
   const { stdout } = await execute("git", ["ls-files", "-z"]);
   for (const path of stdout.split("\0").filter((name) => name !== "")) {

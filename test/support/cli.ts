@@ -10,14 +10,14 @@ export interface CommandOutcome {
 interface ExecuteOptions {
   readonly env?: NodeJS.ProcessEnv;
   readonly cwd?: string;
-  /** Given to it on standard input. */
+  /** The text to write to the program's standard input. */
   readonly input?: string;
   readonly onStderr?: (text: string) => void;
-  /** Ends it; a test has one for its time limit. */
+  /** Terminates the program when aborted. Pass the test's signal to enforce its timeout. */
   readonly signal?: AbortSignal;
 }
 
-/** Runs a program to its end, whatever its exit code. */
+/** Runs a program to completion. A nonzero exit code is returned, not thrown. */
 export function execute(
   program: string,
   args: readonly string[],
@@ -52,7 +52,7 @@ export function orrery(args: readonly string[], env: NodeJS.ProcessEnv = {}, inp
   });
 }
 
-/** Destroys what a test deployed. What stayed would take its CPU time from the tests that follow, so that is a failure. */
+/** Destroys a test's stack. Throws on failure, because leftover pods would take CPU time from later tests. */
 export async function removeStack(file: string, env: NodeJS.ProcessEnv, ...options: string[]): Promise<void> {
   const { code, stderr } = await orrery(["destroy", file, "--remove", ...options], env);
   if (code === 0 || stderr.includes("there is no stack")) return;

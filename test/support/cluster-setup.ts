@@ -10,7 +10,7 @@ import { testHome } from "./runner/test-home.ts";
 
 interface Conformance {
   readonly image: string;
-  /** PATH on which pulumi and its Kubernetes plugin are. */
+  /** A PATH that contains pulumi and its Kubernetes plugin. */
   readonly path: string;
 }
 
@@ -26,8 +26,8 @@ declare module "vitest" {
 }
 
 /**
- * Starts one cluster for all cluster tests. Where no cluster can run, the tests that need one are skipped and the reason
- * is printed; with ORRERY_REQUIRE_CLUSTER=1 that is a failure.
+ * Starts one cluster for all cluster tests. If no cluster can run, the tests that need one are skipped and the reason
+ * is printed. With ORRERY_REQUIRE_CLUSTER=1, they fail instead.
  */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
   const { home, end } = await testHome();
@@ -49,7 +49,7 @@ export default async function setup(project: TestProject): Promise<() => Promise
   return end;
 }
 
-/** Starts the cluster and makes what its tests share. */
+/** Starts the cluster and prepares the tools and the image that the tests share. */
 async function prepare(home: OrreryHome, progress: Progress): Promise<Conformance> {
   await clusterUp(home, { progress });
   const pulumi = await pulumiEnvironment(home, await resolveTools(home, pulumiTools, { progress }), { progress });

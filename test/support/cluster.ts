@@ -2,19 +2,19 @@ import { join } from "node:path";
 import { KubeConfig } from "@kubernetes/client-node";
 import { inject } from "vitest";
 
-/** The cluster of this test run, or why there is none. Set up and taken down once by cluster-setup.ts. */
+/** The cluster of this test run, or the reason why it is unavailable. cluster-setup.ts starts and stops it. */
 const provided = inject("cluster");
 
 export const cluster = {
   reason: provided.reason,
-  /** Needs of the tests of the Kubernetes plugin besides the cluster. */
+  /** Returns the image and the PATH that the Kubernetes plugin tests need. */
   conformance() {
     if (provided.conformance === undefined) throw new Error(`no cluster: ${provided.reason}`);
     return provided.conformance;
   },
-  /** False where no local cluster can run; tests are then skipped, or fail with ORRERY_REQUIRE_CLUSTER=1. */
+  /** False if no local cluster can run. Tests are then skipped, or fail with ORRERY_REQUIRE_CLUSTER=1. */
   available: provided.home !== undefined,
-  /** Home of the tests; its cache is the user's. */
+  /** Returns the Orrery home of the tests, which shares the user's tool cache. */
   home(): string {
     if (provided.home === undefined) {
       throw new Error(`no cluster: ${provided.reason}`);
@@ -22,12 +22,12 @@ export const cluster = {
     return provided.home;
   },
   kubeconfig: (): string => join(cluster.home(), "clusters", "local", "kubeconfig"),
-  /** For clients of its API. */
+  /** Returns the configuration for Kubernetes API clients. */
   config(): KubeConfig {
     const config = new KubeConfig();
     config.loadFromFile(cluster.kubeconfig());
     return config;
   },
-  /** Variables under which `orrery` acts on the tests' own cluster. */
+  /** Returns the environment variables that make `orrery` use the test cluster. */
   environment: (): NodeJS.ProcessEnv => ({ ORRERY_HOME: cluster.home(), ORRERY_CACHE: provided.cache }),
 };

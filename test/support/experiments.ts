@@ -3,7 +3,7 @@ import type { ExperimentOf } from "../../schema/experiment.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import type { SystemName } from "../../schema/systems/index.ts";
 
-/** An experiment of examples/, known to be of a system. */
+/** Loads an experiment from examples/ and checks that it uses the given system. */
 export async function loadExample<Name extends SystemName>(system: Name, file: string): Promise<ExperimentOf<Name>> {
   const { experiment } = await loadExperiment(resolve("examples", file));
   if (experiment.network.system !== system) {

@@ -5,12 +5,12 @@ import { goEnvironment as environmentOf } from "../../toolchain/install/go-build
 const home = OrreryHome.fromEnvironment();
 const caches = join(home.cache, "go-tests");
 
-/** Environment for Go in tests. It has separate caches, because every deployment deletes those of the toolchain. */
+/** The environment for Go in tests. It has separate caches, because every deployment deletes the toolchain's caches. */
 export const goEnvironment = {
   ...environmentOf(home, {
     ...process.env,
     GOCACHE: process.env.GOCACHE || join(caches, "build"),
     GOMODCACHE: process.env.GOMODCACHE || join(caches, "mod"),
   }),
-  GOTMPDIR: undefined, // a folder that only builds of tools make
+  GOTMPDIR: undefined, // This folder exists only while the toolchain builds tools.
 };

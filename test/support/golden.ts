@@ -2,7 +2,7 @@ import { Document, visit } from "yaml";
 import { labelsOf } from "../../components/kubernetes/labels.ts";
 import type { RenderedResource } from "../../stacks/render.ts";
 
-/** Text of a golden file: YAML with sorted keys, in which every short map or list has one line. */
+/** Returns the text of a golden file: YAML with sorted keys, with each short map or list on one line. */
 export function goldenText(value: unknown): string {
   const document = new Document(value, { aliasDuplicateObjects: false, sortMapEntries: true });
   visit(document, {
@@ -15,18 +15,18 @@ export function goldenText(value: unknown): string {
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }
 
-/** Every resource by its URN, without the inputs that follow from its type. Resources that differ never look the same. */
+/** Returns each resource by URN, without the inputs that its type implies. Different resources stay distinct. */
 export function goldenGraph(graph: readonly RenderedResource[]): Record<string, unknown>[] {
   return graph.map(({ urn, type, inputs, secrets }) => {
     const { apiVersion, kind, ...rest } = inputs;
-    const isUsual = type.replace("core/", "") === `kubernetes:${String(apiVersion)}:${String(kind)}`;
-    const written: unknown = JSON.parse(JSON.stringify(isUsual ? rest : inputs), shortened);
+    const isImpliedByType = type.replace("core/", "") === `kubernetes:${String(apiVersion)}:${String(kind)}`;
+    const compactInputs: unknown = JSON.parse(JSON.stringify(isImpliedByType ? rest : inputs), shortened);
     const secretInputs = secrets.length === 0 ? {} : { "(secret)": secrets };
-    return { [urn.replace("urn:pulumi:render::orrery::", "")]: { ...secretInputs, ...(written as object) } };
+    return { [urn.replace("urn:pulumi:render::orrery::", "")]: { ...secretInputs, ...(compactInputs as object) } };
   });
 }
 
-/** Shows indented JSON as data, and the labels that every object has as one: component, instance and name. */
+/** Parses indented JSON strings, and collapses the standard labels into one: component, instance and name. */
 function shortened(key: string, value: unknown): unknown {
   if (key === "labels") return shortLabels(value as Record<string, string>);
   if (typeof value !== "string" || !value.startsWith("{\n")) return value;
@@ -38,8 +38,8 @@ function shortLabels(labels: Readonly<Record<string, string>>): Readonly<Record<
   const [component = "", instance = "", name = ""] = ["component", "instance", "name"].map(
     (part) => labels[`app.kubernetes.io/${part}`],
   );
-  const usual = labelsOf({ component, instance, name });
-  if (Object.entries(usual).some(([key, value]) => labels[key] !== value)) return labels;
-  const others = Object.entries(labels).filter(([key]) => !(key in usual));
+  const standard = labelsOf({ component, instance, name });
+  if (Object.entries(standard).some(([key, value]) => labels[key] !== value)) return labels;
+  const others = Object.entries(labels).filter(([key]) => !(key in standard));
   return { owner: `${component} ${instance} ${name}`, ...Object.fromEntries(others) };
 }

@@ -3,25 +3,27 @@ import type { RenderedResource } from "../../stacks/render.ts";
 import { quantityToNumber } from "../../targets/preflight/resource-requirements.ts";
 
 /**
- * Effects of a change of graphs on data, read from the Kubernetes objects alone: claims by name, and whatever must stay
- * the same for a program to find its data again.
+ * The parts of a resource graph that affect stored data, derived only from its Kubernetes objects: the volume claims,
+ * and the values that must stay the same for a program to find its data again.
  */
 export interface GraphData {
-  /** Bytes of each claim. */
+  /** The size of each claim in bytes. */
   readonly sizes: ReadonlyMap<string, number>;
-  /** Values that cannot change under data, by owner. */
+  /** Values that must not change while data exists, by owner. */
   readonly fixed: ReadonlyMap<string, string>;
-  /** StatefulSets of the network's members. */
+  /** The names of the StatefulSets that run the network's members. */
   readonly sets: readonly string[];
 }
 
 export function graphData(graph: readonly RenderedResource[]): GraphData {
-  const of = <Kind>(kind: string) =>
+  const objectsOfKind = <Kind>(kind: string) =>
     graph.filter(({ inputs }) => inputs.kind === kind).map(({ inputs }) => inputs as Kind);
-  const sets = of<V1StatefulSet>("StatefulSet");
-  const volumes = new Map(of<V1PersistentVolume>("PersistentVolume").map((one) => [one.metadata?.name, one.spec]));
+  const sets = objectsOfKind<V1StatefulSet>("StatefulSet");
+  const volumes = new Map(
+    objectsOfKind<V1PersistentVolume>("PersistentVolume").map((volume) => [volume.metadata?.name, volume.spec]),
+  );
   const claims = [
-    ...of<{ metadata: { name: string }; spec: V1PersistentVolumeClaimSpec }>("PersistentVolumeClaim").map(
+    ...objectsOfKind<{ metadata: { name: string }; spec: V1PersistentVolumeClaimSpec }>("PersistentVolumeClaim").map(
       ({ metadata, spec }) => [metadata.name, spec] as const,
     ),
     ...sets.flatMap(({ metadata, spec }) =>
@@ -32,7 +34,7 @@ export function graphData(graph: readonly RenderedResource[]): GraphData {
       ),
     ),
   ];
-  const places = claims.map(([name, { storageClassName, volumeName }]) => {
+  const locations = claims.map(([name, { storageClassName, volumeName }]) => {
     const { local, nodeAffinity } = volumes.get(volumeName) ?? {};
     return [`claim ${name}`, JSON.stringify([storageClassName, local, nodeAffinity])] as const;
   });
@@ -40,7 +42,7 @@ export function graphData(graph: readonly RenderedResource[]): GraphData {
   return {
     sizes: new Map(claims.map(([name, spec]) => [name, quantityToNumber(spec.resources?.requests?.storage)])),
     fixed: new Map([
-      ...places,
+      ...locations,
       ...keys.map(({ name, inputs }) => [name, JSON.stringify(inputs.stringData)] as const),
       ...sets.flatMap(programs),
       ...graph.flatMap(documents),
@@ -52,7 +54,7 @@ export function graphData(graph: readonly RenderedResource[]): GraphData {
   };
 }
 
-/** Programs that cannot read each other's files, and the first block of a chain. */
+/** Returns the images of containers whose data format depends on the image, and the chain's genesis ConfigMap. */
 function programs({ metadata, spec }: V1StatefulSet): [string, string][] {
   const pod = spec?.template.spec;
   const containers = [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])];
@@ -66,7 +68,7 @@ function programs({ metadata, spec }: V1StatefulSet): [string, string][] {
   ];
 }
 
-/** The place where js-ceramic looks for its state. */
+/** Returns the settings that determine where js-ceramic looks for its state. */
 function documents({ name, inputs }: RenderedResource): [string, string][] {
   const data = (inputs.data ?? {}) as Readonly<Record<string, string>>;
   if (data["daemon-config.json"] === undefined) return [];
@@ -74,15 +76,15 @@ function documents({ name, inputs }: RenderedResource): [string, string][] {
   return [[name, JSON.stringify([network?.name, indexing?.db?.split(":")[0]])]];
 }
 
-/** Data that a change from one to the other would cost, by the objects' names. */
+/** Returns the names of the objects whose data would be lost in a change from `before` to `after`. */
 export function losses(before: GraphData, after: GraphData): string[] {
   const shrunk = [...before.sizes].filter(([name, bytes]) => (after.sizes.get(name) ?? bytes) < bytes);
-  const other = [...before.fixed].filter(([name, value]) => (after.fixed.get(name) ?? value) !== value);
-  const gone = before.sets.filter((name) => !after.sets.includes(name));
-  const isReplaced = gone.length > 0 && after.sets.some((name) => !before.sets.includes(name));
-  return [...shrunk, ...other].map(([name]) => name).concat(isReplaced ? gone : []);
+  const changed = [...before.fixed].filter(([name, value]) => (after.fixed.get(name) ?? value) !== value);
+  const removed = before.sets.filter((name) => !after.sets.includes(name));
+  const isReplaced = removed.length > 0 && after.sets.some((name) => !before.sets.includes(name));
+  return [...shrunk, ...changed].map(([name]) => name).concat(isReplaced ? removed : []);
 }
 
-/** Claims that are larger afterwards. */
+/** Returns the names of the claims that are larger in `after`. */
 export const growth = (before: GraphData, after: GraphData): string[] =>
   [...before.sizes].filter(([name, bytes]) => (after.sizes.get(name) ?? 0) > bytes).map(([name]) => name);

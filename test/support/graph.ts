@@ -1,6 +1,6 @@
 import type { RenderedResource } from "../../stacks/render.ts";
 
-/** The Kubernetes objects of a graph, keyed `Kind name`. */
+/** Returns the Kubernetes objects of a graph, keyed by `Kind name`. */
 export function objectsOf(graph: readonly RenderedResource[]): Map<string, Record<string, unknown>> {
   const objects = graph.filter((resource) => resource.type.startsWith("kubernetes:"));
   return new Map(
@@ -11,5 +11,5 @@ export function objectsOf(graph: readonly RenderedResource[]): Map<string, Recor
   );
 }
 
-/** Requests of the container with a shell that every member's pod has: cores and bytes. */
+/** The resource requests of the shell container in every member's pod, in cores and bytes. */
 export const shell = { cpu: 0.001, memory: 8 * 2 ** 20 };

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { registerHooks } from "node:module";
 
-/** Loaded before a command (`node --import`): writes the names of all npm packages that it loads into the file LOADED_PACKAGES. */
+/** Preload this module with `node --import` to write the names of all loaded npm packages to $LOADED_PACKAGES. */
 const loaded = new Set<string>();
 registerHooks({
   load(url, context, next) {

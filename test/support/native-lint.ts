@@ -24,8 +24,8 @@ interface LintOptions {
 }
 
 /**
- * Lints the Rust and Go files of a repository that are not exempt, including tests and untracked files. Crates and packages
- * that consist only of exempt files are not compiled, because none of their findings would count.
+ * Lints the Rust and Go files of a repository that are not exempt, including tests and untracked files. Crates and
+ * packages that consist only of exempt files are not compiled, because none of their findings would count.
  *
  * @throws Error if a tool is missing or the code does not compile
  */
@@ -58,8 +58,8 @@ function crateOf(root: string, file: string): string {
 }
 
 /** Returns the standard output of a tool that succeeded. */
-function outputOf(what: string, { code, stdout, stderr }: CommandOutcome, details = ""): string {
-  if (code !== 0) throw new Error(`${what} failed with exit code ${code}:\n${details}${stderr}`);
+function outputOf(description: string, { code, stdout, stderr }: CommandOutcome, details = ""): string {
+  if (code !== 0) throw new Error(`${description} failed with exit code ${code}:\n${details}${stderr}`);
   return stdout;
 }
 
@@ -110,7 +110,7 @@ async function gofmt(root: string, files: readonly string[]): Promise<Finding[]>
 
 async function vet(root: string, folder: string): Promise<Finding[]> {
   const cwd = join(root, folder);
-  // With -trimpath, Go replays cached findings of an identical package, with the paths of the checkout that it came from.
+  // With -trimpath, Go replays the cached findings of an identical package with the paths of another checkout.
   const outcome = await execute("go", ["vet", "-trimpath=false", "."], { cwd, env: goEnvironment });
   const findings = [...outcome.stderr.matchAll(/^(\S+\.go):\d+:\d+: .*$/gm)].map(([message, file = ""]) => ({
     file: relative(root, resolve(cwd, file)),

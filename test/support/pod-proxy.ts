@@ -1,21 +1,21 @@
 import { request } from "node:https";
 import type { KubeConfig } from "@kubernetes/client-node";
 
-/** A pod and the port of it that is asked. */
+/** The pod and the port to which a request is sent. */
 export interface PodPort {
   readonly namespace: string;
   readonly pod: string;
   readonly port: number;
 }
 
-/** A request of a pod; GET without a method. */
+/** An HTTP request to a pod. The default method is GET. */
 export interface PodRequest {
   readonly method?: "GET" | "POST" | "PUT";
   readonly type?: string;
   readonly body?: string;
 }
 
-/** Sends a request to a pod over the API server's proxy and answers whatever the pod does. */
+/** Sends a request to a pod through the API server's proxy, and returns the response regardless of its status. */
 export async function requestPod(
   config: KubeConfig,
   { namespace, pod, port }: PodPort,
@@ -39,15 +39,15 @@ export async function requestPod(
 }
 
 /**
- * Asks a pod over the API server's proxy; `body` makes it a POST with JSON. Answers are JSON.
+ * Queries a pod through the API server's proxy and returns the parsed JSON response. A `body` is posted as JSON.
  *
- * @throws Error with status and body of an answer that is none of success
+ * @throws Error with the status and the body of the response if the status is not 200
  */
-export async function askPod(config: KubeConfig, place: PodPort, path: string, body?: unknown): Promise<unknown> {
-  const { status, text } = await requestPod(config, place, path, {
+export async function askPod(config: KubeConfig, target: PodPort, path: string, body?: unknown): Promise<unknown> {
+  const { status, text } = await requestPod(config, target, path, {
     type: "application/json",
     ...(body === undefined ? {} : { method: "POST", body: JSON.stringify(body) }),
   });
-  if (status !== 200) throw new Error(`${place.pod}: ${path} was answered ${status} ${text.slice(0, 300)}`);
+  if (status !== 200) throw new Error(`${target.pod}: ${path} was answered ${status} ${text.slice(0, 300)}`);
   return text === "" ? undefined : JSON.parse(text);
 }

@@ -1,4 +1,4 @@
-/** Uniform numbers in [0, 1) from a seed: the public-domain generator mulberry32. */
+/** Returns a seeded generator of uniform numbers in [0, 1), using the public-domain algorithm mulberry32. */
 export function uniformRandom(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
@@ -9,7 +9,7 @@ export function uniformRandom(seed: number): () => number {
   };
 }
 
-/** A log-normal draw with this median; `sigma` 0.5 makes a p99 about three times the median. */
+/** Returns a log-normal sample with the given median. With `sigma` 0.5, the p99 is about three times the median. */
 export function logNormal(random: () => number, median: number, sigma: number): number {
   const normal = Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random());
   return median * Math.exp(sigma * normal);

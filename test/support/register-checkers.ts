@@ -1,4 +1,4 @@
 import { registerBuiltInCheckers } from "../../checkers/index.ts";
 
-// Test files call the code below the entry points, which would register the checkers.
+// The entry points normally register the checkers, but tests call internal modules directly.
 registerBuiltInCheckers();

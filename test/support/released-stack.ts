@@ -15,14 +15,14 @@ import { eventually } from "./chains/quorum-nodes.ts";
 import { execute, orrery } from "./cli.ts";
 import { recorded, recordedPath } from "./releases.ts";
 
-/** Place where a recorded stack is deployed again. */
+/** The cluster to which a recorded stack is redeployed. */
 export interface Place {
   readonly config: KubeConfig;
   readonly kubeconfig: string;
-  /** Folder with the volumes of the cluster. */
+  /** The folder that contains the cluster's volumes. */
   readonly volumes: string;
   readonly env: NodeJS.ProcessEnv;
-  /** Today's image of a name. */
+  /** Returns the current reference of the image with this name. */
   readonly image: (name: string) => string;
 }
 
@@ -37,10 +37,10 @@ const saltSchema = z.object({ encryptionsalt: z.string() });
 const settingsSchema = z.record(z.string(), z.object({ value: z.string(), secret: z.boolean().optional() }));
 
 /**
- * Deploys a stack as a release left it: its objects, the data on its volumes, and its state. Only the images are today's,
- * since old ones would have to be compiled.
+ * Deploys a stack as a release left it: its objects, the data on its volumes, and its state. The images are replaced
+ * with the current ones, because old images would have to be compiled.
  */
-export async function deployReleased(release: string, name: string, place: Place): Promise<void> {
+export async function deployReleased(release: string, name: string, target: Place): Promise<void> {
   const state = await recorded(release, `stacks/${name}/state.json.gz`, stateSchema);
   const data = await mkdtemp(join(tmpdir(), "orrery-volumes-"));
   await run("tar", [
@@ -52,14 +52,14 @@ export async function deployReleased(release: string, name: string, place: Place
   ]);
   for (const resource of state.deployment.resources) {
     if (resource.type === "pulumi:providers:kubernetes") {
-      Object.assign(resource.inputs, { kubeconfig: place.kubeconfig });
-      Object.assign(resource.outputs, { kubeconfig: place.kubeconfig });
+      Object.assign(resource.inputs, { kubeconfig: target.kubeconfig });
+      Object.assign(resource.outputs, { kubeconfig: target.kubeconfig });
     }
     if (!resource.type.startsWith("kubernetes:")) continue;
-    const object = withImages(withoutMarks(resource.inputs), place.image) as V1StatefulSet;
-    if (object.kind === "StatefulSet") await fillVolumes(object, data, place);
+    const object = withImages(unwrapSecrets(resource.inputs), target.image) as V1StatefulSet;
+    if (object.kind === "StatefulSet") await fillVolumes(object, data, target);
     const manager = z.string().parse(resource.outputs.__fieldManager);
-    const api = KubernetesObjectApi.makeApiClient(place.config);
+    const api = KubernetesObjectApi.makeApiClient(target.config);
     const { metadata } = await api.patch(
       { ...object, apiVersion: String(object.apiVersion), kind: String(object.kind) },
       ...([undefined, undefined, manager, true, PatchStrategy.ServerSideApply] as const),
@@ -67,18 +67,18 @@ export async function deployReleased(release: string, name: string, place: Place
     Object.assign(resource.outputs, { metadata });
   }
   await rm(data, { recursive: true });
-  await restoreStack(release, name, state, place.env);
+  await restoreStack(release, name, state, target.env);
 }
 
-/** Makes the stack with the settings and the state that it had. */
+/** Creates the stack with its recorded settings and state. */
 async function restoreStack(
   release: string,
   name: string,
   state: z.output<typeof stateSchema>,
   env: NodeJS.ProcessEnv,
 ): Promise<void> {
-  const made = await orrery(["init", recordedPath(release, `stacks/${name}/${name}.json`)], env);
-  if (made.code !== 0) throw new Error(made.stderr);
+  const init = await orrery(["init", recordedPath(release, `stacks/${name}/${name}.json`)], env);
+  if (init.code !== 0) throw new Error(init.stderr);
   const variables = JSON.parse((await orrery(["env", "--json"], env)).stdout);
   const settings = await recorded(release, `stacks/${name}/settings.json.gz`, settingsSchema);
   const pulumi = async (...args: string[]): Promise<void> => {
@@ -89,52 +89,57 @@ async function restoreStack(
   };
   await pulumi("config", "set", "--secret", "orrery:rootSecret", settings["orrery:rootSecret"]?.value ?? "");
   const { encryptionsalt: salt } = saltSchema.parse(parse(await readFile(`stacks/Pulumi.${name}-local.yaml`, "utf8")));
-  const secrets = { type: "passphrase", state: { salt } }; // the record's secrets are in plain text; they get this home's key
+  // The recorded secrets are in plain text. The import encrypts them with the key of this Orrery home.
+  const secrets = { type: "passphrase", state: { salt } };
   const file = join(await mkdtemp(join(tmpdir(), "orrery-state-")), "state.json");
   await writeFile(file, JSON.stringify({ ...state, deployment: { ...state.deployment, secrets_providers: secrets } }));
   await pulumi("stack", "import", "--file", file);
   await rm(dirname(file), { recursive: true });
 }
 
-const secretMark = "4dabf18193072939515e22adb298388d"; // Pulumi's, beside the value of each secret
+const secretMark = "4dabf18193072939515e22adb298388d"; // Pulumi marks each secret in a state file with this key.
 
-/** A value of a state with its secrets as they are. */
-function withoutMarks(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(withoutMarks);
+/** Returns a value from a state file with each secret replaced by its plain text. */
+function unwrapSecrets(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(unwrapSecrets);
   if (typeof value !== "object" || value === null) return value;
   if (secretMark in value) return JSON.parse(z.object({ plaintext: z.string() }).parse(value).plaintext);
-  return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, withoutMarks(one)]));
+  return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, unwrapSecrets(field)]));
 }
 
 const withImages = (object: unknown, image: Place["image"]): unknown =>
   JSON.parse(JSON.stringify(object).replace(/orrery\.dev\/([\w-]+):[0-9a-f]+/g, (_, name: string) => image(name)));
 
-/** Makes the volumes that members of a StatefulSet will find, and puts the recorded data on them. */
-async function fillVolumes({ metadata, spec }: V1StatefulSet, data: string, place: Place): Promise<void> {
+/** Creates the volumes that the pods of a StatefulSet will use, and copies the recorded data to them. */
+async function fillVolumes({ metadata, spec }: V1StatefulSet, data: string, target: Place): Promise<void> {
   const namespace = metadata?.namespace ?? "";
-  const api = place.config.makeApiClient(CoreV1Api);
+  const api = target.config.makeApiClient(CoreV1Api);
   for (const folder of await readdir(data)) {
     const [, claim = ""] = folder.split("_");
-    const template = spec?.volumeClaimTemplates?.find((one) =>
-      claim.startsWith(`${one.metadata?.name}-${metadata?.name}-`),
+    const template = spec?.volumeClaimTemplates?.find((candidate) =>
+      claim.startsWith(`${candidate.metadata?.name}-${metadata?.name}-`),
     );
     if (template?.spec === undefined) continue;
     await api.createNamespacedPersistentVolumeClaim({
       namespace,
       body: { metadata: { name: claim, labels: spec?.selector.matchLabels ?? {} }, spec: template.spec },
     });
-    const pod = `${claim}-first`; // a volume is made for the first pod that wants it
-    await api.createNamespacedPod({ namespace, body: firstUser(pod, claim, place.image("shell")) });
-    const bound = async () => await api.readNamespacedPersistentVolumeClaim({ name: claim, namespace });
-    const { spec: found } = await eventually(`volume of ${claim}`, bound, (one) => one.status?.phase === "Bound");
-    const volume = join(place.volumes, `${namespace}_${claim}_${found?.volumeName}`);
+    const pod = `${claim}-first`; // A volume is provisioned only when its first consumer exists.
+    await api.createNamespacedPod({ namespace, body: firstConsumer(pod, claim, target.image("shell")) });
+    const readClaim = async () => await api.readNamespacedPersistentVolumeClaim({ name: claim, namespace });
+    const { spec: found } = await eventually(
+      `volume of ${claim}`,
+      readClaim,
+      (current) => current.status?.phase === "Bound",
+    );
+    const volume = join(target.volumes, `${namespace}_${claim}_${found?.volumeName}`);
     await cp(join(data, folder), volume, { recursive: true });
     await run("chown", ["--recursive", "65532:65532", volume]);
     await api.deleteNamespacedPod({ name: pod, namespace, gracePeriodSeconds: 1 });
   }
 }
 
-const firstUser = (name: string, claimName: string, image: string) => ({
+const firstConsumer = (name: string, claimName: string, image: string) => ({
   metadata: { name },
   spec: {
     automountServiceAccountToken: false,

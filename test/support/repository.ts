@@ -3,13 +3,13 @@ import { changesSince } from "../../ci/changes.ts";
 import { previewOf } from "../../ci/preview.ts";
 import { stackChanges } from "../../ci/stack-changes.ts";
 
-/** Runs git in a repository of a test's own. */
+/** Runs git in a test repository. */
 export function git(project: string, ...args: string[]): void {
   const identity = ["-c", "user.name=test", "-c", "user.email=test@example.org", "-c", "commit.gpgsign=false"];
   execFileSync("git", [...identity, "-C", project, ...args], { stdio: "pipe" });
 }
 
-/** Commits everything on a new main branch, and begins a branch for a change. */
+/** Commits all files to a new main branch, and creates a branch for a change. */
 export function commitBase(project: string): void {
   git(project, "init", "--quiet", "--initial-branch", "main");
   git(project, "add", "--all");
@@ -17,7 +17,7 @@ export function commitBase(project: string): void {
   git(project, "checkout", "--quiet", "-b", "change");
 }
 
-/** What the branch would change in the stacks of these experiments. */
+/** Returns a preview of the changes that the branch would make to the stacks of these experiments. */
 export async function previewBranch(project: string, experiments: readonly string[], targets: readonly string[]) {
   const changes = await changesSince(project, "main");
   const stacks = await stackChanges(project, changes, { experiments, targets, cluster: false });

@@ -5,7 +5,7 @@ import { onTestFinished } from "vitest";
 import { cluster } from "./cluster.ts";
 import { runExperiment } from "./run-experiment.ts";
 
-/** Runs an experiment on a new network with other faults and another measure phase, and with no objective of its own. */
+/** Runs an experiment on a new network with the given faults and measure phase, and one lenient objective. */
 export async function runWithFaults(file: string, measure: string, faults: readonly object[]) {
   const results = await mkdtemp(join(tmpdir(), "orrery-faults-"));
   onTestFinished(() => rm(results, { recursive: true, force: true }));
@@ -15,6 +15,6 @@ export async function runWithFaults(file: string, measure: string, faults: reado
     `workload.phases.measure=${measure}`,
     "objectives=[{metric: success_ratio, min: 0.1}]",
   ];
-  const args = [file, "--results", results, "--destroy", ...settings.flatMap((one) => ["--set", one])];
+  const args = [file, "--results", results, "--destroy", ...settings.flatMap((setting) => ["--set", setting])];
   return await runExperiment(args, { ...cluster.environment(), ORRERY_OFFLINE: "1" });
 }

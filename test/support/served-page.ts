@@ -1,9 +1,9 @@
 import type { Browser, Page } from "playwright-core";
 
-/** A page of a server of this machine, and what it did that it must not. */
+/** A page from a local server, with the errors and the forbidden requests that it caused. */
 export interface ServedPage {
   readonly page: Page;
-  /** Errors and warnings on the console or in a script. */
+  /** Console errors, console warnings and uncaught script errors. */
   readonly errors: string[];
   /** Requests to other hosts. */
   readonly foreign: string[];
@@ -13,20 +13,20 @@ export interface ServedPage {
 export interface ServedPageOptions {
   readonly scheme?: "light" | "dark";
   readonly width?: number;
-  /** Has no movement. */
+  /** Emulates the reduced-motion preference. */
   readonly still?: boolean;
-  /** Lets a test run scripts of its own where the page's policy forbids all. */
+  /** Bypasses the page's Content Security Policy, so that a test can inject scripts. */
   readonly instrumented?: boolean;
 }
 
-/** Opens a page as a visitor would. */
+/** Opens a page in a new browser context. */
 export async function openServed(
-  running: Browser,
+  browser: Browser,
   host: string,
   path: string,
   options: ServedPageOptions = {},
 ): Promise<ServedPage> {
-  const context = await running.newContext({
+  const context = await browser.newContext({
     colorScheme: options.scheme ?? "light",
     viewport: { width: options.width ?? 1_100, height: 900 },
     reducedMotion: options.still === true ? "reduce" : "no-preference",

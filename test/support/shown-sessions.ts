@@ -2,16 +2,16 @@ import type { Readable, Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 
-/** A command as a page of docs/ shows it, and the lines that it prints there. */
+/** A command from a page in docs/, and the output lines that the page shows for it. */
 export interface ShownCommand {
   readonly command: string;
   readonly answers: readonly string[];
 }
 
 /**
- * The sessions in a section of a page: one for each code block that has commands after this prompt.
+ * Returns the sessions in a section of a page: one for each code block that has commands after the given prompt.
  *
- * @throws when there is none
+ * @throws Error if the section has no session
  */
 export function shownSessions(page: string, section: string, prompt: "$" | "kv>"): ShownCommand[][] {
   const text = page.split(/^## /m).find((part) => part.startsWith(section)) ?? "";
@@ -36,15 +36,15 @@ export function shownSessions(page: string, section: string, prompt: "$" | "kv>"
 const limitMs = 60_000;
 
 /**
- * Types the commands of a session as a reader would: each when the one before has printed what the page shows.
+ * Types the commands of a session, each after the previous command has printed the documented output.
  *
- * @param general Leaves out of a line what differs between runs.
- * @throws when one prints anything else, or not all of it
+ * @param normalize Removes the parts of a line that differ between runs.
+ * @throws Error if a command prints unexpected or incomplete output
  */
 export async function typeAsShown(
   session: readonly ShownCommand[],
   program: { readonly input: Writable; readonly outputs: readonly Readable[] },
-  general: (line: string) => string,
+  normalize: (line: string) => string,
 ): Promise<void> {
   let printed = "";
   for (const output of program.outputs) {
@@ -52,14 +52,14 @@ export async function typeAsShown(
       printed += text;
     });
   }
-  const kindsOf = (lines: readonly string[]): Set<string> => new Set(lines.map(general));
-  const answered = () => kindsOf(printed.split("\n").slice(0, -1)); // the last line may not be complete
+  const normalizedSet = (lines: readonly string[]): Set<string> => new Set(lines.map(normalize));
+  const actual = () => normalizedSet(printed.split("\n").slice(0, -1)); // The last line may be incomplete.
   for (const { command, answers } of session) {
-    const shown = kindsOf(answers);
-    const isAnswered = () => [...shown].every((kind) => answered().has(kind));
+    const expected = normalizedSet(answers);
+    const isComplete = () => [...expected].every((line) => actual().has(line));
     program.input.write(`${command}\n`);
-    for (const endMs = Date.now() + limitMs; !isAnswered() && Date.now() < endMs; ) await sleep(25);
-    expect(answered(), `${command}\n${printed}`).toEqual(shown);
+    for (const endMs = Date.now() + limitMs; !isComplete() && Date.now() < endMs; ) await sleep(25);
+    expect(actual(), `${command}\n${printed}`).toEqual(expected);
     printed = "";
   }
 }

@@ -3,23 +3,23 @@ import { once } from "node:events";
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
 
-/** A chain of one process with a real EVM, without consensus and peers. */
+/** A single-process chain with a real EVM, and without consensus or peers. */
 export interface Chain {
   /** JSON-RPC over HTTP on the loopback interface. */
   readonly url: string;
-  /** Any method, its errors thrown. */
+  /** Calls a JSON-RPC method, and throws if the response is an error. */
   call(method: string, ...params: readonly unknown[]): Promise<unknown>;
   stop(): Promise<void>;
 }
 
 export interface ChainOptions {
-  /** A free one when absent. */
+  /** Defaults to a free port. */
   readonly port?: number;
-  /** Flags that replace those for the hard fork and the gas price. */
+  /** Flags that replace the default hard fork and gas price flags. */
   readonly flags?: readonly string[];
 }
 
-/** Starts a chain that makes a block for every transaction, with the EVM and the gas price GoQuorum has. */
+/** Starts a chain that mines a block for every transaction, with the same EVM version and gas price as GoQuorum. */
 export async function startChain({
   port = 0,
   flags = ["--hardfork", "berlin", "--gas-price", "0"],
@@ -39,9 +39,9 @@ export async function startChain({
       return result;
     },
     async stop() {
-      const ended = once(child, "exit");
+      const exited = once(child, "exit");
       child.kill("SIGKILL");
-      await ended;
+      await exited;
     },
   };
 }
@@ -52,7 +52,7 @@ async function addressOf(child: ChildProcess): Promise<string> {
   for await (const line of createInterface({ input: stdout })) {
     const address = /^Listening on (\S+)/.exec(line)?.[1];
     if (address === undefined) continue;
-    stdout.resume(); // what it says of every block is not read
+    stdout.resume(); // Discard the log lines that Anvil prints for every block.
     return address;
   }
   throw new Error("the chain ended before it listened");

@@ -11,15 +11,15 @@ import {
   specOf,
 } from "./simulated-chain.ts";
 
-/** The ways in which sound chains differ. */
+/** The characteristics in which correct chains can differ. */
 export interface Shape {
   readonly members: number;
   readonly workers: number;
   readonly slotMs: number;
-  /** The answer for a height without a block. The chain has no such heights if this is absent. */
+  /** The response for a height without a block. The chain has no such heights if this field is absent. */
   readonly emptyHeights?: "absent" | "previous" | "error";
   readonly hasParents: boolean;
-  /** At most one of these is positive. Without both, every block is final. */
+  /** At most one of `depth` and `epochMs` is positive. If both are 0, every block is final. */
   readonly depth: number;
   readonly epochMs: number;
   readonly firstHeight: number;
@@ -27,7 +27,7 @@ export interface Shape {
   readonly startsWithLoad: boolean;
   readonly hasEmptyBlocks: boolean;
   readonly prunes: boolean;
-  /** A block can be read only once the next one exists, or after this time. */
+  /** A block is readable only after the next block exists, or after this many milliseconds. */
   readonly indexLag: "block" | number;
 }
 
@@ -86,11 +86,11 @@ interface SimulatedBlock {
 }
 type Branch = readonly SimulatedBlock[];
 
-/** A member's chain is the part of a branch that existed at a time. */
+/** A member's view of the chain: the part of a branch that existed at a given time. */
 interface View {
   readonly branch: Branch;
   readonly atMs: number;
-  /** Finality has stopped at this time. */
+  /** The time at which finalization stopped. */
   readonly finalAtMs?: number;
 }
 
@@ -113,7 +113,7 @@ class Branches {
   }
 
   /**
-   * Continues a prefix from a time on. A transaction enters the first block after it was sent, as often as `copies` says.
+   * Extends a prefix from `fromMs` on. Each transaction appears `copies` times in the first block after it was sent.
    *
    * @param ownsSlot Limits the branch to some slots, as for one side of a partition
    */
@@ -147,7 +147,7 @@ class Branches {
   }
 }
 
-/** Returns the number of a branch's blocks that existed at a time. */
+/** Returns the number of a branch's blocks that existed at a given time. */
 function countAt(branch: Branch, atMs: number): number {
   let low = 0;
   let high = branch.length;
@@ -178,7 +178,10 @@ function visibleAtMs(shape: Shape, branch: Branch, index: number): number {
   return ms + 1_200;
 }
 
-/** Splits a chain in two. A fork among blocks that never become final is no defect, so the split comes earlier if the load ends too soon. */
+/**
+ * Splits a chain into two branches. A fork among blocks that never become final is not a defect, so the split is moved
+ * earlier if the load ends too soon.
+ */
 function forkAt(
   shape: Shape,
   branches: Branches,
@@ -202,17 +205,17 @@ function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simul
   const victim = between(0, shape.members - 1);
   const sentMs = loadFromMs + 250 * Math.floor((atMs - loadFromMs) / 250);
   const copies = defect === "dropped transaction" ? 0 : defect === "duplicated transaction" ? 2 : 1;
-  const main = branches.grow("main", [], beginMs, (one) => (one === sentMs ? copies : 1));
+  const main = branches.grow("main", [], beginMs, (timeMs) => (timeMs === sentMs ? copies : 1));
   const delaysMs = Array.from({ length: shape.members }, (_, member) =>
     member === victim ? 0 : oneOf(0, 0, 100, 300),
   );
   const viewOf = (branch: Branch, member: number, ms: number): View => ({ branch, atMs: ms - (delaysMs[member] ?? 0) });
-  const sound = (member: number, ms: number): View => viewOf(main, member, ms);
+  const correctView = (member: number, ms: number): View => viewOf(main, member, ms);
   const always = () => true;
   const prefix = main.slice(0, countAt(main, atMs));
 
   if (defect === "fork" || defect === "healed fork") {
-    // With empty heights, each side can have blocks only in its own slots, so that no height has two blocks.
+    // With empty heights, each side can be limited to alternate slots, so that no height has two blocks.
     const sharesSlots = shape.emptyHeights === undefined || oneOf(true, false);
     const { side, rest, visibleMs } = forkAt(shape, branches, main, atMs, sharesSlots);
     const healsMs = defect === "fork" ? horizonMs : visibleMs + between(0, 1_000);
@@ -222,13 +225,14 @@ function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simul
     };
   }
   if (defect === "shallow rewind" || defect === "deep rewind") {
-    // The crash comes when the first block that it loses has been final for a moment.
+    // The crash happens shortly after the first block that it loses has become final.
     const kept = defect === "deep rewind" ? countAt(main, between(0, 2_000)) : Math.max(0, prefix.length - 2);
     const crashMs = Math.max(defect === "deep rewind" ? atMs : 0, visibleAtMs(shape, main, kept));
     const upMs = crashMs + oneOf(0, 700);
     const after = oneOf(true, false) ? main.slice(0, kept) : branches.grow("new", main.slice(0, kept), upMs);
     return {
-      view: (member, ms) => (ms < crashMs ? sound(member, ms) : ms < upMs ? undefined : { branch: after, atMs: ms }),
+      view: (member, ms) =>
+        ms < crashMs ? correctView(member, ms) : ms < upMs ? undefined : { branch: after, atMs: ms },
       isAcknowledged: always,
     };
   }
@@ -238,25 +242,27 @@ function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simul
     const waitsForBlock = oneOf(true, false);
     const halted = main.slice(0, countAt(main, haltMs));
     return {
-      view: (member, ms) => (stopsFinality ? { ...sound(member, ms), finalAtMs: haltMs } : viewOf(halted, member, ms)),
-      isAcknowledged: (one) => !waitsForBlock || one < (halted.at(-1)?.atMs ?? 0),
+      view: (member, ms) =>
+        stopsFinality ? { ...correctView(member, ms), finalAtMs: haltMs } : viewOf(halted, member, ms),
+      isAcknowledged: (timeMs) => !waitsForBlock || timeMs < (halted.at(-1)?.atMs ?? 0),
     };
   }
   if (defect === "stuck member") {
     const isSilent = oneOf(true, false);
-    const stuck = (ms: number) => (ms < atMs ? sound(victim, ms) : isSilent ? undefined : { branch: prefix, atMs });
-    return { view: (member, ms) => (member === victim ? stuck(ms) : sound(member, ms)), isAcknowledged: always };
+    const stuck = (ms: number) =>
+      ms < atMs ? correctView(victim, ms) : isSilent ? undefined : { branch: prefix, atMs };
+    return { view: (member, ms) => (member === victim ? stuck(ms) : correctView(member, ms)), isAcknowledged: always };
   }
-  // With finality by depth, a sound member can follow a side branch for as many blocks as the depth allows.
-  const side = branches.grow("side", prefix, atMs, (one) => (one === sentMs ? copies : 1));
+  // With finality by depth, a correct member can follow a side branch for as many blocks as the depth allows.
+  const side = branches.grow("side", prefix, atMs, (timeMs) => (timeMs === sentMs ? copies : 1));
   const returnsMs = side[prefix.length + shape.depth]?.atMs ?? 0;
   return {
-    view: (member, ms) => (member === victim && ms < returnsMs ? viewOf(side, member, ms) : sound(member, ms)),
+    view: (member, ms) => (member === victim && ms < returnsMs ? viewOf(side, member, ms) : correctView(member, ms)),
     isAcknowledged: always,
   };
 }
 
-/** Makes a request fail in some way. `height` is absent in a request for the head or the final height. */
+/** Selects how a request fails, if at all. `height` is absent in a request for the head or the final height. */
 export type Disturbance = (member: number, ms: number, height?: number) => "silent" | "refused" | "absent" | undefined;
 
 function readerOf(
@@ -265,37 +271,37 @@ function readerOf(
   clock: VirtualClock,
   disturb: Disturbance | undefined,
 ): BlockReader {
-  const look = (member: number, height?: number): View => {
+  const viewFor = (member: number, height?: number): View => {
     const ms = clock.nowUs() / 1000;
     const disturbance = disturb?.(member, ms, height);
-    const seen = view(member, ms);
-    if (seen === undefined || disturbance === "silent") throw new Error("connection refused");
+    const memberView = view(member, ms);
+    if (memberView === undefined || disturbance === "silent") throw new Error("connection refused");
     if (disturbance === "refused") throw new UnreadableResponseError("status 429");
     if (disturbance === "absent") throw new NoBlockError("status 404");
-    return seen;
+    return memberView;
   };
   const heightOf = (branch: Branch, count: number) => branch[count - 1]?.height ?? 0;
   return {
     head: async ({ ordinal }) => {
-      const { branch, atMs } = look(ordinal);
+      const { branch, atMs } = viewFor(ordinal);
       return heightOf(branch, countAt(branch, atMs));
     },
     ...(shape.epochMs > 0 && {
       final: async ({ ordinal }) => {
-        const seen = look(ordinal);
-        return heightOf(seen.branch, finalCount(shape, seen));
+        const memberView = viewFor(ordinal);
+        return heightOf(memberView.branch, finalCount(shape, memberView));
       },
     }),
     block: async ({ ordinal }, height) => {
       if (shape.slotMs < 100) await sleepUntil(clock, clock.nowUs() + 30_000);
-      const { branch, atMs } = look(ordinal, height);
+      const { branch, atMs } = viewFor(ordinal, height);
       const { indexLag, emptyHeights } = shape;
       const indexed = indexLag === "block" ? countAt(branch, atMs) - 1 : countAt(branch, atMs - indexLag);
-      let place = indexed - 1;
-      while (place >= 0 && (branch[place]?.height ?? 0) > height) place -= 1;
-      const block = branch[place];
-      const isPruned = shape.prunes && ordinal > 0 && place < indexed - shape.depth - keptMs / shape.slotMs;
-      const isRepeated = emptyHeights === "previous" && place < indexed - 1;
+      let index = indexed - 1;
+      while (index >= 0 && (branch[index]?.height ?? 0) > height) index -= 1;
+      const block = branch[index];
+      const isPruned = shape.prunes && ordinal > 0 && index < indexed - shape.depth - keptMs / shape.slotMs;
+      const isRepeated = emptyHeights === "previous" && index < indexed - 1;
       if (block === undefined || isPruned || (block.height !== height && !isRepeated))
         throw emptyHeights === "error" ? new UnreadableResponseError("error -32007") : new NoBlockError("status 404");
       return { hash: block.hash, transactions: block.transactions, ...(shape.hasParents && { parent: block.parent }) };
@@ -303,7 +309,7 @@ function readerOf(
   };
 }
 
-/** Runs the real recorder against a chain of some shape, with a defect at a random time or without one. */
+/** Runs the real recorder against a chain of the given shape, with an optional defect at a random time. */
 export async function observeShape(shape: Shape, defect: Defect | undefined, seed: number, disturb?: Disturbance) {
   const clock = new VirtualClock();
   const simulation = simulate(shape, defect, seed);

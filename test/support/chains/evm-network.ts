@@ -13,7 +13,7 @@ import { loopbackSpec, type RpcCall, rpcMember } from "./rpc-network.ts";
 const funderKey = "11".repeat(32);
 export const funderAddress = addressOf(fromHex(funderKey));
 
-/** Answers a call to a member. `forward` returns the chain's result, optionally for other parameters. */
+/** Handles a call to a member. `forward` returns the chain's result, optionally for different parameters. */
 export type Interceptor = (
   call: RpcCall & { readonly member: number },
   forward: (params?: readonly unknown[]) => Promise<unknown>,
@@ -28,7 +28,7 @@ export interface EvmNetworkOptions {
   readonly operations?: Readonly<Record<string, number>>;
 }
 
-/** Starts a real EVM behind one proxy for each member. It ends with the test. */
+/** Starts a real EVM behind one proxy for each member. All of them stop when the test finishes. */
 export async function evmNetwork({ onTestFinished }: TestContext, options: EvmNetworkOptions = {}) {
   const { members = 3, accounts = 4, workers = 1, hardfork = "cancun", hasFunder = true } = options;
   const { operations = { transfer: 1, token_transfer: 1, call: 1 } } = options;
@@ -54,7 +54,7 @@ export async function evmNetwork({ onTestFinished }: TestContext, options: EvmNe
   );
   const connectors: Connector[] = [];
   onTestFinished(async () => {
-    await Promise.all(connectors.map((one) => one.close()));
+    await Promise.all(connectors.map((connector) => connector.close()));
     for (const { close } of proxies) close();
     await chain.stop();
     await rm(credentials, { recursive: true });

@@ -11,11 +11,11 @@ import { freePorts } from "../ports.ts";
 export const groupKey = "07".repeat(32);
 const program = resolve("nodes/ptm/main.ts");
 
-/** Public key of a member in base64, as transactions name it. */
+/** Returns a member's public key in base64, the encoding that transactions use. */
 export const keyOf = (ordinal: number): string =>
   Buffer.from(memberPublicKey(groupKey, "ptm", ordinal), "hex").toString("base64");
 
-/** Some private-transaction managers as processes on loopback, each with a folder that outlives it. */
+/** Private transaction managers that run as processes on loopback, each with a data folder that survives restarts. */
 export class PtmNetwork {
   readonly folder: string;
   readonly mode: ManagerMode;
@@ -28,7 +28,7 @@ export class PtmNetwork {
     this.peerPorts = peerPorts;
   }
 
-  /** @param start False leaves the members to be started by the test. */
+  /** @param start If false, the test must start the members. */
   static async create(count: number, mode: ManagerMode, start = true): Promise<PtmNetwork> {
     const folder = await mkdtemp(join(tmpdir(), "orrery-ptm-"));
     const network = new PtmNetwork(folder, mode, await freePorts(count));
@@ -64,12 +64,12 @@ export class PtmNetwork {
   }
 }
 
-/** One manager; it can be ended and started again. */
+/** One private transaction manager process, which can be stopped and restarted. */
 export class PtmProcess {
   readonly #network: PtmNetwork;
   readonly #ordinal: number;
   #process: ChildProcess | undefined;
-  /** Everything it logged, over all its lives. */
+  /** The complete log, across all restarts. */
   log = "";
   nodeUrl = "";
   clientUrl = "";
@@ -102,7 +102,7 @@ export class PtmProcess {
     };
   }
 
-  /** Started means that it serves. */
+  /** Starts the process and waits until it accepts requests. */
   async start(environment: Readonly<Record<string, string>> = {}): Promise<void> {
     await mkdir(this.dataDir, { recursive: true });
     const child = spawn(process.execPath, [program], {
@@ -115,7 +115,7 @@ export class PtmProcess {
       child.once("error", failed);
       createInterface({ input: child.stderr }).on("line", (line) => {
         this.log += `${line}\n`;
-        const { node, client } = parsed(line);
+        const { node, client } = parseLogLine(line);
         if (node !== undefined && client !== undefined) {
           this.nodeUrl = node;
           this.clientUrl = client;
@@ -125,20 +125,20 @@ export class PtmProcess {
     });
   }
 
-  /** Ends it and returns its exit code, or the signal that ended it. */
+  /** Stops the process and returns its exit code, or the signal that terminated it. */
   async end(signal: "SIGTERM" | "SIGKILL"): Promise<number | string | null> {
     const child = this.#process;
     if (child === undefined) return null;
     if (child.exitCode === null && child.signalCode === null) {
-      const ended = once(child, "exit");
+      const exited = once(child, "exit");
       child.kill(signal);
-      await ended;
+      await exited;
     }
     return child.exitCode ?? child.signalCode;
   }
 }
 
-function parsed(line: string): { node?: string; client?: string } {
+function parseLogLine(line: string): { node?: string; client?: string } {
   try {
     return JSON.parse(line) as { node?: string; client?: string };
   } catch {

@@ -18,14 +18,14 @@ export const accountsKeyHex = "22".repeat(32);
 export const chainId = 1337;
 
 export interface ChainOptions {
-  /** The program. */
+  /** The path of the geth binary. */
   readonly geth: string;
   readonly nodes: number;
   readonly accounts?: number;
   readonly privacy?: ManagerMode;
 }
 
-/** GoQuorum nodes as processes on loopback, QBFT with a block every second, beside private-transaction managers. */
+/** GoQuorum processes on loopback (QBFT, one block per second), with optional private transaction managers. */
 export class QuorumChain {
   readonly folder: string;
   readonly endpoints: readonly Endpoint[];
@@ -46,17 +46,17 @@ export class QuorumChain {
     this.#metricsPorts = metricsPorts;
   }
 
-  /** Folder with the drivers' credentials. */
+  /** The folder that contains the drivers' credentials. */
   get credentials(): string {
     return join(this.folder, "credentials");
   }
 
-  /** Everything the nodes logged. */
+  /** The combined log of all nodes. */
   get log(): string {
     return this.#log;
   }
 
-  /** Started means that every node answers and has seen a block. */
+  /** Starts the chain and waits until every node responds and has at least one block. */
   static async start(options: ChainOptions): Promise<QuorumChain> {
     const folder = await mkdtemp(join(tmpdir(), "orrery-chain-"));
     const ports = await freePorts(4 * options.nodes);
@@ -76,7 +76,7 @@ export class QuorumChain {
     try {
       await chain.#prepare(options);
       await Promise.all(endpoints.map(async (endpoint) => await chain.#startNode(options.geth, endpoint)));
-      await Promise.all(endpoints.map(async (endpoint) => await chain.#serves(endpoint)));
+      await Promise.all(endpoints.map(async (endpoint) => await chain.#waitForFirstBlock(endpoint)));
     } catch (error) {
       await chain.destroy();
       throw new Error(`the chain did not start: ${chain.#log.slice(-4_000)}`, { cause: error });
@@ -84,30 +84,30 @@ export class QuorumChain {
     return chain;
   }
 
-  /** One JSON-RPC call of a node. */
+  /** Sends one JSON-RPC call to a node. */
   async call<T>(ordinal: number, method: string, ...params: unknown[]): Promise<T> {
-    const answer = await fetch(this.endpoints[ordinal]?.url ?? "", {
+    const response = await fetch(this.endpoints[ordinal]?.url ?? "", {
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }),
     });
-    const { result, error } = (await answer.json()) as { result: T; error?: { message: string } };
+    const { result, error } = (await response.json()) as { result: T; error?: { message: string } };
     if (error !== undefined) throw new Error(`${method}: ${error.message}`);
     return result;
   }
 
-  /** Address of a node's metrics, for Prometheus. */
+  /** Returns the URL of a node's Prometheus metrics. */
   metricsUrl(ordinal: number): string {
     return `http://127.0.0.1:${this.#metricsPorts[ordinal]}/debug/metrics/prometheus`;
   }
 
-  /** Ends a node as a crash would. */
+  /** Kills a node with SIGKILL to simulate a crash. */
   async kill(ordinal: number): Promise<void> {
     const child = this.#processes[ordinal];
     if (child?.exitCode === null && child.signalCode === null) {
-      const ended = once(child, "exit");
+      const exited = once(child, "exit");
       child.kill("SIGKILL");
-      await ended;
+      await exited;
     }
   }
 
@@ -158,7 +158,7 @@ export class QuorumChain {
       ...["--syncmode", "full", "--mine", "--miner.threads", "1", "--cache", "64", "--netrestrict", "127.0.0.0/8"],
       ...["--http", "--http.addr", "127.0.0.1", "--http.port", new URL(url).port, "--http.api", apis, "--graphql"],
       ...["--ws", "--ws.addr", "127.0.0.1", "--ws.port", new URL(attributes?.ws ?? "").port, "--ws.api", apis],
-      ...["--txpool.accountslots", "1024", "--txpool.globalslots", "32768"], // as components/quorum has it
+      ...["--txpool.accountslots", "1024", "--txpool.globalslots", "32768"], // These match components/quorum.
       ...["--miner.recommit", "24h"],
       ...["--txpool.accountqueue", "1024", "--txpool.globalqueue", "32768"],
       ...["--ws.origins", "*", "--ipcdisable", "--verbosity", "3"],
@@ -178,7 +178,7 @@ export class QuorumChain {
     return nodeUrl.startsWith("unix:") ? ["--ptm.socket", nodeUrl.slice("unix:".length)] : ["--ptm.url", nodeUrl];
   }
 
-  async #serves({ ordinal }: Endpoint): Promise<void> {
+  async #waitForFirstBlock({ ordinal }: Endpoint): Promise<void> {
     const endMs = Date.now() + 120_000;
     for (;;) {
       const height = await this.call<string>(ordinal, "eth_blockNumber").catch(() => "0x0");

@@ -2,40 +2,40 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { KubeConfig } from "@kubernetes/client-node";
 import { askPod } from "../pod-proxy.ts";
 
-/** A block as far as tests look at it. */
+/** The fields of a block that the tests use. */
 export interface Block {
   readonly number: number;
   readonly hash: string;
 }
 
-/** The nodes of a quorum network, asked through the API server. */
+/** A client for the nodes of a Quorum network, which connects through the API server's proxy. */
 export class QuorumNodes {
   readonly #config: KubeConfig;
   readonly #namespace: string;
   readonly #podOf: (ordinal: number) => string;
 
-  /** @param podOf Name of a node's pod; by default that of a set of all nodes. */
+  /** @param podOf Returns a node's pod name. The default assumes that one StatefulSet contains all nodes. */
   constructor(config: KubeConfig, namespace: string, podOf = (ordinal: number): string => `quorum-${ordinal}`) {
     this.#config = config;
     this.#namespace = namespace;
     this.#podOf = podOf;
   }
 
-  /** @throws Error when the node does not answer, or answers with an error. */
+  /** @throws Error if the node does not respond, or responds with an error. */
   async call(ordinal: number, method: string, ...params: readonly unknown[]): Promise<unknown> {
-    const place = { namespace: this.#namespace, pod: this.#podOf(ordinal), port: 8545 };
-    const answer = (await askPod(this.#config, place, "", { jsonrpc: "2.0", id: 1, method, params })) as {
+    const target = { namespace: this.#namespace, pod: this.#podOf(ordinal), port: 8545 };
+    const response = (await askPod(this.#config, target, "", { jsonrpc: "2.0", id: 1, method, params })) as {
       readonly result?: unknown;
       readonly error?: { readonly message: string };
     };
-    if (answer.error !== undefined) throw new Error(`${method} at node ${ordinal}: ${answer.error.message}`);
-    return answer.result;
+    if (response.error !== undefined) throw new Error(`${method} at node ${ordinal}: ${response.error.message}`);
+    return response.result;
   }
 
-  async block(ordinal: number, which: number | "latest" = "latest"): Promise<Block> {
-    const name = which === "latest" ? which : `0x${which.toString(16)}`;
+  async block(ordinal: number, blockTag: number | "latest" = "latest"): Promise<Block> {
+    const name = blockTag === "latest" ? blockTag : `0x${blockTag.toString(16)}`;
     const block = await this.call(ordinal, "eth_getBlockByNumber", name, false);
-    if (block === null) throw new Error(`node ${ordinal} has no block ${which} yet`);
+    if (block === null) throw new Error(`node ${ordinal} has no block ${blockTag} yet`);
     const { number, hash } = block as { readonly number: string; readonly hash: string };
     return { number: Number(number), hash };
   }
@@ -53,10 +53,10 @@ export class QuorumNodes {
     );
   }
 
-  /** Address of the validator that proposed a block, the latest unless told otherwise, in lower case; of qbft and ibft. */
+  /** Returns the lowercase address of a block's proposer, by default for the latest block. Requires QBFT or IBFT. */
   async author(ordinal: number, number?: number): Promise<string> {
-    const which = number === undefined ? null : `0x${number.toString(16)}`;
-    const signers = (await this.call(ordinal, "istanbul_getSignersFromBlock", which)) as { readonly Author: string };
+    const blockTag = number === undefined ? null : `0x${number.toString(16)}`;
+    const signers = (await this.call(ordinal, "istanbul_getSignersFromBlock", blockTag)) as { readonly Author: string };
     return signers.Author.toLowerCase();
   }
 
@@ -66,22 +66,26 @@ export class QuorumNodes {
 }
 
 /**
- * Asks until the answer is the one that is waited for.
+ * Polls until the result satisfies a condition.
  *
- * @throws Error with the last answer when it has not come within five minutes
+ * @throws Error with the last result if the condition is not satisfied within five minutes
  */
-export async function eventually<T>(what: string, ask: () => Promise<T>, holds: (value: T) => boolean): Promise<T> {
+export async function eventually<T>(
+  description: string,
+  poll: () => Promise<T>,
+  condition: (value: T) => boolean,
+): Promise<T> {
   let last: unknown;
-  for (const end = Date.now() + 300_000; Date.now() < end; await sleep(500)) {
+  for (const deadlineMs = Date.now() + 300_000; Date.now() < deadlineMs; await sleep(500)) {
     try {
-      const value = await ask();
-      if (holds(value)) return value;
+      const value = await poll();
+      if (condition(value)) return value;
       last = value;
     } catch (error) {
       last = error;
     }
   }
   throw new Error(
-    `${what}: not within five minutes; last: ${last instanceof Error ? last.message : JSON.stringify(last)}`,
+    `${description}: not within five minutes; last: ${last instanceof Error ? last.message : JSON.stringify(last)}`,
   );
 }

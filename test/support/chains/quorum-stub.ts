@@ -12,14 +12,14 @@ interface StubBlock {
   readonly transactions: readonly string[];
 }
 
-/** Treatment of the next transaction that a node is given. */
+/** The way in which a node handles the next transaction that it receives. */
 export type Mood =
   | "take"
-  /** Answers that it took it, and forgets it. */
+  /** Acknowledges the transaction but discards it. */
   | "drop"
-  /** Takes it, and ends the connection without an answer. */
+  /** Accepts the transaction and closes the connection without a response. */
   | "silent"
-  /** Ends the connection without having taken it. */
+  /** Closes the connection without accepting the transaction. */
   | "refuse-connection"
   | "full";
 
@@ -29,22 +29,22 @@ const publicKeyOf = (ordinal: number): string => String(ordinal + 1).repeat(128)
 const zeroHash = `0x${"00".repeat(32)}`;
 
 /**
- * Nodes of one chain that behave as geth does, in this process: pools by nonce, blocks when a test asks for one, the
- * chain's own errors. Contracts are not executed: a call is answered by a function, a transaction reverts if asked to.
+ * In-process nodes of one chain that imitate geth's nonce-ordered transaction pool and error messages. Blocks are
+ * mined when a test requests it. Contracts are not executed: the test sets the results of calls and which ones revert.
  */
 export class StubChain {
   readonly nodes: StubNode[] = [];
   readonly chainId = 1337;
-  /** Transactions whose data begins so (0x and hex) revert. */
+  /** Transactions revert if their data starts with this prefix (hexadecimal, with 0x). */
   reverting: string | undefined;
-  /** Number of requests for a receipt before nodes have it. */
+  /** The number of receipt requests that return null before the nodes return receipts. */
   lateReceipts = 0;
-  /** Nodes have GraphQL. */
+  /** If true, the nodes serve GraphQL. */
   graphql = true;
-  /** Ordinal of the node that leads, when the nodes agree by raft. */
+  /** The ordinal of the leader, if the consensus algorithm is Raft. */
   raftLeader: number | undefined;
   answerCall: (data: string) => string = () => "0x";
-  /** Next nonce of each account, by the blocks. */
+  /** The next nonce of each account, based on the mined blocks. */
   readonly #mined = new Map<string, number>();
   readonly #pool = new Map<string, Transaction>();
   #blocks: StubBlock[] = [{ number: 0, hash: zeroHash, parentHash: zeroHash, transactions: [] }];
@@ -68,7 +68,7 @@ export class StubChain {
     return head;
   }
 
-  /** @throws Error in geth's words when the consensus is another. */
+  /** @throws Error with geth's message if the consensus algorithm is not Raft. */
   ledByRaft(): number {
     if (this.raftLeader === undefined) throw new Error("the method raft_role does not exist/is not available");
     return this.raftLeader;
@@ -84,7 +84,7 @@ export class StubChain {
     return node;
   }
 
-  /** Makes a block of what is next for each account, and tells everybody. */
+  /** Mines a block with the executable transactions of each account, and notifies all subscribers. */
   mine(): StubBlock {
     const transactions: string[] = [];
     for (const transaction of [...this.#pool.values()].sort((a, b) => a.nonce - b.nonce)) {
@@ -97,14 +97,14 @@ export class StubChain {
     return this.#append(transactions);
   }
 
-  /** Replaces the head by another block with the same transactions, and builds one on it. */
+  /** Replaces the head with another block that has the same transactions, and appends an empty block. */
   fork(): void {
     const dropped = this.#blocks.pop();
     this.#append(dropped?.transactions ?? []);
     this.#append([]);
   }
 
-  /** Somebody else uses an account. */
+  /** Simulates another client that uses the account's next nonce. */
   useNonce(from: string): void {
     this.#mined.set(from, this.nonceOf(from) + 1);
   }
@@ -113,14 +113,14 @@ export class StubChain {
     return this.#mined.get(from) ?? 0;
   }
 
-  /** The lowest nonce that is neither in a block nor, without a gap, in the pool. */
+  /** Returns the next nonce after the account's mined transactions and its consecutive pooled transactions. */
   pendingNonceOf(from: string): number {
     let nonce = this.nonceOf(from);
     while (this.#pool.has(`${from} ${nonce}`)) nonce += 1;
     return nonce;
   }
 
-  /** @throws Error in geth's words. */
+  /** @throws Error with geth's message if the pool rejects the transaction. */
   take(transaction: Transaction): void {
     const from = ownerOf(transaction);
     const known = this.#pool.get(`${from} ${transaction.nonce}`);
@@ -133,9 +133,9 @@ export class StubChain {
 
   readonly #sent = new Map<string, Transaction>();
 
-  blockBy(which: string): StubBlock | undefined {
-    if (which === "latest") return this.head;
-    return this.#blocks.find(({ number, hash }) => hash === which || hex(number) === which);
+  blockBy(blockTag: string): StubBlock | undefined {
+    if (blockTag === "latest") return this.head;
+    return this.#blocks.find(({ number, hash }) => hash === blockTag || hex(number) === blockTag);
   }
 
   receiptOf(transaction: string): Record<string, unknown> | null {
@@ -161,16 +161,16 @@ export class StubChain {
   }
 }
 
-/** One node: JSON-RPC over HTTP and WebSocket. */
+/** One node, which serves JSON-RPC over HTTP and WebSocket. */
 export class StubNode {
   readonly endpoint: Endpoint;
-  /** For the transactions that come, in order; `take` when there are none. */
+  /** The handling of the next transactions, in order. The default is `take`, which accepts a transaction. */
   readonly moods: Mood[] = [];
-  /** Methods that were called, over HTTP. */
+  /** The methods that were called over HTTP. */
   readonly calls: string[] = [];
   /** Fixed results by method. */
   readonly results: Record<string, unknown> = {};
-  /** Says nothing, and keeps its connections. */
+  /** If true, the node sends no responses but keeps its connections open. */
   paused = false;
   readonly #chain: StubChain;
   readonly #http: Server;
@@ -191,7 +191,7 @@ export class StubNode {
     };
     http.on("request", (request, response) => void this.#serve(request, response));
     this.#sockets = new WebSocketServer({ server: http });
-    this.#sockets.on("connection", (socket) => this.#converse(socket));
+    this.#sockets.on("connection", (socket) => this.#serveWebSocket(socket));
   }
 
   static async start(chain: StubChain, ordinal: number): Promise<StubNode> {
@@ -212,7 +212,7 @@ export class StubNode {
     }
   }
 
-  /** Ends the streams of blocks. */
+  /** Terminates all block subscriptions. */
   breakStreams(): void {
     for (const socket of this.#subscribers) socket.terminate();
     this.#subscribers.clear();
@@ -225,12 +225,12 @@ export class StubNode {
     await once(this.#http.close(), "close");
   }
 
-  #converse(socket: WebSocket): void {
+  #serveWebSocket(socket: WebSocket): void {
     socket.on("message", (data) => {
       if (this.paused) return;
       const { id, method, params } = JSON.parse(String(data));
       if (method === "eth_subscribe") this.#subscribers.add(socket);
-      socket.send(JSON.stringify({ jsonrpc: "2.0", id, ...this.#answer(method, params) }));
+      socket.send(JSON.stringify({ jsonrpc: "2.0", id, ...this.#reply(method, params) }));
     });
     socket.on("close", () => this.#subscribers.delete(socket));
   }
@@ -240,34 +240,34 @@ export class StubNode {
     for await (const chunk of request) text += chunk;
     if (this.paused) return;
     if (request.method === "GET") {
-      response.end(); // geth answers health checks of load balancers so
+      response.end(); // Like geth, respond to load balancer health checks with an empty body.
       return;
     }
     if (request.url === "/graphql") {
-      this.#tellStatuses(JSON.parse(text).query, response);
+      this.#serveStatuses(JSON.parse(text).query, response);
       return;
     }
-    const answers: unknown[] = [];
+    const responses: unknown[] = [];
     const body = JSON.parse(text);
     for (const { id, method, params } of [body].flat()) {
       this.calls.push(method);
-      const mood = method === "eth_sendRawTransaction" ? this.moods.shift() : undefined;
-      if (mood === "refuse-connection") {
+      const behavior = method === "eth_sendRawTransaction" ? this.moods.shift() : undefined;
+      if (behavior === "refuse-connection") {
         request.socket.destroy();
         return;
       }
-      const answer = this.#answer(method, params, mood);
-      if (mood === "silent") {
+      const reply = this.#reply(method, params, behavior);
+      if (behavior === "silent") {
         request.socket.destroy();
         return;
       }
-      answers.push({ jsonrpc: "2.0", id, ...answer });
+      responses.push({ jsonrpc: "2.0", id, ...reply });
     }
     response.setHeader("content-type", "application/json");
-    response.end(JSON.stringify(Array.isArray(body) ? answers : answers[0]));
+    response.end(JSON.stringify(Array.isArray(body) ? responses : responses[0]));
   }
 
-  #tellStatuses(query: string, response: ServerResponse): void {
+  #serveStatuses(query: string, response: ServerResponse): void {
     this.calls.push("graphql");
     const [, hash = ""] = /block\(hash:"(\w+)"\)/.exec(query) ?? [];
     const transactions = this.#chain.blockBy(hash)?.transactions.map((transaction) => {
@@ -277,15 +277,15 @@ export class StubNode {
     response.end(JSON.stringify({ data: { block: transactions && { transactions } } }));
   }
 
-  #answer(method: string, params: readonly never[], mood?: Mood): Record<string, unknown> {
+  #reply(method: string, params: readonly never[], behavior?: Mood): Record<string, unknown> {
     try {
-      return { result: this.results[method] ?? this.#result(method, params, mood) };
+      return { result: this.results[method] ?? this.#result(method, params, behavior) };
     } catch (error) {
       return { error: { code: -32000, message: (error as Error).message } };
     }
   }
 
-  #result(method: string, params: readonly never[], mood?: Mood): unknown {
+  #result(method: string, params: readonly never[], behavior?: Mood): unknown {
     const [first, second] = params as unknown as readonly [string, string];
     const chain = this.#chain;
     switch (method) {
@@ -309,7 +309,7 @@ export class StubNode {
       case "eth_call":
         return chain.answerCall((params[0] as unknown as { data: string }).data);
       case "eth_sendRawTransaction":
-        return this.#take(first, mood);
+        return this.#receiveTransaction(first, behavior);
       case "raft_role":
         return this.endpoint.ordinal === chain.ledByRaft() ? "minter" : "verifier";
       case "raft_leader":
@@ -319,10 +319,10 @@ export class StubNode {
     }
   }
 
-  #take(raw: string, mood: Mood = "take"): string {
+  #receiveTransaction(raw: string, behavior: Mood = "take"): string {
     const transaction = Transaction.from(raw);
-    if (mood === "full") throw new Error("txpool is full");
-    if (mood !== "drop") this.#chain.take(transaction);
+    if (behavior === "full") throw new Error("txpool is full");
+    if (behavior !== "drop") this.#chain.take(transaction);
     return transaction.hash ?? "";
   }
 }

@@ -1,18 +1,18 @@
 import type { Browser, Page } from "playwright-core";
 import { openServed, type ServedPage, type ServedPageOptions } from "../served-page.ts";
 
-/** Opens the page as a visitor would and waits for the race. */
+/** Opens the Racecourse page and waits until it shows a race. */
 export async function openRacecourse(
-  running: Browser,
+  browser: Browser,
   url: string,
   options: ServedPageOptions = {},
 ): Promise<ServedPage> {
-  const opened = await openServed(running, url, "", options);
+  const opened = await openServed(browser, url, "", options);
   await opened.page.locator("#race:not(:text-is('–'))").waitFor();
   return opened;
 }
 
-/** Bets for a player and waits until the chain has it. */
+/** Places a bet for a player and waits until the chain has recorded it. */
 export async function betAs(page: Page, player: number, horse: number, points: number): Promise<void> {
   await page.locator("#player").selectOption(`${player}`);
   await page.locator(`.lane input[value="${horse}"]`).check({ force: true });
@@ -21,7 +21,7 @@ export async function betAs(page: Page, player: number, horse: number, points: n
   await page.locator("#ready:enabled").waitFor();
 }
 
-/** Says that a player is ready and waits until the chain has it. */
+/** Marks a player as ready and waits until the chain has recorded it. */
 export async function readyAs(page: Page, player: number): Promise<void> {
   await page.locator("#player").selectOption(`${player}`);
   await page.locator("#ready:enabled").click();

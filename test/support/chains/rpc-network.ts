@@ -24,9 +24,9 @@ export interface RpcCall {
 /** A result that makes a member close the connection without a response. */
 export const disconnect = Symbol("disconnect");
 
-/** Starts a JSON-RPC server on loopback. An exception of the handler becomes an error response. */
+/** Starts a JSON-RPC server on loopback. An exception in the handler becomes an error response. */
 export async function rpcMember(ordinal: number, handle: (call: RpcCall) => unknown) {
-  const answer = async (call: RpcCall & { readonly id: number }) => {
+  const respond = async (call: RpcCall & { readonly id: number }) => {
     try {
       return { jsonrpc: "2.0", id: call.id, result: await handle(call) };
     } catch (error) {
@@ -36,9 +36,9 @@ export async function rpcMember(ordinal: number, handle: (call: RpcCall) => unkn
   const server = createServer({ keepAliveTimeout: 0 }, async (request, response) => {
     const body = await json(request).catch(() => undefined); // Health probes have no body.
     if (body === undefined) return response.end();
-    const answers = await Promise.all(([body].flat() as Parameters<typeof answer>).map(answer));
-    if (answers.some(({ result }) => result === disconnect)) return response.destroy();
-    return response.end(JSON.stringify(Array.isArray(body) ? answers : answers[0]));
+    const responses = await Promise.all(([body].flat() as Parameters<typeof respond>).map(respond));
+    if (responses.some(({ result }) => result === disconnect)) return response.destroy();
+    return response.end(JSON.stringify(Array.isArray(body) ? responses : responses[0]));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -46,16 +46,16 @@ export async function rpcMember(ordinal: number, handle: (call: RpcCall) => unkn
   return { endpoint, close: () => server.close().closeAllConnections() };
 }
 
-/** Parses an experiment with a custom network, of which only the given fields matter. */
+/** Parses an experiment with a custom network. Required fields that are not given get placeholder values. */
 export function chainExperiment(network: object, workload: object, rest: object = {}) {
-  const written = {
+  const input = {
     schema: "orrery/v1",
     name: "test",
     network: { system: "custom", image: "node", ports: { rpc: 80 }, ...network },
     workload: { arrival: { rate: "50/s" }, phases: { measure: "30s" }, ...workload },
     ...rest,
   };
-  return parseExperiment(JSON.stringify(written), "test.yaml").experiment;
+  return parseExperiment(JSON.stringify(input), "test.yaml").experiment;
 }
 
 /** Plans a run as a driver receives it, except that requests go to the ports of the endpoints. */
@@ -66,15 +66,18 @@ export function loopbackSpec(network: object, workload: object, endpoints: reado
   return { ...spec, parameters: { ...spec.parameters, ports: {} } };
 }
 
-/** Judges observations of the state checker, and returns the outcome with the state of each property. */
+/** Evaluates observations with the state checker, and returns the outcome with the state of each property. */
 export function judgeState(spec: RunSpec, observations: unknown, measureFromMs = 0) {
   const run = { spec, faults: [], measureFromMs, observations: [observations] };
   const outcome = evaluateChecker(state, judge(run, spec.state ?? { properties: [], waived: [] }), { objectives: [] });
-  return { ...outcome, states: Object.fromEntries(outcome.properties.map((one) => [one.name, one.state])) };
+  return {
+    ...outcome,
+    states: Object.fromEntries(outcome.properties.map((property) => [property.name, property.state])),
+  };
 }
 
 /**
- * Records the state of a network during a load, and judges it.
+ * Records the state of a network under load, and evaluates it with the state checker.
  *
  * @param waitMs Shortens the wait after the load, for a test in which the evidence never arrives
  */

@@ -22,48 +22,48 @@ export const loadFromMs = 1_000;
 export const loadToMs = 13_000;
 export const settleMs = 30_000;
 
-/** One member at one instant. From `from` on, its blocks are those of `branch`. */
+/** One member's view of the chain at one instant. From height `branch.from` on, its blocks belong to `branch`. */
 export interface View {
   readonly head: number;
   /** Overrides the final height of a chain with `reportsFinal`. */
   readonly final?: number;
   readonly branch?: { readonly name: string; readonly from: number };
-  /** The number of recent blocks that it keeps. */
+  /** The number of recent blocks that the member keeps. */
   readonly keeps?: number;
-  /** It returns blocks without their transactions. */
+  /** If true, the member returns blocks without their transactions. */
   readonly hasOnlyHeaders?: boolean;
-  /** A position of a log that has no entry, or another entry. */
+  /** The log position whose entry is missing (`lacks`) or different (`changes`). */
   readonly lacks?: number;
   readonly changes?: number;
 }
 
-/** A chain whose state is a function of time. Tests replace parts of it to plant a defect. */
+/** A chain whose state is a function of time. Tests replace parts of it to introduce a defect. */
 export interface SimulatedChain {
   members: number;
-  /** The members that the last members duplicate. */
+  /** The ordinals of the validators whose identities the last members duplicate. */
   twins?: readonly number[];
   /** Groups of one pod each. Their ordinals follow those of the members. */
   groupPods?: readonly Pick<Endpoint, "group" | "followsChain">[];
   workers: number;
   blockMs: number;
   depth: number;
-  /** The members answer a request for the final height, which trails the head by `depth`. */
+  /** If true, the members report a final height, which trails the head by `depth`. */
   reportsFinal: boolean;
   finalAtMost?: number;
   isLog?: true;
   heightAt(ms: number): number;
-  /** Returns undefined while the member does not answer. */
+  /** Returns undefined while the member does not respond. */
   view(member: number, ms: number): View | undefined;
   hashOf(height: number, branch: string): string;
   parentOf?(height: number, member: number): string;
   idOf?(sentMs: number): string;
   /** Returns the heights of the blocks that contain a transaction. */
   placesOf(id: string, sentMs: number): number[];
-  /** Lets the branches have different transactions than `placesOf` has planned. */
+  /** Overrides the transactions that `placesOf` assigned to a block, so that branches can differ. */
   contentsOf?(height: number, branch: string, planned: (height: number) => string[]): string[];
-  /** Returns the time that a member needs for an answer. */
+  /** Returns a member's response latency. */
   latencyMs(member: number): number;
-  /** The share of requests for blocks that fail for no reason. */
+  /** The fraction of block requests that fail at random. */
   errors: number;
   faults: Partial<FaultEvidence>[];
   objectives: Partial<Objective>[];
@@ -77,12 +77,12 @@ export interface SimulatedChain {
 export function randomOf(seed: number) {
   const random = uniformRandom(seed * 7_919 + 1);
   for (let skipped = 0; skipped < 5; skipped += 1) random();
-  const between = (least: number, most: number): number => least + Math.floor(random() * (most - least + 1));
+  const between = (min: number, max: number): number => min + Math.floor(random() * (max - min + 1));
   const oneOf = <Value>(...values: Value[]): Value => values[between(0, values.length - 1)] as Value;
   return { random, between, oneOf };
 }
 
-/** A chain without any trouble: all members have every block at once. */
+/** Returns a fault-free chain in which all members receive every block immediately. */
 export function plainChain(changes: Partial<SimulatedChain> = {}, start = 5): SimulatedChain {
   const chain: SimulatedChain = {
     members: 4,
@@ -103,7 +103,7 @@ export function plainChain(changes: Partial<SimulatedChain> = {}, start = 5): Si
   return chain;
 }
 
-/** A correct chain with slow members, shallow reorgs, pruning, restarts, wipes, late starts and failing requests. */
+/** Returns a correct chain with slow members, shallow reorgs, pruning, restarts, wipes, late starts and errors. */
 export function healthyChain(seed: number): SimulatedChain {
   const { random, between, oneOf } = randomOf(seed);
   const depth = oneOf(0, 0, 2, 6);
@@ -147,12 +147,12 @@ export function healthyChain(seed: number): SimulatedChain {
   return chain;
 }
 
-/** Watches a simulated chain under load with the real recorder, writes and reads its files, and judges them. */
+/** Observes a simulated chain under load with the real recorder, writes and reads its files, and evaluates them. */
 export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
   const clock = new VirtualClock();
   const { random } = randomOf(seed + 1_000);
   const contents = new Map<number, string[]>();
-  const look = async (member: number): Promise<View> => {
+  const viewFor = async (member: number): Promise<View> => {
     const latencyMs = chain.latencyMs(member);
     if (latencyMs > 0) await sleepUntil(clock, clock.nowUs() + latencyMs * 1000);
     const view = chain.view(member, clock.nowUs() / 1000);
@@ -160,22 +160,22 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
     return view;
   };
   const reader: BlockReader = {
-    head: async ({ ordinal }) => (await look(ordinal)).head,
+    head: async ({ ordinal }) => (await viewFor(ordinal)).head,
     ...(chain.reportsFinal && {
       final: async ({ ordinal }) => {
-        const { head, final = head - chain.depth } = await look(ordinal);
+        const { head, final = head - chain.depth } = await viewFor(ordinal);
         if (final < 0) throw new UnreadableResponseError("finalized block not found");
         return Math.min(final, chain.finalAtMost ?? final);
       },
     }),
     block: async ({ ordinal }, height) => {
-      const { head, branch, hasOnlyHeaders, lacks, changes, keeps = Number.POSITIVE_INFINITY } = await look(ordinal);
+      const { head, branch, hasOnlyHeaders, lacks, changes, keeps = Number.POSITIVE_INFINITY } = await viewFor(ordinal);
       if (chain.isLog && (height > head || height === lacks)) throw new NoBlockError("there is no entry");
       if (height === changes) return { hash: `changed-${height}`, transactions: [] };
       if (height > head || height <= head - keeps || random() < chain.errors)
         throw new UnreadableResponseError("no such block");
       const name = branch !== undefined && height >= branch.from ? branch.name : "main";
-      const planned = (one: number) => contents.get(one) ?? [];
+      const planned = (blockHeight: number) => contents.get(blockHeight) ?? [];
       const transactions = chain.contentsOf?.(height, name, planned) ?? planned(height);
       const parent = chain.parentOf?.(height, ordinal);
       return {
@@ -253,15 +253,15 @@ export async function readRecordings(spec: RunSpec, recordings: BuiltInRecording
   const folder = await mkdtemp(join(tmpdir(), "orrery-chain-"));
   try {
     const observations = [];
-    for (const [worker, { files = {}, observations: own }] of recordings.entries()) {
+    for (const [worker, { files = {}, observations: workerObservations }] of recordings.entries()) {
       for (const [name, write] of Object.entries(files)) await write(join(folder, name));
       const result = {
         worker,
-        observations: { chain: JSON.parse(JSON.stringify(own)) },
+        observations: { chain: JSON.parse(JSON.stringify(workerObservations)) },
       } as unknown as WorkerFiles["result"];
       observations.push(await readChainObservations({ spec, result, read: (name, read) => read(join(folder, name)) }));
     }
-    return observations.filter((one) => one !== null);
+    return observations.filter((observation) => observation !== null);
   } finally {
     await rm(folder, { recursive: true });
   }
@@ -269,7 +269,7 @@ export async function readRecordings(spec: RunSpec, recordings: BuiltInRecording
 
 type Conditions = Pick<SimulatedChain, "faults" | "objectives" | "recover" | "waive">;
 
-/** Judges observations, and adds the state of each property as the verdict has it. */
+/** Evaluates observations with the chain checker, and adds the verdict and the state of each property. */
 export function judgeObserved(
   spec: ReturnType<typeof specOf>,
   observations: ChainObservations[],

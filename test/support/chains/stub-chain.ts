@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 
-/** The `chain` section and the operation that fit {@link stubChain}. */
+/** The `chain` section and the operation that match the API of {@link stubChain}. */
 export const stubSection = {
   chain: {
     head: { get: "/status", height: "json.result.sync_info.latest_block_height" },
@@ -22,7 +22,7 @@ const digest = (text: string): string => createHash("sha256").update(text).diges
 /** The ways in which a stub differs from a chain with a block at every height. */
 export interface StubShape {
   readonly firstHeight?: number;
-  /** Every height that is a multiple of this has no block. */
+  /** Every height that is a multiple of this number has no block. */
   readonly emptyEvery?: number;
   /** The chain grows by one block with each transaction, and not with time. */
   readonly needsTransactions?: boolean;
@@ -30,11 +30,11 @@ export interface StubShape {
   readonly indexLag?: number;
   /** The number of heights that pass before a transaction is included. */
   readonly inclusionDelay?: number;
-  /** The size of another transaction in each block, in bytes. */
+  /** The size in bytes of an extra transaction in each block. */
   readonly padding?: number;
 }
 
-/** Serves one chain on a loopback port for each member, in the shape of CometBFT's answers, with a signature per member. */
+/** Serves one chain on a loopback port for each member. Every member signs each CometBFT-style block. */
 export async function stubChain(members: number, blockMs: number, shape: StubShape = {}) {
   const {
     firstHeight = 1,
@@ -44,12 +44,12 @@ export async function stubChain(members: number, blockMs: number, shape: StubSha
     inclusionDelay = 0,
     padding = 0,
   } = shape;
-  const beganMs = performance.now();
+  const startMs = performance.now();
   const transactions = new Map<number, string[]>();
   const isEmpty = (height: number): boolean => height % emptyEvery === 0;
   const blockUpTo = (height: number): number => (isEmpty(height) ? height - 1 : height);
   const slot = (): number =>
-    firstHeight + (needsTransactions ? transactions.size - 1 : Math.floor((performance.now() - beganMs) / blockMs));
+    firstHeight + (needsTransactions ? transactions.size - 1 : Math.floor((performance.now() - startMs) / blockMs));
   const head = (): number => (slot() < firstHeight ? 0 : blockUpTo(slot()));
   const signatures = Array.from({ length: members }, (_, member) => ({
     block_id_flag: 2,
@@ -57,7 +57,7 @@ export async function stubChain(members: number, blockMs: number, shape: StubSha
     timestamp: "2026-01-01T00:00:00.123456789Z",
     signature: btoa(digest(`${member}`)),
   }));
-  const answerTo = ({ pathname, searchParams }: URL): object => {
+  const responseTo = ({ pathname, searchParams }: URL): object => {
     if (pathname === "/status") return { result: { sync_info: { latest_block_height: String(head()) } } };
     if (pathname === "/broadcast") {
       const next = slot() + 1 + inclusionDelay;
@@ -65,18 +65,19 @@ export async function stubChain(members: number, blockMs: number, shape: StubSha
       transactions.set(height, [...(transactions.get(height) ?? []), btoa(searchParams.get("tx") ?? "")]);
       return { result: { code: 0 } };
     }
-    const asked = Number(searchParams.get("height") ?? head());
-    if (asked > head() - indexLag || asked < firstHeight)
+    const requested = Number(searchParams.get("height") ?? head());
+    if (requested > head() - indexLag || requested < firstHeight)
       return { error: { code: -32603, message: "Internal error", data: "height is not available" } };
-    if (isEmpty(asked)) return { result: null };
-    const header = { height: String(asked), last_block_id: { hash: digest(`block ${blockUpTo(asked - 1)}`) } };
-    const txs = padding > 0 ? [...(transactions.get(asked) ?? []), "Z".repeat(padding)] : transactions.get(asked);
+    if (isEmpty(requested)) return { result: null };
+    const header = { height: String(requested), last_block_id: { hash: digest(`block ${blockUpTo(requested - 1)}`) } };
+    const txs =
+      padding > 0 ? [...(transactions.get(requested) ?? []), "Z".repeat(padding)] : transactions.get(requested);
     const block = { header, data: { txs: txs ?? null }, last_commit: { signatures } };
-    return { result: { block_id: { hash: digest(`block ${asked}`) }, block } };
+    return { result: { block_id: { hash: digest(`block ${requested}`) }, block } };
   };
   const servers: Server[] = Array.from({ length: members }, () =>
     createServer(({ url = "" }, response) =>
-      response.end(JSON.stringify({ jsonrpc: "2.0", id: -1, ...answerTo(new URL(url, "http://stub")) })),
+      response.end(JSON.stringify({ jsonrpc: "2.0", id: -1, ...responseTo(new URL(url, "http://stub")) })),
     ).listen(0, "127.0.0.1"),
   );
   await Promise.all(servers.map((server) => once(server, "listening")));

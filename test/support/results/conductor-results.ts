@@ -5,7 +5,7 @@ import { linkFaultEvidence, measuredNetwork } from "./link-results.ts";
 import { startAtMs } from "./operation-results.ts";
 import type { Settings } from "./results.ts";
 
-/** The conductor's record of a made run. */
+/** Returns the conductor's result for a simulated run. */
 export function conductorOf(settings: Settings, spec: RunSpec): ConductorResult {
   const measureAtMs = startAtMs + settings.warmupMs;
   const endMs = measureAtMs + settings.measureMs + settings.cooldownMs;
@@ -31,14 +31,14 @@ export function conductorOf(settings: Settings, spec: RunSpec): ConductorResult 
   };
 }
 
-/** A pod for each member, and one for each that was killed. */
+/** Returns a pod record for each member, and one for the replacement of each killed pod. */
 function podsOf(spec: RunSpec, faults: readonly FaultEvidence[]): PodRecord[] {
   const killed = faults.flatMap(({ kind, members }) => (kind === "kill" ? members : []));
-  const first = spec.endpoints.map(({ pod }) => {
+  const initial = spec.endpoints.map(({ pod }) => {
     const { uid = `uid-${pod}`, goneAtMs = null } = killed.find((member) => member.pod === pod) ?? {};
     return podRecord(pod, { uid, goneAtMs });
   });
-  const others = killed.map(({ pod, replacementUid, goneAtMs, readyAtMs }) =>
+  const replacements = killed.map(({ pod, replacementUid, goneAtMs, readyAtMs }) =>
     podRecord(pod, {
       uid: replacementUid ?? "",
       seenAtMs: (goneAtMs ?? 0) + 500,
@@ -46,7 +46,7 @@ function podsOf(spec: RunSpec, faults: readonly FaultEvidence[]): PodRecord[] {
       goneAtMs: killed.find(({ uid }) => uid === replacementUid)?.goneAtMs ?? null,
     }),
   );
-  return [...first, ...others];
+  return [...initial, ...replacements];
 }
 
 export const podRecord = (pod: string, changes: Partial<PodRecord> = {}): PodRecord => ({

@@ -40,7 +40,7 @@ const kill: FaultEvidence = {
   observations: [],
 };
 
-/** A status after so many seconds of load, 150 operations a second from each worker; the leader is killed after 15 s. */
+/** Returns the status after `seconds` of load at 150 operations per second per worker. The leader is killed at 15 s. */
 export function statusAfter(seconds: number): RunStatus {
   const atMs = startAtMs + seconds * 1_000;
   const isKilled = seconds >= 15;
@@ -87,7 +87,7 @@ const pods: NonNullable<JournalLine["pods"]> = [0, 1, 2].map((ordinal) => ({
   restarts: 0,
 }));
 
-/** The lines that a command writes in the first so many seconds of load. */
+/** Returns the journal lines that a command writes during the first `seconds` of load. */
 export const linesUntil = (seconds: number): Omit<JournalLine, "atMs">[] => [
   { schema: journalVersion },
   { said: "Kubernetes plugin: official" },
@@ -99,7 +99,7 @@ export const linesUntil = (seconds: number): Omit<JournalLine, "atMs">[] => [
   { ended: { pod: "kv-1", how: "Error, exit code 137", lines: "the <script>alert(1)</script> last line" } },
 ];
 
-/** Writes the journal of a run under way into a folder of results. */
+/** Writes the journal of a run in progress to a results folder. */
 export async function writeJournal(
   results: string,
   run: string,

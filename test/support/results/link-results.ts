@@ -22,23 +22,23 @@ import { LinkTally } from "../../../workloads/conductor/network/tally.ts";
 import { type Random, seededRandom } from "../../../workloads/core/random.ts";
 import { startAtMs } from "./operation-results.ts";
 
-/** Links between members that faults or a profile change, for made run folders. */
+/** The link faults and the link profile of a simulated run. */
 export interface SimulatedLinks {
-  /** As an experiment has them. */
+  /** The faults, as written in an experiment file. */
   readonly faults?: readonly Readonly<Record<string, unknown>>[];
   readonly profile?: Parameters<typeof planProfile>[0];
-  /** The link's real shape, where it is not the one asked for; ms after the measure phase began. */
-  readonly actual?: (asked: LinkShape, link: Link, atMs: number) => LinkShape;
+  /** Returns a link's actual shape, if it differs from the requested one. `atMs` counts from the measure phase. */
+  readonly actual?: (requested: LinkShape, link: Link, atMs: number) => LinkShape;
 }
 
-/** Beginning of a made run, and its phases. */
+/** The start of a simulated run, the start of its measure phase, and its end. */
 interface Times {
   readonly startAtMs: number;
   readonly measureAtMs: number;
   readonly endMs: number;
 }
 
-/** Members as the run spec has them. */
+/** Returns the endpoints of the members for a run spec. */
 export function endpointsOf(members: number): RunSpec["endpoints"] {
   return Array.from({ length: members }, (_, ordinal) => ({
     group: "replica",
@@ -48,18 +48,18 @@ export function endpointsOf(members: number): RunSpec["endpoints"] {
   }));
 }
 
-/** Faults on links as the run spec has them; `first` is the number of the first. */
+/** Returns the link faults for a run spec. `first` is the index of the first fault. */
 export function planLinkFaults({ faults = [] }: SimulatedLinks, first: number): PlannedLinkFault[] {
   const schema = faultSchema(["leader", "follower"], ["kill"]);
-  return faults.flatMap((written, position) => {
-    const fault = schema.parse(written);
+  return faults.flatMap((input, position) => {
+    const fault = schema.parse(input);
     if (!("links" in fault)) return [];
     const { kind, at: atMs, for: forMs, links } = fault;
     return { index: first + position, kind, atMs, forMs, links: linkChoiceSchema.parse(links), shape: shapeOf(fault) };
   });
 }
 
-/** The part of a run spec about agents; nothing where links are left alone. */
+/** Returns the fault agent section of a run spec, including the link profile if there is one. */
 export function planLinkAgents(
   { profile }: SimulatedLinks,
   endpoints: RunSpec["endpoints"],
@@ -69,7 +69,7 @@ export function planLinkAgents(
   return { linkAgents: profile === undefined ? agents : { ...agents, profile: planProfile(profile, pods) } };
 }
 
-/** The conductor's evidence of faults on links, each a few ms late. */
+/** Returns the conductor's evidence for the link faults. Each fault is applied a few milliseconds late. */
 export function linkFaultEvidence({ faults, endpoints, seed }: RunSpec, { measureAtMs }: Times): FaultEvidence[] {
   const members = endpoints.map(({ pod, ordinal }) => ({ pod, ordinal, role: ordinal === 0 ? "leader" : "follower" }));
   return faults.flatMap((fault) => {
@@ -101,9 +101,9 @@ export function linkFaultEvidence({ faults, endpoints, seed }: RunSpec, { measur
   });
 }
 
-/** Simulated probes of all links, counted as the conductor does. */
+/** Simulates probes of the links and aggregates them as the conductor does. */
 export function measuredNetwork(
-  { actual = (asked) => asked }: SimulatedLinks,
+  { actual = (requested) => requested }: SimulatedLinks,
   spec: RunSpec,
   faults: readonly FaultEvidence[],
   { startAtMs, measureAtMs, endMs }: Times,
@@ -113,30 +113,31 @@ export function measuredNetwork(
   const pods = spec.endpoints.map(({ pod }) => pod);
   const placed = pods.map((name) => ({ name, uid: name, node: "local", address: name, isLeaving: false }));
   const uids = Object.fromEntries(pods.map((pod) => [pod, `uid-${pod}`]));
-  const shaped = startAtMs - 1_000;
-  const on = (fault: FaultEvidence, atMs: number): boolean =>
+  const shapedAtMs = startAtMs - 1_000;
+  const isActive = (fault: FaultEvidence, atMs: number): boolean =>
     fault.links !== undefined && (fault.actedAtMs ?? endMs) <= atMs && atMs < (fault.healedAtMs ?? endMs);
-  const wanted = new DesiredLinks(profile);
-  const sample = new ProbeSample(wanted);
+  const desired = new DesiredLinks(profile);
+  const sample = new ProbeSample(desired);
   const changes = faults.flatMap((fault) =>
     fault.links === undefined ? [] : [fault.actedAtMs ?? 0, fault.healedAtMs ?? endMs],
   );
   const bounds = [
     startAtMs - 4_000,
-    ...(profile === undefined ? [] : [shaped]),
+    ...(profile === undefined ? [] : [shapedAtMs]),
     ...changes.sort((a, b) => a - b),
     endMs,
   ];
   const periods = bounds.slice(0, -1).map((fromAtMs, number) => {
     const toAtMs = bounds[number + 1] ?? endMs;
-    if (fromAtMs >= shaped) wanted.applyProfile();
+    if (fromAtMs >= shapedAtMs) desired.applyProfile();
     for (const fault of faults) {
       const links = linksOf(fault);
-      if (links !== undefined && on(fault, fromAtMs)) wanted.put(fault.index, links, fault.shape ?? unshapedLink);
-      else wanted.lift(fault.index);
+      if (links !== undefined && isActive(fault, fromAtMs))
+        desired.put(fault.index, links, fault.shape ?? unshapedLink);
+      else desired.lift(fault.index);
     }
     const probed = sample.choose(placed);
-    const indexes = faults.filter((fault) => on(fault, fromAtMs)).map(({ index }) => index);
+    const indexes = faults.filter((fault) => isActive(fault, fromAtMs)).map(({ index }) => index);
     const period = new ProbePeriod({ number, fromAtMs, faults: indexes, pods: uids, links: probed });
     const count = Math.round((probeRate(period, fromAtMs) * Math.min(60_000, toAtMs - fromAtMs)) / 1000);
     const links = probed.map(({ link, shape }) =>
@@ -148,8 +149,8 @@ export function measuredNetwork(
 }
 
 /**
- * A plan and a conductor's record with nothing in them but links: 5 s of warm-up, then 30 s measured. Enough for what
- * looks at links alone.
+ * Returns a run spec and a conductor result that contain only link data, for 5 s of warm-up and 30 s of measurement.
+ * They are sufficient for code that analyzes only links.
  */
 export function linkRun(
   links: SimulatedLinks,
@@ -174,9 +175,9 @@ interface Probing {
   readonly random: Random;
 }
 
-/** Sends probes over a link of this shape, whose ends differ by 3 ms in their clocks, and counts what comes. */
-function probe(link: Link, asked: LinkShape, shape: LinkShape, { count, lastedMs, random }: Probing): MeasuredLink {
-  const tally = new LinkTally(link, isUnshaped(asked) ? undefined : asked);
+/** Simulates probes over a link with this shape and counts the arrivals. The clocks at its ends differ by 3 ms. */
+function probe(link: Link, requested: LinkShape, shape: LinkShape, { count, lastedMs, random }: Probing): MeasuredLink {
+  const tally = new LinkTally(link, isUnshaped(requested) ? undefined : requested);
   const clockMs = link.from < link.to ? 3 : -3;
   const arrivals: { number: number; atMs: number; delayMs: number }[] = [];
   for (let number = 0; number < count; number += 1) {
@@ -184,8 +185,8 @@ function probe(link: Link, asked: LinkShape, shape: LinkShape, { count, lastedMs
     if (shape.cut || random.next() < shape.loss) continue;
     const jitterMs = (2 * random.next() - 1) * shape.jitterMs;
     const heldMs = random.next() < shape.reorder ? shape.reorderMs : 0;
-    const onWayMs = Math.max(0, shape.delayMs + jitterMs) + heldMs + 0.1 - 0.2 * Math.log(1 - random.next());
-    const arrival = { number, atMs: sentMs + onWayMs, delayMs: onWayMs + clockMs };
+    const transitMs = Math.max(0, shape.delayMs + jitterMs) + heldMs + 0.1 - 0.2 * Math.log(1 - random.next());
+    const arrival = { number, atMs: sentMs + transitMs, delayMs: transitMs + clockMs };
     arrivals.push(arrival, ...(random.next() < shape.duplicate ? [arrival] : []));
   }
   arrivals.sort((a, b) => a.atMs - b.atMs);
@@ -194,7 +195,7 @@ function probe(link: Link, asked: LinkShape, shape: LinkShape, { count, lastedMs
     arrivals.map(({ number }) => number),
     arrivals.map(({ delayMs }) => delayMs * 1000),
   );
-  const { bitsPerSecond } = asked;
+  const { bitsPerSecond } = requested;
   const trains = bitsPerSecond === null || shape.cut ? 0 : Math.floor(lastedMs / 1000);
   for (let train = 0; train < trains; train += 1) {
     tally.train(25_000, (25_000 * 8e6) / ((shape.bitsPerSecond ?? 2e9) * (0.96 + 0.04 * random.next())));

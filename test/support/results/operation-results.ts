@@ -1,9 +1,9 @@
 import { logNormal, uniformRandom } from "../random.ts";
 
-/** Shared start of every made run, ms since 1970. */
+/** The start time of every simulated run, in milliseconds since the Unix epoch. */
 export const startAtMs = Date.UTC(2026, 0, 15, 12, 0, 0);
 
-/** An operation as simulated; ms after the shared start. */
+/** A simulated operation. Its times are milliseconds after the start of the run. */
 export interface SimulatedOperation {
   readonly worker: number;
   readonly operation: string;
@@ -14,31 +14,31 @@ export interface SimulatedOperation {
   readonly completedMs: number;
   readonly outcome: string;
   readonly attempts: number;
-  /** Its access to a key; null where it only tells its times. */
+  /** The operation's access to a key, or null if only its times are recorded. */
   readonly access?: SimulatedAccess | null;
 }
 
 interface SimulatedAccess {
   readonly key: string;
-  /** Stands for the value; null for none. */
+  /** A number that identifies the value, or null if there is no value. */
   readonly value: number | null;
-  /** Of a write, as `events.parquet` has it. */
+  /** The effect of a write, as stored in `events.parquet`. */
   readonly effect: string | null;
 }
 
-/** A stretch in which writes are not served; the truth that failover is compared with. */
+/** A period in which writes are not served. Tests compare the measured failover time with it. */
 interface Outage {
-  /** After the start of the measure phase. */
+  /** The start of the outage, relative to the start of the measure phase. */
   readonly fromMs: number;
   readonly forMs: number;
   /**
-   * `held`: writes wait and are all answered when it ends. `refused`: they fail at once. `hung`: they fail, but only
-   * after the time-out.
+   * `held`: writes wait and all succeed when the outage ends. `refused`: writes fail immediately. `hung`: writes fail
+   * after the timeout.
    */
   readonly manner: "held" | "refused" | "hung";
 }
 
-/** The load of a made run, and how the network takes it. */
+/** The load of a simulated run, and the network's response to it. */
 export interface LoadOptions {
   readonly seed?: number;
   readonly workers?: number;
@@ -47,9 +47,9 @@ export interface LoadOptions {
   readonly warmupMs?: number;
   readonly measureMs?: number;
   readonly timeoutMs?: number;
-  /** Time the network takes for one operation; `random` is uniform in [0, 1). */
+  /** Returns the network's service time for one operation. `random` is uniform in [0, 1). */
   readonly serviceMs?: (random: () => number, operation: string, intendedMs: number) => number;
-  /** Delay before sending, made by the driver. */
+  /** Returns the delay that the driver adds before it sends an operation. */
   readonly latenessMs?: (random: () => number) => number;
   readonly outage?: Outage;
   readonly members?: number;
@@ -69,7 +69,7 @@ export const defaultLoad: Required<Omit<LoadOptions, "outage" | "editOperations"
   members: 3,
 };
 
-/** Operations of all workers in order of intended time: even spacing, worker i offset by i/(n·rate). */
+/** Returns the operations of all workers, ordered by intended time. They are evenly spaced and assigned round-robin. */
 export function simulate(options: LoadOptions = {}): SimulatedOperation[] {
   const settings = { ...defaultLoad, ...options };
   const random = uniformRandom(settings.seed);
@@ -81,7 +81,7 @@ export function simulate(options: LoadOptions = {}): SimulatedOperation[] {
     const operation = pick(settings.operations, random());
     const sentMs = intendedMs + settings.latenessMs(random);
     const served = { outcome: "ok", completedMs: sentMs + settings.serviceMs(random, operation, intendedMs) };
-    const { outcome, completedMs } = suffer(settings, operation, sentMs, served);
+    const { outcome, completedMs } = applyOutage(settings, operation, sentMs, served);
     return {
       worker: index % workers,
       operation,
@@ -98,7 +98,7 @@ export function simulate(options: LoadOptions = {}): SimulatedOperation[] {
   return options.editOperations?.(operations) ?? operations;
 }
 
-/** Each operation has a key of its own, so that histories are good; reads find what an earlier run has left there. */
+/** Gives each operation a unique key, so that histories are linearizable. Reads return values of an earlier run. */
 function accessOf(operation: string, index: number, outcome: string): SimulatedAccess | null {
   const key = `k${index}`;
   if (operation === "get") {
@@ -109,26 +109,31 @@ function accessOf(operation: string, index: number, outcome: string): SimulatedA
 
 function pick(weights: Readonly<Record<string, number>>, at: number): string {
   const entries = Object.entries(weights);
-  let left = at * entries.reduce((sum, [, weight]) => sum + weight, 0);
+  let remaining = at * entries.reduce((sum, [, weight]) => sum + weight, 0);
   for (const [name, weight] of entries) {
-    left -= weight;
-    if (left < 0) {
+    remaining -= weight;
+    if (remaining < 0) {
       return name;
     }
   }
   return entries.at(-1)?.[0] ?? "";
 }
 
-type Answer = { readonly outcome: string; readonly completedMs: number };
+type Completion = { readonly outcome: string; readonly completedMs: number };
 
-/** Applies the outage to a write that was sent in it; reads go on. */
-function suffer(settings: typeof defaultLoad & LoadOptions, operation: string, sentMs: number, served: Answer): Answer {
+/** Applies the outage to a write that overlaps it. Reads are not affected. */
+function applyOutage(
+  settings: typeof defaultLoad & LoadOptions,
+  operation: string,
+  sentMs: number,
+  served: Completion,
+): Completion {
   const { outage, warmupMs, timeoutMs } = settings;
   const fromMs = warmupMs + (outage?.fromMs ?? 0);
   const toMs = fromMs + (outage?.forMs ?? 0);
-  // A write still under way when the outage begins is caught by it too.
-  const caught = operation !== "get" && served.completedMs > fromMs && sentMs < toMs;
-  if (outage === undefined || !caught) {
+  // The outage also affects a write that is still in flight when the outage starts.
+  const isAffected = operation !== "get" && served.completedMs > fromMs && sentMs < toMs;
+  if (outage === undefined || !isAffected) {
     return served;
   }
   switch (outage.manner) {

@@ -3,20 +3,20 @@ import { peerTables } from "../../../checkers/delivery/tables.ts";
 import { writeTable } from "../../../workloads/core/write-parquet.ts";
 import { uniformRandom } from "../random.ts";
 
-/** Peers in a ring, each also connected with the one five further on, and a time in which a half was cut off. */
+/** A ring of peers, each also linked to the peers five positions away, and a period in which it is split in half. */
 export interface SimulatedPeers {
   readonly peers: number;
-  /** Both in ms since 1970. */
+  /** The bounds of the measure phase, in milliseconds since the Unix epoch. */
   readonly measureFromMs: number;
   readonly measureToMs: number;
   readonly cut: { readonly fromMs: number; readonly toMs: number };
 }
 
 const second = 1_000;
-/** Peers look at their links once a second, at any time in it. */
-const lookedAt = 400;
+/** Peers sample their links once per second, at an arbitrary offset within the second. */
+const sampleOffsetMs = 400;
 
-/** Puts the tables that such peers deliver into a run folder. */
+/** Writes the tables that the simulated peers would report to a run folder. */
 export async function writePeerTables(
   folder: string,
   { peers, measureFromMs, measureToMs, cut }: SimulatedPeers,
@@ -25,18 +25,18 @@ export async function writePeerTables(
   const ordinals = Array.from({ length: peers }, (_, ordinal) => ordinal);
   const seconds = Array.from({ length: Math.ceil((measureToMs - measureFromMs) / second) }, (_, at) => at * second);
   const neighbours = (peer: number) => [1, 5, peers - 1, peers - 5].map((step) => (peer + step) % peers);
-  const isFar = (a: number, b: number) => a < peers / 2 !== b < peers / 2;
-  const use = ordinals.flatMap((peer) =>
+  const crossesPartition = (a: number, b: number) => a < peers / 2 !== b < peers / 2;
+  const linkUse = ordinals.flatMap((peer) =>
     seconds.flatMap((at) => {
       const from_time = new Date(measureFromMs + at);
-      const lookMs = from_time.getTime() + lookedAt; // at what came in the second before
-      const isCut = lookMs - second >= cut.fromMs && lookMs <= cut.toMs;
+      const sampleMs = from_time.getTime() + sampleOffsetMs; // A sample covers the traffic of the preceding second.
+      const isCut = sampleMs - second >= cut.fromMs && sampleMs <= cut.toMs;
       const links = neighbours(peer).map((neighbour) => {
-        const bytes = isCut && isFar(peer, neighbour) ? 0 : Math.round(2_000 + 1_000 * random());
+        const bytes = isCut && crossesPartition(peer, neighbour) ? 0 : Math.round(2_000 + 1_000 * random());
         return { peer, neighbour, from_time, seconds: 1, sent: bytes, received: bytes };
       });
-      const all = links.reduce((sum, { sent }) => sum + sent, 0) + 500;
-      return [...links, { peer, neighbour: null, from_time, seconds: 1, sent: all, received: all }];
+      const total = links.reduce((sum, { sent }) => sum + sent, 0) + 500;
+      return [...links, { peer, neighbour: null, from_time, seconds: 1, sent: total, received: total }];
     }),
   );
   const pairs = ordinals.flatMap((writer) =>
@@ -57,9 +57,9 @@ export async function writePeerTables(
     sent: 61_000,
     whole: 944_000,
   };
-  const rows = { pairs, link_use: use, resyncs: [resync] };
-  for (const [name, of] of Object.entries(rows)) {
+  const rows = { pairs, link_use: linkUse, resyncs: [resync] };
+  for (const [name, tableRows] of Object.entries(rows)) {
     const { columns } = peerTables[name as keyof typeof rows];
-    await writeTable(join(folder, "workers", "0", `${name}.parquet`), { columns, rows: of });
+    await writeTable(join(folder, "workers", "0", `${name}.parquet`), { columns, rows: tableRows });
   }
 }

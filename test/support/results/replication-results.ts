@@ -4,35 +4,37 @@ import { type AnySystem, systems } from "../../../schema/systems/index.ts";
 import { type SimulatedOperation, startAtMs } from "./operation-results.ts";
 import { writeRows } from "./parquet.ts";
 
-/** Spread of the acknowledged writes of a made run over its members. */
+/** The replication of a simulated run's acknowledged writes to its members. */
 export interface SimulatedReplication {
   readonly deadlineMs: number;
   /**
-   * From its acknowledgement until a member shows a write, ms; below 0 before it, infinity when it never does, NaN when
-   * nobody can tell. `write` counts the acknowledged writes of the worker.
+   * Returns the milliseconds from a write's acknowledgment until it is visible on a member: negative if it is visible
+   * earlier, Infinity if never, and NaN if unknown. `write` is the index among the worker's acknowledged writes.
    */
   readonly delayMs: (write: number, member: number, operation: SimulatedOperation) => number;
-  /** The time of a write at a member is known only to lie between so long before it, and it. */
+  /** Returns the uncertainty of the time: the write may have become visible up to this many milliseconds earlier. */
   readonly vagueMs?: (write: number, member: number) => number | undefined;
   readonly members?: Partial<ReplicationResult["members"][number]>;
 }
 
 const us = (ms: number): bigint => BigInt(Math.round(ms * 1000));
 
-/** Writes that members' feeds tell of. */
-const told = Object.values(systems).flatMap((system: AnySystem) => system.judged?.replication ?? system.writes);
+/** The write operations that the members' feeds report. */
+const trackedOperations = Object.values(systems).flatMap(
+  (system: AnySystem) => system.judged?.replication ?? system.writes,
+);
 
-/** Acknowledged writes of one worker, in the order in which they are told. */
-export function followedWrites(own: readonly SimulatedOperation[]): SimulatedOperation[] {
-  return own.filter(({ operation, outcome }) => told.includes(operation) && outcome === "ok");
+/** Returns one worker's acknowledged writes that the feeds report, in their original order. */
+export function followedWrites(workerOperations: readonly SimulatedOperation[]): SimulatedOperation[] {
+  return workerOperations.filter(({ operation, outcome }) => trackedOperations.includes(operation) && outcome === "ok");
 }
 
 export function replicationResultOf(
   replication: SimulatedReplication,
-  own: readonly SimulatedOperation[],
+  workerOperations: readonly SimulatedOperation[],
   members: number,
 ): ReplicationResult {
-  const events = followedWrites(own).length;
+  const events = followedWrites(workerOperations).length;
   return {
     deadlineMs: replication.deadlineMs,
     events,
@@ -55,10 +57,10 @@ export function replicationResultOf(
 export function writeReplication(
   filename: string,
   replication: SimulatedReplication,
-  own: readonly SimulatedOperation[],
+  workerOperations: readonly SimulatedOperation[],
   members: number,
 ): void {
-  const rows = followedWrites(own).flatMap((operation, write) =>
+  const rows = followedWrites(workerOperations).flatMap((operation, write) =>
     Array.from({ length: members }, (_, member) => {
       const acceptedMs = startAtMs + operation.completedMs;
       const delayMs = replication.delayMs(write, member, operation);

@@ -16,23 +16,23 @@ import { writeRows } from "./parquet.ts";
 import { type SimulatedReplication, writeReplication } from "./replication-results.ts";
 import { workerOf, writeEvents } from "./worker-results.ts";
 
-/** Maker of run folders for tests: simulated operations on a virtual clock, written with the libraries drivers use. */
+/** Creates run folders for tests. Operations are simulated and then written with the libraries that drivers use. */
 
-/** Anything a test wants otherwise; every field has a default that makes a good run. */
+/** Overrides for a simulated run. The defaults produce a passing run. */
 export interface RunOptions extends LoadOptions {
   readonly run?: string;
   readonly experiment?: string;
   readonly cooldownMs?: number;
-  /** When the leader was killed, after the start of the measure phase; null for a run without faults. */
+  /** The times at which the leader is killed, relative to the start of the measure phase. Null means no kill. */
   readonly killAtMs?: number | readonly number[] | null;
   readonly objectives?: readonly Readonly<Record<string, string | number>>[];
-  /** Spread of acknowledged writes; without it replication is not observed. */
+  /** The replication of acknowledged writes. If absent, replication is not observed. */
   readonly replication?: SimulatedReplication;
-  /** Changes to links between members; without them links are left alone. */
+  /** Changes to the links between members. If absent, the links are not modified. */
   readonly links?: SimulatedLinks;
-  /** Changes to what is written, to make runs that are damaged, dishonest or unlucky. */
+  /** The `edit` hooks modify the files before they are written, to create corrupt, inconsistent or failing runs. */
   readonly editSpec?: (spec: RunSpec) => unknown;
-  readonly editExperiment?: (written: WrittenKv) => unknown;
+  readonly editExperiment?: (experimentInput: KvExperimentInput) => unknown;
   readonly editWorker?: (worker: WorkerResult) => unknown;
   readonly editConductor?: (conductor: ConductorResult) => unknown;
   readonly editEvents?: (operations: SimulatedOperation[], worker: number) => SimulatedOperation[];
@@ -53,25 +53,31 @@ const defaults: Required<Pick<RunOptions, "run" | "experiment" | "cooldownMs" | 
 /** The options of a run, with a value for each that has a default. */
 export type Settings = RunOptions & typeof defaults & typeof defaultLoad;
 
-/** Writes a whole run folder and returns its operations, the raw truth behind every number in it. */
+/** Writes a complete run folder and returns the simulated operations from which all of its numbers are derived. */
 export async function makeRunFolder(folder: string, options: RunOptions = {}): Promise<SimulatedOperation[]> {
   const settings: Settings = { ...defaultLoad, ...defaults, ...options };
   const operations = simulate(options);
   const spec = specOf(settings);
-  const written = experimentOf(settings);
+  const experimentInput = experimentOf(settings);
   const conductor = conductorOf(settings, spec);
   await writeJson(join(folder, "spec.json"), options.editSpec?.(spec) ?? spec);
-  await writeFile(join(folder, "experiment.yaml"), stringify(options.editExperiment?.(written) ?? written));
+  await writeFile(
+    join(folder, "experiment.yaml"),
+    stringify(options.editExperiment?.(experimentInput) ?? experimentInput),
+  );
   await writeJson(join(folder, "conductor.json"), options.editConductor?.(conductor) ?? conductor);
   await writeJson(join(folder, "environment.json"), environment);
   for (let index = 0; index < settings.workers; index += 1) {
-    const own = operations.filter((operation) => operation.worker === index);
-    const worker = workerOf(settings, index, own);
+    const workerOperations = operations.filter((operation) => operation.worker === index);
+    const worker = workerOf(settings, index, workerOperations);
     await writeJson(join(folder, `workers/${index}/worker.json`), options.editWorker?.(worker) ?? worker);
-    writeEvents(join(folder, `workers/${index}/events.parquet`), options.editEvents?.(own, index) ?? own);
+    writeEvents(
+      join(folder, `workers/${index}/events.parquet`),
+      options.editEvents?.(workerOperations, index) ?? workerOperations,
+    );
     if (settings.replication !== undefined) {
       const file = join(folder, `workers/${index}/replication.parquet`);
-      writeReplication(file, settings.replication, own, settings.members);
+      writeReplication(file, settings.replication, workerOperations, settings.members);
     }
   }
   return operations;
@@ -82,18 +88,18 @@ async function writeJson(file: string, value: unknown): Promise<void> {
   await writeFile(file, JSON.stringify(value));
 }
 
-/** Cuts a file of a run folder to a share of its length. */
+/** Truncates a file in a run folder to a fraction of its length. */
 export async function cutFile(folder: string, file: string, share = 0.6): Promise<void> {
   const path = join(folder, file);
   await truncate(path, Math.floor((await readFile(path)).length * share));
 }
 
-/** Makes the event log of a worker what it was before it told keys. */
+/** Converts a worker's event log to the format of older releases, which did not record key accesses. */
 export async function withoutAccesses(folder: string, worker = 0): Promise<void> {
   const filename = join(folder, `workers/${worker}/events.parquet`);
   const rows = await parquetReadObjects({ file: await asyncBufferFromFile(filename) });
-  const older = eventColumns.filter(({ nullable }) => !nullable);
-  writeRows(filename, older, rows);
+  const legacyColumns = eventColumns.filter(({ nullable }) => !nullable);
+  writeRows(filename, legacyColumns, rows);
 }
 
 /** Rewrites a JSON document of a run folder. */
@@ -134,7 +140,7 @@ function specOf(settings: Settings): RunSpec {
   };
 }
 
-type WrittenKv = ReturnType<typeof experimentOf>;
+type KvExperimentInput = ReturnType<typeof experimentOf>;
 
 function experimentOf(settings: Settings) {
   const { killAtMs, links, replication } = settings;

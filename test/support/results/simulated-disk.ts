@@ -4,7 +4,7 @@ import type { WrittenFault } from "../../../schema/study/fault-choices.ts";
 
 type Step = readonly [call: DiskActivity["operations"][number]["call"], file: string];
 
-/** Sequences of operations. The one without an interval happens once after a restart. */
+/** Recurring sequences of disk operations. The sequence without an interval runs once after a restart. */
 const routines: Readonly<Record<string, { readonly everyMs?: number; readonly steps: readonly Step[] }>> = {
   append: {
     everyMs: 50,
@@ -40,14 +40,14 @@ const routines: Readonly<Record<string, { readonly everyMs?: number; readonly st
   },
 };
 
-/** The names of all moments between two operations of a sequence, such as `commit 1` after its first operation. */
+/** The names of all crash windows between two steps of a sequence, such as `commit 1` after the first commit step. */
 export const crashWindows = Object.entries(routines).flatMap(([name, { steps }]) =>
   steps.slice(1).map((_, index) => `${name} ${index + 1}`),
 );
 
 export interface Trace {
   readonly diskActivity?: DiskActivity;
-  /** The moment of the crash. Null if the crash point was not reached. */
+  /** The window in which the crash happened, or null if the crash point was not reached. */
   readonly window?: string | null;
 }
 
@@ -57,12 +57,16 @@ export function traceDisk(fault: WrittenFault, forMs: number, random: () => numb
   if (point === undefined && fault.kind !== "disk") return {};
   const isRecovery = fault.crashAgain !== undefined;
   const limitMs = point?.within ?? forMs;
-  const all = operationsUntil(limitMs, isRecovery, random);
+  const allOperations = operationsUntil(limitMs, isRecovery, random);
   const hit =
-    point && all.filter(({ call, file }) => call === point.call && ["*", file].includes(point.file))[point.nth - 1];
-  const seen = Map.groupBy(hit ? all.slice(0, all.indexOf(hit) + 1) : all, ({ call, file }) => `${call} ${file}`);
-  const operations = [...seen.values()].flatMap((same) =>
-    same.slice(0, 1).map(({ call, file }) => ({ call, file, count: same.length })),
+    point &&
+    allOperations.filter(({ call, file }) => call === point.call && ["*", file].includes(point.file))[point.nth - 1];
+  const groups = Map.groupBy(
+    hit ? allOperations.slice(0, allOperations.indexOf(hit) + 1) : allOperations,
+    ({ call, file }) => `${call} ${file}`,
+  );
+  const operations = [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map(({ call, file }) => ({ call, file, count: group.length })),
   );
   return {
     diskActivity: { tracedMs: hit?.atMs ?? limitMs, isRecovery, operations },
@@ -78,5 +82,5 @@ function operationsUntil(limitMs: number, isRecovery: boolean, random: () => num
       steps.map(([call, file], index) => ({ name, index, atMs, call, file })),
     );
   });
-  return operations.sort((one, other) => one.atMs - other.atMs);
+  return operations.sort((a, b) => a.atMs - b.atMs);
 }

@@ -4,7 +4,7 @@ import type { RunFindings } from "../../../schema/study/fault-search.ts";
 import { uniformRandom } from "../random.ts";
 import { type Trace, traceDisk } from "./simulated-disk.ts";
 
-/** A fault of a simulated run, as it happened; ms after the measure phase began. */
+/** A fault as it was executed in a simulated run. Its times are milliseconds after the start of the measure phase. */
 export interface Happened extends Trace {
   readonly name: string;
   readonly kind: string;
@@ -14,22 +14,22 @@ export interface Happened extends Trace {
   readonly leaderMs: number;
 }
 
-/** Returns when the faults damage the network, null if the evidence does not show the time, or undefined without damage. */
+/** Returns the time at which the faults damage the network, null if it is unknown, or undefined without damage. */
 export type Weakness = (
   faults: readonly Happened[],
   random: () => number,
   variant?: Variant,
 ) => number | null | undefined;
 
-/** A network that was never deployed. Its killed members come back within some seconds, and others elect a leader within one or two. */
+/** A simulated network. Killed members restart within a few seconds, and a new leader is elected in 1 to 2.5 s. */
 export class SimulatedFaults {
   readonly #weaknesses: Readonly<Record<string, Weakness>>;
   readonly #random: () => number;
-  /** Numbers of the runs, from 0, in which the machine had no CPU left. */
+  /** Returns true if the machine's CPU is saturated during the run with this zero-based index. */
   readonly #isBusy: (run: number) => boolean;
   #isDamaged = false;
   #settings: string | undefined;
-  /** The time for replacing a damaged network before the next run. */
+  /** The time needed to redeploy a damaged network before the next run. */
   redeployMs = 0;
   /** The shortest time that a killed member needs to restart. */
   restartMs = 3_000;
@@ -42,21 +42,21 @@ export class SimulatedFaults {
   }
 
   make({ faults, repeat = { everyMs: 0, times: 1 }, measureMs, ...variant }: FaultSchedule): SearchRun {
-    const happened = faults.flatMap((fault) =>
-      Array.from({ length: repeat.times }, (_, turn) => this.#happen(fault, turn * repeat.everyMs)),
+    const executed = faults.flatMap((fault) =>
+      Array.from({ length: repeat.times }, (_, turn) => this.#executeFault(fault, turn * repeat.everyMs)),
     );
-    followAnchors(faults, happened);
+    followAnchors(faults, executed);
     const conclusive = !this.#isBusy(this.runs);
     this.runs += 1;
-    const inOrder = happened.filter(({ window }) => window !== null).sort((a, b) => a.atMs - b.atMs);
-    const broken = Object.entries(this.#weaknesses).flatMap(([what, weakness]) => {
+    const inOrder = executed.filter(({ window }) => window !== null).sort((a, b) => a.atMs - b.atMs);
+    const broken = Object.entries(this.#weaknesses).flatMap(([weaknessName, weakness]) => {
       const atMs = conclusive ? weakness(inOrder, this.#random, variant) : undefined;
-      return atMs === undefined ? [] : { what, atMs, text: `${what} at ${atMs}` };
+      return atMs === undefined ? [] : { what: weaknessName, atMs, text: `${weaknessName} at ${atMs}` };
     });
-    const seen: RunFindings = {
+    const findings: RunFindings = {
       conclusive,
       broken,
-      faults: happened.map(({ name, window, ...fault }) => ({
+      faults: executed.map(({ name, window, ...fault }) => ({
         ...fault,
         whom: name,
         ...(window === null && { atMs: null }),
@@ -66,12 +66,12 @@ export class SimulatedFaults {
     const deployMs = this.#isDamaged || settings !== this.#settings ? this.redeployMs : 0;
     this.#settings = settings;
     this.#isDamaged = broken.length > 0;
-    return { run: `run-${this.runs}`, seen, tookMs: measureMs + 15_000 + deployMs };
+    return { run: `run-${this.runs}`, seen: findings, tookMs: measureMs + 15_000 + deployMs };
   }
 
-  #happen({ choice, atMs, forMs }: TimedFault, laterMs: number): Happened {
+  #executeFault({ choice, atMs, forMs }: TimedFault, offsetMs: number): Happened {
     const trace = traceDisk(choice.fault, forMs ?? 0, this.#random);
-    const actedMs = atMs + laterMs + 100 * this.#random() + (trace.window ? (trace.diskActivity?.tracedMs ?? 0) : 0);
+    const actedMs = atMs + offsetMs + 100 * this.#random() + (trace.window ? (trace.diskActivity?.tracedMs ?? 0) : 0);
     return {
       ...trace,
       name: choice.name,
@@ -84,20 +84,20 @@ export class SimulatedFaults {
   }
 }
 
-/** Moves the faults that wait for events. Each pass resolves at least one more start or end. */
-function followAnchors(faults: readonly TimedFault[], happened: Happened[]): void {
+/** Reschedules the faults that are anchored to events. Each pass resolves at least one more start or end. */
+function followAnchors(faults: readonly TimedFault[], executed: Happened[]): void {
   if (faults[0]?.anchors === undefined) return;
-  const planned = [...happened];
+  const planned = [...executed];
   const timeOf = ({ after, event, delayMs }: FaultAnchor) =>
-    (happened[after]?.[event === "started" ? "atMs" : "backMs"] ?? 0) + delayMs;
+    (executed[after]?.[event === "started" ? "atMs" : "backMs"] ?? 0) + delayMs;
   for (let pass = 0; pass < 2 * faults.length; pass += 1) {
-    planned.forEach((one, index) => {
+    planned.forEach((fault, index) => {
       const { anchors, forMs = 0 } = faults[index] as TimedFault;
-      const atMs = anchors?.start ? timeOf(anchors.start) : one.atMs;
+      const atMs = anchors?.start ? timeOf(anchors.start) : fault.atMs;
       const lastsMs = anchors?.until ? timeOf(anchors.until) - atMs : forMs;
-      const backMs = atMs + lastsMs + (one.backMs - one.atMs - forMs);
-      const leaderMs = atMs + one.leaderMs - one.atMs;
-      happened[index] = { ...one, atMs, backMs, leaderMs, ...(one.downMs !== undefined && { downMs: lastsMs }) };
+      const backMs = atMs + lastsMs + (fault.backMs - fault.atMs - forMs);
+      const leaderMs = atMs + fault.leaderMs - fault.atMs;
+      executed[index] = { ...fault, atMs, backMs, leaderMs, ...(fault.downMs !== undefined && { downMs: lastsMs }) };
     });
   }
 }

@@ -5,18 +5,18 @@ import type { StudyRecord, StudyRun } from "../../../schema/study/record.ts";
 import { runRecord } from "../../unit/compare/support.ts";
 import { logNormal, uniformRandom } from "../random.ts";
 
-/** A network that was never deployed: it serves so many operations a second, with latencies that grow with load and members. */
+/** A simulated network that serves `capacity` operations per second. Its latencies grow with load and member count. */
 export interface SimulatedNetwork {
   readonly capacity: number;
-  /** Spread of the capacity from run to run, as a share. */
+  /** The relative variation of the capacity between runs. */
   readonly noise: number;
-  /** Runs that are invalid, by their number from 0. */
+  /** Returns true if the run with this zero-based index is invalid. */
   readonly invalid?: (run: number) => boolean;
-  /** Latencies are so many times as long. @default 1 */
+  /** The factor by which latencies are multiplied. @default 1 */
   readonly slower?: number;
 }
 
-/** Makes runs of a simulated network at once; counts them. */
+/** Executes runs on a simulated network instantly, and records their steps. */
 export class SimulatedRuns implements StudyRunner {
   readonly made: StudyStep[] = [];
   readonly #network: SimulatedNetwork;
@@ -64,13 +64,13 @@ export class SimulatedRuns implements StudyRunner {
   }
 }
 
-/** Seconds pass between runs, so that each has an id of its own. */
+/** Returns a clock that advances by one second on each call, so that every run gets a unique ID. */
 export function clock(fromMs = Date.UTC(2026, 0, 15, 12)): () => Date {
   let seconds = 0;
   return () => new Date(fromMs + 1_000 * seconds++);
 }
 
-/** A study file of examples/, carried out on a simulated network. */
+/** Runs a study from examples/ on a simulated network. */
 export async function simulatedStudy(file: string, network: SimulatedNetwork, seed = 1): Promise<StudyRecord> {
   const study = await loadStudy(`examples/${file}`);
   const now = clock(Date.UTC(2026, 0, seed));

@@ -1,6 +1,6 @@
 import type { TracesFile } from "../../../schema/results/telemetry-files.ts";
 
-/** Made traces: a driver's span and a member's within it, for each operation one trace of each length in ms. */
+/** Returns one trace for each operation and duration in milliseconds: a driver span with a nested member span. */
 export function tracesOf(operations: Readonly<Record<string, readonly number[]>>, startMs = 0): TracesFile {
   const traces = Object.entries(operations).flatMap(([operation, lengths]) =>
     lengths.map((lengthMs, index): TracesFile["traces"][number] => {

@@ -4,16 +4,16 @@ import { median } from "../../../analysis/metrics/numbers.ts";
 import type { RunRecord } from "../../../schema/results/comparison.ts";
 import { uniformRandom } from "../random.ts";
 
-/** Runs that differ by chance alone, simulated: what the calibration of comparisons is measured on. */
+/** Simulates runs that differ only by random variation. The calibration of comparisons is measured on these runs. */
 
-/** One value a metric for each run; how a maker of runs is told of a change. */
+/** Generates a run with one value for each metric. `factors` multiplies metrics to simulate a real change. */
 export type RunMaker = (random: () => number, run: string, factors?: Readonly<Record<string, number>>) => RunRecord;
 
-/** A standard normal draw (Box and Muller). */
+/** Returns a standard normal sample (Box-Muller transform). */
 export const normal = (random: () => number): number =>
   Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random());
 
-/** Heavy-tailed, of variance 1: Student's t with three degrees of freedom. */
+/** Returns a heavy-tailed sample with variance 1, from Student's t distribution with three degrees of freedom. */
 export function heavyTailed(random: () => number): number {
   const chi = [0, 1, 2].reduce((sum) => sum + normal(random) ** 2, 0);
   return normal(random) / Math.sqrt(chi / 3) / Math.sqrt(3);
@@ -35,14 +35,14 @@ function record(run: string, values: Record<string, number>): RunRecord {
 const operations = ["put", "get"] as const;
 const percentiles = { p50: 5, p90: 9, p95: 12, p99: 20, p999: 35 } as const;
 
-/** Latencies of the simulated network, by metric, ms. */
+/** The median latencies of the simulated network by metric, in milliseconds. */
 export const simulatedMedians: Readonly<Record<string, number>> = Object.fromEntries(
   operations.flatMap((name) => Object.entries(percentiles).map(([tail, ms]) => [`${name}.latency.${tail}`, ms])),
 );
 
 /**
- * Latency percentiles, ten unless fewer are asked for, that vary from run to run by this coefficient of variation, half of the variance shared by
- * all of a run's metrics, since a slow run is slow in all of them.
+ * Returns a generator of runs whose latency percentiles (ten by default) have the given coefficient of variation. Half
+ * of the variance is shared by all metrics of a run, because a slow run is slow in all of them.
  */
 export function simulatedRuns(
   variation: number,
@@ -53,8 +53,8 @@ export function simulatedRuns(
   return (random, run, factors = {}) => {
     const shared = draw(random);
     const values = metrics.map((metric) => {
-      const own = (shared + draw(random)) / Math.SQRT2;
-      return [metric, (simulatedMedians[metric] ?? 1) * Math.exp(sigma * own) * (factors[metric] ?? 1)];
+      const deviation = (shared + draw(random)) / Math.SQRT2;
+      return [metric, (simulatedMedians[metric] ?? 1) * Math.exp(sigma * deviation) * (factors[metric] ?? 1)];
     });
     return record(run, Object.fromEntries(values));
   };
@@ -65,10 +65,10 @@ const recordedSchema = z.strictObject({
   runs: z.array(z.strictObject({ started: z.iso.datetime(), values: z.record(z.string(), z.number()) })),
 });
 
-/** Runs of one network on the real cluster, one after the other. */
+/** Consecutive runs of one network, recorded on a real cluster. */
 export interface RecordedRuns {
   readonly all: readonly RecordedRun[];
-  /** Those in which the network could serve the load. */
+  /** The runs in which the network kept up with the load. */
   readonly served: readonly RecordedRun[];
 }
 type RecordedRun = z.output<typeof recordedSchema>["runs"][number];
@@ -79,15 +79,15 @@ function recorded(name: string): RecordedRuns {
   return { all, served: all.filter(({ values }) => (values.success_ratio ?? 0) >= 0.9) };
 }
 
-/** On a machine that did nothing else; the files say more of the conditions. */
+/** Runs recorded on an otherwise idle machine. The fixture files describe the conditions. */
 export const quietRuns = recorded("run-to-run");
-/** Beside other builds, tests and clusters on the same two cores. */
+/** Runs recorded while other builds, tests and clusters shared the same two cores. */
 export const busyRuns = recorded("run-to-run-busy");
 
 const recordedValues = ({ served }: RecordedRuns, metric: string): number[] =>
   served.map(({ values }) => values[metric] ?? Number.NaN);
 
-/** Standard deviation of the logarithms of a recorded metric, which for small ones is the coefficient of variation. */
+/** Returns the standard deviation of a metric's logarithms, which approximates a small coefficient of variation. */
 export function recordedVariation(runs: RecordedRuns, metric: string): number {
   const logs = recordedValues(runs, metric).map(Math.log);
   const mean = logs.reduce((sum, value) => sum + value, 0) / logs.length;
@@ -95,9 +95,9 @@ export function recordedVariation(runs: RecordedRuns, metric: string): number {
 }
 
 /**
- * More runs like the recorded ones that were served: each takes one of them whole, so that its metrics go together as
- * they did, with noise of half the spread added and the variance brought back (smoothed bootstrap, Silverman and Young
- * 1987).
+ * Returns a generator of runs that resemble the recorded runs in `served`. It resamples complete runs to preserve the
+ * correlation between metrics, adds noise of half the standard deviation, and rescales to the original variance
+ * (smoothed bootstrap, Silverman and Young 1987).
  */
 export function runsLike(runs: RecordedRuns): RunMaker {
   const bandwidth = 0.5;
@@ -105,18 +105,18 @@ export function runsLike(runs: RecordedRuns): RunMaker {
   const centres = new Map(metrics.map((metric) => [metric, median(recordedValues(runs, metric).map(Math.log))]));
   const spreads = new Map(metrics.map((metric) => [metric, recordedVariation(runs, metric)]));
   return (random, run, factors = {}) => {
-    const like = runs.served[Math.floor(random() * runs.served.length)]?.values ?? {};
+    const sampled = runs.served[Math.floor(random() * runs.served.length)]?.values ?? {};
     const values = metrics.map((metric) => {
       const centre = centres.get(metric) ?? 0;
       const noise = bandwidth * (spreads.get(metric) ?? 0) * normal(random);
-      const residual = (Math.log(like[metric] ?? Number.NaN) - centre + noise) / Math.sqrt(1 + bandwidth ** 2);
+      const residual = (Math.log(sampled[metric] ?? Number.NaN) - centre + noise) / Math.sqrt(1 + bandwidth ** 2);
       return [metric, Math.exp(centre + residual) * (factors[metric] ?? 1)];
     });
     return record(run, Object.fromEntries(values));
   };
 }
 
-/** The recorded runs themselves, dealt out to two sides at random. */
+/** Splits the recorded runs at random into a baseline and a candidate. */
 export const dealRecorded =
   ({ all }: RecordedRuns) =>
   (seed: number): { baseline: { runs: RunRecord[] }; candidate: { runs: RunRecord[] } } => {
@@ -129,25 +129,25 @@ export const dealRecorded =
     return { baseline: { runs: shuffled.slice(0, half) }, candidate: { runs: shuffled.slice(half) } };
   };
 
-/** So many runs of a maker, from one stream of chance. */
-const makeRuns = (
-  maker: RunMaker,
+/** Generates `count` runs from one random number generator. */
+const generateRuns = (
+  generator: RunMaker,
   random: () => number,
   count: number,
   name: string,
   factors?: Readonly<Record<string, number>>,
-): RunRecord[] => Array.from({ length: count }, (_, index) => maker(random, `${name}${index}`, factors));
+): RunRecord[] => Array.from({ length: count }, (_, index) => generator(random, `${name}${index}`, factors));
 
-/** Both sides of a trial; the candidate's metrics are multiplied by the factors. */
-export function trial(maker: RunMaker, seed: number, runs: number, factors?: Readonly<Record<string, number>>) {
+/** Returns the baseline and candidate runs of a trial. The candidate's metrics are multiplied by the factors. */
+export function trial(generator: RunMaker, seed: number, runs: number, factors?: Readonly<Record<string, number>>) {
   const random = uniformRandom(seed);
   return {
-    baseline: { runs: makeRuns(maker, random, runs, "a") },
-    candidate: { runs: makeRuns(maker, random, runs, "b", factors) },
+    baseline: { runs: generateRuns(generator, random, runs, "a") },
+    candidate: { runs: generateRuns(generator, random, runs, "b", factors) },
   };
 }
 
-/** Probability of at most `count` successes of `trials`, each with probability `p`. */
+/** Returns the probability of at most `count` successes in `trials` trials, each with probability `p`. */
 export function binomialAtMost(count: number, trials: number, p: number): number {
   let term = trials * Math.log(1 - p);
   let sum = Math.exp(term);

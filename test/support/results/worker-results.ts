@@ -13,7 +13,7 @@ import type { Settings } from "./results.ts";
 
 const us = (ms: number): number => Math.round(ms * 1000);
 
-/** A histogram as drivers keep it. */
+/** Returns a histogram of the values, in the format that drivers use. */
 export function histogramOf(valuesUs: readonly number[]): Histogram {
   const histogram = emptyHistogram();
   for (const value of valuesUs) {
@@ -24,12 +24,16 @@ export function histogramOf(valuesUs: readonly number[]): Histogram {
 
 const encoded = (valuesUs: readonly number[]): string => encodeHistogram(histogramOf(valuesUs));
 
-/** The result document of one worker of a made run. */
-export function workerOf(settings: Settings, index: number, own: readonly SimulatedOperation[]): WorkerResult {
+/** Returns the result document of one worker in a simulated run. */
+export function workerOf(
+  settings: Settings,
+  index: number,
+  workerOperations: readonly SimulatedOperation[],
+): WorkerResult {
   const { warmupMs, measureMs, cooldownMs, replication } = settings;
   const endMs = warmupMs + measureMs;
-  const late = own.map((operation) => operation.sentMs - operation.intendedMs).sort((a, b) => a - b);
-  const at = (share: number): number => late[Math.ceil(late.length * share) - 1] ?? 0;
+  const latenesses = workerOperations.map((operation) => operation.sentMs - operation.intendedMs).sort((a, b) => a - b);
+  const at = (share: number): number => latenesses[Math.ceil(latenesses.length * share) - 1] ?? 0;
   return {
     schema: workerResultVersion,
     run: settings.run,
@@ -46,7 +50,7 @@ export function workerOf(settings: Settings, index: number, own: readonly Simula
     operations: Object.fromEntries(
       Object.keys(settings.operations).map((name) => [
         name,
-        operationOf(own.filter((operation) => operation.operation === name)),
+        operationOf(workerOperations.filter((operation) => operation.operation === name)),
       ]),
     ),
     health: {
@@ -70,12 +74,12 @@ export function workerOf(settings: Settings, index: number, own: readonly Simula
         roundTripMs: { p50: 0.5, p99: 1.6, max: 4 },
       },
     },
-    durability: durabilityOf(followedWrites(own).length, settings.members),
-    ...(replication && { replication: replicationResultOf(replication, own, settings.members) }),
+    durability: durabilityOf(followedWrites(workerOperations).length, settings.members),
+    ...(replication && { replication: replicationResultOf(replication, workerOperations, settings.members) }),
   };
 }
 
-/** Each write had a key of its own, and all were read back from every member. */
+/** Returns a durability result in which each write has a unique key and was read back from every member. */
 function durabilityOf(acknowledged: number, members: number): WorkerResult["durability"] {
   return {
     acknowledged,
@@ -90,9 +94,9 @@ function durabilityOf(acknowledged: number, members: number): WorkerResult["dura
   };
 }
 
-function operationOf(own: readonly SimulatedOperation[]): OperationResult {
-  const measured = own.filter((operation) => operation.phase === "measure");
-  const good = measured.filter((operation) => operation.outcome === "ok");
+function operationOf(workerOperations: readonly SimulatedOperation[]): OperationResult {
+  const measured = workerOperations.filter((operation) => operation.phase === "measure");
+  const succeeded = measured.filter((operation) => operation.outcome === "ok");
   const errors: Record<string, number> = {};
   for (const { outcome } of measured) {
     if (outcome !== "ok") {
@@ -100,27 +104,30 @@ function operationOf(own: readonly SimulatedOperation[]): OperationResult {
     }
   }
   const latency = (operation: SimulatedOperation): number => us(operation.completedMs) - us(operation.intendedMs);
-  const lastMs = own.reduce((last, operation) => Math.max(last, operation.completedMs), 0);
+  const lastMs = workerOperations.reduce((last, operation) => Math.max(last, operation.completedMs), 0);
   return {
     offered: measured.length,
     sent: measured.length,
-    succeeded: good.length,
+    succeeded: succeeded.length,
     errors,
     dropped: 0,
     latency: encoded(measured.map(latency)),
-    successLatency: encoded(good.map(latency)),
+    successLatency: encoded(succeeded.map(latency)),
     serviceTime: encoded(measured.map((operation) => us(operation.completedMs) - us(operation.sentMs))),
-    intervals: Array.from({ length: own.length === 0 ? 0 : Math.floor(lastMs / 1000) + 1 }, (_, second) => {
-      const within = (ms: number): boolean => Math.floor(ms / 1000) === second;
-      const done = own.filter((operation) => within(operation.completedMs));
-      return {
-        atMs: second * 1000,
-        offered: own.filter((operation) => within(operation.intendedMs)).length,
-        completed: done.length,
-        failed: done.filter((operation) => operation.outcome !== "ok").length,
-        latency: encoded(done.map(latency)),
-      };
-    }),
+    intervals: Array.from(
+      { length: workerOperations.length === 0 ? 0 : Math.floor(lastMs / 1000) + 1 },
+      (_, second) => {
+        const within = (ms: number): boolean => Math.floor(ms / 1000) === second;
+        const done = workerOperations.filter((operation) => within(operation.completedMs));
+        return {
+          atMs: second * 1000,
+          offered: workerOperations.filter((operation) => within(operation.intendedMs)).length,
+          completed: done.length,
+          failed: done.filter((operation) => operation.outcome !== "ok").length,
+          latency: encoded(done.map(latency)),
+        };
+      },
+    ),
   };
 }
 
