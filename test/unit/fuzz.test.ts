@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { failuresOf } from "../fuzz/try.ts";
 
-/** The suite `fuzz` fuzzes every reader, with different cases each day. */
-test("malformed input in place of an experiment is refused", async () => {
+/** This is a quick check. The `fuzz` suite fuzzes every parser, with different cases each day. */
+test("the experiment parser rejects malformed input", async () => {
   expect(await failuresOf("experiment", 300)).toEqual([]);
 });

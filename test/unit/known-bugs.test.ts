@@ -7,7 +7,7 @@ import { sampleGraph } from "../../stacks/sample.ts";
 import { targetTraits } from "../../targets/registry.ts";
 
 describe.each(knownBugs())("$name", ({ name, file, fixed }) => {
-  test("both sides are valid and render, and the fix changes the network only", async () => {
+  test("the faulty and fixed experiments are valid, render, and differ in the network but not in faults or objectives", async () => {
     const [path = "", value = ""] = fixed.split(/=(.*)/);
     const sides = [await loadExperiment(file), await loadExperiment(file, { [path]: value })];
     for (const { experiment, warnings } of sides) {
@@ -23,13 +23,13 @@ describe.each(knownBugs())("$name", ({ name, file, fixed }) => {
     expect(safe?.network).not.toEqual(faulty?.network);
   });
 
-  test("the fault search accepts it", async () => {
+  test("the fault search can choose power faults for the experiment", async () => {
     const choices = faultChoices((await loadExperiment(file)).experiment, "all");
     expect(choices.map(({ fault }) => fault.kind)).toContain("power");
   });
 });
 
-describe("the table", () => {
+describe("the table of known bugs", () => {
   const runs = (letters: string): Outcome[] =>
     [...letters].map((letter) => ({
       verdict: letter === "f" ? "fail" : letter === "p" ? "pass" : "invalid",
@@ -42,18 +42,21 @@ describe("the table", () => {
     ["fffff", "ppppf", false],
     ["fffff", "ppiii", false],
     ["fffffi", "ipppipp", true],
-  ])("faulty %s and fixed %s: reproduced is %s", (faulty, fixed, expected) => {
-    expect(isReproduced({ faulty: runs(faulty), fixed: runs(fixed) }, 5)).toBe(expected);
-  });
+  ])(
+    "with the verdicts %s before the fix and %s after it (f = fail, p = pass, i = invalid), reproduced is %s",
+    (faulty, fixed, expected) => {
+      expect(isReproduced({ faulty: runs(faulty), fixed: runs(fixed) }, 5)).toBe(expected);
+    },
+  );
 
-  test("shows invalid runs, failures of the fixed side, and the time until the first finding", () => {
+  test("shows invalid runs, failures of the fixed version, and the time until the first finding", () => {
     const bug = { name: "a", file: "a.yaml", source: "https://example.com/1", fixed: "" };
-    const made = (tookMs: number, ...found: string[]) => ({
+    const searchRun = (tookMs: number, ...found: string[]) => ({
       tookMs,
       seen: { broken: found.map((what) => ({ what })) },
     });
     const search = {
-      runs: [made(60_000), made(30_000, "lost-writes"), made(90_000, "lost-writes")],
+      runs: [searchRun(60_000), searchRun(30_000, "lost-writes"), searchRun(90_000, "lost-writes")],
       found: [{ what: "lost-writes", faults: "kill leader at 4s", broke: 3, of: 4, control: { broke: 0, of: 3 } }],
     };
     const table = markdownTable([{ bug, faulty: runs("fifp"), fixed: runs("pf"), search: search as never }]);

@@ -14,7 +14,7 @@ import { makeRunFolder } from "../../support/results/results.ts";
 
 const noSignals = { command: new AbortController().signal, children: new AbortController().signal };
 let results: string;
-let page: UiServer;
+let server: UiServer;
 const warnings: string[] = [];
 
 beforeAll(async () => {
@@ -36,50 +36,50 @@ beforeAll(async () => {
     await writeReports(folder, await analyse(folder));
   }
   await writeFile(join(results, "secret.txt"), "secret");
-  page = await serveUi({ results, warn: (text) => void warnings.push(text) });
+  server = await serveUi({ results, warn: (text) => void warnings.push(text) });
 });
 afterAll(async () => {
-  await page?.close();
+  await server?.close();
   await rm(results, { recursive: true, force: true });
 });
 
-async function ask(path: string, headers: Record<string, string> = {}, method = "GET") {
+async function send(path: string, headers: Record<string, string> = {}, method = "GET") {
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    request(`${page.url}${path}`, { headers, method }, resolve).on("error", reject).end();
+    request(`${server.url}${path}`, { headers, method }, resolve).on("error", reject).end();
   });
   const chunks: Buffer[] = [];
   for await (const chunk of response) chunks.push(chunk as Buffer);
   return { status: response.statusCode, headers: response.headers, text: Buffer.concat(chunks).toString() };
 }
 
-const textOf = async (path: string): Promise<string> => (await ask(path)).text;
+const textOf = async (path: string): Promise<string> => (await send(path)).text;
 
-test("only those who have the address can read it, and no other web site", async () => {
-  const { runs } = page.links;
-  expect((await ask(runs)).status).toBe(200);
-  expect((await ask(runs, { origin: page.url })).status).toBe(200);
-  expect((await ask(runs, { host: "localhost:9999" })).status).toBe(200); // a tunnel
-  const others = [
-    ask("/"),
-    ask(runs.replace(/..$/, "xx")),
-    ask(runs, { host: "rebound.example" }),
-    ask(runs, { origin: "http://elsewhere.example" }),
-    ask(runs, { origin: "null" }),
+test("requires the secret URL, and rejects requests with a foreign Host or Origin header", async () => {
+  const { runs } = server.links;
+  expect((await send(runs)).status).toBe(200);
+  expect((await send(runs, { origin: server.url })).status).toBe(200);
+  expect((await send(runs, { host: "localhost:9999" })).status).toBe(200); // A tunnel may use another port.
+  const forbidden = [
+    send("/"),
+    send(runs.replace(/..$/, "xx")),
+    send(runs, { host: "rebound.example" }),
+    send(runs, { origin: "http://elsewhere.example" }),
+    send(runs, { origin: "null" }),
   ];
-  for (const { status, text } of await Promise.all(others)) {
+  for (const { status, text } of await Promise.all(forbidden)) {
     expect(status).toBe(403);
     expect(text).not.toContain("20260115");
   }
-  const { headers } = await ask(runs);
+  const { headers } = await send(runs);
   expect(headers["access-control-allow-origin"]).toBeUndefined();
   expect(headers["cross-origin-resource-policy"]).toBe("same-origin");
   expect(headers["content-security-policy"]).toBe("frame-ancestors 'none'");
   expect(headers["referrer-policy"]).toBe("no-referrer");
 });
 
-test("nothing can be changed by it, and nothing else be read", async () => {
-  const { runs, report } = page.links;
-  for (const method of ["POST", "PUT", "DELETE"]) expect((await ask(runs, {}, method)).status).toBe(404);
+test("returns 404 for write methods, path traversal and files that are not pages of the UI", async () => {
+  const { runs, report } = server.links;
+  for (const method of ["POST", "PUT", "DELETE"]) expect((await send(runs, {}, method)).status).toBe(404);
   for (const path of [
     `${runs}/results/secret.txt`,
     `${runs}/results/kv/..%2F..%2Fsecret.txt`,
@@ -88,66 +88,66 @@ test("nothing can be changed by it, and nothing else be read", async () => {
     `${runs}/experiment?run=kv/..`,
     report("kv", "20990101-000000"),
   ]) {
-    const { status, text } = await ask(path);
+    const { status, text } = await send(path);
     expect([status, text.includes("secret\n")]).toEqual([404, false]);
   }
 });
 
-test("runs are listed with verdict and figures; a click leads to the report and to the file", async () => {
-  const { text } = await ask(page.links.runs);
+test("lists runs with their verdicts, and serves each run's report and experiment file diff", async () => {
+  const { text } = await send(server.links.runs);
   expect(text).toContain("2 runs");
   expect(text).toMatch(/20260116-120000<\/a>.*✕ fail<\/span> get\.latency\.p50/);
   expect(text).toMatch(/20260115-120000<\/a>.*✓ pass/);
-  expect((await ask(page.links.report("kv", "20260115-120000"))).text).toContain("<h1>");
-  const file = await ask(page.links.experiment("kv", "20260116-120000"));
+  expect((await send(server.links.report("kv", "20260115-120000"))).text).toContain("<h1>");
+  const file = await send(server.links.experiment("kv", "20260116-120000"));
   expect(file.text).toContain("<ins>+    max: 0.1ms");
   expect(file.text).toContain("<del>-    max: 5s");
 });
 
-test("runs beside each other have a verdict in words and curves", async () => {
-  const { text } = await ask(`${page.links.compare}?run=kv/20260116-120000&run=kv/20260115-120000`);
+test("the comparison page shows the outcome and charts, and requires at least two runs", async () => {
+  const { text } = await send(`${server.links.compare}?run=kv/20260116-120000&run=kv/20260115-120000`);
   expect(text).toMatch(/<h1>(Inconclusive|Pass)<\/h1>/);
   expect(text).toContain("Baseline  1 run: kv/20260115-120000");
   expect(text).toContain("Successful operations per second");
-  expect((await ask(`${page.links.compare}?run=kv/20260116-120000`)).text).toContain("Select at least two");
+  expect((await send(`${server.links.compare}?run=kv/20260116-120000`)).text).toContain("Select at least two");
 });
 
-test("a run under way is shown with what there is, as text", async () => {
+test("shows the live state of a run in progress with HTML escaped, and flags a run that stops updating", async () => {
   const journal = await writeJournal(results, "20260117-120000", linesUntil(18));
-  const { text } = await ask(page.links.now());
+  const { text } = await send(server.links.now());
   expect(text).toContain("<h1>Measure</h1>");
   expect(text).toContain("fault 1");
   expect(text).toContain("&lt;script&gt;alert(1)");
   expect(text).toContain("&lt;b&gt;Unschedulable");
-  expect((await ask(page.links.runs)).text).toContain("Run 20260117-120000 is in progress");
+  expect((await send(server.links.runs)).text).toContain("Run 20260117-120000 is in progress");
   const old = new Date(Date.now() - 60_000);
   await utimes(journal, old, old);
   await expect
-    .poll(() => textOf(page.links.now("kv", "20260117-120000")), { timeout: 30_000 })
+    .poll(() => textOf(server.links.now("kv", "20260117-120000")), { timeout: 30_000 })
     .toContain("No recent updates");
-  expect((await ask(page.links.runs)).text).toContain("orrery collect kv/20260117-120000");
+  expect((await send(server.links.runs)).text).toContain("orrery collect kv/20260117-120000");
   await rm(join(journal, ".."), { recursive: true });
-  expect((await ask(page.links.now())).text).toContain("No run in progress");
+  expect((await send(server.links.now())).text).toContain("No run in progress");
 });
 
-test("those who watch are told what has changed", async () => {
+test("streams page updates to connected clients as the journal grows", async () => {
   const journal = await writeJournal(results, "20260118-120000", linesUntil(3));
   const events = await new Promise<IncomingMessage>((resolve, reject) => {
-    get(`${page.url}${page.links.now()}/events`, resolve).on("error", reject);
+    get(`${server.url}${server.links.now()}/events`, resolve).on("error", reject);
   });
-  let told = "";
+  let received = "";
   events.on("data", (chunk: Buffer) => {
-    told += chunk.toString();
+    received += chunk.toString();
   });
-  await expect.poll(() => told).toContain("Warm-up");
+  await expect.poll(() => received).toContain("Warm-up");
   await writeJournal(results, "20260118-120000", linesUntil(18).slice(-10));
-  await expect.poll(() => told, { timeout: 20_000 }).toContain("<h1>Measure");
-  expect(told.match(/lines-part/g)?.length).toBeLessThanOrEqual(2);
+  await expect.poll(() => received, { timeout: 20_000 }).toContain("<h1>Measure");
+  expect(received.match(/lines-part/g)?.length).toBeLessThanOrEqual(2);
   events.destroy();
   await rm(join(journal, ".."), { recursive: true });
 });
 
-test("a summary is read once for as long as it stays, and a damaged one is told", async () => {
+test("caches a summary until its file changes, and warns about a corrupt summary", async () => {
   const many = join(results, "many");
   await mkdir(many);
   const summary = await readFile(join(results, "kv/20260115-120000/summary.json"), "utf8");
@@ -156,8 +156,8 @@ test("a summary is read once for as long as it stays, and a damaged one is told"
       recursive: true,
     });
   }
-  const told: string[] = [];
-  const list = new RunList(many, (text) => void told.push(text));
+  const summaryWarnings: string[] = [];
+  const list = new RunList(many, (text) => void summaryWarnings.push(text));
   const first = await list.experiments();
   const again = await list.experiments();
   expect(first[0]?.runs.map(({ found }) => found?.verdict)).toEqual(["pass", "pass"]);
@@ -165,22 +165,22 @@ test("a summary is read once for as long as it stays, and a damaged one is told"
   await writeFile(join(many, "e/a/summary.json"), summary.slice(0, 200));
   const [changed] = await list.experiments();
   expect(changed?.runs.map(({ found }) => found?.verdict)).toEqual(["pass", undefined]);
-  expect(told.join()).toContain("summary.json cannot be read");
+  expect(summaryWarnings.join()).toContain("summary.json cannot be read");
 });
 
-test("the page of a run ends with it; should it end before, the run is told and goes on", async () => {
-  const said: string[] = [];
-  const note = (text: string) => void said.push(text);
+test("stops the run's page server on close; if the server fails, warns and lets the run continue", async () => {
+  const messages: string[] = [];
+  const note = (text: string) => void messages.push(text);
   const session = { console: { ...createConsole(true), terminal: false, info: note, warn: note }, signals: noSignals };
   const close = serveRunPage(results, "kv/20260115-120000", session);
-  await expect.poll(() => said.join(), { timeout: 100_000 }).toContain("watch the run at http://127.0.0.1:");
-  const url = /http\S+/.exec(said.join())?.[0] ?? "";
+  await expect.poll(() => messages.join(), { timeout: 100_000 }).toContain("watch the run at http://127.0.0.1:");
+  const url = /http\S+/.exec(messages.join())?.[0] ?? "";
   expect(await (await fetch(url)).text()).toContain("Open the report");
   await close(true);
   await expect(fetch(url)).rejects.toThrow();
-  expect(said).toHaveLength(1);
+  expect(messages).toHaveLength(1);
 
   const closeBroken = serveRunPage(results, "kv/20990101-000000", session);
-  await expect.poll(() => said.join(), { timeout: 100_000 }).toContain("the run continues");
+  await expect.poll(() => messages.join(), { timeout: 100_000 }).toContain("the run continues");
   await closeBroken(true);
 });

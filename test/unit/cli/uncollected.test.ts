@@ -11,7 +11,7 @@ import { loadExperiment } from "../../../schema/load.ts";
 import type { RunStatus } from "../../../schema/run/spec.ts";
 import { stubApiServer } from "../../support/stubs/https-server.ts";
 
-test("a run that was begun can be found with the experiment it had, until it is collected", async () => {
+test("finds a started run and its experiment until the run is marked as collected", async () => {
   const results = await mkdtemp(join(tmpdir(), "orrery-uncollected-test-"));
   try {
     const loaded = await loadExperiment("examples/kv.yaml", { "network.replicas": "5" });
@@ -24,7 +24,7 @@ test("a run that was begun can be found with the experiment it had, until it is 
     expect((await findUncollected(results, "kv/20260115-120000")).run).toBe("20260115-120000");
     await unmarkUncollected(results, loaded, "20260115-130000");
     await expect(findUncollected(results, "kv/20260115-130000")).rejects.toThrow("There are 20260115-120000");
-    await rm(join(results, "kv/20260115-120000.incomplete/experiment.yaml")); // as older versions left it
+    await rm(join(results, "kv/20260115-120000.incomplete/experiment.yaml")); // Older releases did not write it.
     await expect(findUncollected(results, "kv")).rejects.toThrow(
       /is missing. Restore the experiment file.*: cp <file> .*yaml$/,
     );
@@ -33,39 +33,39 @@ test("a run that was begun can be found with the experiment it had, until it is 
   }
 });
 
-test("a run can be found at every moment of its collection, and after one that was cut off", async () => {
+test("a run remains listed as uncollected during its collection and after a failed collection", async () => {
   const results = await mkdtemp(join(tmpdir(), "orrery-uncollected-test-"));
   onTestFinished(() => rm(results, { recursive: true }));
   const loaded = await loadExperiment("examples/kv.yaml");
   await markUncollected(results, loaded, "r1");
   const files = ["spec.json", "conductor.json"];
   const found: string[] = [];
-  let isWell = false;
+  let isHealthy = false;
   const sha256 = createHash("sha256").update("{}").digest("hex");
   const config = await stubApiServer(async ({ url = "" }, response) => {
     found.push((await findUncollected(results, "kv")).loaded.source);
     if (url.endsWith("/files"))
       response.end(JSON.stringify({ files: files.map((path) => ({ path, bytes: 2, sha256 })) }));
-    else if (isWell || url.endsWith(files[0] ?? "")) response.end("{}");
+    else if (isHealthy || url.endsWith(files[0] ?? "")) response.end("{}");
     else response.writeHead(403).end();
   });
-  const place = { namespace: "orrery-kv", kind: "services", name: "conductor", port: 8080 } as const;
-  const client = new ConductorClient(config, place, { id: "r1", token: "token" });
+  const address = { namespace: "orrery-kv", kind: "services", name: "conductor", port: 8080 } as const;
+  const client = new ConductorClient(config, address, { id: "r1", token: "token" });
   const folder = join(results, "kv/r1");
-  const patience = { signal: new AbortController().signal, warn: () => {} };
-  const collect = () => client.collect(folder, { "experiment.yaml": loaded.source }, patience);
+  const retryOptions = { signal: new AbortController().signal, warn: () => {} };
+  const collect = () => client.collect(folder, { "experiment.yaml": loaded.source }, retryOptions);
 
   await expect(collect()).rejects.toThrow("403");
   expect(await runFolders(results, "kv")).toEqual([]);
   expect(await uncollectedRuns(results, "kv")).toEqual(["r1"]);
-  isWell = true;
+  isHealthy = true;
   await collect();
   expect(found).toEqual(Array(6).fill(loaded.source));
   expect((await readdir(folder)).sort()).toEqual(["conductor.json", "experiment.yaml", "spec.json", "tables.sha256"]);
   expect(await readdir(join(results, "kv"))).toEqual(["r1"]);
 });
 
-test("a run is given up only where the cluster has no results of it", async () => {
+test("treats a run as having no results only if the cluster confirms it, not after a 503 response", async () => {
   const status: RunStatus = { run: "r", state: "complete", startAtMs: 1, nowMs: 2, workers: [], faults: [] };
   expect(hasResults(status)).toBe(true);
   expect([undefined, { ...status, startAtMs: null }, { ...status, problem: "broken off" }].map(hasResults)).toEqual([

@@ -6,7 +6,7 @@ test.each([
   ["linux", 1000, "kind"],
   ["darwin", 501, "kind"],
   ["darwin", 0, "kind"],
-] as const)("on %s, user %i deploys to %s unless another place is named", (platform, user, expected) => {
+] as const)("on %s, user ID %i deploys to %s unless a target or context is specified", (platform, user, expected) => {
   vi.spyOn(process, "platform", "get").mockReturnValue(platform);
   vi.spyOn(process, "getuid").mockReturnValue(user);
   onTestFinished(() => void vi.restoreAllMocks());

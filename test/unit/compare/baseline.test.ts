@@ -9,17 +9,17 @@ import { makeRunFolder } from "../../support/results/results.ts";
 import { temporaryFolder } from "../toolchain/support.ts";
 
 describe("a baseline", () => {
-  test("draws the percentiles of all its runs together, and a mean run over time", async () => {
+  test("computes percentiles over the operations of all its runs, and averages their timelines", async () => {
     const folder = await temporaryFolder();
-    const truth: SimulatedOperation[] = [];
+    const operations: SimulatedOperation[] = [];
     const folders = [1, 2, 3].map((index) => join(folder, `run-${index}`));
     for (const [index, run] of folders.entries()) {
       const options = { run: `run-${index + 1}`, seed: index, ratePerSecond: 100, measureMs: 6_000, killAtMs: null };
-      truth.push(...(await makeRunFolder(run, options)));
+      operations.push(...(await makeRunFolder(run, options)));
     }
     const runs = await Promise.all(folders.map(readRunRecord));
     const overlay = overlayOfBaseline(createBaseline("main", runs, new Date(0)));
-    const latencies = truth
+    const latencies = operations
       .filter(({ operation, phase }) => operation === "get" && phase === "measure")
       .map(({ intendedMs, completedMs }) => completedMs - intendedMs)
       .sort((a, b) => a - b);
@@ -33,7 +33,7 @@ describe("a baseline", () => {
     expect(seconds.every(({ offeredRate }) => Math.abs(offeredRate - 100) < 2)).toBe(true);
   });
 
-  test("is read back as it was written, and refused when it is damaged or of another version", async () => {
+  test("round-trips through its file, and is rejected if it is corrupt or has another format version", async () => {
     const folder = await temporaryFolder();
     await makeRunFolder(join(folder, "run-1"), { run: "run-1", ratePerSecond: 50, measureMs: 4_000, killAtMs: null });
     const baseline = createBaseline("main", [await readRunRecord(join(folder, "run-1"))], new Date(0));

@@ -13,23 +13,23 @@ const scaled = (values: readonly number[], by: number): number[] => values.map((
 const compareValues = (first: readonly (number | null)[], second: readonly (number | null)[], metric = p99) =>
   compareRuns(side(runsOf(metric, first, "a")), side(runsOf(metric, second, "b")), { resamples: 500 });
 
-describe("the outcome", () => {
+describe("the outcome of a comparison", () => {
   const quiet = noisy(1, 10, 20, 0.02);
   const others = noisy(2, 10, 20, 0.02);
 
-  test("is a regression when a latency rises by more than matters, pass when it does not", () => {
+  test("is a regression if a latency rises by more than the threshold, and a pass otherwise", () => {
     expect(compareValues(quiet, scaled(others, 1.1)).outcome).toBe("regression");
     expect(compareValues(quiet, others).outcome).toBe("pass");
   });
 
-  test("is a pass when it falls, and says so", () => {
+  test("is a pass, with the metric marked as better, if a latency falls", () => {
     const comparison = compareValues(quiet, scaled(others, 0.9));
     expect(comparison.outcome).toBe("pass");
     expect(comparison.metrics[0]).toMatchObject({ finding: "better", better: "lower" });
     expect(comparison.metrics[0]?.change).toBeCloseTo(-0.1, 1);
   });
 
-  test("of a rate is the other way round", () => {
+  test("is a regression if a rate falls, and an improvement if it rises", () => {
     expect(compareValues(quiet, scaled(others, 0.9), "get.rate").outcome).toBe("regression");
     expect(compareValues(quiet, scaled(others, 1.1), "get.rate").metrics[0]?.finding).toBe("better");
   });
@@ -52,38 +52,38 @@ describe("the outcome", () => {
     ["bad_anchors", 0, 1, "worse"],
     ["halt", 0, 5_010, "no-worse"],
     ["halt", 0, 12_000, "worse"],
-  ])("of %s from %d to %d is %s", (metric, from, to, finding) => {
+  ])("for %s changing from %d to %d is %s", (metric, from, to, finding) => {
     const around = (seed: number, value: number) => scaled(noisy(seed, 10, 1, 0.002), value);
     expect(compareValues(around(1, from), around(2, to), metric).metrics[0]?.finding).toBe(finding);
   });
 
-  test("of a change that is sure but too small to matter is a pass", () => {
+  test("is a pass if a change is statistically significant but below the threshold", () => {
     const comparison = compareValues(noisy(3, 20, 20, 0.004), scaled(noisy(4, 20, 20, 0.004), 1.02));
     expect(comparison.metrics[0]?.p_corrected).toBeLessThan(0.001);
     expect(comparison.outcome).toBe("pass");
   });
 
-  test("of noisy runs is inconclusive, and says how many more would do", () => {
+  test("is inconclusive for noisy runs, with an estimate of the additional runs needed", () => {
     const comparison = compareValues(noisy(5, 6, 20, 0.15), noisy(6, 6, 20, 0.15));
     expect(comparison.outcome).toBe("inconclusive");
     expect(comparison.more_runs ?? 0).toBeGreaterThan(5);
   });
 
-  test.each([1, 2])("of %d runs a side is inconclusive, however far apart they are", (runs) => {
+  test.each([1, 2])("is inconclusive with %d runs per side, however large the difference is", (runs) => {
     const comparison = compareValues(noisy(7, runs, 20, 0.01), noisy(8, runs, 80, 0.01));
     expect(comparison.outcome).toBe("inconclusive");
     expect(comparison.metrics[0]?.interval).toBeNull();
     expect(comparison.more_runs ?? 0).toBeGreaterThanOrEqual(minRunsForSignificance(0.025) - runs);
   });
 
-  test("follows the threshold that is asked for", () => {
+  test("respects a custom threshold", () => {
     const first = runsOf(p99, quiet, "a");
     const second = runsOf(p99, scaled(others, 1.1), "b");
     const lenient = { thresholds: [parseThreshold("*.latency.p99=20%")] };
     expect(compareRuns(side(first), side(second), lenient).outcome).toBe("pass");
   });
 
-  test("does not depend on the order of runs, or on which unit latencies have", () => {
+  test("does not depend on the order of the runs or on the unit of the latencies", () => {
     fc.assert(
       fc.property(
         fc.shuffledSubarray(quiet, { minLength: 10 }),
@@ -101,22 +101,22 @@ describe("the outcome", () => {
   });
 });
 
-describe("one metric", () => {
-  test("has hand-computed effect, delta and p", () => {
+describe("comparing one metric", () => {
+  test("matches the hand-computed difference, Cliff's delta and p-value", () => {
     const comparison = compareValues([10, 11, 12, 13], [20, 22, 24, 26]);
     expect(comparison.metrics[0]).toMatchObject({ cliffs_delta: 1, difference: 11.5 });
     expect(comparison.metrics[0]?.p).toBeCloseTo(2 / 70, 12);
-    // The eighth and ninth of the sixteen ratios are 22/11 (of four equal ones): twice as long.
+    // The 8th and 9th of the 16 sorted ratios are both 2 (as in 22/11), which is a change of +100 %.
     expect(comparison.metrics[0]?.change).toBeCloseTo(1, 9);
   });
 
-  test("without end in some runs is worse, not missing", () => {
+  test("treats a failover that never completes as worse, not as a missing value", () => {
     const comparison = compareValues(noisy(1, 6, 900, 0.05), [null, null, null, null, 5_000, null], "failover");
     expect(comparison.outcome).toBe("regression");
     expect(comparison.metrics[0]).toMatchObject({ finding: "worse", change: null, candidate: { median: null } });
   });
 
-  test("is not judged in part: runs without a value are named", () => {
+  test("does not judge a metric that some runs lack, and reports the number of those runs", () => {
     const runs = [...runsOf(p99, noisy(1, 5, 20, 0.01), "a"), runRecord("a9", { "get.rate": 5 })];
     const comparison = compareRuns(side(runs), side(runsOf(p99, noisy(2, 5, 20, 0.01), "b")));
     expect(comparison.metrics.find(({ metric }) => metric === p99)).toMatchObject({
@@ -125,7 +125,7 @@ describe("one metric", () => {
     });
   });
 
-  test("is not judged where a run has too few operations for it", () => {
+  test("does not judge a percentile if a run has too few operations to estimate it", () => {
     const few = { operations: { get: 999 } };
     const records = (prefix: string): RunRecord[] =>
       noisy(1, 6, 20, 0.01).map((value, index) =>
@@ -139,7 +139,7 @@ describe("one metric", () => {
     ["replication.p99", 1_000, "regression"],
     ["replication.p99", 999, "pass"],
     ["replication.2.p99", 1_000, "pass"],
-  ])("%s three times as long, %i writes a run: %s", (metric, replication, outcome) => {
+  ])("when %s triples with %i writes per run, the outcome is %s", (metric, replication, outcome) => {
     const records = (prefix: string, times: number): RunRecord[] =>
       noisy(1, 6, 20, 0.01).map((value, index) =>
         runRecord(`${prefix}${index}`, { [metric]: value * times }, { operations: { replication } }),
@@ -147,14 +147,14 @@ describe("one metric", () => {
     expect(compareRuns(side(records("a", 1)), side(records("b", 3))).outcome).toBe(outcome);
   });
 
-  test("of the served share is judged by its share, since a backlog moves it by a little", () => {
+  test("judges achieved_ratio by relative change, and only for workloads with an open arrival rate", () => {
     const first = noisy(11, 8, 1, 0.004);
     const second = noisy(12, 8, 1, 0.004);
     const findings = [1, 0.9].map((by) => {
       const comparison = compareValues(first, scaled(second, by), "achieved_ratio");
       return comparison.metrics[0]?.finding;
     });
-    expect(findings).toEqual(["shown", "shown"]); // no arrival is known here, so the rates are judged
+    expect(findings).toEqual(["shown", "shown"]); // Without an arrival rate, the operation rates are judged instead.
     const open = { conditions: { "workload.arrival.rate": "300" } };
     const runs = (values: readonly number[], prefix: string): RunRecord[] =>
       values.map((value, index) => runRecord(`${prefix}${index}`, { achieved_ratio: value }, open));
@@ -162,7 +162,7 @@ describe("one metric", () => {
     expect([outcome(1), outcome(0.9)]).toEqual(["pass", "regression"]);
   });
 
-  test("of failovers under what can be seen is alike", () => {
+  test("treats failover times below the measurement resolution as equal", () => {
     const comparison = compareValues([0, 0, 20, 0, 3], [60, 90, 0, 80, 95], "failover");
     expect(comparison.metrics[0]).toMatchObject({ finding: "no-worse", change: 0 });
   });
@@ -170,23 +170,28 @@ describe("one metric", () => {
 
 describe("lost writes", () => {
   test.each<[string, number[], number[], string]>([
-    ["none on either side", [0], [0], "pass"],
-    ["one, where there were none", [0, 0, 0], [0, 1, 0], "regression"],
-    ["fewer, but some", [3, 4, 5], [1, 0, 1], "pass"],
-    ["about as many", [3, 4, 5], [5, 4, 3], "inconclusive"],
-    ["many more", [1, 2, 1, 2, 1, 2], [9, 8, 9, 8, 9, 8], "regression"],
+    ["pass if neither side loses writes", [0], [0], "pass"],
+    [
+      "are a regression if the candidate loses one write and the baseline loses none",
+      [0, 0, 0],
+      [0, 1, 0],
+      "regression",
+    ],
+    ["pass if the candidate loses fewer writes than the baseline", [3, 4, 5], [1, 0, 1], "pass"],
+    ["are inconclusive if both sides lose about as many writes", [3, 4, 5], [5, 4, 3], "inconclusive"],
+    ["are a regression if the candidate loses many more writes", [1, 2, 1, 2, 1, 2], [9, 8, 9, 8, 9, 8], "regression"],
   ])("%s", (_, first, second, outcome) => {
     expect(compareValues(first, second, "lost_writes").outcome).toBe(outcome);
   });
 });
 
-test("one history that is not linearizable, where all were, takes no test either", () => {
+test("a single non-linearizable history is a regression if all baseline histories are linearizable", () => {
   expect(compareValues([1, 1], [1, 0.9999], "linearizable").outcome).toBe("regression");
   expect(compareValues([1], [1], "linearizable").outcome).toBe("pass");
 });
 
-describe("several metrics", () => {
-  test("are corrected for, those that never vary excepted", () => {
+describe("comparing several metrics", () => {
+  test("corrects p-values for multiple comparisons, without counting constant metrics", () => {
     const run = (prefix: string, index: number, by: number): RunRecord =>
       runRecord(`${prefix}${index}`, {
         [p99]: (noisy(index + (prefix === "a" ? 0 : 50), 1, 20, 0.03)[0] ?? 0) * by,
@@ -203,7 +208,7 @@ describe("several metrics", () => {
     expect(comparison.outcome).toBe("regression");
   });
 
-  test("can be chosen from", () => {
+  test("compares only the metrics that the `metrics` option selects", () => {
     const runs = (prefix: string, slow: number): RunRecord[] =>
       noisy(slow * 7, 8, 20, 0.02).map((value, index) =>
         runRecord(`${prefix}${index}`, { [p99]: value * slow, "put.latency.p50": value }),
@@ -214,9 +219,9 @@ describe("several metrics", () => {
   });
 });
 
-describe("what cannot be compared is refused, by name", () => {
+describe("invalid comparison input", () => {
   const good = runsOf(p99, [1, 2, 3], "a");
-  const refusal = (action: () => unknown): string => {
+  const errorMessageOf = (action: () => unknown): string => {
     try {
       action();
     } catch (error) {
@@ -226,12 +231,12 @@ describe("what cannot be compared is refused, by name", () => {
     throw new Error("it was not refused");
   };
 
-  test("another number of replicas, until it is allowed", () => {
+  test("rejects runs with different replica counts unless the difference is explicitly allowed", () => {
     const other = runsOf(p99, [1, 2, 3], "b").map((run) => ({
       ...run,
       conditions: { ...run.conditions, "network.replicas": "5" },
     }));
-    const message = refusal(() => compareRuns(side(good), side(other)));
+    const message = errorMessageOf(() => compareRuns(side(good), side(other)));
     expect(message).toMatch(
       /network\.replicas: the runs differ in this setting: 3 in a0 and 2 more, 5 in b0 and 2 more/,
     );
@@ -239,29 +244,29 @@ describe("what cannot be compared is refused, by name", () => {
     expect(allowed.warnings.map(({ check }) => check)).toEqual(["conditions-differ"]);
   });
 
-  test("a run named twice", () => {
-    expect(refusal(() => compareRuns(side(good), side(good)))).toMatch(/named twice/);
+  test("rejects a run that is listed twice", () => {
+    expect(errorMessageOf(() => compareRuns(side(good), side(good)))).toMatch(/named twice/);
   });
 
-  test("a metric nobody measured", () => {
-    const message = refusal(() =>
+  test("rejects a metric that no run measured, and lists the available metrics", () => {
+    const message = errorMessageOf(() =>
       compareRuns(side(good), side(runsOf(p99, [1], "b")), { metrics: ["get.latency.p98"] }),
     );
     expect(message).toMatch(/no run has a value for this metric\. There are get\.latency\.p99\./);
   });
 
-  test("a threshold in a unit the metric does not have", () => {
+  test("rejects a threshold that is malformed or has the wrong unit for its metric", () => {
     const thresholds = [parseThreshold("get.latency.p99=2pp")];
-    expect(refusal(() => compareRuns(side(good), side(runsOf(p99, [1], "b")), { thresholds }))).toMatch(
+    expect(errorMessageOf(() => compareRuns(side(good), side(runsOf(p99, [1], "b")), { thresholds }))).toMatch(
       /written "2%", not "2pp"/,
     );
-    expect(refusal(() => parseThreshold("p99:5"))).toMatch(/not a valid threshold/);
-    expect(refusal(() => parseThreshold("p99=100%"))).toMatch(/not a valid threshold/);
+    expect(errorMessageOf(() => parseThreshold("p99:5"))).toMatch(/not a valid threshold/);
+    expect(errorMessageOf(() => parseThreshold("p99=100%"))).toMatch(/not a valid threshold/);
   });
 });
 
 describe("warnings", () => {
-  test("name other versions, mixed images, and sides that ran one after the other", () => {
+  test("report different Kubernetes versions, mixed images, and sides whose runs were not interleaved", () => {
     const records = (prefix: string, minute: number, images: string[]): RunRecord[] =>
       noisy(minute, 4, 20, 0.01).map((value, index) =>
         runRecord(
@@ -285,16 +290,16 @@ describe("warnings", () => {
   });
 });
 
-describe("runs needed", () => {
-  test("are Noether's, and not fewer than could ever be significant", () => {
+describe("the estimated number of runs", () => {
+  test("follows Noether's formula, and has a minimum below which no result can be significant", () => {
     // Worked by hand: (1.6449 + 0.8416)² / (6 · 0.25²) = 6.1826 / 0.375
     expect(noetherRuns(0.75, 0.05)).toBeCloseTo(16.49, 1);
     expect(minRunsForSignificance(0.05)).toBe(3); // 1/20
     expect(minRunsForSignificance(0.025)).toBe(4); // 1/70
   });
 
-  test("settle what was unclear, four times in five", () => {
-    let settled = 0;
+  test("resolves the comparison in more than half of the trials", () => {
+    let resolved = 0;
     const trials = 60;
     for (let trial = 0; trial < trials; trial += 1) {
       const seed = 1_000 * trial;
@@ -304,9 +309,9 @@ describe("runs needed", () => {
         first.outcome === "inconclusive" && first.more_runs !== null
           ? compareValues(noisy(seed + 2, runs, 20, 0.08), noisy(seed + 3, runs, 20, 0.08)).outcome
           : first.outcome;
-      settled += outcome === "inconclusive" ? 0 : 1;
+      resolved += outcome === "inconclusive" ? 0 : 1;
     }
-    // The estimate comes from five runs a side, so it is right on the whole rather than each time.
-    expect(settled / trials).toBeGreaterThan(0.5);
+    // The estimate is based on only five runs per side, so it is accurate on average but not in every trial.
+    expect(resolved / trials).toBeGreaterThan(0.5);
   });
 });

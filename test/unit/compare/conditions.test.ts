@@ -7,7 +7,7 @@ import { experiments } from "../schema/advice/mistakes.ts";
 const conditionsOf = (written: object) =>
   experimentConditions(parseExperiment(stringify(written), "x.yaml").experiment);
 
-/** The path of each setting that the file does not have, and so has its default. */
+/** Returns the paths of the settings that the experiment file omits, and that therefore have default values. */
 function defaultsOf(written: object, conditions: Readonly<Record<string, string>>): string[] {
   const isWritten = (path: string): boolean => {
     let value: unknown = written;
@@ -17,25 +17,28 @@ function defaultsOf(written: object, conditions: Readonly<Record<string, string>
   return Object.keys(conditions).filter((path) => !isWritten(path));
 }
 
-test.each(Object.entries(experiments))("a baseline of %s may lack any setting that has its default", (_, written) => {
-  const conditions = conditionsOf(written);
-  const defaults = defaultsOf(written, conditions);
-  expect(defaults.length).toBeGreaterThan(5);
-  for (const path of defaults) {
-    const { [path]: _absent, ...stored } = conditions;
-    expect(upgradeConditions(stored), path).toEqual(conditions);
-  }
-  const all = Object.entries(conditions).filter(([path]) => !defaults.includes(path));
-  expect(upgradeConditions(Object.fromEntries(all))).toEqual(conditions);
-});
+test.each(Object.entries(experiments))(
+  "fills in the default of any setting that a stored %s baseline lacks",
+  (_, written) => {
+    const conditions = conditionsOf(written);
+    const defaults = defaultsOf(written, conditions);
+    expect(defaults.length).toBeGreaterThan(5);
+    for (const path of defaults) {
+      const { [path]: _absent, ...stored } = conditions;
+      expect(upgradeConditions(stored), path).toEqual(conditions);
+    }
+    const explicit = Object.entries(conditions).filter(([path]) => !defaults.includes(path));
+    expect(upgradeConditions(Object.fromEntries(explicit))).toEqual(conditions);
+  },
+);
 
-test("the elements of lists may, too, and have the forms of before", () => {
+test("converts old field formats and fills in defaults inside list elements", () => {
   const target = { ordinals: [1] };
   const kv = { ...experiments.kv, faults: [{ at: "5s", for: "2s", kind: "pause", target }] };
-  const older = conditionsOf(kv);
-  const stored = { ...older, faults: older.faults?.replace('"ordinals":[1]', '"ordinal":1') ?? "" };
-  expect(stored).not.toEqual(older);
-  expect(upgradeConditions(stored)).toEqual(older);
+  const current = conditionsOf(kv);
+  const stored = { ...current, faults: current.faults?.replace('"ordinals":[1]', '"ordinal":1') ?? "" };
+  expect(stored).not.toEqual(current);
+  expect(upgradeConditions(stored)).toEqual(current);
 
   const ceramic = conditionsOf(experiments.ceramic);
   const groups: Record<string, unknown>[] = JSON.parse(ceramic["network.groups"] ?? "");
@@ -43,7 +46,7 @@ test("the elements of lists may, too, and have the forms of before", () => {
   expect(upgradeConditions({ ...ceramic, "network.groups": JSON.stringify(without) })).toEqual(ceramic);
 });
 
-test("what another value was stored for stays another", () => {
+test("keeps a stored value that differs from the default", () => {
   const conditions = conditionsOf(experiments.kv);
   expect(upgradeConditions({ ...conditions, "network.replicas": "5" })["network.replicas"]).toBe("5");
 });

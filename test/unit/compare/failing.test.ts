@@ -9,8 +9,8 @@ import { makeRunFolder, type RunOptions } from "../../support/results/results.ts
 import { analysed, temporaryFolder } from "../analysis/run.ts";
 import { noisy, runRecord } from "./support.ts";
 
-/** Runs in which so many of the puts succeed, and the rest is refused at once. */
-const runs = (prefix: string, successRatio: number, count = 6, asked = false): RunRecord[] =>
+/** Returns runs with the given success ratio of puts. If `isAllowed`, an objective permits the failures. */
+const runs = (prefix: string, successRatio: number, count = 6, isAllowed = false): RunRecord[] =>
   noisy(count, count, 20, 0.01).map((value, index) =>
     runRecord(
       `${prefix}${index}`,
@@ -20,12 +20,12 @@ const runs = (prefix: string, successRatio: number, count = 6, asked = false): R
         success_ratio: successRatio,
         lost_writes: 0,
       },
-      { failing: successRatio < 0.5 && !asked ? ["put"] : [] },
+      { failing: successRatio < 0.5 && !isAllowed ? ["put"] : [] },
     ),
   );
 
 describe("comparing runs in which most operations fail", () => {
-  test("never passes, whatever is compared, unless their objectives ask for it", () => {
+  test("never passes for any selection of metrics, unless an objective allows the failures", () => {
     const ratio = fc.constantFrom(0, 0.1, 0.49, 0.5, 0.9, 1);
     const outcomes = new Map<string, number>();
     fc.assert(
@@ -35,14 +35,14 @@ describe("comparing runs in which most operations fail", () => {
         fc.integer({ min: 1, max: 8 }),
         fc.boolean(),
         fc.subarray(["put.success_ratio", "success_ratio", "lost_writes", "put.latency.p50"]),
-        (before, after, count, asked, metrics) => {
+        (before, after, count, isAllowed, metrics) => {
           const { outcome } = compareRuns(
-            { runs: runs("a", before, count, asked) },
-            { runs: runs("b", after, count, asked) },
+            { runs: runs("a", before, count, isAllowed) },
+            { runs: runs("b", after, count, isAllowed) },
             { resamples: 200, ...(metrics.length === 0 ? {} : { metrics }) },
           );
           outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
-          expect(outcome === "pass" && Math.min(before, after) < 0.5 && !asked).toBe(false);
+          expect(outcome === "pass" && Math.min(before, after) < 0.5 && !isAllowed).toBe(false);
         },
       ),
       { numRuns: 300, seed: 3 },
@@ -50,7 +50,7 @@ describe("comparing runs in which most operations fail", () => {
     expect([...outcomes.keys()].sort()).toEqual(["inconclusive", "invalid", "pass", "regression"]);
   });
 
-  test("is a regression with a single run a side, where the baseline served", () => {
+  test("is a regression even with one run per side if the baseline's operations succeeded", () => {
     const comparison = compareRuns(
       { runs: runs("a", 1, 1) },
       { runs: runs("b", 0.2, 1) },
@@ -62,14 +62,14 @@ describe("comparing runs in which most operations fail", () => {
     );
   });
 
-  test("has no baseline in runs that failed as much", () => {
+  test("is invalid if most operations also failed in the baseline", () => {
     const comparison = compareRuns({ runs: runs("a", 0.2) }, { runs: runs("b", 0.2) });
     expect(comparison).toMatchObject({ outcome: "invalid", metrics: [] });
     expect(comparison.left_out[0]).toMatchObject({ run: "a0", side: "baseline", checks: ["operations-failed"] });
   });
 });
 
-test("a violation that no metric counts is a regression, and makes a baseline unusable", () => {
+test("a property violation without a metric is a regression in the candidate, and excludes a baseline run", () => {
   const violating = (prefix: string) => runs(prefix, 1).map((run) => ({ ...run, violated: ["recovery"] }));
   const comparison = compareRuns({ runs: runs("a", 1) }, { runs: violating("b") });
   expect(renderComparison(comparison, { color: false, width: 200 })).toMatch(
@@ -79,7 +79,7 @@ test("a violation that no metric counts is a regression, and makes a baseline un
   expect(reversed.left_out[0]).toMatchObject({ side: "baseline", checks: ["property-violated"] });
 });
 
-test("the record of a run names the violated properties that no metric counts", async () => {
+test("the run record lists violated properties that have no metric", async () => {
   const judgement = { metrics: {}, coverage: "", violations: [{ kind: "halt", text: "it halted" }] };
   const violations = { halt: { description: "The chain halted." } };
   onTestFinished(addChecker({ name: "progress", title: "Progress", metrics: {}, violations, judge: () => judgement }));
@@ -96,8 +96,10 @@ describe("the record of a run with failed operations", () => {
     killAtMs: null,
     objectives: [],
     editOperations: (operations) =>
-      operations.map((one, index) =>
-        one.operation === "put" && index % 3 > 0 ? { ...one, outcome: "no_leader", completedMs: one.sentMs + 1 } : one,
+      operations.map((entry, index) =>
+        entry.operation === "put" && index % 3 > 0
+          ? { ...entry, outcome: "no_leader", completedMs: entry.sentMs + 1 }
+          : entry,
       ),
   };
   const recordOf = async (options: RunOptions): Promise<RunRecord> => {
@@ -106,14 +108,14 @@ describe("the record of a run with failed operations", () => {
     return (await readRunRecord(folder)).record;
   };
 
-  test("has percentiles that fall among them as worse than could be measured", async () => {
+  test("stores null for a latency percentile that falls among the failed operations", async () => {
     const { values, failing } = await recordOf(refused);
     expect(values["put.latency.p50"]).toBeNull();
     expect(values["get.latency.p50"]).toBeGreaterThan(0);
     expect(failing).toEqual(["put"]);
   });
 
-  test("has none that failed too often where an objective takes that", async () => {
+  test("does not list an operation as failing if an objective allows its success ratio", async () => {
     const { failing } = await recordOf({ ...refused, objectives: [{ metric: "put.success_ratio", min: 0.1 }] });
     expect(failing).toEqual([]);
   });

@@ -13,7 +13,7 @@ import { noisy } from "./support.ts";
 
 const mannWhitney = (first: readonly number[], second: readonly number[]) => rankTest([{ first, second }]);
 
-/** Both tails by trying every way of choosing which of the pooled values are the second side's. */
+/** Computes both tail probabilities by enumerating every assignment of the pooled values to the two samples. */
 function bruteForce(first: readonly number[], second: readonly number[]): { greater: number; less: number } {
   const pooled = [...first, ...second];
   const u = (chosen: readonly number[]): number => {
@@ -40,7 +40,7 @@ function subsets(of: number, size: number, from = 0): number[][] {
 
 describe("Mann-Whitney", () => {
   // scipy 1.17.1: mannwhitneyu(second, first, alternative, method="exact")
-  test("gives scipy's exact values without ties", () => {
+  test("matches scipy's exact p-values without ties", () => {
     const first = [11.2, 10.9, 12.4, 11.8, 10.1, 13.0, 11.1, 12.2];
     const second = [12.0, 13.4, 12.9, 11.5, 14.1, 13.3, 12.7];
     const found = mannWhitney(first, second);
@@ -51,7 +51,7 @@ describe("Mann-Whitney", () => {
   });
 
   // scipy 1.17.1: method="asymptotic", which corrects for ties and continuity
-  test("gives scipy's approximate values with ties in large samples", () => {
+  test("matches scipy's asymptotic p-values for large samples with ties", () => {
     const first = Array.from({ length: 40 }, (_, index) => index % 13);
     const second = Array.from({ length: 35 }, (_, index) => (index * 7) % 17);
     const found = mannWhitney(first, second);
@@ -60,31 +60,32 @@ describe("Mann-Whitney", () => {
     expect(found.greater).toBeCloseTo(0.05116704503126933, 9);
   });
 
-  test("counts every way of sharing out the values, ties included", () => {
+  test("matches a brute-force enumeration of all assignments, including ties", () => {
     const small = fc.array(fc.integer({ min: 0, max: 6 }), { minLength: 1, maxLength: 5 });
     fc.assert(
       fc.property(small, small, (first, second) => {
         const found = mannWhitney(first, second);
-        const truth = bruteForce(first, second);
-        expect(found.greater).toBeCloseTo(truth.greater, 12);
-        expect(found.less).toBeCloseTo(truth.less, 12);
+        const expected = bruteForce(first, second);
+        expect(found.greater).toBeCloseTo(expected.greater, 12);
+        expect(found.less).toBeCloseTo(expected.less, 12);
       }),
       { numRuns: 60 },
     );
   });
 
-  test("exact and approximate values meet where one takes over from the other", () => {
+  test("gives similar p-values on both sides of the switch from the exact to the approximate method", () => {
     const values = (count: number, offset: number): number[] =>
       Array.from({ length: count }, (_, index) => index * 1.7 + offset);
     const exact = mannWhitney(values(30, 0), values(30, 8));
-    const approximate = mannWhitney(values(31, 0), values(30, 7.15)); // as far apart, and one value too many to count
+    // The shift is the same, but one more value exceeds the size limit of the exact method.
+    const approximate = mannWhitney(values(31, 0), values(30, 7.15));
     expect(exact.twoSided).toBeGreaterThan(0.01);
     expect(Math.abs(exact.twoSided - approximate.twoSided)).toBeLessThan(0.05);
   });
 
   const values = fc.array(fc.double({ min: 0.001, max: 1e6, noNaN: true }), { minLength: 1, maxLength: 20 });
 
-  test("swapping the sides swaps the tails", () => {
+  test("swaps the tail probabilities when the samples are swapped", () => {
     fc.assert(
       fc.property(values, values, (first, second) => {
         const one = mannWhitney(first, second);
@@ -96,22 +97,24 @@ describe("Mann-Whitney", () => {
     );
   });
 
-  test("knows only the order of values: nothing that keeps it changes anything", () => {
+  test("is invariant under a strictly increasing transformation of the values", () => {
     const ranked = fc.array(fc.integer({ min: 1, max: 1_000 }), { minLength: 1, maxLength: 20 });
     fc.assert(
       fc.property(ranked, ranked, (first, second) => {
-        const stretch = (value: number): number => Math.log(value) * 7 - 3;
-        expect(mannWhitney(first.map(stretch), second.map(stretch))).toEqual(mannWhitney(first, second));
+        const transform = (value: number): number => Math.log(value) * 7 - 3;
+        expect(mannWhitney(first.map(transform), second.map(transform))).toEqual(mannWhitney(first, second));
       }),
     );
   });
 
-  test("takes values without bounds as the largest", () => {
-    const endless = Number.POSITIVE_INFINITY;
-    expect(mannWhitney([1, 2, 3, 4], [endless, endless, endless, 5])).toEqual(mannWhitney([1, 2, 3, 4], [9, 9, 9, 5]));
+  test("ranks infinite values highest", () => {
+    const infinite = Number.POSITIVE_INFINITY;
+    expect(mannWhitney([1, 2, 3, 4], [infinite, infinite, infinite, 5])).toEqual(
+      mannWhitney([1, 2, 3, 4], [9, 9, 9, 5]),
+    );
   });
 
-  test("values that are all the same differ in nothing", () => {
+  test("returns a p-value of 1 if all values are equal", () => {
     expect(mannWhitney([1, 1, 1], [1, 1]).twoSided).toBe(1);
     const many = new Array<number>(50).fill(1);
     expect(mannWhitney(many, many).twoSided).toBe(1);
@@ -119,13 +122,13 @@ describe("Mann-Whitney", () => {
 });
 
 describe("Holm's correction", () => {
-  test("multiplies the smallest by all, the next by one less, and never falls", () => {
+  test("multiplies the smallest p-value by n, the next by n - 1, and keeps the results monotonic", () => {
     expect(holmCorrection([0.01, 0.04, 0.03, 0.005])).toEqual([0.03, 0.06, 0.06, 0.02]);
     expect(holmCorrection([0.6, 0.9])).toEqual([1, 1]);
     expect(holmCorrection([])).toEqual([]);
   });
 
-  test("is at most Bonferroni's, and keeps the order", () => {
+  test("never exceeds Bonferroni's correction, and preserves the order of the p-values", () => {
     fc.assert(
       fc.property(fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { minLength: 1, maxLength: 20 }), (ps) => {
         const corrected = holmCorrection(ps);
@@ -146,11 +149,11 @@ describe("the normal distribution", () => {
     [-3.5, 0.00023262907903552504],
     [0, 0.5],
     [-9, 0],
-  ])("lies below %d with probability %d", (x, p) => {
+  ])("has CDF(%d) = %d", (x, p) => {
     expect(normalCdf(x)).toBeCloseTo(p, 13);
   });
 
-  test.each([0.001, 0.05, 0.5, 0.975, 0.9999])("has the quantile of %d where so much lies below", (p) => {
+  test.each([0.001, 0.05, 0.5, 0.975, 0.9999])("has a quantile function that inverts the CDF at %d", (p) => {
     expect(normalCdf(normalQuantile(p))).toBeCloseTo(p, 12);
   });
 });
@@ -161,24 +164,24 @@ const values = fc.array(fc.double({ min: -1e3, max: 1e3, noNaN: true }), { minLe
 
 const hodgesLehmann = (first: readonly number[], second: readonly number[]) => estimateShift([{ first, second }]);
 
-describe("the shift", () => {
-  test("is the median of all differences", () => {
+describe("the Hodges-Lehmann shift estimate", () => {
+  test("is the median of all pairwise differences", () => {
     expect(hodgesLehmann([1, 2, 3], [2, 4])).toBe(1); // -1 0 1 1 2 3
     expect(hodgesLehmann(first, second)).toBeCloseTo(1.15, 12);
     fc.assert(
       fc.property(values, values, (one, other) => {
         const sorted = one.flatMap((x) => other.map((y) => y - x)).sort((a, b) => a - b);
         const half = sorted.length / 2;
-        const truth =
+        const expected =
           sorted.length % 2 === 1
             ? (sorted[Math.floor(half)] ?? 0)
             : ((sorted[half - 1] ?? 0) + (sorted[half] ?? 0)) / 2;
-        expect(hodgesLehmann(one, other)).toBeCloseTo(truth, 9);
+        expect(hodgesLehmann(one, other)).toBeCloseTo(expected, 9);
       }),
     );
   });
 
-  test("follows a shift of one side exactly, and turns with the sides", () => {
+  test("increases by a constant added to the second sample, and changes sign when the samples are swapped", () => {
     fc.assert(
       fc.property(values, values, fc.integer({ min: -100, max: 100 }), (one, other, by) => {
         const shift = hodgesLehmann(one, other);
@@ -193,35 +196,35 @@ describe("the shift", () => {
     );
   });
 
-  test("has no bounds when most of a side has none", () => {
-    const endless = Number.POSITIVE_INFINITY;
-    expect(hodgesLehmann([1, 2, 3], [endless, endless, 2])).toBe(endless);
-    expect(hodgesLehmann([endless, endless], [endless, endless])).toBe(0);
-    expect(median([1, endless, endless])).toBe(endless);
+  test("is infinite if most values of one sample are infinite", () => {
+    const infinite = Number.POSITIVE_INFINITY;
+    expect(hodgesLehmann([1, 2, 3], [infinite, infinite, 2])).toBe(infinite);
+    expect(hodgesLehmann([infinite, infinite], [infinite, infinite])).toBe(0);
+    expect(median([1, infinite, infinite])).toBe(infinite);
   });
 });
 
-describe("the interval", () => {
+describe("the confidence interval of the shift", () => {
   const intervalOf = (one: readonly number[], other: readonly number[]) =>
     shiftInterval([{ first: one, second: other }], 0.05);
 
-  test("has the ends that the test does not refuse", () => {
+  test("ends at the most extreme shifts that the rank test does not reject", () => {
     const [low = 0, high = 0] = Object.values(intervalOf(first, second) ?? {});
-    const less = (by: number) =>
+    const testShiftedBy = (by: number) =>
       mannWhitney(
         first.map((value) => value + by),
         second,
       );
-    expect(less(low).greater).toBeGreaterThan(0.05);
-    expect(less(low - 0.11).greater).toBeLessThanOrEqual(0.05);
-    expect(less(high).less).toBeGreaterThan(0.05);
-    expect(less(high + 0.11).less).toBeLessThanOrEqual(0.05);
+    expect(testShiftedBy(low).greater).toBeGreaterThan(0.05);
+    expect(testShiftedBy(low - 0.11).greater).toBeLessThanOrEqual(0.05);
+    expect(testShiftedBy(high).less).toBeGreaterThan(0.05);
+    expect(testShiftedBy(high + 0.11).less).toBeLessThanOrEqual(0.05);
   });
 
-  test("holds the shift, and moves with one side", () => {
-    const some = fc.array(fc.integer({ min: -1_000, max: 1_000 }), { minLength: 3, maxLength: 12 });
+  test("contains the estimate, and moves by a constant added to the second sample", () => {
+    const sample = fc.array(fc.integer({ min: -1_000, max: 1_000 }), { minLength: 3, maxLength: 12 });
     fc.assert(
-      fc.property(some, some, (one, other) => {
+      fc.property(sample, sample, (one, other) => {
         const shift = hodgesLehmann(one, other);
         const found = intervalOf(one, other);
         expect(found?.low).toBeLessThanOrEqual(shift);
@@ -236,12 +239,12 @@ describe("the interval", () => {
     );
   });
 
-  test("needs three values a side", () => {
+  test("requires at least three values per sample", () => {
     expect(intervalOf([1, 2], [3, 4, 5])).toBeNull();
     expect(intervalOf([1, 2, 3], [3, 4, 5])).not.toBeNull();
   });
 
-  test("holds the truth at least as often as it says", () => {
+  test("covers the true shift at about its nominal confidence level", () => {
     const trials = 400;
     let above = 0;
     let below = 0;
@@ -250,7 +253,7 @@ describe("the interval", () => {
       above += (found?.high ?? 0) < 0 ? 1 : 0;
       below += (found?.low ?? 0) > 0 ? 1 : 0;
     }
-    expect(above / trials).toBeLessThan(0.08); // 5 % on each side by design, and chance
+    expect(above / trials).toBeLessThan(0.08); // The nominal rate is 5 % per side, plus a margin for sampling error.
     expect(below / trials).toBeLessThan(0.08);
     expect(above + below).toBeGreaterThan(0.04 * trials);
   });

@@ -23,7 +23,7 @@ async function recordOf(options: RunOptions, change: (folder: string) => Promise
 }
 
 describe("the record of a run", () => {
-  test("has its metrics, and how many operations they rest on", async () => {
+  test("contains the run's metrics and operation counts", async () => {
     const { record, against } = await recordOf({});
     expect(against).toEqual([]);
     expect(record.values["get.latency.p99"]).toBeGreaterThan(0);
@@ -31,14 +31,14 @@ describe("the record of a run", () => {
     expect((record.operations.get ?? 0) + (record.operations.put ?? 0)).toBe(800);
   });
 
-  test("has a failover without end as worse than any, not as missing", async () => {
+  test("stores a failover that never completes as null, not as a missing value", async () => {
     const { record } = await recordOf({ outage: { fromMs: 3_002, forMs: 60_000, manner: "refused" } });
     expect(record.values.failover).toBeNull();
     const recovered = await recordOf({ outage: { fromMs: 3_002, forMs: 1_000, manner: "refused" } });
     expect(recovered.record.values.failover).toBeGreaterThan(900);
   });
 
-  test("has the conditions that change results, and none that do not", async () => {
+  test("has conditions that depend on the workload and the faults, but not on the seed or the objectives", async () => {
     const one = await recordOf({ seed: 1 });
     const other = await recordOf({ seed: 2, objectives: [{ metric: "lost_writes", max: 0 }] });
     expect(other.record.conditions).toEqual(one.record.conditions);
@@ -48,7 +48,7 @@ describe("the record of a run", () => {
     }
   });
 
-  test("of a damaged run has no values, and says why", async () => {
+  test("has no values and reports results-damaged if a result file is truncated", async () => {
     const { record, against } = await recordOf({}, (folder) => cutFile(folder, "workers/1/events.parquet"));
     expect(against).toEqual(["results-damaged"]);
     expect(record.values).toEqual({});

@@ -1,8 +1,8 @@
 import type { RunRecord } from "../../../schema/results/comparison.ts";
 import { logNormal, uniformRandom } from "../../support/random.ts";
 
-/** A record of a run as a comparison reads it; alike in all conditions unless told otherwise. */
-export function runRecord(run: string, values: RunRecord["values"], other: Partial<RunRecord> = {}): RunRecord {
+/** Returns a run record for comparisons. All records have the same conditions unless `overrides` changes them. */
+export function runRecord(run: string, values: RunRecord["values"], overrides: Partial<RunRecord> = {}): RunRecord {
   return {
     experiment: "kv",
     run,
@@ -12,15 +12,15 @@ export function runRecord(run: string, values: RunRecord["values"], other: Parti
     conditions: { "network.replicas": "3", target: '"local"' },
     surroundings: { kubernetes: '"v1.34.2"' },
     images: { kv: "sha256:aa" },
-    ...other,
+    ...overrides,
   };
 }
 
-/** Runs with the given values of one metric. */
+/** Returns one run record for each value of a metric. */
 export const runsOf = (metric: string, values: readonly (number | null)[], prefix = "r"): RunRecord[] =>
   values.map((value, index) => runRecord(`${prefix}${index}`, { [metric]: value }));
 
-/** Values around a median that vary from run to run by this share. */
+/** Returns log-normally distributed values with the given median and relative variation. */
 export function noisy(seed: number, count: number, median: number, variation: number): number[] {
   const random = uniformRandom(seed);
   return Array.from({ length: count }, () => logNormal(random, median, variation));

@@ -6,14 +6,17 @@ import { systemNames } from "../../../schema/systems/index.ts";
 import { render } from "../../../stacks/render.ts";
 import { sampleTarget } from "../../../stacks/sample.ts";
 
-test.each(systemNames())("a %s network that nobody may call is refused, not open to all", async (system) => {
-  const { experiment } = await loadExperiment(`examples/${system}.yaml`);
-  const built = render(() => {
-    const target = sampleTarget();
-    const namespace = { name: "one", created: pulumi.output("one"), resource: target.provider };
-    const rootSecret = pulumi.secret("01".repeat(32));
-    const args = { experiment, target, namespace, rootSecret, callers: [] };
-    createNetwork("network", args, { parent: target.provider });
-  });
-  await expect(built).rejects.toThrow("network: callers = []: no operation could be sent.");
-});
+test.each(systemNames())(
+  "rejects a %s network with an empty list of callers instead of allowing all traffic",
+  async (system) => {
+    const { experiment } = await loadExperiment(`examples/${system}.yaml`);
+    const built = render(() => {
+      const target = sampleTarget();
+      const namespace = { name: "one", created: pulumi.output("one"), resource: target.provider };
+      const rootSecret = pulumi.secret("01".repeat(32));
+      const args = { experiment, target, namespace, rootSecret, callers: [] };
+      createNetwork("network", args, { parent: target.provider });
+    });
+    await expect(built).rejects.toThrow("network: callers = []: no operation could be sent.");
+  },
+);

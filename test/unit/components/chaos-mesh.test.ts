@@ -6,7 +6,7 @@ import { sampleGraph } from "../../../stacks/sample.ts";
 import { objectsOf } from "../../support/graph.ts";
 
 const target = { networkFaults: "chaos-mesh" } as const;
-const written = (faults: string, links = "") =>
+const experimentWith = (faults: string, links = "") =>
   parseExperiment(
     `schema: orrery/v1
 name: kv
@@ -15,9 +15,9 @@ workload: {operations: {get: 1}, arrival: {rate: 10/s}, phases: {measure: 60s}}
 faults: [${faults}]`,
     "experiment.yaml",
   ).experiment;
-const partition = written("{at: 5s, for: 5s, kind: partition}");
+const partition = experimentWith("{at: 5s, for: 5s, kind: partition}");
 
-test("with Chaos Mesh nothing in the graph has more rights than a member", async () => {
+test("with Chaos Mesh, no DaemonSet is deployed and link probes have the same privileges as members", async () => {
   const objects = objectsOf(await sampleGraph(partition, { run: "a", target }));
   const kinds = [...objects.keys()].map((key) => key.split(" ")[0]);
   expect(kinds).not.toContain("DaemonSet");
@@ -41,29 +41,37 @@ interface PodSpec {
   readonly volumes: readonly { readonly name: string }[];
 }
 
-const delay = (at: number, more = "") => `{at: ${at}s, for: 5s, kind: delay, delay: 5ms${more}}`;
+const delay = (at: number, extraFields = "") => `{at: ${at}s, for: 5s, kind: delay, delay: 5ms${extraFields}}`;
 
 test.each([
-  ["a profile", written("", ", links: {profile: wifi}"), /network\.links.*no profiles/],
-  ["jitter in order", written(delay(1, ", jitter: 1ms, inOrder: true")), /no jitter that keeps packets in order/],
-  ["delays that overlap", written([delay(20), delay(1), delay(4)].join()), /next begins at 4000 ms.*Leave 5 s between/],
-])("%s is refused before anything is made", async (_, experiment, message) => {
+  ["a link profile", experimentWith("", ", links: {profile: wifi}"), /network\.links.*no profiles/],
+  [
+    "jitter that preserves packet order",
+    experimentWith(delay(1, ", jitter: 1ms, inOrder: true")),
+    /no jitter that keeps packets in order/,
+  ],
+  [
+    "overlapping delay faults",
+    experimentWith([delay(20), delay(1), delay(4)].join()),
+    /next begins at 4000 ms.*Leave 5 s between/,
+  ],
+])("rejects %s before deploying", async (_, experiment, message) => {
   await expect(sampleGraph(experiment, { target })).rejects.toThrow(message);
 });
 
-test("a delay may have a partition beside it, and another delay after it", async () => {
-  const experiment = written(`${delay(1)}, ${delay(11)}, {at: 2s, for: 20s, kind: partition}`);
+test("accepts a delay fault that overlaps a partition and is followed by another delay fault", async () => {
+  const experiment = experimentWith(`${delay(1)}, ${delay(11)}, {at: 2s, for: 20s, kind: partition}`);
   await expect(sampleGraph(experiment, { target })).resolves.not.toEqual([]);
 });
 
-test("an API server is asked about the very agents that would run", async () => {
+test("the fault agent objects for the preflight check match the deployed objects", async () => {
   const images = (name: string) => `example.org/${name}`;
   const objects = objectsOf(await sampleGraph(partition, { target: { images } }));
-  const asked = agentObjects("orrery-kv", images);
+  const preflightObjects = agentObjects("orrery-kv", images);
   const agents = objects.get("DaemonSet fault-agent") as { spec: { template: { spec: object } } };
-  expect(asked.inside.map(({ spec }) => ("template" in spec ? spec.template.spec : spec))).toEqual([
+  expect(preflightObjects.inside.map(({ spec }) => ("template" in spec ? spec.template.spec : spec))).toEqual([
     agents.spec.template.spec,
     agents.spec.template.spec,
   ]);
-  expect(objects.get("Namespace orrery-kv-faults")).toMatchObject(asked.namespace);
+  expect(objects.get("Namespace orrery-kv-faults")).toMatchObject(preflightObjects.namespace);
 });

@@ -40,14 +40,14 @@ const pair = {
   operations: { get: { get: "/" } },
 };
 
-function experimentOf(network: object = {}, more: object = {}) {
+function experimentOf(network: object = {}, fields: object = {}) {
   const workload = { operations: { get: 1 }, arrival: { rate: "1/s" }, phases: { measure: "60s" } };
-  const written = { schema: "orrery/v1", name: "x", network: { ...pair, ...network }, workload, ...more };
+  const written = { schema: "orrery/v1", name: "x", network: { ...pair, ...network }, workload, ...fields };
   return parseExperiment(stringify(written, { aliasDuplicateObjects: false }), "x.yaml").experiment;
 }
 
-async function render(network: object = {}, more: object = {}) {
-  const graph = await sampleGraph(experimentOf(network, more), { run: "r" });
+async function render(network: object = {}, fields: object = {}) {
+  const graph = await sampleGraph(experimentOf(network, fields), { run: "r" });
   const objects = graph.map(({ inputs }) => inputs as KubernetesObject);
   const find = <Found>(kind: string, name: string) =>
     objects.find((one) => one.kind === kind && one.metadata?.name === name) as Found;
@@ -61,8 +61,8 @@ async function render(network: object = {}, more: object = {}) {
 
 const names = (list: readonly { name?: string }[] = []) => list.map(({ name }) => name);
 
-describe("further containers", () => {
-  test("each has its own image, ports, readiness check, resources, files and folder of the volume", async () => {
+describe("additional containers", () => {
+  test("each have a separate image, ports, readiness probe, resources, files and volume folder", async () => {
     const { pod, container, find } = await render();
     expect(names(pod.containers)).toEqual(["execution", "consensus", "signer", "shell"]);
     expect(container("execution")).toMatchObject({
@@ -89,7 +89,7 @@ describe("further containers", () => {
     expect(find("Secret", "secret-0")).toBeDefined();
   });
 
-  test("one without ports has no probe, and inherits only the image", async () => {
+  test("inherit only the image, and have no probe if they declare no ports", async () => {
     const signer = (await render()).container("signer");
     expect(signer).toMatchObject({ image: "geth:1", command: ["sign"], volumeMounts: [{ name: "tmp" }] });
     expect(signer).not.toHaveProperty("readinessProbe");
@@ -97,13 +97,13 @@ describe("further containers", () => {
     expect(names(signer.env)).not.toContain("CHAIN");
   });
 
-  test("in a group, the default image is the group's", async () => {
+  test("default to the group's image when they are declared in a group", async () => {
     const groups = { boot: { image: "boot:1", ports: { peer: 1 }, containers: { side: {} } } };
     const containers = (await render({ groups })).templateOf("member-boot")?.spec?.containers;
     expect(containers?.slice(0, 2)).toMatchObject([{ name: "boot" }, { name: "side", image: "boot:1" }]);
   });
 
-  test("the Service, the NetworkPolicies and the drivers know their ports", async () => {
+  test("have their ports in the Service, the NetworkPolicies and the run spec", async () => {
     const { find, objects, spec } = await render();
     expect(names(find<V1Service>("Service", "member").spec?.ports)).toEqual(["rpc", "beacon", "gossip"]);
     const policies = objects.filter(({ kind }) => kind === "NetworkPolicy").map((one) => JSON.stringify(one));
@@ -115,7 +115,7 @@ describe("further containers", () => {
     expect(spec.endpoints[0]?.url).toMatch(/:8545$/);
   });
 
-  test("the preflight check counts their resources and images", async () => {
+  test("count toward the resources and images of the preflight check", async () => {
     const cpuOf = ({ pods }: ResourceRequirements) => pods.reduce((sum, { cpu }) => sum + cpu, 0);
     const before = resourceRequirementsOf((await render({ containers: {} })).graph);
     const after = resourceRequirementsOf((await render()).graph);
@@ -123,14 +123,14 @@ describe("further containers", () => {
     expect(after.images).toContain("beacon:1");
   });
 
-  test("a change to one of their files restarts the pods", async () => {
+  test("restart the pods when one of their files changes", async () => {
     const hashOf = async (text: string) =>
       (await render({ files: {}, containers: { side: { files: { "/a": text } } } })).templateOf("member")?.metadata
         ?.annotations;
     expect(await hashOf("one")).not.toEqual(await hashOf("two"));
   });
 
-  test("Prometheus scrapes each one that has metrics, and labels the series with its name", async () => {
+  test("are scraped by Prometheus if they declare metrics, with the container name as a label", async () => {
     const network = { metrics: {}, containers: { consensus: { ...consensus, metrics: { path: "/m" } } } };
     const { objects } = await render(network, { observe: { charts: { A: "a" } } });
     const texts = objects.flatMap((one) => Object.values((one as V1ConfigMap).data ?? {}));
@@ -143,7 +143,7 @@ describe("further containers", () => {
     expect(jobs.slice(0, 2)).toMatchObject([job("rpc", "/metrics", "execution"), job("beacon", "/m", "consensus")]);
   });
 
-  test("long values move to the ConfigMap, also those of init containers", async () => {
+  test("store long arguments in a ConfigMap, as init containers do", async () => {
     const side = "s".repeat(9_000);
     const init = "i".repeat(9_000);
     const { pod, find } = await render({ containers: { side: { args: [side] } }, init: [{ command: [init] }] });
@@ -152,7 +152,7 @@ describe("further containers", () => {
   });
 });
 
-test("init containers run in order after the setup result is unpacked, with what the first container has", async () => {
+test("init containers run in order after the setup output is unpacked, with the main container's settings", async () => {
   const init = [{ command: ["geth", "init", "{name}"] }, { image: "tools:1", command: ["check"] }];
   const { pod, container } = await render({ init, args: ["--http"], setup: { command: ["keys"] } });
   expect(names(pod.initContainers)).toEqual(["orrery-start", "init-0", "init-1"]);
@@ -168,10 +168,10 @@ test("init containers run in order after the setup result is unpacked, with what
   }
 });
 
-describe("{ip}", () => {
+describe("the {ip} placeholder", () => {
   const variable = { name: "ORRERY_POD_IP", valueFrom: { fieldRef: { fieldPath: "status.podIP" } } };
 
-  test("is a variable of the containers that use it, also next to values that differ between pods", async () => {
+  test("becomes an environment variable only in containers that use it, even alongside per-pod expressions", async () => {
     const { container } = await render({ command: ["geth", "--nat={ip}", "{int(ordinal) + 1}"] });
     expect(container("consensus").args).toEqual(["--enr=$(ORRERY_POD_IP)"]);
     expect(container("execution").command?.[2]).toContain(`'--nat='"$$ORRERY_POD_IP"`);
@@ -185,7 +185,7 @@ describe("{ip}", () => {
   });
 });
 
-test("every pod that runs one of the user's images has the pull secret, and no other pod has", async () => {
+test("only the pods that run a user-supplied image get the pull secret", async () => {
   const { objects, find } = await render({
     pullSecret: "default/registry",
     setup: { command: ["keys"] },
@@ -207,7 +207,7 @@ describe("upgrades", () => {
     (await render(network, actionsOf(...upgrades))).spec.faults as PlannedUpgrade[];
   const imagesOf = ({ version }: PlannedUpgrade) => version.match(/(?<="image":")[^"]+/g);
 
-  test("each changes one container, and the others keep their current version", async () => {
+  test("each change one container and leave the other containers at their current version", async () => {
     const planned = await plannedOf(
       { init: [{ command: ["init"] }, { image: "tools:1", command: ["check"] }] },
       { container: "consensus", image: "beacon:2", env: { LOG: "debug" } },
@@ -232,21 +232,21 @@ describe("upgrades", () => {
     ]);
   });
 
-  test("after a one-way upgrade, the container's old version is refused, whatever the others run", async () => {
+  test("that are one-way make a rollback of that container a data loss, regardless of the other containers", async () => {
     const [upgrade] = await plannedOf({}, { container: "consensus", image: "beacon:2", oneWay: true });
     const dataOf = (network: object) => storedData(experimentOf(network), { pullsImages: true });
     const incompatible = JSON.stringify({ [upgrade?.before[0] ?? ""]: upgrade?.version });
-    const known = { ...buildDataRecord(dataOf({})), [incompatibleVersionsKey]: incompatible };
-    const refusal = {
+    const deployedRecord = { ...buildDataRecord(dataOf({})), [incompatibleVersionsKey]: incompatible };
+    const dataLoss = {
       field: "network.containers.consensus.image",
       before: "beacon:2",
       after: "beacon:1",
       outcome: "lost",
     };
-    expect(dataChangesOf(known, dataOf({}))).toMatchObject([refusal]);
-    expect(dataChangesOf(known, dataOf({ image: "geth:2" }))).toMatchObject([refusal]);
-    expect(dataChangesOf(known, dataOf({ containers: { consensus: { ...consensus, image: "beacon:2" } } }))).toEqual(
-      [],
-    );
+    expect(dataChangesOf(deployedRecord, dataOf({}))).toMatchObject([dataLoss]);
+    expect(dataChangesOf(deployedRecord, dataOf({ image: "geth:2" }))).toMatchObject([dataLoss]);
+    expect(
+      dataChangesOf(deployedRecord, dataOf({ containers: { consensus: { ...consensus, image: "beacon:2" } } })),
+    ).toEqual([]);
   });
 });

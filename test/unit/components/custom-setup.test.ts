@@ -47,8 +47,8 @@ async function rendered(network: object = {}) {
 }
 const mounts = (container?: { volumeMounts?: { name: string }[] }) => container?.volumeMounts?.map(({ name }) => name);
 
-describe("setup", () => {
-  test("runs in the members' image with their files and common variables, and without a token", async () => {
+describe("the setup Job", () => {
+  test("runs in the members' image with their files and shared variables, and without a service account token", async () => {
     const pod = (await rendered()).find<V1Job>("Job", "setup").spec?.template.spec;
     const hosts = [0, 1].map((ordinal) => `member-${ordinal}.member.orrery-x.svc.cluster.local`);
     const command = pod?.initContainers?.at(-1);
@@ -68,18 +68,18 @@ describe("setup", () => {
   test.each([
     ["tools:1", "tools:1"],
     [{ packages: ["openssl"] }, "orrery.dev/packages__openssl:0123456789ab"],
-  ])("runs in its own image %j, which the members do not use", async (image, reference) => {
+  ])("can run in the separate image %j without changing the members' pods", async (image, reference) => {
     const { find, pod } = await rendered({ setup: { ...setup, image } });
     expect(find<V1Job>("Job", "setup").spec?.template.spec?.initContainers?.at(-1)?.image).toBe(reference);
     expect(pod("member")).toEqual((await rendered()).pod("member"));
   });
 
-  test("has its image built with those of the members", () => {
+  test("adds its image to the list of images to build", () => {
     const experiment = experimentWith({ setup: { ...setup, image: { packages: ["openssl"] } } });
     expect(imagesOf(experiment, false)).toContain("packages__openssl");
   });
 
-  test("only the init container mounts the archive, and a group unpacks no member's folder", async () => {
+  test("provides an archive that only init containers mount, and groups do not unpack members' folders", async () => {
     const { pod } = await rendered({ groups });
     for (const set of ["member", "member-boot"]) {
       expect(pod(set)?.automountServiceAccountToken).toBe(false);
@@ -96,12 +96,12 @@ describe("setup", () => {
     expect(Object.values(step("member").services)).toEqual([2, 1]);
   });
 
-  test("the Job stays as it is once the result is recorded", async () => {
+  test("keeps its existing spec after its result has been recorded", async () => {
     const deployed = parseDeployedObjects((await rendered()).objects);
-    const kept = async (settings: object) =>
+    const keptFields = async (settings: object) =>
       (await sampleGraph(experimentWith(), settings)).find(({ inputs }) => inputs.kind === "Job")?.kept;
-    expect(await kept({ deployed })).toEqual(["spec"]);
-    expect(await kept({})).toBeUndefined();
+    expect(await keptFields({ deployed })).toEqual(["spec"]);
+    expect(await keptFields({})).toBeUndefined();
   });
 
   test.each([
@@ -109,12 +109,12 @@ describe("setup", () => {
     [{ setup: { ...setup, copyTo: "/database" } }, /copyTo.*not in the members' volume/s],
     [{ setup: { ...setup, copyTo: "/data/../tmp" } }, /copyTo.*not in the members' volume/s],
     [{ files: { "/setup/run.sh": "a" } }, /collides with the result of setup/],
-  ])("%j is refused", (network, message) => {
+  ])("rejects the network settings %j", (network, message) => {
     expect(() => experimentWith(network)).toThrow(message);
   });
 });
 
-test("members wait for each other's names only in networks with a setup or a chain", async () => {
+test("members wait for each other's DNS names only if the network has a `setup` or `chain` section", async () => {
   const chain = {
     head: { get: "/", height: "json.height" },
     block: { get: "/{height}", hash: "json.hash" },
@@ -128,7 +128,7 @@ test("members wait for each other's names only in networks with a setup or a cha
 });
 
 describe("a change to a deployed network", () => {
-  async function lost(before: object, after: object, isDeployed = (_: Record<string, unknown>) => true) {
+  async function dataChanges(before: object, after: object, isDeployed = (_: Record<string, unknown>) => true) {
     const deployed = parseDeployedObjects((await rendered(before)).objects.filter(isDeployed));
     const traits = { name: "local", serviceCidr: "", apiServerCidr: "", pullsImages: false };
     return planDeployment({ experiment: experimentWith(after) }, traits, deployed).changes;
@@ -144,28 +144,28 @@ describe("a change to a deployed network", () => {
     [{ env: { ...env, CHAIN: "two" } }, ["network.env.CHAIN"]],
     [{ env: { LOG: "info" } }, ["network.env.CHAIN"]],
     [{ setup: undefined }, ["network.setup"]],
-  ])("%j loses the data of %j", async (after, fields) => {
-    expect((await lost({}, after)).map(({ field, outcome }) => [field, outcome])).toEqual(
+  ])("to %j reports data loss for the fields %j", async (after, fields) => {
+    expect((await dataChanges({}, after)).map(({ field, outcome }) => [field, outcome])).toEqual(
       fields.map((field) => [field, "lost"]),
     );
   });
 
-  test("is refused with the usual way to accept the loss", async () => {
-    const changes = await lost({}, { replicas: 3 });
+  test("that loses data is rejected with a hint to use --discard-data", async () => {
+    const changes = await dataChanges({}, { replicas: 3 });
     expect(() => refuseDataLoss(changes, { override: "--discard-data" })).toThrow(
       /Write 2 again, or use --discard-data/,
     );
   });
 
-  test("may add a setup only if the members have no volumes yet", async () => {
-    expect(await lost({ setup: undefined }, {})).toMatchObject([{ field: "network.setup", outcome: "lost" }]);
-    expect(await lost({ setup: undefined, volume: undefined }, {})).toEqual([]);
+  test("can add a setup without data loss only if the members have no volumes yet", async () => {
+    expect(await dataChanges({ setup: undefined }, {})).toMatchObject([{ field: "network.setup", outcome: "lost" }]);
+    expect(await dataChanges({ setup: undefined, volume: undefined }, {})).toEqual([]);
   });
 
-  test("may fix a setup that failed", async () => {
+  test("causes no data loss if the earlier setup failed", async () => {
     const precedesJob = ({ kind, metadata }: Record<string, unknown>) =>
       kind !== "StatefulSet" && (metadata as { name?: string } | undefined)?.name !== "stored-setup";
-    expect(await lost({}, { replicas: 3, files: { "/setup.sh": "fixed" } }, precedesJob)).toEqual([]);
+    expect(await dataChanges({}, { replicas: 3, files: { "/setup.sh": "fixed" } }, precedesJob)).toEqual([]);
   });
 });
 
@@ -182,9 +182,9 @@ test.each([
   ["cat /etc/chain/a.json", "/etc/chain/b.json", false],
   ["cat /node.conf.old", "/node.conf", false],
   ["tool node init", "/node.py", false],
-])("the command %j depends on %s: %s", (text, path, counts) => {
+])("detects whether the setup command %j depends on the file %s: %s", (text, path, isInput) => {
   const inputs = setupInputs({ field: "command", command: [text], files: { [path]: "" }, env: {} });
-  expect(`network.files.${path}` in inputs).toBe(counts);
+  expect(`network.files.${path}` in inputs).toBe(isInput);
 });
 
 describe("UDP ports", () => {
@@ -232,7 +232,7 @@ describe("UDP ports", () => {
     [{ ports: { discovery: "1/udp" } }, /all ports are UDP/],
     [{ ports: { rpc: 80, discovery: "65536/udp" } }, /65535/],
     [{ ports: { rpc: 80, discovery: "1/sctp" } }, /a number with \/udp/],
-  ])("%j is refused", (network, message) => {
+  ])("cause a validation error in the network settings %j", (network, message) => {
     expect(() => experimentWith({ ports, ...network })).toThrow(message);
   });
 });

@@ -63,11 +63,11 @@ async function lostFields(before: object, after: object, missingObject?: string)
 const mounts = (container?: { volumeMounts?: { name: string }[] }) => container?.volumeMounts?.map(({ name }) => name);
 const settingsOf = (container?: { args?: string[] }) => JSON.parse(container?.args?.[2] ?? "");
 
-describe("private folders of a group", () => {
+describe("per-pod setup folders of a group", () => {
   const plain = { command: ["keys"], copyTo: "/data" };
   const setup = { ...plain, groups: { "full-node": { copyTo: "/var/node/home" } } };
 
-  test("are created and stored, and setup receives the group's hosts", async () => {
+  test("are created and stored by the setup Job, which receives the group's host names", async () => {
     const job = (await rendered({ setup })).job("setup");
     const [folders, command] = job?.initContainers ?? [];
     expect(folders?.command?.slice(-2)).toEqual(["/setup/full-node/0", "/setup/full-node/1"]);
@@ -90,7 +90,7 @@ describe("private folders of a group", () => {
     expect(mounts(pod("member-shared")?.initContainers?.[0])).not.toContain("data");
   });
 
-  test("fix the size of that group only", async () => {
+  test("make resizing that group a data loss, but not resizing other groups", async () => {
     const resized = Object.fromEntries(Object.entries(groups).map(([name, one]) => [name, { ...one, replicas: 3 }]));
     expect(await lostFields({ setup }, { setup, groups: resized })).toEqual(["network.groups.full-node.replicas"]);
   });
@@ -100,13 +100,13 @@ describe("private folders of a group", () => {
     [{ member: {} }, /has no group "member"/],
     [{ constructor: {} }, /has no group "constructor"/],
     [{ "full-node": { copyTo: "/data" } }, /not in the group's volume/],
-  ])("%j is refused", (listed, message) => {
+  ])("cannot be configured as %j", (listed, message) => {
     expect(() => experimentWith({ setup: { ...plain, groups: listed } })).toThrow(message);
   });
 });
 
 describe("setup steps", () => {
-  test("run in order in their own images, share /setup and /tmp, and have no token", async () => {
+  test("run in order in separate images, share /setup and /tmp, and have no service account token", async () => {
     const containers = (await rendered({ setup: { steps } })).job("setup")?.initContainers?.slice(1);
     expect(containers).toMatchObject([
       { image: "keys:1", command: ["keys", "member-0"], resources: { limits: { memory: "1024Mi" } } },
@@ -117,7 +117,7 @@ describe("setup steps", () => {
     }
   });
 
-  test("have their images built, as afterStart has", () => {
+  test("add their images to the list of images to build, as afterStart does", () => {
     const [first, second] = ["openssl", "curl"].map((name) => ({ image: { packages: [name] }, command: [name] }));
     const experiment = experimentWith({ setup: { steps: [first] }, afterStart: second });
     expect(imagesOf(experiment, false)).toEqual(expect.arrayContaining(["packages__openssl", "packages__curl"]));
@@ -128,7 +128,7 @@ describe("setup steps", () => {
     [{ files: { ...files, "/genesis.sh": "other" } }, ["network.files./genesis.sh"]],
     [{ setup: { steps: [...steps, { command: ["more"] }] } }, ["network.setup.steps[2].command"]],
     [{ setup: { steps, startsIn: "20s" } }, ["network.setup.startsIn"]],
-  ])("a change to %j loses the data of %j", async (after, fields) => {
+  ])("changing the network to %j reports data loss for the fields %j", async (after, fields) => {
     expect(await lostFields({ setup: { steps } }, { setup: { steps }, ...after })).toEqual(fields);
   });
 });
@@ -136,7 +136,7 @@ describe("setup steps", () => {
 describe("the start time", () => {
   const envFrom = [{ secretRef: { name: "setup-start-time" } }];
 
-  test("is chosen once before the steps, and reaches all of the user's containers", async () => {
+  test("is chosen once before the setup steps, and is passed to all user containers", async () => {
     const { job, pod, find } = await rendered({ setup: { steps, startsIn: "90s" }, afterStart });
     const [, clock, verify, ...rest] = job("setup")?.initContainers ?? [];
     expect(settingsOf(clock)).toMatchObject({ startsInSeconds: 90 });
@@ -159,12 +159,12 @@ describe("the start time", () => {
     [{ setup: { steps }, files: { "/genesis.sh": "date -d @$ORRERY_START_TIME" } }, 60],
     [{ setup: { steps }, args: ["--genesis=$(ORRERY_START_TIME)"] }, 60],
     [{ setup: { command: ["keys", "$(ORRERY_START_TIME)"] } }, undefined],
-  ])("of %j is in %s seconds", async (network, seconds) => {
+  ])("for the network settings %j is %s seconds in the future", async (network, seconds) => {
     const check = (await rendered(network)).job("start-time")?.containers[0];
     expect(check && settingsOf(check).startsInSeconds).toBe(seconds);
   });
 
-  test("is expanded in a command that a shell selects for each pod", async () => {
+  test("is expanded in a per-pod command that runs through a shell", async () => {
     const command = ["node", "{int(ordinal) + 1}", "$(ORRERY_START_TIME)"];
     const { pod } = await rendered({ setup: { steps }, command });
     expect(pod("member")?.containers[0]?.command?.[2]).toContain('"$$ORRERY_START_TIME"');
@@ -182,7 +182,7 @@ describe("afterStart", () => {
     expect(job?.automountServiceAccountToken).toBe(false);
   });
 
-  test("can reach the network's pods and DNS, and is not one of those pods", async () => {
+  test("can reach the network's pods and DNS, but does not have the network's pod labels", async () => {
     const { objects, find } = await rendered({ afterStart });
     const policies = (objects as V1NetworkPolicy[]).filter(({ kind }) => kind === "NetworkPolicy");
     const [network, job] = ["custom", "after-start"].map((name) => ({
@@ -197,7 +197,7 @@ describe("afterStart", () => {
     );
   });
 
-  test("does not run again once it is recorded, even if its Job was deleted", async () => {
+  test("does not run again after its completion is recorded, even if its Job was deleted", async () => {
     const first = await rendered({ afterStart });
     expect(first.resource("Job", "after-start")?.kept).toBeUndefined();
     const { resource, job, find } = await rendered({ afterStart }, parseDeployedObjects(first.objects));
@@ -210,11 +210,11 @@ describe("afterStart", () => {
     [{ files: { ...files, "/node.conf": "b" }, replicas: 3, afterStart: { ...afterStart, timeout: "20m" } }, []],
     [{ files: { ...files, "/deploy.sh": "other" } }, ["network.files./deploy.sh"]],
     [{ afterStart: undefined }, ["network.afterStart"]],
-  ])("a change to %j loses the data of %j", async (after, fields) => {
+  ])("changing the network to %j reports data loss for the fields %j", async (after, fields) => {
     expect(await lostFields({ afterStart }, { afterStart, ...after })).toEqual(fields);
   });
 
-  test("may be added to a deployed network, and fixed after it failed", async () => {
+  test("can be added to a deployed network, or changed after a failure, without data loss", async () => {
     expect(await lostFields({ setup }, { setup, afterStart })).toEqual([]);
     expect(await lostFields({ afterStart }, { afterStart: { command: ["fixed"] } }, "after-start")).toEqual([]);
   });
@@ -223,7 +223,7 @@ describe("afterStart", () => {
 describe("stable addresses", () => {
   const stableAddresses = true;
 
-  test("belong to one Service for each pod, which also forwards link probes and ignores readiness", async () => {
+  test("use one Service per pod, which also forwards link probes and ignores readiness", async () => {
     const { find } = await rendered({ stableAddresses, ports: { rpc: 80, discovery: "90/udp" } });
     expect(find<V1Service>("Service", "address-member-1")?.spec).toMatchObject({
       selector: { "statefulset.kubernetes.io/pod-name": "member-1" },
@@ -235,7 +235,7 @@ describe("stable addresses", () => {
     );
   });
 
-  test("reach programs and setup without a shell", async () => {
+  test("are passed to members and setup as environment variables, without a shell", async () => {
     const args = ["{members.map(m, m.address).join(',')}"];
     const { pod, job } = await rendered({ stableAddresses, args, setup: { command: ["keys", ...args] } });
     const list = "$(ORRERY_ADDRESS_MEMBER_0),$(ORRERY_ADDRESS_MEMBER_1)";
@@ -244,7 +244,7 @@ describe("stable addresses", () => {
     expect(job("setup")?.initContainers?.at(-1)).toMatchObject({ command: ["keys", list], envFrom });
   });
 
-  test("are selected by a shell for the pod itself, and a shell variable of that name is left alone", async () => {
+  test("expand {address} to the pod's own address, and leave a shell variable of that name unchanged", async () => {
     const command = ["echo", "{address}:90", "{groups.shared[0].address}", `\${address}`];
     const [, , script = ""] =
       (await rendered({ stableAddresses, command })).pod("member")?.containers[0]?.command ?? [];
@@ -261,11 +261,11 @@ describe("stable addresses", () => {
     [{ command: ["node", "{address}"] }],
     [{ args: ["{members[0].address}"] }],
     [{ setup: { command: ["{members[0].address}"] } }],
-  ])("%j is refused without them", async (network) => {
+  ])("must be enabled to use the network settings %j", async (network) => {
     await expect(rendered(network)).rejects.toThrow(/address if network\.stableAddresses is true/);
   });
 
-  test("cannot be removed once setup may have used them", async () => {
+  test("cannot be disabled without data loss if the network has a setup", async () => {
     const setup = { command: ["keys"] };
     expect(await lostFields({ setup, stableAddresses }, { setup })).toEqual(["network.stableAddresses"]);
   });

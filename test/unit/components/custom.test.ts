@@ -6,10 +6,10 @@ import { sampleGraph } from "../../../stacks/sample.ts";
 
 const example = readFileSync("examples/custom.yaml", "utf8");
 
-/** Objects of the example by kind and name, with more in its `network` section. */
-async function rendered(more: string, others = "") {
+/** Renders the example with extra network fields and top-level sections. Returns its objects by kind and name. */
+async function rendered(networkFields: string, sections = "") {
   const { experiment } = parseExperiment(
-    `${example.replace("  replicas: 3\n", `  replicas: 2\n${more}`)}${others}`,
+    `${example.replace("  replicas: 3\n", `  replicas: 2\n${networkFields}`)}${sections}`,
     "etcd.yaml",
   );
   const graph = await sampleGraph(experiment, { run: "r" });
@@ -21,7 +21,7 @@ async function rendered(more: string, others = "") {
   );
 }
 
-test("texts of a group name the members, the pods of other groups, and the pod itself", async () => {
+test("a group's arguments can refer to the members, to a group's pods and to the pod's own ordinal", async () => {
   const objects = await rendered(`  groups:
     boot:
       ports: {peer: 9000}
@@ -40,9 +40,11 @@ test("texts of a group name the members, the pods of other groups, and the pod i
   });
 });
 
-test("a program that runs as root has a namespace that allows it", async () => {
-  const level = async (more: string) => {
-    const { metadata } = (await rendered(more)).get("Namespace orrery-etcd") as { metadata: { labels: object } };
+test("the namespace uses the baseline Pod Security level if any program runs as root", async () => {
+  const level = async (networkFields: string) => {
+    const { metadata } = (await rendered(networkFields)).get("Namespace orrery-etcd") as {
+      metadata: { labels: object };
+    };
     return (metadata.labels as Record<string, string>)["pod-security.kubernetes.io/enforce"];
   };
   expect(await level("")).toBe("restricted");
@@ -50,9 +52,9 @@ test("a program that runs as root has a namespace that allows it", async () => {
   expect(await level("  groups: {boot: {runAsUser: 0, ports: {peer: 9000}}}\n")).toBe("baseline");
 });
 
-test("a key of a Secret of the cluster is a variable of the pods, which read a copy in their namespace", async () => {
+test("an environment variable from a Secret refers to a copy of that Secret in the experiment's namespace", async () => {
   const objects = await rendered('  env: {TOKEN: {secret: default/etcd, key: token}, NAME: "{name}"}\n');
-  const [name, copy] = [...objects].find(([one]) => one.startsWith("Secret secret-")) ?? [];
+  const [name, copy] = [...objects].find(([key]) => key.startsWith("Secret secret-")) ?? [];
   expect(copy).toMatchObject({ metadata: { namespace: "orrery-etcd" } });
   const { spec } = objects.get("StatefulSet member") as { spec: { template: { spec: { containers: object[] } } } };
   const secretKeyRef = { name: name?.replace("Secret ", ""), key: "token" };
@@ -64,17 +66,17 @@ test("a key of a Secret of the cluster is a variable of the pods, which read a c
   });
 });
 
-test("Prometheus reads the metrics of each group that has some, and comes with an objective on them", async () => {
+test("deploys Prometheus to scrape a custom network's metrics only if the experiment uses them", async () => {
   const objects = await rendered(`  metrics: {path: /own}
   groups: {boot: {ports: {peer: 9000, web: 80}, metrics: {port: web}}, other: {ports: {peer: 9000}}}
 `);
   expect([...objects.keys()]).not.toContain("StatefulSet prometheus");
-  const asked = await rendered("  metrics: {path: /own}\n", "observe: {charts: {A: a}}\n");
-  expect([...asked.keys()]).toContain("StatefulSet prometheus");
-  expect(JSON.stringify([...asked.values()])).toContain("_client._tcp.member.orrery-etcd.svc.cluster.local");
+  const withCharts = await rendered("  metrics: {path: /own}\n", "observe: {charts: {A: a}}\n");
+  expect([...withCharts.keys()]).toContain("StatefulSet prometheus");
+  expect(JSON.stringify([...withCharts.values()])).toContain("_client._tcp.member.orrery-etcd.svc.cluster.local");
 });
 
-test("an upgrade gives members what it names, and all else as the section has it", async () => {
+test("an upgrade overrides the fields that it specifies and takes the others from the network section", async () => {
   const upgrade = "{at: 2s, upgrade: {image: etcd:2, members: 1, env: {B: '{name}', C: {secret: default/c, key: c}}}}";
   const objects = await rendered("  env: {A: a, B: b}\n", `actions: [${upgrade}, {at: 9s, upgrade: {args: [x]}}]\n`);
   const { data } = objects.get("ConfigMap run-r") as { data: { "spec.json": string } };

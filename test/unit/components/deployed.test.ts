@@ -12,12 +12,12 @@ import { defineExperiment, parseExperiment } from "../../../schema/load.ts";
 import { sampleGraph, sampleTarget } from "../../../stacks/sample.ts";
 import { objectsOf } from "../../support/graph.ts";
 
-/** The objects of the first released version (commit d17dadc), as far as they matter to data. */
+/** These helpers build the data-related fields of the objects that the first release (commit d17dadc) deployed. */
 const template = (name: string, storage = "1Gi") => ({
   metadata: { name },
   spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage } }, storageClassName: "standard" },
 });
-const set = (name: string, system: string, templates: readonly object[], environment: object = {}) => ({
+const statefulSet = (name: string, system: string, templates: readonly object[], environment: object = {}) => ({
   kind: "StatefulSet",
   metadata: { name, labels: { "app.kubernetes.io/instance": "old", "app.kubernetes.io/name": system } },
   spec: {
@@ -28,17 +28,17 @@ const set = (name: string, system: string, templates: readonly object[], environ
     volumeClaimTemplates: templates,
   },
 });
-const file = (name: string, data: Readonly<Record<string, unknown>>) => ({
+const configMap = (name: string, data: Readonly<Record<string, unknown>>) => ({
   kind: "ConfigMap",
   metadata: { name },
   data: Object.fromEntries(Object.entries(data).map(([key, value]) => [key, JSON.stringify(value)])),
 });
 const store = parseDeployedObjects([
-  set("kv", "kv", [template("data-of-3")]),
-  file("kv-peers", { "peers.json": { configurationId: 1, peers: [0, 1, 2].map((ordinal) => ({ ordinal })) } }),
+  statefulSet("kv", "kv", [template("data-of-3")]),
+  configMap("kv-peers", { "peers.json": { configurationId: 1, peers: [0, 1, 2].map((ordinal) => ({ ordinal })) } }),
 ]);
 const chain = [
-  file("quorum-network", {
+  configMap("quorum-network", {
     "network.json": {
       client: "goquorum",
       consensus: "qbft",
@@ -47,7 +47,7 @@ const chain = [
       gasLimit: 480_000_000,
     },
   }),
-  file("quorum-genesis-fdfee5b4", { "genesis.json": {}, "origin.json": { members: 3 } }),
+  configMap("quorum-genesis-fdfee5b4", { "genesis.json": {}, "origin.json": { members: 3 } }),
 ];
 
 const operations = { kv: "put", quorum: "transfer" } as const;
@@ -76,7 +76,7 @@ function changes(deployed: Deployed, experiment: Experiment) {
 }
 
 describe("a key-value store that the first release deployed", () => {
-  test("keeps its volumes, under the name that they have", async () => {
+  test("keeps the existing names of its volumes", async () => {
     const kv = { ...(await objects(experimentOf("kv"), store)).get("StatefulSet kv") };
     const { volumeClaimTemplates, template: pod } = kv.spec as V1StatefulSetSpec;
     expect(volumeClaimTemplates?.map(({ metadata }) => metadata?.name)).toEqual(["data-of-3"]);
@@ -84,7 +84,7 @@ describe("a key-value store that the first release deployed", () => {
     expect(mounts.filter(({ mountPath }) => mountPath === "/data").map(({ name }) => name)).toEqual(["data-of-3"]);
   });
 
-  test("grows: the new members are known, and those who began it stay the same", async () => {
+  test("can scale up: the peer list includes the new members, and the initial members are unchanged", async () => {
     const { data } = (await objects(experimentOf("kv", { replicas: 5 }), store)).get("ConfigMap kv-peers") ?? {};
     const list = JSON.parse((data as Record<string, string>)["peers.json"] ?? "");
     expect(list.members).toEqual([0, 1, 2]);
@@ -93,47 +93,47 @@ describe("a key-value store that the first release deployed", () => {
   });
 
   test.each([
-    ["as it was", experimentOf("kv", { storage: "1Gi" }), []],
+    ["with unchanged settings", experimentOf("kv", { storage: "1Gi" }), []],
     ["with larger volumes", experimentOf("kv", { storage: "2Gi" }), [["network.storage", "grows"]]],
     ["with smaller volumes", experimentOf("kv", { storage: "512Mi" }), [["network.storage", "lost"]]],
     ["as another system", experimentOf("quorum"), [["network.system", "lost"]]],
-  ])("%s: what becomes of its data is known without a record", (_, experiment, expected) => {
+  ])("redeployed %s, has its data changes detected without a stored data record", (_, experiment, expected) => {
     expect(changes(store, experiment)).toEqual(expected);
   });
 });
 
-test("images of the first release take all peers of a list for members: there are no more than members", async () => {
+test("lists no extra peers, because images of the first release treat every peer as a member", async () => {
   const peersOf = async (experiment: Experiment) => {
     const { data } = (await objects(experiment, nothingDeployed)).get("ConfigMap kv-peers") ?? {};
     return JSON.parse((data as Record<string, string>)["peers.json"] ?? "").peers.length;
   };
   expect(await peersOf(experimentOf("kv", { replicas: 3 }))).toBe(3);
-  // Images of the second release know `members`, and no others than `peers`.
+  // Images of the second release read `members`, but can only add members that are listed in `peers`.
   const grows = experimentOf("kv", { replicas: 3 }, [{ at: "10s", reconfigure: { replicas: 5 } }]);
   expect(await peersOf(grows)).toBe(5);
 });
 
 describe("a quorum network that the first release deployed", () => {
-  const deployed = parseDeployedObjects([set("quorum", "quorum", [template("data")]), ...chain]);
+  const deployed = parseDeployedObjects([statefulSet("quorum", "quorum", [template("data")]), ...chain]);
 
-  test("keeps its first block, however many nodes it has now", async () => {
+  test("keeps its genesis block when the number of nodes changes", async () => {
     const names = [...(await objects(experimentOf("quorum", { nodes: 5 }), deployed)).keys()];
     expect(names.filter((name) => name.includes("genesis"))).toEqual(["ConfigMap quorum-genesis-fdfee5b4"]);
   });
 
   test.each([
-    ["as it was", {}, []],
+    ["with unchanged settings", {}, []],
     ["with another chain id", { chainId: 7 }, [["network.chainId", "lost"]]],
     ["with other accounts", { accounts: 9 }, [["network.accounts", "lost"]]],
-    ["with a set for each node", { layout: "set-per-node" }, [["network.layout", "lost"]]],
-  ])("%s: what becomes of its data is known without a record", (_, network, expected) => {
+    ["with one StatefulSet per node", { layout: "set-per-node" }, [["network.layout", "lost"]]],
+  ])("redeployed %s, has its data changes detected without a stored data record", (_, network, expected) => {
     expect(changes(deployed, experimentOf("quorum", network))).toEqual(expected);
   });
 
-  test("with a set for each node keeps the claims that its stack owns, also those of nodes that leave", async () => {
+  test("keeps the volume claims of the set-per-node layout, including those of removed nodes", async () => {
     const ordinals = [1, 2, 3, 4, 5];
     const owned = parseDeployedObjects([
-      ...ordinals.map((node) => set(`node-set-${node}`, "quorum", [])),
+      ...ordinals.map((node) => statefulSet(`node-set-${node}`, "quorum", [])),
       ...ordinals.map((node) => ({ kind: "PersistentVolumeClaim", ...template(`node-${node}-pv-claim`) })),
       ...chain,
     ]);
@@ -148,14 +148,14 @@ describe("a quorum network that the first release deployed", () => {
   });
 });
 
-test("a Keramik network keeps the defaults that it was deployed with, and what is written prevails", () => {
+test("a Keramik network keeps the defaults that it was deployed with, unless the file overrides them", () => {
   const keramik = (spec: string) =>
     parseExperiment(
       `apiVersion: keramik.3box.io/v1alpha1\nkind: Network\nmetadata: {name: old}\nspec: ${spec}\n`,
       "keramik.yaml",
     );
   const environment = { CERAMIC_GROUP: "ceramic-0", CERAMIC_IPFS_KIND: "go", CERAMIC_NETWORK: "inmemory" };
-  const peers = set("ceramic-0", "ceramic", [template("ceramic-data"), template("ipfs-data")], environment);
+  const peers = statefulSet("ceramic-0", "ceramic", [template("ceramic-data"), template("ipfs-data")], environment);
   const deployed = parseDeployedObjects([peers]);
   const outcomes = (spec: string) => {
     return planDeployment(keramik(spec), sampleTarget(target), deployed).changes.map(({ field, outcome }) => [
@@ -170,7 +170,7 @@ test("a Keramik network keeps the defaults that it was deployed with, and what i
   ]);
 });
 
-test("volumes whose StatefulSet is gone keep their names", () => {
+test("volume claims keep their names after their StatefulSet is deleted", () => {
   const claims = ["data-of-3-kv-0", "data-of-3-kv-1", "data-prometheus-0"].map((name) => ({
     kind: "PersistentVolumeClaim",
     ...template(name),

@@ -22,7 +22,7 @@ describe.each(examples)("%s", (file) => {
     graph = await sampleGraph((await loadExperiment(`examples/${file}`)).experiment, { run: "sample" });
   });
 
-  test("has its keys in Secrets, marked as such, and shows none elsewhere", () => {
+  test("stores keys only in Secrets whose data is marked as secret in Pulumi", () => {
     const secrets = graph.filter(({ type }) => type === "kubernetes:core/v1:Secret");
     const keys = secrets.flatMap((secret) => {
       expect(secret.secrets, secret.name).toEqual(["stringData"]);
@@ -33,10 +33,11 @@ describe.each(examples)("%s", (file) => {
     for (const key of [...keys, "5e".repeat(32)]) expect(rest).not.toContain(key);
   });
 
-  test("keeps to the restricted Pod Security Standard, with bounds on every container and no key in a variable", () => {
+  test("meets the restricted Pod Security Standard, limits all containers and has no secrets in plain variables", () => {
     const pods = graph.flatMap(({ name, inputs }) => {
       const { template } = (inputs.spec ?? {}) as { readonly template?: { readonly spec: PodSpec } };
-      return template === undefined || name === "link-agents" ? [] : [template.spec]; // those have rights of their own
+      // The link agents are exempt because they need extra privileges.
+      return template === undefined || name === "link-agents" ? [] : [template.spec];
     });
     expect(pods.length).toBeGreaterThanOrEqual(3);
     for (const { securityContext, initContainers = [], containers } of pods) {

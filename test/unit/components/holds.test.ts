@@ -21,7 +21,7 @@ const graphOf = async (system: string, fields: string) => {
 };
 
 test.each(systemNames())(
-  "members of %s get the hold as first init container, only if a fault needs it",
+  "%s members get the init container that delays their start only if a fault needs it",
   async (system) => {
     for (const fields of ["kind: kill, for: 5s", "kind: start"]) {
       const graph = await graphOf(system, fields);
@@ -34,8 +34,11 @@ test.each(systemNames())(
   },
 );
 
-/** Runs the script of the init container with a hold that expires in so many seconds. @returns its exit code and the times it waited */
-async function held(seconds: number | undefined, whileWaiting?: (file: string, signal: () => void) => unknown) {
+/** Runs the init script with a hold that expires in `seconds`. Returns the exit code and `hasWaited`. */
+async function runHoldScript(
+  seconds: number | undefined,
+  whileWaiting?: (file: string, signal: () => void) => unknown,
+) {
   const folder = await mkdtemp(join(tmpdir(), "orrery-holds-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const file = join(folder, "kv-1");
@@ -52,24 +55,24 @@ async function held(seconds: number | undefined, whileWaiting?: (file: string, s
   return { code, hasWaited };
 }
 
-test("the init container exits at once without a hold on its pod, or after the hold has expired", async () => {
-  expect(await held(undefined)).toEqual({ code: 0, hasWaited: false });
-  expect(await held(-1)).toEqual({ code: 0, hasWaited: false });
+test("the init container exits immediately if its pod has no hold file or the hold has expired", async () => {
+  expect(await runHoldScript(undefined)).toEqual({ code: 0, hasWaited: false });
+  expect(await runHoldScript(-1)).toEqual({ code: 0, hasWaited: false });
 });
 
 test("the init container waits until it is signaled, or the hold is removed or expires", async () => {
   const waited = { code: 0, hasWaited: true };
-  expect(await held(3_600, (_, signal) => signal())).toEqual(waited);
-  expect(await held(3_600, (file) => rm(file))).toEqual(waited);
-  expect(await held(3_600, (file) => writeFile(file, "1"))).toEqual(waited);
+  expect(await runHoldScript(3_600, (_, signal) => signal())).toEqual(waited);
+  expect(await runHoldScript(3_600, (file) => rm(file))).toEqual(waited);
+  expect(await runHoldScript(3_600, (file) => writeFile(file, "1"))).toEqual(waited);
 });
 
-test("a downtime of one container needs the permission to patch pods, and no init container", async () => {
+test("keeping a single container down requires permission to patch pods, but no init container", async () => {
   const podPatches = JSON.stringify({ apiGroups: [""], resources: ["pods"], verbs: ["patch"] });
   const rendered = async (fields: string) => JSON.stringify(await graphOf("custom", fields));
-  const held = await rendered("kind: kill, container: member, for: 5s");
-  expect(held).toContain(podPatches);
-  expect(held).not.toContain(holdName);
+  const withDowntime = await rendered("kind: kill, container: member, for: 5s");
+  expect(withDowntime).toContain(podPatches);
+  expect(withDowntime).not.toContain(holdName);
   expect(await rendered("kind: kill, container: member")).not.toContain(podPatches);
   expect(await rendered("kind: kill, for: 5s")).not.toContain(podPatches);
 });

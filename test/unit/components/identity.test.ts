@@ -5,7 +5,7 @@ import { runToken } from "../../../schema/derived-keys.ts";
 
 const root = "01".repeat(32);
 
-test("keys differ by system, group, ordinal, purpose and root, and are the same each time", () => {
+test("derived keys are deterministic and differ by system, group, ordinal, purpose and root secret", () => {
   const group = groupKey(root, "kv", "replica");
   const keys = [
     root,
@@ -24,7 +24,7 @@ test("keys differ by system, group, ordinal, purpose and root, and are the same 
   expect(groupKey(root, "kv", "replica")).toBe(group);
 });
 
-test("the derivation is HKDF-SHA256 of RFC 5869, step by step", () => {
+test("key derivation matches a step-by-step computation of HKDF-SHA256 (RFC 5869)", () => {
   const extracted = createHmac("sha256", "orrery/v1").update(Buffer.from(root, "hex")).digest();
   const expanded = createHmac("sha256", extracted)
     .update(Buffer.concat([Buffer.from("kv/replica"), Buffer.from([1])]))
@@ -32,15 +32,15 @@ test("the derivation is HKDF-SHA256 of RFC 5869, step by step", () => {
   expect(groupKey(root, "kv", "replica")).toBe(expanded);
 });
 
-test("a member's public key belongs to the private key its pod derives (RFC 7748)", () => {
+test("a member's public key matches the private key that its pod derives (RFC 7748)", () => {
   const group = groupKey(root, "kv", "replica");
   const seed = Buffer.from(hkdfSync("sha256", Buffer.from(group, "hex"), "orrery/v1", "replica/2/x25519", 32));
-  const own = createPrivateKey({
+  const memberKey = createPrivateKey({
     key: Buffer.concat([Buffer.from("302e020100300506032b656e04220420", "hex"), seed]),
     format: "der",
     type: "pkcs8",
   });
-  const other = createPrivateKey({
+  const peerKey = createPrivateKey({
     key: Buffer.concat([Buffer.from("302e020100300506032b656e04220420", "hex"), Buffer.alloc(32, 7)]),
     format: "der",
     type: "pkcs8",
@@ -53,12 +53,12 @@ test("a member's public key belongs to the private key its pod derives (RFC 7748
     format: "der",
     type: "spki",
   });
-  const mine = diffieHellman({ privateKey: own, publicKey: createPublicKey(other) });
-  const theirs = diffieHellman({ privateKey: other, publicKey: published });
-  expect(mine.equals(theirs)).toBe(true);
+  const memberSecret = diffieHellman({ privateKey: memberKey, publicKey: createPublicKey(peerKey) });
+  const peerSecret = diffieHellman({ privateKey: peerKey, publicKey: published });
+  expect(memberSecret.equals(peerSecret)).toBe(true);
 });
 
-test("only 32 bytes in hex are a root secret", () => {
+test("accepts only 32 hex-encoded bytes as a root secret", () => {
   expect([root, "", "zz".repeat(32), root.slice(2), `${root}00`].map(isRootSecret)).toEqual([
     true,
     false,

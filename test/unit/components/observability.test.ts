@@ -12,11 +12,11 @@ const observing = (observe: Partial<typeof experiment.observe>): typeof experime
   ...experiment,
   observe: { prometheus: false, goose: false, grafana: false, retention: 3_600_000, storage: 2 ** 30, ...observe },
 });
-const everything = observing({ prometheus: true, grafana: true, traces: { sample: 0.5 } });
-const graphOfEverything = await sampleGraph(everything, { run: "a" });
-const objects = objectsOf(graphOfEverything);
+const fullyObserved = observing({ prometheus: true, grafana: true, traces: { sample: 0.5 } });
+const fullGraph = await sampleGraph(fullyObserved, { run: "a" });
+const objects = objectsOf(fullGraph);
 
-/** Data of a ConfigMap of everything. */
+/** Returns the data of a ConfigMap from the deployment with all observability features enabled. */
 const dataOf = (name: string) => (objects.get(`ConfigMap ${name}`)?.data ?? {}) as Record<string, string>;
 
 interface WithTemplate {
@@ -27,7 +27,7 @@ interface WithTemplate {
     };
   };
 }
-/** Template of the pods of an object. */
+/** Returns the pod spec from an object's pod template. */
 function podOf(from: ReadonlyMap<string, Record<string, unknown>>, key: string): WithTemplate["template"]["spec"] {
   const object = from.get(key);
   if (object === undefined) throw new Error(`there is no ${key}`);
@@ -41,7 +41,7 @@ interface Policy {
   readonly egress?: Rule[];
 }
 
-/** Ports open from pods of one name to pods of another, by what the policies of both sides allow. */
+/** Returns the ports from one application to another that both the egress and the ingress policies allow. */
 function openPorts(policies: readonly Policy[], from: string, to: string): number[] {
   const rules = (pod: string, side: "ingress" | "egress", other: string) =>
     policies
@@ -49,8 +49,8 @@ function openPorts(policies: readonly Policy[], from: string, to: string): numbe
       .flatMap((policy) => policy[side] ?? [])
       .filter((rule) => mentions(rule[side === "ingress" ? "from" : "to"], other))
       .flatMap((rule) => rule.ports.map(({ port }) => port));
-  const arriving = rules(to, "ingress", from);
-  return [...new Set(rules(from, "egress", to).filter((port) => arriving.includes(port)))].sort((a, b) => a - b);
+  const ingressPorts = rules(to, "ingress", from);
+  return [...new Set(rules(from, "egress", to).filter((port) => ingressPorts.includes(port)))].sort((a, b) => a - b);
 }
 
 function mentions(peers: unknown, pod: string): boolean {
@@ -58,8 +58,8 @@ function mentions(peers: unknown, pod: string): boolean {
   return text.includes(`"app.kubernetes.io/name":"${pod}"`) || text.includes('{"podSelector":{}}');
 }
 
-describe("what is deployed", () => {
-  test("nothing unless asked for, and no image but the network's and the driver's", async () => {
+describe("the observability stack", () => {
+  test("adds no objects or images unless it is enabled", async () => {
     const kinds = [...objectsOf(await sampleGraph(observing({}), { run: "a" })).keys()];
     expect(kinds.filter((key) => /prometheus|jaeger|collector|grafana/.test(key))).toEqual([]);
     expect(imagesOf(observing({}), false)).toEqual(["kv", "shell", "driver"]);
@@ -70,31 +70,31 @@ describe("what is deployed", () => {
     [{ prometheus: true, collector: false }, ["prometheus"]],
     [{ traces: { sample: 1 } }, ["jaeger", "otel-collector"]],
     [{ prometheus: true, grafana: true }, ["grafana", "otel-collector", "prometheus"]],
-  ])("%j is %j", async (observe, names) => {
+  ])("with the settings %j deploys %j", async (observe, names) => {
     const graph = await sampleGraph(observing(observe), { run: "a" });
     const sets = [...objectsOf(graph).keys()].filter((key) => key.startsWith("StatefulSet") && !key.endsWith(" kv"));
     expect(sets.map((key) => key.split(" ")[1]).sort()).toEqual(names);
     expect(imagesOf(observing(observe), false).slice(3).sort()).toEqual(names);
   });
 
-  test("the number of objects is the same for any number of members and workers", async () => {
-    const network = { ...everything.network, replicas: 9 };
+  test("has the same number of objects for any number of members and workers", async () => {
+    const network = { ...fullyObserved.network, replicas: 9 };
     const large = await sampleGraph(
-      { ...everything, network, workload: { ...experiment.workload, workers: 64 } },
+      { ...fullyObserved, network, workload: { ...experiment.workload, workers: 64 } },
       { run: "a" },
     );
-    expect(large.map((resource) => resource.urn)).toEqual(graphOfEverything.map((resource) => resource.urn));
+    expect(large.map((resource) => resource.urn)).toEqual(fullGraph.map((resource) => resource.urn));
   });
 
-  test("two experiments share nothing that is cluster-wide", async () => {
+  test("shares no cluster-scoped objects between two experiments", async () => {
     const clusterWide = (all: ReadonlyMap<string, unknown>) =>
       [...all.keys()].filter((key) => key.startsWith("ClusterRole"));
     expect(clusterWide(objects)).toHaveLength(4);
-    const other = clusterWide(objectsOf(await sampleGraph({ ...everything, name: "other" })));
+    const other = clusterWide(objectsOf(await sampleGraph({ ...fullyObserved, name: "other" })));
     expect(other.filter((key) => objects.has(key))).toEqual([]);
   });
 
-  test("the accounts may list nodes and read their metrics, and nothing more", () => {
+  test("has ClusterRoles that only allow reading nodes and their metrics", () => {
     const roles = [...objects].filter(([key]) => key.startsWith("ClusterRole "));
     expect(roles.map(([, role]) => role.rules)).toEqual([
       [{ apiGroups: [""], resources: ["nodes/metrics"], verbs: ["get"] }],
@@ -102,7 +102,7 @@ describe("what is deployed", () => {
     ]);
   });
 
-  test("a changed configuration makes another pod", async () => {
+  test("changes the pod template when its configuration changes", async () => {
     const template = async (retention: number) => {
       const graph = objectsOf(await sampleGraph(observing({ traces: { sample: 1 }, retention })));
       return JSON.stringify(graph.get("StatefulSet jaeger")?.spec);
@@ -112,8 +112,8 @@ describe("what is deployed", () => {
   });
 });
 
-test("policies let through what has to flow and no more", () => {
-  const policies = graphOfEverything
+test("NetworkPolicies allow only the required traffic between the components", () => {
+  const policies = fullGraph
     .filter((resource) => resource.type.endsWith(":NetworkPolicy"))
     .map((resource) => resource.inputs.spec as Policy);
   const flows: [string, string, number[]][] = [
@@ -131,7 +131,7 @@ test("policies let through what has to flow and no more", () => {
   expect(flows.map(([from, to]) => [from, to, openPorts(policies, from, to)])).toEqual(flows);
 });
 
-test("Prometheus reads every target a network names, the conductor, the collector and the kubelets", () => {
+test("Prometheus scrapes the network's members, the conductor, the collector and the kubelets", () => {
   const { scrape_configs } = parse(dataOf("prometheus")["prometheus.yml"] ?? "") as {
     scrape_configs: { job_name: string; dns_sd_configs?: { names: string[] }[]; http_sd_configs?: { url: string }[] }[];
   };
@@ -179,7 +179,7 @@ test("removing the collector leaves the volume claims of members and Prometheus 
   expect(await claimsOf(false)).toEqual(before);
 });
 
-test("drivers and members are told where to send and how much", async () => {
+test("drivers and members receive the collector endpoint and the trace sampling ratio", async () => {
   const graph = objectsOf(await sampleGraph(observing({ traces: { sample: 0.25 } }), { run: "a" }));
   for (const [key, service] of [
     ["Job run-a", "orrery-driver"],
@@ -194,7 +194,7 @@ test("drivers and members are told where to send and how much", async () => {
   }
 });
 
-test("a run's spec names the collector, and Keramik's names only on demand", async () => {
+test("the run spec includes the collector endpoint, and enables Keramik's Goose metrics only on request", async () => {
   const specOf = async (observe: Partial<Experiment["observe"]>) => {
     const data = objectsOf(await sampleGraph(observing(observe), { run: "a" })).get("ConfigMap run-a")?.data;
     return runSpecSchema.parse(JSON.parse((data as Record<string, string>)["spec.json"] ?? "")).telemetry;
@@ -209,10 +209,10 @@ test("a run's spec names the collector, and Keramik's names only on demand", asy
   });
 });
 
-test("pages are served below the domain only where the cluster serves Ingresses", async () => {
-  const of = { ...everything, observe: { ...everything.observe, ingress: "kv.example.org" } };
+test("exposes the web UIs on subdomains only if the cluster has an ingress class", async () => {
+  const withIngress = { ...fullyObserved, observe: { ...fullyObserved.observe, ingress: "kv.example.org" } };
   const ingressOf = async (ingressClass?: string) =>
-    objectsOf(await sampleGraph(of, ingressClass === undefined ? {} : { target: { ingressClass } })).get(
+    objectsOf(await sampleGraph(withIngress, ingressClass === undefined ? {} : { target: { ingressClass } })).get(
       "Ingress observability",
     );
   expect(await ingressOf()).toBeUndefined();
@@ -226,7 +226,7 @@ test("pages are served below the domain only where the cluster serves Ingresses"
   );
 });
 
-test("every file is one key, and every key is mounted at its path", () => {
+test("every configuration file has a valid ConfigMap key, and every key is mounted", () => {
   for (const part of ["prometheus", "otel-collector", "jaeger", "grafana"]) {
     const keys = Object.keys(dataOf(part));
     const items = podOf(objects, `StatefulSet ${part}`).volumes.flatMap((volume) => volume.configMap?.items ?? []);
@@ -235,12 +235,12 @@ test("every file is one key, and every key is mounted at its path", () => {
   }
 });
 
-test("every dashboard of Grafana is a file of its own with queries in every panel", () => {
-  const boards = Object.entries(dataOf("grafana")).filter(([key]) => key.endsWith(".json"));
-  expect(boards.map(([key]) => key).sort()).toEqual(
+test("each Grafana dashboard is a separate file, and no panel has an empty query", () => {
+  const dashboards = Object.entries(dataOf("grafana")).filter(([key]) => key.endsWith(".json"));
+  expect(dashboards.map(([key]) => key).sort()).toEqual(
     ["dht", "kv", "mesh", "quorum", "run"].map((system) => `dashboards.orrery-${system}.json`),
   );
-  for (const [, text] of boards) {
+  for (const [, text] of dashboards) {
     const { panels } = JSON.parse(text) as { panels: { targets: { expr: string }[] }[] };
     expect(panels.length).toBeGreaterThan(3);
     for (const panel of panels) expect(panel.targets.every(({ expr }) => expr !== "")).toBe(true);

@@ -36,7 +36,7 @@ describe("zones", () => {
     runSpecSchema.parse(JSON.parse((objects.get("ConfigMap run-r") as V1ConfigMap).data?.["spec.json"] ?? "")).faults;
 
   test.each([[["a", "b"]], [{ a: [0, 2], b: [1, 3] }]])(
-    "declared as %j become ordinals, and need no rights on nodes",
+    "declared as %j resolve to ordinals and need no permission to list nodes",
     async (zones) => {
       const objects = await objectsWith({ faults, placement: { zones } });
       expect(plannedIn(objects)).toMatchObject([
@@ -47,7 +47,7 @@ describe("zones", () => {
     },
   );
 
-  test("of nodes are left to the conductor, which may list the nodes", async () => {
+  test("that are not declared are resolved by the conductor, which gets permission to list nodes", async () => {
     const objects = await objectsWith({ faults });
     expect(plannedIn(objects)).toMatchObject([{ target: { zone: "b" } }, { links: { isolate: { zone: { of: 2 } } } }]);
     expect(objects.get("ClusterRole orrery-x-zones")).toMatchObject({
@@ -55,13 +55,13 @@ describe("zones", () => {
     });
   });
 
-  test("that are declared take part in the check for overlapping faults", () => {
+  test("that are declared are included in the check for overlapping faults", () => {
     const both = [faults[0], { at: "5s", for: "5s", kind: "pause", target: { ordinals: [3] } }];
     expect(() => experimentWith({ faults: both, placement: { zones: ["a", "b"] } })).toThrow("the same member is hit");
   });
 });
 
-test("all pods get the tolerations, and all but the agents are protected from autoscalers", async () => {
+test("all pods get the tolerations, and all except the fault agents are protected from autoscaler eviction", async () => {
   const objects = await objectsWith({ faults, placement: { tolerations: [{ key: "pool", value: "test" }] } });
   for (const key of ["StatefulSet member", "Deployment conductor", "Job run-r", "DaemonSet fault-agent"]) {
     const { metadata, spec } = (objects.get(key) as V1StatefulSet).spec?.template ?? {};
@@ -77,7 +77,7 @@ test("all pods get the tolerations, and all but the agents are protected from au
   expect(agents.metadata?.annotations).toEqual({ "pulumi.com/skipAwait": "true" });
 });
 
-test("no NetworkPolicy names all addresses, which Cilium would not apply to pods and nodes; the ports stay", async () => {
+test("NetworkPolicies use port-only rules instead of 0.0.0.0/0, which Cilium does not apply to pods and nodes", async () => {
   const target = { apiServerCidr: "0.0.0.0/0", serviceCidr: "0.0.0.0/0" };
   const graph = await sampleGraph(experimentWith({ observe: { prometheus: true } }), { run: "r", target });
   const policies = graph
@@ -89,7 +89,7 @@ test("no NetworkPolicy names all addresses, which Cilium would not apply to pods
   expect(rules.filter((rule) => Object.keys(rule).length === 0)).toEqual([]);
 });
 
-test("the list of 1,000 members is stored once, and the kubelet's expansion gives the same arguments", async () => {
+test("stores a list of 1,000 members once in a ConfigMap, and variable expansion restores the arguments", async () => {
   const args = [
     "--id={name}",
     "--peers={members.map(m, m.host).join(',')},{host} $$HOME {members.map(m, m.name).join(' ')}",
@@ -108,7 +108,7 @@ test("the list of 1,000 members is stored once, and the kubelet's expansion give
   expect(JSON.stringify(container).length).toBeLessThan(4_000);
 });
 
-test("an argument that Linux would refuse is refused before anything is deployed", async () => {
+test("rejects an argument that exceeds Linux's 128 KiB limit before deploying", async () => {
   const args = ["--id=1", "{members.map(m, m.host + m.host + m.host + m.host).join(',')}"];
   await expect(objectsWith({}, { replicas: 1_000, args })).rejects.toThrow(/network\.args\[1\] .* 128 KiB/);
 });

@@ -21,22 +21,22 @@ interface Pod {
   readonly serviceAccountName?: string;
 }
 
-/** Rights of each account in a graph, in the words of docs/access.md. */
-function rightsIn(graph: readonly RenderedResource[]): string[] {
-  const of = (kind: string) => graph.filter(({ inputs }) => inputs.kind === kind).map(({ inputs }) => inputs);
-  const bindings = [...of("RoleBinding"), ...of("ClusterRoleBinding")] as unknown as Binding[];
+/** Returns the permissions of each service account in a graph, formatted like the table in docs/access.md. */
+function permissionsIn(graph: readonly RenderedResource[]): string[] {
+  const ofKind = (kind: string) => graph.filter(({ inputs }) => inputs.kind === kind).map(({ inputs }) => inputs);
+  const bindings = [...ofKind("RoleBinding"), ...ofKind("ClusterRoleBinding")] as unknown as Binding[];
   return bindings.flatMap(({ roleRef, subjects }) => {
-    const role = of(roleRef.kind).find(({ metadata }) => (metadata as { name: string }).name === roleRef.name);
+    const role = ofKind(roleRef.kind).find(({ metadata }) => (metadata as { name: string }).name === roleRef.name);
     if (role === undefined) throw new Error(`no ${roleRef.kind} ${roleRef.name}`);
-    const where = roleRef.kind === "Role" ? "its namespace" : "the cluster";
+    const scope = roleRef.kind === "Role" ? "its namespace" : "the cluster";
     return (role.rules as Rule[]).flatMap(({ resources, resourceNames, verbs }) => {
-      const what = `${resources.join(", ")}${resourceNames === undefined ? "" : ", by name"}`;
-      return subjects.map(({ kind, name }) => `${kind} ${name} | ${where} | ${what} | ${verbs.join(", ")}`);
+      const resourceText = `${resources.join(", ")}${resourceNames === undefined ? "" : ", by name"}`;
+      return subjects.map(({ kind, name }) => `${kind} ${name} | ${scope} | ${resourceText} | ${verbs.join(", ")}`);
     });
   });
 }
 
-test("accounts have the rights that the manual lists, and no others", async () => {
+test("service accounts have exactly the permissions that docs/access.md lists", async () => {
   const graphOf = async (file: string, changes: Changes, target: Partial<ClusterTarget> = {}) =>
     await sampleGraph((await loadExperiment(`examples/${file}`, changes)).experiment, { run: "sample", target });
   const graphs = [
@@ -49,7 +49,7 @@ test("accounts have the rights that the manual lists, and no others", async () =
   const found = new Set<string>();
   for (const render of graphs) {
     const graph = await render();
-    for (const right of rightsIn(graph)) found.add(right);
+    for (const permission of permissionsIn(graph)) found.add(permission);
     const specs = graph.map(({ inputs }) => inputs.spec as { readonly template?: { readonly spec?: Pod } } | undefined);
     const pods = specs.flatMap((spec) => spec?.template?.spec ?? []);
     const withAccount = pods.filter((pod) => pod.automountServiceAccountToken !== false);

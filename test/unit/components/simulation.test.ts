@@ -13,7 +13,7 @@ const withNetwork = (changes: Partial<typeof experiment.network>): typeof experi
   network: { ...experiment.network, ...changes },
 });
 
-describe("the graph of the kv example", () => {
+describe("the resource graph of the kv example", () => {
   test("has the same number of objects for any number of members and workers", async () => {
     const small = await sampleGraph(withNetwork({ replicas: 2 }), { run: "a" });
     const large = await sampleGraph(
@@ -24,7 +24,7 @@ describe("the graph of the kv example", () => {
     expect(small.length).toBeLessThanOrEqual(40);
   });
 
-  test("without a run has neither Job nor token, and all else as with one", async () => {
+  test("omits the run's Job and token if there is no run, and is otherwise unchanged", async () => {
     const without = objectsOf(await sampleGraph(experiment));
     const withRun = objectsOf(await sampleGraph(experiment, { run: "r1" }));
     expect([...withRun.keys()].filter((key) => !without.has(key))).toEqual(
@@ -40,7 +40,7 @@ describe("the graph of the kv example", () => {
     ).toBe(true);
   });
 
-  test("is the same twice, and differs only in keys for another root secret", async () => {
+  test("is deterministic, and a different root secret changes only the resources that contain keys", async () => {
     const first = await sampleGraph(experiment, { run: "a" });
     expect(await sampleGraph(experiment, { run: "a" })).toEqual(first);
     const other = await sampleGraph(experiment, { run: "a", rootSecret: "77".repeat(32) });
@@ -53,12 +53,12 @@ describe("the graph of the kv example", () => {
     ]);
   });
 
-  test("lets nothing talk that no policy names", async () => {
+  test("denies all traffic by default and allows only the listed NetworkPolicies", async () => {
     const policies = (await sampleGraph(experiment, { run: "a" })).filter((resource) =>
       resource.type.endsWith(":NetworkPolicy"),
     );
-    const [denial] = policies.filter((resource) => resource.name === "simulation-deny-all");
-    expect(denial?.inputs.spec).toEqual({ podSelector: {}, policyTypes: ["Ingress", "Egress"] });
+    const [denyAll] = policies.filter((resource) => resource.name === "simulation-deny-all");
+    expect(denyAll?.inputs.spec).toEqual({ podSelector: {}, policyTypes: ["Ingress", "Egress"] });
     expect(policies.map((resource) => resource.name).sort()).toEqual([
       "conductor-to-network",
       "conductor-traffic",
@@ -68,27 +68,28 @@ describe("the graph of the kv example", () => {
     ]);
   });
 
-  test("keeps a majority through voluntary disruptions, however many members there are by then", async () => {
+  test("has a PodDisruptionBudget that keeps a majority available for 2 to 9 members", async () => {
     const budget = objectsOf(await sampleGraph(experiment)).get("PodDisruptionBudget kv");
     const share = Number.parseInt((budget as { spec: { minAvailable: string } }).spec.minAvailable, 10) / 100;
     const sizes = Array.from({ length: 8 }, (_, index) => index + 2);
     expect(sizes.map((size) => Math.ceil(size * share))).toEqual(sizes.map((size) => Math.floor(size / 2) + 1));
   });
 
-  test("another number of members is another scale: no member that runs is touched", async () => {
+  test("scales to more replicas without changing the pod template of running members", async () => {
     const few = await sampleGraph(withNetwork({ replicas: 3 }));
     const many = await sampleGraph(withNetwork({ replicas: 5 }));
     const changed = many.filter(
       (resource, index) => JSON.stringify(resource.inputs) !== JSON.stringify(few[index]?.inputs),
     );
-    expect(changed.map(({ name }) => name)).toEqual(["network-peers", "network-members"]); // the first one for new networks
+    // The peer list changes too, but only new networks use the change.
+    expect(changed.map(({ name }) => name)).toEqual(["network-peers", "network-members"]);
     const templateOf = (graph: typeof few) =>
       graph.find(({ name }) => name === "network-members")?.inputs.spec as { readonly template: object };
     expect(templateOf(many).template).toEqual(templateOf(few).template);
   });
 });
 
-test("a run's spec is what drivers and conductor accept, and carries no secret", async () => {
+test("the planned run spec passes schema validation unchanged and includes the planned faults", async () => {
   const spec = planRun(experiment, "r1", {
     namespace: "n",
     endpoints: [{ group: "replica", ordinal: 0, pod: "kv-0", url: "http://kv-0:8080" }],
@@ -99,9 +100,9 @@ test("a run's spec is what drivers and conductor accept, and carries no secret",
   expect(spec.faults).toEqual([{ index: 0, kind: "kill", atMs: 15_000, target: { role: "leader", count: 1 } }]);
 });
 
-test("neither the Job nor the conductor gives up on workers that wait for replication as long as they may", () => {
-  const patient = { ...experiment, observe: { ...experiment.observe, replication: { deadline: 600_000 } } };
-  const spec = planRun(patient, "r1", {
+test("the deadlines of the Job and the conductor allow for the full replication deadline", () => {
+  const withReplication = { ...experiment, observe: { ...experiment.observe, replication: { deadline: 600_000 } } };
+  const spec = planRun(withReplication, "r1", {
     namespace: "n",
     endpoints: [],
     podSelector: {},
@@ -109,11 +110,11 @@ test("neither the Job nor the conductor gives up on workers that wait for replic
   });
   const { warmup, measure, cooldown } = experiment.workload.phases;
   const waitsUntilMs = warmup + measure + cooldown + 600_000;
-  expect(runDeadlineSeconds(patient) * 1000).toBeGreaterThan(waitsUntilMs);
+  expect(runDeadlineSeconds(withReplication) * 1000).toBeGreaterThan(waitsUntilMs);
   expect(runDeadlineMs(spec, 5_000_000)).toBeGreaterThan(5_000_000 + waitsUntilMs);
 });
 
-test("the Job does not give up on a driver that compares itself with a raw sender first", () => {
+test("the Job's deadline includes the time for the driver's reference benchmark against a raw sender", () => {
   const quorum = (parameters: object) => {
     const workload = { operations: { transfer: 1 }, arrival: { rate: "1/s" }, phases: { measure: "10s" }, parameters };
     const written = { schema: "orrery/v1", name: "q", seed: 1, network: { system: "quorum" }, workload };
@@ -125,8 +126,8 @@ test("the Job does not give up on a driver that compares itself with a raw sende
   expect(runDeadlineSeconds(comparing) - runDeadlineSeconds(plain)).toBe(referenceLimitMs / 1000);
 });
 
-test("drivers are told of the collector only where there is one", () => {
-  const place = {
+test("the run spec has telemetry settings only if a collector is deployed", () => {
+  const deployment = {
     namespace: "n",
     endpoints: [{ group: "replica", ordinal: 0, pod: "kv-0", url: "http://kv-0:8080" }],
     podSelector: { a: "b" },
@@ -134,11 +135,11 @@ test("drivers are told of the collector only where there is one", () => {
   };
   const telemetry = { endpoint: "http://otel-collector:4318", sampleRatio: 0.1 };
   const observe = { ...experiment.observe, goose: true };
-  expect(planRun(experiment, "r1", place)).not.toHaveProperty("telemetry");
-  const { telemetry: told } = planRun({ ...experiment, observe }, "r1", { ...place, telemetry });
-  expect(told).toEqual({ ...telemetry, gooseMetrics: true });
+  expect(planRun(experiment, "r1", deployment)).not.toHaveProperty("telemetry");
+  const { telemetry: planned } = planRun({ ...experiment, observe }, "r1", { ...deployment, telemetry });
+  expect(planned).toEqual({ ...telemetry, gooseMetrics: true });
 });
 
-test.each(["", "Upper", "a b", "-a", "x".repeat(49)])("%j is no run id", async (run) => {
+test.each(["", "Upper", "a b", "-a", "x".repeat(49)])("rejects %j as a run ID", async (run) => {
   await expect(sampleGraph(experiment, { run })).rejects.toThrow(/not a run id/);
 });

@@ -14,29 +14,29 @@ import { defineExperiment } from "../../../schema/load.ts";
 import { sampleGraph } from "../../../stacks/sample.ts";
 import { type GraphData, graphData, growth, losses } from "../../support/graph-data.ts";
 
-describe("a changed field", () => {
-  const known = {
+describe("compareData", () => {
+  const deployed = {
     "network.replicas": "3",
     "network.storage": "1Gi",
     "network.groups": "a b",
     storageClass: "standard",
   };
   test.each([
-    ["keeps data when nothing of it changes", {}, []],
-    ["keeps data on volumes that are no longer used", { "network.storage": "1Gi" }, []],
-    ["grows a volume", { "network.storage": "1536Mi" }, ["grows"]],
-    ["cannot shrink one", { "network.storage": "512Mi" }, ["lost"]],
-    ["cannot move one to another StorageClass", { storageClass: "fast" }, ["lost"]],
-    ["costs the data of a group of another size", { "network.replicas": "5" }, ["lost"]],
-    ["may add to a list", { "network.groups": "a b c" }, []],
-    ["may take from a list", { "network.groups": "b" }, []],
-    ["may not put one in another's place", { "network.groups": "a c" }, ["lost"]],
+    ["reports no change if no field is given", {}, []],
+    ["reports no change for the same volume size", { "network.storage": "1Gi" }, []],
+    ["reports a larger volume as growth", { "network.storage": "1536Mi" }, ["grows"]],
+    ["reports a smaller volume as data loss", { "network.storage": "512Mi" }, ["lost"]],
+    ["reports a different StorageClass as data loss", { storageClass: "fast" }, ["lost"]],
+    ["reports a different replica count as data loss", { "network.replicas": "5" }, ["lost"]],
+    ["allows adding a group to the list", { "network.groups": "a b c" }, []],
+    ["allows removing a group from the list", { "network.groups": "b" }, []],
+    ["reports replacing a group in the list as data loss", { "network.groups": "a c" }, ["lost"]],
   ])("%s", (_, changed, outcomes) => {
-    expect(compareData(known, changed).map(({ outcome }) => outcome)).toEqual(outcomes);
+    expect(compareData(deployed, changed).map(({ outcome }) => outcome)).toEqual(outcomes);
   });
 });
 
-test("a version of the members that cannot use the data any more would lose it", () => {
+test("reports data loss for a rollback to a member version that can no longer read the data", () => {
   const dataOf = (image: string) => {
     const network = { system: "kv", image } as const;
     const workload = { operations: { put: 1 }, arrival: { rate: "1/s" }, phases: { measure: "5s" } };
@@ -45,16 +45,16 @@ test("a version of the members that cannot use the data any more would lose it",
   const old = dataOf("kv:1");
   const next = dataOf("kv:2");
   const newest = dataOf("kv:3");
-  const known = {
+  const deployed = {
     ...buildDataRecord(old),
     [incompatibleVersionsKey]: JSON.stringify({ [old.version ?? ""]: next.version }),
   };
-  expect([next, newest].flatMap((wanted) => dataChangesOf(known, wanted))).toEqual([]);
+  expect([next, newest].flatMap((wanted) => dataChangesOf(deployed, wanted))).toEqual([]);
   const reason = "kv:2 changed the data on the volumes during a run, and kv:1 can no longer use it.";
-  expect(dataChangesOf(known, old)).toMatchObject([{ field: "network.image", outcome: "lost", reason }]);
+  expect(dataChangesOf(deployed, old)).toMatchObject([{ field: "network.image", outcome: "lost", reason }]);
 });
 
-/** Values of the fields that could matter to data, and of some that do not. */
+/** Generators for fields that can affect stored data, and for some fields that cannot. */
 const size = fc.constantFrom("64Mi", "1Gi", "2Gi");
 const storageClass = fc.option(fc.constantFrom("fast", "slow"), { nil: undefined });
 const networks = {
@@ -101,20 +101,20 @@ const networks = {
 const observe = fc.record({ prometheus: fc.boolean(), storage: fc.constantFrom("1Gi", "2Gi") });
 const operations = { kv: "put", quorum: "transfer", ceramic: "create" } as const;
 
-/** Valid experiments of one system that differ in a few fields of their network, in the seed and in what watches. */
+/** Generates valid experiments of one system that differ in a few network fields, the seed and `observe`. */
 function variants(system: keyof typeof networks): fc.Arbitrary<Experiment> {
   return fc
     .tuple(networks[system], fc.array(fc.nat(), { maxLength: 2 }), observe, fc.constantFrom(1, 2))
     .map(([network, picks, observe, seed]) => {
       const keys = Object.keys(network);
       const changed = picks.map((pick) => keys[pick % keys.length] ?? "").map((key) => [key, network[key as never]]);
-      return written(system, { network: { system, ...Object.fromEntries(changed) }, observe, seed });
+      return tryDefine(system, { network: { system, ...Object.fromEntries(changed) }, observe, seed });
     })
     .filter((experiment) => experiment !== undefined);
 }
 
-/** The experiment, or undefined where it is not valid. */
-function written(system: keyof typeof networks, parts: object): Experiment | undefined {
+/** Returns the experiment, or undefined if it is invalid. */
+function tryDefine(system: keyof typeof networks, parts: object): Experiment | undefined {
   const workload = {
     operations: { [operations[system]]: 1 },
     arrival: { rate: "1/s" },
@@ -128,17 +128,17 @@ function written(system: keyof typeof networks, parts: object): Experiment | und
   }
 }
 
-describe("what is said of data is what the graphs of both experiments mean for it", () => {
+describe("the predicted data changes match the differences between the rendered resource graphs", () => {
   test.each(Object.keys(networks) as (keyof typeof networks)[])(
-    "%s",
+    "for the system %s",
     async (system) => {
-      const some = fc.array(variants(system), { minLength: 10, maxLength: 10 });
+      const experimentLists = fc.array(variants(system), { minLength: 10, maxLength: 10 });
       const check = async (experiments: readonly Experiment[]) => {
         const sides: Side[] = [];
         for (const experiment of experiments) sides.push(await sideOf(experiment));
         for (const before of sides) for (const after of sides) compareSides(before, after);
       };
-      await fc.assert(fc.asyncProperty(some, check), { numRuns: 1, endOnFailure: true }); // 100 pairs
+      await fc.assert(fc.asyncProperty(experimentLists, check), { numRuns: 1, endOnFailure: true }); // 100 pairs
     },
     120_000,
   );

@@ -4,7 +4,7 @@ import { sampleGraph } from "../../../stacks/sample.ts";
 import { loadExample } from "../../support/experiments.ts";
 import { objectsOf } from "../../support/graph.ts";
 
-test("a fleet with the client js has an image of its own and more memory; the others are as without it", async () => {
+test("a fleet with the js client gets the dht-js image and more memory, and other fleets are unaffected", async () => {
   const example = await loadExample("dht", "dht.yaml");
   const fleets = [
     { name: "go", count: 2, client: "default" },
@@ -19,7 +19,7 @@ test("a fleet with the client js has an image of its own and more memory; the ot
   expect(imagesOf(example, false)).not.toContain("dht-js");
 });
 
-test("members that request more than a core may use as much", async () => {
+test("raises the CPU limit to match a request of more than one core", async () => {
   const example = await loadExample("dht", "dht.yaml");
   const objects = objectsOf(await sampleGraph({ ...example, network: { ...example.network, cpu: 2 } }));
   const spec = JSON.stringify(objects.get("StatefulSet dht-fleet-default")?.spec);

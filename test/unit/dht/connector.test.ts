@@ -8,14 +8,14 @@ import type { Connector, Outcome } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { connect, role } from "../../../workloads/dht/connector.ts";
 
-/** Members that share one set of records; one can be gone, or lose what it publishes. */
+/** Stub members that share one set of records. A test can take members down or make them drop published records. */
 class Network {
   readonly records = new Set<string>();
-  readonly asked: string[] = [];
-  readonly gone = new Set<number>();
-  loses = false;
-  /** Members tell a list of steps, as parsec's newer servers do. */
-  tellsSteps = false;
+  readonly requests: string[] = [];
+  readonly down = new Set<number>();
+  dropsRecords = false;
+  /** If true, members report a list of steps, as newer parsec servers do. */
+  reportsSteps = false;
   readonly #servers: Server[] = [];
 
   async start(clients: readonly string[]): Promise<Endpoint[]> {
@@ -24,23 +24,23 @@ class Network {
         const server = createServer(async (request, response) => {
           const body = await text(request);
           const { url = "" } = request;
-          if (this.gone.has(ordinal)) return request.socket.destroy();
+          if (this.down.has(ordinal)) return request.socket.destroy();
           if (url === "/peer") return response.end(JSON.stringify({ id: `peer-${ordinal}` }));
           if (url === "/readiness") return response.end();
-          this.asked.push(`${ordinal} ${url.split("/")[1]}`);
-          const tell = (problem: string, more: object = {}) => {
+          this.requests.push(`${ordinal} ${url.split("/")[1]}`);
+          const respond = (problem: string, fields: object = {}) => {
             const steps = { Measurements: [1e6, 2e6].map((Duration) => ({ Duration, Error: problem })) };
-            const measured = this.tellsSteps ? steps : { Duration: 2e6, Error: problem };
-            const answer = { ...measured, RoutingTableSize: 3 + ordinal, Hops: 1, PeersAsked: 2, ...more };
+            const measured = this.reportsSteps ? steps : { Duration: 2e6, Error: problem };
+            const answer = { ...measured, RoutingTableSize: 3 + ordinal, Hops: 1, PeersAsked: 2, ...fields };
             response.end(JSON.stringify(answer));
           };
           if (url === "/provide") {
             const cid = createHash("sha256").update(JSON.parse(body).Content).digest("hex");
-            if (!this.loses) this.records.add(cid);
-            return tell("", { CID: cid });
+            if (!this.dropsRecords) this.records.add(cid);
+            return respond("", { CID: cid });
           }
           const found = this.records.has(url.split("/")[2] ?? "");
-          return tell(found ? "" : "not found");
+          return respond(found ? "" : "not found");
         });
         this.#servers.push(server);
         await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -62,7 +62,7 @@ afterEach(async () => {
   network.stop();
 });
 
-async function begin(): Promise<readonly Endpoint[]> {
+async function startNetwork(): Promise<readonly Endpoint[]> {
   network = new Network();
   const endpoints = await network.start(["default", "default", "fullrt"]);
   connector = await connect(specOf("first", endpoints), { worker: 0 });
@@ -82,15 +82,15 @@ const perform = (operation: string, subject?: unknown): Promise<Outcome> =>
     remainingMs: () => 2_000,
   });
 
-/** Publishes a record and has everybody else look it up, as the core does. */
+/** Publishes a record and looks it up from all other members, as the driver does. */
 async function round(): Promise<{ readonly provided: Outcome; readonly found: readonly Outcome[] }> {
   const provided = await perform("provide");
   const { subjects = [] } = provided.next ?? {};
   return { provided, found: await Promise.all(subjects.map((subject) => perform("find", subject))) };
 }
 
-test("members publish in turns, and all others look the record up", async () => {
-  await begin();
+test("members take turns publishing a record, and all other members look it up", async () => {
+  await startNetwork();
   const rounds = [await round(), await round(), await round()];
   expect(new Set(rounds.map(({ provided }) => provided.endpoint))).toEqual(new Set([0, 1, 2]));
   for (const { provided, found } of rounds) {
@@ -108,11 +108,11 @@ test("members publish in turns, and all others look the record up", async () => 
   });
 });
 
-test("of members that tell steps, the last one counts: all are timed from the beginning", async () => {
-  await begin();
-  network.tellsSteps = true;
+test("uses the last step's duration if a member reports steps, because step times are cumulative", async () => {
+  await startNetwork();
+  network.reportsSteps = true;
   expect((await round()).found.map(({ ok }) => ok)).toEqual([true, true]);
-  network.loses = true;
+  network.dropsRecords = true;
   expect((await round()).found.map(({ code }) => code)).toEqual(["not_found", "not_found"]);
   expect(await connector.measureAfter?.(new AbortController().signal, async () => [])).toMatchObject({
     provide_time: { value: 2 },
@@ -120,19 +120,19 @@ test("of members that tell steps, the last one counts: all are timed from the be
   });
 });
 
-test("another run on the same network publishes other records", async () => {
-  const endpoints = await begin();
-  const place = () => ({ sequence: 0, random: seededRandom(1), headers: {}, remainingMs: () => 2_000 });
-  await connector.operations.provide?.(place());
+test("a second run on the same network publishes different records", async () => {
+  const endpoints = await startNetwork();
+  const operationContext = () => ({ sequence: 0, random: seededRandom(1), headers: {}, remainingMs: () => 2_000 });
+  await connector.operations.provide?.(operationContext());
   await connector.close();
   connector = await connect(specOf("second", endpoints), { worker: 0 });
-  await connector.operations.provide?.(place());
+  await connector.operations.provide?.(operationContext());
   expect(network.records.size).toBe(2);
 });
 
-test("a record that is lost is not found, and counts", async () => {
-  await begin();
-  network.loses = true;
+test("a lost record fails its lookups with not_found and lowers found_ratio", async () => {
+  await startNetwork();
+  network.dropsRecords = true;
   const { found } = await round();
   expect(found.map(({ code }) => code)).toEqual(["not_found", "not_found"]);
   expect(await connector.measureAfter?.(new AbortController().signal, async () => [])).toMatchObject({
@@ -144,16 +144,16 @@ test("a record that is lost is not found, and counts", async () => {
   });
 });
 
-test("a member that is gone is left out until it answers again", async () => {
-  const endpoints = await begin();
-  network.gone.add(1);
+test("skips an unreachable member until it responds again", async () => {
+  const endpoints = await startNetwork();
+  network.down.add(1);
   for (let tries = 0; tries < 3; tries += 1) await round();
-  network.asked.length = 0;
+  network.requests.length = 0;
   const without = [await round(), await round()];
   expect(without.flatMap(({ found }) => found).map(({ ok }) => ok)).toEqual([true, true]);
-  expect(network.asked.some((asked) => asked.startsWith("1 "))).toBe(false);
+  expect(network.requests.some((entry) => entry.startsWith("1 "))).toBe(false);
   expect(await role(endpoints[1] ?? expect.fail())).toBeUndefined();
-  network.gone.delete(1);
-  while (!network.asked.some((asked) => asked.startsWith("1 "))) await round();
+  network.down.delete(1);
+  while (!network.requests.some((entry) => entry.startsWith("1 "))) await round();
   expect(await role(endpoints[1] ?? expect.fail())).toEqual({ pod: "dht-1", ordinal: 1, role: "default" });
 });

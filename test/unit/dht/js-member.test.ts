@@ -14,26 +14,26 @@ import { checkServer } from "../../../workloads/dht/conformance.ts";
 const groupKey = Buffer.from(Array.from({ length: 32 }, (_, index) => index)).toString("hex");
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-test("a member has the peer id that the other implementation gives it", async () => {
+test("derives the same peer ID as the Go implementation", async () => {
   const id = await memberId(groupKey, "dht-optprov-2");
   expect(id.toString()).toBe("12D3KooWD8YBchD7kt1GdJrLBvUPqqXorcNQfA1JnZ4b8sGg1QSc");
 });
 
-test("every mistake in the environment is reported at once", () => {
+test("reports all invalid environment variables in one error", () => {
   const environment = { DHT_GROUP_KEY_FILE: "/nowhere", DHT_BOOTSTRAP: "dht-0", DHT_PEER_PORT: "0" };
   expect(() => readSettings(environment)).toThrow(
     /DHT_POD_NAME.*mount the Secret.*dht-0 is not <pod name>@<host>:<port>.*DHT_PEER_PORT/s,
   );
 });
 
-test("the image has the packages that a member imports, in the versions tested here", async () => {
+test("the image depends on exactly the imported packages, at the versions in the root package.json", async () => {
   const read = async (path: string) => JSON.parse(await readFile(join(root, path), "utf8"));
-  const ours = await read("package.json");
+  const rootManifest = await read("package.json");
   const image = await read("images/dht-js/package.json");
-  const tested = { ...ours.dependencies, ...ours.devDependencies };
+  const tested = { ...rootManifest.dependencies, ...rootManifest.devDependencies };
   const imported = new Set([
     ...(await importedPackages(join(root, "nodes/dht-js"))),
-    "zod", // by schema/errors.ts
+    "zod", // Imported through schema/errors.ts.
   ]);
   expect(image.dependencies).toEqual(Object.fromEntries([...imported].map((name) => [name, tested[name]])));
 });
@@ -58,17 +58,17 @@ describe("the HTTP interface", () => {
   });
   afterEach(() => void server.close());
 
-  const ask = async (path: string, init?: RequestInit) => {
+  const send = async (path: string, init?: RequestInit) => {
     const response = await fetch(`${url}${path}`, init);
     return { status: response.status, allow: response.headers.get("allow"), text: await response.text() };
   };
-  const post = (path: string, body: string) => ask(path, { method: "POST", body });
+  const post = (path: string, body: string) => send(path, { method: "POST", body });
 
-  test("keeps every rule of the conformance check", async () => {
+  test("passes every rule of the conformance check", async () => {
     expect((await checkServer(url)).filter(({ problem }) => problem !== undefined)).toEqual([]);
   });
 
-  test("answers with parsec's fields and our own", async () => {
+  test("responds with parsec's fields and Orrery's additional fields", async () => {
     const { text } = await post("/provide", '{"Content":"aGVsbG8="}');
     const measured = { Duration: 1_500_000, Error: "" };
     expect(JSON.parse(text)).toEqual({
@@ -83,31 +83,31 @@ describe("the HTTP interface", () => {
   });
 
   test.each([
-    ["no content", "{}", 400],
+    ["a request without content", "{}", 400],
     ["content that is not base64", '{"Content":"a"}', 400],
-    ["numbers that are no bytes", '{"Content":[256]}', 400],
-    ["too much content", JSON.stringify({ Content: "A".repeat(2 ** 20) }), 413],
-  ])("refuses %s", async (_, body, status) => {
+    ["numbers outside the byte range", '{"Content":[256]}', 400],
+    ["oversized content", JSON.stringify({ Content: "A".repeat(2 ** 20) }), 413],
+  ])("rejects %s", async (_, body, status) => {
     expect(await post("/provide", body)).toMatchObject({ status });
   });
 
-  test("names the method that a path is for", async () => {
-    expect(await ask("/provide")).toMatchObject({ status: 405, allow: "POST" });
+  test("responds with 405 and an Allow header for a wrong method, and with 404 for an unknown path", async () => {
+    expect(await send("/provide")).toMatchObject({ status: 405, allow: "POST" });
     expect(await post("/readyz", "{}")).toMatchObject({ status: 405, allow: "GET" });
-    expect(await ask("/nothing")).toMatchObject({ status: 404 });
+    expect(await send("/nothing")).toMatchObject({ status: 404 });
   });
 
-  test("says why the member is not ready", async () => {
+  test("reports why the member is not ready", async () => {
     reason = "the routing table has 0 of 1 peers";
-    expect(await ask("/readiness")).toMatchObject({
+    expect(await send("/readiness")).toMatchObject({
       status: 503,
       text: `${JSON.stringify({ ready: false, reason })}\n`,
     });
   });
 
-  test("has metrics under parsec's names", async () => {
+  test("exposes metrics under parsec's names", async () => {
     await post("/provide", '{"Content":""}');
-    const { text } = await ask("/metrics");
+    const { text } = await send("/metrics");
     expect(text).toContain("orrery_dht_routing_table_size 7\n");
     expect(text).toMatch(/^parsec_durations_count\{type="provide_duration",success="true",scheduler="unknown"\} \d+$/m);
   });

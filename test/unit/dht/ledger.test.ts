@@ -2,16 +2,16 @@ import type { Sql } from "postgres";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { type MeasurementRow, MeasurementStore } from "../../../workloads/dht/measurement-store.ts";
 
-/** A database as far as a ledger talks to it: the newest row of each member, and the measurements that were written. */
+/** The state of a stub database: the ID of each member's newest row, and the inserted measurements. */
 const database = {
-  isAway: false,
+  isDown: false,
   nodes: new Map<string, number>(),
   written: [] as { readonly node_id: number; readonly cid: string }[],
 };
 
 const query = (text: unknown, ...values: unknown[]): unknown => {
   if (!Array.isArray(text) || !("raw" in text)) return text;
-  if (database.isAway) return Promise.reject(new Error("connect ECONNREFUSED"));
+  if (database.isDown) return Promise.reject(new Error("connect ECONNREFUSED"));
   const statement = text.join("?");
   if (/FROM nodes_ecs WHERE/.test(statement)) {
     const peers = values.flat() as string[];
@@ -29,16 +29,16 @@ const sql = Object.assign(query, {
 }) as unknown as Sql;
 
 beforeEach(() => {
-  Object.assign(database, { isAway: false, nodes: new Map([["peer", 1]]), written: [] });
+  Object.assign(database, { isDown: false, nodes: new Map([["peer", 1]]), written: [] });
 });
 
-function begin(): MeasurementStore {
-  const ledger = new MeasurementStore(sql, ["default"]);
-  onTestFinished(() => ledger.close());
-  return ledger;
+function createStore(): MeasurementStore {
+  const store = new MeasurementStore(sql, ["default"]);
+  onTestFinished(() => store.close());
+  return store;
 }
 
-const found = (cid: string): MeasurementRow => ({
+const measurement = (cid: string): MeasurementRow => ({
   peer: "peer",
   cid,
   routingTableSize: 3,
@@ -47,23 +47,23 @@ const found = (cid: string): MeasurementRow => ({
   createdAt: new Date(),
 });
 
-test("what a member measures after a restart belongs to its new row", async () => {
-  const ledger = begin();
-  ledger.add(found("before"));
+test("links measurements taken after a member restarts to the member's new database row", async () => {
+  const store = createStore();
+  store.add(measurement("before"));
   await expect.poll(() => database.written).toMatchObject([{ cid: "before", node_id: 1 }]);
   database.nodes.set("peer", 2);
-  ledger.add(found("after"));
-  const { tables, missing } = await ledger.finish(20_000);
+  store.add(measurement("after"));
+  const { tables, missing } = await store.finish(20_000);
   expect(database.written[1]).toMatchObject({ cid: "after", node_id: 2 });
   expect(Object.keys(tables)).toContain("retrievals_ecs");
   expect(missing).toBeUndefined();
 });
 
-test("a database that is away at the end costs its tables, and that is said", async () => {
-  const ledger = begin();
-  database.isAway = true;
-  ledger.add(found("late"));
-  expect(await ledger.finish(50)).toEqual({
+test("returns no tables and reports the reason if the database is unavailable at the end", async () => {
+  const store = createStore();
+  database.isDown = true;
+  store.add(measurement("late"));
+  expect(await store.finish(50)).toEqual({
     tables: {},
     missing: expect.stringMatching(
       /could not be written to the database: 1; its tables could not be read.*ECONNREFUSED/,

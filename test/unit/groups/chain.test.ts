@@ -3,7 +3,7 @@ import { unshapedLink } from "../../../schema/links/links.ts";
 import type { FaultEvidence } from "../../../schema/run/spec.ts";
 import { judgeSimulated, plainChain, type SimulatedChain, type View } from "../../support/chains/simulated-chain.ts";
 
-/** Judges four members, a full node with the ordinal 4, and a database that has no chain and never answers. */
+/** Judges a simulated network of four members, a full node (ordinal 4) and a database pod that serves no chain. */
 function judgeWith(
   change: (ordinal: number, head: number, ms: number) => Partial<View>,
   changes: Partial<SimulatedChain> = {},
@@ -20,7 +20,7 @@ function judgeWith(
 }
 
 test.each([1, 3])(
-  "with %i workers, a group that follows the chain is compared, and another is not",
+  "with %i workers, compares the blocks of groups that follow the chain and ignores other groups",
   async (workers) => {
     const { verdict, texts, warnings } = await judgeWith(() => ({}), { workers });
     expect(verdict).toBe("pass");
@@ -30,7 +30,7 @@ test.each([1, 3])(
   },
 );
 
-test("a stuck full node fails the run by name", async () => {
+test("a stuck full node fails the run and is named in the violation", async () => {
   const { verdict, violations } = await judgeWith((ordinal, head) =>
     ordinal === 4 ? { head: Math.min(head, 9) } : {},
   );
@@ -38,18 +38,18 @@ test("a stuck full node fails the run by name", async () => {
   expect(violations).toMatchObject([{ kind: "stuck-member", cause: "member-rpc-0 never caught up" }]);
 });
 
-test("a full node with other final blocks fails the run by name", async () => {
+test("a full node with conflicting final blocks is named in a forked-chain violation", async () => {
   const { violations } = await judgeWith((ordinal) => (ordinal === 4 ? { branch: { name: "other", from: 11 } } : {}));
   expect(violations).toMatchObject([{ kind: "forked-chain", text: expect.stringContaining("but member-rpc-0") }]);
 });
 
-test("a full node whose blocks cannot be read prevents a pass", async () => {
+test("a full node whose blocks cannot be read makes the run invalid", async () => {
   const { verdict, texts } = await judgeWith((ordinal) => (ordinal === 4 ? { keeps: 0 } : {}));
   expect(verdict).toBe("invalid");
   expect(texts.agreement).toContain("member-rpc-0");
 });
 
-test("the catch-up time of a full node starts when the fault on its source ends", async () => {
+test("the catch-up time of a full node starts when the fault on the member that it syncs from ends", async () => {
   const members = [{ ordinal: 0, goneAtMs: 3_000 }] as FaultEvidence["members"];
   const { metrics } = await judgeWith(
     (ordinal, _, ms) => (ordinal >= 3 && ms > 3_000 && ms < 10_000 ? { head: 8 } : {}),
@@ -61,7 +61,7 @@ test("the catch-up time of a full node starts when the fault on its source ends"
   expect(metrics["catch_up_time.3"]).toBeGreaterThan(4_000);
 });
 
-test("a full node does not count as an honest member on the side of a twin", async () => {
+test("a full node does not count as an honest member in the partition of a twin (a duplicated validator)", async () => {
   const linkGroups = {
     from: ["member-0", "member-1", "member-2", "member-3"],
     to: ["member-4", "member-rpc-0"],

@@ -10,7 +10,7 @@ import { chooseLinks } from "../../../workloads/conductor/network/choose-links.t
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { experimentWith, kill, sentry, specOf } from "./support.ts";
 
-/** Three members and four pods of a group whose name is also a role. */
+/** A run with three members and a group of four pods. The group's name, `follower`, is also a role name. */
 const spec = specOf(
   experimentWith(
     { faults: [kill({ group: "follower" })] },
@@ -20,17 +20,17 @@ const spec = specOf(
 const candidates = spec.endpoints.map((endpoint) => ({ ...endpoint, role: "follower" }));
 const linksOf = (choice: LinkChoice) => chooseLinks(choice, candidates, seededRandom(1)) as LinkSet;
 
-describe("links", () => {
+describe("link selection", () => {
   test.each<[LinkChoice, number]>([
     ["all", 7],
     [{ isolate: { ordinals: [0] } }, 7],
     [{ from: { ordinals: [3] }, to: "others" }, 7],
-  ])("%j include the pods of groups", (choice, pods) => {
+  ])("%j includes the pods of groups", (choice, pods) => {
     expect(linksOf(choice).pods).toHaveLength(pods);
   });
 
   test.each<LinkChoice>(["halves", "bridge", { between: [{ share: 1 }, { role: "follower" }] }])(
-    "%j choose among the members",
+    "%j selects only members, not the pods of groups",
     (choice) => {
       const { pods } = linksOf(choice);
       expect(pods.length).toBeGreaterThan(1);
@@ -44,14 +44,14 @@ describe("links", () => {
       [0, 3, 4, 5, 6],
     ],
     [[3], [3]],
-  ])("isolating %j separates %j from the majority of the members", (ordinals, apart) => {
+  ])("isolating %j separates %j from the majority of the members", (ordinals, isolated) => {
     const linkGroups = linksOf({ isolate: { ordinals } }).groups;
     const fault = { actedAtMs: 1, healedAtMs: 2, shape: { ...unshapedLink, cut: true }, linkGroups } as FaultEvidence;
-    expect(minorityPartitionsOf([fault], spec)).toEqual([{ fromMs: 1, toMs: 2, members: new Set(apart) }]);
+    expect(minorityPartitionsOf([fault], spec)).toEqual([{ fromMs: 1, toMs: 2, members: new Set(isolated) }]);
   });
 });
 
-test("a leader needs a majority of the members only, and a role selects no pod of a group", async ({
+test("only members count toward a leader's majority, and a role selector never matches the pods of a group", async ({
   onTestFinished,
 }) => {
   const watch = new RoleWatch(
@@ -74,7 +74,7 @@ test("a leader needs a majority of the members only, and a role selects no pod o
   expect(
     [chosen]
       .flat()
-      .map((one) => Object(one).endpoint.pod)
+      .map((target) => Object(target).endpoint.pod)
       .sort(),
   ).toEqual(["member-1", "member-2"]);
 });

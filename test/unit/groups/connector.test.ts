@@ -17,7 +17,7 @@ async function serve({ onTestFinished }: TestContext, name: string): Promise<num
   return (server.address() as AddressInfo).port;
 }
 
-/** Two members and two full nodes. The full nodes have another port, and another client. */
+/** Starts stubs for two members and two full nodes. The full nodes use a different port and different API paths. */
 async function networkWith(context: TestContext) {
   const planned = specOf(
     experimentWith(
@@ -47,12 +47,15 @@ async function networkWith(context: TestContext) {
       },
     ),
   );
-  const spec = { ...planned, endpoints: planned.endpoints.map((one) => ({ ...one, url: "http://127.0.0.1" })) };
+  const spec = {
+    ...planned,
+    endpoints: planned.endpoints.map((endpoint) => ({ ...endpoint, url: "http://127.0.0.1" })),
+  };
   const [member, , full] = spec.endpoints as [Endpoint, Endpoint, Endpoint];
   return { spec, member, full };
 }
 
-test("each operation reaches only its destination, and each pod is read back with its own read", async (context) => {
+test("sends each operation only to its target group, and reads back from each pod with that group's read", async (context) => {
   const { spec } = await networkWith(context);
   const connector = await connect(spec, { worker: 0 });
   context.onTestFinished(() => connector.close());
@@ -73,7 +76,7 @@ test("each operation reaches only its destination, and each pod is read back wit
   expect(await connector.readBackAt?.("k", 3)).toBe("full /cache/k");
 });
 
-test("a group's chain is read with its own requests, and with the members' where it has none", async (context) => {
+test("reads a group's chain with the group's requests, and falls back to the members' requests", async (context) => {
   const { spec, member, full } = await networkWith(context);
   const reader = blocks(spec.parameters);
   expect(await reader?.block(member, 7)).toMatchObject({ hash: "member /v1/7" });
@@ -83,13 +86,13 @@ test("a group's chain is read with its own requests, and with the members' where
   expect(await reader?.final?.(full)).toBe("/f".length);
 });
 
-test("a pod of a group is never the leader, whatever it answers", async (context) => {
+test("never reports a pod of a group as the leader, even if it claims to be", async (context) => {
   const { spec, member, full } = await networkWith(context);
   expect(await role(full, [], spec.parameters)).toEqual({ pod: "member-full-0", ordinal: 2, role: "full" });
   expect(await role(member, [], spec.parameters)).toMatchObject({ role: "leader", leader: "member-0" });
 });
 
-test("`orrery doctor` tries an operation at the port of its group", () => {
+test("`orrery doctor` sends an operation's trial request to the port of its target group", () => {
   const spec = specOf(experimentWith({}, { operations: { send: { to: "sentry", get: "/" }, get: { get: "/" } } }));
   expect(trials(spec.parameters).map(({ name, group, port }) => [name, group, port])).toEqual([
     ["send", "sentry", 81],

@@ -34,14 +34,14 @@ describe("endpoints", () => {
     return { spec: runSpecSchema.parse(JSON.parse(text)), toSentries };
   }
 
-  test("are only the members while the experiment uses no group", async () => {
+  test("include only the members if the experiment does not refer to any group", async () => {
     const { spec, toSentries } = await deploymentOf({ faults: [partition("halves")] });
     expect(spec.endpoints.map(({ pod }) => pod)).toEqual(["member-0", "member-1", "member-2", "member-3"]);
     expect(spec.parameters).not.toHaveProperty("groups");
     expect(toSentries).toEqual([]);
   });
 
-  test("include all groups once a fault names one, and the driver and the conductor may call them", async () => {
+  test("include all groups if a fault targets a group, and are reachable from the driver and the conductor", async () => {
     const { spec, toSentries } = await deploymentOf({ faults: [kill({ group: "db" })] });
     expect(spec.endpoints.slice(4)).toMatchObject([
       { pod: "member-sentry-0", group: "sentry", ordinal: 4, groupOrdinal: 0, url: expect.stringMatching(/:81$/) },
@@ -51,7 +51,7 @@ describe("endpoints", () => {
     expect(toSentries).toHaveLength(2);
   });
 
-  test("of groups follow the twins, and have no voting weight", () => {
+  test("of groups are numbered after the twin members, and have no voting weight", () => {
     const { endpoints } = specOf(
       experimentWith({}, { ...followers, setup: { command: ["keys"] }, twins: { of: [0] } }),
     );
@@ -99,7 +99,7 @@ describe("selectors", () => {
     expect(targetsOf({ faults: [kill(target)] }, followers)).toEqual([planned]);
   });
 
-  test("the seed chooses the pods of a count, and concurrent faults avoid each other", () => {
+  test("`count` selects pods by the seed, and concurrent faults select different pods", () => {
     const one = kill({ group: "sentry", count: 1 });
     const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
     const chosen = (...faults: object[]) =>
@@ -114,7 +114,7 @@ describe("selectors", () => {
     expect(chosen(one, kill({ group: "sentry", ordinals: [0] }))).toEqual(new Set(["5,4"]));
   });
 
-  test("a list puts members and pods of groups on one side", () => {
+  test("a list of selectors puts members and pods of groups on the same side of a partition", () => {
     const sides = [0, 1].map((side) => [{ ordinals: [side, side + 2] }, { group: "sentry", ordinals: [side] }]);
     const [{ links }] = specOf(experimentWith({ faults: [partition({ between: sides })] })).faults as [
       PlannedLinkFault,
@@ -142,19 +142,22 @@ describe("validation", () => {
   const request = (target: object, port: string) => ({ actions: [{ at: "6s", request: { target, port, get: "/" } }] });
 
   test.each([
-    ["all members and a group go down together", { faults: [kill(all), kill({ group: "sentry" })] }],
-    ["all members are isolated from the groups", { faults: [partition({ isolate: all })] }],
-    ["a group with a volume is wiped", { faults: [{ ...kill({ group: "sentry" }), kind: "wipe" }] }],
+    ["a kill of all members together with a group", { faults: [kill(all), kill({ group: "sentry" })] }],
+    ["a partition that isolates all members from the groups", { faults: [partition({ isolate: all })] }],
+    ["a wipe of a group that has a volume", { faults: [{ ...kill({ group: "sentry" }), kind: "wipe" }] }],
     [
-      "as many pods as there are members start late",
+      "a late start of as many pods as there are members",
       { faults: [{ ordinals: [1, 2, 3] }, { group: "sentry" }].map((target) => ({ ...kill(target), kind: "start" })) },
     ],
     [
-      "a group gets a request while all members are down",
+      "a request to a group while all members are down",
       { faults: [kill({ share: 1 })], ...request({ group: "db" }, "sql") },
     ],
-    ["an objective limits the lag of a compared pod", { objectives: [{ metric: "block_lag.5", max: 3 }] }],
-  ])("accepts that %s", (_, fields) => {
+    [
+      "an objective on the block lag of a group's pod that follows the chain",
+      { objectives: [{ metric: "block_lag.5", max: 3 }] },
+    ],
+  ])("accepts %s", (_, fields) => {
     expect(problemsOf(fields, followers)).toEqual([]);
   });
 
@@ -166,7 +169,7 @@ describe("validation", () => {
     [{ faults: [partition({ isolate: [all, { group: "sentry" }, { group: "db" }] })] }, "no other is left"],
     [request({ group: "db" }, "rpc"), 'there is no port "rpc"'],
     [{ objectives: [{ metric: "block_lag.6", max: 3 }] }, "there is no member 6"],
-  ])("refuses %j", (fields, text) => {
+  ])("rejects %j", (fields, text) => {
     expect(problemsOf(fields, followers)).toEqual([expect.stringContaining(text)]);
   });
 });
@@ -187,7 +190,7 @@ describe("the fault search", () => {
     expect(namesOf({})).toEqual([]);
   });
 
-  test("does not erase the data of a group that cannot recover it", () => {
+  test("does not choose faults that erase the data of a group that cannot recover it", () => {
     expect(namesOf({ operations: { send: { to: "db", get: "/" } } })).toEqual(["partition group db"]);
   });
 });

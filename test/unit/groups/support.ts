@@ -8,7 +8,7 @@ import { type RunSpec, runSpecSchema } from "../../../schema/run/spec.ts";
 export const sentry = { replicas: 2, ports: { peer: 9000, rpc: 81 } };
 export const db = { ports: { sql: 5432 } };
 
-/** Four members with the ordinals 0 to 3. As endpoints, the sentries are 4 and 5, and the database is 6. */
+/** Returns an experiment with four members (ordinals 0 to 3), two sentries (4 and 5) and a database (6). */
 export const experimentWith = (fields: object = {}, network: object = {}) =>
   defineExperiment({
     schema: "orrery/v1",

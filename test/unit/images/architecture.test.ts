@@ -32,12 +32,12 @@ test.each([
   ["quay.io/coreos/etcd:v3.4.23", false],
   ["quay.io/coreos/etcd:v3.4.23-arm64", true],
   ["quay.io/coreos/etcd:v3.5.0", true],
-])("%s runs on arm64: %s", (reference, runs) => {
+])("determines whether %s runs on arm64: %s", (reference, runs) => {
   expect(runsOn(reference, "arm64")).toBe(runs);
   expect(runsOn(reference, "amd64")).toBe(true);
 });
 
-test("preflight refuses an amd64 image without an amd64 node, and warns where Docker may emulate it", async () => {
+test("preflight rejects an amd64 image if there is no amd64 node, and only warns if Docker can emulate it", async () => {
   const cometbft = "cometbft/cometbft:v0.38.21";
   expect(await statuses(cometbft, ["arm64"])).toEqual(["fail"]);
   expect(await statuses(cometbft, ["arm64"], true)).toEqual(["warn"]);
@@ -45,7 +45,7 @@ test("preflight refuses an amd64 image without an amd64 node, and warns where Do
   expect(await statuses(upstreamImage("ceramic-one") ?? "", ["arm64"], true)).toEqual(["fail"]);
 });
 
-test("push --platform builds for that architecture under its own tag, and preflight knows the result", async () => {
+test("push --platform builds under an architecture-specific tag that the preflight check recognizes", async () => {
   const { read } = await stubDocker();
   const pushed = await orrery(["images", "push", "registry.example/team", "kv", "--platform", `linux/${other}`]);
   expect(pushed, pushed.stderr).toMatchObject({ code: 0 });
@@ -62,7 +62,7 @@ test("push --platform builds for that architecture under its own tag, and prefli
   expect(await statuses(reference, [other])).toEqual([]);
 }, 60_000);
 
-test("conda packages are resolved for the image's system, and their context is for one architecture", async () => {
+test("resolves conda packages for the image's platform, and marks the build context with that architecture", async () => {
   const { bin, folder, home } = await stubDocker();
   const log = join(folder, "micromamba.log");
   await writeFile(join(bin, "micromamba"), `#!/bin/sh\necho "$CONDA_OVERRIDE_GLIBC $*" > '${log}'\n`, { mode: 0o755 });
@@ -72,7 +72,7 @@ test("conda packages are resolved for the image's system, and their context is f
   expect(list).toMatchObject([{ arch: "arm64", compiles: false }]);
 });
 
-test("the context of a folder's image has the folder's files", async () => {
+test("the build context of an image built from a folder contains that folder's files", async () => {
   const { folder, home } = await stubDocker();
   const source = join(folder, "node");
   const dockerfile = "FROM scratch\nCOPY program /\n";

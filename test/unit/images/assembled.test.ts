@@ -19,7 +19,7 @@ import { silentProgress } from "../../../toolchain/progress.ts";
 const go = "example.com/chain/cmd/node@v1.2.3";
 const settings = { images: {}, options: {} };
 
-async function scratch(): Promise<string> {
+async function temporaryFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-assembled-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   return folder;
@@ -35,9 +35,11 @@ async function imageOf(folder: string, image: object): Promise<ImageName> {
 }
 
 test.each(["@latest", "", "@main", "@v1", "@v1.2", "/...@v1.2.3", "@v1.2.3; id"])(
-  "the Go program example.com/node%s is refused",
-  async (end) => {
-    await expect(imageOf(await scratch(), { go: `example.com/node${end}` })).rejects.toThrow(/exact version or commit/);
+  "rejects the Go program example.com/node%s because it has no exact version",
+  async (suffix) => {
+    await expect(imageOf(await temporaryFolder(), { go: `example.com/node${suffix}` })).rejects.toThrow(
+      /exact version or commit/,
+    );
   },
 );
 
@@ -47,7 +49,7 @@ test.each([
   ["example.com/node/v12@0123456789ab", "node"],
 ])("%s installs the program %s", (program, name) => expect(goProgramName(program)).toBe(name));
 
-test("packages alone keep their image, and each other description has an image of its own", () => {
+test("a packages-only image keeps its packages__ name, and every other image definition gets a unique name", () => {
   const packages = ["curl"];
   expect(assembledImage({ packages })).toBe("packages__curl");
   const others = [{ go }, { go: `${go}1` }, { go, packages }, { go, pull: "a" }, { packages, pull: "a" }];
@@ -55,13 +57,13 @@ test("packages alone keep their image, and each other description has an image o
   expect(new Set([...others, ...files].map(assembledImage)).size).toBe(8);
 });
 
-test("descriptions without npm or cgo keep the names under which they are deployed", () => {
+test("image definitions without npm or cgo keep the names that existing deployments use", () => {
   const image = { pull: "ethereum/client-go:v1.13.15", go: "github.com/ethereum/go-ethereum/cmd/geth@v1.13.15" };
   expect(assembledImage(image)).toBe("custom__geth-41c5b963");
   expect(assembledImage({ ...image, cgo: false })).toBe("custom__geth-41c5b963");
 });
 
-test("cgo makes a different image, which has the C and C++ libraries", async () => {
+test("enabling cgo produces a different image that includes the C and C++ libraries", async () => {
   const name = assembledImage({ go, cgo: true });
   expect(name).not.toBe(assembledImage({ go }));
   expect(await buildFileOf(name)).toMatch(/install libc6 libstdc\+\+6 .*go-install\.sh \S+ \S+ cgo\n/s);
@@ -69,7 +71,7 @@ test("cgo makes a different image, which has the C and C++ libraries", async () 
 });
 
 test.each([{ packages: ["curl"] }, { go }, { conda: ["etcd=3.4.16"] }, { files: { "/node": "node" } }])(
-  "both builders give the image %j a shell",
+  "both the Docker build and the build without Docker add a shell to the image %j",
   async (image) => {
     const name = assembledImage(image);
     expect(await buildFileOf(name)).toMatch(/sh \/link-alternatives\.sh .*for path in bin\/sh usr\/bin\/env;/s);
@@ -77,8 +79,8 @@ test.each([{ packages: ["curl"] }, { go }, { conda: ["etcd=3.4.16"] }, { files: 
   },
 );
 
-test("conda packages need a version, come with the C library, and determine the image", async () => {
-  const folder = await scratch();
+test("conda packages require a version and micromamba, add the C library, and determine the image name", async () => {
+  const folder = await temporaryFolder();
   await expect(imageOf(folder, { conda: ["etcd"] })).rejects.toThrow("a name and a version");
   const old = await imageOf(folder, { conda: ["etcd=3.4.9"] });
   const fixed = await imageOf(folder, { conda: ["etcd=3.4.16"] });
@@ -91,7 +93,7 @@ test("conda packages need a version, come with the C library, and determine the 
 });
 
 test("local files are relative to the experiment, keep their modes, and determine the tag", async () => {
-  const folder = await scratch();
+  const folder = await temporaryFolder();
   const name = await imageOf(folder, { packages: ["curl"], files: { "/bin/node": "./node", "/etc/node": "conf" } });
   await expect(contentTag(name)).rejects.toThrow(`${join(folder, "node")} cannot be added to the image`);
 
@@ -110,7 +112,7 @@ test("local files are relative to the experiment, keep their modes, and determin
   await writeFile(join(folder, "unrelated"), "");
   expect(tags.add(await contentTag(name)).size).toBe(changes.length);
 
-  const context = await scratch();
+  const context = await temporaryFolder();
   await writeContext(name, context, { home: new OrreryHome({ root: folder }) });
   expect(await readFile(join(context, "Containerfile"), "utf8")).toMatch(
     /local\/0 \/bin\/node\n.*local\/1 \/etc\/node/,
@@ -119,9 +121,9 @@ test("local files are relative to the experiment, keep their modes, and determin
   expect(await readFile(join(context, "local/1/notes.md"), "utf8")).toBe("three");
 });
 
-test("Docker compiles the Go program, also where it substitutes a published image", async () => {
+test("the Docker build compiles the Go program, even if the image is a substitute for a published image", async () => {
   const name = assembledImage({ go, pull: "example/node:1" });
-  const context = await scratch();
+  const context = await temporaryFolder();
   const text = await buildFileOf(name);
   expect(baseImagesIn(text)).toEqual([compilerImages.GO]);
   expect(text).toContain(`RUN sh /go-install.sh ${go} `);
@@ -131,13 +133,13 @@ test("Docker compiles the Go program, also where it substitutes a published imag
   expect(await readFile(join(context, "toolchain/link-alternatives.sh"), "utf8")).toContain("update-alternatives");
 });
 
-test("the published image is used where its registry answers, and the substitute from the day it was needed", async () => {
+test("pulls the published image if its registry is reachable, but keeps using a substitute once it is built", async () => {
   const registry = createServer((_, response) => response.writeHead(401).end());
   await once(registry.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void registry.close());
   onTestFinished(() => void vi.unstubAllEnvs());
   const pull = `127.0.0.1:${(registry.address() as AddressInfo).port}/node:1`;
-  const home = new OrreryHome({ root: await scratch() });
+  const home = new OrreryHome({ root: await temporaryFolder() });
   const name = assembledImage({ pull, go });
   const plan = async (offline: string) => {
     vi.stubEnv("ORRERY_OFFLINE", offline);

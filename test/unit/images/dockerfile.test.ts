@@ -15,8 +15,8 @@ async function build(folder: string, script: string, signal?: AbortSignal): Prom
 }
 
 test.each([
-  ["an installed buildah uses a chroot", "", /--isolation chroot --file/],
-  ["a buildah with its own libraries uses runc", "export LD_LIBRARY_PATH=/x", /--runtime \/tools\/runc --network host/],
+  ["a system-installed buildah uses chroot isolation", "", /--isolation chroot --file/],
+  ["a buildah with bundled libraries uses runc", "export LD_LIBRARY_PATH=/x", /--runtime \/tools\/runc --network host/],
 ])("%s", async (_, setting, args) => {
   const folder = await temporaryFolder();
   await build(folder, `${setting}\necho "$@" > args`);
@@ -34,7 +34,7 @@ test("an unreachable base image is reported once, with the Dockerfile's path", a
   });
 });
 
-test("an interrupted buildah can stop its container", async () => {
+test("an interrupt sends buildah SIGTERM and waits for it to clean up", async () => {
   const folder = await temporaryFolder();
   const interrupt = new AbortController();
   const script = "trap 'touch stopped; exit 1' TERM; touch started; while :; do sleep 0.1; done";

@@ -23,7 +23,7 @@ workload: {operations: {get: 1}, arrival: {rate: 1/s}, phases: {measure: 5s}}
 objectives: [{metric: success_ratio, min: 0.9}]
 `;
 
-test("the image of a folder beside the experiment is another one when a file changes that its build can see", async () => {
+test("the tag of an image built from a folder changes when a file changes, unless .dockerignore excludes it", async () => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-folder-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   await writeFile(join(folder, "mine.yaml"), experiment);
@@ -31,7 +31,7 @@ test("the image of a folder beside the experiment is another one when a file cha
   const [name] = systemOf(loaded.experiment.network).images(loaded.experiment.network, false);
   if (!name?.startsWith("folder__node-")) throw new Error(`${name} is no image of the folder`);
   const image = name as `folder__${string}`;
-  expect(loaded.source, "it is read from elsewhere, too").toContain(join(folder, "node"));
+  expect(loaded.source, "the stored source must contain the absolute path").toContain(join(folder, "node"));
   expect(() => recipeOf(image)).toThrow(/no Dockerfile in .*node/);
 
   await mkdir(join(folder, "node/logs"), { recursive: true });
@@ -45,7 +45,7 @@ test("the image of a folder beside the experiment is another one when a file cha
   expect(await contentTag(image)).not.toBe(first);
 });
 
-test("the name is the same in every checkout, and what earlier versions built and named by the whole path stays", async () => {
+test("the image name is the same in every checkout, and images with the older path-based name are still found", async () => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-folder-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const nodes = ["one", "two"].map((checkout) => join(folder, checkout, "networks/node"));
@@ -58,17 +58,17 @@ test("the name is the same in every checkout, and what earlier versions built an
   expect(other).toBe(name);
 
   const home = new OrreryHome({ root: join(folder, "home") });
-  const former = `folder__node-${createHash("sha256")
+  const legacyName = `folder__node-${createHash("sha256")
     .update(nodes[1] ?? "")
     .digest("hex")
     .slice(0, 4)}`;
   const tag = await contentTag(name as `folder__${string}`);
   await mkdir(home.images, { recursive: true });
-  await writeFile(join(home.images, `${former}-${tag}.tar`), "");
+  await writeFile(join(home.images, `${legacyName}-${tag}.tar`), "");
   const find = async (images = {}) =>
     (await findImages({ takesImages: true }, { images, options: {} }, [name], home)).images(name);
-  expect(await find()).toBe(`orrery.dev/${former}:${tag}`);
-  expect(await find({ [former]: "registry.example/node:1" })).toBe("registry.example/node:1");
+  expect(await find()).toBe(`orrery.dev/${legacyName}:${tag}`);
+  expect(await find({ [legacyName]: "registry.example/node:1" })).toBe("registry.example/node:1");
   await writeFile(join(home.images, `${name}-0123456789ab.tar`), "");
   await writeFile(join(nodes[1] ?? "", "main"), "new");
   expect(await find()).toMatch(`orrery.dev/${name}:`);

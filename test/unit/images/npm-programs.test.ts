@@ -15,7 +15,7 @@ import { OrreryHome } from "../../../toolchain/home.ts";
 const timeoutMs = 120_000;
 const otherCpu = process.arch === "x64" ? "arm64" : "x64";
 
-/** The responses of the registry on loopback, by path. */
+/** The responses of the stub npm registry, by path. */
 const responses = new Map<string, Buffer | { name: string; versions: object; time: object }>();
 const registry = createServer((request, response) => {
   const body = responses.get(decodeURIComponent(request.url ?? ""));
@@ -82,11 +82,11 @@ async function build(...packages: string[]): Promise<string> {
 }
 
 test.each(["ganache", "ganache@latest", "ganache@^7.9.2", "ganache@7", "--global@1.0.0", "a/b@1.0.0", "a@file:.."])(
-  "the npm package %s is refused",
-  (written) => expect(assemblySchema.safeParse({ npm: [written] }).error?.message).toContain("an exact version"),
+  "rejects the npm package %s because it is not a name with an exact version",
+  (specifier) => expect(assemblySchema.safeParse({ npm: [specifier] }).error?.message).toContain("an exact version"),
 );
 
-test("the packages determine the image, which is named after the first one other than Node.js", () => {
+test("the image name depends on the package versions and starts with the first package other than Node.js", () => {
   const names = ["1.0.0", "1.0.1"].map((version) =>
     assembledImage({ npm: ["node@18.0.0", `@example/chain@${version}`] }),
   );
@@ -96,7 +96,7 @@ test("the packages determine the image, which is named after the first one other
 });
 
 test(
-  "a program runs with the dependencies of its release date, and its install script sees the headers of Node.js",
+  "installs dependencies as of the package's release date, and gives install scripts the Node.js headers",
   async () => {
     const root = await build("node@18.0.0", "@example/chain@1.0.0");
     const bin = join(root, "usr/local/bin");
@@ -121,13 +121,13 @@ test.each([
   [["node@17.99.0"], /node@17.99.0 cannot be installed from npm/],
   [["node@18.0.0", "broken@1.0.0"], /The install script of broken failed.*no compiler/s],
 ])(
-  "the failure of %j is reported",
+  "reports why the installation of %j failed",
   (packages, message) => expect(build(...packages)).rejects.toThrow(message),
   timeoutMs,
 );
 
 test(
-  "Docker gets the default Node.js for the image's architecture, and runs the install scripts itself",
+  "the Docker context has the default Node.js for the target architecture and leaves install scripts to Docker",
   async () => {
     const name = assembledImage({ npm: ["@example/chain@1.0.0"] });
     const architecture = hostArchitecture() === "amd64" ? "arm64" : "amd64";

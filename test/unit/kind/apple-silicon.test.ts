@@ -1,4 +1,7 @@
-/** Plans and prepares experiments as on a Mac with kind, against stubs. Does not prove that Docker or a registry behaves like them. */
+/**
+ * Plans and prepares experiments for kind on a simulated Apple silicon Mac. Docker and the registry are stubs, so these
+ * tests do not verify the behavior of the real ones.
+ */
 import { readdirSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -24,7 +27,7 @@ import { stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.t
 import { stubDocker } from "../../support/stubs/stub-docker.ts";
 
 beforeEach(() => {
-  forgetReachability(async () => undefined); // every registry answers
+  forgetReachability(async () => undefined); // Every registry is reachable.
   vi.spyOn(process, "platform", "get").mockReturnValue("darwin");
   vi.spyOn(process, "arch", "get").mockReturnValue("arm64");
 });
@@ -62,7 +65,7 @@ const multiArchitecture = [
   "rclone/rclone",
 ];
 
-/** What differs from an example that runs with its published images: the substitutes, and the reasons for a refusal. */
+/** The examples that cannot run unchanged on arm64: the images built as substitutes, and the reasons for rejection. */
 const expected: Readonly<Record<string, { substitutes?: string[]; refusals?: string[] }>> = {
   "ceramic-anchoring.yaml": {
     substitutes: ["docker.io/trufflesuite/ganache:v7.9.2"],
@@ -83,25 +86,28 @@ const expected: Readonly<Record<string, { substitutes?: string[]; refusals?: str
 const knownBugs = readdirSync("examples/known-bugs").filter((file) => file.endsWith(".yaml"));
 const repositoryOf = (reference: string) => parseReference(reference).name.replaceAll(/^[^/]+\/|[:@].*/g, "");
 
-test.each([...examples, ...knownBugs.map((file) => `known-bugs/${file}`)])("the plan of %s", async (file) => {
-  const { home } = await stubDocker();
-  const loaded = await loadExperiment(`examples/${file}`);
-  const plan = await planFor({ name: "kind", settings }, loaded);
-  const { build, pull } = await planImages(settings, plan.images, silentProgress, { home });
-  const pulled = [...pull.map(({ reference }) => reference), ...(await imageReferencesOf(plan))];
-  const withoutArm64 = pulled.filter((reference) => !multiArchitecture.includes(repositoryOf(reference)));
-  const cluster = { version: "v1.34.0", nodes: [node], isLocal: true };
-  const imageChecks = await imageArchitectureChecks(plan.experiment, pulled, cluster);
-  expect(imageChecks.map(({ found }) => found.split(" ")[0])).toEqual(withoutArm64);
-  expect({
-    substitutes: build.flatMap((name) => upstreamImage(name) ?? []),
-    refusals: [
-      ...nodeChecks(plan.experiment, cluster).flatMap(({ name, status }) => (status === "ok" ? [] : name)),
-      ...(faultsNeed(plan.experiment, "own-file-system") ? ["power"] : []),
-      ...withoutArm64.map(repositoryOf),
-    ],
-  }).toEqual({ substitutes: [], refusals: [], ...expected[file] });
-});
+test.each([...examples, ...knownBugs.map((file) => `known-bugs/${file}`)])(
+  "the arm64 plan of %s has the expected substitute images and rejections",
+  async (file) => {
+    const { home } = await stubDocker();
+    const loaded = await loadExperiment(`examples/${file}`);
+    const plan = await planFor({ name: "kind", settings }, loaded);
+    const { build, pull } = await planImages(settings, plan.images, silentProgress, { home });
+    const pulled = [...pull.map(({ reference }) => reference), ...(await imageReferencesOf(plan))];
+    const withoutArm64 = pulled.filter((reference) => !multiArchitecture.includes(repositoryOf(reference)));
+    const cluster = { version: "v1.34.0", nodes: [node], isLocal: true };
+    const imageChecks = await imageArchitectureChecks(plan.experiment, pulled, cluster);
+    expect(imageChecks.map(({ found }) => found.split(" ")[0])).toEqual(withoutArm64);
+    expect({
+      substitutes: build.flatMap((name) => upstreamImage(name) ?? []),
+      refusals: [
+        ...nodeChecks(plan.experiment, cluster).flatMap(({ name, status }) => (status === "ok" ? [] : name)),
+        ...(faultsNeed(plan.experiment, "own-file-system") ? ["power"] : []),
+        ...withoutArm64.map(repositoryOf),
+      ],
+    }).toEqual({ substitutes: [], refusals: [], ...expected[file] });
+  },
+);
 
 describe("preparing the cluster", () => {
   const shell = upstreamImage("shell") ?? "";
@@ -122,13 +128,13 @@ describe("preparing the cluster", () => {
       const found = await findImages(kindModule, settings, deployment.images);
       return { notes: notes.join("\n"), deployed: deployment.images.map(found.images) };
     };
-    const prepareOwn = async (...references: string[]) => (await prepare("kv.yaml", () => [], references)).notes;
+    const prepareUserImages = async (...references: string[]) => (await prepare("kv.yaml", () => [], references)).notes;
     const called = async (command: string) => (await docker.read("calls")).filter((call) => call.startsWith(command));
-    return { ...docker, prepare, prepareOwn, called };
+    return { ...docker, prepare, prepareUserImages, called };
   }
   const memberAndShell = (all: string[]) => all.filter((name) => assemblyOf(name) !== undefined || name === "shell");
 
-  test("builds CometBFT from its sources, and loads the pulled shell under its digest", async () => {
+  test("builds CometBFT from source, and loads the pulled shell image under its digest", async () => {
     const { write, read, prepare, called } = await setUp();
     await write("registry", ...compilers, `${shell} sha256:11 arm64`, "cometbft/cometbft:v0.38.21 sha256:22 arm64");
     const { notes, deployed } = await prepare("cometbft.yaml", memberAndShell);
@@ -142,9 +148,9 @@ describe("preparing the cluster", () => {
   });
 
   test.each([
-    ["is refused", [], "toomanyrequests"],
-    ["is only for amd64", ["ethereum/client-go:v1.13.15 sha256:33 amd64"], "Docker has it for amd64"],
-  ])("builds the substitute of an image that %s", async (_, published, reason) => {
+    ["the registry refuses to serve", [], "toomanyrequests"],
+    ["exists only for amd64", ["ethereum/client-go:v1.13.15 sha256:33 amd64"], "Docker has it for amd64"],
+  ])("builds a substitute for an image that %s", async (_, published, reason) => {
     const { write, read, prepare } = await setUp();
     await write("registry", ...compilers, ...published);
     const { notes, deployed } = await prepare("geth-clique.yaml", (all) => all.slice(0, 1));
@@ -153,7 +159,7 @@ describe("preparing the cluster", () => {
     expect(await read("node")).toEqual(deployed);
   });
 
-  test("names both reasons if the substitute cannot be built either", async () => {
+  test("reports both errors if the pull fails and the substitute cannot be built", async () => {
     const { write, prepare } = await setUp();
     await write("registry", ...compilers);
     await write("failing", "^buildx build");
@@ -162,8 +168,8 @@ describe("preparing the cluster", () => {
     );
   });
 
-  test("loads an image of `docker build`, and again whenever its tag has moved", async () => {
-    const { write, read, prepareOwn, called } = await setUp();
+  test("loads a locally built image, and reloads it whenever its tag points to a different image", async () => {
+    const { write, read, prepareUserImages, called } = await setUp();
     for (const [id, loads] of [
       ["aa", 1],
       ["aa", 1],
@@ -171,7 +177,7 @@ describe("preparing the cluster", () => {
       ["aa", 3],
     ] as const) {
       await write("engine", `mychain:dev sha256:${id} arm64`);
-      await prepareOwn("mychain:dev");
+      await prepareUserImages("mychain:dev");
       expect(await called("save")).toHaveLength(loads);
       expect((await called("exec")).findLast((call) => call.includes(" tag "))).toMatch(
         new RegExp(`:${id} docker.io/library/mychain:dev$`),
@@ -181,30 +187,30 @@ describe("preparing the cluster", () => {
     expect(await called("pull")).toEqual([]);
   });
 
-  test("never leaves an outdated image in place of one that cannot be loaded", async () => {
-    const { write, prepareOwn } = await setUp();
+  test("fails instead of keeping an outdated image on the node if the new image cannot be loaded", async () => {
+    const { write, prepareUserImages } = await setUp();
     await write("engine", "mychain:dev sha256:aa arm64");
-    await prepareOwn("mychain:dev");
+    await prepareUserImages("mychain:dev");
     await write("engine", "mychain:dev sha256:bb amd64");
-    await expect(prepareOwn("mychain:dev")).rejects.toThrow(/outdated version of mychain:dev.*for amd64/);
+    await expect(prepareUserImages("mychain:dev")).rejects.toThrow(/outdated version of mychain:dev.*for amd64/);
     await write("engine", "mychain:dev sha256:bb arm64");
     await write("failing", "^save");
-    await expect(prepareOwn("mychain:dev")).rejects.toThrow(/outdated version of mychain:dev.*stub failure/);
+    await expect(prepareUserImages("mychain:dev")).rejects.toThrow(/outdated version of mychain:dev.*stub failure/);
   });
 
-  test("saves without --platform for an older Docker", async () => {
-    const { write, read, prepareOwn } = await setUp();
+  test("falls back to `docker save` without --platform on older Docker versions", async () => {
+    const { write, read, prepareUserImages } = await setUp();
     await write("engine", "mychain:dev sha256:aa arm64");
     await write("failing", "^save --platform");
-    expect(await prepareOwn("mychain:dev")).toBe("");
+    expect(await prepareUserImages("mychain:dev")).toBe("");
     expect(await read("node")).toContain("docker.io/library/mychain:dev");
   });
 
-  test("leaves to the nodes what Docker cannot pull or export, and the tag latest", async () => {
-    const { write, read, prepareOwn, called } = await setUp();
+  test("lets the nodes pull images that Docker cannot pull or export, and images tagged latest", async () => {
+    const { write, read, prepareUserImages, called } = await setUp();
     await write("engine", "nats:2 sha256:aa arm64");
     await write("failing", "^save");
-    expect(await prepareOwn("kind-registry:5000/node:1", "nats:2", "redis")).toMatch(
+    expect(await prepareUserImages("kind-registry:5000/node:1", "nats:2", "redis")).toMatch(
       /pull kind-registry:5000\/node:1 themselves: toomanyrequests\n.*pull nats:2 themselves: .*stub failure\.$/,
     );
     expect(await called("pull")).toEqual(["pull --quiet kind-registry:5000/node:1"]);
@@ -219,7 +225,7 @@ test("an image reference in an experiment is passed to the target", async () => 
   expect(await imageReferencesOf(plan)).toEqual(["mychain:dev"]);
 });
 
-test("a virtual machine of 6 GiB is enough, although it reports less", async () => {
+test("accepts a 6 GiB Docker virtual machine that reports only 5.8 GiB", async () => {
   await stubDocker();
   const checks = await kindPreflight(settings);
   expect(checks.find(({ name }) => name === "docker resources")).toMatchObject({

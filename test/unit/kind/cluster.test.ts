@@ -32,12 +32,12 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** A program that answers what was recorded, by the start of its arguments, and writes every call down. */
-async function fake(
+/** Installs a stub program that logs every call and replays the response that matches the start of its arguments. */
+async function stubProgram(
   program: string,
-  answers: Readonly<Record<string, { fixture?: string; text?: string; code?: number }>>,
+  responses: Readonly<Record<string, { fixture?: string; text?: string; code?: number }>>,
 ) {
-  const cases = Object.entries(answers).map(([start, { fixture, text = "", code = 0 }]) => {
+  const cases = Object.entries(responses).map(([start, { fixture, text = "", code = 0 }]) => {
     const out = fixture === undefined ? `printf '%s' '${text}'` : `cat '${fixtures}/${fixture}.stdout'`;
     const err = fixture === undefined ? ":" : `cat '${fixtures}/${fixture}.stderr' >&2`;
     return `  "${start}"*) ${out}; ${err}; exit ${code} ;;`;
@@ -62,37 +62,39 @@ const calls = async (program: string) =>
     .split("\n")
     .map((line) => line.replaceAll(folder, ""));
 
-test("what Docker says of itself", async () => {
-  await fake("docker", { info: { fixture: "docker-info" } });
+test("reads the version and CPU count from `docker info`", async () => {
+  await stubProgram("docker", { info: { fixture: "docker-info" } });
   expect(await dockerEngine()).toMatchObject({ version: "20.10.24+dfsg1", cpus: 2 });
 });
 
-test("no docker, no engine and no right to use it are three errors", async () => {
+test("reports distinct errors for a missing docker command, a stopped daemon and denied access", async () => {
   vi.stubEnv("PATH", join(folder, "bin"));
   await expect(dockerEngine()).rejects.toThrow(/there is no docker on PATH[\s\S]*Install Docker/);
   vi.stubEnv("PATH", `${join(folder, "bin")}:/usr/bin:/bin`);
-  await fake("docker", { info: { fixture: "docker-down" } });
+  await stubProgram("docker", { info: { fixture: "docker-down" } });
   await expect(dockerEngine()).rejects.toThrow(
     /is not responding: Cannot connect to the Docker daemon[\s\S]*Start Docker/,
   );
-  await fake("docker", { info: { text: "permission denied while trying to connect to the Docker daemon", code: 1 } });
+  await stubProgram("docker", {
+    info: { text: "permission denied while trying to connect to the Docker daemon", code: 1 },
+  });
   await expect(dockerEngine()).rejects.toThrow(/denies access to this user[\s\S]*group docker/);
 });
 
-test("a cluster is absent, running, or in a bad state that is told", async () => {
-  await fake("docker", { ps: { text: "" } });
+test("reports a cluster as absent, running, or broken with the state of each node", async () => {
+  await stubProgram("docker", { ps: { text: "" } });
   expect(await kindState("x")).toEqual({ state: "absent" });
-  await fake("docker", { ps: { text: "x-control-plane running\nx-worker running\n" } });
+  await stubProgram("docker", { ps: { text: "x-control-plane running\nx-worker running\n" } });
   expect(await kindState("x")).toEqual({ state: "running", nodes: ["x-control-plane", "x-worker"] });
-  await fake("docker", { ps: { text: "x-control-plane exited\nx-worker running\n" } });
+  await stubProgram("docker", { ps: { text: "x-control-plane exited\nx-worker running\n" } });
   expect(await kindState("x")).toEqual({ state: "broken", detail: "x-control-plane is exited, x-worker is running" });
 });
 
-test("after a failed creation nothing is left and one error says why", async () => {
+test("cleans up after a failed cluster creation and reports the cause in one error", async () => {
   const fixture = "create-port-taken";
   const message = /a port is taken[\s\S]*127\.0\.0\.1:8088[\s\S]*http-port/;
-  await fake("docker", present);
-  await fake("kind", { "create cluster": { fixture, code: 1 }, "delete cluster": { fixture: "delete-none" } });
+  await stubProgram("docker", present);
+  await stubProgram("kind", { "create cluster": { fixture, code: 1 }, "delete cluster": { fixture: "delete-none" } });
   const failure = await createCluster(context, options).catch((error: Error) => error);
   expect(failure).toMatchObject({ name: "EnvironmentError", message: expect.stringMatching(message) });
   expect((failure as Error).message).not.toContain("docker run");
@@ -105,92 +107,99 @@ test("after a failed creation nothing is left and one error says why", async () 
   await expect(access(join(folder, "home/kind/x"))).rejects.toThrow("ENOENT");
 });
 
-test("a cluster that somebody else made in the meantime is not deleted", async () => {
-  const said = 'ERROR: failed to create cluster: node(s) already exist for a cluster with the name "x"';
-  await fake("docker", present);
-  await fake("kind", { "create cluster": { text: said, code: 1 } });
+test("does not delete a cluster of the same name that another process created concurrently", async () => {
+  const output = 'ERROR: failed to create cluster: node(s) already exist for a cluster with the name "x"';
+  await stubProgram("docker", present);
+  await stubProgram("kind", { "create cluster": { text: output, code: 1 } });
   await expect(createCluster(context, options)).rejects.toThrow(/already exist[\s\S]*cluster=<name>/);
   expect((await calls("kind")).filter((call) => call.startsWith("delete"))).toEqual([]);
-  await expect(access(join(folder, "home/kind/x/config.json"))).rejects.toThrow("ENOENT"); // it is not what that one has
+  // The configuration is removed because it does not describe the other process's cluster.
+  await expect(access(join(folder, "home/kind/x/config.json"))).rejects.toThrow("ENOENT");
 });
 
-test("an attempt that cannot be taken away is told besides, and the reason of its failure stays", async () => {
+test("warns if the cleanup after a failed creation also fails, and still throws the original error", async () => {
   const notes: string[] = [];
-  const noting = { ...context, progress: { ...silentProgress, note: (text: string) => void notes.push(text) } };
-  await fake("docker", present);
-  await fake("kind", {
+  const contextWithNotes = {
+    ...context,
+    progress: { ...silentProgress, note: (text: string) => void notes.push(text) },
+  };
+  await stubProgram("docker", present);
+  await stubProgram("kind", {
     "create cluster": { fixture: "create-port-taken", code: 1 },
     "delete cluster": { text: "ERROR: Cannot connect to the Docker daemon", code: 1 },
   });
-  await expect(createCluster(noting, options)).rejects.toThrow(/a port is taken/);
+  await expect(createCluster(contextWithNotes, options)).rejects.toThrow(/a port is taken/);
   expect(notes).toEqual([expect.stringMatching(/could not be deleted: Cannot connect.*kind down --name x/s)]);
 });
 
-test("a cluster that runs is not taken for one with other nodes or ports", async () => {
+test("rejects a running cluster whose nodes or ports differ from the requested options", async () => {
   vi.stubEnv("ORRERY_HOME", join(folder, "home"));
-  await fake("docker", { info: { fixture: "docker-info" }, ps: { text: "x-control-plane running\n" } });
-  await fake("kind", { version: { fixture: "version" }, "export kubeconfig": { text: "" } });
+  await stubProgram("docker", { info: { fixture: "docker-info" }, ps: { text: "x-control-plane running\n" } });
+  await stubProgram("kind", { version: { fixture: "version" }, "export kubeconfig": { text: "" } });
   await mkdir(join(folder, "home/kind/x"), { recursive: true });
   await writeFile(join(folder, "home/kind/x/config.json"), JSON.stringify(clusterConfig(options)));
   const { experiment } = await loadExperiment("examples/kv.yaml");
   const deployment = { experiment, images: [], hasPages: false };
   const preparing = { progress: silentProgress, signal: new AbortController().signal };
-  const up = (others: Record<string, string>) =>
-    kindModule.prepare({ images: {}, options: { cluster: "x", ...others } }, deployment, preparing);
+  const up = (overrides: Record<string, string>) =>
+    kindModule.prepare({ images: {}, options: { cluster: "x", ...overrides } }, deployment, preparing);
   await expect(up({ nodes: "3", "http-port": "8080" })).rejects.toThrow(
     /cluster x was created with nodes=1, http-port=none, but you requested nodes=3, http-port=8080\.[\s\S]*kind down/,
   );
-  await expect(up({ nodes: "1" })).rejects.toThrow(/kubeconfig .* cannot be read/); // the stand-in writes none
+  await expect(up({ nodes: "1" })).rejects.toThrow(/kubeconfig .* cannot be read/); // The stub writes no kubeconfig.
 });
 
-test("a machine too busy for kind's own limit is told as such", async () => {
-  const said =
+test("suggests that the machine is too busy if kind times out while starting a node", async () => {
+  const output =
     'ERROR: failed to create cluster: could not find a log line that matches "Reached target .*Multi-User System.*"';
-  await fake("docker", present);
-  await fake("kind", { "create cluster": { text: said, code: 1 }, "delete cluster": { fixture: "delete-none" } });
+  await stubProgram("docker", present);
+  await stubProgram("kind", {
+    "create cluster": { text: output, code: 1 },
+    "delete cluster": { fixture: "delete-none" },
+  });
   await expect(createCluster(context, options)).rejects.toThrow(/did not start in time[\s\S]*less busy/);
 });
 
-test("a full disk is told as such", () => {
+test("reports a full Docker disk and suggests `docker system prune`", () => {
   const error = toDockerError("Docker cannot load a.tar", "write /var: no space left on device");
   expect(error.message).toMatch(/the disk of Docker is full[\s\S]*docker system prune/);
 });
 
-test("images go only where some node lacks them, and a failed load names the archive", async () => {
+test("loads only the images that a node lacks, and names the archive if loading fails", async () => {
   const images = [
     { reference: "orrery.dev/kv:1", archive: "/images/kv-1.tar" },
     { reference: "orrery.dev/driver:2", archive: "/images/driver-2.tar" },
   ];
-  await fake("docker", { "exec --privileged x-control-plane ctr": { text: "orrery.dev/kv:1\n" } });
-  await fake("kind", { "load image-archive": { text: "" } });
+  await stubProgram("docker", { "exec --privileged x-control-plane ctr": { text: "orrery.dev/kv:1\n" } });
+  await stubProgram("kind", { "load image-archive": { text: "" } });
   await loadImages(context, "x", ["x-control-plane"], images);
   expect(await calls("kind")).toEqual(["load image-archive /images/driver-2.tar --name x"]);
-  await fake("kind", { "load image-archive": { fixture: "load-no-cluster", code: 1 } });
+  await stubProgram("kind", { "load image-archive": { fixture: "load-no-cluster", code: 1 } });
   await expect(loadImages(context, "x", ["x-control-plane"], images)).rejects.toThrow(
     /orrery\.dev\/driver:2 \(\/images\/driver-2\.tar\) could not be loaded[\s\S]*no nodes found/,
   );
 });
 
-test("a node image is pulled once, and the error of one that cannot be names it", async () => {
-  await fake("kind", { "create cluster": { text: "" } });
-  await fake("docker", present);
+test("pulls the node image only if it is missing, and names the image if the pull fails", async () => {
+  await stubProgram("kind", { "create cluster": { text: "" } });
+  await stubProgram("docker", present);
   await createCluster(context, options);
-  await fake("docker", { "image inspect": { code: 1 }, pull: { text: "network is unreachable", code: 1 } });
+  await stubProgram("docker", { "image inspect": { code: 1 }, pull: { text: "network is unreachable", code: 1 } });
   await expect(createCluster(context, options)).rejects.toThrow(
     /kindest\/node:v0 cannot be pulled: network is unreachable[\s\S]*--target local/,
   );
   expect(await calls("kind")).toHaveLength(1);
 });
 
-test("deleting leaves no kubeconfig", async () => {
+test("deleting a cluster removes the folder that holds its kubeconfig", async () => {
   await mkdir(join(folder, "home/kind/x"), { recursive: true });
-  await fake("kind", { "delete cluster": { fixture: "delete-none" } });
+  await stubProgram("kind", { "delete cluster": { fixture: "delete-none" } });
   await deleteCluster(context, "x");
   await expect(access(join(folder, "home/kind/x"))).rejects.toThrow("ENOENT");
 });
 
-test("images are not built for a cluster that is not there", async () => {
-  await fake("docker", { info: { fixture: "docker-info" }, ps: { text: "" } });
+test("does not build images if the cluster does not exist", async () => {
+  await stubProgram("docker", { info: { fixture: "docker-info" }, ps: { text: "" } });
   const settings = { images: {}, options: { cluster: "x" } };
   const preparing = { progress: silentProgress, signal: new AbortController().signal };
   await expect(kindModule.load(settings, ["kv"], preparing)).rejects.toThrow(

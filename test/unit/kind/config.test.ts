@@ -24,7 +24,7 @@ test("the default cluster is one node with the feature gate, no ports and the of
   });
 });
 
-test("nodes, ingress ports and a node image change what they say and nothing else", () => {
+test("applies the options for the cluster name, node count, ingress ports and node image", () => {
   const given = { nodes: "3", "http-port": "8080", "https-port": "8443", cluster: "other", "node-image": "mine:1" };
   const config = clusterConfig(kindOptionsOf(settings(given)));
   expect(config).toMatchObject({
@@ -43,13 +43,13 @@ test("nodes, ingress ports and a node image change what they say and nothing els
   });
 });
 
-test.each(["auto", "built"])("node-image=%s, as earlier versions had it, is no reference", (word) => {
+test.each(["auto", "built"])("maps the legacy value node-image=%s to the default image", (word) => {
   expect(kindOptionsOf(settings({ "node-image": word }))["node-image"]).toBe(kindNodeImage);
 });
 
-test("every wrong setting is named at once", () => {
-  const wrong = { cluster: "No Good", nodes: "17", "http-port": "70000", colour: "blue" };
-  const problems = settingsProblems("kind", kindModule, settings(wrong, "elsewhere"));
+test("reports all invalid settings at once", () => {
+  const invalid = { cluster: "No Good", nodes: "17", "http-port": "70000", colour: "blue" };
+  const problems = settingsProblems("kind", kindModule, settings(invalid, "elsewhere"));
   expect(problems.map(({ path }) => path)).toEqual([
     "--context",
     "--target-option cluster",
@@ -60,7 +60,7 @@ test("every wrong setting is named at once", () => {
   expect(settingsProblems("kind", kindModule, settings({ nodes: "16", cluster: "a-b" }))).toEqual([]);
 });
 
-test("kind's answer to `kind version` is understood", async () => {
+test("parses the output of `kind version` and accepts the version", async () => {
   const { probe } = tools.kind;
   const version = probe.pattern.exec(await readFile("test/fixtures/kind/version.stdout", "utf8"))?.[1] ?? "";
   expect(isVersionInRange(version, probe)).toBe(true);

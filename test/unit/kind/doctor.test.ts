@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { kindPreflight } from "../../../kind/doctor.ts";
 
-test.skipIf(process.platform !== "linux")("the usual limits of Linux are looked at for several nodes", async () => {
+test.skipIf(process.platform !== "linux")("checks the Linux inotify limits only for multi-node clusters", async () => {
   const names = async (nodes: string) =>
     (await kindPreflight({ images: {}, options: { nodes } })).map(({ name }) => name);
   expect(await names("3")).toContain("inotify");

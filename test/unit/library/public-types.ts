@@ -5,12 +5,12 @@ const format =
   ts.TypeFormatFlags.InTypeAlias |
   ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope;
 
-/** Longer types are documents, whose fields other tests hold: the schema of experiments, summaries. */
-const longest = 300;
+/** Longer types are truncated. They describe documents, such as experiments and summaries, that other tests cover. */
+const maxLineLength = 300;
 
 /**
- * The public names of modules with their types, one a line below the name of their module: `name: type`, and
- * `Name.member: type` for what classes and interfaces of this project have.
+ * Returns the exports of each module, one per line below the module's name: `name: type`, and `Name.member: type` for
+ * the members of this project's classes and interfaces.
  */
 export function publicTypes(files: readonly string[]): string[] {
   const { config } = ts.readConfigFile("tsconfig.json", ts.sys.readFile);
@@ -27,12 +27,13 @@ function typesOf(file: string, program: ts.Program): string[] {
 
   const textOf = (symbol: ts.Symbol): string =>
     checker.typeToString(checker.getTypeOfSymbolAtLocation(symbol, source), source, format).replaceAll(/\s+/g, " ");
-  const isOurs = (symbol: ts.Symbol): boolean =>
-    symbol.declarations?.every((one) => !one.getSourceFile().fileName.includes("node_modules")) === true;
+  const isDeclaredInProject = (symbol: ts.Symbol): boolean =>
+    symbol.declarations?.every((declaration) => !declaration.getSourceFile().fileName.includes("node_modules")) ===
+    true;
   const membersOf = (symbol: ts.Symbol): string[] =>
     checker
       .getPropertiesOfType(checker.getDeclaredTypeOfSymbol(symbol))
-      .filter((member) => isOurs(member) && !member.name.includes("#"))
+      .filter((member) => isDeclaredInProject(member) && !member.name.includes("#"))
       .map((member) => {
         const optional = member.flags & ts.SymbolFlags.Optional ? "?" : "";
         return `${symbol.name}.${member.name}${optional}: ${textOf(member)}`;
@@ -47,12 +48,13 @@ function typesOf(file: string, program: ts.Program): string[] {
       );
     }
     if (symbol.flags & ts.SymbolFlags.Class) {
-      const [made] = checker.getTypeOfSymbolAtLocation(symbol, source).getConstructSignatures();
-      if (made !== undefined) lines.push(`new ${exported.name}${checker.signatureToString(made, source, format)}`);
+      const [signature] = checker.getTypeOfSymbolAtLocation(symbol, source).getConstructSignatures();
+      if (signature !== undefined)
+        lines.push(`new ${exported.name}${checker.signatureToString(signature, source, format)}`);
     } else if (symbol.flags & ts.SymbolFlags.Value) {
       lines.push(`${exported.name}: ${textOf(symbol)}`);
     }
     return symbol.flags & (ts.SymbolFlags.Class | ts.SymbolFlags.Interface) ? [...lines, ...membersOf(symbol)] : lines;
   });
-  return lines.map((line) => (line.length > longest ? `${line.slice(0, line.search(/[:=] /) + 1)} …` : line));
+  return lines.map((line) => (line.length > maxLineLength ? `${line.slice(0, line.search(/[:=] /) + 1)} …` : line));
 }

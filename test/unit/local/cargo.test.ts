@@ -6,11 +6,11 @@ import { cargoBuild } from "../../../images/cargo.ts";
 import { doctor } from "../../../toolchain/doctor.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
 
-const nobody = 65_534;
+const userId = 65_534;
 const executable = async (path: string, script: string) =>
   await writeFile(path, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
 
-/** A user with rustup's cargo, who has called sudo; PATH is what sudo leaves of it. */
+/** Simulates a user who installed cargo with rustup and runs Orrery through sudo, which resets PATH. */
 async function sudo(): Promise<{ readonly home: string; readonly folder: string }> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-sudo-"));
   onTestFinished(async () => {
@@ -19,21 +19,21 @@ async function sudo(): Promise<{ readonly home: string; readonly folder: string 
   });
   await chmod(folder, 0o755);
   const home = join(folder, "home");
-  await mkdir(join(home, ".cargo/bin"), { recursive: true }); // by an earlier version, as root
-  await chown(home, nobody, nobody);
+  await mkdir(join(home, ".cargo/bin"), { recursive: true }); // Owned by root, as an earlier release left it.
+  await chown(home, userId, userId);
   await writeFile(join(folder, "calls"), "");
   await chmod(join(folder, "calls"), 0o666);
   await executable(join(home, ".cargo/bin/cargo"), `echo "cargo 1.95.0"; echo "$(id -u) $*" >> "${folder}/calls"`);
-  await executable(join(folder, "getent"), `echo u:x:${nobody}:${nobody}::${home}:/bin/sh`);
+  await executable(join(folder, "getent"), `echo u:x:${userId}:${userId}::${home}:/bin/sh`);
   vi.stubEnv("PATH", `${folder}:/usr/sbin:/usr/bin:/sbin:/bin`);
-  vi.stubEnv("SUDO_UID", String(nobody));
-  vi.stubEnv("HOME", folder); // root's, without a cargo
+  vi.stubEnv("SUDO_UID", String(userId));
+  vi.stubEnv("HOME", folder); // This is root's home folder, which has no cargo.
   vi.stubEnv("CARGO_TARGET_DIR", undefined);
   return { home, folder };
 }
 
 test.skipIf(process.getuid?.() !== 0)(
-  "under sudo, cargo is that of the user who called it, and runs as that user",
+  "under sudo, uses the invoking user's cargo and runs it as that user",
   async () => {
     const { home, folder } = await sudo();
     const orrery = new OrreryHome({ root: join(folder, "orrery") });
@@ -43,9 +43,9 @@ test.skipIf(process.getuid?.() !== 0)(
     expect(program).toBe(join(home, ".cache/orrery/cargo/kv/release/orrery-kv"));
     const calls = (await readFile(join(folder, "calls"), "utf8")).trim().split("\n");
     expect(calls.at(-1)).toMatch(/^65534 build --release/);
-    expect(calls.filter((call) => !call.startsWith(`${nobody} `))).toEqual([]);
+    expect(calls.filter((call) => !call.startsWith(`${userId} `))).toEqual([]);
     for (const path of [".cargo", ".cargo/bin/cargo", ".cache/orrery/cargo/kv/built-from"]) {
-      expect((await stat(join(home, path))).uid, path).toBe(nobody);
+      expect((await stat(join(home, path))).uid, path).toBe(userId);
     }
   },
 );

@@ -30,36 +30,36 @@ const input: ConfigInput = {
 };
 
 describe("configuration of a cluster", () => {
-  test("containerd restricts out-of-memory scores exactly where they cannot be lowered", () => {
+  test("containerd restricts OOM score adjustments only if the machine cannot lower the scores", () => {
     expect(containerdConfig(input)).toContain("restrict_oom_score_adj = true");
-    const able = { ...input, traits: { ...input.traits, canLowerOomScore: true } };
-    expect(containerdConfig(able)).toContain("restrict_oom_score_adj = false");
+    const withCapability = { ...input, traits: { ...input.traits, canLowerOomScore: true } };
+    expect(containerdConfig(withCapability)).toContain("restrict_oom_score_adj = false");
     expect(containerdConfig(input)).toContain(`sandbox_image = "${input.pauseImage}"`);
   });
 
-  test("the kubelet never collects images and evicts by absolute sizes only", () => {
+  test("the kubelet never garbage-collects images and uses only absolute eviction thresholds", () => {
     const config = JSON.parse(kubeletConfig(input));
     expect(config.imageGCHighThresholdPercent).toBe(100);
     expect(Object.values(config.evictionHard).filter((value) => String(value).includes("%"))).toEqual([]);
     expect(config.cgroupRoot).toBe(`/orrery-${paths.id}`);
   });
 
-  test("a control plane is valid for a hundred years, and reaches etcd on loopback", () => {
+  test("the control plane has certificates that are valid for 100 years, and reaches etcd on loopback", () => {
     const [init, cluster] = parseAllDocuments(kubeadmConfig(input)).map((document) => document.toJS());
     expect(init.localAPIEndpoint).toEqual({ advertiseAddress: input.link.nodeAddress, bindPort: 6443 });
     expect(cluster).toMatchObject({ certificateValidityPeriod: "876000h", caCertificateValidityPeriod: "876000h" });
     expect(cluster.etcd.external.endpoints).toEqual(["http://127.0.0.1:2379"]);
   });
 
-  test("the link lets the host in to the API server alone and nothing new out", () => {
+  test("the firewall lets the host reach only the API server and blocks new outbound connections", () => {
     const rules = linkFirewallRules(input.link).split("\n");
-    const into = rules.filter((rule) => rule.startsWith("-A PREROUTING"));
-    expect(into[0]).toContain(`-d ${input.link.nodeAddress} -p tcp --dport 6443 -j ACCEPT`);
-    expect(into.at(-1)).toBe("-A PREROUTING -i eth0 -j DROP");
+    const inbound = rules.filter((rule) => rule.startsWith("-A PREROUTING"));
+    expect(inbound[0]).toContain(`-d ${input.link.nodeAddress} -p tcp --dport 6443 -j ACCEPT`);
+    expect(inbound.at(-1)).toBe("-A PREROUTING -i eth0 -j DROP");
     expect(rules).toContain("-A POSTROUTING -o eth0 -m conntrack ! --ctstate ESTABLISHED,RELATED -j DROP");
   });
 
-  test("paths with blanks and quotes stay one word of the boot script", () => {
+  test("the boot script quotes paths that contain spaces and quotes", () => {
     const programs = {
       path: "/usr/bin",
       svscan: "/usr/bin/s6-svscan",
@@ -69,7 +69,7 @@ describe("configuration of a cluster", () => {
     const script = bootScript({ ...input, keep: ["/tmp/a b", "/opt/c"], programs });
     expect(script).toContain(`'/srv/it'\\''s here/clusters/local/services'`);
     expect(script).toContain("mount --rbind '/tmp/a b'");
-    expect(script).not.toContain("/opt/c"); // not below a folder that is replaced: needs no keeping
+    expect(script).not.toContain("/opt/c"); // This path is not under a replaced folder, so it needs no bind mount.
   });
 
   test.each([
@@ -77,16 +77,16 @@ describe("configuration of a cluster", () => {
     ["two words", "'two words'"],
     ["it's", `'it'\\''s'`],
     ["$(reboot)", "'$(reboot)'"],
-  ])("quotes %s", (word, quoted) => {
+  ])("shell-quotes %s correctly", (word, quoted) => {
     expect(quote(word)).toBe(quoted);
     expect(runScript({ name: "x", command: ["/bin/x", word] })).toBe(`#!/bin/sh\nexec /bin/x ${quoted} 2>&1\n`);
   });
 });
 
-describe("what the machine says of itself", () => {
+describe("detection of host capabilities", () => {
   const v1 = "33 25 0:28 / /sys/fs/cgroup/cpu rw - cgroup cgroup rw,cpu";
   const v2 = "34 25 0:29 / /sys/fs/cgroup/unified rw - cgroup2 cgroup2 rw";
-  test("control groups of version 1, 2, both and none", () => {
+  test("detects cgroup v1, v2, hybrid and missing cgroup mounts", () => {
     expect(parseCgroupLayout(v1)).toEqual({ version: 1, roots: ["/sys/fs/cgroup/cpu"], all: ["/sys/fs/cgroup/cpu"] });
     expect(parseCgroupLayout(v2)).toEqual({
       version: 2,
@@ -109,37 +109,37 @@ describe("what the machine says of itself", () => {
   });
 });
 
-describe("a cluster's record", () => {
+describe("a cluster's state file", () => {
   const state = { version: 1, linkIndex: 7, snapshotter: "overlayfs", created: "2026-01-01T00:00:00Z" } as const;
 
-  async function inFolder(body: (own: typeof paths) => Promise<void>): Promise<void> {
+  async function inFolder(body: (statePaths: typeof paths) => Promise<void>): Promise<void> {
     const root = await mkdtemp(join(tmpdir(), "orrery-state-"));
     try {
-      const own = clusterPaths({ clusters: root, locks: root });
-      await mkdir(own.folder);
-      await body(own);
+      const statePaths = clusterPaths({ clusters: root, locks: root });
+      await mkdir(statePaths.folder);
+      await body(statePaths);
     } finally {
       await rm(root, { recursive: true });
     }
   }
 
-  test("is read as it was written; none is no error", () =>
-    inFolder(async (own) => {
-      expect(await readState(own)).toBeUndefined();
-      const whole = { ...state, folder: own.folder };
-      await writeState(own, whole);
-      expect(await readState(own)).toEqual(whole);
+  test("round-trips its content, and reads as undefined if it is missing", () =>
+    inFolder(async (statePaths) => {
+      expect(await readState(statePaths)).toBeUndefined();
+      const complete = { ...state, folder: statePaths.folder };
+      await writeState(statePaths, complete);
+      expect(await readState(statePaths)).toEqual(complete);
     }));
 
   test.each([
-    ["cut short", '{"version": 1, "lin', "is not JSON"],
-    ["of another shape", '{"version": 2}', "is damaged"],
-    ["of another place", JSON.stringify({ ...state, folder: "/elsewhere" }), "was created in /elsewhere"],
-  ])("%s is one clear error that names reset", (_, text, words) =>
-    inFolder(async (own) => {
-      await writeFile(own.state, text);
-      await expect(readState(own)).rejects.toThrow(words);
-      await expect(readState(own)).rejects.toThrow("orrery local reset");
+    ["is truncated", '{"version": 1, "lin', "is not JSON"],
+    ["has the wrong schema", '{"version": 2}', "is damaged"],
+    ["belongs to another folder", JSON.stringify({ ...state, folder: "/elsewhere" }), "was created in /elsewhere"],
+  ])("causes an error that suggests `orrery local reset` if it %s", (_, text, message) =>
+    inFolder(async (statePaths) => {
+      await writeFile(statePaths.state, text);
+      await expect(readState(statePaths)).rejects.toThrow(message);
+      await expect(readState(statePaths)).rejects.toThrow("orrery local reset");
     }),
   );
 });

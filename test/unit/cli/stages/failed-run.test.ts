@@ -4,9 +4,9 @@ import type { RunStatus } from "../../../../schema/run/spec.ts";
 
 const failed = new Error('Job "run-r" failed');
 
-/** Stops a run with these workers, and tells what was done. */
+/** Stops a failed run and returns the result and the warnings. `delivered[i]` is true if worker i has finished. */
 async function stop(delivered: readonly boolean[], { problem, isInterrupted = false }: Case = {}) {
-  const done: string[] = [];
+  const events: string[] = [];
   let state: RunStatus["state"] = "running";
   const worker = { joinedAtMs: 1, lastSeenAtMs: 1, progress: null };
   const workers = delivered.map((isDone, index) => ({ ...worker, index, doneAtMs: isDone ? 2 : null }));
@@ -21,16 +21,21 @@ async function stop(delivered: readonly boolean[], { problem, isInterrupted = fa
       ...(state === "complete" ? { problem: "it was broken off" } : problem === undefined ? {} : { problem }),
     }),
     stop: async () => {
-      done.push("stopped");
+      events.push("stopped");
       state = "complete";
     },
   };
-  const stack = { configure: async (values: object) => void done.push(JSON.stringify(Object.keys(values))) };
+  const stack = { configure: async (values: object) => void events.push(JSON.stringify(Object.keys(values))) };
   const command = isInterrupted ? AbortSignal.abort() : new AbortController().signal;
-  const request = { run: "r", stack, signals: { command }, console: { warn: (text: string) => void done.push(text) } };
+  const request = {
+    run: "r",
+    stack,
+    signals: { command },
+    console: { warn: (text: string) => void events.push(text) },
+  };
   const result = await stopFailedRun(failed, request, conductor).catch((error: unknown) => error);
-  expect(done.slice(0, 2)).toEqual(["stopped", '["run"]']);
-  return { result, told: done.slice(2) };
+  expect(events.slice(0, 2)).toEqual(["stopped", '["run"]']);
+  return { result, warnings: events.slice(2) };
 }
 
 interface Case {
@@ -38,18 +43,18 @@ interface Case {
   readonly isInterrupted?: boolean;
 }
 
-test("a run that lost a driver is stopped, and what the others delivered can be judged", async () => {
-  const { result, told } = await stop([true, false]);
+test("stops a run that lost a worker and returns the partial results of the other workers", async () => {
+  const { result, warnings } = await stop([true, false]);
   expect(result).toMatchObject({ state: "complete" });
-  expect(told).toEqual([expect.stringMatching(/partial results of its drivers: Job "run-r" failed/)]);
+  expect(warnings).toEqual([expect.stringMatching(/partial results of its drivers: Job "run-r" failed/)]);
 });
 
-test("a run is stopped, and nothing is judged, where nobody delivered or the user interrupted it", async () => {
-  expect(await stop([false, false])).toEqual({ result: failed, told: [] });
-  expect(await stop([true, false], { isInterrupted: true })).toEqual({ result: failed, told: [] });
+test("stops the run and rethrows the error if no worker delivered results or the user interrupted it", async () => {
+  expect(await stop([false, false])).toEqual({ result: failed, warnings: [] });
+  expect(await stop([true, false], { isInterrupted: true })).toEqual({ result: failed, warnings: [] });
 });
 
-test("what the conductor knows of the cause is told", async () => {
+test("includes the cause that the conductor reports in the error", async () => {
   const { result } = await stop([true, false], { problem: "the volume is full" });
   expect(result).toMatchObject({ message: "run r: the volume is full", cause: failed });
 });

@@ -9,9 +9,9 @@ const image = "registry.test/node:1";
 function pod(
   restartCount: number,
   state: V1ContainerState = { waiting: { reason: "CrashLoopBackOff" } },
-  end: Partial<V1ContainerStateTerminated> = {},
+  termination: Partial<V1ContainerStateTerminated> = {},
 ): V1Pod {
-  const lastState = { terminated: { exitCode: 2, finishedAt: new Date(60_000), ...end } };
+  const lastState = { terminated: { exitCode: 2, finishedAt: new Date(60_000), ...termination } };
   const container = { name: "member", image, imageID: "", ready: false, restartCount, state, lastState };
   return {
     metadata: { name: "member-0", uid: "1" },
@@ -23,7 +23,7 @@ function pod(
 const textFor = (
   log: string,
   pods = [pod(5)],
-  wanted = image,
+  deployedImage = image,
   { warnings = [] as readonly CoreV1Event[], beganAtMs = 0, minutes = 0 } = {},
 ) =>
   failingProgramText(
@@ -34,11 +34,11 @@ const textFor = (
       },
     },
     { pods, warnings, beganAtMs },
-    new Set([wanted]),
+    new Set([deployedImage]),
     minutes * 60_000,
   );
 
-test("a program that ends again and again is told with its last lines, and the setting that it lacks", async () => {
+test("reports a crash-looping program with its last log lines and a suggested fix", async () => {
   expect(await textFor("unknown flag: --peer\nusage: node")).toBe(
     [
       "member-0 does not start: its program (registry.test/node:1) exited 5 times with exit code 2.",
@@ -50,49 +50,50 @@ test("a program that ends again and again is told with its last lines, and the s
   expect(await textFor("exec /app/run.sh: no such file or directory")).toContain("interpreter");
 });
 
-test("a failing container other than the first is named", async () => {
+test("names the failing container if it is not the pod's first container", async () => {
   const containers = ["execution", "member"].map((name) => ({ name, image }));
   expect(await textFor("", [{ ...pod(5), spec: { containers } }])).toContain(`(${image} in container member) exited`);
 });
 
-test("a few crashes at the start are normal, and those of an earlier deployment are over", async () => {
+test("ignores up to four restarts, and crashes from an earlier deployment", async () => {
   expect(await textFor("", [pod(4)])).toBeUndefined();
   expect(await textFor("", [pod(9)], "registry.test/node:2")).toBeUndefined();
   expect(await textFor("", [pod(9)], image, { beganAtMs: 61_000 })).toBeUndefined();
 });
 
-test("a program that does not get ready is told after some minutes, with its last lines", async () => {
+test("reports a program that is not ready after 8 minutes, with its last log lines", async () => {
   const running = pod(0, { running: { startedAt: new Date(0) } });
   const failure = (message: string, container = "member"): CoreV1Event => ({
     metadata: {},
     involvedObject: { uid: "1", fieldPath: `spec.containers{${container}}` },
     reason: "Unhealthy",
     message,
-    lastTimestamp: new Date(25_000), // later ones are left out by Kubernetes
+    lastTimestamp: new Date(25_000), // Kubernetes drops later repetitions of the event.
   });
   const warnings = [failure("Readiness probe failed: dial tcp 10.0.0.7:8080: connect: connection refused")];
   expect(await textFor("serving at :9090", [running], image, { warnings, minutes: 9 })).toMatch(
     /runs, but has not become ready in 8 minutes.*10\.0\.0\.7:8080.*refused\.\n {2}\| serving at :9090\n.*ports/,
   );
   expect(await textFor("", [running], image, { warnings, minutes: 7 })).toBeUndefined();
-  expect(await textFor("", [running], image, { warnings, minutes: 9, beganAtMs: 120_000 })).toBeUndefined(); // mended now
-  const beside = [failure("Readiness probe failed: status 503", "sidecar")];
-  expect(await textFor("", [running], image, { warnings: beside, minutes: 9 })).toBeUndefined();
+  // The probe failure predates this deployment.
+  expect(await textFor("", [running], image, { warnings, minutes: 9, beganAtMs: 120_000 })).toBeUndefined();
+  const sidecarWarnings = [failure("Readiness probe failed: status 503", "sidecar")];
+  expect(await textFor("", [running], image, { warnings: sidecarWarnings, minutes: 9 })).toBeUndefined();
 });
 
-test("a start that an overloaded node gave up is not blamed on the command", async () => {
+test("attributes repeated container start timeouts to an overloaded node, not to the command", async () => {
   const message = "runc create failed: namespace path: lstat /proc/0/ns/ipc: no such file or directory";
-  const starts = (times: number) => textFor("", [pod(times, undefined, { reason: "StartError", message })]);
-  expect(await starts(1)).toBeUndefined();
-  expect(await starts(5)).toMatch(/timed out while starting\.\n {2}The node is overloaded/);
+  const textAfterRestarts = (times: number) => textFor("", [pod(times, undefined, { reason: "StartError", message })]);
+  expect(await textAfterRestarts(1)).toBeUndefined();
+  expect(await textAfterRestarts(5)).toMatch(/timed out while starting\.\n {2}The node is overloaded/);
 });
 
-test("a program that its image does not have is told at the first attempt; one that needs more memory by name", async () => {
+test("reports a missing executable immediately, and distinguishes OOM kills, external kills and exit code 0", async () => {
   const message =
     'failed to create containerd task: runc create failed: exec: "nod": executable file not found in $PATH: unknown';
   const missing = pod(1, undefined, { reason: "StartError", exitCode: 128, message });
-  const said = await textFor("", [missing]);
-  expect(said).toMatch(
+  const report = await textFor("", [missing]);
+  expect(report).toMatch(
     /cannot be started: exec: "nod": executable file not found in \$PATH\.\n {2}The image does not contain nod\./,
   );
   expect(
@@ -116,7 +117,7 @@ test.each([
   [socket("0100007F", 8080) + socket("00000000000000000000000000000000", 8080), /fix `ready`/],
   [socket("00000000", 9090) + socket("00000000", 8080, "01"), /listens on 9090, not on 8080.*`ports`/],
   ["", /listens on no port: make it listen on 8080/],
-])("where a program listens is told: %j", (sockets, text) => {
+])("diagnoses the listening address and port from the socket table %j", (sockets, text) => {
   expect(listeningProblem(sockets, 8080)).toMatch(text);
 });
 
@@ -140,11 +141,11 @@ test.each([
   ['exec: "/bin/bash": stat /bin/bash: no such file or directory', "The image does not contain the shell /bin/bash."],
   ['exec: "/run.sh": stat /run.sh: no such file or directory', "The image does not contain /run.sh."],
   ['exec: "/node": permission denied', "must be a program that the image's user can execute"],
-])("the advice for %s names the cause", async (message, advice) => {
+])("suggests a specific fix for the start error %s", async (message, advice) => {
   expect(await textFor("", [pod(1, undefined, { reason: "StartError", message })])).toContain(advice);
 });
 
-test("a setup command that the image lacks points to setup.image", async () => {
+test("suggests setup.image if the image does not contain the setup command", async () => {
   const message = 'runc create failed: exec: "sh": executable file not found in $PATH: unknown';
   const metadata = { name: "setup-x", labels: { "app.kubernetes.io/name": "setup" } };
   const setup = { ...pod(0, undefined, { reason: "StartError", message }), metadata };
@@ -171,11 +172,14 @@ test.each([
   ["setup", "step-1", /^network\.setup\.steps\[1\] failed: .*exit code 1\.\s+\| the output/],
   ["setup", "orrery-await", /^the check of the start time failed: member-0 was late$/],
   ["after-start", "after-start", /^network\.afterStart failed: .*exit code 1\.\s+\| the output/],
-])("a failure of the Job %s in %s is reported, unless it preceded the deployment", async (job, container, text) => {
-  const pods = [jobPod("setup", "orrery-store", { running: {} }), jobPod(job, container, failed)];
-  expect(await failedSetupText(jobAccess, pods, 0)).toMatch(text);
-  expect(await failedSetupText(jobAccess, pods, 3_000)).toBeUndefined();
-});
+])(
+  "reports a failure of the Job %s in container %s, unless it predates the deployment",
+  async (job, container, text) => {
+    const pods = [jobPod("setup", "orrery-store", { running: {} }), jobPod(job, container, failed)];
+    expect(await failedSetupText(jobAccess, pods, 0)).toMatch(text);
+    expect(await failedSetupText(jobAccess, pods, 3_000)).toBeUndefined();
+  },
+);
 
 test("a running afterStart command is reported only after its timeout", async () => {
   const pods = [jobPod("after-start", "after-start", { running: {} })];

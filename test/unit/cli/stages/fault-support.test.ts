@@ -14,7 +14,7 @@ import { stubCluster, writeKubeconfig } from "../../../support/stubs/stub-cluste
 
 const { experiment: withPower } = await loadExperiment("examples/custom-power.yaml");
 
-test.each(["kind", "minikube"])("power faults are refused before a %s cluster is created", async (target) => {
+test.each(["kind", "minikube"])("rejects power faults before creating a %s cluster", async (target) => {
   const chosen = await chooseTarget({ target });
   await expect(requireSupportedFaults(chosen, undefined, withPower)).rejects.toThrow(
     new RegExp(`volumes of ${target} are folders.*remove the power faults`),
@@ -23,7 +23,7 @@ test.each(["kind", "minikube"])("power faults are refused before a %s cluster is
   await requireSupportedFaults(await chooseTarget({ target: "local" }), undefined, withPower);
 });
 
-test("a running kind cluster is judged by its StorageClass", async () => {
+test("decides from the StorageClass whether a running kind cluster supports power faults", async () => {
   const folder = await fakeHome();
   const check = async (provisioner: string) => {
     const server = await stubCluster({ items: { storageclasses: [{ metadata: { name: "standard" }, provisioner }] } });
@@ -35,7 +35,7 @@ test("a running kind cluster is judged by its StorageClass", async () => {
   await check("topolvm.io");
 });
 
-/** Prepares a search on a cluster of arm64 nodes, where Chaos Mesh changes the links. */
+/** Prepares a fault search on a cluster with arm64 nodes that uses Chaos Mesh for network faults. */
 async function searchOnArm(range: string) {
   const folder = await fakeHome();
   const status = { nodeInfo: { architecture: "arm64" }, conditions: [{ type: "Ready", status: "True" }] };
@@ -63,7 +63,7 @@ async function searchOnArm(range: string) {
   return { written, study, warnings };
 }
 
-test("a default search omits the faults that need x86-64, says so, and resumes no other search", async () => {
+test("a default fault search on arm64 omits disk faults, warns about it and gets a different study digest", async () => {
   const { written, study, warnings } = await searchOnArm("{for: 1m}");
   expect(baseExperiment(written.base.experiment, written.break).settings.prepareFor).toContain("disk");
   const { prepareFor } = baseExperiment(study.base.experiment, study.break).settings;
@@ -74,7 +74,10 @@ test("a default search omits the faults that need x86-64, says so, and resumes n
   expect(study.digest).not.toBe(written.digest);
 });
 
-test.each(["[kill, disk]", "all"])("a search with %s keeps its faults", async (kinds) => {
-  const { written, study } = await searchOnArm(`{for: 1m, with: ${kinds}}`);
-  expect(study).toBe(written);
-});
+test.each(["[kill, disk]", "all"])(
+  "a fault search that explicitly requests the faults %s is not changed on arm64",
+  async (kinds) => {
+    const { written, study } = await searchOnArm(`{for: 1m, with: ${kinds}}`);
+    expect(study).toBe(written);
+  },
+);

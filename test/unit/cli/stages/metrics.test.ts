@@ -7,7 +7,7 @@ import { loadExample } from "../../../support/experiments.ts";
 const experiment = await loadExample("kv", "kv.yaml");
 const grid = { fromMs: 1_000_000, toMs: 1_010_000, stepMs: 5_000 };
 
-/** A stub of Prometheus that answers each query with a result, and knows some metric names. */
+/** Returns a Prometheus stub that answers queries with `resultOf` and lists `names` as its metric names. */
 const stub =
   (resultOf: (expression: string, parameters: URLSearchParams) => unknown[], names: string[] = []): PrometheusQuery =>
   async (path) => {
@@ -21,7 +21,7 @@ const series = (metric: Record<string, string>, ...values: (number | string)[]) 
   values: values.map((value, index) => [1_000 + 5 * index, String(value)]),
 });
 
-test("a run of 48 hours is read in pieces, without a gap or a repeated point", async () => {
+test("reads a 48-hour run in chunks, without gaps or duplicate points", async () => {
   const query = stub((_, parameters) => {
     const [start = 0, end = 0, step = 1] = ["start", "end", "step"].map((name) => Number(parameters.get(name)));
     if ((end - start) / step > 11_000) throw new Error("exceeded maximum resolution of 11,000 points per timeseries");
@@ -39,7 +39,7 @@ test("a native histogram is recorded as NaN", async () => {
   expect(await queryRange(query, "a", grid)).toEqual([{ labels: {}, points: [[1_000_000, "NaN"]] }]);
 });
 
-test("the series of a built-in system are placed at the scrape times of their members", async () => {
+test("timestamps the points of a built-in system's series with each member's actual scrape times", async () => {
   const query = stub((expression) => {
     if (expression === "orrery_kv_log_bytes") return [series({ pod: "kv-0" }, 1, 2, 3, 3)];
     if (!expression.includes("timestamp(orrery_kv_log_bytes)")) return [];
@@ -49,7 +49,7 @@ test("the series of a built-in system are placed at the scrape times of their me
   expect(file.series.map(({ points }) => points.join(" "))).toEqual(["1001000,2 1006000,3"]);
 });
 
-test("objectives are evaluated after the scrapes that follow the run, and a failure is recorded", async () => {
+test("waits for the scrapes after the run before evaluating objectives, and records a failed query", async () => {
   let polls = 0;
   const query = stub((expression, parameters) => {
     if (!parameters.has("step")) return ++polls < 3 ? [] : [{}];
@@ -66,7 +66,7 @@ const inputFor = (expression: string, query: PrometheusQuery) =>
     analyzePromql(expression).selectors.map((selector) => describeSelectorInput(query, selector, "kv", grid)),
   );
 
-test("the input of a selector lists the members that it can match, scraped or not", async () => {
+test("lists every member that a selector can match, including members whose scrapes failed", async () => {
   const query = stub((expression) => {
     if (expression.includes("timestamp(a")) return [series({ job: "kv", pod: "kv-0" }, 999, 999)];
     expect(expression).toContain('up{job=~"kv(-[0-9]+)?",pod!="kv-2"}');
@@ -79,7 +79,7 @@ test("the input of a selector lists the members that it can match, scraped or no
   ]);
 });
 
-test("the scrapes of one container do not hide that those of another failed", async () => {
+test("reports failed scrapes of one container even if another container of the pod was scraped", async () => {
   const target = (job: string, pod: string) => series({ job, pod }, job === "kv" ? 998 : 999);
   const query = stub((expression) => {
     if (expression.includes("timestamp(a")) return [target("kv-1", "a")];
@@ -92,7 +92,7 @@ test("the scrapes of one container do not hide that those of another failed", as
   ]);
 });
 
-test("a metric of the kubelets does not depend on the scrapes of members", async () => {
+test("does not associate a kubelet metric with the scrapes of members", async () => {
   const query = stub(() => [series({ job: "containers", pod: "kv-0" }, 999)]);
   expect(await inputFor("a", query)).toEqual([
     { selector: "a", members: [], others: [{ pod: "kv-0", samples: [999_000] }] },
@@ -104,7 +104,7 @@ test.each([
   ["dropped_total", ["app_dropped_total"]],
   ["errors_total", []],
   ['failed_total{code="500"}', undefined],
-])("names similar to the absent %s: %j", async (expression, similar) => {
+])("for the missing metric %s, suggests the similar names %j", async (expression, similar) => {
   const query = stub(() => [], ["app_dropped_total", "failed_total", "good_total", "up"]);
   expect((await inputFor(expression, query))[0]?.similarNames).toEqual(similar);
 });

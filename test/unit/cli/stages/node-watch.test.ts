@@ -6,8 +6,8 @@ import { createStuckPodFinder } from "../../../../cli/pulumi/deletion-watch.ts";
 import { NodeWatch } from "../../../../cli/stages/load/node-watch.ts";
 import { zoneLabel } from "../../../../schema/placement/zones.ts";
 
-const lost = { status: "Unknown", reason: "NodeStatusUnknown", message: "Kubelet stopped posting node status." };
-const lostText = "became NotReady (NodeStatusUnknown: Kubelet stopped posting node status)";
+const notReady = { status: "Unknown", reason: "NodeStatusUnknown", message: "Kubelet stopped posting node status." };
+const notReadyText = "became NotReady (NodeStatusUnknown: Kubelet stopped posting node status)";
 const node = (name: string, ready: object = {}): V1Node => ({
   metadata: { name, labels: { [zoneLabel]: `zone-of-${name}` } },
   status: { conditions: [{ type: "Ready", status: "True", ...ready }] },
@@ -18,8 +18,11 @@ const pod = (name: string, nodeName: string, metadata: object = {}): V1Pod => ({
   status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
 });
 
-/** The nodes `busy`, which has kv-0, and `idle`. Their kubelets renew a lease every 10 s unless they are frozen. */
-function scene() {
+/**
+ * Watches two stub nodes: `busy`, which runs kv-0, and `idle`. Each kubelet renews its lease every 10 s unless the
+ * node is frozen.
+ */
+function createFixture() {
   const state = {
     nowMs: 0,
     nodes: [node("busy"), node("idle")],
@@ -48,67 +51,67 @@ function scene() {
     (text) => warnings.push(text),
     () => state.nowMs,
   );
-  const pass = async (seconds: number) => {
+  const advance = async (seconds: number) => {
     for (let left = seconds; left > 0; left -= 2) {
       await watch.poll();
       state.nowMs += 2_000;
     }
   };
-  return { state, watch, warnings, stops, pass, record: () => watch.record((text) => stops.push(text)) };
+  return { state, watch, warnings, stops, advance, record: () => watch.record((text) => stops.push(text)) };
 }
 
-describe("the nodes of a run", () => {
-  test("a node that freezes for 30 s is named, although Kubernetes never marks it NotReady", async () => {
-    const { state, watch, warnings, stops, pass, record } = scene();
+describe("NodeWatch", () => {
+  test("reports a node that freezes for 30 s, although Kubernetes never marks it NotReady", async () => {
+    const { state, watch, warnings, stops, advance, record } = createFixture();
     record();
-    await pass(60);
+    await advance(60);
     expect(warnings).toEqual([]);
     state.frozenAtMs.set("busy", state.nowMs);
-    await pass(30);
+    await advance(30);
     state.frozenAtMs.clear();
-    await pass(10);
+    await advance(10);
     expect(warnings).toEqual([expect.stringMatching(/^node busy, which runs kv-0, stopped responding/)]);
     expect(stops).toEqual(warnings);
     expect(watch.incidents).toMatchObject([{ node: "busy", fromAtMs: 60_000, pods: ["kv-0"] }]);
   });
 
-  test("Kubernetes' reason replaces the silence, and the time stays that of the last heartbeat", async () => {
-    const { state, watch, pass, record } = scene();
+  test("updates an incident with Kubernetes' NotReady reason and keeps the last heartbeat as its start time", async () => {
+    const { state, watch, advance, record } = createFixture();
     record();
     state.frozenAtMs.set("busy", 0);
-    await pass(50);
-    state.nodes = [node("busy", { ...lost, lastTransitionTime: new Date(50_000) })];
-    await pass(2);
-    expect(watch.incidents).toEqual([{ node: "busy", what: lostText, fromAtMs: 0, pods: ["kv-0"] }]);
+    await advance(50);
+    state.nodes = [node("busy", { ...notReady, lastTransitionTime: new Date(50_000) })];
+    await advance(2);
+    expect(watch.incidents).toEqual([{ node: "busy", what: notReadyText, fromAtMs: 0, pods: ["kv-0"] }]);
   });
 
-  test("a node without pods of the experiment, and a failure that ends before the load, do not count", async () => {
-    const { state, watch, warnings, pass, record } = scene();
-    state.nodes = [node("busy", lost), node("idle", lost)];
-    await pass(2);
-    state.nodes = [node("busy"), node("idle", lost)];
+  test("records no incident for a node without experiment pods, or for a failure that ends before the load", async () => {
+    const { state, watch, warnings, advance, record } = createFixture();
+    state.nodes = [node("busy", notReady), node("idle", notReady)];
+    await advance(2);
+    state.nodes = [node("busy"), node("idle", notReady)];
     record();
-    await pass(2);
-    expect([warnings, watch.incidents]).toEqual([[`node busy, which runs kv-0, ${lostText}`], []]);
+    await advance(2);
+    expect([warnings, watch.incidents]).toEqual([[`node busy, which runs kv-0, ${notReadyText}`], []]);
   });
 
-  test("the time in which the API server was down is not silence of a node", async () => {
-    const { state, watch, pass, record } = scene();
+  test("does not count an API server outage as missed node heartbeats", async () => {
+    const { state, watch, advance, record } = createFixture();
     record();
-    await pass(2);
+    await advance(2);
     state.frozenAtMs.set("busy", 0);
     state.leaseError = new Error("connection refused");
-    await pass(60);
+    await advance(60);
     state.leaseError = undefined;
-    await pass(10);
+    await advance(10);
     expect(watch.observations).toEqual({ incidents: [], problem: "connection refused" });
   });
 
-  test("the verdict waits for a heartbeat that is late when the run ends", async () => {
-    const { state, watch, pass, record } = scene();
+  test("waits for a heartbeat that is overdue at the end of the run before finalizing the incidents", async () => {
+    const { state, watch, advance, record } = createFixture();
     record();
     state.frozenAtMs.set("busy", 0);
-    await pass(16);
+    await advance(16);
     const settled = watch.settle(new AbortController().signal);
     expect(watch.incidents).toEqual([]);
     state.nowMs += 10_000;
@@ -116,23 +119,23 @@ describe("the nodes of a run", () => {
     expect(watch.incidents).toHaveLength(1);
   });
 
-  test("a kubelet that is configured to renew its lease rarely does not count as silent", async () => {
-    const { state, warnings, pass } = scene();
+  test("does not warn about a kubelet that is configured with a long lease duration", async () => {
+    const { state, warnings, advance } = createFixture();
     state.leaseSeconds = 160;
-    await pass(120);
+    await advance(120);
     expect(warnings).toEqual([]);
   });
 
-  test("a user who may not read leases is told so, and still learns of a node that is NotReady", async () => {
-    const { state, watch, warnings, pass, record } = scene();
+  test("warns if reading leases is forbidden, and still detects a NotReady node", async () => {
+    const { state, watch, warnings, advance, record } = createFixture();
     record();
-    Object.assign(state, { leaseError: new ApiException(403, "", {}, {}), nodes: [node("busy", lost)] });
-    await pass(4);
+    Object.assign(state, { leaseError: new ApiException(403, "", {}, {}), nodes: [node("busy", notReady)] });
+    await advance(4);
     expect([warnings.length, watch.incidents.length]).toEqual([2, 1]);
     expect(warnings[0]).toContain("kube-node-lease");
   });
 
-  test("a run that is collected later is judged by the last change of each node", () => {
+  test("uses each node's last Ready transition to detect failures for a run that is collected later", () => {
     const changedAt = (ms: number, ready = {}) =>
       nodeFailureBetween(node("n", { ...ready, lastTransitionTime: new Date(ms) }), 100, 200)?.what;
     expect([changedAt(50), changedAt(150), changedAt(250)]).toEqual([
@@ -140,38 +143,40 @@ describe("the nodes of a run", () => {
       "was NotReady and recovered",
       undefined,
     ]);
-    expect([changedAt(150, lost), changedAt(250, lost)]).toEqual([lostText, undefined]);
+    expect([changedAt(150, notReady), changedAt(250, notReady)]).toEqual([notReadyText, undefined]);
   });
 });
 
-test("destroy names the pods on a node that is NotReady at once, and those on a silent node after their grace period", async () => {
-  const leaving = { deletionTimestamp: new Date(), deletionGracePeriodSeconds: 5 };
+test("destroy reports stuck pods immediately on a NotReady node, and after the grace period on other nodes", async () => {
+  const terminating = { deletionTimestamp: new Date(), deletionGracePeriodSeconds: 5 };
   const api = {
-    listNode: async () => ({ items: [node("down", lost), node("silent")] }),
-    listNamespacedPod: async () => ({ items: [pod("kv-0", "down", leaving), pod("kv-1", "silent", leaving)] }),
+    listNode: async () => ({ items: [node("down", notReady), node("silent")] }),
+    listNamespacedPod: async () => ({ items: [pod("kv-0", "down", terminating), pod("kv-1", "silent", terminating)] }),
   };
   let nowMs = 0;
-  const look = createStuckPodFinder(api, ["orrery-kv"], () => nowMs);
-  expect([...(await look()).values()]).toEqual([
-    `waiting for the pods kv-0 on node down, which ${lostText}. Start the node again or, if it is gone for good, run \`kubectl delete pods -n orrery-kv --field-selector spec.nodeName=down --force\``,
+  const findStuckPods = createStuckPodFinder(api, ["orrery-kv"], () => nowMs);
+  expect([...(await findStuckPods()).values()]).toEqual([
+    `waiting for the pods kv-0 on node down, which ${notReadyText}. Start the node again or, if it is gone for good, run \`kubectl delete pods -n orrery-kv --field-selector spec.nodeName=down --force\``,
   ]);
   nowMs = 21_000;
-  expect((await look()).get("silent")).toMatch(/kv-1 on node silent, which has not removed them.* may only be busy/);
+  expect((await findStuckPods()).get("silent")).toMatch(
+    /kv-1 on node silent, which has not removed them.* may only be busy/,
+  );
 });
 
-describe("status", () => {
+describe("member status", () => {
   const members = (count: number) =>
     Array.from({ length: count }, (_, ordinal) => ({ group: "g", ordinal, pod: `g-${ordinal}`, url: "http://g" }));
   const lines = (count: number, declared = {}) => {
     const pods = members(count).map(({ pod: name, ordinal }) => pod(name, ordinal % 2 === 0 ? "a" : "b"));
     const all = members(count).map((member) => ({ ...member, ...declared }));
-    return formatMemberStatuses(memberStatuses(all, pods, new Map(), [node("a"), node("b", lost)])).split("\n");
+    return formatMemberStatuses(memberStatuses(all, pods, new Map(), [node("a"), node("b", notReady)])).split("\n");
   };
 
-  test("shows the node and zone of each member, and a declared zone in place of the label", () => {
+  test("shows each member's node and zone, and prefers a declared zone to the node's label", () => {
     expect(lines(2).slice(1)).toEqual([
       expect.stringMatching(/node a, zone zone-of-a$/),
-      expect.stringContaining(`node b, zone zone-of-b  its node ${lostText}`),
+      expect.stringContaining(`node b, zone zone-of-b  its node ${notReadyText}`),
     ]);
     expect(lines(1, { zone: "east" })[1]).toMatch(/node a, zone east$/);
   });
@@ -179,7 +184,7 @@ describe("status", () => {
   test("counts the members of a large network by node", () => {
     expect(lines(1_000).slice(1)).toEqual([
       "node a, zone zone-of-a  500 of 500 members ready",
-      `node b, zone zone-of-b  500 of 500 members ready; its node ${lostText}`,
+      `node b, zone zone-of-b  500 of 500 members ready; its node ${notReadyText}`,
     ]);
   });
 });

@@ -17,7 +17,7 @@ const observe = {
 };
 const run = { run: "r1", window: { fromMs: 1_000_000, toMs: 1_060_000 } };
 
-/** A span as Jaeger's query API writes it. */
+/** Returns a span in the format of Jaeger's query API. */
 const span = (spanID: string, processID: string, startTime: number, parent?: string, tags: object[] = []) => ({
   traceID: "t1",
   spanID,
@@ -29,7 +29,7 @@ const span = (spanID: string, processID: string, startTime: number, parent?: str
   tags,
 });
 const processes = { p1: { serviceName: "orrery-driver" }, p2: { serviceName: "orrery-kv" } };
-const traced = {
+const traceResponse = {
   data: [
     { traceID: "t2", spans: [span("s3", "p1", 9_000)], processes },
     {
@@ -45,9 +45,9 @@ const traced = {
 const noSeries = { data: { result: [] } };
 
 describe("traces.json", () => {
-  const keep = async (ask: TelemetryClient) => {
+  const collectTraces = async (client: TelemetryClient) => {
     const files = await collectTelemetryFiles(
-      ask,
+      client,
       { network, objectives, faults, observe: { ...observe, prometheus: false } },
       run,
       expect.unreachable,
@@ -57,8 +57,8 @@ describe("traces.json", () => {
     return tracesFileSchema.parse(JSON.parse(files["traces.json"] ?? "")).traces;
   };
 
-  test("has traces and spans by start, with parents that are there", async () => {
-    const [first, second] = await keep(async () => traced);
+  test("sorts traces and spans by start time, and drops references to missing parents", async () => {
+    const [first, second] = await collectTraces(async () => traceResponse);
     expect(second?.id).toBe("t2");
     expect(first?.spans.map(({ id, parent, service, failed }) => ({ id, parent, service, failed }))).toEqual([
       { id: "s1", parent: null, service: "orrery-driver", failed: false },
@@ -67,25 +67,31 @@ describe("traces.json", () => {
     expect(first?.spans[0]?.attributes).toEqual({ "orrery.attempts": 2 });
   });
 
-  test("is asked for until nothing more arrives", async () => {
-    const growing = [{ data: [] }, { data: traced.data.slice(0, 1) }, traced, traced, { data: [] }];
-    let asked = 0;
-    const traces = await keep(async () => growing[asked++]);
-    expect([traces.length, asked]).toEqual([2, 4]);
+  test("polls Jaeger until no new traces arrive", async () => {
+    const growing = [
+      { data: [] },
+      { data: traceResponse.data.slice(0, 1) },
+      traceResponse,
+      traceResponse,
+      { data: [] },
+    ];
+    let requestCount = 0;
+    const traces = await collectTraces(async () => growing[requestCount++]);
+    expect([traces.length, requestCount]).toEqual([2, 4]);
   });
 
-  test("asks for the driver's operations in the run's own time", async () => {
+  test("queries the driver's traces for the time range of the run", async () => {
     const paths: string[] = [];
-    await keep(async (_part, path) => {
+    await collectTraces(async (_part, path) => {
       paths.push(path);
-      return traced;
+      return traceResponse;
     });
     expect(paths[0]).toMatch(/^api\/traces\?service=orrery-driver&limit=200&start=1000000000&end=1120000000$/);
   });
 });
 
-test("metrics.json has numbers only, and a name for each series", async () => {
-  const ask: TelemetryClient = async (_part, path) =>
+test("metrics.json omits NaN points and gives each series a name", async () => {
+  const client: TelemetryClient = async (_part, path) =>
     path.includes("container_cpu_usage") && !path.includes("timestamp")
       ? {
           data: {
@@ -103,7 +109,7 @@ test("metrics.json has numbers only, and a name for each series", async () => {
         }
       : noSeries;
   const files = await collectTelemetryFiles(
-    ask,
+    client,
     { network, objectives, faults, observe: { ...observe, traces: undefined } },
     run,
     expect.unreachable,
@@ -120,14 +126,14 @@ test("metrics.json has numbers only, and a name for each series", async () => {
   ]);
 });
 
-test("what cannot be had is left out and said, and the rest is kept", async () => {
+test("warns about a file that cannot be collected and saves the other files", async () => {
   const warnings: string[] = [];
-  const ask: TelemetryClient = async (part) => {
+  const client: TelemetryClient = async (part) => {
     if (part === "jaeger") throw new Error("it has gone");
     return noSeries;
   };
   const files = await collectTelemetryFiles(
-    ask,
+    client,
     { network, objectives, faults, observe },
     run,
     (text) => warnings.push(text),
@@ -137,27 +143,27 @@ test("what cannot be had is left out and said, and the rest is kept", async () =
   expect(warnings).toEqual(["traces.json was not saved: it has gone"]);
 });
 
-test("a series that cannot be had does not take the others along, unless there is none", async () => {
+test("omits a series whose query fails, and omits metrics.json only if all queries fail", async () => {
   const warnings: string[] = [];
   const warn = (text: string) => warnings.push(text);
-  const watched = { network, objectives, faults, observe: { ...observe, traces: undefined } };
-  const refuse: TelemetryClient = async () => {
+  const experiment = { network, objectives, faults, observe: { ...observe, traces: undefined } };
+  const failAll: TelemetryClient = async () => {
     throw new Error("found duplicate series");
   };
-  const some: TelemetryClient = async (part, path) =>
-    path.includes("container_cpu_usage") ? refuse(part, path) : noSeries;
-  expect(Object.keys(await collectTelemetryFiles(some, watched, run, warn))).toEqual(["metrics.json"]);
-  expect(await collectTelemetryFiles(refuse, watched, run, warn)).toEqual({});
+  const failCpu: TelemetryClient = async (part, path) =>
+    path.includes("container_cpu_usage") ? failAll(part, path) : noSeries;
+  expect(Object.keys(await collectTelemetryFiles(failCpu, experiment, run, warn))).toEqual(["metrics.json"]);
+  expect(await collectTelemetryFiles(failAll, experiment, run, warn)).toEqual({});
   expect(warnings).toEqual([
     "metrics.json lacks pod_cpu_cores: found duplicate series",
     "metrics.json was not saved: found duplicate series",
   ]);
 });
 
-test("the expressions of objectives and charts are asked, and may be infinite", async () => {
-  const judged = "max(a_over_b)";
-  const drawn = "sum(b)";
-  const ask: TelemetryClient = async (_, path) => {
+test("queries the expressions of objectives and charts, and keeps infinite values", async () => {
+  const objectiveQuery = "max(a_over_b)";
+  const chartQuery = "sum(b)";
+  const client: TelemetryClient = async (_, path) => {
     const query = new URL(path, "http://prometheus").searchParams.get("query") ?? "";
     if (path.includes("/label/")) return { data: [] };
     const values = [
@@ -165,27 +171,29 @@ test("the expressions of objectives and charts are asked, and may be infinite", 
       [1005, "+Inf"],
       [1010, "1"],
     ];
-    return [judged, drawn, 'max by (pod) (up{job=~"kv(-[0-9]+)?"})'].includes(query)
+    return [objectiveQuery, chartQuery, 'max by (pod) (up{job=~"kv(-[0-9]+)?"})'].includes(query)
       ? { data: { result: [{ metric: {}, values }] } }
       : noSeries;
   };
-  const watched = {
+  const experiment = {
     network,
-    objectives: [{ metric: judged, promql: judged, kind: "value" as const, max: 1, during: "measure" as const }],
+    objectives: [
+      { metric: objectiveQuery, promql: objectiveQuery, kind: "value" as const, max: 1, during: "measure" as const },
+    ],
     faults,
-    observe: { ...observe, traces: undefined, charts: { B: drawn, "B again": drawn } },
+    observe: { ...observe, traces: undefined, charts: { B: chartQuery, "B again": chartQuery } },
   };
-  const files = await collectTelemetryFiles(ask, watched, run, expect.unreachable, 1);
+  const files = await collectTelemetryFiles(client, experiment, run, expect.unreachable, 1);
   const { series } = metricsFileSchema.parse(JSON.parse(files["metrics.json"] ?? ""));
   const last = [1_010_000, 1];
   expect(series).toEqual([
     { name: "members_read", labels: {}, points: [last] },
-    { name: judged, labels: {}, points: [[1_005_000, "+Inf"], last] },
-    { name: drawn, labels: {}, points: [[1_005_000, "+Inf"], last] },
+    { name: objectiveQuery, labels: {}, points: [[1_005_000, "+Inf"], last] },
+    { name: chartQuery, labels: {}, points: [[1_005_000, "+Inf"], last] },
   ]);
 });
 
-test("an experiment that is not watched asks nobody", async () => {
+test("sends no queries if Prometheus and tracing are disabled", async () => {
   const off = { network, objectives, faults, observe: { ...observe, prometheus: false, traces: undefined } };
   expect(await collectTelemetryFiles(expect.unreachable, off, run, expect.unreachable)).toEqual({});
 });

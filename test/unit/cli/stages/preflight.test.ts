@@ -8,12 +8,12 @@ import { loadExample } from "../../../support/experiments.ts";
 
 const experiment = await loadExample("ceramic", "ceramic.yaml");
 
-/** The check of a Secret, from an API server that has it with this first key, or not at all. */
-async function checked(key: string | undefined) {
+/** Runs the Secret check against a stub API server. The Secret contains `key`, or is missing if `key` is undefined. */
+async function checkSecret(key: string | undefined) {
   const items = key === undefined ? [] : [{ data: { key: Buffer.from(key).toString("base64") } }];
-  const asked: string[] = [];
+  const requests: string[] = [];
   const server = createServer((request, response) => {
-    asked.push(request.url ?? "");
+    requests.push(request.url ?? "");
     response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify({ items }));
   });
   await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
@@ -26,12 +26,12 @@ async function checked(key: string | undefined) {
   );
   const network = systems.ceramic.network.parse({ system: "ceramic", privateKeySecret: "keramik/admin" });
   const checks = await secretChecks(config, { ...experiment, network });
-  expect(asked).toEqual(["/api/v1/namespaces/keramik/secrets?fieldSelector=metadata.name%3Dadmin"]);
+  expect(requests).toEqual(["/api/v1/namespaces/keramik/secrets?fieldSelector=metadata.name%3Dadmin"]);
   return checks.map(({ status, found }) => `${status}: ${found}`);
 }
 
-test("an admin's key is looked for before anything is made", async () => {
-  expect(await checked("ab".repeat(32))).toEqual(["ok: a key"]);
-  expect(await checked("secret")).toEqual(["fail: other content"]);
-  expect(await checked(undefined)).toEqual(["fail: none"]);
+test("checks that the Ceramic admin Secret exists and contains a valid private key", async () => {
+  expect(await checkSecret("ab".repeat(32))).toEqual(["ok: a key"]);
+  expect(await checkSecret("secret")).toEqual(["fail: other content"]);
+  expect(await checkSecret(undefined)).toEqual(["fail: none"]);
 });

@@ -8,11 +8,11 @@ import { fakeHome } from "../../../support/stubs/fake-pulumi.ts";
 import { stubCluster, writeKubeconfig } from "../../../support/stubs/stub-cluster.ts";
 
 const image = "registry.test/forbidden/kv:1";
-const answers = (text: string) =>
+const pullError = (text: string) =>
   `Failed to pull image "${image}": rpc error: code = Unknown desc = failed to pull and unpack image "${image}": ${text}`;
-const missing = answers(`failed to resolve reference "${image}": ${image}: not found`);
+const missing = pullError(`failed to resolve reference "${image}": ${image}: not found`);
 
-/** A pod that waits for its image, and what the kubelet has said of it. */
+/** Returns a pod that is waiting for its image, and the kubelet's event about the failed pull. */
 function waiting({ message = missing, count = 2, reason = "ImagePullBackOff" } = {}): [V1Pod[], CoreV1Event[]] {
   const pod: V1Pod = {
     metadata: { name: "kv-0", uid: "u" },
@@ -37,39 +37,43 @@ function waiting({ message = missing, count = 2, reason = "ImagePullBackOff" } =
 
 test.each([
   missing,
-  answers("429 Too Many Requests: toomanyrequests: You have reached your unauthenticated pull rate limit."),
-  answers(
+  pullError("429 Too Many Requests: toomanyrequests: You have reached your unauthenticated pull rate limit."),
+  pullError(
     `failed to resolve reference "${image}": pull access denied, repository does not exist or may require authorization`,
   ),
-  answers(`unexpected status from HEAD request to https://registry.test/v2/kv/manifests/1: 403 Forbidden`),
+  pullError(`unexpected status from HEAD request to https://registry.test/v2/kv/manifests/1: 403 Forbidden`),
   `Failed to pull image "${image}": Error response from daemon: manifest for ${image} not found: manifest unknown`,
   `Failed to pull image "${image}": reading manifest 1 in registry.test/kv: unauthorized: not authorized`,
-])("an image that a registry refuses twice is given up: %s", (message) => {
+])("reports an image that the registry has rejected twice: %s", (message) => {
   const [pods, events] = waiting({ message });
   expect(refusedImageText(pods, events, new Set([image]))).toContain(
     `kv-0 cannot start, because the cluster cannot pull the image ${image}`,
   );
 });
 
-test("on kind and minikube, the remedy is to give the image to Docker", () => {
+test("suggests `docker build` on kind and minikube, and `orrery images push` on other clusters", () => {
   const textOn = (target: string) => refusedImageText(...waiting(), new Set([image]), target);
   for (const target of ["kind", "minikube"]) expect(textOn(target)).toContain("`docker build`");
   expect(textOn("context")).toContain("orrery images push <registry> <experiment file>");
 });
 
 test.each<[string, Parameters<typeof waiting>[0], string]>([
-  ["the network fails", { message: answers("dial tcp: lookup registry.test: no such host"), count: 9 }, image],
-  ["the registry is slow", { message: answers("failed to authorize: Get: net/http: TLS handshake timeout") }, image],
-  ["the registry has trouble", { message: answers("unexpected status: 503 Service Unavailable") }, image],
-  ["too many ask", { message: answers("429 Too Many Requests: toomanyrequests: pull rate limit") }, image],
-  ["it was refused once, maybe before its credentials were there", { count: 1 }, image],
-  ["it came in the end", { reason: "PodInitializing" }, image],
-  ["the pod is of an earlier deployment", {}, "registry.test/kv:2"],
-])("an image is waited for where %s", (_case, state, wanted) => {
-  expect(refusedImageText(...waiting(state), new Set([wanted]))).toBeUndefined();
+  ["the network fails", { message: pullError("dial tcp: lookup registry.test: no such host"), count: 9 }, image],
+  ["the registry is slow", { message: pullError("failed to authorize: Get: net/http: TLS handshake timeout") }, image],
+  ["the registry is unavailable", { message: pullError("unexpected status: 503 Service Unavailable") }, image],
+  [
+    "the registry rate-limits the pull",
+    { message: pullError("429 Too Many Requests: toomanyrequests: pull rate limit") },
+    image,
+  ],
+  ["the pull was rejected only once, possibly before the credentials existed", { count: 1 }, image],
+  ["the pull eventually succeeded", { reason: "PodInitializing" }, image],
+  ["the pod belongs to an earlier deployment", {}, "registry.test/kv:2"],
+])("does not report an image if %s", (_case, state, deployedImage) => {
+  expect(refusedImageText(...waiting(state), new Set([deployedImage]))).toBeUndefined();
 });
 
-test("an image that does not exist ends a deployment with an error that names it, and pulumi with it", async () => {
+test("aborts pulumi and fails the deployment with the image's name if the image does not exist", async () => {
   const [pods, events] = waiting();
   const server = await stubCluster({ items: { pods, events } });
   const kubeconfig = await writeKubeconfig(join(await fakeHome(), "kubeconfig"), "it", server);
@@ -82,11 +86,11 @@ test("an image that does not exist ends a deployment with an error that names it
   ) => {
     const inputs = { spec: { template: { spec: { containers: [{ name: "kv", image }] } } } };
     for (const found of imagesIn(inputs)) images?.add(found);
-    await new Promise((resolve) => children.addEventListener("abort", resolve)); // it waits for pods
+    await new Promise((resolve) => children.addEventListener("abort", resolve)); // Simulates waiting for pods.
     throw new RunFailure("pulumi up of stack kv-local failed");
   };
-  const never = new AbortController().signal;
-  const signals = { command: never, children: never };
+  const idleSignal = new AbortController().signal;
+  const signals = { command: idleSignal, children: idleSignal };
   const deployed = deploy({
     stack: { up },
     connection: { kubeconfig, context: "it" } as never,
@@ -94,6 +98,8 @@ test("an image that does not exist ends a deployment with an error that names it
     console,
     signals,
   });
-  const named = new RegExp(`^kv-0 cannot start, because the cluster cannot pull the image ${image}: .*: not found\n`);
-  await expect(deployed).rejects.toThrow(named);
+  const expectedMessage = new RegExp(
+    `^kv-0 cannot start, because the cluster cannot pull the image ${image}: .*: not found\n`,
+  );
+  await expect(deployed).rejects.toThrow(expectedMessage);
 });
