@@ -11,7 +11,7 @@ import { fileListSchema } from "../../schema/run/spec.ts";
 import { execute } from "../support/cli.ts";
 import { Stage } from "./workloads/support/processes.ts";
 
-// The project of examples/own-system, with this checkout in place of the installed package.
+// These tests run the project in examples/own-system, with this checkout in place of the installed package.
 
 const entries = ["system", "components", "connector", "checker"];
 
@@ -37,58 +37,64 @@ const orrery = (...args: readonly string[]) =>
 const resourcesSchema = z.array(z.looseObject({ inputs: z.looseObject({ data: z.unknown().optional() }) }));
 const connectorSchema = z.object({ "connector.ts": z.string(), "connector.js": z.string() });
 
-test("its experiments are read, planned and rendered, and metrics of other systems are refused", async () => {
+test("renders an experiment of a user-defined system, and rejects metrics of other systems", async () => {
   const { code, stdout, stderr } = await orrery("render", "echo.yaml");
   expect(code, stderr).toBe(0);
   expect(stdout).toMatch(/kind: StatefulSet[\s\S]*--eval/);
   const text = await readFile(join(project, "echo.yaml"), "utf8");
   await writeFile(join(project, "wrong.yaml"), text.replace("metric: words", "metric: bad_anchors"));
-  const refused = await orrery("render", "wrong.yaml");
-  expect(refused).toMatchObject({ code: 3, stderr: expect.stringMatching(/no metric "bad_anchors".*words/) });
+  const result = await orrery("render", "wrong.yaml");
+  expect(result).toMatchObject({ code: 3, stderr: expect.stringMatching(/no metric "bad_anchors".*words/) });
 });
 
-test("a configuration that cannot be used is refused with its place, before anything is done", async () => {
-  const wrong = async (text: string, message: RegExp) => {
+test("rejects an invalid orrery.config.js at startup and reports the cause", async () => {
+  const expectRejected = async (text: string, message: RegExp) => {
     await mkdir(join(project, "wrong"), { recursive: true });
     await writeFile(join(project, "wrong/orrery.config.js"), text);
-    const refused = await execute(process.execPath, [resolve("cli/orrery.js"), "results"], {
+    const result = await execute(process.execPath, [resolve("cli/orrery.js"), "results"], {
       cwd: join(project, "wrong"),
     });
-    expect(refused).toMatchObject({ code: 3, stderr: expect.stringMatching(message) });
+    expect(result).toMatchObject({ code: 3, stderr: expect.stringMatching(message) });
   };
-  await wrong(
+  await expectRejected(
     "export default { systems: [{ definition: { system: 'x' } }] }",
     /wrong.orrery\.config\.js[\s\S]*new URL/,
   );
-  await wrong("export default { systems: [{ definition: { system: 'core' } }] }", /cannot be called conductor or core/);
-  await wrong("export default {", /orrery\.config\.js: the module cannot be loaded/);
-  await wrong(
+  await expectRejected(
+    "export default { systems: [{ definition: { system: 'core' } }] }",
+    /cannot be called conductor or core/,
+  );
+  await expectRejected("export default {", /orrery\.config\.js: the module cannot be loaded/);
+  await expectRejected(
     "const url = new URL('.', import.meta.url);" +
       "export default { systems: [{ definition: { system: 'half' }, component: url, connector: url }] }",
     /orrery\.config\.js systems: the definition of "half" is not complete/,
   );
-  await wrong(
+  await expectRejected(
     "import { echo } from '../echo/definition.ts'; const url = new URL('.', import.meta.url);" +
       "export default { systems: [{ definition: { ...echo, system: 'kv' }, component: url, connector: url }] }",
     /there is a system "kv" already/,
   );
 });
 
-test("the Pulumi program finds it beside the experiment, where the project has its package.json further up", async () => {
-  const above = await mkdtemp(join(tmpdir(), "orrery-project-"));
-  onTestFinished(() => rm(above, { recursive: true }));
-  await mkdir(join(above, "stacks"));
+test("the Pulumi program finds a user-defined system in the experiment's directory when run from another directory", async () => {
+  const otherProject = await mkdtemp(join(tmpdir(), "orrery-project-"));
+  onTestFinished(() => rm(otherProject, { recursive: true }));
+  await mkdir(join(otherProject, "stacks"));
   const config = { experiment: join(project, "echo.yaml"), target: "nowhere", rootSecret: "5e".repeat(32) };
   const env = {
     PULUMI_CONFIG: JSON.stringify(
-      Object.fromEntries(Object.entries(config).map(([key, one]) => [`orrery:${key}`, one])),
+      Object.fromEntries(Object.entries(config).map(([key, value]) => [`orrery:${key}`, value])),
     ),
     PULUMI_NODEJS_PROJECT: "orrery",
     PULUMI_NODEJS_STACK: "echo",
     PULUMI_TEST_MODE: "true",
   };
-  const { stderr } = await execute(process.execPath, [resolve("stacks/main.ts")], { cwd: join(above, "stacks"), env });
-  expect(stderr).toMatch(/no cluster target "nowhere"/); // which is looked for once the experiment is read
+  const { stderr } = await execute(process.execPath, [resolve("stacks/main.ts")], {
+    cwd: join(otherProject, "stacks"),
+    env,
+  });
+  expect(stderr).toMatch(/no cluster target "nowhere"/); // The target is resolved only after the experiment has loaded.
 });
 
 const add = (line: string) => (text: string) => `${text}\n${line}\n`;
@@ -98,25 +104,25 @@ test.each([
   ["connector", add('import { a } from "not-installed"; a();'), /connector\.ts: drivers cannot .*'not-installed'/],
   ["connector", add(`export const long = "${"é".repeat(600_000)}";`), /connector\.ts: .* it has 12\d{5} bytes/],
   ["connector", (text: string) => text.replace("export const role", "const role"), /does not export .*`role`/],
-])("a %s that cannot be used is refused before anything is deployed, case %#", async (name, change, message) => {
+])("rejects an unusable %s before deployment, case %#", async (name, change, message) => {
   const file = join(project, `echo/${name}.ts`);
   const text = await readFile(file, "utf8");
   onTestFinished(() => writeFile(file, text));
   await writeFile(file, change(text));
-  const refused = await orrery("render", "echo.yaml");
-  expect(refused).toMatchObject({ code: 3, stderr: expect.stringMatching(message) });
+  const result = await orrery("render", "echo.yaml");
+  expect(result).toMatchObject({ code: 3, stderr: expect.stringMatching(message) });
 });
 
 test.each([
   ["pass", 0],
   ["fail", 1],
 ])(
-  "drivers get its connector and its checker, and a run ends in %s with %d server errors",
+  "runs the user-defined connector and checker, and returns the verdict %s for %d server errors",
   async (verdict, errors) => {
     let requests = 0;
-    const member = createServer(async (request, answer) => {
+    const member = createServer(async (request, response) => {
       const body = await textOf(request);
-      answer.writeHead(errors > 0 && body.startsWith("word") && ++requests === 100 ? 502 : 200).end(body);
+      response.writeHead(errors > 0 && body.startsWith("word") && ++requests === 100 ? 502 : 200).end(body);
     });
     await new Promise<void>((listening) => member.listen(0, "127.0.0.1", listening));
     onTestFinished(() => void member.closeAllConnections());
@@ -150,12 +156,12 @@ test.each([
       await mkdir(dirname(join(folder, path)), { recursive: true });
       await writeFile(join(folder, path), await stage.file(spec.run, path));
     }
-    const written = await readFile(join(project, "echo.yaml"), "utf8");
-    const short = written
+    const original = await readFile(join(project, "echo.yaml"), "utf8");
+    const shortened = original
       .replace(/faults:\n.*\n/, "")
       .replace("min: 1000", "min: 200")
       .replace("warmup: 2s, measure: 10s", "warmup: 500ms, measure: 2s");
-    await writeFile(join(folder, "experiment.yaml"), short);
+    await writeFile(join(folder, "experiment.yaml"), shortened);
     const report = await orrery("report", `echo/${spec.run}`, "--json");
     expect(report.stderr).not.toMatch(/error:/i);
     const summary = summarySchema.parse(JSON.parse(await readFile(join(folder, "summary.json"), "utf8")));
@@ -172,12 +178,12 @@ test.each([
     /not a checker[\s\S]*"violation"/,
   ],
   [
-    "metric that exists",
+    "duplicate metric name",
     (text: string) => text.replaceAll("server_errors", "lost_writes"),
     /metric lost_writes already exists/,
   ],
-  ["violation without a bound", (text: string) => text.replace(", max: 0", ""), /needs .* min or max/],
-])("a checker with a %s is refused before anything is deployed", async (_, change, message) => {
+  ["violation that has no bound", (text: string) => text.replace(", max: 0", ""), /needs .* min or max/],
+])("rejects a checker with a %s before deployment", async (_, change, message) => {
   const file = join(project, "server-errors.ts");
   const text = await readFile(file, "utf8");
   onTestFinished(() => writeFile(file, text));
@@ -195,7 +201,7 @@ function bundleIn(rendered: string): string {
   return schema.parse(found?.inputs.data)["checker-server-errors.mjs"];
 }
 
-/** A folder like /app of the driver image, with the connector's ConfigMap where it is mounted. */
+/** Creates a directory like /app in the driver image, with the connector's ConfigMap files at their mount path. */
 async function driverImage(): Promise<string> {
   const app = await mkdtemp(join(tmpdir(), "orrery-driver-image-"));
   for (const name of ["workloads", "checkers", "schema", "nodes/shared", "package.json"]) {

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 
 const pages = execFileSync("git", ["ls-files", "*.md", ":!test/releases"], { encoding: "utf8" }).trim().split("\n");
 
-/** The places in a page that links can lead to, as GitHub names them. */
+/** Returns the heading anchors that GitHub generates for a page. */
 function anchorsOf(page: string): string[] {
   const text = readFileSync(page, "utf8").replaceAll(/^```.*?^```/gms, "");
   return [...text.matchAll(/^#+ (.*)$/gm)].map(([, title = ""]) =>
@@ -16,7 +16,7 @@ function anchorsOf(page: string): string[] {
   );
 }
 
-test.each(pages)("links of %s lead somewhere", (page) => {
+test.each(pages)("%s has no broken relative links", (page) => {
   const links = [...readFileSync(page, "utf8").matchAll(/\]\((?![a-z]+:)([^)\s#]*)#?([^)\s]*)\)/g)];
   const broken = links.filter(([, path = "", anchor = ""]) => {
     const target = path === "" ? page : join(dirname(page), path);

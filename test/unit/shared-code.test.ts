@@ -4,8 +4,8 @@ import { expect, test } from "vitest";
 import { builtInCheckers } from "../../checkers/index.ts";
 import { systemNames } from "../../schema/systems/index.ts";
 
-/** Folders and files that are about certain systems, or are a list of them. */
-const own = [
+/** Folders and files that are specific to one system, or that list the systems. */
+const systemSpecific = [
   ...["cli", "components", "schema/systems", "workloads"].flatMap((folder) =>
     systemNames().map((name) => `${folder}/${name}`),
   ),
@@ -13,21 +13,21 @@ const own = [
   "cli/system-commands.ts",
   "components/systems.ts",
   "schema/systems/index.ts",
-  "schema/keramik/", // Keramik knows one system
-  "images/table.ts", // images and tools have their names
+  "schema/keramik/", // Keramik supports only Ceramic.
+  "images/table.ts", // Images and tools are named after their systems.
   "toolchain/versions.ts",
 ];
 const shared =
   "{analysis,checkers,ci,cli,components,eks,images,kind,local,minikube,schema,stacks,targets,workloads}/**/*.ts";
 
-test("shared code knows no system by name", async () => {
-  const files = globSync(shared).filter((file) => !own.some((place) => file.startsWith(place)));
+test("shared code does not refer to any system by name", async () => {
+  const files = globSync(shared).filter((file) => !systemSpecific.some((prefix) => file.startsWith(prefix)));
   expect(files.length).toBeGreaterThan(200);
   const names = systemNames()
     .filter((name) => name !== "custom")
-    .join("|"); // zod and Pulumi have it as a word of their own
-  const named = new RegExp(`"(${names})"|\\.(${names})\\b(?!\\.)|\\b(${names}): `); // "kv", systems.kv, {kv: ...}
-  expect(await linesMatching(named, files)).toEqual([]);
+    .join("|"); // zod and Pulumi also use the identifier `custom`.
+  const namePattern = new RegExp(`"(${names})"|\\.(${names})\\b(?!\\.)|\\b(${names}): `); // Matches "kv", x.kv and {kv: x}.
+  expect(await linesMatching(namePattern, files)).toEqual([]);
 });
 
 /** Files that define released formats or interfaces in which checkers have fields. */
@@ -42,12 +42,12 @@ const formats = [
   "schema/observe/observe.ts",
   "schema/observe/replication.ts",
   ...["analysis/sql/", "workloads/core/connector.ts"],
-  "components/workload/memory.ts", // sizes the driver for the keys that are read back
+  "components/workload/memory.ts", // This file sizes the driver for the keys that are read back.
 ];
 
-test("shared code names no checker, none of their metrics and no kind of violation", async () => {
+test("shared code does not refer to any checker, checker metric or violation kind by name", async () => {
   const files = globSync(shared).filter(
-    (file) => ![...own, ...formats, "checkers/"].some((place) => file.startsWith(place)),
+    (file) => ![...systemSpecific, ...formats, "checkers/"].some((prefix) => file.startsWith(prefix)),
   );
   const names = builtInCheckers.flatMap(({ metrics, violations = {} }) => [
     ...Object.keys(metrics),
@@ -55,8 +55,10 @@ test("shared code names no checker, none of their metrics and no kind of violati
   ]);
   // Many unrelated fields are named `state`, so only the path of that checker can be recognized.
   const checkers = builtInCheckers.map(({ name }) => (name === "state" ? "checkers/state" : name)).join("|");
-  const named = new RegExp(`\\b(${names.join("|")})\\b|[."/](${checkers})\\b|\\.history\\b|\\b(${checkers})[:,(]`);
-  expect(await linesMatching(named, files)).toEqual([]);
+  const namePattern = new RegExp(
+    `\\b(${names.join("|")})\\b|[."/](${checkers})\\b|\\.history\\b|\\b(${checkers})[:,(]`,
+  );
+  expect(await linesMatching(namePattern, files)).toEqual([]);
 });
 
 /** Returns the lines of code, without comments and examples, that match a pattern. */

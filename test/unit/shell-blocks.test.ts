@@ -53,12 +53,12 @@ test.each([
   ["npx orrery sql kv 'SELECT 1", "an unclosed quote"],
   ['npx orrery sql kv "SELECT !ok"', "an exclamation mark"],
   ['docker pull "$image:latest"', "a modifier"],
-])("%s is refused", (line, hazard) => {
+])("detects the hazard in %s", (line, hazard) => {
   for (const page of [`\`\`\`sh\n${line}\n\`\`\``, `\`\`\`\n${line}\n\`\`\``, `\`\`\`\n$ ${line}\n# output\n\`\`\``]) {
     expect(shellBlocks(page).flatMap(hazardsIn)).toEqual([expect.stringContaining(hazard)]);
   }
 });
 
-test("quoted text, substituted commands and redirections are accepted", () => {
+test("accepts quoted text, command substitutions and redirections", () => {
   expect(hazardsIn(`orrery sql "$run" "count(*) # all" --set 'a=[$b!c]' $(cat flags) < in > out`)).toEqual([]);
 });

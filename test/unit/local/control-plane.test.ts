@@ -8,7 +8,7 @@ import { prepareControlPlane } from "../../../local/cluster/control-plane.ts";
 import { type ClusterPaths, clusterPaths } from "../../../local/cluster/paths.ts";
 import { exists } from "../../../toolchain/files.ts";
 
-/** Writes what kubeadm would, with as much in it as is read here. */
+/** A stub of kubeadm that writes only the output that the code under test reads. */
 const kubeadm = `#!/bin/sh
 case "$3" in
   certs) mkdir -p "$PKI" && echo made >> "$PKI/made" ;;
@@ -39,7 +39,7 @@ beforeEach(async () => {
   start = () => prepareControlPlane(input, programs);
 });
 
-test("certificates are made once, and again where a start was interrupted", async () => {
+test("creates the certificates once, and creates them again after an interrupted start", async () => {
   const services = await start();
   expect(services.map(({ name }) => name)).toEqual([
     "etcd",
@@ -56,20 +56,20 @@ test("certificates are made once, and again where a start was interrupted", asyn
   expect(await exists(join(paths.pki, "half"))).toBe(false);
 });
 
-test("a cluster that kwokctl has set up keeps its authority and the key of its tokens", async () => {
-  const earlier = join(paths.folder, "kwok", "clusters", "local", "pki");
-  await mkdir(earlier, { recursive: true });
+test("keeps the CA and the service account key of a cluster that kwokctl created", async () => {
+  const kwokPki = join(paths.folder, "kwok", "clusters", "local", "pki");
+  await mkdir(kwokPki, { recursive: true });
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   const key = privateKey.export({ type: "pkcs1", format: "pem" });
   for (const [name, text] of Object.entries({ "ca.crt": "its certificate", "ca.key": "its key", "admin.key": key })) {
-    await writeFile(join(earlier, name), text);
+    await writeFile(join(kwokPki, name), text);
   }
   await start();
-  const kept = (name: string) => readFile(join(paths.pki, name), "utf8");
-  expect([await kept("ca.crt"), await kept("ca.key"), await kept("sa.key")]).toEqual([
+  const readPki = (name: string) => readFile(join(paths.pki, name), "utf8");
+  expect([await readPki("ca.crt"), await readPki("ca.key"), await readPki("sa.key")]).toEqual([
     "its certificate",
     "its key",
     key,
   ]);
-  expect(createPublicKey(await kept("sa.pub")).equals(createPublicKey(key))).toBe(true);
+  expect(createPublicKey(await readPki("sa.pub")).equals(createPublicKey(key))).toBe(true);
 });

@@ -11,7 +11,7 @@ import { temporaryHome } from "../toolchain/support.ts";
 
 const root = join(import.meta.dirname, "../../..");
 
-test("packages are read from imports; own files, Node's modules and types are none", () => {
+test("packageNames lists imported packages and skips relative, built-in and type-only imports", () => {
   const text = [
     'import { Hono } from "hono";',
     'import { serve } from "@hono/node-server/conninfo";',
@@ -25,7 +25,7 @@ test("packages are read from imports; own files, Node's modules and types are no
   expect(packageNames(text)).toEqual(["hono", "@hono/node-server", "spread", "late", "for-effect"]);
 });
 
-test("the driver's packages are installed ones, with what they depend on", async () => {
+test("lists the installed packages that the driver imports, including transitive dependencies", async () => {
   const packages = await packagesImportedBy(root, ["workloads", "schema"]);
   const names = packages.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(["zod", "hdr-histogram-js", "pako", "base64-js"]));
@@ -33,32 +33,32 @@ test("the driver's packages are installed ones, with what they depend on", async
   for (const { folder } of packages) await access(join(folder, "package.json"));
 });
 
-test("packages of an installed Orrery are found above it, each with the versions that it needs itself", async () => {
-  const top = await mkdtemp(join(tmpdir(), "orrery-packages-"));
-  const installed = async (folder: string, version: string, dependencies: object = {}) => {
-    await mkdir(join(top, folder), { recursive: true });
+test("resolves hoisted packages of an installed Orrery, each with the dependency versions that it requires", async () => {
+  const projectRoot = await mkdtemp(join(tmpdir(), "orrery-packages-"));
+  const install = async (folder: string, version: string, dependencies: object = {}) => {
+    await mkdir(join(projectRoot, folder), { recursive: true });
     const manifest = { name: folder.split("node_modules/").at(-1), version, dependencies };
-    await writeFile(join(top, folder, "package.json"), JSON.stringify(manifest));
+    await writeFile(join(projectRoot, folder, "package.json"), JSON.stringify(manifest));
   };
   try {
     const orrery = "node_modules/orrery";
-    await mkdir(join(top, orrery, "workloads"), { recursive: true });
-    await writeFile(join(top, orrery, "workloads/driver.ts"), 'import "a";\nimport "b";\n');
-    await installed("node_modules/a", "1.0.0", { b: "1" });
-    await installed("node_modules/b", "1.0.0"); // the user's own, which `a` takes
-    await installed(`${orrery}/node_modules/b`, "2.0.0", { a: "1" });
-    const packages = await packagesImportedBy(join(top, orrery), ["workloads"]);
+    await mkdir(join(projectRoot, orrery, "workloads"), { recursive: true });
+    await writeFile(join(projectRoot, orrery, "workloads/driver.ts"), 'import "a";\nimport "b";\n');
+    await install("node_modules/a", "1.0.0", { b: "1" });
+    await install("node_modules/b", "1.0.0"); // Package `a` resolves to this version, which the user installed.
+    await install(`${orrery}/node_modules/b`, "2.0.0", { a: "1" });
+    const packages = await packagesImportedBy(join(projectRoot, orrery), ["workloads"]);
     expect(packages.map(({ place, version }) => `${place} ${version}`)).toEqual([
       "a 1.0.0",
       "a/node_modules/b 1.0.0",
       "b 2.0.0",
     ]);
   } finally {
-    await rm(top, { recursive: true, force: true });
+    await rm(projectRoot, { recursive: true, force: true });
   }
 });
 
-test("an image's reference is known before anything of it is downloaded", async () => {
+test("computes an image's reference without downloading anything", async () => {
   const home = await temporaryHome();
   vi.stubEnv("PATH", "");
   onTestFinished(() => void vi.unstubAllEnvs());
@@ -66,7 +66,7 @@ test("an image's reference is known before anything of it is downloaded", async 
   await expect(access(home.root)).rejects.toThrow(/ENOENT/);
 });
 
-test("every image's build file, base and files exist", async () => {
+test("the build file, base image and source files of every image exist", async () => {
   for (const spec of Object.values<ImageSpec>(images)) {
     await access(join(root, "images", spec.buildFile));
     if (spec.base !== undefined) expect(Object.keys(images)).toContain(spec.base);
@@ -74,7 +74,7 @@ test("every image's build file, base and files exist", async () => {
   }
 });
 
-test("images that are pulled have a tag of their own, and Renovate finds them all", async () => {
+test("no pulled image uses the latest tag, and Renovate's pattern matches every pulled image", async () => {
   const { customManagers } = JSON.parse(await readFile(join(root, ".github/renovate.json"), "utf8"));
   const pattern = new RegExp(customManagers[0].matchStrings[0], "g");
   const found = [...(await readFile(join(root, "images/table.ts"), "utf8")).matchAll(pattern)];
@@ -86,39 +86,41 @@ test("images that are pulled have a tag of their own, and Renovate finds them al
   expect(found.map(({ groups }) => groups?.currentValue)).not.toContain("latest");
 });
 
-test("a tree's hash depends on names and contents, not on when it was made", async () => {
-  const once = await hashTree(join(root, "images/base"));
-  expect(await hashTree(join(root, "images/base"))).toBe(once);
-  expect(await hashTree(join(root, "images/base/etc"))).not.toBe(once);
+test('hashTree is stable for one directory, differs between directories, and returns "none" for a missing one', async () => {
+  const originalHash = await hashTree(join(root, "images/base"));
+  expect(await hashTree(join(root, "images/base"))).toBe(originalHash);
+  expect(await hashTree(join(root, "images/base/etc"))).not.toBe(originalHash);
   expect(await hashTree(join(root, "images/nothing-here"))).toBe("none");
 });
 
-test("a tree's hash is not about texts and tests, which no image holds", async () => {
+test("hashTree ignores Markdown and test files, which images do not contain", async () => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-tree-"));
   try {
     await writeFile(join(folder, "program.ts"), "run();");
-    const once = await hashTree(folder);
+    const originalHash = await hashTree(folder);
     await writeFile(join(folder, "README.md"), "# What it does");
     await writeFile(join(folder, "program.test.ts"), "test();");
-    expect(await hashTree(folder)).toBe(once);
+    expect(await hashTree(folder)).toBe(originalHash);
     await writeFile(join(folder, "other.ts"), "run();");
-    expect(await hashTree(folder)).not.toBe(once);
+    expect(await hashTree(folder)).not.toBe(originalHash);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 });
 
-test("a Rust compiler that is missing, too old or not set up is named with what it says", async () => {
+test("reports a Rust compiler that is missing, too old or not configured, and includes its output", async () => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-cargo-"));
-  const ask = (script?: string) => async () => {
+  const checkRust = (script?: string) => async () => {
     if (script !== undefined) await writeFile(join(folder, "cargo"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
     await requireRust("nodes/kv", { PATH: folder });
   };
-  await expect(ask()).rejects.toThrow("nodes/kv needs a Rust compiler, version 1.90 or later: cargo is not on PATH");
-  await expect(ask("echo cargo 1.63.0")).rejects.toThrow("is version 1.63.0");
-  await expect(ask("echo no default is configured >&2; exit 1")).rejects.toThrow(
+  await expect(checkRust()).rejects.toThrow(
+    "nodes/kv needs a Rust compiler, version 1.90 or later: cargo is not on PATH",
+  );
+  await expect(checkRust("echo cargo 1.63.0")).rejects.toThrow("is version 1.63.0");
+  await expect(checkRust("echo no default is configured >&2; exit 1")).rejects.toThrow(
     "its output was: no default is configured",
   );
-  await expect(ask("echo cargo 1.95.0 and more")()).resolves.toBeUndefined();
+  await expect(checkRust("echo cargo 1.95.0 and more")()).resolves.toBeUndefined();
   await rm(folder, { recursive: true });
 });

@@ -7,7 +7,7 @@ import { EnvironmentError } from "../../../schema/errors.ts";
 import { ensureIngressIfUsed } from "../../../targets/ingress.ts";
 import { silentProgress } from "../../../toolchain/progress.ts";
 
-test("Traefik is wanted once there is an Ingress, and a run goes on without it", async () => {
+test("loads Traefik only if an Ingress exists, and continues with a note if the image is unavailable", async () => {
   const items: object[] = [];
   const server = createServer((_request, response) => {
     response.setHeader("content-type", "application/json");
@@ -24,11 +24,11 @@ test("Traefik is wanted once there is an Ingress, and a run goes on without it",
   const bringImage = vi.fn(() => Promise.reject(new EnvironmentError("No registry answers.", "Wait.")));
   const notes: string[] = [];
   const progress = { ...silentProgress, note: (text: string) => notes.push(text) };
-  const serve = () => ensureIngressIfUsed(config, bringImage, { progress }, false);
+  const ensureIngress = () => ensureIngressIfUsed(config, bringImage, { progress }, false);
 
-  await serve();
+  await ensureIngress();
   expect(bringImage).not.toHaveBeenCalled();
   items.push({ metadata: { name: "page" } });
-  await serve();
+  await ensureIngress();
   expect(notes).toEqual([expect.stringMatching(/not served: No registry answers\. .*orrery open/)]);
 });

@@ -8,11 +8,11 @@ import { writeFileAtomically } from "../../../local/cluster/state.ts";
 import { temporaryHome } from "../toolchain/support.ts";
 
 test.skipIf(process.getuid?.() !== 0)(
-  "the kubeconfig of a cluster that ended has no credentials, but a hint how to start it",
+  "replaces the credentials in a stopped cluster's kubeconfig with a hint on how to start the cluster",
   async () => {
     const home = await temporaryHome();
     const paths = clusterPaths(home);
-    await markStopped(paths); // there is none yet
+    await markStopped(paths); // The kubeconfig does not exist yet.
     expect(await readKubeconfig(paths)).toBeUndefined();
     const clusters = [{ name: "orrery-local", cluster: { server: "https://127.0.0.1:9" } }];
     const users = [{ name: "orrery-local", user: { "client-certificate-data": "AA==", "client-key-data": "AA==" } }];
@@ -22,7 +22,7 @@ test.skipIf(process.getuid?.() !== 0)(
     await markIfStopped(home);
     expect(await readKubeconfig(paths)).toBeUndefined();
     expect(JSON.parse(await readFile(paths.kubeconfig, "utf8"))).toEqual({
-      clusters, // Pulumi would take a change of these for another cluster
+      clusters, // If this entry changed, Pulumi would treat it as a different cluster.
       users: [
         {
           name: "orrery-local",

@@ -10,19 +10,22 @@ test.each([
   ["debian 13", ["postgresql-17", "libicu76", "libssl3t64"], { "usr/lib/postgresql/15": "17" }],
   ["ubuntu 24.04", ["postgresql-16", "libicu74", "libssl3t64"], { "usr/lib/postgresql/15": "16" }],
   ["ubuntu 26.04", ["postgresql-18", "libicu78", "libxml2-16"], { "usr/lib/postgresql/15": "18" }],
-])("PostgreSQL of %s is what that distribution has, in the folder the build file names", (name, packages, links) => {
-  const part = postgresPart(name);
-  expect(part).toMatchObject({ kind: "distribution", packages: expect.arrayContaining(packages) });
-  expect("links" in part ? part.links : undefined).toEqual(links);
-});
+])(
+  "on %s, uses the distribution's PostgreSQL packages at the path that the build file expects",
+  (name, packages, links) => {
+    const part = postgresPart(name);
+    expect(part).toMatchObject({ kind: "distribution", packages: expect.arrayContaining(packages) });
+    expect("links" in part ? part.links : undefined).toEqual(links);
+  },
+);
 
-test("packages that hold everything below /usr get the links that an installed system has", async () => {
+test("creates the merged-/usr symbolic links for packages that install their files under /usr", async () => {
   const root = await mkdtemp(join(tmpdir(), "orrery-merged-"));
   onTestFinished(() => rm(root, { recursive: true, force: true }));
   for (const folder of ["usr/bin", "usr/lib64", "usr/share", "bin"])
     await mkdir(join(root, folder), { recursive: true });
   await writeFile(join(root, "usr/bin/busybox"), "busybox");
-  await writeFile(join(root, "bin/static-sh"), "shell"); // Ubuntu's busybox-static has both folders
+  await writeFile(join(root, "bin/static-sh"), "shell"); // Ubuntu's busybox-static has files in /bin and /usr/bin.
   await createMergedUsrLayout(root);
   expect(await readlink(join(root, "lib64"))).toBe("usr/lib64");
   expect(await readFile(join(root, "bin/busybox"), "utf8")).toBe("busybox");

@@ -9,47 +9,47 @@ import { serviceProcesses } from "../../../local/cluster/status.ts";
 const limits = { deadMs: 100, steadyMs: 40, hangMs: 600_000 };
 const alive = { isAlive: true, isHealthy: false };
 
-/** Answers with the conditions one after the other, the last one again and again, and counts. */
-function cluster(condition: (look: number) => HealthSnapshot) {
-  const looks = { count: 0 };
-  const look = async () => condition(looks.count++);
-  return { looks, look };
+/** Returns a stub health probe that counts its calls and returns `condition(n)` for call number n. */
+function cluster(condition: (index: number) => HealthSnapshot) {
+  const calls = { count: 0 };
+  const probe = async () => condition(calls.count++);
+  return { calls, probe };
 }
 
-test("a cluster whose processes are all there is waited for, with one note, until it answers", async () => {
-  const { look } = cluster((count) => ({ ...alive, isHealthy: count === 60, processes: "etcd 12" }));
+test("waits for a cluster with all processes running to become healthy, and notifies the user once", async () => {
+  const { probe } = cluster((count) => ({ ...alive, isHealthy: count === 60, processes: "etcd 12" }));
   let notes = 0;
-  // 60 looks take several times what a dead service is given.
-  expect(await waitForRecovery(look, { limits, intervalMs: 10, onBusy: () => notes++ })).toBe(true);
+  // 60 probes take several times longer than `deadMs`, the time limit for a dead service.
+  expect(await waitForRecovery(probe, { limits, intervalMs: 10, onBusy: () => notes++ })).toBe(true);
   expect(notes).toBe(1);
 });
 
-test("a service that ended once and is there again does not count against the cluster", async () => {
-  const { look } = cluster((count) => ({
+test("keeps waiting for the cluster if a service exits once and restarts", async () => {
+  const { probe } = cluster((count) => ({
     ...alive,
     isHealthy: count === 60,
     processes: count === 3 ? undefined : `etcd ${count < 3 ? 12 : 40}`,
   }));
-  expect(await waitForRecovery(look, { limits, intervalMs: 10 })).toBe(true);
+  expect(await waitForRecovery(probe, { limits, intervalMs: 10 })).toBe(true);
 });
 
 test.each([
-  ["lacks a process", () => undefined],
-  ["has one that ends again and again", (count: number) => `etcd ${count}`],
-])("a cluster that %s is given up soon", async (_what, processes) => {
-  const { look } = cluster((count) => ({ ...alive, processes: processes(count) }));
-  expect(await waitForRecovery(look, { limits, intervalMs: 10 })).toBe(false);
+  ["is missing a process", () => undefined],
+  ["has a process in a crash loop", (count: number) => `etcd ${count}`],
+])("stops waiting early if the cluster %s", async (_label, processes) => {
+  const { probe } = cluster((count) => ({ ...alive, processes: processes(count) }));
+  expect(await waitForRecovery(probe, { limits, intervalMs: 10 })).toBe(false);
 });
 
-test("one whose process 1 is gone is given up at once, and one that hangs in the end", async () => {
-  const gone = cluster(() => ({ isAlive: false, isHealthy: false, processes: undefined }));
-  expect(await waitForRecovery(gone.look, { limits })).toBe(false);
-  expect(gone.looks.count).toBe(1);
+test("stops waiting immediately if PID 1 has exited, and after a timeout if the cluster hangs", async () => {
+  const exited = cluster(() => ({ isAlive: false, isHealthy: false, processes: undefined }));
+  expect(await waitForRecovery(exited.probe, { limits })).toBe(false);
+  expect(exited.calls.count).toBe(1);
   const hanging = cluster(() => ({ ...alive, processes: "etcd 12" }));
-  expect(await waitForRecovery(hanging.look, { limits: { ...limits, hangMs: 200 }, intervalMs: 10 })).toBe(false);
+  expect(await waitForRecovery(hanging.probe, { limits: { ...limits, hangMs: 200 }, intervalMs: 10 })).toBe(false);
 });
 
-test("the supervisor's records tell whether every service has its process", async () => {
+test("reads from the supervisor's status files whether every service is running", async () => {
   const root = await mkdtemp(join(tmpdir(), "orrery-services-"));
   onTestFinished(() => rm(root, { recursive: true, force: true }));
   const paths = clusterPaths({ clusters: root, locks: root });
@@ -60,7 +60,7 @@ test("the supervisor's records tell whether every service has its process", asyn
     await writeFile(join(paths.services, name, "supervise/status"), status);
   };
   await record("etcd", 12);
-  expect(await serviceProcesses(paths)).toBeUndefined(); // the boot was cut off
+  expect(await serviceProcesses(paths)).toBeUndefined(); // The boot was interrupted.
   await record("network-policy", 40);
   const before = await serviceProcesses(paths);
   expect(before).toBeDefined();

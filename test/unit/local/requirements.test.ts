@@ -11,7 +11,7 @@ const found = await findOnPath({ ...tools["util-linux"], programs: ["unshare"] }
 const unshare = process.getuid?.() === 0 ? found.programs?.unshare : undefined;
 
 test.skipIf(unshare === undefined)(
-  "a machine without iproute2 is told so, not that its kernel lacks something",
+  "reports a missing iproute2 package instead of a missing kernel feature",
   async () => {
     const folder = await mkdtemp(join(tmpdir(), "orrery-requirements-"));
     onTestFinished(() => rm(folder, { recursive: true, force: true }));
@@ -22,7 +22,7 @@ test.skipIf(unshare === undefined)(
   },
 );
 
-test.skipIf(process.getuid?.() !== 0)("a process without the rights is told so also while a cluster runs", async () => {
+test.skipIf(process.getuid?.() !== 0)("reports missing privileges even if a cluster is already running", async () => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-requirements-"));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   await fakeTool(folder, "unshare", [
@@ -30,6 +30,6 @@ test.skipIf(process.getuid?.() !== 0)("a process without the rights is told so a
   ]);
   vi.stubEnv("PATH", `${folder}:${process.env.PATH}`);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const needed = requireCapableMachine(true);
-  await expect(needed).rejects.toThrow(/not allowed to create namespaces.*Operation not permitted.*\n.*privileged/);
+  const check = requireCapableMachine(true);
+  await expect(check).rejects.toThrow(/not allowed to create namespaces.*Operation not permitted.*\n.*privileged/);
 });

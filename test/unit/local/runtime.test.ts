@@ -5,7 +5,7 @@ import { runtimeScript } from "../../../local/cluster/runtime.ts";
 import { execute } from "../../support/cli.ts";
 import { temporaryFolder } from "../toolchain/support.ts";
 
-/** A stand-in for runc that shows its standard input, below a hierarchy whose cluster may use one CPU and a half. */
+/** Creates a runc stub that echoes its arguments and stdin, and a cgroup with the given CPU quota per 50 ms. */
 async function runtime(quota: string) {
   const folder = await temporaryFolder();
   const root = join(folder, "cpu");
@@ -24,13 +24,16 @@ test.each([
   ["75000", 200_000, 150_000],
   ["75000", 120_000, 120_000],
   ["-1", 200_000, 200_000],
-])("in a cluster with the quota %s a container that asks for %i gets %i", async (quota, asked, given) => {
-  const folder = await runtime(quota);
-  await writeFile(join(folder, "config.json"), limits(asked));
-  const created = await execute(join(folder, "script"), ["--root", "/run", "create", "--bundle", folder, "id"]);
-  expect(created).toMatchObject({ code: 0, stdout: `--root /run create --bundle ${folder} id\n` });
-  expect(await readFile(join(folder, "config.json"), "utf8")).toBe(limits(given));
-  const command = `printf '%s' '${limits(asked)}' | ${join(folder, "script")} update --resources=- id`;
-  const updated = await execute("/bin/sh", ["-c", command]);
-  expect(updated.stdout).toBe(`update --resources=- id\n${limits(given)}`);
-});
+])(
+  "with a cluster CPU quota of %s per 50 ms, a container that requests %i per 100 ms gets %i",
+  async (quota, requested, granted) => {
+    const folder = await runtime(quota);
+    await writeFile(join(folder, "config.json"), limits(requested));
+    const created = await execute(join(folder, "script"), ["--root", "/run", "create", "--bundle", folder, "id"]);
+    expect(created).toMatchObject({ code: 0, stdout: `--root /run create --bundle ${folder} id\n` });
+    expect(await readFile(join(folder, "config.json"), "utf8")).toBe(limits(granted));
+    const command = `printf '%s' '${limits(requested)}' | ${join(folder, "script")} update --resources=- id`;
+    const updated = await execute("/bin/sh", ["-c", command]);
+    expect(updated.stdout).toBe(`update --resources=- id\n${limits(granted)}`);
+  },
+);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { goModules } from "../../../images/sbom.ts";
 
-test("modules of a Go program: replaced ones count as what stands in their place, its own is none", () => {
+test("lists the modules of a Go binary, applies replacements and omits the main module", () => {
   const text = [
     "/cache/bin/thing: go1.26.8",
     "\tpath\texample.org/thing/cmd",

@@ -3,7 +3,7 @@ import { sampleGraph } from "../../../stacks/sample.ts";
 import { loadExample } from "../../support/experiments.ts";
 import { objectsOf } from "../../support/graph.ts";
 
-test("peers that request more than a core may use as much", async () => {
+test("raises the CPU limit to the request if peers request more than one core", async () => {
   const example = await loadExample("mesh", "mesh.yaml");
   const objects = objectsOf(await sampleGraph({ ...example, network: { ...example.network, cpu: 2 } }));
   const spec = JSON.stringify(objects.get("StatefulSet mesh")?.spec);

@@ -8,10 +8,10 @@ import type { Connector, Outcome } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { connect, role } from "../../../workloads/mesh/connector.ts";
 
-/** Peers in a line that keep the contract of nodes/mesh/README.md, each with the same entries; some can be gone. */
+/** Stub peers in a line topology that implement the API in nodes/mesh/README.md, share entries and can be down. */
 class Mesh {
   readonly entries = new Map<string, string>();
-  readonly gone = new Set<number>();
+  readonly down = new Set<number>();
   readonly reports = new Map<number, Partial<PeerReport>>();
   readonly reportUrls = new Set<string>();
   hasEntries = true;
@@ -22,7 +22,7 @@ class Mesh {
     return await Promise.all(
       Array.from({ length: size }, async (_, ordinal) => {
         const server = createServer(async (request, response) => {
-          if (this.gone.has(ordinal)) return request.socket.destroy();
+          if (this.down.has(ordinal)) return request.socket.destroy();
           const body = await text(request);
           const { url = "", method } = request;
           if (url.startsWith("/entries/")) {
@@ -76,7 +76,7 @@ afterEach(async () => {
   mesh.stop();
 });
 
-async function begin(faults: RunSpec["faults"] = [], size = 3): Promise<readonly Endpoint[]> {
+async function startMesh(faults: RunSpec["faults"] = [], size = 3): Promise<readonly Endpoint[]> {
   mesh = new Mesh();
   const endpoints = await mesh.start(size);
   const phases = { warmupMs: 0, measureMs: 60_000, cooldownMs: 0 };
@@ -95,18 +95,18 @@ const perform = (operation: string): Promise<Outcome> =>
     remainingMs: () => 2_000,
   });
 
-const never = new AbortController().signal;
-/** Gives the plan, measures for a minute from now on, and returns what was measured. */
+const signal = new AbortController().signal;
+/** Sends the plan to the peers, and returns the metrics of a 60 s measure phase that starts at `fromMs`. */
 async function measure(fromMs = Date.now() + 30_000, faults: readonly Partial<FaultEvidence>[] = []) {
-  await connector.measureBefore?.(never);
+  await connector.measureBefore?.(signal);
   const phase = { fromMs, toMs: fromMs + 60_000, begun: Promise.resolve(), ended: Promise.resolve() };
   await connector.measureDuring?.(phase);
-  return await connector.measureAfter?.(never, async () => faults as readonly FaultEvidence[]);
+  return await connector.measureAfter?.(signal, async () => faults as readonly FaultEvidence[]);
 }
 
-test("operations go to one peer after the other, and one that is gone fails alone", async () => {
-  await begin();
-  mesh.gone.add(1);
+test("sends operations to the peers round-robin, and fails only the operations sent to a peer that is down", async () => {
+  await startMesh();
+  mesh.down.add(1);
   const outcomes = await Promise.all(["write", "write", "write"].map(perform));
   expect(outcomes.map(({ endpoint, ok }) => [endpoint, ok])).toEqual([
     [0, true],
@@ -118,8 +118,8 @@ test("operations go to one peer after the other, and one that is gone fails alon
   expect(await connector.readBackAt?.("w0-0", 1).catch(String)).toMatch(/mesh-1/);
 });
 
-test("all peers have the plan before it starts, and what is measured is the load's measure phase", async () => {
-  await begin();
+test("sends the peers a plan that starts before the workload's measure phase and measures that phase", async () => {
+  await startMesh();
   const fromMs = Date.now() + 30_000;
   await measure(fromMs);
   expect(mesh.plan).toMatchObject({
@@ -131,8 +131,8 @@ test("all peers have the plan before it starts, and what is measured is the load
   expect(mesh.plan?.startAtMs).toBeLessThan(fromMs);
 });
 
-test("latencies of all pairs are put together, those of neighbours too", async () => {
-  await begin();
+test("aggregates message latency over all pairs of peers and over neighbors", async () => {
+  await startMesh();
   expect(await measure()).toMatchObject({
     message_latency: { value: 10 },
     message_latency_p99: { value: 20 },
@@ -155,8 +155,8 @@ test("latencies of all pairs are put together, those of neighbours too", async (
   });
 });
 
-test("a large network is asked only for the sampled writers, and a peer that received nothing lowers the ratio", async () => {
-  const writers = (await begin([], 202)).filter(({ ordinal }) => ordinal % 2 === 0).map(({ pod }) => pod);
+test("queries only the sampled writers in a large network, and counts a peer that received nothing in the ratio", async () => {
+  const writers = (await startMesh([], 202)).filter(({ ordinal }) => ordinal % 2 === 0).map(({ pod }) => pod);
   mesh.reports.set(1, { received: [] });
   const { delivered_ratio } = (await measure()) ?? {};
   expect([...mesh.reportUrls]).toEqual([`/report?writers=${writers.join(",")}`]);
@@ -167,21 +167,21 @@ test("a large network is asked only for the sampled writers, and a peer that rec
   });
 });
 
-test("the time to catch up counts from when a fault was seen to end; a peer that was started again knows no latencies", async () => {
-  await begin([{ index: 0, kind: "partition", atMs: 10_000, forMs: 5_000 }] as unknown as RunSpec["faults"]);
+test("measures resync time from the observed end of a fault, and omits restarted peers from the delivered ratio", async () => {
+  await startMesh([{ index: 0, kind: "partition", atMs: 10_000, forMs: 5_000 }] as unknown as RunSpec["faults"]);
   const fromMs = Date.now() + 30_000;
-  const behind = (from: number, until: number) => ({ fromMs: fromMs + from, untilMs: fromMs + until });
+  const outage = (from: number, until: number) => ({ fromMs: fromMs + from, untilMs: fromMs + until });
   const update = { neighbour: "mesh-1", sentBytes: 100, wholeBytes: 1_000 };
   mesh.reports.set(0, {
-    outages: [behind(2_000, 4_000), behind(10_100, 15_900)],
+    outages: [outage(2_000, 4_000), outage(10_100, 15_900)],
     catchUps: [5_000, 15_700].map((atMs) => ({ ...update, atMs: fromMs + atMs })),
   });
-  mesh.reports.set(1, { restarted: true, outages: [behind(20_000, 20_200)] });
-  const cut = fromMs + 10_000;
-  const killed = fromMs + 19_000;
+  mesh.reports.set(1, { restarted: true, outages: [outage(20_000, 20_200)] });
+  const partitionedAtMs = fromMs + 10_000;
+  const killedAtMs = fromMs + 19_000;
   const measured = await measure(fromMs, [
-    { kind: "partition", actedAtMs: cut, healedAtMs: fromMs + 15_600, links: [], members: [] },
-    { kind: "kill", actedAtMs: killed, members: [{ ordinal: 1, readyAtMs: fromMs + 20_100 }] as never },
+    { kind: "partition", actedAtMs: partitionedAtMs, healedAtMs: fromMs + 15_600, links: [], members: [] },
+    { kind: "kill", actedAtMs: killedAtMs, members: [{ ordinal: 1, readyAtMs: fromMs + 20_100 }] as never },
   ]);
   expect(measured?.resync_time).toMatchObject({ value: expect.closeTo(300, 1), note: "2 peers were behind" });
   expect(measured?.resync_bytes_ratio).toMatchObject({ part: 200, of: 2_000 });
@@ -192,8 +192,8 @@ test("the time to catch up counts from when a fault was seen to end; a peer that
   ]);
 });
 
-test("a peer that catches up before the end of a fault is confirmed was behind, for 0 ms", async () => {
-  await begin([{ index: 0, kind: "partition", atMs: 10_000, forMs: 5_000 }] as unknown as RunSpec["faults"]);
+test("records a resync time of 0 ms for a peer that catches up before the end of the fault is confirmed", async () => {
+  await startMesh([{ index: 0, kind: "partition", atMs: 10_000, forMs: 5_000 }] as unknown as RunSpec["faults"]);
   const fromMs = Date.now() + 30_000;
   for (const [peer, untilMs] of [15_020, 15_100, 14_000].entries())
     mesh.reports.set(peer, { outages: [{ fromMs: fromMs + 10_100, untilMs: fromMs + untilMs }] });
@@ -204,12 +204,18 @@ test("a peer that catches up before the end of a fault is confirmed was behind, 
   ]);
 });
 
-test("a peer that still lacks writes has not caught up; one that says nothing, or was started again, leaves no ratio", async () => {
-  await begin([{ index: 0, kind: "partition", atMs: 10_000, forMs: 5_000 }] as unknown as RunSpec["faults"]);
+test("reports no resync time if a peer still lacks writes, and no delivered ratio if a peer restarted unexpectedly", async () => {
+  await startMesh([{ index: 0, kind: "partition", atMs: 10_000, forMs: 5_000 }] as unknown as RunSpec["faults"]);
   const fromMs = Date.now() + 30_000;
-  const cut = { kind: "partition", actedAtMs: fromMs + 10_000, healedAtMs: fromMs + 15_000, links: [], members: [] };
+  const partition = {
+    kind: "partition",
+    actedAtMs: fromMs + 10_000,
+    healedAtMs: fromMs + 15_000,
+    links: [],
+    members: [],
+  };
   mesh.reports.set(0, { received: [{ writer: "mesh-1", latency: [[1_000, 4]] }] });
-  expect(await measure(fromMs, [cut as Partial<FaultEvidence>])).toMatchObject({
+  expect(await measure(fromMs, [partition as Partial<FaultEvidence>])).toMatchObject({
     delivered_ratio: { part: 20, of: 24 },
     resync_time: { problem: "mesh-0 still lacked writes of mesh-2 at the end" },
   });
@@ -219,23 +225,23 @@ test("a peer that still lacks writes has not caught up; one that says nothing, o
   });
 });
 
-test("a peer has its role as long as it answers", async () => {
-  const [endpoint = expect.fail()] = await begin();
+test("returns the role of a peer only while the peer responds", async () => {
+  const [endpoint = expect.fail()] = await startMesh();
   await expect.poll(() => role(endpoint)).toEqual({ pod: "mesh-0", ordinal: 0, role: "peer" });
-  mesh.gone.add(0);
+  mesh.down.add(0);
   expect(await role(endpoint)).toBeUndefined();
 });
 
-test("status 404 does not acknowledge a write", async () => {
-  await begin();
+test("treats status 404 as a failed write", async () => {
+  await startMesh();
   mesh.hasEntries = false;
   expect(await perform("write")).toMatchObject({ ok: false, code: "http_404", answer: "no route" });
 });
 
-test("a peer that starts late is not expected to have the plan when the load begins", async () => {
-  await begin([{ index: 0, kind: "start", atMs: 5_000, target: { ordinals: [2] } }]);
-  await connector.measureBefore?.(never);
-  mesh.gone.add(2);
+test("does not require a peer with a delayed start to have the plan when the load starts", async () => {
+  await startMesh([{ index: 0, kind: "start", atMs: 5_000, target: { ordinals: [2] } }]);
+  await connector.measureBefore?.(signal);
+  mesh.down.add(2);
   const fromMs = Date.now() + 10_000;
   await connector.measureDuring?.({
     fromMs,
@@ -243,8 +249,11 @@ test("a peer that starts late is not expected to have the plan when the load beg
     begun: Promise.resolve(),
     ended: Promise.resolve(),
   });
-  mesh.gone.delete(2);
+  mesh.down.delete(2);
   mesh.reports.set(2, { restarted: true });
   const started = { kind: "start", members: [{ ordinal: 2, readyAtMs: null }] } as FaultEvidence;
-  expect((await connector.measureAfter?.(never, async () => [started]))?.delivered_ratio).toEqual({ part: 16, of: 16 });
+  expect((await connector.measureAfter?.(signal, async () => [started]))?.delivered_ratio).toEqual({
+    part: 16,
+    of: 16,
+  });
 });

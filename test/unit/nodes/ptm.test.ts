@@ -16,35 +16,35 @@ afterEach(async () => {
   network = undefined;
 });
 
-interface Answer {
+interface PtmResponse {
   readonly status: number;
   readonly body: Buffer;
   readonly problem: string;
 }
 
-async function ask(
+async function call(
   member: PtmProcess,
   method: "GET" | "POST",
   path: string,
   headers: Record<string, string> = {},
   body?: Buffer | string,
-): Promise<Answer> {
+): Promise<PtmResponse> {
   const unix = member.nodeUrl.startsWith("unix:");
   const dispatcher = new Agent(unix ? { connect: { socketPath: member.nodeUrl.slice("unix:".length) } } : {});
   try {
     const base = unix ? "http://c" : member.nodeUrl;
-    const answer = await request(`${base}${path}`, { method, headers, body: body ?? null, dispatcher });
-    const problem = String(answer.headers["orrery-problem"] ?? "");
-    return { status: answer.statusCode, body: Buffer.from(await answer.body.arrayBuffer()), problem };
+    const response = await request(`${base}${path}`, { method, headers, body: body ?? null, dispatcher });
+    const problem = String(response.headers["orrery-problem"] ?? "");
+    return { status: response.statusCode, body: Buffer.from(await response.body.arrayBuffer()), problem };
   } finally {
     await dispatcher.close();
   }
 }
 
-const send = (member: PtmProcess, payload: Buffer, ...to: number[]): Promise<Answer> =>
-  ask(member, "POST", "/sendraw", { "c11n-to": to.map(keyOf).join(",") }, payload);
-const receive = (member: PtmProcess, hash: string): Promise<Answer> =>
-  ask(member, "GET", "/receiveraw", { "c11n-key": hash });
+const send = (member: PtmProcess, payload: Buffer, ...to: number[]): Promise<PtmResponse> =>
+  call(member, "POST", "/sendraw", { "c11n-to": to.map(keyOf).join(",") }, payload);
+const receive = (member: PtmProcess, hash: string): Promise<PtmResponse> =>
+  call(member, "GET", "/receiveraw", { "c11n-key": hash });
 
 async function damage(member: PtmProcess, hash: string): Promise<void> {
   const file = join(member.dataDir, "payloads", Buffer.from(hash, "base64").toString("hex"));
@@ -52,33 +52,33 @@ async function damage(member: PtmProcess, hash: string): Promise<void> {
   await writeFile(file, text.replace('"version":1', '"version":2'));
 }
 
-test("keys are those that the plan publishes", () => {
+test("derives the same public key as the deployment plan", () => {
   const { publicKey } = memberKeys(groupKey, 3);
   expect(Buffer.from(publicKey).toString("hex")).toBe(memberPublicKey(groupKey, "ptm", 3));
 });
 
-test("a payload opens for its parties only, and only as it was sealed", () => {
-  const [own, party, stranger] = [0, 1, 2].map((ordinal) => memberKeys(groupKey, ordinal));
-  if (own === undefined || party === undefined || stranger === undefined) throw new Error("three members");
-  const sealed = seal(Buffer.from("secret"), own, [keyOf(1)]);
+test("only the sender and the recipients can decrypt a payload, and tampering is detected", () => {
+  const [sender, recipient, outsider] = [0, 1, 2].map((ordinal) => memberKeys(groupKey, ordinal));
+  if (sender === undefined || recipient === undefined || outsider === undefined) throw new Error("three members");
+  const sealed = seal(Buffer.from("secret"), sender, [keyOf(1)]);
   const copy = payloadFor(sealed, keyOf(1));
-  expect(Buffer.from(decryptPayload(copy, party)).toString()).toBe("secret");
-  expect(Buffer.from(decryptPayload(sealed, own)).toString()).toBe("secret");
+  expect(Buffer.from(decryptPayload(copy, recipient)).toString()).toBe("secret");
+  expect(Buffer.from(decryptPayload(sealed, sender)).toString()).toBe("secret");
   expect(copy.boxes.map((box) => box.party)).toEqual([keyOf(1)]);
-  expect(() => decryptPayload(sealed, stranger)).toThrow("not for this key");
-  expect(() => decryptPayload({ ...sealed, sender: keyOf(2) }, party)).toThrow("another sender");
+  expect(() => decryptPayload(sealed, outsider)).toThrow("not for this key");
+  expect(() => decryptPayload({ ...sealed, sender: keyOf(2) }, recipient)).toThrow("another sender");
   const altered = Buffer.from(sealed.cipherText, "base64");
   altered[0] = (altered[0] ?? 0) ^ 1;
-  expect(() => decryptPayload({ ...sealed, cipherText: altered.toString("base64") }, party)).toThrow("was altered");
+  expect(() => decryptPayload({ ...sealed, cipherText: altered.toString("base64") }, recipient)).toThrow("was altered");
   expect(Buffer.from(hashOf(sealed), "base64")).toHaveLength(64);
 });
 
-test("constellation mode: two parties read a payload, the third does not", async () => {
+test("in constellation mode, the two parties can read a payload and a third member cannot", async () => {
   network = await PtmNetwork.create(3, "constellation");
   const [first, second, third] = [0, 1, 2].map((ordinal) => (network as PtmNetwork).member(ordinal));
   if (first === undefined || second === undefined || third === undefined) throw new Error("three members");
-  expect((await ask(first, "GET", "/upcheck")).body.toString()).toBe("I'm up!");
-  expect((await ask(first, "GET", "/version")).status).toBe(404); // so that GoQuorum takes it for Constellation
+  expect((await call(first, "GET", "/upcheck")).body.toString()).toBe("I'm up!");
+  expect((await call(first, "GET", "/version")).status).toBe(404); // GoQuorum detects Constellation by this 404.
 
   const payload = randomBytes(5_000);
   const sent = await send(first, payload, 1);
@@ -91,7 +91,7 @@ test("constellation mode: two parties read a payload, the third does not", async
   expect(await readdir(join(third.dataDir, "payloads"))).toEqual([]);
 
   const json = JSON.stringify({ payload: payload.toString("base64"), to: [keyOf(2)] });
-  const { key } = JSON.parse((await ask(second, "POST", "/send", {}, json)).body.toString());
+  const { key } = JSON.parse((await call(second, "POST", "/send", {}, json)).body.toString());
   expect((await receive(third, key)).body).toEqual(payload);
   expect((await receive(first, key)).status).toBe(404);
 
@@ -105,67 +105,67 @@ test("constellation mode: two parties read a payload, the third does not", async
   expect(first.log + second.log + third.log).not.toContain(groupKey);
 });
 
-test("tessera mode: what GoQuorum's client calls", async () => {
+test("in tessera mode, serves the endpoints that GoQuorum's client calls", async () => {
   network = await PtmNetwork.create(2, "tessera");
   const [first, second] = network.members;
   if (first === undefined || second === undefined) throw new Error("two members");
-  expect((await ask(first, "GET", "/version")).body.toString()).toContain("stand-in");
-  expect(JSON.parse((await ask(first, "GET", "/version/api")).body.toString())).toEqual(["1.0"]);
+  expect((await call(first, "GET", "/version")).body.toString()).toContain("stand-in");
+  expect(JSON.parse((await call(first, "GET", "/version/api")).body.toString())).toEqual(["1.0"]);
 
   const payload = randomBytes(100).toString("base64");
-  const stored = await ask(first, "POST", "/storeraw", {}, JSON.stringify({ payload }));
+  const stored = await call(first, "POST", "/storeraw", {}, JSON.stringify({ payload }));
   const { key } = JSON.parse(stored.body.toString()) as { key: string };
   const path = `/transaction/${encodeURIComponent(key)}`;
-  expect((await ask(second, "GET", `${path}?isRaw=false`)).status).toBe(404);
-  const raw = JSON.parse((await ask(first, "GET", `${path}?isRaw=true`)).body.toString());
+  expect((await call(second, "GET", `${path}?isRaw=false`)).status).toBe(404);
+  const raw = JSON.parse((await call(first, "GET", `${path}?isRaw=true`)).body.toString());
   expect(raw).toMatchObject({ payload, senderKey: keyOf(0) });
 
-  const signed = await ask(first, "POST", "/sendsignedtx", { "c11n-to": keyOf(1) }, Buffer.from(key, "base64"));
+  const signed = await call(first, "POST", "/sendsignedtx", { "c11n-to": keyOf(1) }, Buffer.from(key, "base64"));
   expect(signed.body.toString()).toBe(key);
-  const received = JSON.parse((await ask(second, "GET", `${path}?isRaw=false`)).body.toString());
+  const received = JSON.parse((await call(second, "GET", `${path}?isRaw=false`)).body.toString());
   expect(received).toMatchObject({ payload, senderKey: keyOf(0), managedParties: [keyOf(1)], privacyFlag: 0 });
-  expect((await ask(first, "GET", `${path}/isSender`)).body.toString()).toBe("true");
-  expect((await ask(second, "GET", `${path}/isSender`)).body.toString()).toBe("false");
-  expect((await ask(first, "GET", `${path}/participants`)).body.toString().split(",").sort()).toEqual(
+  expect((await call(first, "GET", `${path}/isSender`)).body.toString()).toBe("true");
+  expect((await call(second, "GET", `${path}/isSender`)).body.toString()).toBe("false");
+  expect((await call(first, "GET", `${path}/participants`)).body.toString().split(",").sort()).toEqual(
     [keyOf(0), keyOf(1)].sort(),
   );
-  const unknown = await ask(second, "POST", "/sendsignedtx", { "c11n-to": keyOf(0) }, Buffer.from(key, "base64"));
+  const unknown = await call(second, "POST", "/sendsignedtx", { "c11n-to": keyOf(0) }, Buffer.from(key, "base64"));
   expect(unknown.status, "only its sender can name further parties").toBe(404);
 });
 
-test("clients put payloads in and get none out; health and metrics", async () => {
+test("the client port accepts payloads but does not return them, and serves readiness and metrics", async () => {
   network = await PtmNetwork.create(2, "constellation");
   const first = network.member(0);
-  const ask = async (path: string, init?: RequestInit) => await fetch(`${first.clientUrl}${path}`, init);
-  const sent = await ask("/sendraw", { method: "POST", body: "payload", headers: { "c11n-to": keyOf(1) } });
+  const fetchClient = async (path: string, init?: RequestInit) => await fetch(`${first.clientUrl}${path}`, init);
+  const sent = await fetchClient("/sendraw", { method: "POST", body: "payload", headers: { "c11n-to": keyOf(1) } });
   const hash = await sent.text();
   expect((await receive(network.member(1), hash)).body.toString()).toBe("payload");
-  expect((await ask("/receiveraw", { headers: { "c11n-key": hash } })).status).toBe(404);
-  expect((await ask("/readyz")).status).toBe(200);
-  const metrics = await (await ask("/metrics")).text();
+  expect((await fetchClient("/receiveraw", { headers: { "c11n-key": hash } })).status).toBe(404);
+  expect((await fetchClient("/readyz")).status).toBe(200);
+  const metrics = await (await fetchClient("/metrics")).text();
   expect(metrics).toContain('orrery_ptm_push_total{outcome="stored"} 1');
   expect(metrics).toContain("orrery_ptm_payloads 1");
 });
 
-test("unknown and malformed keys, and members that are gone, are said", async () => {
+test("reports unknown keys, malformed keys and unreachable members", async () => {
   network = await PtmNetwork.create(2, "constellation", false);
   const first = network.member(0);
   await first.start({ PTM_PUSH_LIMIT_MS: "300" });
   const unknown = await send(first, Buffer.from("payload"), 5);
   expect(unknown).toMatchObject({ status: 400 });
   expect(unknown.problem).toContain(`no member has the public key ${keyOf(5)}`);
-  const malformed = await ask(first, "POST", "/sendraw", { "c11n-to": "AAAA" }, "payload");
+  const malformed = await call(first, "POST", "/sendraw", { "c11n-to": "AAAA" }, "payload");
   expect(malformed).toMatchObject({ status: 400, problem: '"AAAA" is no public key: 32 bytes in base64' });
-  const gone = await send(first, Buffer.from("payload"), 1);
-  expect(gone.status).toBe(503);
-  expect(gone.problem).toMatch(/^member 1 at http:\/\/127.0.0.1:\d+ did not take the payload within 300 ms: /);
-  expect((await ask(first, "POST", "/sendraw", { "c11n-from": keyOf(1) }, "payload")).problem).toContain(
+  const unreachable = await send(first, Buffer.from("payload"), 1);
+  expect(unreachable.status).toBe(503);
+  expect(unreachable.problem).toMatch(/^member 1 at http:\/\/127.0.0.1:\d+ did not take the payload within 300 ms: /);
+  expect((await call(first, "POST", "/sendraw", { "c11n-from": keyOf(1) }, "payload")).problem).toContain(
     "sent from this member's key only",
   );
-  expect((await ask(first, "POST", "/sendraw", {}, "")).problem).toContain("empty");
+  expect((await call(first, "POST", "/sendraw", {}, "")).problem).toContain("empty");
 });
 
-test("a member that joins later is found, and one that comes back is waited for", async () => {
+test("discovers a member that joins later, and waits for a member that is not running yet", async () => {
   network = await PtmNetwork.create(2, "constellation", false);
   const [first, second] = network.members;
   if (first === undefined || second === undefined) throw new Error("two members");
@@ -180,7 +180,7 @@ test("a member that joins later is found, and one that comes back is waited for"
   expect((await receive(second, sent.body.toString())).body.toString()).toBe("payload");
 });
 
-test("what was acknowledged survives kill -9 of everybody; SIGTERM ends with 0", async () => {
+test("acknowledged payloads survive SIGKILL of all members, and SIGTERM exits with code 0", async () => {
   network = await PtmNetwork.create(2, "constellation");
   const [first, second] = network.members;
   if (first === undefined || second === undefined) throw new Error("two members");
@@ -208,31 +208,31 @@ test("what was acknowledged survives kill -9 of everybody; SIGTERM ends with 0",
   expect(await first.end("SIGTERM")).toBe(0);
 });
 
-test("members authenticate each other: strangers and forgeries are refused, and a replay changes nothing", async () => {
+test("rejects pushes from non-members and forged pushes, and stores a replayed push only once", async () => {
   network = await PtmNetwork.create(2, "constellation");
   const url = `http://127.0.0.1:${network.peerPorts[1]}/v1/push`;
   const push = async (envelope: unknown) => {
-    const answer = await fetch(url, { method: "POST", body: JSON.stringify(envelope) });
-    return { status: answer.status, text: await answer.text() };
+    const response = await fetch(url, { method: "POST", body: JSON.stringify(envelope) });
+    return { status: response.status, text: await response.text() };
   };
-  const own = memberKeys(groupKey, 0);
-  const stranger = memberKeys("99".repeat(32), 0);
-  const sealed = payloadFor(seal(Buffer.from("payload"), own, [keyOf(1)]), keyOf(1));
+  const sender = memberKeys(groupKey, 0);
+  const outsider = memberKeys("99".repeat(32), 0);
+  const sealed = payloadFor(seal(Buffer.from("payload"), sender, [keyOf(1)]), keyOf(1));
 
-  const genuine = sealEnvelope("push", sealed, own, keyOf(1));
-  const taken = await push(genuine);
-  expect(taken.status, taken.text).toBe(200);
-  expect(openEnvelope("stored", JSON.parse(taken.text), own)).toMatchObject({ stored: hashOf(sealed) });
+  const genuine = sealEnvelope("push", sealed, sender, keyOf(1));
+  const accepted = await push(genuine);
+  expect(accepted.status, accepted.text).toBe(200);
+  expect(openEnvelope("stored", JSON.parse(accepted.text), sender)).toMatchObject({ stored: hashOf(sealed) });
   expect((await push(genuine)).status).toBe(200);
 
-  const foreign = sealEnvelope("push", sealed, stranger, keyOf(1));
+  const foreign = sealEnvelope("push", sealed, outsider, keyOf(1));
   expect(await push(foreign)).toMatchObject({ status: 401, text: expect.stringContaining("no member has") });
   const forged = { ...foreign, from: keyOf(0) };
   expect(await push(forged)).toMatchObject({ status: 401, text: expect.stringContaining("not by the holder") });
-  const answer = sealEnvelope("stored", sealed, own, keyOf(1));
-  expect(await push(answer)).toMatchObject({ status: 401, text: expect.stringContaining("where a push") });
-  const ofAnother = { ...sealed, sender: keyOf(1) };
-  expect((await push(sealEnvelope("push", ofAnother, own, keyOf(1)))).status).toBe(401);
+  const wrongType = sealEnvelope("stored", sealed, sender, keyOf(1));
+  expect(await push(wrongType)).toMatchObject({ status: 401, text: expect.stringContaining("where a push") });
+  const wrongSender = { ...sealed, sender: keyOf(1) };
+  expect((await push(sealEnvelope("push", wrongSender, sender, keyOf(1)))).status).toBe(401);
   expect(await readdir(join(network.member(1).dataDir, "payloads"))).toHaveLength(1);
 });
 
@@ -241,13 +241,13 @@ test.each([
   [{ PTM_MODE: "other" }, "PTM_MODE"],
   [{ PTM_POD_NAME: "node-7" }, "member 7 is not listed"],
   [{ PTM_GROUP_KEY_FILE: "/dev/null" }, "64 hex digits"],
-])("a configuration that cannot work is refused: %o", async (environment, problem) => {
+])("rejects the invalid configuration %o", async (environment, problem) => {
   network = await PtmNetwork.create(1, "constellation", false);
-  const whole = { ...network.member(0).environment, ...environment };
-  await expect(readConfig(whole)).rejects.toThrow(problem);
+  const merged = { ...network.member(0).environment, ...environment };
+  await expect(readConfig(merged)).rejects.toThrow(problem);
 });
 
-test("a process that cannot start says why, once, and ends with 3", async () => {
+test("reports the cause and exits with code 3 if startup fails", async () => {
   network = await PtmNetwork.create(1, "constellation", false);
   await expect(network.member(0).start({ PTM_POD_NAME: "node-7" })).rejects.toThrow("member 7 is not listed");
   expect(await network.member(0).end("SIGKILL")).toBe(3);

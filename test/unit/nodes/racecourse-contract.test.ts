@@ -17,58 +17,58 @@ import { type Chain, startChain } from "../../support/chains/anvil.ts";
 const accounts = deriveAccounts("ab".repeat(32), 3);
 const [first, second, third] = accounts.players as [Wallet, Wallet, Wallet];
 
-describe("the contract of the racecourse, on a real EVM", () => {
+describe("the racecourse contract on a real EVM", () => {
   let chain: Chain;
   let rpc: JsonRpcProvider;
   let contract: string;
-  let fresh: unknown;
+  let snapshotId: unknown;
 
   beforeAll(async () => {
     chain = await startChain();
     rpc = createRpcProvider(chain.url, 20_000);
     await deployContract(rpc, accounts.deployer);
-    contract = await inBlock(() => findContract(rpc, accounts.deployer.address));
+    contract = await waitForBlock(() => findContract(rpc, accounts.deployer.address));
   });
   afterAll(() => chain?.stop());
   beforeEach(async () => {
-    if (fresh !== undefined) await chain.call("evm_revert", fresh);
-    fresh = await chain.call("evm_snapshot");
+    if (snapshotId !== undefined) await chain.call("evm_revert", snapshotId);
+    snapshotId = await chain.call("evm_snapshot");
   });
 
-  /** The chain answers a transaction before it has made the block. */
-  const inBlock = <T>(find: () => Promise<T | undefined>) => vi.waitUntil(find, { timeout: 60_000, interval: 5 });
-  const done = async (transaction: Promise<string>) => {
+  /** Polls for a result, because the chain accepts a transaction before it mines the block. */
+  const waitForBlock = <T>(find: () => Promise<T | undefined>) => vi.waitUntil(find, { timeout: 60_000, interval: 5 });
+  const mined = async (transaction: Promise<string>) => {
     const sent = await transaction;
-    return await inBlock(() => findMinedTransaction(rpc, sent));
+    return await waitForBlock(() => findMinedTransaction(rpc, sent));
   };
   const bet = (player: Wallet, horse: number, amount: number) =>
-    done(sendCall(rpc, player, contract, "placeBet", [horse, amount]));
-  const ready = (player: Wallet) => done(sendCall(rpc, player, contract, "setReady", []));
+    mined(sendCall(rpc, player, contract, "placeBet", [horse, amount]));
+  const ready = (player: Wallet) => mined(sendCall(rpc, player, contract, "setReady", []));
   const points = (player: Wallet) => readPoints(rpc, contract, player.address);
 
-  /** The horse that wins if the race is run in the next block. */
+  /** Returns the horse that wins if the race runs in the next block. */
   async function nextWinner(race: number): Promise<number> {
     const { hash } = (await chain.call("eth_getBlockByNumber", "latest", false)) as { readonly hash: string };
-    const coded = AbiCoder.defaultAbiCoder().encode(["bytes32", "address", "uint256"], [hash, contract, race]);
-    return Number(BigInt(keccak256(coded)) % 5n);
+    const encoded = AbiCoder.defaultAbiCoder().encode(["bytes32", "address", "uint256"], [hash, contract, race]);
+    return Number(BigInt(keccak256(encoded)) % 5n);
   }
 
-  /** Makes blocks until a race that is run in the next one is won by the horse, or by another one. */
-  async function awaitWinner(race: number, suits: (winner: number) => boolean): Promise<void> {
+  /** Mines blocks until the winner of a race in the next block satisfies the predicate. */
+  async function awaitWinner(race: number, predicate: (winner: number) => boolean): Promise<void> {
     for (let tried = 0; tried < 200; tried += 1) {
-      if (suits(await nextWinner(race))) return;
+      if (predicate(await nextWinner(race))) return;
       await chain.call("anvil_mine", "0x1");
     }
     throw new Error("no block suits");
   }
 
-  test("is at the address that follows from its deployer, however often it is looked for or sent", async () => {
+  test("keeps the address derived from its deployer if it is deployed again", async () => {
     await deployContract(rpc, accounts.deployer);
     expect(await findContract(rpc, accounts.deployer.address)).toBe(contract);
     expect(await findContract(rpc, first.address)).toBeUndefined();
   });
 
-  test("opens a race with the first bet and takes the stake from the player's points", async () => {
+  test("opens a race with the first bet and deducts the stake from the player's points", async () => {
     expect(await readRaceState(rpc, contract)).toMatchObject({ race: 0, finished: true, bets: [] });
     await bet(first, 2, 300);
     expect(await readRaceState(rpc, contract)).toEqual({
@@ -81,7 +81,7 @@ describe("the contract of the racecourse, on a real EVM", () => {
     expect([await points(first), await points(second)]).toEqual([700, 1000]);
   });
 
-  test("runs the race with the last who is ready, and pays those who backed the winner by their stakes", async () => {
+  test("runs the race when the last player is ready, and pays the winning bets in proportion to their stakes", async () => {
     await bet(first, 1, 100);
     await bet(second, 1, 300);
     await bet(third, 4, 200);
@@ -96,7 +96,7 @@ describe("the contract of the racecourse, on a real EVM", () => {
     expect(kinds.slice(-4)).toEqual(["PlayerReady", "Paid", "Paid", "RaceFinished"]);
   });
 
-  test("keeps the jackpot for the next race when nobody backed the winner", async () => {
+  test("carries the jackpot over to the next race if no player bet on the winner", async () => {
     await bet(first, 0, 100);
     await awaitWinner(1, (winner) => winner !== 0);
     await ready(first);
@@ -108,7 +108,7 @@ describe("the contract of the racecourse, on a real EVM", () => {
     expect(await points(second)).toBe(1_100);
   });
 
-  test("loses no point: what does not divide stays in the jackpot", async () => {
+  test("conserves points by keeping the remainder of a payout in the jackpot", async () => {
     for (const [player, amount] of [
       [first, 1],
       [second, 2],
@@ -131,12 +131,12 @@ describe("the contract of the racecourse, on a real EVM", () => {
     await awaitWinner(2, (winner) => winner === 2);
     await ready(third);
     const { jackpot } = await readRaceState(rpc, contract);
-    const held = await Promise.all([first, second, third].map(points));
-    expect(jackpot).toBe(1); // 10 points among three
-    expect(held.reduce((sum, one) => sum + one, jackpot)).toBe(3_000);
+    const balances = await Promise.all([first, second, third].map(points));
+    expect(jackpot).toBe(1); // Three winners share 10 points.
+    expect(balances.reduce((sum, balance) => sum + balance, jackpot)).toBe(3_000);
   });
 
-  test("gives the starting points again to a player who lost all, and not before the race is over", async () => {
+  test("restores the starting points of a player who lost every point, but only after the race ends", async () => {
     await bet(first, 0, 1_000);
     expect(await points(first)).toBe(0);
     await awaitWinner(1, (winner) => winner !== 0);
@@ -147,20 +147,20 @@ describe("the contract of the racecourse, on a real EVM", () => {
   });
 
   test.each([
-    ["a sixth horse", () => bet(first, 5, 1), "There is no horse 6."],
-    ["no stake", () => bet(first, 0, 0), "A bet needs at least one point."],
-    ["more than there is", () => bet(first, 0, 1_001), "The bet is 1001 points and the player has 1000."],
-    ["a second bet", () => bet(second, 1, 1), "The player has a bet on race 1 already."],
-    ["being ready without a bet", () => ready(first), "Without a bet there is nothing to be ready for."],
-    ["being ready twice", () => ready(second), "The player is ready for race 1 already."],
-  ])("refuses %s, in words", async (_what, attempt, words) => {
+    ["a bet on a horse that does not exist", () => bet(first, 5, 1), "There is no horse 6."],
+    ["a bet of zero points", () => bet(first, 0, 0), "A bet needs at least one point."],
+    ["a bet above the player's balance", () => bet(first, 0, 1_001), "The bet is 1001 points and the player has 1000."],
+    ["a second bet on the same race", () => bet(second, 1, 1), "The player has a bet on race 1 already."],
+    ["setReady without a bet", () => ready(first), "Without a bet there is nothing to be ready for."],
+    ["a second setReady call", () => ready(second), "The player is ready for race 1 already."],
+  ])("rejects %s with a readable reason", async (_label, attempt, reason) => {
     await bet(second, 0, 10);
     await bet(third, 0, 10);
     await ready(second);
-    await expect(attempt()).rejects.toThrow(new CallRejectedError(words));
+    await expect(attempt()).rejects.toThrow(new CallRejectedError(reason));
   });
 
-  test("tells of a transaction that another one overtook", async () => {
+  test("reports a transaction that reverts because a conflicting transaction was mined first", async () => {
     await chain.call("evm_setAutomine", false);
     const early = await sendCall(rpc, second, contract, "placeBet", [1, 10]);
     const late = await sendCall(rpc, second, contract, "placeBet", [2, 10]);

@@ -9,7 +9,7 @@ import { type Chain, startChain } from "../../support/chains/anvil.ts";
 const key = "cd".repeat(32);
 const accounts = deriveAccounts(key, 2);
 
-describe("the server of the racecourse", () => {
+describe("the racecourse server", () => {
   let chain: Chain;
   let course: RaceController;
   let server: RunningServer;
@@ -31,14 +31,14 @@ describe("the server of the racecourse", () => {
     return { status: response.status, body: (await response.json()) as Record<string, unknown> };
   };
 
-  /** Resolves with the first state sent on a connection of its own that suits. */
-  function stateWhere(suits: (state: Snapshot) => boolean, to = origin): Promise<Snapshot> {
+  /** Opens a new WebSocket and resolves with the first state that satisfies the predicate. */
+  function stateWhere(predicate: (state: Snapshot) => boolean, to = origin): Promise<Snapshot> {
     const socket = new WebSocket(`${to.replace("http", "ws")}/live`);
     return new Promise((resolve, reject) => {
       socket.on("error", reject);
       socket.on("message", (data) => {
         const state = JSON.parse(String(data)) as Snapshot;
-        if (!suits(state)) return;
+        if (!predicate(state)) return;
         socket.close();
         resolve(state);
       });
@@ -55,7 +55,7 @@ describe("the server of the racecourse", () => {
     await chain?.stop();
   });
 
-  test("puts the race on the chain and tells what it knows of each node", async () => {
+  test("deploys the contract and reports the status of each node", async () => {
     const state = await stateWhere(({ nodes }) => nodes.some(({ up }) => up));
     expect(state.horses).toHaveLength(5);
     expect(state.race).toMatchObject({ race: 0 });
@@ -66,10 +66,10 @@ describe("the server of the racecourse", () => {
     expect((await fetch(`${origin}/readyz`)).status).toBe(200);
   });
 
-  test("plays a race to its winner for two readers, and each is told all of it", async () => {
+  test("runs a race to the end and sends the result to both WebSocket clients", async () => {
     const { race: before = { race: 0 } } = await stateWhere(() => true);
     const race = before.race + 1;
-    const readers = [1, 2].map(() => stateWhere((state) => state.race?.race === race && state.race.finished));
+    const clients = [1, 2].map(() => stateWhere((state) => state.race?.race === race && state.race.finished));
     expect(await post("/api/bets", { player: 0, horse: 3, amount: 10 })).toMatchObject({
       status: 201,
       body: { transaction: expect.stringMatching(/^0x/), block: expect.any(Number) },
@@ -80,13 +80,13 @@ describe("the server of the racecourse", () => {
       body: { error: `The player has a bet on race ${race} already.` },
     });
     for (const player of [0, 1]) expect((await post("/api/ready", { player })).status).toBe(200);
-    for (const state of await Promise.all(readers)) {
+    for (const state of await Promise.all(clients)) {
       const winner = state.race?.winner ?? -1;
       expect(state.happenings).toContainEqual(expect.objectContaining({ kind: "RaceFinished", race, horse: winner }));
     }
   });
 
-  test("takes no bet that is not one, and none from a page of elsewhere", async () => {
+  test("rejects malformed bets and cross-origin requests", async () => {
     const bet = { player: 0, horse: 0, amount: 1 };
     expect((await post("/api/bets", { ...bet, amount: 1.5 })).status).toBe(400);
     expect((await post("/api/bets", { ...bet, player: 40 })).status).toBe(400);
@@ -98,7 +98,7 @@ describe("the server of the racecourse", () => {
     );
   });
 
-  test("shows nobody a private key", async () => {
+  test("does not expose private keys", async () => {
     const text = course.text + (await (await fetch(`${origin}/api/state`)).text());
     for (const { privateKey } of [accounts.deployer, ...accounts.players]) {
       expect(text).not.toContain(privateKey.slice(2));
@@ -109,10 +109,10 @@ describe("the server of the racecourse", () => {
   test("shares the race with a replica that has the same key", async () => {
     const other = await serve();
     try {
-      const mine = await stateWhere(({ contract }) => contract !== undefined);
-      const its = await stateWhere(({ contract }) => contract !== undefined, other.origin);
-      expect(its.contract).toBe(mine.contract);
-      const race = (mine.race?.race ?? 0) + 1;
+      const localState = await stateWhere(({ contract }) => contract !== undefined);
+      const replicaState = await stateWhere(({ contract }) => contract !== undefined, other.origin);
+      expect(replicaState.contract).toBe(localState.contract);
+      const race = (localState.race?.race ?? 0) + 1;
       expect((await post("/api/bets", { player: 1, horse: 2, amount: 5 }, {}, other.origin)).status).toBe(201);
       expect(await stateWhere((state) => state.race?.race === race)).toMatchObject({ race: { bets: [{ amount: 5 }] } });
       expect((await post("/api/ready", { player: 1 })).status).toBe(200);
@@ -121,23 +121,23 @@ describe("the server of the racecourse", () => {
     }
   });
 
-  test("says that the nodes are away, keeps what was known, and goes on when they are back", async () => {
+  test("reports unreachable nodes, keeps the last known state, and resumes when a node restarts", async () => {
     const known = await stateWhere(({ race }) => race !== undefined);
     const port = Number(new URL(chain.url).port);
     await chain.stop();
-    // A request that was under way tells first how its connection ended.
-    const away = await stateWhere(({ problem }) => problem?.startsWith("No node") === true);
-    expect(away).toMatchObject({ problem: "No node of the network answers. Trying again.", race: known.race });
+    // An in-flight request first reports its own connection error.
+    const duringOutage = await stateWhere(({ problem }) => problem?.startsWith("No node") === true);
+    expect(duringOutage).toMatchObject({ problem: "No node of the network answers. Trying again.", race: known.race });
     expect(await post("/api/ready", { player: 0 })).toMatchObject({ status: 503 });
-    chain = await startChain({ port }); // a new chain, where the race has to be put anew
-    const back = await stateWhere(({ problem, race }) => problem === undefined && race !== undefined);
-    expect(back).toMatchObject({ contract: known.contract, race: { race: 0 }, happenings: [] });
+    chain = await startChain({ port }); // The new chain is empty, so the server must deploy the contract again.
+    const recovered = await stateWhere(({ problem, race }) => problem === undefined && race !== undefined);
+    expect(recovered).toMatchObject({ contract: known.contract, race: { race: 0 }, happenings: [] });
     expect((await post("/api/bets", { player: 0, horse: 0, amount: 1 })).status).toBe(201);
   });
 });
 
-describe("what the server is told at its start", () => {
-  test("is read from the environment, with defaults", () => {
+describe("the server's settings", () => {
+  test("are read from environment variables, with defaults", () => {
     expect(parseSettings({ RACECOURSE_NODES: "http://a:8545, http://b:8545", RACECOURSE_KEY_FILE: "/k" })).toEqual({
       RACECOURSE_NODES: ["http://a:8545", "http://b:8545"],
       RACECOURSE_KEY_FILE: "/k",
@@ -151,11 +151,11 @@ describe("what the server is told at its start", () => {
     [{ RACECOURSE_KEY_FILE: "/k" }, "RACECOURSE_NODES"],
     [{ RACECOURSE_NODES: "node-0:8545", RACECOURSE_KEY_FILE: "/k" }, "is no http"],
     [{ RACECOURSE_NODES: "http://a" }, "RACECOURSE_KEY_FILE"],
-  ])("is refused where it is wrong: %j", (environment, words) => {
-    expect(() => parseSettings(environment)).toThrow(words);
+  ])("are rejected if invalid: %j", (environment, message) => {
+    expect(() => parseSettings(environment)).toThrow(message);
   });
 
-  test("names no part of a key that is wrong", () => {
+  test("do not reveal an invalid key in the error message", () => {
     expect(() => deriveAccounts("secret-but-short", 1)).toThrow(/^(?!.*secret-but-short)/);
   });
 });

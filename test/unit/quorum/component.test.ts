@@ -25,7 +25,7 @@ const dataOf = (graph: readonly RenderedResource[], kind: string) => {
   return found?.[1].data as Record<string, string>;
 };
 
-describe("the graph of a quorum network", () => {
+describe("the resource graph of a quorum network", () => {
   test("has the same objects for any number of nodes", async () => {
     const small = await graphOf({ nodes: 1 });
     const large = await graphOf({ nodes: 12 });
@@ -34,7 +34,7 @@ describe("the graph of a quorum network", () => {
   });
 
   test.each(["none", "constellation", "tessera"] as const)(
-    "with privacy %s marks every key as secret and shows none, nor any derived from it, elsewhere",
+    "with privacy %s, marks every key as secret and exposes no root, group or member key outside Secrets",
     async (privacy) => {
       const graph = await graphOf({ privacy });
       const isSecret = ({ type }: RenderedResource): boolean => type === "kubernetes:core/v1:Secret";
@@ -53,31 +53,31 @@ describe("the graph of a quorum network", () => {
     },
   );
 
-  test("gives drivers the accounts' key, and nodes, bootnode and managers each only theirs", async () => {
+  test("gives the drivers, nodes, bootnode and transaction managers only their respective keys", async () => {
     const graph = await graphOf({ privacy: "constellation" });
-    const held = (name: string) => inputsOf(graph, name).stringData;
+    const secretData = (name: string) => inputsOf(graph, name).stringData;
     const key = (group: string) => groupKey(rootSecret, "quorum", group);
-    expect(held("network-identity")).toEqual({ "group-key": key("node") });
-    expect(held("network-bootnode-identity")).toEqual({ "group-key": key("bootnode") });
-    expect(held("network-ptm-identity")).toEqual({ "group-key": key("ptm") });
-    expect(held("network-credentials")).toEqual({ "accounts-key": key("account"), accounts: "64" });
+    expect(secretData("network-identity")).toEqual({ "group-key": key("node") });
+    expect(secretData("network-bootnode-identity")).toEqual({ "group-key": key("bootnode") });
+    expect(secretData("network-ptm-identity")).toEqual({ "group-key": key("ptm") });
+    expect(secretData("network-credentials")).toEqual({ "accounts-key": key("account"), accounts: "64" });
     const mounted = JSON.stringify(inputsOf(graph, "run-driver").spec);
     expect(mounted).toContain('"secretName":"quorum-credentials"');
     expect(mounted).not.toContain("quorum-identity");
   });
 
-  test("more nodes keep the name of the first block's document, and their pods are not changed", async () => {
+  test("keeps the genesis ConfigMap name and the pod template when nodes are added", async () => {
     const before = await graphOf({ nodes: 4 });
     const after = await graphOf({ nodes: 6 });
     const template = (graph: RenderedResource[]) =>
       (inputsOf(graph, "network-nodes").spec as { template: object }).template;
     expect(template(after)).toEqual(template(before));
-    const documents = (graph: RenderedResource[]) =>
+    const genesisNames = (graph: RenderedResource[]) =>
       [...objectsOf(graph).keys()].filter((key) => key.includes("genesis"));
-    expect(documents(after)).toEqual(documents(before));
+    expect(genesisNames(after)).toEqual(genesisNames(before));
   });
 
-  test("another chain has another document", async () => {
+  test("uses a different genesis ConfigMap name for each chain configuration", async () => {
     const names = [];
     const deterministic = { deterministic: true };
     for (const [changes, seed] of [
@@ -96,41 +96,43 @@ describe("the graph of a quorum network", () => {
     expect(new Set(names).size).toBe(names.length);
   });
 
-  test("observers do not count among those that keep the chain going while pods are moved", async () => {
-    for (const [changes, movable] of [
+  test("counts only validators, not observers, when it computes the PodDisruptionBudget", async () => {
+    for (const [changes, maxUnavailable] of [
       [{ nodes: 8, validators: 4 }, 1],
       [{ nodes: 7 }, 2],
       [{ nodes: 1 }, 0],
     ] as const) {
-      expect(inputsOf(await graphOf(changes), "network-quorum").spec).toMatchObject({ maxUnavailable: movable });
+      expect(inputsOf(await graphOf(changes), "network-quorum").spec).toMatchObject({ maxUnavailable: maxUnavailable });
     }
   });
 
-  test("keys come from the seed where the network is deterministic, whatever the stack's secret", async () => {
+  test("derives the keys of a deterministic network from the seed, not from the stack's secret", async () => {
     const network = { ...experiment.network, deterministic: true };
-    const documents = [];
+    const networkFiles = [];
     for (const settings of [
       { rootSecret, seed: 1 },
       { rootSecret: "77".repeat(32), seed: 1 },
       { rootSecret, seed: 2 },
     ]) {
-      documents.push(dataOf(await sampleGraph({ ...experiment, network, seed: settings.seed }, settings), "network"));
+      networkFiles.push(
+        dataOf(await sampleGraph({ ...experiment, network, seed: settings.seed }, settings), "network"),
+      );
     }
-    expect(documents[1]).toEqual(documents[0]);
-    expect(documents[2]).not.toEqual(documents[0]);
+    expect(networkFiles[1]).toEqual(networkFiles[0]);
+    expect(networkFiles[2]).not.toEqual(networkFiles[0]);
   });
 
-  test("fixed addresses are those of the Services, and lie in the cluster's range", async () => {
+  test("assigns fixed addresses to the Services, and rejects addresses outside the cluster's range", async () => {
     const addresses = { bootnode: "198.19.0.100", nodes: "198.19.0.99" };
     const graph = await graphOf({ addresses });
     expect(inputsOf(graph, "network-bootnode-service").spec).toMatchObject({ clusterIP: "198.19.0.100" });
     expect(inputsOf(graph, "network-node-service").spec).toMatchObject({ clusterIP: "198.19.0.99" });
-    const refused = graphOf({ addresses: { nodes: "10.96.0.99" } });
-    await expect(refused).rejects.toBeInstanceOf(InputError);
-    await expect(refused).rejects.toThrow(/network\.addresses\.nodes = "10\.96\.0\.99".*198\.19\.0\.0\/17/);
+    const outOfRange = graphOf({ addresses: { nodes: "10.96.0.99" } });
+    await expect(outOfRange).rejects.toBeInstanceOf(InputError);
+    await expect(outOfRange).rejects.toThrow(/network\.addresses\.nodes = "10\.96\.0\.99".*198\.19\.0\.0\/17/);
   });
 
-  test("a set per node has its own claim, and no two select the same pods", async () => {
+  test("with layout set-per-node, gives each StatefulSet a separate claim and a distinct selector", async () => {
     const graph = await graphOf({ layout: "set-per-node", nodes: 3 });
     const sets = graph
       .filter(({ type }) => type.endsWith(":StatefulSet"))
@@ -150,16 +152,28 @@ describe("the graph of a quorum network", () => {
     expect(dataOf(graph, "network")["network.json"]).toContain('"host": "node-set-2-0.quorum.');
   });
 
-  test("a set per node may have a volume of its own too: a folder of a host that outlives it, and its claim's alone", async () => {
+  test("with layout set-per-node and volumes, binds each claim to a dedicated, retained local volume", async () => {
     const volumes = { path: "/data", hosts: ["one", "two"] };
     const graph = await graphOf({ layout: "set-per-node", nodes: 3, volumes });
-    const made = [0, 1, 2].map((ordinal) => inputsOf(graph, `network-volume-${ordinal}`) as unknown as Volume);
-    expect(made.map(({ spec }) => spec.local.path)).toEqual(["/data/qdata_1", "/data/qdata_2", "/data/qdata_3"]);
-    const hosts = made.map(({ spec }) => spec.nodeAffinity.required.nodeSelectorTerms[0]?.matchExpressions[0]?.values);
+    const createdVolumes = [0, 1, 2].map(
+      (ordinal) => inputsOf(graph, `network-volume-${ordinal}`) as unknown as Volume,
+    );
+    expect(createdVolumes.map(({ spec }) => spec.local.path)).toEqual([
+      "/data/qdata_1",
+      "/data/qdata_2",
+      "/data/qdata_3",
+    ]);
+    const hosts = createdVolumes.map(
+      ({ spec }) => spec.nodeAffinity.required.nodeSelectorTerms[0]?.matchExpressions[0]?.values,
+    );
     expect(hosts).toEqual([["one"], ["two"], ["one"]]);
-    expect(made.map(({ spec }) => spec.persistentVolumeReclaimPolicy)).toEqual(["Retain", "Retain", "Retain"]);
-    expect(new Set(made.map(({ metadata }) => metadata.name)).size).toBe(3);
-    for (const [ordinal, { metadata, spec }] of made.entries()) {
+    expect(createdVolumes.map(({ spec }) => spec.persistentVolumeReclaimPolicy)).toEqual([
+      "Retain",
+      "Retain",
+      "Retain",
+    ]);
+    expect(new Set(createdVolumes.map(({ metadata }) => metadata.name)).size).toBe(3);
+    for (const [ordinal, { metadata, spec }] of createdVolumes.entries()) {
       expect(inputsOf(graph, `network-claim-${ordinal}`).spec).toMatchObject({
         volumeName: metadata.name,
         storageClassName: spec.storageClassName,
@@ -167,23 +181,23 @@ describe("the graph of a quorum network", () => {
     }
   });
 
-  test("volumes of its own ask no StorageClass of the cluster", async () => {
+  test("requires no StorageClass for nodes that use local volumes", async () => {
     const volumes = { path: "/data", hosts: ["one"] };
     expect(resourceRequirementsOf(await graphOf({ layout: "set-per-node", nodes: 3, volumes })).storageClasses).toEqual(
       [""],
-    ); // results
+    ); // The results volume uses the default StorageClass.
   });
 
-  describe("where images can be pulled", () => {
-    const pulling = (changes: Partial<QuorumSection>) => {
+  describe("if the cluster can pull images", () => {
+    const graphWithPulls = (changes: Partial<QuorumSection>) => {
       const network = { ...experiment.network, ...changes };
       return sampleGraph({ ...experiment, network }, { rootSecret, target: { pullsImages: true } });
     };
     const podOf = (graph: readonly RenderedResource[]) =>
       (inputsOf(graph, "network-nodes").spec as unknown as NodeSet["spec"]).template.spec;
 
-    test("managers are Tessera, with its own configuration and keys that are in memory only", async () => {
-      const graph = await pulling({ privacy: "tessera", nodes: 3 });
+    test("runs Tessera as the transaction manager, with a generated configuration and keys in a memory volume", async () => {
+      const graph = await graphWithPulls({ privacy: "tessera", nodes: 3 });
       const { "tessera.json": document = "", "ptm.json": managers = "" } = dataOf(graph, "network");
       await expect(document).toMatchFileSnapshot("../../golden/tessera.json");
       const urls = (JSON.parse(managers) as { readonly peers: readonly { readonly url: string }[] }).peers;
@@ -201,23 +215,23 @@ describe("the graph of a quorum network", () => {
     });
 
     test.each([
-      ["with Constellation's interface", { privacy: "constellation" }],
-      ["where it is asked for", { privacy: "tessera", manager: "stand-in" }],
-    ] as const)("a stand-in is used %s", async (_, changes) => {
-      const graph = await pulling(changes);
+      ["for privacy: constellation", { privacy: "constellation" }],
+      ["if the experiment selects it", { privacy: "tessera", manager: "stand-in" }],
+    ] as const)("uses the stub transaction manager %s", async (_, changes) => {
+      const graph = await graphWithPulls(changes);
       expect(podOf(graph).containers.map(({ image }) => image)[1]).toBe("orrery.dev/ptm:0123456789ab");
       expect(dataOf(graph, "network")).not.toHaveProperty("tessera.json");
     });
   });
 
-  test("where no images can be pulled a stand-in is used, and nothing of Tessera is there", async () => {
+  test("uses the stub transaction manager and omits Tessera's configuration if the cluster cannot pull images", async () => {
     const graph = await graphOf({ privacy: "tessera" });
     expect(JSON.stringify(graph)).toContain("orrery.dev/ptm:");
     expect(JSON.stringify(graph)).not.toContain("tessera.json");
   });
 
   test.each([{ bootnode: false }, { consensus: "raft" }] as const)(
-    "without a bootnode there is nothing of it: %j",
+    "creates no bootnode resources or settings for %j",
     async (changes) => {
       const graph = await graphOf(changes);
       expect(graph.filter(({ name }) => name.includes("bootnode"))).toEqual([]);
@@ -263,7 +277,7 @@ interface Container {
   readonly image: string;
 }
 
-test("two networks side by side share neither names of resources nor pods nor keys", async () => {
+test("two networks in one stack have distinct resource names, pod selectors and keys", async () => {
   const graph = await render(() => {
     const target = sampleTarget();
     for (const [name, secret] of [
@@ -272,9 +286,9 @@ test("two networks side by side share neither names of resources nor pods nor ke
     ] as const) {
       const namespace = { name, created: pulumi.output(name), resource: target.provider };
       const callers = [{ a: "b" }];
-      const secretOf = pulumi.secret(secret.repeat(32));
-      const place = { target, namespace, rootSecret: secretOf, callers };
-      new QuorumNetwork(name, { experiment: { ...experiment, name }, ...place });
+      const networkSecret = pulumi.secret(secret.repeat(32));
+      const args = { target, namespace, rootSecret: networkSecret, callers };
+      new QuorumNetwork(name, { experiment: { ...experiment, name }, ...args });
     }
   });
   const urns = graph.map(({ urn }) => urn);

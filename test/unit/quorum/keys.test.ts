@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { groupKey, memberKey } from "../../../components/kubernetes/identity.ts";
 import { deterministicRoot, identitiesOf, identityOf, type KeyGroup } from "../../../components/quorum/keys.ts";
 
-/** Also read by the node agent's and the connector's tests: all derive the same keys. */
+/** A test vector. The tests of the node agent and the connector read the same file, so all derive the same keys. */
 interface Vector {
   readonly rootSecret: string;
   readonly group: KeyGroup;
@@ -18,7 +18,7 @@ interface Vector {
 }
 const vectors = JSON.parse(await readFile("test/fixtures/quorum/keys.json", "utf8")) as readonly Vector[];
 
-test.each(vectors)("$group $ordinal has the recorded keys", (vector) => {
+test.each(vectors)("derives the recorded keys for $group $ordinal", (vector) => {
   expect(groupKey(vector.rootSecret, "quorum", vector.group)).toBe(vector.groupKey);
   expect(memberKey(vector.groupKey, vector.group, vector.ordinal, vector.purpose)).toBe(vector.privateKey);
   expect(identityOf(vector.groupKey, vector.group, vector.ordinal)).toEqual({
@@ -28,7 +28,7 @@ test.each(vectors)("$group $ordinal has the recorded keys", (vector) => {
 });
 
 test.each(vectors)(
-  "$group $ordinal is what a wallet makes of its private key",
+  "the public key and address of $group $ordinal match those of an ethers wallet with the same private key",
   ({ privateKey, publicKey, address }) => {
     const wallet = new Wallet(`0x${privateKey}`);
     expect({ publicKey: wallet.signingKey.publicKey.slice(4), address: wallet.address }).toEqual({
@@ -38,7 +38,7 @@ test.each(vectors)(
   },
 );
 
-test("validators have one order, whether compared by bytes or by checksummed text", () => {
+test("validator addresses sort in the same order as bytes and as checksummed strings", () => {
   for (let seed = 0; seed < 2; seed++) {
     const key = groupKey(deterministicRoot(seed), "quorum", "node");
     const addresses = identitiesOf(key, "node", 8).map(({ address }) => address);
@@ -47,14 +47,14 @@ test("validators have one order, whether compared by bytes or by checksummed tex
   }
 });
 
-test("more members leave the keys of the others as they are, and no two are the same", () => {
+test("adding members keeps the existing keys, and all addresses are unique", () => {
   const counts = fc.tuple(fc.integer({ min: 1, max: 6 }), fc.integer({ min: 0, max: 4 }));
   fc.assert(
-    fc.property(counts, ([count, more]) => {
+    fc.property(counts, ([count, added]) => {
       const key = groupKey(deterministicRoot(count), "quorum", "node");
-      const larger = identitiesOf(key, "node", count + more);
+      const larger = identitiesOf(key, "node", count + added);
       expect(larger.slice(0, count)).toEqual(identitiesOf(key, "node", count));
-      expect(new Set(larger.map(({ address }) => address)).size).toBe(count + more);
+      expect(new Set(larger.map(({ address }) => address)).size).toBe(count + added);
     }),
     { numRuns: 4 },
   );

@@ -14,50 +14,50 @@ import { loadExperiment } from "../../../schema/load.ts";
 import { quorum } from "../../../schema/systems/quorum.ts";
 import { type QuorumSection, quorumSize, weiOf } from "../../../schema/systems/quorum-network.ts";
 
-type Written = Omit<z.input<typeof quorum.network>, "system">;
+type NetworkInput = Omit<z.input<typeof quorum.network>, "system">;
 
 const root = "01".repeat(32);
 const keys = buildGroupKeys((group) => groupKey(root, "quorum", group));
-const section = (written: Written = {}): QuorumSection => quorum.network.parse({ system: "quorum", ...written });
-const documents = (network: QuorumSection) => buildNetworkFiles(network, "ns", keys);
+const section = (input: NetworkInput = {}): QuorumSection => quorum.network.parse({ system: "quorum", ...input });
+const networkFiles = (network: QuorumSection) => buildNetworkFiles(network, "ns", keys);
 const validators = ["0x00000000000000000000000000000000000000Bb", "0x00000000000000000000000000000000000000aA"];
 
 describe("extraData", () => {
   const sorted = [...validators].map((address) => address.toLowerCase()).sort();
 
-  test("of qbft is one list: vanity, validators in order, no vote, round 0, no seals", () => {
+  test("for qbft is one RLP list: vanity, sorted validators, no vote, round 0, no seals", () => {
     expect(decodeRlp(extraData("qbft", validators))).toEqual([`0x${"00".repeat(32)}`, sorted, [], "0x", []]);
   });
 
-  test("of ibft is the vanity and a list: validators in order, no seal, no committed seals", () => {
+  test("for ibft is the vanity followed by an RLP list: sorted validators, no seal, no committed seals", () => {
     const data = extraData("ibft", validators);
     expect(data.slice(0, 66)).toBe(`0x${"00".repeat(32)}`);
     expect(decodeRlp(`0x${data.slice(66)}`)).toEqual([sorted, "0x", []]);
   });
 
-  test("of clique is vanity, signers in order and an empty seal, as EIP-225 has it", () => {
+  test("for clique is the vanity, the sorted signers and an empty seal, as EIP-225 specifies", () => {
     const bare = sorted.map((address) => address.slice(2)).join("");
     expect(extraData("clique", validators)).toBe(`0x${"00".repeat(32)}${bare}${"00".repeat(65)}`);
   });
 });
 
-describe("the plan", () => {
-  test("is the same twice, names every member once, and holds no private key", () => {
+describe("the network plan", () => {
+  test("is deterministic, gives each member a unique host, and contains no private key", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 6 }), (nodes) => {
         const network = section({ nodes, accounts: 2 });
-        const made = JSON.stringify(documents(network));
-        expect(JSON.stringify(documents(network))).toBe(made);
-        expect(new Set(documents(network).members.map(({ host }) => host)).size).toBe(nodes);
-        for (const key of Object.values(keys)) expect(made).not.toContain(key);
+        const serialized = JSON.stringify(networkFiles(network));
+        expect(JSON.stringify(networkFiles(network))).toBe(serialized);
+        expect(new Set(networkFiles(network).members.map(({ host }) => host)).size).toBe(nodes);
+        for (const key of Object.values(keys)) expect(serialized).not.toContain(key);
       }),
       { numRuns: 6 },
     );
   });
 
-  test("keeps the first block when observers come", () => {
-    const before = documents(section({ nodes: 4, validators: 4 }));
-    const after = documents(section({ nodes: 7, validators: 4 }));
+  test("keeps the genesis block when observers are added", () => {
+    const before = networkFiles(section({ nodes: 4, validators: 4 }));
+    const after = networkFiles(section({ nodes: 7, validators: 4 }));
     expect(after.genesis).toBe(before.genesis);
     expect(after.members.slice(0, 4)).toEqual(before.members);
   });
@@ -68,22 +68,22 @@ describe("the plan", () => {
     ["qbft", 3, 2],
     ["raft", 5, 3],
     ["clique", 4, 3],
-  ] as const)("of %s needs of %i validators %i", (consensus, nodes, needed) => {
+  ] as const)("for %s with %i validators, requires a quorum of %i", (consensus, nodes, needed) => {
     expect(quorumSize(consensus, nodes)).toBe(needed);
   });
 
-  test("gives every account and every allocation its balance", () => {
+  test("funds every account and every allocation in the genesis block", () => {
     const address = "0x00000000000000000000000000000000000000AA";
-    const { genesis } = documents(section({ accounts: 3, allocations: [{ address, balance: "5 ether" }] }));
+    const { genesis } = networkFiles(section({ accounts: 3, allocations: [{ address, balance: "5 ether" }] }));
     const { alloc } = JSON.parse(genesis) as { alloc: Record<string, { balance: string }> };
     expect(Object.keys(alloc)).toHaveLength(4);
     expect(alloc[address.toLowerCase()]).toEqual({ balance: "0x4563918244f40000" });
     expect(weiOf("7")).toBe(7n);
   });
 
-  test("writes enode URLs by DNS name, for raft with its port and without discovery", () => {
+  test("uses DNS names in enode URLs, and for raft adds the raft port and disables discovery", () => {
     const url = (network: QuorumSection): URL => {
-      const [member] = documents(network).members;
+      const [member] = networkFiles(network).members;
       if (member === undefined) throw new Error("no member");
       return new URL(enodeOf(network.consensus, member));
     };
@@ -93,8 +93,8 @@ describe("the plan", () => {
   });
 });
 
-describe("what no network can be", () => {
-  const problems = (written: Written) => quorum.problems(section(written)).map(({ path, rule }) => `${path}: ${rule}`);
+describe("validation of a quorum network", () => {
+  const problems = (input: NetworkInput) => quorum.problems(section(input)).map(({ path, rule }) => `${path}: ${rule}`);
 
   test.each([
     [{}, []],
@@ -132,11 +132,11 @@ describe("what no network can be", () => {
     [{ chainId: 1 }, ["network.chainId: goquorum treats every transaction signed for chain 1 as private."]],
     [{ client: "geth", consensus: "clique", chainId: 1 }, []],
     [{ blockPeriod: "1500ms" }, ["network.blockPeriod: qbft needs whole seconds, not 1500 ms."]],
-  ] as const)("%j", (written, expected) => {
-    expect(problems(written)).toEqual(expected);
+  ] as const)("reports the expected problems, if any, for %j", (input, expected) => {
+    expect(problems(input)).toEqual(expected);
   });
 
-  test("volumes of its own without a set per node", () => {
+  test("rejects local volumes without layout set-per-node", () => {
     const volumes = { path: "/data", hosts: ["minikube"] };
     expect(problems({ volumes, layout: "set-per-node" })).toEqual([]);
     expect(problems({ volumes })).toEqual([
@@ -144,13 +144,13 @@ describe("what no network can be", () => {
     ]);
   });
 
-  test("is told before anything is made, all of it at once, by line and path", async () => {
+  test("reports all problems at load time, each with its line and path", async () => {
     const folder = await mkdtemp(join(tmpdir(), "orrery-quorum-"));
     const file = join(folder, "bad.yaml");
     const text = await readFile("examples/quorum.yaml", "utf8");
-    const wrong =
+    const invalidFields =
       "consensus: raft\n  validators: 2\n  blockPeriod: 50ms\n  addresses: {bootnode: 198.19.0.9, nodes: 198.19.0.9}";
-    const bad = text.replace("consensus: qbft", wrong).replace("privacy: constellation", "privacy: none");
+    const bad = text.replace("consensus: qbft", invalidFields).replace("privacy: constellation", "privacy: none");
     await writeFile(file, bad);
     const failed = await loadExperiment(file).catch((error: unknown) => error);
     await rm(folder, { recursive: true });
@@ -163,13 +163,13 @@ describe("what no network can be", () => {
     ]);
   });
 
-  test("funds an account twice", () => {
+  test("rejects two allocations for the same address", () => {
     const address = "0x00000000000000000000000000000000000000AA";
-    const twice = [
+    const duplicates = [
       { address, balance: "1" },
       { address: address.toLowerCase(), balance: "2" },
     ];
-    expect(problems({ allocations: twice })).toEqual([
+    expect(problems({ allocations: duplicates })).toEqual([
       `network.allocations[1].address: ${address.toLowerCase()} has a balance already.`,
     ]);
   });
@@ -180,8 +180,8 @@ describe("what no network can be", () => {
     [{ allocations: [{ address: validators[0], balance: "-1" }] }, /"-1" is not a balance/],
     [{ allocations: [{ address: validators[0], balance: "9".repeat(78) }] }, /at most 256 bits/],
     [{ validators: 0 }, /expected number to be >=1/],
-  ])("has %j in its section", (written, message) => {
-    const parsed = quorum.network.safeParse({ system: "quorum", ...written });
+  ])("rejects %j", (input, message) => {
+    const parsed = quorum.network.safeParse({ system: "quorum", ...input });
     expect(parsed.error?.issues.map((issue) => issue.message).join()).toMatch(message);
   });
 
@@ -196,7 +196,7 @@ describe("what no network can be", () => {
     ["qbft", 5, { nodes: 8 }, undefined],
     ["raft", 0, {}, undefined],
   ] as const)(
-    "of %s with %i validators deployed becomes %j only if those that stay can vote",
+    "for %s with %i deployed validators, allows a change to %j only if a quorum remains",
     (consensus, count, to, rule) => {
       const member = { pod: "", url: "" };
       const validators = Array.from({ length: count }, (_, ordinal) => ({ ...member, group: "validator", ordinal }));
@@ -207,10 +207,10 @@ describe("what no network can be", () => {
     },
   );
 
-  test("warns of validators that tolerate no failure, keys that anybody can derive, and blocks later than the time-out", () => {
+  test("warns about zero fault tolerance, deterministic keys, and a block period that reaches the timeout", () => {
     const workload = { operations: { transfer: 1 }, arrival: { users: 1 }, phases: { warmup: 0, measure: 1_000 } };
     const load = { ...workload, workers: 1, timeout: 5_000, parameters: quorum.parameters.parse({}) };
-    const paths = (written: Written) => quorum.warnings(section(written), load).map(({ path }) => path);
+    const paths = (input: NetworkInput) => quorum.warnings(section(input), load).map(({ path }) => path);
     expect(paths({})).toEqual([]);
     expect(paths({ nodes: 3 })).toEqual([]);
     expect(paths({ nodes: 2 })).toEqual(["network.nodes"]);

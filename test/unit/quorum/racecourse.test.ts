@@ -19,7 +19,7 @@ const experimentWith = (racecourse?: object, nodes = 2) =>
 const objectsWith = async (racecourse?: object, target: Partial<ClusterTarget> = { ingressClass: "caddy" }) =>
   objectsOf(await sampleGraph(experimentWith(racecourse), { rootSecret, target }));
 
-const documentsOf = (object: Record<string, unknown> = {}) => object.data as Record<string, string>;
+const dataOf = (object: Record<string, unknown> = {}) => object.data as Record<string, string>;
 const deploymentOf = (objects: Awaited<ReturnType<typeof objectsWith>>) =>
   objects.get("Deployment racecourse")?.spec as Deployment;
 
@@ -30,13 +30,13 @@ interface Deployment {
   };
 }
 
-describe("the racecourse of a quorum network", () => {
-  test("is there only when the experiment asks for it", async () => {
+describe("the racecourse web app of a quorum network", () => {
+  test("is not deployed unless the experiment enables it", async () => {
     const names = [...(await objectsWith()).keys()].filter((name) => name.includes("racecourse"));
     expect(names).toEqual([]);
   });
 
-  test("is told every node and no key, in words its program reads", async () => {
+  test("receives the node URLs in environment variables that the server can parse, and its key in a Secret", async () => {
     const objects = await objectsWith({ players: 3 });
     const deployment = deploymentOf(objects);
     const variables = deployment.template.spec.containers.flatMap(({ env }) => env);
@@ -50,17 +50,17 @@ describe("the racecourse of a quorum network", () => {
     });
   });
 
-  test("has accounts with a balance in the first block: the very ones its program signs with", async () => {
+  test("has its deployer and player accounts funded in the genesis block", async () => {
     const objects = await objectsWith({ players: 3 });
     const genesis = [...objects].find(([name]) => name.startsWith("ConfigMap quorum-genesis"))?.[1];
-    const { alloc } = JSON.parse(documentsOf(genesis)["genesis.json"] ?? "") as { alloc: object };
+    const { alloc } = JSON.parse(dataOf(genesis)["genesis.json"] ?? "") as { alloc: object };
     const { deployer, players } = deriveAccounts(groupKey(rootSecret, "quorum", "racecourse"), 3);
     expect(Object.keys(alloc)).toEqual(
       expect.arrayContaining([deployer, ...players].map(({ address }) => address.toLowerCase())),
     );
   });
 
-  test("is served by the target's ingress class under its host, over TLS if asked for", async () => {
+  test("has an Ingress with the target's ingress class, and with a host and TLS if configured", async () => {
     const plain = (await objectsWith({})).get("Ingress racecourse")?.spec;
     const paths = [
       { path: "/", pathType: "Prefix", backend: { service: { name: "racecourse", port: { name: "http" } } } },
@@ -74,7 +74,7 @@ describe("the racecourse of a quorum network", () => {
     });
   });
 
-  test("has no Ingress, and lets none in, where the target serves none", async () => {
+  test("has no Ingress and allows no traffic from other namespaces if the target has no ingress class", async () => {
     const graph = await sampleGraph(experimentWith({}), { rootSecret });
     const objects = objectsOf(graph);
     expect(objects.has("Ingress racecourse")).toBe(false);
@@ -82,7 +82,7 @@ describe("the racecourse of a quorum network", () => {
     expect(JSON.stringify(policy)).not.toContain("namespaceSelector");
   });
 
-  test("may reach the nodes' RPC port and nothing else of them", async () => {
+  test("may connect only to the nodes' RPC port, and accepts traffic only on its HTTP port", async () => {
     const graph = await sampleGraph(experimentWith({}), { rootSecret, target: { ingressClass: "caddy" } });
     const spec = (name: string) => graph.find((resource) => resource.name === name)?.inputs.spec as Policy;
     const selector = { "app.kubernetes.io/name": "racecourse", "app.kubernetes.io/instance": "quorum" };
@@ -98,7 +98,7 @@ describe("the racecourse of a quorum network", () => {
     ]);
   });
 
-  test("keeps a pod during a drain when there are several", async () => {
+  test("has a PodDisruptionBudget only if it has several replicas", async () => {
     expect((await objectsWith({})).has("PodDisruptionBudget racecourse")).toBe(false);
     const several = await objectsWith({ replicas: 2 });
     expect(several.get("PodDisruptionBudget racecourse")?.spec).toMatchObject({ maxUnavailable: 1 });
@@ -109,8 +109,8 @@ describe("the racecourse of a quorum network", () => {
     [{ tls: {} }, /network\.racecourse\.tls.*a certificate needs a host/],
     [{ host: "Race.Test" }, /network\.racecourse\.host.*lower-case/],
     [{ players: 0 }, /network\.racecourse\.players/],
-  ])("is refused where it cannot be: %j", (racecourse, words) => {
-    expect(() => experimentWith(racecourse)).toThrow(words);
+  ])("rejects the invalid settings %j", (racecourse, message) => {
+    expect(() => experimentWith(racecourse)).toThrow(message);
   });
 });
 

@@ -22,26 +22,26 @@ const experimentWith = (network: object, ...faults: object[]) =>
   } as WrittenExperiment) as ExperimentOf<"quorum">;
 
 const keys = buildGroupKeys((group) => groupKey("01".repeat(32), "quorum", group));
-const documents = (network: object) => buildNetworkFiles(experimentWith(network).network, "ns", keys);
+const networkFiles = (network: object) => buildNetworkFiles(experimentWith(network).network, "ns", keys);
 const kill = (target: object) => ({ at: "5s", kind: "kill", target });
 const oneTwin = { twins: { of: [1] } };
 
-describe("the plan", () => {
-  test("gives a twin the key of its member, and leaves the genesis as it is", () => {
-    const { network, genesis } = documents({ ...oneTwin, nodes: 5, validators: 4 });
+describe("the plan of a network with twins", () => {
+  test("gives a twin the key of the member that it duplicates, and does not change the genesis block", () => {
+    const { network, genesis } = networkFiles({ ...oneTwin, nodes: 5, validators: 4 });
     const { members, bootnode } = JSON.parse(network);
     const { publicKey, address } = members[1];
     expect(members[5]).toMatchObject({ ordinal: 5, twin: 1, validator: true, publicKey, address });
     expect(members[4]).toMatchObject({ validator: false });
     expect(bootnode).toBeUndefined();
-    expect(genesis).toBe(documents({ nodes: 5, validators: 4 }).genesis);
+    expect(genesis).toBe(networkFiles({ nodes: 5, validators: 4 }).genesis);
   });
 
   test.each([[oneTwin], [{ twins: { of: [0, 1] } }], [{ ...oneTwin, nodes: 7, validators: 5 }]])(
-    "in %j, the nodes know the sides that `links: twins` separates",
+    "for %j, assigns the nodes to the same sides that `links: twins` partitions",
     (network) => {
-      const members: { ordinal: number; side: number }[] = JSON.parse(documents(network).network).members;
-      const sides = [0, 1].map((one) => members.filter(({ side }) => side === one).map(({ ordinal }) => ordinal));
+      const members: { ordinal: number; side: number }[] = JSON.parse(networkFiles(network).network).members;
+      const sides = [0, 1].map((index) => members.filter(({ side }) => side === index).map(({ ordinal }) => ordinal));
       const [fault] = experimentWith(network, { at: "5s", for: "5s", kind: "partition", links: "twins" }).faults;
       const { between } = (fault as unknown as { links: { between: { ordinals: number[] }[] } }).links;
       expect(between.map(({ ordinals }) => ordinals.toSorted())).toEqual(sides);
@@ -54,7 +54,7 @@ describe("the plan", () => {
     [oneTwin, { role: "validator", count: 5 }, { role: "validator", count: 5 }],
     [{ twins: { of: [0] } }, { weight: "under 1/3" }, { ordinals: [0, 4] }],
     [{ nodes: 9, validators: 4 }, { weight: "over 1/3" }, { ordinals: [2, 3] }],
-  ])("in %j, the target %j is %j", (network, target, resolved) => {
+  ])("for %j, resolves the target %j to %j", (network, target, resolved) => {
     expect(experimentWith(network, kill(target)).faults).toMatchObject([{ target: resolved }]);
   });
 
@@ -65,11 +65,11 @@ describe("the plan", () => {
     [{ twins: { of: [4] }, nodes: 5, validators: 4 }, /distinct members from 0 to 3/],
     [{ twins: { of: [0, 0] } }, /distinct members/],
     [{ twins: { of: [0, 1] }, nodes: 5, validators: 3 }, /two honest members/],
-  ])("refuses %j", (network, message) => {
+  ])("rejects %j", (network, message) => {
     expect(() => experimentWith(network)).toThrow(message);
   });
 
-  test("gives a twin its own set and volume, and keeps the web app away from both copies", async () => {
+  test("gives a twin a separate StatefulSet and volume, and connects the web app to neither copy", async () => {
     const volumes = { path: "/data", hosts: ["one"] };
     const graph = await sampleGraph(experimentWith({ ...oneTwin, layout: "set-per-node", volumes, racecourse: {} }));
     const objects = objectsOf(graph);
@@ -81,7 +81,7 @@ describe("the plan", () => {
   });
 });
 
-describe("a deployed network", () => {
+describe("the stored-data check", () => {
   const dataOf = (network: object) => storedData(experimentWith(network), { pullsImages: false });
 
   test.each([
@@ -92,15 +92,16 @@ describe("a deployed network", () => {
     [oneTwin, { ...oneTwin, validators: 3 }, ["network.validators"]],
     [oneTwin, oneTwin, []],
     [{}, { nodes: 5 }, []],
-  ])("that changes from %j to %j would lose its data because of %j", (before, after, fields) => {
+  ])("for a change from %j to %j, reports data loss caused by the fields %j", (before, after, fields) => {
     const changes = dataChangesOf(buildDataRecord(dataOf(before)), dataOf(after));
     expect(changes.map(({ field, outcome }) => [field, outcome])).toEqual(fields.map((field) => [field, "lost"]));
   });
 
-  test("is not needed to deploy twins", () => expect(dataChangesOf({}, dataOf(oneTwin))).toEqual([]));
+  test("reports no changes when twins are deployed for the first time", () =>
+    expect(dataChangesOf({}, dataOf(oneTwin))).toEqual([]));
 });
 
-describe("the height of a twin", () => {
+describe("reading the block height", () => {
   let chain: StubChain;
   afterEach(() => chain.close());
 
@@ -112,7 +113,7 @@ describe("the height of a twin", () => {
     return await blocks().head({ ...node.endpoint, ...fields, attributes: { address: "0xAB", consensus } });
   }
 
-  test.each(["qbft", "clique"])("is read while it signs with %s", async (consensus) => {
+  test.each(["qbft", "clique"])("succeeds for a twin that signs blocks with %s", async (consensus) => {
     expect(await headOf(consensus, {})).toBe(0);
   });
 
@@ -120,11 +121,11 @@ describe("the height of a twin", () => {
     [{ eth_mining: false }, "it does not sign blocks (eth_mining is false)"],
     [{ eth_coinbase: "0xcd" }, "it signs as 0xcd, not as 0xAB"],
     [{ istanbul_getValidators: ["0xcd"] }, "0xAB is not a validator"],
-  ])("is unreadable with %j", async (results, message) => {
+  ])("fails for a twin whose RPC results are %j", async (results, message) => {
     await expect(headOf("qbft", results)).rejects.toStrictEqual(new UnreadableResponseError(message));
   });
 
-  test("is the only one that needs a signer", async () => {
+  test("does not require a member that is not a twin to sign blocks", async () => {
     expect(await headOf("qbft", { eth_mining: false }, {})).toBe(0);
   });
 });

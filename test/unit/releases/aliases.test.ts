@@ -10,7 +10,7 @@ test("--anew is a hidden alias of --restart", async () => {
   expect(command.opts()).toMatchObject({ restart: true });
 });
 
-test("Members.ask and askOnly work, also in a subclass that uses their new names for itself", async () => {
+test("the aliases Members.ask and askOnly work, even in a subclass that overrides request and requestMember", async () => {
   class UserMembers extends Members {
     override request(request: MemberRequest, remainingMs: () => number) {
       return this.ask(request, remainingMs);

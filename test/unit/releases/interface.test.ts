@@ -14,36 +14,38 @@ const commandSchema = z.object({
 type CommandShape = z.output<typeof commandSchema>;
 const fieldsSchema = z.array(z.string());
 
-/** The code of today describes itself as that of a release did when it was recorded. */
-async function today<Schema extends z.ZodType>(question: string, schema: Schema): Promise<z.output<Schema>> {
-  const { code, stdout, stderr } = await execute(process.execPath, ["scripts/release/ask-checkout.ts", ".", question]);
+/** Returns a description of the current code's interface, in the format that was recorded for each release. */
+async function describeCurrent<Schema extends z.ZodType>(topic: string, schema: Schema): Promise<z.output<Schema>> {
+  const { code, stdout, stderr } = await execute(process.execPath, ["scripts/release/ask-checkout.ts", ".", topic]);
   expect(code, stderr).toBe(0);
   return schema.parse(JSON.parse(stdout));
 }
 
-/** Calls that were possible before and are not now. */
-function lostCalls(before: CommandShape, now: CommandShape | undefined, name: string): string[] {
+/** Returns the commands, options and arguments that break invocations which were valid in `before`. */
+function breakingChanges(before: CommandShape, now: CommandShape | undefined, name: string): string[] {
   if (now === undefined) return [name];
-  const options = before.options.filter((option) => !now.options.some((one) => takesAll(one, option)));
-  const isLost = (argument: string, index: number) => !takesArgument(now.arguments[index], argument);
+  const options = before.options.filter(
+    (option) => !now.options.some((candidate) => isOptionCompatible(candidate, option)),
+  );
+  const isBroken = (argument: string, index: number) => !isArgumentCompatible(now.arguments[index], argument);
   const required = now.arguments.slice(before.arguments.length).filter((argument) => argument.startsWith("<"));
   return [
-    ...[...options, ...before.arguments.filter(isLost), ...required].map((what) => `${name} ${what}`),
+    ...[...options, ...before.arguments.filter(isBroken), ...required].map((usage) => `${name} ${usage}`),
     ...Object.entries(before.commands).flatMap(([verb, command]) =>
-      lostCalls(command, now.commands[verb], `${name} ${verb}`),
+      breakingChanges(command, now.commands[verb], `${name} ${verb}`),
     ),
   ];
 }
 
-/** True when an option has all names that it had, and takes as many values. */
-function takesAll(now: string, before: string): boolean {
+/** Returns true if an option keeps all its names and accepts at least as many values. */
+function isOptionCompatible(now: string, before: string): boolean {
   const names = (flags: string): readonly string[] => flags.match(/(?<=^|[ ,])--?[\w-]+/g) ?? [];
   const values = (flags: string) => /(\.\.\.)?[\]>]$/.exec(flags)?.[0].length ?? 0;
   return names(before).every((name) => names(now).includes(name)) && values(now) >= values(before);
 }
 
-/** True when an argument may be left out where it could be, and takes as many values. */
-const takesArgument = (now: string | undefined, before: string): boolean =>
+/** Returns true if an argument still exists, stays optional if it was optional, and accepts at least as many values. */
+const isArgumentCompatible = (now: string | undefined, before: string): boolean =>
   now !== undefined &&
   (now.startsWith("[") || before.startsWith("<")) &&
   (now.includes("...") || !before.includes("..."));
@@ -62,29 +64,29 @@ function columnsIn(page: string): string[] {
   });
 }
 
-describe("what programs of users depend on", () => {
+describe("backward compatibility of the public interface", () => {
   let commands: CommandShape;
   let fields: readonly string[];
   let columns: readonly string[];
 
   beforeAll(async () => {
-    commands = await today("commands", commandSchema);
-    fields = await today("summary", fieldsSchema);
+    commands = await describeCurrent("commands", commandSchema);
+    fields = await describeCurrent("summary", fieldsSchema);
     const pages = ["docs/results.md", "docs/results-reference.md"].map((page) => readFile(page, "utf8"));
     columns = (await Promise.all(pages)).flatMap(columnsIn);
-  }, 600_000); // two programs are started, which takes minutes where many others run
+  }, 600_000); // The hook starts two processes, which can take minutes on a busy machine.
 
-  test.each(releases)("commands and flags of %s are there", async (release) => {
-    expect(lostCalls(await recorded(release, "commands.json", commandSchema), commands, "orrery")).toEqual([]);
+  test.each(releases)("keeps the commands and flags of release %s", async (release) => {
+    expect(breakingChanges(await recorded(release, "commands.json", commandSchema), commands, "orrery")).toEqual([]);
   });
 
-  test.each(releases)("fields of summary.json of %s are there", async (release) => {
+  test.each(releases)("keeps the summary.json fields of release %s", async (release) => {
     const before = await recorded(release, "summary-fields.json", fieldsSchema);
     expect(before.length).toBeGreaterThan(0);
     expect(fields).toEqual(expect.arrayContaining(before));
   });
 
-  test.each(releases)("columns of parquet files and SQL tables of %s are there", async (release) => {
+  test.each(releases)("keeps the Parquet and SQL columns of release %s", async (release) => {
     const before = columnsIn(await readFile(recordedPath(release, "results.md"), "utf8"));
     expect(before).toContain("events latency_us BIGINT");
     expect(before).toContain("workers/<i>/events.parquet intended_us INT64");

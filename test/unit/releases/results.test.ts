@@ -17,11 +17,11 @@ const summarySchema = z.looseObject({
   metrics: z.record(z.string(), z.number()),
 });
 
-/** Files of a folder with what is in them. Reports are made again from the results. */
-async function contentsOf(folder: string): Promise<Map<string, string>> {
+/** Returns the SHA-256 of each file in a folder, except the reports, which are regenerated from the results. */
+async function hashesOf(folder: string): Promise<Map<string, string>> {
   const entries = await readdir(folder, { recursive: true, withFileTypes: true });
   const files = entries.filter((entry) => entry.isFile() && !/^(report|analysis|junit)\./.test(entry.name));
-  const contents = files.map(async ({ parentPath, name }) => {
+  const hashes = files.map(async ({ parentPath, name }) => {
     const file = join(parentPath, name);
     return [
       relative(folder, file),
@@ -30,17 +30,17 @@ async function contentsOf(folder: string): Promise<Map<string, string>> {
         .digest("hex"),
     ] as const;
   });
-  return new Map((await Promise.all(contents)).sort());
+  return new Map((await Promise.all(hashes)).sort());
 }
 
-/** Runs that releases made. */
+/** The runs that were recorded with earlier releases. */
 const runs = releases.flatMap((release) =>
   readdirSync(recordedPath(release, "results")).flatMap((name) =>
     readdirSync(recordedPath(release, "results", name)).map((run) => ({ release, name, run })),
   ),
 );
 
-describe.each(runs)("run $name/$run of $release", ({ release, name, run }) => {
+describe.each(runs)("run $name/$run recorded with release $release", ({ release, name, run }) => {
   let scratch: string;
   let folder: string;
 
@@ -51,22 +51,22 @@ describe.each(runs)("run $name/$run of $release", ({ release, name, run }) => {
   });
   afterAll(async () => await rm(scratch, { recursive: true, force: true }));
 
-  test("a run is judged as it was, and reading it changes nothing", async () => {
-    const before = await contentsOf(folder);
+  test("gets the recorded verdict and metrics, and analysis does not modify its result files", async () => {
+    const before = await hashesOf(folder);
     const recorded = summarySchema.parse(JSON.parse(await readFile(join(folder, "summary.json"), "utf8")));
     const { summary } = await judgeRun(folder);
     expect(summary.verdict).toBe(recorded.verdict);
     expect(summary.objectives).toMatchObject(recorded.objectives.map(({ metric, met }) => ({ metric, met })));
     expect(summary.metrics).toMatchObject(recorded.metrics);
-    expect(await contentsOf(folder)).toEqual(before);
+    expect(await hashesOf(folder)).toEqual(before);
   });
 
-  test("the baseline made of it can be compared with new runs", async () => {
+  test("has a recorded baseline that is comparable with new runs", async () => {
     const baselines = recordedPath(release, "baselines");
     const names = (await readdir(baselines)).map((file) => file.replace(/\.json$/, ""));
-    const read = await Promise.all(names.map(async (one) => await readBaseline(baselines, one)));
-    const [earlier, ...others] = read.flatMap((one) => one?.runs ?? []).filter((one) => one.run === run);
-    const { record, against } = await readRunRecord(folder); // measured as new runs are
+    const loaded = await Promise.all(names.map(async (one) => await readBaseline(baselines, one)));
+    const [earlier, ...others] = loaded.flatMap((one) => one?.runs ?? []).filter((one) => one.run === run);
+    const { record, against } = await readRunRecord(folder); // This reads the run in the same way as a new run.
     expect(against).toEqual([]);
     expect(others).toEqual([]);
     if (earlier === undefined) throw new Error(`no baseline was made of ${run}`);

@@ -16,24 +16,24 @@ const resourceSchema = z.object({ urn: z.string(), inputs: fieldsSchema });
 const graphSchema = z.array(resourceSchema);
 type Resource = z.output<typeof graphSchema>[number];
 
-/** The first block of a chain: nodes refuse their volumes when it is another. Its name has to stay; its content is never changed. */
-const isFirstBlock = ({ urn }: Resource): boolean => urn.includes("::network-genesis-");
+/** Returns true for a genesis ConfigMap. It must keep its name: nodes reject their volumes if the genesis changes. */
+const isGenesis = ({ urn }: Resource): boolean => urn.includes("::network-genesis-");
 
-/** Settings that Kubernetes never changes: Pulumi replaces the whole object where one is another. */
-function fixedSettings(resource: Resource): unknown {
+/** Returns the immutable fields. Pulumi replaces the entire object if one of these fields changes. */
+function immutableFields(resource: Resource): unknown {
   const { metadata, spec } = resource.inputs as unknown as V1StatefulSet;
   const { serviceName, selector, podManagementPolicy, volumeClaimTemplates } = spec ?? { selector: {}, template: {} };
   return { name: metadata?.name, serviceName, selector, podManagementPolicy, volumeClaimTemplates };
 }
 
-/** Objects whose replacement or deletion takes volumes from the programs that use them. */
+/** Returns true if replacing or deleting the resource would make pods lose their volumes. */
 const keepsData = (resource: Resource): boolean =>
   ["Namespace", "PersistentVolume", "PersistentVolumeClaim"].includes(String(resource.inputs.kind)) ||
-  isFirstBlock(resource) ||
+  isGenesis(resource) ||
   ((resource.inputs as unknown as V1StatefulSet).spec?.volumeClaimTemplates ?? []).length > 0;
 
-/** Type, parent's type and name of a resource: rendered URNs name no parents above that. */
-function placeOf({ urn }: Pick<Resource, "urn">): string {
+/** Returns the parent's type, the type and the name of a resource. Rendered URNs omit higher ancestors. */
+function resourceKey({ urn }: Pick<Resource, "urn">): string {
   const [, , types = "", name] = urn.split("::");
   return `${types.split("$").slice(-2).join("$")} ${name}`;
 }
@@ -61,32 +61,32 @@ const stacks = await Promise.all(
     }),
 );
 
-describe.each([...examples, ...stacks].flat())("$name deployed with $release", ({ release, file, graph }) => {
+describe.each([...examples, ...stacks].flat())("$name deployed with release $release", ({ release, file, graph }) => {
   const deployed = parseDeployedObjects(graph.map(({ inputs }) => inputs));
 
-  test("no StatefulSet with volumes is replaced, no claim deleted, and no chain begun anew", async () => {
+  test("an upgrade does not replace or delete StatefulSets with volumes, claims or the genesis block", async () => {
     const { experiment } = await loadExperiment(recordedPath(release, file));
     const target = await targetTraits("local");
-    const today = new Map(
+    const current = new Map(
       (await sampleGraph(experiment, { run: "sample", target, deployed })).map((resource) => [
-        placeOf(resource),
+        resourceKey(resource),
         resource,
       ]),
     );
     const before = graph.filter(keepsData);
     expect(before.length).toBeGreaterThan(0);
     for (const resource of before) {
-      const now = today.get(placeOf(resource));
+      const now = current.get(resourceKey(resource));
       expect(now, `${resource.urn} would be deleted`).toBeDefined();
-      if (now !== undefined) expect(fixedSettings(now), resource.urn).toEqual(fixedSettings(resource));
+      if (now !== undefined) expect(immutableFields(now), resource.urn).toEqual(immutableFields(resource));
     }
   });
 
-  test("its data is kept", async () => {
+  test("an upgrade keeps the stored data", async () => {
     const { experiment } = await loadExperiment(recordedPath(release, file));
-    const wanted = storedData(experiment, await targetTraits("local"));
-    const known = deployedDataRecord(deployed, wanted);
-    expect(Object.keys(known)).toEqual(expect.arrayContaining(["name", "network.system"]));
-    expect(compareData(known, buildDataRecord(wanted))).toEqual([]);
+    const desired = storedData(experiment, await targetTraits("local"));
+    const deployedRecord = deployedDataRecord(deployed, desired);
+    expect(Object.keys(deployedRecord)).toEqual(expect.arrayContaining(["name", "network.system"]));
+    expect(compareData(deployedRecord, buildDataRecord(desired))).toEqual([]);
   });
 });

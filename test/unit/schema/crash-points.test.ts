@@ -17,13 +17,13 @@ test("a kill needs the fault agents only if it has a crash point", async () => {
 
 test.each([
   [
-    "a repetition during the wait",
+    "a kill that repeats before its crash point times out",
     [{ ...kill, crashPoint: point, repeat: { every: "6s", times: 2 } }],
     /every.*12000ms/,
   ],
-  ["a downtime before the second crash", [{ ...kill, for: "2s", crashAgain: point }], "restart at once"],
+  ["a downtime combined with crashAgain", [{ ...kill, for: "2s", crashAgain: point }], "restart at once"],
   [
-    "another fault during the wait",
+    "another fault on a member that is waiting for its crash point",
     [
       { ...kill, crashPoint: point },
       { ...kill, at: "12s" },
@@ -31,17 +31,17 @@ test.each([
     "same member",
   ],
   [
-    "a second tracer",
+    "a crash point during a disk fault, which also traces the member",
     [
       { ...kill, at: "1s", for: "9s", kind: "disk", sync: "1s" },
       { ...kill, crashPoint: point },
     ],
     "same member",
   ],
-])("%s is refused", async (_, faults, rule) => {
+])("rejects %s", async (_, faults, rule) => {
   await expect(load(faults)).rejects.toThrow(rule);
 });
 
-test("members without a volume have no crash points", async () => {
+test("rejects a crash point for members without a volume", async () => {
   await expect(load([{ ...kill, crashPoint: point }], "mesh")).rejects.toThrow("no volume");
 });

@@ -5,14 +5,17 @@ import { parseExperiment } from "../../../schema/load.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
 import { changed, experiments } from "./advice/mistakes.ts";
 
-function load(network: object, more: Record<string, unknown> = {}) {
+function load(network: object, overrides: Record<string, unknown> = {}) {
   const fields = Object.entries(network).map(([field, value]) => [`network.${field}`, value]);
-  return parseExperiment(stringify(changed(experiments.custom, { ...Object.fromEntries(fields), ...more })), "x.yaml");
+  return parseExperiment(
+    stringify(changed(experiments.custom, { ...Object.fromEntries(fields), ...overrides })),
+    "x.yaml",
+  );
 }
 
-function problemsOf(...written: Parameters<typeof load>): string[] {
+function problemsOf(...args: Parameters<typeof load>): string[] {
   try {
-    load(...written);
+    load(...args);
     return [];
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
@@ -55,24 +58,24 @@ test.each<readonly [network: object, problem: string]>([
     { ...side({ files: { "/setup/a": "a" } }), setup: { command: ["keys"] } },
     "network.containers.side.files: /setup/a collides",
   ],
-])("%j is refused", (network, problem) => {
+])("rejects %j", (network, problem) => {
   expect(problemsOf(network)).toEqual([expect.stringContaining(problem)]);
 });
 
-test("the files of all containers of a pod count towards one limit", () => {
+test("applies one size limit to the files of all containers in a pod", () => {
   expect(problemsOf(side({ files: halfOfLimit }))).toEqual([]);
   expect(problemsOf({ ...side({ files: halfOfLimit }), files: halfOfLimit })).toEqual([
     expect.stringContaining("the files total 1200000 bytes"),
   ]);
 });
 
-test("a request can name the port of any container, and TCP and UDP can share a number", () => {
+test("allows a request to use any container's port, and allows TCP and UDP ports with the same number", () => {
   expect(problemsOf(side({ ports: { api: 1, gossip: "8080/udp" } }), { "network.operations.get.port": "api" })).toEqual(
     [],
   );
 });
 
-test("the commands, variables and files of further containers and init containers get the usual warnings", () => {
+test("warns about the commands, variables and files of additional containers and init containers", () => {
   const { warnings } = load({
     ...side({ args: ["$HOME"], env: { EMPTY: null }, files: { "/run.sh": "#!/bin/sh\r\n" } }),
     init: [{ command: ["echo", "$HOME"] }],
@@ -108,15 +111,15 @@ test("the system reports the names, CPU limits, images and Secrets of all contai
   expect([pull?.isUsable({ ".dockerconfigjson": "e30=" }), pull?.isUsable({ token: "e30=" })]).toEqual([true, false]);
 });
 
-test("an upgrade names an existing container, changes it, and does not spread a partial upgrade of another", () => {
+test("rejects an upgrade that names an unknown container, changes nothing, or widens another partial upgrade", () => {
   const upgrades = (...changes: object[]) =>
     problemsOf(side({}), { actions: changes.map((upgrade, index) => ({ at: `${5 + index}s`, upgrade })) });
-  const ofSide = { container: "side", image: "side:2" };
-  expect(upgrades({ container: "member", image: "store:2" }, ofSide)).toEqual([]);
-  expect(upgrades({ image: "store:2", members: 1 }, { ...ofSide, members: 1 })).toEqual([]);
-  expect(upgrades({ ...ofSide, container: "shell" })).toEqual([expect.stringContaining("no container shell")]);
+  const sideUpgrade = { container: "side", image: "side:2" };
+  expect(upgrades({ container: "member", image: "store:2" }, sideUpgrade)).toEqual([]);
+  expect(upgrades({ image: "store:2", members: 1 }, { ...sideUpgrade, members: 1 })).toEqual([]);
+  expect(upgrades({ ...sideUpgrade, container: "shell" })).toEqual([expect.stringContaining("no container shell")]);
   expect(upgrades({ container: "side" })).toEqual([expect.stringContaining("already run this version")]);
-  expect(upgrades({ image: "store:2", members: 1 }, ofSide)).toEqual([
+  expect(upgrades({ image: "store:2", members: 1 }, sideUpgrade)).toEqual([
     "actions[1].upgrade: it would also upgrade container member in more members than actions[0] does.",
   ]);
 });

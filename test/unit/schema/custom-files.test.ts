@@ -19,24 +19,24 @@ beforeAll(async () => {
   return () => rm(folder, { recursive: true });
 });
 
-/** Reads an experiment with one file beside it. */
+/** Loads an experiment that includes one file from its directory. */
 async function withFile(content: string | Uint8Array, name = "node.conf") {
   await writeFile(join(folder, "one"), content);
   await writeFile(join(folder, "filed.yaml"), `${head}  files: {/etc/${name}: !file one}${tail}`);
   return await loadExperiment(join(folder, "filed.yaml"));
 }
 
-/** The ConfigMap and the StatefulSet of the members. */
+/** Returns the members' ConfigMap and StatefulSet. */
 async function objectsOf({ experiment }: Awaited<ReturnType<typeof withFile>>) {
   const graph = await sampleGraph(experiment);
   const named = (kind: string, name: string) =>
     graph
       .map(({ inputs }) => inputs as { kind?: string; metadata?: { name?: string } })
-      .find((one) => one.kind === kind && one.metadata?.name === name);
+      .find((object) => object.kind === kind && object.metadata?.name === name);
   return [named("ConfigMap", "member-files"), named("StatefulSet", "member")];
 }
 
-test("a file is in the pod byte for byte, and in the recorded experiment too", async () => {
+test("preserves an included file byte for byte in the loaded and the recorded experiment", async () => {
   const bytesIn = (content: unknown) =>
     typeof content === "string" ? Buffer.from(content) : Buffer.from((content as { base64: string }).base64, "base64");
   const texts = fc.string({
@@ -62,7 +62,7 @@ test("a file is in the pod byte for byte, and in the recorded experiment too", a
   );
 });
 
-test("a ConfigMap has bytes that are no text as binary data, and programs can be started", async () => {
+test("stores a binary file as binaryData in the ConfigMap, and makes a script executable", async () => {
   const [key] = await objectsOf(await withFile(Buffer.from([0xff, 0x00, 0xfe])));
   expect(key).toMatchObject({ data: {}, binaryData: { "file-0": "/wD+" } });
   const [script, members] = await objectsOf(await withFile("#!/bin/sh\nexec node\n"));
@@ -71,7 +71,7 @@ test("a ConfigMap has bytes that are no text as binary data, and programs can be
   expect(members).toMatchObject({ spec: { template: { spec: { volumes: [{}, { configMap: { items } }] } } } });
 });
 
-test("pods begin anew when a file has changed", async () => {
+test("changes the pod template when a file changes, so that the pods restart", async () => {
   const annotationsOf = async (text: string) => {
     const [, members] = await objectsOf(await withFile(text));
     return (members as unknown as { spec: { template: { metadata: object } } }).spec.template.metadata;
@@ -88,7 +88,7 @@ test.each([
   ["run.sh", "exec node\r\n", /Windows/],
   ["node.conf", Buffer.from("name=café\n", "latin1"), /Latin-1/],
   ["model.bin", "version https://git-lfs.github.com/spec/v1\noid sha256:0\nsize 9\n", /git lfs pull/],
-])("a file %s that its program would trip over is warned of: %j", async (name, content, text) => {
+])("warns about a file %s that a program would probably misread: %j", async (name, content, text) => {
   const { warnings } = await withFile(content, name);
   expect(warnings.map(({ rule, fix }) => `${rule} ${fix}`)).toEqual([expect.stringMatching(text)]);
   expect(warnings[0]?.at).toMatch(/filed\.yaml:6$/);
@@ -98,22 +98,22 @@ test.each([
   ["node.conf", "a=1\r\n"],
   ["node.conf", "name=café\n"],
   ["key.bin", Buffer.from([0xff, 0x00, 0x80, 0x41])],
-])("no warning of %s with %j", async (name, content) => {
+])("does not warn about a file %s with the content %j", async (name, content) => {
   expect((await withFile(content, name)).warnings).toEqual([]);
 });
 
-test("what !file cannot take is refused with what to do: folders, links to nothing, files that are too large", async () => {
-  const inside = await mkdtemp(join(folder, "refused-"));
-  onTestFinished(() => rm(inside, { recursive: true }));
-  await mkdir(join(inside, "conf"));
-  await symlink("gone.conf", join(inside, "link"));
-  await writeFile(join(inside, "linked.conf"), "a=1");
-  await symlink("linked.conf", join(inside, "good"));
-  await writeFile(join(inside, "large"), "é".repeat(2 ** 19 + 1));
-  await writeFile(join(inside, "half"), "a".repeat(400 * 2 ** 10));
+test("!file rejects directories, dangling symbolic links and oversized files, and follows valid links", async () => {
+  const directory = await mkdtemp(join(folder, "refused-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  await mkdir(join(directory, "conf"));
+  await symlink("gone.conf", join(directory, "link"));
+  await writeFile(join(directory, "linked.conf"), "a=1");
+  await symlink("linked.conf", join(directory, "good"));
+  await writeFile(join(directory, "large"), "é".repeat(2 ** 19 + 1));
+  await writeFile(join(directory, "half"), "a".repeat(400 * 2 ** 10));
   const read = async (files: string) => {
-    await writeFile(join(inside, "x.yaml"), `${head}  files: {${files}}${tail}`);
-    return await loadExperiment(join(inside, "x.yaml"));
+    await writeFile(join(directory, "x.yaml"), `${head}  files: {${files}}${tail}`);
+    return await loadExperiment(join(directory, "x.yaml"));
   };
   await expect(read("/a: !file conf")).rejects.toThrow(/x\.yaml:6: .*conf is a folder.*Name each file\. .*build/);
   await expect(read("/a: !file link")).rejects.toThrow(/a link to gone\.conf/);

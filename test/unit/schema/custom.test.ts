@@ -8,7 +8,7 @@ import { loadExperiment, parseExperiment } from "../../../schema/load.ts";
 
 const example = readFileSync("examples/custom.yaml", "utf8");
 
-/** Problems of the example with some of its lines changed. */
+/** Returns the error message for the example after the given replacements, or an empty string if it is valid. */
 function problemsWith(...changes: readonly (readonly [string, string])[]): string {
   let text = example;
   for (const [before, after] of changes) {
@@ -24,13 +24,13 @@ function problemsWith(...changes: readonly (readonly [string, string])[]): strin
   return "";
 }
 
-test("the operations of a network stand in its experiment, and objectives know them", () => {
+test("objectives can refer to operations that the experiment defines for a custom network", () => {
   const { experiment } = parseExperiment(example.replace("metric: failover", "metric: get.latency.p99"), "etcd.yaml");
   expect(experiment.objectives[2]).toEqual({ metric: "get.latency.p99", kind: "duration", max: 10_000 });
   expect(experiment.workload.operations).toEqual({ put: 1, get: 4 });
 });
 
-test("mistakes in expressions, texts and names are told all at once, with their lines", () => {
+test("reports all errors in expressions, templates and names at once, with their line numbers", () => {
   const problems = problemsWith(
     ["put: 1, get: 4", "put: 1, fetch: 4"],
     ["id: json.header.member_id", "id: header.member_id"],
@@ -50,16 +50,16 @@ test("mistakes in expressions, texts and names are told all at once, with their 
   }
 });
 
-test("ports, roles and checks that the network does not have are refused", () => {
+test("rejects references to ports, roles and checks that the network does not define", () => {
   expect(problemsWith(["ready: { get: /health }", "ready: { get: /health, port: web }"])).toMatch(
     /network\.ready\.port: there is no port "web"\. Write client, or write peer\./,
   );
   expect(problemsWith([example.match(/ {2}role: .*\n/)?.[0] ?? "", ""])).toMatch(/faults\[0\].*leader/);
-  const unread = problemsWith(["reads: json.kvs[0].value.unbase64()", ""], ['absent: "!has(json.kvs)"', ""]);
-  expect(unread).toMatch(/objectives\[\d\]/);
+  const withoutReads = problemsWith(["reads: json.kvs[0].value.unbase64()", ""], ['absent: "!has(json.kvs)"', ""]);
+  expect(withoutReads).toMatch(/objectives\[\d\]/);
 });
 
-test("files that an experiment names stand in it, wherever it is read again", async () => {
+test("inlines and bundles !file includes, so that the recorded experiment loads from any directory", async () => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-included-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const file = join(folder, "own.yaml");

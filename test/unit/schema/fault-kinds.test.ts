@@ -12,7 +12,7 @@ import {
 import { systemNames } from "../../../schema/systems/index.ts";
 
 const name = `"(?:${faultKinds.join("|")})"`;
-const namesAKind = new RegExp(
+const hardCodedKind = new RegExp(
   [
     `[kK]ind [!=]== ${name}|${name} [!=]== [\\w.]*[kK]ind\\b`,
     `switch \\([\\w.]*[kK]ind\\) \\{[\\s\\S]*?case ${name}`,
@@ -30,25 +30,25 @@ test.each([
   'const risky = [\n  "kill",\n  "wipe",\n];',
   'system.faults.includes("wipe")',
   "faultTraits.clock.needs",
-])("the check for named kinds detects %j", (code) => {
-  expect(code.match(namesAKind)).not.toBeNull();
+])("the pattern for hard-coded fault kinds matches %j", (code) => {
+  expect(code.match(hardCodedKind)).not.toBeNull();
 });
 
-test("shared code names no fault kind", () => {
+test("shared code does not hard-code any fault kind", () => {
   // A system, or a checker that only one system uses, may have rules for individual kinds.
-  const ofOneSystem = new RegExp(`^(schema/systems|checkers/delivery|[a-z]+/(${systemNames().join("|")}))/`);
+  const systemSpecific = new RegExp(`^(schema/systems|checkers/delivery|[a-z]+/(${systemNames().join("|")}))/`);
   const files = globSync("{analysis,checkers,cli,components,library,schema,stacks,targets,workloads}/**/*.ts").filter(
-    (file) => !ofOneSystem.test(file),
+    (file) => !systemSpecific.test(file),
   );
   expect(files.length).toBeGreaterThan(200);
   const found = files.flatMap((file) => {
     const code = readFileSync(file, "utf8").replaceAll(/\/\*[\s\S]*?\*\/|(?<=^|\s)\/\/.*$|examples: \[.*\]/gm, "");
-    return (code.match(namesAKind) ?? []).map((match) => `${file}: ${match}`);
+    return (code.match(hardCodedKind) ?? []).map((match) => `${file}: ${match}`);
   });
   expect(found).toEqual([]);
 });
 
-test("a definition must state whether the fault can lose data", () => {
+test("every fault definition must declare whether the fault can lose data", () => {
   // @ts-expect-error canLoseData is required
   ({ done: "stopped", state: "down", back: "up" }) satisfies FaultTraits;
   expect(faultKinds.filter((kind) => faultTraits[kind].canLoseData).sort()).toEqual(
@@ -57,7 +57,7 @@ test("a definition must state whether the fault can lose data", () => {
   expect(faultKinds.filter((kind) => faultTraits[kind].erases && !faultTraits[kind].canLoseData)).toEqual([]);
 });
 
-test("the lists of kinds follow from their needs", () => {
+test("derives the lists of fault kinds from each kind's requirements", () => {
   expect(commonFaultKinds).toEqual(["kill", "pause", "slow", "clock", "memory", "start"]);
   expect(volumeFaultKinds).toEqual(["wipe", "power", "disk", "corrupt"]);
   expect(faultKinds.filter((kind) => kindNeeds(kind, "agents"))).toEqual(["power", "clock", "disk", "memory"]);
@@ -65,7 +65,7 @@ test("the lists of kinds follow from their needs", () => {
   expect(faultKinds.filter((kind) => kindNeeds(kind, "x86-64"))).toEqual(["clock", "disk"]);
 });
 
-test("every parameter of a member fault is stored, and kinds that share a name share its schema", () => {
+test("stores every parameter of a member fault, and parameters with the same name share one schema", () => {
   for (const kind of memberFaultKinds) {
     const { fields, stored = {}, plan } = faultTraits[kind];
     const parameters = Object.keys(fields).filter((field) => field !== "for" && field !== "until");

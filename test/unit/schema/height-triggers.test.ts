@@ -10,9 +10,9 @@ workload: {operations: {transfer: 1}, arrival: {rate: 10/s}, phases: {measure: 6
 ${rest}`,
     "x.yaml",
   ).experiment;
-const pause = (at: string, lasts = "10s") => `{at: ${at}, for: ${lasts}, kind: pause, target: {ordinals: [0]}}`;
+const pause = (at: string, duration = "10s") => `{at: ${at}, for: ${duration}, kind: pause, target: {ordinals: [0]}}`;
 
-test("without `by`, the deadline leaves time for the fault and its effect", () => {
+test("without `by`, the default deadline leaves time for the fault and for measuring its effect", () => {
   const { faults, actions } = parse(`faults: [${pause("{height: 20}")}, ${pause("{blocks: 5, by: 9s}")}]
 actions: [{at: {blocks: 3}, request: {target: {ordinals: [0]}, post: /}}]`);
   expect([...faults, ...actions]).toMatchObject([
@@ -22,7 +22,7 @@ actions: [{at: {blocks: 3}, request: {target: {ordinals: [0]}, post: /}}]`);
   ]);
 });
 
-test("faults at different blocks, or at a block and a time, may hit one member", () => {
+test("allows faults on the same member at different heights, or at a height and at a time", () => {
   const { faults } = parse(`faults: [${["{height: 20}", "{height: 40}", "45s"].map((at) => pause(at))}]`);
   expect(faults.map(({ at }) => at)).toEqual([45_000, 45_000, 45_000]);
 });
@@ -32,6 +32,6 @@ test.each([
   [pause("{height: 20, by: 55s}"), "nothing would be measured after it"],
   [pause("{height: 20, blocks: 3}"), "a fault starts at"],
   [pause("{height: 0}"), "faults[0].at.height"],
-])("%s is refused", (faults, message) => {
+])("rejects %s", (faults, message) => {
   expect(() => parse(`faults: [${faults}]`)).toThrow(message);
 });

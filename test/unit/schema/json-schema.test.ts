@@ -3,12 +3,12 @@ import { experimentSchema } from "../../../schema/experiment.ts";
 import { experimentJsonSchema, type JsonSchema, writtenJsonSchema } from "../../../schema/json-schema.ts";
 import { systemNames } from "../../../schema/systems/index.ts";
 
-test("with its references followed, the schema for editors says of each system what the system's own says", () => {
+test("the JSON Schema for editors matches each system's schema after its $refs are resolved", () => {
   const { $defs, anyOf } = experimentJsonSchema();
   const definitionOf = ($ref: unknown) => ($defs as JsonSchema)[String($ref).replace("#/$defs/", "")];
-  const followed = JSON.stringify(anyOf, (_, part) => (part?.$ref === undefined ? part : definitionOf(part.$ref)));
-  const own = systemNames()
+  const resolved = JSON.stringify(anyOf, (_, part) => (part?.$ref === undefined ? part : definitionOf(part.$ref)));
+  const systemSchemas = systemNames()
     .map((name) => experimentSchema(name))
     .map((schema) => writtenJsonSchema(schema));
-  expect(JSON.parse(followed)).toMatchObject(own.map(({ $schema: _, ...system }) => system));
+  expect(JSON.parse(resolved)).toMatchObject(systemSchemas.map(({ $schema: _, ...system }) => system));
 });

@@ -7,9 +7,9 @@ import { orrery } from "../../support/cli.ts";
 
 const folder = "test/fixtures/keramik";
 
-describe("the CRDs", () => {
-  const validatorOf = (spelling: (typeof keramikFormats)[number], kind: string) => {
-    const definition = customResourceDefinitions(spelling).find((one) => kindOf(one) === kind);
+describe("the Keramik CRDs", () => {
+  const validatorOf = (format: (typeof keramikFormats)[number], kind: string) => {
+    const definition = customResourceDefinitions(format).find((crd) => kindOf(crd) === kind);
     const { versions } = (definition as { spec: { versions: { schema: { openAPIV3Schema: object } }[] } }).spec;
     return z.fromJSONSchema(versions[0]?.schema.openAPIV3Schema as Parameters<typeof z.fromJSONSchema>[0]);
   };
@@ -17,14 +17,14 @@ describe("the CRDs", () => {
     name,
     resource: parse(readFileSync(`${folder}/${name}`, "utf8")) as { kind: string },
   }));
-  const own = resources.filter(({ resource }) => resource.kind !== "Cluster");
+  const keramikResources = resources.filter(({ resource }) => resource.kind !== "Cluster");
 
-  test.each(own)("$name is valid", ({ resource }) => {
+  test.each(keramikResources)("accept $name", ({ resource }) => {
     expect(validatorOf("both", resource.kind).safeParse(resource).error).toBeUndefined();
   });
 
-  test.each(own.filter(({ name }) => name.startsWith("today")))(
-    "$name is valid as today's spelling only",
+  test.each(keramikResources.filter(({ name }) => name.startsWith("today")))(
+    "accept $name in the current format and reject it in the legacy format",
     ({ resource }) => {
       expect(validatorOf("today", resource.kind).safeParse(resource).success).toBe(true);
       expect(validatorOf("seed", resource.kind).safeParse(resource).success).toBe(false);
@@ -33,15 +33,15 @@ describe("the CRDs", () => {
 
   test.each([
     ["zero replicas", "Network", { spec: { replicas: 0 } }],
-    ["no replicas", "Network", { spec: {} }],
+    ["a missing replicas field", "Network", { spec: {} }],
     ["an unknown scenario", "Simulation", { spec: { scenario: "x", users: 1, runTime: 1 } }],
-    ["no users", "Simulation", { spec: { scenario: "ipfs-rpc", runTime: 1 } }],
-    ["no spec", "Simulation", {}],
-  ])("refuse %s", (_, kind, resource) => {
+    ["a missing users field", "Simulation", { spec: { scenario: "ipfs-rpc", runTime: 1 } }],
+    ["a missing spec", "Simulation", {}],
+  ])("reject %s", (_, kind, resource) => {
     expect(validatorOf("both", kind).safeParse(resource).success).toBe(false);
   });
 
-  test("are what the command writes", async () => {
+  test("match the output of `orrery crd`", async () => {
     const { code, stdout } = await orrery(["crd", "--spelling", "seed", "--json"]);
     expect(code).toBe(0);
     expect(JSON.parse(stdout)).toEqual(JSON.parse(JSON.stringify(customResourceDefinitions("seed"))));

@@ -31,8 +31,8 @@ function problemsOf(text: string): string {
   return "";
 }
 
-/** A group of peers of which nothing is written: Keramik's defaults. */
-const usual = {
+/** Keramik's defaults for a group of peers with no explicit settings. */
+const defaultGroup = {
   resources: { cpu: "250m", cpuLimit: "250m", memory: "1Gi", ephemeralStorage: "1Gi" },
   storage: "10Gi",
   ipfs: {
@@ -47,13 +47,13 @@ const usual = {
   },
 };
 
-describe("Keramik's resources", () => {
-  test("are told from experiments", () => {
+describe("reading Keramik resources", () => {
+  test("distinguishes Keramik resources from Orrery experiments", () => {
     expect(files.every((name) => resourcesIn(readDocuments(fixture(name), name)).every(isKeramik))).toBe(true);
     expect(resourcesIn(readDocuments(readFileSync("examples/kv.yaml", "utf8"), "kv.yaml")).some(isKeramik)).toBe(false);
   });
 
-  test("today's spelling counts users for each peer, throttles by rate and judges the slowest peer", () => {
+  test("in the current format, counts users per peer, throttles by rate and sets an objective for the slowest peer", () => {
     const { written } = readKeramik(joined(small, fixture("today-simulation.yaml")), "k.yaml");
     expect(written).toMatchObject({
       workload: { arrival: { rate: "50/s" }, workers: 1, phases: { measure: "2m" }, parameters: { authors: 4 } },
@@ -61,7 +61,7 @@ describe("Keramik's resources", () => {
     });
   });
 
-  test("limits, volumes and PostgreSQL keep their meaning; what means nothing here is said", () => {
+  test("converts limits, volumes and PostgreSQL settings, and warns about unsupported fields", () => {
     const { written, warnings } = readKeramik(
       `${small}  datadog: {enabled: true}
   networkType: local
@@ -94,7 +94,7 @@ describe("Keramik's resources", () => {
             resources: { cpu: "1", cpuLimit: "1", ephemeralStorage: "1Gi", defaults: false },
             storage: "3Gi",
           },
-          ipfs: { ...usual.ipfs, storageClass: "slow", commands: ["ipfs config A b"] },
+          ipfs: { ...defaultGroup.ipfs, storageClass: "slow", commands: ["ipfs config A b"] },
         },
       ],
     });
@@ -105,24 +105,24 @@ describe("Keramik's resources", () => {
     ]);
   });
 
-  test("a time to live is read over, with how the network is taken down", () => {
+  test("ignores ttlSeconds, with a warning that explains how to destroy the network", () => {
     const { warnings } = readKeramik(joined(`${small}  ttlSeconds: 3600\n`, basic), "k.yaml");
     expect(warnings.map(({ rule }) => rule)).toContainEqual(expect.stringMatching(/stays until `orrery destroy`/));
   });
 
-  test("a Simulation's nonce is the seed", () => {
+  test("uses a Simulation's nonce as the seed", () => {
     const text = joined(small, `${basic}status: {name: sim-a1b2c3, nonce: 4294967295}\n`);
     expect(parseExperiment(text, "k.yaml").experiment.seed).toBe(4_294_967_295);
   });
 
-  test("each of a hundred peers has a worker", () => {
+  test("creates one worker per peer for 100 peers", () => {
     const text = joined(small.replace("replicas: 2", "replicas: 100"), basic.replace("users: 10", "users: 100"));
     expect(parseExperiment(text, "k.yaml").experiment.workload.workers).toBe(100);
   });
 
-  test("monitoring of its own is Prometheus, traces and Keramik's metrics; a PodMonitor is warned about", () => {
-    const watched = `${small}  monitoring: {namespaced: true, podMonitor: {enabled: true}}\n`;
-    const { experiment, warnings } = parseExperiment(joined(watched, basic), "k.yaml");
+  test("maps namespaced monitoring to Prometheus, traces and Keramik's metrics, and warns about a PodMonitor", () => {
+    const monitored = `${small}  monitoring: {namespaced: true, podMonitor: {enabled: true}}\n`;
+    const { experiment, warnings } = parseExperiment(joined(monitored, basic), "k.yaml");
     expect(experiment.observe).toMatchObject({
       prometheus: true,
       traces: { sample: 0.01 },
@@ -137,12 +137,12 @@ describe("Keramik's resources", () => {
   test.each([
     ["anchorWaitTime", "ceramic-simple does not check anchors"],
     ["successRequestTarget", "ceramic-simple has no target to reach"],
-  ])("%s is warned about where the scenario does nothing with it", (field, why) => {
+  ])("warns about %s if the scenario does not use it", (field, reason) => {
     const { warnings } = readKeramik(joined(small, `${basic}  ${field}: 5\n`), "k.yaml");
-    expect(warnings.find(({ path }) => path === `spec.${field}`)?.rule).toContain(why);
+    expect(warnings.find(({ path }) => path === `spec.${field}`)?.rule).toContain(reason);
   });
 
-  test.each(Object.keys(ceramicScenarios))("the scenario %s is known", (scenario) => {
+  test.each(Object.keys(ceramicScenarios))("supports the scenario %s", (scenario) => {
     const kind = scenario === "recon-event-sync" ? "rust" : "go";
     const network = `${small}  ceramic: [{ipfs: {${kind}: {}}}]\n`;
     const simulation = `${basic.replace("ceramic-simple", scenario)}  anchorWaitTime: 90\n`;
@@ -152,12 +152,12 @@ describe("Keramik's resources", () => {
 
   test.each([
     [
-      "an unknown field of a network",
+      "an unknown Network field",
       small.replace("replicas: 2", "replicas: 2\n  replica: 3"),
       /k\.yaml:7 spec\.replica: unknown key "replica"\. Write one of replicas, bootstrap/,
     ],
     [
-      "an unknown field deep inside",
+      "an unknown nested field",
       `${small}  ceramic:\n    ipfs:\n      kind: go\n      imagge: x\n`,
       /k\.yaml:10 spec\.ceramic\.ipfs\.imagge: unknown key "imagge"/,
     ],
@@ -172,23 +172,19 @@ describe("Keramik's resources", () => {
       joined(small, basic.replace("ceramic-simple", "ceramic-hard")),
       /k\.yaml:15 spec\.scenario: there is no scenario "ceramic-hard"; there are ceramic-simple/,
     ],
-    ["no run time", joined(small, basic.replace(/ {2}run_time: 4\n/, "")), /give the run time once/],
+    ["a missing run time", joined(small, basic.replace(/ {2}run_time: 4\n/, "")), /give the run time once/],
     [
-      "users that do not divide",
+      "a user count that is not a multiple of the peer count",
       joined(small, basic.replace("users: 10", "users: 9")),
       /k\.yaml:16 spec\.users: 9 users cannot be divided evenly among 2 peers/,
     ],
     [
-      "another network's namespace",
+      "a Simulation in another network's namespace",
       joined(small, basic.replace("keramik-small", "keramik-big")),
       /k\.yaml:13 metadata\.namespace: "keramik-big" is not/,
     ],
     ["two Networks", joined(small, small), /k\.yaml:9: it is a second Network/],
-    [
-      "no resource of Keramik's but a LoadGenerator",
-      small.replace("kind: Network", "kind: LoadGenerator"),
-      /no Network/,
-    ],
+    ["a file with only a LoadGenerator", small.replace("kind: Network", "kind: LoadGenerator"), /no Network/],
     ["files joined without ---", small + basic.replace(/^---\n/, ""), /k\.yaml:7: .*Put a line of --- before/],
     [
       "Recon over kubo",
@@ -196,27 +192,27 @@ describe("Keramik's resources", () => {
       /needs ceramic-one/,
     ],
     [
-      "anchors without a wait",
+      "an anchoring benchmark without anchorWaitTime",
       joined(small, basic.replace("ceramic-simple", "ceramic-anchoring-benchmark")),
       /spec\.anchorWaitTime: it is missing/,
     ],
     [
-      "anchors without an anchor service",
+      "an anchoring benchmark without an anchor service",
       joined(
         `${small}  networkType: inmemory\n`,
         `${basic.replace("ceramic-simple", "ceramic-anchoring-benchmark")}  anchorWaitTime: 1\n`,
       ),
       /no anchors/,
     ],
-  ])("%s is refused, with its place", (_, text, message) => {
+  ])("rejects %s", (_, text, message) => {
     expect(problemsOf(text)).toMatch(message);
   });
 });
 
-describe("as people and clusters write them", () => {
+describe("syntax variants of Keramik resources", () => {
   const plain = parseExperiment(joined(small, basic), "k.yaml").experiment;
   const [network, simulation] = [small, basic].map((text) => parse(text) as Record<string, unknown>);
-  const readBack = (resource: object | undefined) => ({
+  const withServerFields = (resource: object | undefined) => ({
     ...resource,
     metadata: { ...(resource as { metadata: object }).metadata, uid: "1b6a", managedFields: [{ manager: "kubectl" }] },
     status: { replicas: 2, peers: [], expirationTime: null },
@@ -226,18 +222,21 @@ describe("as people and clusters write them", () => {
     ["JSON", `${JSON.stringify(network, null, "\t")}\n---\n${JSON.stringify(simulation)}`],
     ["quoted keys", joined(small, basic).replaceAll(/^( *)(\w+):/gm, "$1'$2':")],
     ["indented documents", joined(small, basic).replaceAll(/^(?!---)/gm, "   ")],
-    ["a cluster of kind beside them", joined(fixture("kind.yaml"), small, basic)],
+    ["an additional kind Cluster document", joined(fixture("kind.yaml"), small, basic)],
     ["fields without a value", joined(`${small}  ceramic:\n  ttlSeconds: ~\n`, basic)],
-    ["what the cluster gives back", joined(stringify(readBack(network)), stringify(readBack(simulation)))],
     [
-      "a list of the cluster",
-      stringify({ apiVersion: "v1", kind: "List", items: [network, simulation].map(readBack) }),
+      "resources with server-generated fields",
+      joined(stringify(withServerFields(network)), stringify(withServerFields(simulation))),
     ],
-  ])("%s means the same", (_, text) => {
+    [
+      "a Kubernetes List",
+      stringify({ apiVersion: "v1", kind: "List", items: [network, simulation].map(withServerFields) }),
+    ],
+  ])("produces the same experiment from %s", (_, text) => {
     expect(parseExperiment(text, "k.yaml").experiment).toEqual(plain);
   });
 
-  test("numbers are quantities, and texts as they are written where a text is wanted", () => {
+  test("reads numbers as quantities in limits, and as literal strings in environment variables", () => {
     const text = `${small}  ceramic:
     - env: {RELEASE: 1.10, LEVEL: 007, STRICT: false, NONE: , NAME: a}
       resourceLimits: {cpu: 1.5, memory: 1073741824}
@@ -256,11 +255,11 @@ describe("as people and clusters write them", () => {
   });
 });
 
-describe("with other values than the file says", () => {
+describe("overriding Keramik fields with --set", () => {
   const load = async (changes: Changes) =>
     await loadExperiment([`${folder}/small.yaml`, `${folder}/basic.yaml`], changes);
 
-  test("each resource gets its own", async () => {
+  test("applies each override to the resource that has the field", async () => {
     const changes = {
       "spec.replicas": "4",
       "spec.users": "8",
@@ -273,7 +272,7 @@ describe("with other values than the file says", () => {
       network: { replicas: 4 },
       workload: { workers: 4, arrival: { users: 8 }, parameters: { authors: 2 } },
     });
-    expect(parseExperiment(source, "experiment.yaml").experiment).toEqual(experiment); // results are judged by it
+    expect(parseExperiment(source, "experiment.yaml").experiment).toEqual(experiment); // The analysis reads this source.
   });
 
   test.each<[Changes, RegExp]>([
@@ -284,19 +283,19 @@ describe("with other values than the file says", () => {
     [{ "spec.replica": "1" }, /neither a Network nor a Simulation has this field/],
     [{ "metadata.labels": "{a: b}" }, /neither a Network nor a Simulation has this field/],
     [{ "spec.ceramic": "{imagee: a}" }, /^--set spec\.ceramic\.imagee: unknown key/],
-  ])("%j is refused", async (changes, message) => {
+  ])("rejects %j", async (changes, message) => {
     await expect(load(changes)).rejects.toThrow(message);
   });
 
-  test("a Simulation's field needs a Simulation", async () => {
+  test("rejects a Simulation field if there is no Simulation", async () => {
     await expect(loadExperiment(`${folder}/small.yaml`, { "spec.users": "4" })).rejects.toThrow(
       /no Simulation to set it on/,
     );
   });
 });
 
-describe("in several files", () => {
-  test("a Simulation in a file of its own replaces the one beside the Network, which is said", async () => {
+describe("Keramik resources in several files", () => {
+  test("a Simulation in a separate file replaces the Simulation in the Network's file, with a warning", async () => {
     const file = join(await mkdtemp(join(tmpdir(), "orrery-keramik-")), "both.yaml");
     onTestFinished(() => rm(dirname(file), { recursive: true }));
     await writeFile(file, stringify({ kind: "List", items: [parse(small), parse(basic)] }));
@@ -309,23 +308,23 @@ describe("in several files", () => {
   });
 });
 
-describe("as experiments", () => {
-  const warnedOf = (text: string): string[] => parseExperiment(text, "k.yaml").warnings.map(({ rule }) => rule);
+describe("converting Keramik resources to experiments", () => {
+  const warningsOf = (text: string): string[] => parseExperiment(text, "k.yaml").warnings.map(({ rule }) => rule);
 
-  test.each(files.filter((name) => fixture(name).includes("kind: Network")))("%s is one", async (name) => {
+  test.each(files.filter((name) => fixture(name).includes("kind: Network")))("converts %s", async (name) => {
     expect(parseExperiment(fixture(name), name).experiment.network.system).toBe("ceramic");
     const { written } = readKeramik(fixture(name), name);
     await expect(stringify(written)).toMatchFileSnapshot(`keramik/${name}`);
   });
 
-  test("small and basic together are one", async () => {
+  test("converts small.yaml and basic.yaml into one experiment", async () => {
     const text = joined(small, basic);
     expect(parseExperiment(text, "k.yaml").experiment).toMatchObject({ name: "small", workload: { workers: 2 } });
     await expect(stringify(readKeramik(text, "k.yaml").written)).toMatchFileSnapshot("keramik/small-basic.yaml");
   });
 
-  test("a Network alone is warned about, with what is taken for granted", () => {
-    expect(warnedOf(small)).toEqual([
+  test("warns about the defaults that apply to a Network without a Simulation", () => {
+    expect(warningsOf(small)).toEqual([
       expect.stringMatching(/ipfs is not set: peers run ceramic-one.*kubo otherwise/),
       expect.stringMatching(/there is no Simulation/),
     ]);
@@ -337,12 +336,12 @@ describe("as experiments", () => {
       '  networkType: dev-unstable\n  casApiUrl: https://cas.example\n  ethRpcUrl: ""\n',
     ],
     ["the public anchor service", "  networkType: dev-unstable\n"],
-    ["peers of both kinds", "  ceramic: [{ipfs: {rust: {}}}, {ipfs: {go: {}}}]\n"],
-    ["a Secret beside it", "---\napiVersion: v1\nkind: Secret\nmetadata: {name: mine}\nstringData: {key: a}\n"],
+    ["both Rust and Go IPFS peers", "  ceramic: [{ipfs: {rust: {}}}, {ipfs: {go: {}}}]\n"],
+    ["an additional Secret", "---\napiVersion: v1\nkind: Secret\nmetadata: {name: mine}\nstringData: {key: a}\n"],
     ["a resource of another tool", "---\napiVersion: datadoghq.com/v2alpha1\nkind: DatadogAgent\nspec: {}\n"],
-  ])("a network with %s is one, with a warning", (_, more) => {
-    const plain = warnedOf(`${small}  networkType: inmemory\n  ceramic: [{ipfs: {go: {}}}]\n`);
-    expect(warnedOf(`${small}${more}`).length).toBeGreaterThan(plain.length);
+  ])("accepts a network with %s, with a warning", (_, extraLines) => {
+    const plain = warningsOf(`${small}  networkType: inmemory\n  ceramic: [{ipfs: {go: {}}}]\n`);
+    expect(warningsOf(`${small}${extraLines}`).length).toBeGreaterThan(plain.length);
   });
 
   test.each([
@@ -354,15 +353,15 @@ describe("as experiments", () => {
     ["  ceramic: [{ipfs: {rust: {}}}, {ipfs: {go: {}}}]\n", "spec.ceramic"],
     ["  networkType: mainnet\n", "spec.networkType"],
     ["  bootstrap: {enabled: false}\n", "spec.bootstrap.enabled"],
-  ])("names keys of the file, and no others: %j", (more, path) => {
-    let told: readonly Problem[] = [];
+  ])("names only Keramik's fields, not Orrery's, in the messages for %j", (extraLines, path) => {
+    let problems: readonly Problem[] = [];
     try {
-      told = parseExperiment(small + more, "k.yaml").warnings;
+      problems = parseExperiment(small + extraLines, "k.yaml").warnings;
     } catch (error) {
-      told = (error as InputError).problems;
+      problems = (error as InputError).problems;
     }
-    expect(told.map((problem) => problem.path)).toContain(path);
-    expect(told.map(formatProblem).join("\n")).not.toMatch(/\b(network|workload|groups)[.[]|kind: (go|rust)/);
+    expect(problems.map((problem) => problem.path)).toContain(path);
+    expect(problems.map(formatProblem).join("\n")).not.toMatch(/\b(network|workload|groups)[.[]|kind: (go|rust)/);
   });
 
   test.each([
@@ -379,7 +378,7 @@ describe("as experiments", () => {
     ],
     ["peers", small.replace("2", "900"), /k\.yaml:6 spec\.replicas: 900/],
     ["users", joined(small, basic.replace("users: 10", "users: 20002")), /k\.yaml:16 spec\.users: /],
-  ])("what an experiment cannot have is told in Keramik's words: %s", (_, text, message) => {
+  ])("reports invalid %s at the path of the Keramik field", (_, text, message) => {
     expect(() => parseExperiment(text, "k.yaml")).toThrow(message);
   });
 });

@@ -11,19 +11,38 @@ workload:
   parameters: {${parameters}}
 `;
 
-describe("values that fill the members' volumes", () => {
+describe("the kv storage capacity warning", () => {
   test.each([
-    ["much more than there is memory", "memory: 64Mi, storage: 10Gi", "keys: 10000, valueSize: 100Ki"],
-    ["two fifths of the volume, nearly", "storage: 64Mi", "keys: 100000, valueSize: 128B"],
-  ])("%s, are no matter", (_, network, parameters) => {
+    [
+      "the data far exceeds the memory but fits the volume",
+      "memory: 64Mi, storage: 10Gi",
+      "keys: 10000, valueSize: 100Ki",
+    ],
+    ["the data fills almost 40 percent of the volume", "storage: 64Mi", "keys: 100000, valueSize: 128B"],
+  ])("is not reported if %s", (_, network, parameters) => {
     expect(parseExperiment(experiment(network, parameters), "x.yaml").warnings).toEqual([]);
   });
 
   test.each([
-    ["more than the volume", "storage: 64Mi", "keys: 100, valueSize: 1Mi", /^Write 900Mi or more, or .*keys: 8 or/],
-    ["more than two fifths of it", "storage: 1Gi", "keys: 4000, valueSize: 128Ki", /keys: 1092 or fewer/],
-    ["some more, as earlier versions took it", "storage: 256Mi", "keys: 30000, valueSize: 4Ki", /keys: 8738 or fewer/],
-  ])("%s, are warned of", (_, network, parameters, advice) => {
+    [
+      "the data exceeds the volume",
+      "storage: 64Mi",
+      "keys: 100, valueSize: 1Mi",
+      /^Write 900Mi or more, or .*keys: 8 or/,
+    ],
+    [
+      "the data exceeds 40 percent of the volume",
+      "storage: 1Gi",
+      "keys: 4000, valueSize: 128Ki",
+      /keys: 1092 or fewer/,
+    ],
+    [
+      "the data slightly exceeds that share, which earlier releases accepted",
+      "storage: 256Mi",
+      "keys: 30000, valueSize: 4Ki",
+      /keys: 8738 or fewer/,
+    ],
+  ])("is reported if %s", (_, network, parameters, advice) => {
     const [warning] = parseExperiment(experiment(network, parameters), "x.yaml").warnings;
     expect(warning).toMatchObject({ at: "x.yaml:3", path: "network.storage" });
     expect(warning?.rule).toMatch(/^about \d+ values of \d+.i would be written and take/);

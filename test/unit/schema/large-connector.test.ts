@@ -20,12 +20,12 @@ function included(source: string, data = ""): string {
 }
 const importsData = 'import data from "./data.js"; export const connect = () => ({ data: () => data });';
 
-test("a small connector is unchanged", () => {
+test("includes a small connector unchanged", () => {
   const source = "export const connect = () => ({});";
   expect(included(source)).toBe(source);
 });
 
-test("a connector with the MongoDB driver is compressed and loads", async () => {
+test("compresses a connector that bundles the MongoDB driver, and loads the result", async () => {
   const driver = JSON.stringify(fileURLToPath(import.meta.resolve("mongodb")));
   const text = included(`import { MongoClient } from ${driver};
     export const connect = ({ host }) => ({ host: new MongoClient("mongodb://" + host).options.hosts[0].host });`);
@@ -34,7 +34,7 @@ test("a connector with the MongoDB driver is compressed and loads", async () => 
   expect(await connect({ host: "127.0.0.1", port: 1, ordinal: 0 })).toEqual({ host: "127.0.0.1" });
 }, 60_000);
 
-test("a connector that exceeds a limit is refused", () => {
+test("rejects a connector that exceeds the size limit before or after compression", () => {
   expect(() => included(importsData, "x".repeat(2 ** 22))).toThrow("the limit is 4194304");
   expect(() => included(importsData, randomBytes(2 ** 19).toString("hex"))).toThrow("after compression");
 }, 60_000);

@@ -13,7 +13,7 @@ import type { SystemName } from "../../../schema/systems/index.ts";
 
 type Node = z.core.JSONSchema.JSONSchema;
 
-/** Values that fields are given: each field those that its schema takes. */
+/** Candidate values. Each field is tested with the values that its schema accepts. */
 const values = [
   true,
   false,
@@ -35,21 +35,21 @@ const values = [
   "300m",
   "400m",
 ];
-const texts = ["2Mbit/s", "3Mbit/s", "a", "b", "http://a.example", "http://b.example", `0x${"0a".repeat(20)}`];
+const strings = ["2Mbit/s", "3Mbit/s", "a", "b", "http://a.example", "http://b.example", `0x${"0a".repeat(20)}`];
 
-/** Every field of a schema that holds no others, with values for it. */
+/** Returns every leaf field of a schema that accepts at least two candidate values, with those values. */
 function fieldsOf(node: Node, path = ""): { readonly path: string; readonly values: readonly unknown[] }[] {
-  const inside = [
-    ...[...(node.anyOf ?? []), ...(node.oneOf ?? [])].flatMap((one) => fieldsOf(one as Node, path)),
-    ...Object.entries(node.properties ?? {}).flatMap(([key, one]) =>
-      fieldsOf(one as Node, path === "" ? key : `${path}.${key}`),
+  const nested = [
+    ...[...(node.anyOf ?? []), ...(node.oneOf ?? [])].flatMap((variant) => fieldsOf(variant as Node, path)),
+    ...Object.entries(node.properties ?? {}).flatMap(([key, property]) =>
+      fieldsOf(property as Node, path === "" ? key : `${path}.${key}`),
     ),
     ...(node.items === undefined ? [] : fieldsOf(node.items as Node, `${path}[0]`)),
   ];
-  if (inside.length > 0) return inside;
+  if (nested.length > 0) return nested;
   const schema = z.fromJSONSchema(node);
-  const taken = [...(node.enum ?? []), ...values, ...texts].filter((value) => schema.safeParse(value).success);
-  return taken.length < 2 ? [] : [{ path, values: taken }];
+  const accepted = [...(node.enum ?? []), ...values, ...strings].filter((value) => schema.safeParse(value).success);
+  return accepted.length < 2 ? [] : [{ path, values: accepted }];
 }
 
 const files = [
@@ -70,20 +70,20 @@ const files = [
   fields: fieldsOf(z.toJSONSchema(schema, { io: "input", unrepresentable: "any" }) as Node),
 }));
 
-/** The experiment with a field changed, and whether a warning names the field; undefined when it is refused. */
-async function changed(file: readonly string[], path: string, value: unknown) {
+/** Returns the experiment with one override and whether a warning names the field, or undefined if it is rejected. */
+async function loadWithOverride(file: readonly string[], path: string, value: unknown) {
   try {
     const { experiment, warnings } = await loadExperiment(file, { [path]: JSON.stringify(value) });
-    const isTold = warnings.some((warning) => warning.path !== "" && path.startsWith(warning.path));
-    return { experiment, isTold };
+    const hasWarning = warnings.some((warning) => warning.path !== "" && path.startsWith(warning.path));
+    return { experiment, hasWarning };
   } catch (error) {
     expect(error).toBeInstanceOf(InputError);
     return undefined;
   }
 }
 
-test("two values of a field make two experiments, or something is said", async () => {
-  const drawn = fc.constantFrom(...files).chain(({ files, fields }) =>
+test("different overrides of a field produce different experiments, unless a warning or error is reported", async () => {
+  const overrides = fc.constantFrom(...files).chain(({ files, fields }) =>
     fc.constantFrom(...fields).chain(({ path, values }) =>
       fc.record({
         files: fc.constant(files),
@@ -93,10 +93,10 @@ test("two values of a field make two experiments, or something is said", async (
     ),
   );
   await fc.assert(
-    fc.asyncProperty(drawn, async ({ files, path, values }) => {
-      const [one, other] = await Promise.all(values.map((value) => changed(files, path, value)));
-      if (one === undefined || other === undefined || one.isTold || other.isTold) return;
-      expect(one.experiment).not.toEqual(other.experiment);
+    fc.asyncProperty(overrides, async ({ files, path, values }) => {
+      const [first, second] = await Promise.all(values.map((value) => loadWithOverride(files, path, value)));
+      if (first === undefined || second === undefined || first.hasWarning || second.hasWarning) return;
+      expect(first.experiment).not.toEqual(second.experiment);
     }),
     { numRuns: 100 },
   );
@@ -104,9 +104,9 @@ test("two values of a field make two experiments, or something is said", async (
 
 test.each([
   ["custom", "network.operations", "null", "network.operations"],
-  ["kv", "faults[42949672].at", "5s", "the list index is too large"], // it would fill the memory
-])("%s.yaml with %s=%s is refused", async (file, path, value, message) => {
-  const refused = loadExperiment(`examples/${file}.yaml`, { [path]: value });
-  await expect(refused).rejects.toThrow(InputError);
-  await expect(refused).rejects.toThrow(message);
+  ["kv", "faults[42949672].at", "5s", "the list index is too large"], // A list of this length would exhaust memory.
+])("for %s.yaml, rejects --set %s=%s", async (file, path, value, message) => {
+  const loading = loadExperiment(`examples/${file}.yaml`, { [path]: value });
+  await expect(loading).rejects.toThrow(InputError);
+  await expect(loading).rejects.toThrow(message);
 });

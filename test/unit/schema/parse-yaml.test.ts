@@ -26,8 +26,8 @@ test.each([
   ["duplicate keys", long("a: 1\n")],
   ["documents", long("---\n]\n")],
   ["tabs", `a: ]\n${long("\t")}`],
-  ["a block header", `a: |${long("x")}`],
-])("a long file with malformed %s is refused in a few distinct lines, without being parsed to its end", (_, text) => {
+  ["block scalar headers", `a: |${long("x")}`],
+])("rejects a long file with malformed %s without parsing it to the end, and reports few errors", (_, text) => {
   expect(parseYaml(text).trees).toEqual([]);
   const lines = messageFor(text).split("\n");
   expect(new Set(lines).size).toBe(lines.length);
@@ -44,11 +44,11 @@ test.each([
   ["a comment before a value", `a: !!int # ${filler}\n  1`],
   ["a comment after an explicit key", `? a # ${filler}\n: 1`],
   ["a comment after an anchor", `a: 1\nb: &b # ${filler}\n  c: 1`],
-])("a valid file is accepted although a prefix ends inside %s", (_, text) => {
+])("accepts a long valid file if the prefix that is checked first ends inside %s", (_, text) => {
   expect(parseYaml(text).errors).toEqual([]);
 });
 
-test("a valid file is accepted wherever a prefix ends", () => {
+test("accepts a long valid file regardless of where the prefix that is checked first ends", () => {
   const entry = `- {"a": 'b', c: [1, &x 2, *x]}\n- key: "\\u00e9"\n  key2: >-\n    text\n`;
   for (let shift = 0; shift < entry.length; shift += 1) {
     const text = `- 1 # ${"x".repeat(16_384 - 7 - shift)}\n${entry}# ${filler}`;
@@ -56,12 +56,12 @@ test("a valid file is accepted wherever a prefix ends", () => {
   }
 });
 
-test("errors and duplicate keys at the end of a long file are found", () => {
+test("detects syntax errors and duplicate keys at the end of a long file", () => {
   expect(() => yamlValue(`a: ${filler}\nb: ]`, "x.yaml")).toThrow("x.yaml:2: not valid YAML");
   expect(() => yamlValue(`a: ${filler}\nb: {c: 1,\n  c: 2}`, "x.yaml")).toThrow(/x.yaml:3: .*must be unique/);
 });
 
-test("only the first problems of a file with thousands are listed", () => {
+test("lists only the first 50 problems of a file that has thousands", () => {
   const env = Array.from({ length: 3_000 }, (_, index) => `K${index}: []`);
   const lines = messageFor(`network: {system: custom, env: {${env.join(", ")}}}`).split("\n");
   expect(lines).toHaveLength(51);
@@ -71,7 +71,7 @@ test("only the first problems of a file with thousands are listed", () => {
 test.each([
   ["config: ]", /Pulumi\..*\.yaml:1: not valid YAML/],
   ["config: {orrery:set: '{'}", /Pulumi\..*\.yaml: not a valid stack configuration/],
-])("the stack file %j is refused with its name", async (text, message) => {
+])("rejects the stack file %j and names the file in the error", async (text, message) => {
   const name = `malformed-${process.pid}`;
   await writeFile(`stacks/Pulumi.${name}.yaml`, text);
   onTestFinished(() => rm(`stacks/Pulumi.${name}.yaml`));

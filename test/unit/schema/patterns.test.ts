@@ -14,7 +14,7 @@ import { changed, experiments } from "./advice/mistakes.ts";
 
 const { raw } = String;
 
-describe("a pattern means what its author meant", () => {
+describe("compilePattern selects the linear or backtracking engine and matches correctly", () => {
   const linear = [
     ["(?i)panic", "PANIC", "pani"],
     ["a(?i:b)c", "aBc", "aBC"],
@@ -45,16 +45,22 @@ describe("a pattern means what its author meant", () => {
     [raw`(?i)\Aerr[[:digit:]]\Q.\E\x{41}[]x](?!y)\z`, "ERR1.A]", "ERR1xA]"],
     [".*x(?=y)", "xy", "ab".repeat(50_000)],
   ];
-  const cases = [...linear.map((one) => [one, true] as const), ...backtracking.map((one) => [one, false] as const)];
-  test.each(cases.map(([[pattern = "", ...texts], isLinear]) => ({ pattern, texts, isLinear })))("$pattern", (one) => {
-    expect(logPatternError(one.pattern)).toBeUndefined();
-    const pattern = compilePattern(one.pattern);
-    expect(pattern.isLinear).toBe(one.isLinear);
-    expect(one.texts.map(pattern.test)).toEqual([true, false]);
-  });
+  const cases = [
+    ...linear.map((entry) => [entry, true] as const),
+    ...backtracking.map((entry) => [entry, false] as const),
+  ];
+  test.each(cases.map(([[pattern = "", ...texts], isLinear]) => ({ pattern, texts, isLinear })))(
+    "$pattern",
+    (testCase) => {
+      expect(logPatternError(testCase.pattern)).toBeUndefined();
+      const pattern = compilePattern(testCase.pattern);
+      expect(pattern.isLinear).toBe(testCase.isLinear);
+      expect(testCase.texts.map(pattern.test)).toEqual([true, false]);
+    },
+  );
 });
 
-test("patterns of JavaScript, which earlier releases used, match the same lines", () => {
+test("JavaScript patterns, which earlier releases used, still match the same lines", () => {
   const parts = raw`a b 1 - é . ^ $ | * + ? *? {2} {1,} { } ( ) (?: (?= (?! (?<= [a [^a [ ] \s \S \w \W \d \b \B \. \- \/ \| \( \< \é \t \x61 \u0062 \cI \141 \0 \\`;
   const pattern = fc
     .array(fc.constantFrom(...parts.split(" ")), { minLength: 1, maxLength: 7 })
@@ -62,26 +68,29 @@ test("patterns of JavaScript, which earlier releases used, match the same lines"
   const text = fc.string({ unit: fc.constantFrom(..."ab1-é .|(<{}[]\\\t\v\u00a0\u2003"), maxLength: 5 });
   fc.assert(
     fc.property(pattern, fc.array(text, { minLength: 20, maxLength: 20 }), (source, texts) => {
-      let earlier: RegExp;
+      let native: RegExp;
       try {
-        earlier = new RegExp(source);
+        native = new RegExp(source);
       } catch {
         return fc.pre(false);
       }
-      fc.pre(!/\[\^?\]|\[.*\\B/.test(source)); // these had no useful meaning
-      expect(texts.map(compilePattern(source).test)).toEqual(texts.map((one) => earlier.test(one)));
+      fc.pre(!/\[\^?\]|\[.*\\B/.test(source)); // These patterns had no useful meaning in earlier releases.
+      expect(texts.map(compilePattern(source).test)).toEqual(texts.map((line) => native.test(line)));
     }),
     { numRuns: 3_000, seed: 1 },
   );
 });
 
-test("white space is the same set of characters as in JavaScript", () => {
+test("whitespace classes match the same characters as in JavaScript", () => {
   const space = compilePattern(raw`^\s$`);
-  const other = compilePattern(raw`^\S$`);
+  const nonSpace = compilePattern(raw`^\S$`);
   const characters = Array.from({ length: 0x3100 }, (_, code) => String.fromCharCode(code)).concat("\ufeff");
-  expect(characters.filter((one) => space.test(one) !== /\s/.test(one) || other.test(one) !== /\S/.test(one))).toEqual(
-    [],
-  );
+  expect(
+    characters.filter(
+      (character) =>
+        space.test(character) !== /\s/.test(character) || nonSpace.test(character) !== /\S/.test(character),
+    ),
+  ).toEqual([]);
 });
 
 test.each([
@@ -108,7 +117,7 @@ test.each([
   ['|> "<_> failed <_>"', ".* failed .*"],
   ['{app="x"} | json | level="error"', undefined],
   ['|= ip("10.0.0.1")', undefined],
-])("%s is refused, and spelled %s", (pattern, spelling) => {
+])("rejects %s and suggests %s", (pattern, spelling) => {
   expect(logPatternError(pattern)).toMatchObject({ spelling });
   if (spelling !== undefined) expect(patternError(spelling)).toBeUndefined();
 });
@@ -116,7 +125,7 @@ test.each([
 const load = (log: string, recorded = false) =>
   parseExperiment(stringify(changed(experiments.kv, { objectives: [{ log, max: 0 }] })), "x.yaml", { recorded });
 
-test("a refused pattern stays readable in a recorded run", () => {
+test("a recorded run still loads with a pattern that is rejected in new experiments", () => {
   expect(() => load("[:digit:]")).toThrow("[[:digit:]]");
   expect(load("[:digit:]", true).experiment.objectives).toHaveLength(1);
   expect(lineMatcher("[:digit:]")("g")).toBe(true);
@@ -131,7 +140,7 @@ test.each([
   ["/panic/i", "(?i)panic"],
   ['!= "ok"', "^(?!.*(?:ok))"],
   ["level=<_> failed", "level=.* failed"],
-])("%s is ambiguous, and the warning offers %s", (pattern, spelling) => {
+])("warns that %s is ambiguous and suggests %s", (pattern, spelling) => {
   expect(load(pattern).warnings).toMatchObject([{ edits: [{ "objectives[0].log": spelling }, {}] }]);
   expect(load(disambiguatePattern(pattern)).warnings).toEqual([]);
   expect(compilePattern(disambiguatePattern(pattern)).test(pattern.replaceAll("\\", ""))).toBe(
@@ -148,13 +157,13 @@ test.each([
   "/api/",
   raw`a\\|b`,
   "(a|)b",
-])("%s causes no warning", (pattern) => expect(load(pattern).warnings).toEqual([]));
+])("does not warn about %s", (pattern) => expect(load(pattern).warnings).toEqual([]));
 
-test("a literal question mark at the end has no reading of grep", () => {
+test("does not interpret a trailing escaped question mark as grep syntax", () => {
   expect(otherInterpretations(raw`why\?`).map(({ dialect }) => dialect)).toEqual(["plain text"]);
 });
 
-test("a pattern that reaches the time limit has no result", () => {
+test("throws if matching exceeds the time limit", () => {
   const { test: matches } = compilePattern("^(?=a)(a+)+$");
   expect(() => withTimeLimit(20, () => matches(`${"a".repeat(100)}!`))).toThrow("time limit");
   expect(withTimeLimit(60_000, () => matches("aa"))).toBe(true);
@@ -183,11 +192,11 @@ test.each([
   ["31mERR", true],
   ["[[:cntrl:]]", true],
   [raw`ERR root|\[5ms\]`, true],
-])("on a colored line, %j gives %s", (pattern, isMatch) => {
+])("on a line with ANSI colors, matching %j returns %s", (pattern, isMatch) => {
   expect(lineMatcher(pattern)("\x1b[31mERR\x1b[0m root\tmismatch\r")).toBe(isMatch);
 });
 
-test("matches() of CEL reads patterns in the same way", () => {
+test("the CEL function matches() uses the same pattern syntax and time limit", () => {
   const language = new ExpressionLanguage({ body: "string", json: "dyn", status: "int" });
   const run = (text: string, body: string) => language.compile(text, "bool")({ body, json: { body }, status: 1n });
   expect(run('body.matches("(?i)^ok [[:digit:]]")', "OK 1")).toBe(true);

@@ -9,7 +9,7 @@ const kv = parse(await readFile("examples/kv.yaml", "utf8")) as object;
 const load = (promql: string, observe = {}) =>
   parseExperiment(JSON.stringify({ ...kv, objectives: [{ promql, max: 1 }], observe }), "kv.yaml");
 
-test("holt_winters is accepted, and syntax that Prometheus 2.42 lacks causes a warning", () => {
+test("accepts holt_winters, and warns about functions that Prometheus 2.42 does not support", () => {
   const warningsOf = (promql: string) => load(promql).warnings.map(({ rule }) => rule);
   expect(warningsOf("holt_winters(a[1m], 0.5, 0.5)")).toEqual([]);
   expect(warningsOf("mad_over_time(a[1m])")).toEqual([expect.stringContaining("does not support mad_over_time")]);
@@ -22,7 +22,7 @@ test.each([
   ["-a_total", { countsEvents: false }],
   ["a > 0", { filters: true }],
   ["a > bool 0", { filters: false }],
-])("traits of %s", (expression, traits) => {
+])("analyzePromql detects the traits of %s", (expression, traits) => {
   expect(analyzePromql(expression)).toMatchObject(traits);
 });
 
@@ -35,13 +35,13 @@ test.each([
   ["sum(orrery_operation_dropped_total)", {}, true],
   ['{__name__=~"orrery.*"}', {}, true],
   ['up{job="collector"}', {}, true],
-])("%s with %j needs the collector: %s", (promql, observe, isNeeded) => {
+])("the query %s with the observe section %j needs the OpenTelemetry Collector: %s", (promql, observe, isNeeded) => {
   const images = imagesOf(load(promql, observe).experiment, false);
   expect(images).toContain("prometheus");
   expect(images.includes("otel-collector")).toBe(isNeeded);
 });
 
-test("a domain without a page needs no ingress controller", () => {
+test("an ingress domain needs no ingress controller if the experiment deploys no web UI", () => {
   const observe = { ingress: "kv.example.org" };
   expect(hasPages(parseExperiment(JSON.stringify({ ...kv, objectives: [], observe }), "kv.yaml").experiment)).toBe(
     false,

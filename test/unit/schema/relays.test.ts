@@ -5,7 +5,7 @@ import { parseExperiment } from "../../../schema/load.ts";
 import { relaysAround } from "../../../workloads/conductor/network/choose-links.ts";
 
 function warningsOf(links: unknown, relays: boolean | undefined, kind = "partition"): string[] {
-  const written = {
+  const experiment = {
     schema: "orrery/v1",
     name: "relays",
     network: {
@@ -18,7 +18,7 @@ function warningsOf(links: unknown, relays: boolean | undefined, kind = "partiti
     workload: { operations: { get: 1 }, arrival: { rate: "100/s" }, phases: { measure: "30s" } },
     faults: [{ at: "5s", for: "5s", kind, links, ...(kind === "loss" && { share: 0.1 }) }],
   };
-  const { warnings } = parseExperiment(stringify(written), "x.yaml");
+  const { warnings } = parseExperiment(stringify(experiment), "x.yaml");
   return warnings.filter(({ path }) => path === "faults[0].links").map(({ rule }) => rule);
 }
 
@@ -26,21 +26,21 @@ const first = { ordinals: [0] };
 const sentry = (ordinal: number) => ({ group: "sentry", ordinals: [ordinal] });
 
 test.each([
-  ["the group is not part of link faults", { isolate: first }, undefined],
-  ["halves divides only the members", "halves", true],
+  ["a group of pods is excluded from link faults", { isolate: first }, undefined],
+  ["`links: halves` divides only the members and not the relay group", "halves", true],
   ["both sides list only members", { between: [first, { ordinals: [1, 2] }] }, true],
-  ["one pod of the group is left out", { between: [[first, sentry(0)], { ordinals: [1, 2] }] }, undefined],
-  ["the cut has one direction", { from: first, to: { ordinals: [1, 2] } }, true],
-])("a partition gets a warning if %s", (_, links, relays) => {
+  ["one pod of a relay group is on neither side", { between: [[first, sentry(0)], { ordinals: [1, 2] }] }, undefined],
+  ["it is one-way and omits the relay group", { from: first, to: { ordinals: [1, 2] } }, true],
+])("warns that relays can bypass a partition if %s", (_, links, relays) => {
   expect(warningsOf(links, relays)).toEqual([expect.stringContaining("the group sentry has pods on neither side")]);
 });
 
 test.each([
-  ["the group does not relay", "halves", false],
-  ["the group is among the others", { isolate: first }, true],
+  ["the group has relays: false", "halves", false],
+  ["the relay group is on the side opposite the isolated member", { isolate: first }, true],
   ["all links are cut", "all", true],
   [
-    "each pod is on a side",
+    "every pod is assigned to a side",
     {
       between: [
         [first, sentry(0)],
@@ -49,21 +49,21 @@ test.each([
     },
     undefined,
   ],
-])("a partition gets no warning if %s", (_, links, relays) => {
+])("does not warn about a partition if %s", (_, links, relays) => {
   expect(warningsOf(links, relays)).toEqual([]);
 });
 
-test("members on neither side are named", () => {
+test("lists the members that are on neither side of a partition", () => {
   expect(warningsOf({ between: [first, { ordinals: [1] }] }, false)).toEqual([
     expect.stringMatching(/members .*: 2\.$/),
   ]);
 });
 
-test("other link faults get no warning", () => {
+test("does not warn about link faults other than partitions", () => {
   expect(warningsOf("halves", undefined, "loss")).toEqual([]);
 });
 
-test("the conductor records the groups that the selected links leave out", () => {
+test("relaysAround returns the relay groups with pods that the selected links omit", () => {
   const endpoints = ["member-0", "member-1", "sentry-0", "sentry-1", "rpc-0"].map((pod, ordinal) => ({
     pod,
     ordinal,

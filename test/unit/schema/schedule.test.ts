@@ -7,18 +7,18 @@ const ramp = [
   { from: 100, to: 300, ms: 10_000 },
 ];
 
-test("a rate that changes is due when its sum says so, and as often as it says", () => {
+test("schedules operations according to the integral of a changing rate", () => {
   const { dueUs, dueBetween, mostWithin } = scheduleOf(levelsOf({ rate: 150, stages: ramp }, phases));
-  expect(dueBetween(0, 2_000)).toBe(200); // the warm-up has the first level
+  expect(dueBetween(0, 2_000)).toBe(200); // The warm-up uses the first stage's rate.
   expect(dueBetween(7_000, 17_000)).toBeCloseTo(2_000);
-  expect(dueBetween(17_000, 22_000)).toBeCloseTo(1_500); // the last one goes on
+  expect(dueBetween(17_000, 22_000)).toBeCloseTo(1_500); // The last stage's final rate continues.
   expect(mostWithin(1_000)).toBe(300);
   for (const n of [0, 1, 699, 700, 1_234, 2_699, 2_700, 4_000, 12]) {
     expect(dueBetween(0, dueUs(n) / 1000)).toBeCloseTo(n, 6);
   }
 });
 
-test("parts of a run are found by name, as far as it is measured", () => {
+test("finds stages and peaks by name, and clips their windows to the measure phase", () => {
   const stages = ["calm", "rush", "calm"].map((name) => ({ from: 1, to: 1, ms: 8_000, name }));
   const levels = levelsOf({ rate: 1, stages }, phases);
   expect(namedWindows("calm", levels, phases)).toEqual([
@@ -30,12 +30,12 @@ test("parts of a run are found by name, as far as it is measured", () => {
   expect(namedWindows("calm", 5, phases)).toEqual([]);
 });
 
-test("slots of a rate that stays are exact", () => {
+test("schedules operations at exact intervals for a constant rate", () => {
   const { dueUs } = scheduleOf(200);
   expect(Array.from({ length: 10_000 }, (_, n) => dueUs(n)).filter((us, n) => us !== n * 5_000)).toEqual([]);
 });
 
-test("peaks come again and again, and are over in between", () => {
+test("repeats peaks periodically and returns to the base rate between them", () => {
   const { dueBetween } = scheduleOf(levelsOf({ rate: 10, peaks: { every: 8_000, rate: 100, for: 1_000 } }, phases));
   const perSecond = Array.from({ length: 20 }, (_, second) =>
     Math.round(dueBetween(2_000 + second * 1000, 3_000 + second * 1000)),
@@ -44,7 +44,7 @@ test("peaks come again and again, and are over in between", () => {
   expect(perSecond.filter((count) => count === 10)).toHaveLength(18);
 });
 
-test("a user is wanted while there are more users than its number", () => {
+test("nextTimeAbove returns the next time at which the number of users exceeds a given index", () => {
   const levels = levelsOf(
     {
       users: 3,

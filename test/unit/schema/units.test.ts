@@ -14,7 +14,7 @@ describe("quantities", () => {
     [rateSchema(), "30/m", 0.5],
     [cpuSchema(), "250m", 0.25],
     [cpuSchema(), "2", 2],
-  ])("%# %s resolves to %d", (schema, text, value) => {
+  ])("parses a valid quantity, case %#", (schema, text, value) => {
     expect(schema.parse(text)).toBe(value);
   });
 
@@ -27,25 +27,25 @@ describe("quantities", () => {
     [rateSchema(), "500"],
     [rateSchema(), "1e3/s"],
     [cpuSchema(), "1.5x"],
-  ])("%# %j is refused", (schema, text) => {
+  ])("rejects a malformed quantity, case %#", (schema, text) => {
     expect(schema.safeParse(text).success).toBe(false);
   });
 
-  test("bounds are part of the range and named in the message", () => {
+  test("treats bounds as inclusive and includes the range in the error message", () => {
     const schema = durationSchema({ min: "1s", max: "1m" });
     expect(schema.parse("1s")).toBe(1000);
     expect(schema.parse("1m")).toBe(60_000);
     expect(schema.safeParse("61s").error?.issues[0]?.message).toContain("1s to 1m");
   });
 
-  test("what is written for Kubernetes reads back as the same number", () => {
+  test("sizes and CPU amounts formatted for Kubernetes parse back to the same number", () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 2 ** 20 }),
         fc.constantFrom(1, 2 ** 10, 2 ** 20, 2 ** 30),
         (count, unit) => {
-          const written = formatBytes(count * unit);
-          const bytes = /\d$/.test(written) ? Number(written) : sizeSchema().parse(written);
+          const formatted = formatBytes(count * unit);
+          const bytes = /\d$/.test(formatted) ? Number(formatted) : sizeSchema().parse(formatted);
           expect(bytes).toBe(count * unit);
         },
       ),

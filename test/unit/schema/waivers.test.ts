@@ -18,17 +18,17 @@ test.each([
   ["a misspelled name", "durabilty"],
   ["a property of another system", "agreement"],
   ["a checker that has no property", "replication"],
-])("%s is refused, and the message lists the names", (_, name) => {
+])("rejects %s and lists the valid property names", (_, name) => {
   expect(() => parsed([name])).toThrow(new RegExp(`waive\\[0\\].*no property "${name}".*durability, convergence`, "s"));
 });
 
-test("a waiver conflicts with an objective on the metric of its violations only", () => {
+test("a waiver conflicts only with an objective on a metric that counts violations of the waived property", () => {
   const objectives = [{ metric: "lost_writes", max: 0 }];
   expect(() => parsed(["durability"], objectives)).toThrow(/objective on lost_writes needs the property durability/);
   expect(parsed(["convergence"], objectives).waive).toEqual(["convergence"]);
 });
 
-test("a checker of the project without `properties` is waived by its name", () => {
+test("a custom checker without `properties` can be waived by its name", () => {
   onTestFinished(addChecker({ name: "forks", title: "Forks", metrics: {}, judge: () => undefined }));
   expect(parsed(["forks"]).waive).toEqual(["forks"]);
 });

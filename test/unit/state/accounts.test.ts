@@ -15,12 +15,12 @@ const plusOne = (value: unknown) => (value === "0x" ? value : hex(BigInt(String(
 const honest: Interceptor = (_, forward) => forward();
 
 interface Scenario extends EvmNetworkOptions {
-  /** The defect applies from the start, and not only once the starting state has been read. */
+  /** If true, the defect applies from the start instead of after the initial state has been read. */
   readonly isFromStart?: boolean;
   readonly waitMs?: number;
 }
 
-/** Checks a load on a real EVM whose responses pass through `defect`. */
+/** Runs a workload and the state checker on a real EVM whose responses pass through `defect`. */
 async function check(context: TestContext, defect: Interceptor, { isFromStart, waitMs, ...options }: Scenario = {}) {
   const network = await evmNetwork(context, options);
   const { connector, sendAll } = await network.connect();
@@ -38,38 +38,38 @@ async function check(context: TestContext, defect: Interceptor, { isFromStart, w
   return { ...(await checkState(network.spec, connector, load, waitMs)), spec: network.spec };
 }
 
-/** Changes the results of some methods at some members. */
+/** Returns an interceptor that changes the results of the matching methods at the given members. */
 const changing =
   (methods: RegExp, change: (result: unknown, params: readonly unknown[]) => unknown, members = [1]): Interceptor =>
   async ({ method, params, member }, forward) =>
     members.includes(member) && methods.test(method) ? change(await forward(), params) : await forward();
 
 const inReceipts = (fields: object) => (result: unknown) =>
-  Array.isArray(result) ? result.map((one) => ({ ...one, ...fields })) : result && { ...result, ...fields };
+  Array.isArray(result) ? result.map((receipt) => ({ ...receipt, ...fields })) : result && { ...result, ...fields };
 const inCalls = (selector: string) => (result: unknown, params: readonly unknown[]) =>
   Object(params[0]).data.startsWith(selector) ? plusOne(result) : result;
 const staleBalance: Interceptor = ({ method, member, params: [account, height] }, forward) =>
   method === "eth_getBalance" && member === 1 ? forward([account, hex(Number(height) - 1)]) : forward();
 
-describe.concurrent("correct members", () => {
+describe.concurrent("with correct members", () => {
   test.for<Scenario>([{ hardfork: "berlin" }, { members: 1 }])(
-    "hold every property with %o",
+    "every property holds with %o",
     async (options, context) => {
       const { states, progress } = await check(context, honest, options);
       expect({ states, progress }).toEqual({ states: allHeld, progress: {} });
     },
   );
 
-  test("hold every property without eth_getBlockReceipts and without the price in receipts", async (context) => {
-    const older: Interceptor = async ({ method }, forward) => {
+  test("every property holds without eth_getBlockReceipts and without effectiveGasPrice in receipts", async (context) => {
+    const legacyNode: Interceptor = async ({ method }, forward) => {
       if (method === "eth_getBlockReceipts") throw Object.assign(new Error("method not found"), { code: -32601 });
       const result = await forward();
       return method === "eth_getTransactionReceipt" ? inReceipts({ effectiveGasPrice: undefined })(result) : result;
     };
-    expect((await check(context, older)).states).toEqual(allHeld);
+    expect((await check(context, legacyNode)).states).toEqual(allHeld);
   });
 
-  test("hold no property once evidence is removed", async (context) => {
+  test("every property is unknown if part of the evidence is removed", async (context) => {
     const { spec, states, observations } = await check(context, honest);
     expect(states).toEqual(allHeld);
     const observed = observationsSchema.parse(observations);
@@ -77,9 +77,9 @@ describe.concurrent("correct members", () => {
     const removals: Partial<StateObservations>[] = [
       { comparisons: comparisons.filter(({ pod }) => pod !== "member-2") },
       { comparisons: comparisons.filter(({ atMs }) => atMs < end.atMs) },
-      { comparisons: comparisons.map((one) => ({ ...one, height: end.height - 1 })) },
+      { comparisons: comparisons.map((comparison) => ({ ...comparison, height: end.height - 1 })) },
       { blocks: blocks.filter(({ height }) => height < end.height) },
-      { blocks: blocks.map((one) => ({ ...one, sent: 0, tokenTransfers: 0 })) },
+      { blocks: blocks.map((block) => ({ ...block, sent: 0, tokenTransfers: 0 })) },
       { blocks: [] },
       { end: undefined },
     ];
@@ -87,7 +87,7 @@ describe.concurrent("correct members", () => {
   });
 });
 
-describe.concurrent("a member is named for", () => {
+describe.concurrent("the violation identifies the member that serves", () => {
   test.for<[string, keyof typeof allHeld, Interceptor, RegExp]>([
     [
       "a balance that lags by one block",
@@ -97,22 +97,32 @@ describe.concurrent("a member is named for", () => {
     ],
     ["a wrong nonce", "balances", changing(/TransactionCount/, plusOne), /as the nonce of/],
     ["a wrong token balance", "tokens", changing(/eth_call/, inCalls("0x70a08231")), /as the token balance of/],
-    ["a wrong supply", "tokens", changing(/eth_call/, inCalls("0x18160ddd")), /as the token supply of/],
+    ["a wrong token supply", "tokens", changing(/eth_call/, inCalls("0x18160ddd")), /as the token supply of/],
     ["a missing contract", "tokens", changing(/eth_call/, () => "0x"), /served no contract as/],
     [
-      "a wrong status in look-ups",
+      "a wrong status from eth_getTransactionReceipt",
       "receipts",
       changing(/TransactionReceipt/, inReceipts({ status: "0x0" })),
       /served 0 as the status/,
     ],
     [
-      "wrong gas",
+      "a wrong gasUsed value",
       "receipts",
       changing(/Receipt/, inReceipts({ gasUsed: "0x1" })),
       /gas used .*but member-0 and member-2 served/,
     ],
-    ["missing logs", "receipts", changing(/Receipt/, inReceipts({ logs: [] })), /served none as the token's logs/],
-    ["an omitted receipt", "receipts", changing(/BlockReceipts/, (all) => Object(all).slice(1)), /served no receipt/],
+    [
+      "receipts without logs",
+      "receipts",
+      changing(/Receipt/, inReceipts({ logs: [] })),
+      /served none as the token's logs/,
+    ],
+    [
+      "a block's receipts with one receipt missing",
+      "receipts",
+      changing(/BlockReceipts/, (all) => Object(all).slice(1)),
+      /served no receipt/,
+    ],
   ])("%s", async ([, property, defect, text], context) => {
     const { states, violations, progress } = await check(context, defect, { isFromStart: true });
     expect(states).toEqual({ ...allHeld, [property]: "violated" });
@@ -124,7 +134,7 @@ describe.concurrent("a member is named for", () => {
 });
 
 describe.concurrent("a violation", () => {
-  test("has the first height at which the values differ", async (context) => {
+  test("reports the first height at which the values differ", async (context) => {
     let from: number | undefined;
     const defect: Interceptor = (call, forward) => {
       from ??= Number(call.params[0]) + 1;
@@ -139,40 +149,40 @@ describe.concurrent("a violation", () => {
     ["gas", changing(/Receipt/, inReceipts({ gasUsed: "0x1" }), [0, 1, 2]), "balances"],
     ["status", changing(/Receipt/, inReceipts({ status: "0x0" }), [0, 1, 2]), "receipts"],
     ["price", changing(/Receipt/, inReceipts({ effectiveGasPrice: "0xffffffffff" }), [0, 1, 2]), "receipts"],
-  ])("is found if all members serve the same wrong %s", async ([, defect, property], context) => {
+  ])("is detected if all members serve the same wrong %s", async ([, defect, property], context) => {
     expect((await check(context, defect)).states[property]).toBe("violated");
   });
 
-  test("blames neither of two members if only their answers contradict each other", async (context) => {
+  test("blames neither member of a two-member network if the only evidence is that their responses differ", async (context) => {
     const { violations } = await check(context, changing(/Balance/, plusOne), { members: 2, isFromStart: true });
     expect(violations).toMatchObject([{ cause: "members served different balances and nonces" }]);
   });
 });
 
-describe.concurrent("the state is unknown if a member", () => {
+describe.concurrent("the property is unknown if a member", () => {
   const forked = (result: unknown) =>
     typeof result === "string" ? plusOne(result) : { ...Object(result), hash: "0xf0" };
   test.for<[string, Interceptor, keyof typeof allHeld, string]>([
     [
-      "has pruned it",
+      "has pruned its state",
       changing(/Balance/, () => Promise.reject(new Error("missing trie node"))),
       "balances",
       "missing trie node",
     ],
-    ["returns null", changing(/eth_call/, () => null), "tokens", "returned null"],
+    ["returns null for eth_call", changing(/eth_call/, () => null), "tokens", "returned null"],
     ["has no receipts", changing(/Receipt/, () => null), "receipts", "returned null"],
     [
       "lacks some receipts in its index",
-      changing(/TransactionReceipt/, (one) => (Object(one).transactionIndex === "0x1" ? null : one)),
+      changing(/TransactionReceipt/, (receipt) => (Object(receipt).transactionIndex === "0x1" ? null : receipt)),
       "receipts",
       "returned null",
     ],
     ["is down", changing(/./, () => disconnect, [2]), "balances", "member-2"],
-    ["is on another branch", changing(/Balance|BlockByNumber/, forked), "balances", "another block"],
+    ["is on another fork", changing(/Balance|BlockByNumber/, forked), "balances", "another block"],
   ])("%s", async ([, defect, name, reason], context) => {
     const { properties, violations } = await check(context, defect, { waitMs: 5_000 });
     expect(violations).toEqual([]);
-    expect(properties.find((one) => one.name === name)).toMatchObject({
+    expect(properties.find((property) => property.name === name)).toMatchObject({
       state: "unknown",
       text: expect.stringContaining(reason),
     });
@@ -180,9 +190,9 @@ describe.concurrent("the state is unknown if a member", () => {
 });
 
 test.concurrent.for([
-  ["has pruned its oldest blocks", /Receipt/, "held"],
-  ["has lost the index of its oldest blocks", /TransactionReceipt/, "unknown"],
-] as const)("a member that %s", async ([, methods, expected], context) => {
+  ["has pruned its oldest blocks (held)", /Receipt/, "held"],
+  ["has lost the index of its oldest blocks (unknown)", /TransactionReceipt/, "unknown"],
+] as const)("evaluates the receipts property if a member %s", async ([, methods, expected], context) => {
   let prunedUpTo: number | undefined;
   const defect: Interceptor = async ({ method, member }, forward) => {
     const result = await forward();

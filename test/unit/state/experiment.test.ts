@@ -23,7 +23,7 @@ test("explicit requests and operations override those of a preset", () => {
   expect(spec.state?.properties).toEqual(["balances", "receipts"]);
 });
 
-test("an unquoted key keeps its digits, and is not in the run specification", () => {
+test("keeps the digits of an unquoted fundFrom key, and omits the key from the run specification", () => {
   const key = `0x${"0a".repeat(32)}`;
   const text = `schema: orrery/v1
 name: test
@@ -45,11 +45,11 @@ test.each([
   [{ ...evm, port: "http" }, /chain\.port.*no port "http"/s],
   [{ ...evm, block: { get: "/{height}", hash: "body" } }, /add `transactions`/],
   [{ ...evm, state: { get: "/state", value: "body" } }, /must contain \{height\}/],
-])("the section %j is refused", (chain, message) => {
+])("rejects the chain section %j", (chain, message) => {
   expect(() => chainExperiment({ chain }, { ...transfers, workers: 2 })).toThrow(message);
 });
 
-test("a custom checker named state keeps working, unless the experiment enables the built-in one", async () => {
+test("a custom checker named state works unless the experiment enables the built-in state checker", async () => {
   const judge = () => ({ metrics: {}, coverage: "custom evidence" });
   onTestFinished(addChecker<BuiltInChecker>({ name: "state", title: "Custom", metrics: {}, judge }));
   const { summary } = await analysed({ editSpec: (spec) => ({ ...spec, checkers: ["state"] }) });
@@ -57,7 +57,7 @@ test("a custom checker named state keeps working, unless the experiment enables 
   expect(() => chainExperiment({ chain: evm }, transfers)).toThrow(/built-in checker state/);
 });
 
-test("the metrics cover the blocks of the measure phase, and have no value if one was not read", () => {
+test("computes block metrics over the measure phase, and omits them if a block in that phase was not read", () => {
   const spec = loopbackSpec({ chain: evm }, transfers, endpoints);
   const heights = [1, 2, 3, 4, 5];
   const observed = {

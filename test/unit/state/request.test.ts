@@ -13,13 +13,13 @@ const resultsAt = (height: number, result: object = {}) => ({
   txs_results: [{ code: 0, data: null, gas_wanted: "1", gas_used: "1", log: "", ...result }],
 });
 
-/** Starts members that answer like CometBFT. The test moves the head. */
+/** Starts stub members that serve CometBFT's RPC API. The test advances the head. */
 async function start(
   { onTestFinished }: TestContext,
   results: (query: Query) => unknown,
   { count = 3, chain = {} } = {},
 ) {
-  const network = { head: 5, isDown: false, refused: 0, asked: new Set<string>() };
+  const network = { head: 5, isDown: false, refused: 0, queried: new Set<string>() };
   const members = await Promise.all(
     Array.from({ length: count }, (_, member) =>
       rpcMember(member, ({ method, params }) => {
@@ -31,7 +31,7 @@ async function start(
           const header = { height: String(height), last_block_id: { hash: `block ${height - 1}` } };
           return { block_id: { hash: `block ${height}` }, block: { header, data: { txs: ["tx"] } } };
         }
-        network.asked.add(`${member} ${height}`);
+        network.queried.add(`${member} ${height}`);
         return results({ member, height, head: network.head });
       }),
     ),
@@ -45,7 +45,7 @@ async function start(
     endpoints,
   );
   const load = async () => {
-    await vi.waitUntil(() => network.asked.size >= count, 30_000);
+    await vi.waitUntil(() => network.queried.size >= count, 30_000);
     network.head = 20;
   };
   return { network, spec, load, check: (waitMs?: number) => checkState(spec, {}, load, waitMs) };
@@ -55,38 +55,41 @@ const stateRequest = (value: string) => ({
   state: { post: "/", json: { id: 1, method: "query", params: { height: "{height}" } }, value },
 });
 
-describe.concurrent("the state request", () => {
+describe.concurrent("the state property", () => {
   test.for<[string, (query: Query) => unknown]>([
     ["logs differ", ({ member, height }) => resultsAt(height, { log: `member ${member}` })],
     ["blocks are empty", ({ height }) => ({ ...resultsAt(height), txs_results: null })],
     [
-      "the version has no application hash",
+      "the CometBFT version returns no application hash",
       ({ height }) => ({ ...resultsAt(height, { data: height }), app_hash: undefined }),
     ],
-  ])("of CometBFT holds if %s", async ([, results], context) => {
+  ])("holds for CometBFT if %s", async ([, results], context) => {
     const { states, judgement } = await (await start(context, results)).check();
     expect([states, judgement.warnings]).toEqual([{ state: "held" }, []]);
   });
 
   test.for<[string, (height: number) => unknown]>([
     ["application hash", (height) => ({ ...resultsAt(height), app_hash: "other" })],
-    ["result", (height) => resultsAt(height, { gas_used: "2" })],
-  ])("of CometBFT names the member with another %s, and the first height", async ([, wrong], context) => {
-    const { check } = await start(context, ({ member, height }) =>
-      member === 0 && height >= 12 ? wrong(height) : resultsAt(height),
-    );
-    const { violations, progress } = await check();
-    expect(violations).toMatchObject([{ kind: "different-state", cause: "member-0 served wrong state" }]);
-    expect(violations[0]?.text).toMatch(/member-1 and member-2 served .*"state 12".*first differ at height 12$/);
-    expect(progress).toEqual({ violation: true });
-  });
+    ["transaction result", (height) => resultsAt(height, { gas_used: "2" })],
+  ])(
+    "identifies the CometBFT member with a different %s, and the first height that differs",
+    async ([, wrongResults], context) => {
+      const { check } = await start(context, ({ member, height }) =>
+        member === 0 && height >= 12 ? wrongResults(height) : resultsAt(height),
+      );
+      const { violations, progress } = await check();
+      expect(violations).toMatchObject([{ kind: "different-state", cause: "member-0 served wrong state" }]);
+      expect(violations[0]?.text).toMatch(/member-1 and member-2 served .*"state 12".*first differ at height 12$/);
+      expect(progress).toEqual({ violation: true });
+    },
+  );
 
-  test("finds state that changed at all members during a restart", async (context) => {
+  test("is violated if the state changes at all members during a restart", async (context) => {
     let restarts = 0;
     const { network, spec, load } = await start(context, ({ height }) => resultsAt(height, { data: restarts }));
     const { states } = await checkState(spec, {}, async () => {
       await load();
-      await vi.waitUntil(() => network.asked.size === 6, 30_000);
+      await vi.waitUntil(() => network.queried.size === 6, 30_000);
       network.isDown = true;
       await vi.waitUntil(() => network.refused >= 9, 30_000);
       restarts += 1;
@@ -96,7 +99,7 @@ describe.concurrent("the state request", () => {
   });
 
   test.for<[string, (query: Query) => unknown]>([
-    ["one member has pruned it", ({ member }) => (member === 1 ? Promise.reject(new Error("pruned")) : "value")],
+    ["one member has pruned the state", ({ member }) => (member === 1 ? Promise.reject(new Error("pruned")) : "value")],
     ["all members return the same error", () => Promise.reject(new Error("pruned"))],
     ["all members return null", () => null],
     ["members return only the state from before the load", ({ height }) => (height > 5 ? null : "value")],
@@ -105,14 +108,14 @@ describe.concurrent("the state request", () => {
     expect((await check(3_000)).states).toEqual({ state: "unknown" });
   });
 
-  test("ignores the order of keys, and warns about a value that never changes", async (context) => {
+  test("ignores the order of JSON keys, and warns about a value that never changes", async (context) => {
     const results = ({ member }: Query) => (member === 0 ? { a: 1, b: 2 } : { b: 2, a: 1 });
     const { states, judgement } = await (await start(context, results, { chain: stateRequest("json.result") })).check();
     expect(states).toEqual({ state: "held" });
     expect(judgement.warnings?.[0]?.text).toContain('{"a":1,"b":2} at every sampled height');
   });
 
-  test("finds a difference at the end of a long value", async (context) => {
+  test("is violated by a difference at the end of a long value", async (context) => {
     const { check } = await start(context, ({ member }) => "x".repeat(1000) + (member === 2), {
       chain: stateRequest("json.result"),
     });
@@ -127,9 +130,12 @@ describe.concurrent("the state request", () => {
   test.for([
     ["height", []],
     ["head", [{ rule: expect.stringContaining("chain.state") }]],
-  ] as const)("is judged by conformance if the node returns the state at the %s", async ([used, broken], context) => {
-    const { spec } = await start(context, (query) => resultsAt(query[used]));
-    const findings = await checkServer(spec.endpoints[0]?.url ?? "", undefined, spec.parameters);
-    expect(findings.filter(({ problem }) => problem !== undefined)).toMatchObject(broken);
-  });
+  ] as const)(
+    "has a conformance rule that requires the requested height; the node returns the state at the %s",
+    async ([heightField, expectedFindings], context) => {
+      const { spec } = await start(context, (query) => resultsAt(query[heightField]));
+      const findings = await checkServer(spec.endpoints[0]?.url ?? "", undefined, spec.parameters);
+      expect(findings.filter(({ problem }) => problem !== undefined)).toMatchObject(expectedFindings);
+    },
+  );
 });

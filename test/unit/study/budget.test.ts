@@ -10,11 +10,11 @@ const points = combinationsOf(vary).map((settings) => ({
 const plan = { points, repeat: 4, seed: 1 };
 const loadMs = () => 20_000;
 
-test("a budget takes repetitions first, then the values in the middle", () => {
-  const minutes = (count: number) => fitToBudget(plan, [], { vary, loadMs, budgetMs: count * 60_000 });
-  expect(minutes(120)).toBe(plan);
-  expect(minutes(22)).toMatchObject({ repeat: 3, points });
-  const small = minutes(8);
+test("fits a study to a time budget by reducing repetitions first, then dropping intermediate values", () => {
+  const fitToMinutes = (count: number) => fitToBudget(plan, [], { vary, loadMs, budgetMs: count * 60_000 });
+  expect(fitToMinutes(120)).toBe(plan);
+  expect(fitToMinutes(22)).toMatchObject({ repeat: 3, points });
+  const small = fitToMinutes(8);
   expect(small.repeat).toBe(2);
   expect(small.points.map(({ settings }) => Object.values(settings).join())).toEqual([
     "3,30/s",

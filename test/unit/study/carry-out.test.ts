@@ -17,8 +17,8 @@ import { temporaryFolder } from "../toolchain/support.ts";
 const study = await loadStudy("examples/study-kv.yaml");
 const network = { capacity: 2_000, noise: 0.05 };
 
-/** Carries a study out, and keeps what a killed command would leave behind. */
-async function carryOut(record: StudyRecord, runner: StudyRunner, now = clock()): Promise<StudyRecord> {
+/** Runs a study and returns the last saved record, which is all that remains if the command is killed. */
+async function runAndSave(record: StudyRecord, runner: StudyRunner, now = clock()): Promise<StudyRecord> {
   let saved = record;
   const save = async (changed: StudyRecord) => {
     saved = structuredClone(changed);
@@ -30,8 +30,8 @@ async function carryOut(record: StudyRecord, runner: StudyRunner, now = clock())
 
 const orderOf = ({ runs }: StudyRecord): string[] => runs.map(({ settings }) => settingsText(settings));
 
-test("every combination is run as often as it says, network by network, in an order of its own each time", async () => {
-  const record = await carryOut(newStudyRecord(study, new Date(0)), new SimulatedRuns(network));
+test("runs every combination `repeat` times, grouped by network and in a different order in each repetition", async () => {
+  const record = await runAndSave(newStudyRecord(study, new Date(0)), new SimulatedRuns(network));
   const order = orderOf(record);
   expect(order).toHaveLength(18);
   const first = order.slice(0, 9);
@@ -44,39 +44,39 @@ test("every combination is run as often as it says, network by network, in an or
   expect(isStudyComplete(study, record)).toBe(true);
 });
 
-test("a study that is killed again and again makes the same runs", async () => {
-  const whole = await carryOut(newStudyRecord(study, new Date(0)), new SimulatedRuns(network));
+test("a study that is repeatedly killed and resumed executes the same runs in the same order", async () => {
+  const uninterrupted = await runAndSave(newStudyRecord(study, new Date(0)), new SimulatedRuns(network));
   const runs = new SimulatedRuns(network);
   const now = clock();
   let record = newStudyRecord(study, new Date(0));
   for (let kills = 0; !isStudyComplete(study, record); kills += 1) {
     expect(kills).toBeLessThan(30);
-    const dies = runs.made.length + 2;
+    const killAfter = runs.made.length + 2;
     const runner: StudyRunner = {
       execute: async (step) => {
-        if (runs.made.length >= dies) throw new Error("killed");
+        if (runs.made.length >= killAfter) throw new Error("killed");
         return await runs.execute(step);
       },
-      // Of two runs one was complete when its command died.
+      // Every second interrupted run had completed when the command was killed.
       recover: async (step) => (kills % 2 === 0 ? await runs.execute(step) : undefined),
     };
-    record = await carryOut(record, runner, now);
+    record = await runAndSave(record, runner, now);
   }
-  expect(orderOf(record)).toEqual(orderOf(whole));
+  expect(orderOf(record)).toEqual(orderOf(uninterrupted));
 });
 
-test("invalid runs are repeated and counted, and a combination without valid ones is given up", async () => {
-  const some = await carryOut(
+test("retries and records invalid runs, and abandons a combination that has no valid run", async () => {
+  const someInvalid = await runAndSave(
     newStudyRecord(study, new Date(0)),
     new SimulatedRuns({ ...network, invalid: (run) => run % 5 === 0 }),
   );
-  expect(some.runs.filter(({ verdict }) => verdict !== "invalid")).toHaveLength(18);
-  const none = await carryOut(
+  expect(someInvalid.runs.filter(({ verdict }) => verdict !== "invalid")).toHaveLength(18);
+  const allInvalid = await runAndSave(
     newStudyRecord(study, new Date(0)),
     new SimulatedRuns({ ...network, invalid: () => true }),
   );
-  expect(none.runs).toHaveLength(27);
-  expect(isStudyComplete(study, none)).toBe(true);
+  expect(allInvalid.runs).toHaveLength(27);
+  expect(isStudyComplete(study, allInvalid)).toBe(true);
 });
 
 test("a study with repeat and without vary runs the same experiment several times", async () => {
@@ -84,8 +84,8 @@ test("a study with repeat and without vary runs the same experiment several time
   await writeFile(file, `schema: orrery/study/v1\nexperiment: ${resolve("examples/kv.yaml")}\nrepeat: 4\n`);
   const repeated = await loadStudy(file);
   const console = { info: () => undefined, warn: () => undefined };
-  const means = { runner: new SimulatedRuns(network), save: async () => undefined, console, now: clock() };
-  const record = await runStudy(repeated, newStudyRecord(repeated, new Date(0)), means);
+  const dependencies = { runner: new SimulatedRuns(network), save: async () => undefined, console, now: clock() };
+  const record = await runStudy(repeated, newStudyRecord(repeated, new Date(0)), dependencies);
   expect(record.runs.map(({ settings }) => settings)).toEqual([{}, {}, {}, {}]);
   expect(isStudyComplete(repeated, record)).toBe(true);
   expect(studyText(record)).toContain("4 runs: 4 passed");
@@ -96,7 +96,7 @@ test("a study with repeat and without vary runs the same experiment several time
 async function withForks(file: string, forks: (step: StudyStep, index: number) => boolean) {
   const loaded = await loadStudy(file);
   const simulated = new SimulatedRuns(network);
-  const make = async (step: StudyStep): Promise<StudyRun> => {
+  const execute = async (step: StudyStep): Promise<StudyRun> => {
     const count = JSON.parse(step.settings["network.twins.of"] ?? "[]").length;
     const isForked = forks(step, simulated.made.length);
     return {
@@ -106,26 +106,26 @@ async function withForks(file: string, forks: (step: StudyStep, index: number) =
     };
   };
   const console = { info: () => undefined, warn: () => undefined };
-  const means = {
-    runner: { execute: make, recover: simulated.recover },
+  const dependencies = {
+    runner: { execute: execute, recover: simulated.recover },
     save: async () => undefined,
     console,
     now: clock(),
   };
-  const record = await runStudy(loaded, newStudyRecord(loaded, new Date(0)), means);
-  return { record, renewed: simulated.made.flatMap(({ needsNewNetwork }, index) => (needsNewNetwork ? index : [])) };
+  const record = await runStudy(loaded, newStudyRecord(loaded, new Date(0)), dependencies);
+  return { record, redeployed: simulated.made.flatMap(({ needsNewNetwork }, index) => (needsNewNetwork ? index : [])) };
 }
 
-test("the run after a violation gets a new network", async () => {
-  expect((await withForks("examples/study-kv.yaml", (_, index) => index === 4)).renewed).toEqual([5]);
+test("deploys a new network for the run after a violation", async () => {
+  expect((await withForks("examples/study-kv.yaml", (_, index) => index === 4)).redeployed).toEqual([5]);
 });
 
-test("a study of twins deploys a network for every run, and states how many the chain survives", async () => {
-  const { record, renewed } = await withForks(
+test("a study of twins deploys a network for every run, and reports the violations per number of twins", async () => {
+  const { record, redeployed } = await withForks(
     "examples/study-twins.yaml",
     ({ settings }) => settings["network.twins.of"] === "[0,1]",
   );
-  expect(renewed).toEqual([0, 1, 2, 3]);
+  expect(redeployed).toEqual([0, 1, 2, 3]);
   expect(studyText(record).split("\n")).toEqual([
     "2 combinations, 4 runs: 2 passed, 2 failed. With 1 Byzantine validator (25 % of the voting weight): no violation in 2 runs. With 2 Byzantine validators (50 % of the voting weight): forked chain in 2 of 2 runs.",
     "",
@@ -135,7 +135,7 @@ test("a study of twins deploys a network for every run, and states how many the 
 });
 
 describe("a run that needs a new network", () => {
-  /** Returns what the runner did before it would have started the run. */
+  /** Returns the steps that the runner performs before it starts the run. */
   async function prepare(file: string, wasDeployed: boolean, earlier?: Pick<StudyRecord, "wasDeployed">) {
     const loaded = await loadStudy(file);
     const steps = [] as string[];
@@ -154,20 +154,20 @@ describe("a run that needs a new network", () => {
     return steps;
   }
 
-  test("destroys a network that the study deployed, also in an earlier command", async () => {
+  test("destroys a network that the study deployed, even if an earlier command deployed it", async () => {
     expect(await prepare("examples/study-twins.yaml", false)).toEqual(["destroy", "run"]);
     expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: false })).toEqual(["destroy", "run"]);
   });
 
   test("never destroys a network that was deployed before the study", async () => {
-    const refused = [expect.stringContaining("is already deployed, and the next run needs a new one")];
-    expect(await prepare("examples/study-twins.yaml", true)).toEqual(refused);
-    expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: true })).toEqual(refused);
+    const rejection = [expect.stringContaining("is already deployed, and the next run needs a new one")];
+    expect(await prepare("examples/study-twins.yaml", true)).toEqual(rejection);
+    expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: true })).toEqual(rejection);
     expect(await prepare("examples/study-kv.yaml", true)).toEqual(["warn", "run"]);
   });
 });
 
-test("no further run starts after an interrupt", async () => {
+test("starts no further run after an interrupt", async () => {
   const signals = { command: AbortSignal.abort(new Interrupted()), children: new AbortController().signal };
   const runs = new StackRuns(study.base, { target: "none" }, "results", { console: createConsole(true), signals });
   await expect(runs.prepareRun(study.base, "next")).rejects.toThrow(Interrupted);

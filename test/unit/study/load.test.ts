@@ -18,7 +18,7 @@ async function load(...lines: readonly string[]) {
   return await loadStudy(file);
 }
 
-test("every combination is an experiment with its values", async () => {
+test("creates one experiment for each combination of varied values", async () => {
   const { name, points, repeat } = await load(
     "vary:",
     "  network.replicas: [3, 5]",
@@ -33,7 +33,7 @@ test("every combination is an experiment with its values", async () => {
   ]);
 });
 
-test("integers above 2^53 stay exact in vary and set", async () => {
+test("keeps integers above 2^53 exact in vary and set", async () => {
   await cp("examples/custom.yaml", join(folder, "custom.yaml"));
   const file = join(folder, "amounts.yaml");
   const lines = [
@@ -60,14 +60,14 @@ test.each([
   [["find: {most: workload.arrival.rate, from: 100/s, to: 900000/s}"], "out of range"],
   [["vary: {network.replicas: [3]}", "repeat: 0"], "members.yaml:4 repeat"],
   [["vary: {network.replicas: [3]}", "repeats: 2"], 'unknown key "repeats"'],
-])("%s is refused with its place, before anything is made", async (lines, told) => {
-  await expect(load(...lines)).rejects.toThrow(told);
+])("rejects %s at load time", async (lines, message) => {
+  await expect(load(...lines)).rejects.toThrow(message);
 });
 
-test("a study that is run as an experiment is told from one", async () => {
+test("suggests `orrery study` if a study file is loaded as an experiment", async () => {
   await expect(loadExperiment("examples/study-kv.yaml")).rejects.toThrow("orrery study examples/study-kv.yaml");
 });
 
-test("a value that YAML would read as an alias is a string", async () => {
+test("treats a quoted value that looks like a YAML alias as a string", async () => {
   await expect(load('vary: {network.replicas: ["*a"]}')).rejects.toThrow(/network.replicas: "\*a" is not a whole/);
 });

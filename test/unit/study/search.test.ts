@@ -15,12 +15,12 @@ if (range === null) throw new Error("the range of this test is none");
 
 interface Network {
   readonly limit: number;
-  /** Spread of the limit from run to run. */
+  /** The variation of the limit between runs. */
   readonly noise: number;
   readonly random: () => number;
 }
 
-/** Searches the limit of a simulated network, of which a run in a hundred fails whatever the load. */
+/** Searches for the limit of a simulated network in which 1 % of the runs fail regardless of the load. */
 function searchLimit({ limit, noise, random }: Network): {
   readonly result: LimitSearchResult;
   readonly trials: Trial[];
@@ -33,23 +33,23 @@ function searchLimit({ limit, noise, random }: Network): {
   }
 }
 
-describe("the range of a search", () => {
-  test.each([0, 0.03, 0.1, 0.2])("holds the true limit as often as it says; noise %s", (noise) => {
+describe("the range that a limit search reports", () => {
+  test.each([0, 0.03, 0.1, 0.2])("contains the true limit at the stated confidence level, with noise %s", (noise) => {
     const random = uniformRandom(7);
     const searches = 100;
-    let held = 0;
+    let hits = 0;
     for (let count = 0; count < searches; count += 1) {
       const limit = 150 * 100 ** random();
       const { low, high } = searchLimit({ limit, noise, random }).result;
-      if (low <= limit && limit <= high) held += 1;
+      if (low <= limit && limit <= high) hits += 1;
     }
-    // Three standard errors of a share.
-    const chance = 3 * Math.sqrt((limitConfidence * (1 - limitConfidence)) / searches);
-    expect(held / searches).toBeGreaterThan(limitConfidence - chance);
+    // The tolerance is three standard errors of a proportion.
+    const tolerance = 3 * Math.sqrt((limitConfidence * (1 - limitConfidence)) / searches);
+    expect(hits / searches).toBeGreaterThan(limitConfidence - tolerance);
   });
 });
 
-test("a limit is found by doubling, halving, and runs on both sides", () => {
+test("finds a limit by doubling, bisecting and running on both sides of the limit", () => {
   const { result, trials } = searchLimit({ limit: 3_000, noise: 0, random: () => 0.5 });
   expect(trials.slice(0, 6).map(({ value }) => value)).toEqual([100, 200, 400, 800, 1600, 3200]);
   expect(result.state).toBe("found");
@@ -61,17 +61,17 @@ test("a limit is found by doubling, halving, and runs on both sides", () => {
   );
 });
 
-test("limits beyond the ends are said to be there", () => {
+test("reports that all or no values pass if the limit is outside the search range", () => {
   expect(searchLimit({ limit: 50_000, noise: 0.05, random: () => 0.5 }).result.state).toBe("all");
   expect(searchLimit({ limit: 20, noise: 0.05, random: () => 0.5 }).result.state).toBe("none");
 });
 
-test("one invalid run says nothing, a second one at the same value is a limit", () => {
+test("ignores one invalid run, and counts a second invalid run at the same value as a failure", () => {
   const run = (rate: string, verdict: StudyRun["verdict"]) =>
     ({ settings: { "workload.arrival.rate": rate }, verdict }) as unknown as StudyRun;
-  const once = [run("100/s", "pass"), run("200/s", "invalid")];
-  expect(trialsOf(once, { most: "workload.arrival.rate" })).toEqual([{ value: 100, passed: true }]);
-  expect(trialsOf([...once, run("200/s", "invalid")], { most: "workload.arrival.rate" })).toEqual([
+  const oneInvalid = [run("100/s", "pass"), run("200/s", "invalid")];
+  expect(trialsOf(oneInvalid, { most: "workload.arrival.rate" })).toEqual([{ value: 100, passed: true }]);
+  expect(trialsOf([...oneInvalid, run("200/s", "invalid")], { most: "workload.arrival.rate" })).toEqual([
     { value: 100, passed: true },
     { value: 200, passed: false },
   ]);

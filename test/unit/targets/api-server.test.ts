@@ -16,11 +16,13 @@ async function portOf(server: string) {
   return await apiServerPort({ name: "", kubeconfig, context: "it" });
 }
 
-test("the conductor may reach the API server at the port that it has behind its Service", async () => {
+test("the conductor's NetworkPolicy allows the API server's endpoint port in addition to the default ports", async () => {
   const target = await portOf(await stubCluster());
   const { experiment } = await loadExperiment("examples/kv.yaml");
-  const ports = async (on: object) => {
-    const policy = (await sampleGraph(experiment, { target: on })).find(({ name }) => name === "conductor-traffic");
+  const ports = async (overrides: object) => {
+    const policy = (await sampleGraph(experiment, { target: overrides })).find(
+      ({ name }) => name === "conductor-traffic",
+    );
     const spec = policy?.inputs.spec as { egress: { ports: { port: number }[] }[] } | undefined;
     return spec?.egress[1]?.ports.map(({ port }) => port);
   };
@@ -28,7 +30,7 @@ test("the conductor may reach the API server at the port that it has behind its 
   expect(await ports(target)).toEqual([443, 6443, 8443]);
 });
 
-test("users who may not read it have the usual ports", async () => {
+test("returns no port if the user may not read the API server's endpoints", async () => {
   const server = createServer((_, response) => response.writeHead(403).end("{}"));
   await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
   onTestFinished(() => void server.close());

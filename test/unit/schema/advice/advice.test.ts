@@ -7,10 +7,10 @@ import { follow, type Written } from "./follow.ts";
 import { changed, experiments, mistakes } from "./mistakes.ts";
 import { errorTexts } from "./texts.ts";
 
-/** Errors of a file, or the warnings of one that has none. */
-function complaintsOf(written: Written): { readonly fatal: boolean; readonly problems: readonly Problem[] } {
+/** Returns the errors of an experiment, or its warnings if it has no errors. */
+function validate(experiment: Written): { readonly fatal: boolean; readonly problems: readonly Problem[] } {
   try {
-    return { fatal: false, problems: parseExperiment(stringify(written), "x.yaml").warnings };
+    return { fatal: false, problems: parseExperiment(stringify(experiment), "x.yaml").warnings };
   } catch (error) {
     if (error instanceof InputError) return { fatal: true, problems: error.problems };
     throw error;
@@ -20,60 +20,65 @@ function complaintsOf(written: Written): { readonly fatal: boolean; readonly pro
 const isIn = ({ path, rule }: Problem, problems: readonly Problem[]): boolean =>
   problems.some((other) => other.path === path && other.rule === rule);
 
-/** Follows one advice after the other; the file at the end has no error. */
-function followToTheEnd(written: Written, choose: (steps: readonly Written[]) => Written | undefined): void {
-  const seen: string[] = [];
-  for (let now = written; ; ) {
-    const { fatal, problems } = complaintsOf(now);
+/** Applies suggested fixes until the experiment is valid. Throws if the fixes do not converge. */
+function applyFixesUntilValid(experiment: Written, choose: (steps: readonly Written[]) => Written | undefined): void {
+  const history: string[] = [];
+  for (let current = experiment; ; ) {
+    const { fatal, problems } = validate(current);
     if (!fatal) return;
-    const step = choose(problems.flatMap((problem) => follow(problem, now)));
-    seen.push(problems.map(({ path, rule, fix }) => `${path}: ${rule} ${fix}`).join("\n"));
-    if (step === undefined || seen.length > 15) {
-      throw new Error(`following the advice leads nowhere:\n${seen.join("\n\n")}`);
+    const step = choose(problems.flatMap((problem) => follow(problem, current)));
+    history.push(problems.map(({ path, rule, fix }) => `${path}: ${rule} ${fix}`).join("\n"));
+    if (step === undefined || history.length > 15) {
+      throw new Error(`following the advice leads nowhere:\n${history.join("\n\n")}`);
     }
-    now = step;
+    current = step;
   }
 }
 
-describe("what an error advises helps", () => {
+describe("applying the suggested fix resolves the problem", () => {
   test.each(mistakes.map((mistake) => [JSON.stringify(mistake.slice(0, 2)), ...mistake] as const))(
     "%s",
-    (_, system, wrong, mended) => {
-      const written = changed(experiments[system], wrong);
-      const { problems } = complaintsOf(written);
+    (_, system, invalidChange, manualFix) => {
+      const experiment = changed(experiments[system], invalidChange);
+      const { problems } = validate(experiment);
       expect(problems).not.toEqual([]);
-      if (mended !== undefined) {
-        expect(complaintsOf(changed(written, mended)).fatal).toBe(false);
+      if (manualFix !== undefined) {
+        expect(validate(changed(experiment, manualFix)).fatal).toBe(false);
         return;
       }
       for (const problem of problems) {
-        const followed = follow(problem, written);
-        expect(followed, `${problem.rule} ${problem.fix}`).not.toEqual([]);
-        for (const after of followed) {
-          expect(isIn(problem, complaintsOf(after).problems), `${problem.rule} ${problem.fix}`).toBe(false);
-          followToTheEnd(after, ([first]) => first);
+        const fixedVariants = follow(problem, experiment);
+        expect(fixedVariants, `${problem.rule} ${problem.fix}`).not.toEqual([]);
+        for (const after of fixedVariants) {
+          expect(isIn(problem, validate(after).problems), `${problem.rule} ${problem.fix}`).toBe(false);
+          applyFixesUntilValid(after, ([first]) => first);
         }
       }
     },
   );
 
-  test("of several mistakes in one file too, whichever of the alternatives is taken", () => {
-    const advising = mistakes.filter(([, , mended]) => mended === undefined);
+  test("for several mistakes in one file, with either the first or the last suggested alternative", () => {
+    const autoFixable = mistakes.filter(([, , manualFix]) => manualFix === undefined);
     fc.assert(
       fc.property(
         fc.constantFrom("kv", "quorum", "ceramic").chain((system) =>
           fc.tuple(
             fc.constant(system),
             fc.subarray(
-              advising.filter(([own]) => own === system).map(([, wrong]) => wrong),
+              autoFixable
+                .filter(([mistakeSystem]) => mistakeSystem === system)
+                .map(([, invalidChange]) => invalidChange),
               { minLength: 2, maxLength: 4 },
             ),
           ),
         ),
-        ([system, wrongs]) => {
-          const written = wrongs.reduce((all, wrong) => changed(all, wrong), experiments[system] as Written);
-          followToTheEnd(written, (steps) => steps[0]);
-          followToTheEnd(written, (steps) => steps.at(-1));
+        ([system, invalidChanges]) => {
+          const experiment = invalidChanges.reduce(
+            (all, invalidChange) => changed(all, invalidChange),
+            experiments[system] as Written,
+          );
+          applyFixesUntilValid(experiment, (steps) => steps[0]);
+          applyFixesUntilValid(experiment, (steps) => steps.at(-1));
         },
       ),
       { numRuns: 150, seed: 5 },
@@ -81,9 +86,9 @@ describe("what an error advises helps", () => {
   });
 });
 
-describe("every error text", () => {
-  /** Errors about the file itself, a study or a deployed network have their own tests. */
-  const elsewhere = [
+describe("every error message in schema/", () => {
+  /** Errors about file syntax, studies and deployed networks have separate tests. */
+  const testedElsewhere = [
     "load.ts",
     "documents.ts",
     "included-files.ts",
@@ -96,11 +101,13 @@ describe("every error text", () => {
     "study/excluded-faults.ts",
   ];
 
-  test("has an example here", () => {
-    const told = mistakes.flatMap(([system, wrong]) => complaintsOf(changed(experiments[system], wrong)).problems);
+  test("is triggered by an example in mistakes.ts", () => {
+    const reported = mistakes.flatMap(
+      ([system, invalidChange]) => validate(changed(experiments[system], invalidChange)).problems,
+    );
     const missing = errorTexts("schema")
-      .filter(({ place }) => !elsewhere.some((part) => place.includes(part)))
-      .filter(({ pattern }) => !told.some(({ rule }) => pattern.test(rule)));
+      .filter(({ place }) => !testedElsewhere.some((part) => place.includes(part)))
+      .filter(({ pattern }) => !reported.some(({ rule }) => pattern.test(rule)));
     expect(missing.map(({ place, pattern }) => `${place} ${pattern.source}`)).toEqual([]);
   });
 });

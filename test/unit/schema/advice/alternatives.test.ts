@@ -25,6 +25,6 @@ test.each([
   [fault("kind: crash"), /kill.*pause.*partition/],
   [stages("{to: 0, for: 5s}"), /stages\[1\]\.to: 0 is out of range\. Write 1 to 10000, or/],
   [stages("{to: 9/s, for: 5s}"), /stages\[1\]\.to: "9\/s" is not a whole number\. Write 1 to 10000\.$/],
-])("the advice for %j is for the alternative that was written", async (changes, message) => {
+])("for %j, suggests a fix for the union variant that the user wrote", async (changes, message) => {
   await expect(loadExperiment("examples/kv.yaml", changes)).rejects.toThrow(message);
 });

@@ -3,24 +3,24 @@ import type { Problem } from "../../../../schema/errors.ts";
 
 export type Written = Record<string, unknown>;
 
-/** Sets the value at a path such as `faults[0].at`, and makes what is missing on the way; undefined removes it. */
-export function change(written: Written, path: string, value: unknown): Written {
-  const copy = structuredClone(written);
+/** Returns a copy with `value` at a path such as `faults[0].at`. Creates missing parents; undefined deletes the key. */
+export function change(experiment: Written, path: string, value: unknown): Written {
+  const copy = structuredClone(experiment);
   const segments = parsePath(path);
-  let place = copy as Record<PropertyKey, unknown>;
+  let parent = copy as Record<PropertyKey, unknown>;
   segments.slice(0, -1).forEach((segment, index) => {
-    place[segment] ??= typeof segments[index + 1] === "number" ? [] : {};
-    place = place[segment] as Record<PropertyKey, unknown>;
+    parent[segment] ??= typeof segments[index + 1] === "number" ? [] : {};
+    parent = parent[segment] as Record<PropertyKey, unknown>;
   });
   const last = segments.at(-1) ?? "";
-  if (value !== undefined) place[last] = value;
-  else if (Array.isArray(place)) place.splice(Number(last), 1);
-  else delete place[last];
+  if (value !== undefined) parent[last] = value;
+  else if (Array.isArray(parent)) parent.splice(Number(last), 1);
+  else delete parent[last];
   return copy;
 }
 
-/** The file after each of the edits that a problem advises. */
-export const follow = ({ edits = [] }: Problem, written: Written): Written[] =>
+/** Returns one edited copy of the experiment for each fix that the problem suggests. */
+export const follow = ({ edits = [] }: Problem, experiment: Written): Written[] =>
   edits.map((edit) =>
-    Object.entries(edit).reduce((all, [path, value]) => change(all, path, value ?? undefined), written),
+    Object.entries(edit).reduce((edited, [path, value]) => change(edited, path, value ?? undefined), experiment),
   );

@@ -23,8 +23,8 @@ const both = small + basic;
 const recon = both.replace("ceramic-simple", "recon-event-sync");
 const anchoring = both.replace("ceramic-simple", "ceramic-anchoring-benchmark");
 
-/** A file of Keramik's with something wrong, a part of what is said, and the file after that was done. */
-const mistakes: readonly (readonly [wrong: string, says: string, mended: string])[] = [
+/** Each case has a faulty Keramik file, a part of the expected message, and the file with the fix applied. */
+const mistakes: readonly (readonly [faulty: string, expected: string, fixed: string])[] = [
   [both.replace("runTime: 4", "run_time: 4").replace("users: 2", "users: 3"), "Write a multiple of 2", both],
   [small, "Add a Simulation", both],
   [both.replace("\n  ceramic: [{ipfs: {go: {}}}]", ""), "Write ipfs: {go: {}}", both],
@@ -55,7 +55,7 @@ const mistakes: readonly (readonly [wrong: string, says: string, mended: string]
   [anchoring.replace("replicas: 2", "replicas: 2\n  networkType: inmemory"), "Set networkType to local", both],
 ];
 
-function toldOf(text: string): readonly Problem[] {
+function problemsOf(text: string): readonly Problem[] {
   try {
     return parseExperiment(text, "k.yaml").warnings;
   } catch (error) {
@@ -64,22 +64,22 @@ function toldOf(text: string): readonly Problem[] {
   }
 }
 
-test.each(mistakes)("%#: what is said helps", (wrong, says, mended) => {
-  const said = toldOf(wrong).map(({ rule, fix }) => `${rule} ${fix}`);
-  expect(said.join("\n")).toContain(says);
-  parseExperiment(mended, "k.yaml");
+test.each(mistakes)("case %#: the suggested fix resolves the reported problem", (faulty, expected, fixed) => {
+  const messages = problemsOf(faulty).map(({ rule, fix }) => `${rule} ${fix}`);
+  expect(messages.join("\n")).toContain(expected);
+  parseExperiment(fixed, "k.yaml");
   expect(
-    toldOf(mended)
+    problemsOf(fixed)
       .map(({ rule }) => rule)
       .join("\n"),
-  ).not.toContain(says);
+  ).not.toContain(expected);
 });
 
-test("every error text of schema/keramik has an example here", () => {
-  const told = mistakes.flatMap(([wrong]) => toldOf(wrong)).map(({ rule }) => rule);
+test("every error message in schema/keramik is triggered by an example in this file", () => {
+  const reported = mistakes.flatMap(([faulty]) => problemsOf(faulty)).map(({ rule }) => rule);
   const missing = errorTexts("schema/keramik")
-    .filter(({ place }) => !/(overrides|missing-network)\.ts/.test(place)) // about what a command is given, with tests of their own
-    .filter(({ pattern }) => !pattern.test("it is ignored: this run uses the Simulation in a.yaml.")) // of two files
-    .filter(({ pattern }) => !told.some((rule) => pattern.test(rule)));
+    .filter(({ place }) => !/(overrides|missing-network)\.ts/.test(place)) // Command-line errors have separate tests.
+    .filter(({ pattern }) => !pattern.test("it is ignored: this run uses the Simulation in a.yaml.")) // Needs 2 files.
+    .filter(({ pattern }) => !reported.some((rule) => pattern.test(rule)));
   expect(missing.map(({ place, pattern }) => `${place} ${pattern.source}`)).toEqual([]);
 });

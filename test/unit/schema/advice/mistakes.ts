@@ -7,7 +7,7 @@ const base = (system: string, operations: object, arrival: object = { rate: "100
   workload: { operations, arrival, phases: { measure: "60s" } },
 });
 
-/** A small experiment of each system without a mistake. */
+/** A minimal valid experiment for each system. */
 export const experiments = {
   kv: base("kv", { put: 1, get: 9 }),
   quorum: base("quorum", { transfer: 1 }),
@@ -26,31 +26,31 @@ export const experiments = {
 };
 
 /**
- * An experiment with something wrong: the system, what is changed in the one above, and, where the remedy is in words
- * alone, what is changed to mend it.
+ * A faulty experiment: the system, the changes that break its entry in `experiments`, and the changes that fix it. The
+ * last element is needed only if the error describes the fix in prose and has no machine-readable edit.
  */
 export type Mistake = readonly [
   system: keyof typeof experiments,
-  wrong: Readonly<Record<string, unknown>>,
-  mended?: Readonly<Record<string, unknown>>,
+  invalidChange: Readonly<Record<string, unknown>>,
+  manualFix?: Readonly<Record<string, unknown>>,
 ];
 
-export const changed = (written: Written, changes: Readonly<Record<string, unknown>>): Written =>
-  Object.entries(changes).reduce((all, [path, value]) => change(all, path, value), written);
+export const changed = (experiment: Written, changes: Readonly<Record<string, unknown>>): Written =>
+  Object.entries(changes).reduce((edited, [path, value]) => change(edited, path, value), experiment);
 
 const objective = (metric: string, bounds: object = { min: 0 }) => ({ objectives: [{ metric, ...bounds }] });
 const kill = (target: object, at = "5s") => ({ at, kind: "kill", target });
 const pause = (target: object, at = "5s") => ({ at, for: "10s", kind: "pause", target });
-const lasting = (fault: object) => ({ at: "5s", for: "10s", target: { ordinals: [0] }, ...fault });
+const timedFault = (fault: object) => ({ at: "5s", for: "10s", target: { ordinals: [0] }, ...fault });
 const slow = (cpu: string) => ({ at: "5s", for: "10s", kind: "slow", cpu, target: { ordinals: [0] } });
-const cut = (links: unknown) => ({ at: "5s", for: "10s", kind: "partition", links });
+const partition = (links: unknown) => ({ at: "5s", for: "10s", kind: "partition", links });
 const members = (...changes: readonly (readonly [string, number])[]) => ({
   actions: changes.map(([at, replicas]) => ({ at, reconfigure: { replicas } })),
 });
 const upgrades = (...changes: readonly object[]) => ({
   actions: changes.map((upgrade, index) => ({ at: `${5 + index}s`, upgrade })),
 });
-const sent = (fields: object) => ({
+const requestAction = (fields: object) => ({
   actions: [{ at: "8s", request: { target: { ordinals: [0] }, post: "/vote", ...fields } }],
 });
 const account = `0x${"0a".repeat(20)}`;
@@ -77,7 +77,7 @@ const sentries = (fields: object = {}) => ({
 const twins = (section: object) => ({ ...chain({}), "network.setup": { command: ["keys"] }, "network.twins": section });
 const request = (fields: object) => ({ "network.operations.get": { get: "/kv/{key}", reads: "body", ...fields } });
 
-/** One for every error text of schema/; a text without one fails the test. */
+/** One example for every error message in schema/. advice.test.ts fails if a message has no example. */
 export const mistakes: readonly Mistake[] = [
   // schema/systems/custom.ts, custom-pods.ts, custom-requests.ts
   ["custom", { "network.image": { packages: ["No Package"] } }],
@@ -222,8 +222,8 @@ export const mistakes: readonly Mistake[] = [
   ["custom", sequence({}, { target: { role: "furthest-behind" } })],
   // schema/faults/block-trigger-problems.ts
   ["kv", { faults: [{ ...kill({ ordinals: [0] }), at: { height: 20 } }] }],
-  ["custom", { actions: [{ ...sent({}).actions[0], at: { blocks: 20 } }] }],
-  ["quorum", { actions: [{ ...sent({}).actions[0], at: "soon" }] }],
+  ["custom", { actions: [{ ...requestAction({}).actions[0], at: { blocks: 20 } }] }],
+  ["quorum", { actions: [{ ...requestAction({}).actions[0], at: "soon" }] }],
   ["quorum", { faults: [0, 0].map((ordinal) => ({ ...kill({ ordinals: [ordinal] }), at: { height: 20 } })) }],
   [
     "quorum",
@@ -231,13 +231,13 @@ export const mistakes: readonly Mistake[] = [
     { "actions[1].at": { height: 15 } },
   ],
   // schema/actions/request-action.ts, request-problems.ts
-  ["kv", sent({ target: { ordinals: [7] } })],
-  ["kv", sent({ port: "admin" })],
-  ["custom", sent({ port: "admin" })],
-  ["kv", sent({ post: undefined, call: "vote" }), sent({})],
-  ["kv", sent({ json: { name: "{key.base64()}" } }), sent({ json: { name: "a" } })],
-  ["kv", { ...sent({}), faults: [pause({ ordinals: [0] })] }],
-  ["kv", { ...sent({ target: { share: 1 } }), faults: [pause({ role: "leader" })] }],
+  ["kv", requestAction({ target: { ordinals: [7] } })],
+  ["kv", requestAction({ port: "admin" })],
+  ["custom", requestAction({ port: "admin" })],
+  ["kv", requestAction({ post: undefined, call: "vote" }), requestAction({})],
+  ["kv", requestAction({ json: { name: "{key.base64()}" } }), requestAction({ json: { name: "a" } })],
+  ["kv", { ...requestAction({}), faults: [pause({ ordinals: [0] })] }],
+  ["kv", { ...requestAction({ target: { share: 1 } }), faults: [pause({ role: "leader" })] }],
   // schema/faults/faults.ts, fault-meetings.ts
   ["kv", { faults: [{ at: "1s", kind: "flood", target: { ordinals: [0] } }] }],
   ["kv", { faults: [{ at: "1s", target: { ordinals: [0] } }] }],
@@ -252,17 +252,17 @@ export const mistakes: readonly Mistake[] = [
   ["kv", { faults: [kill({ role: "leader", count: 2 })] }],
   ["kv", { faults: [kill({ role: "follower", count: 3 })] }],
   ["kv", { faults: [slow("2")] }],
-  ["kv", { faults: [lasting({ kind: "pause", container: "kv" })] }],
-  ["kv", { faults: [lasting({ kind: "power", container: "kv" })] }],
-  ["kv", { faults: [lasting({ kind: "kill", crashAgain: { call: "sync" } })] }],
-  ["custom", { faults: [lasting({ kind: "kill", crashPoint: { call: "sync" } })] }],
-  ["custom", { faults: [lasting({ kind: "kill", container: "execution" })] }],
+  ["kv", { faults: [timedFault({ kind: "pause", container: "kv" })] }],
+  ["kv", { faults: [timedFault({ kind: "power", container: "kv" })] }],
+  ["kv", { faults: [timedFault({ kind: "kill", crashAgain: { call: "sync" } })] }],
+  ["custom", { faults: [timedFault({ kind: "kill", crashPoint: { call: "sync" } })] }],
+  ["custom", { faults: [timedFault({ kind: "kill", container: "execution" })] }],
   ["custom", { faults: [pause({ ordinals: [1] }), { ...kill({ ordinals: [1] }, "9s"), container: "member" }] }],
   ["custom", { faults: [{ at: "5s", kind: "wipe", target: { ordinals: [0] } }] }],
-  ["custom", { faults: [lasting({ kind: "disk", hangs: true })] }],
-  ["kv", { faults: [lasting({ kind: "disk" })] }],
-  ["kv", { faults: [lasting({ kind: "clock", drift: "0.01%" })] }],
-  ["kv", { faults: [lasting({ kind: "clock", offset: "-5m" })], "observe.replication": {} }],
+  ["custom", { faults: [timedFault({ kind: "disk", hangs: true })] }],
+  ["kv", { faults: [timedFault({ kind: "disk" })] }],
+  ["kv", { faults: [timedFault({ kind: "clock", drift: "0.01%" })] }],
+  ["kv", { faults: [timedFault({ kind: "clock", offset: "-5m" })], "observe.replication": {} }],
   ["quorum", { "network.layout": "set-per-node", faults: [{ at: "5s", kind: "wipe", target: { ordinals: [0] } }] }],
   [
     "quorum",
@@ -280,15 +280,15 @@ export const mistakes: readonly Mistake[] = [
   ["kv", { faults: [{ at: "5s", kind: "start", target: { ordinals: [0] }, repeat: { every: "9s", times: 2 } }] }],
   ["kv", { faults: [pause({ role: "follower", count: 2 }), pause({ role: "follower", count: 2 }, "8s")] }],
   // schema/faults/link-faults.ts, link-problems.ts
-  ["kv", { faults: [cut("some")] }],
-  ["ceramic", { "network.replicas": 1, faults: [cut("all")] }],
+  ["kv", { faults: [partition("some")] }],
+  ["ceramic", { "network.replicas": 1, faults: [partition("all")] }],
   ["ceramic", { "network.replicas": 1, "network.links": { profile: "world" } }],
-  ["kv", { faults: [cut("ring")] }],
-  ["kv", { faults: [cut({ from: "others", to: "others" })] }],
-  ["kv", { faults: [cut({ isolate: { share: 1 } })] }],
-  ["kv", { faults: [cut({ isolate: { ordinals: [7] } })] }],
-  ["quorum", { "network.consensus": "raft", faults: [cut({ isolate: { role: "validator" } })] }],
-  ["kv", { faults: [cut({ between: [{ role: "leader", count: 2 }, "others"] })] }],
+  ["kv", { faults: [partition("ring")] }],
+  ["kv", { faults: [partition({ from: "others", to: "others" })] }],
+  ["kv", { faults: [partition({ isolate: { share: 1 } })] }],
+  ["kv", { faults: [partition({ isolate: { ordinals: [7] } })] }],
+  ["quorum", { "network.consensus": "raft", faults: [partition({ isolate: { role: "validator" } })] }],
+  ["kv", { faults: [partition({ between: [{ role: "leader", count: 2 }, "others"] })] }],
   // schema/objectives/objectives.ts, experiment-problems.ts
   ["kv", objective("speed")],
   ["kv", objective("put.inclusion.p99", { max: "1s" })],
@@ -317,7 +317,7 @@ export const mistakes: readonly Mistake[] = [
     { metric: "get.rate", min: "1/s", during: "rush" },
     { metric: "lost_writes", max: 0, during: "rush" },
     { log: "panic", max: 0, during: "run" },
-  ].map((one): Mistake => ["kv", { objectives: [one] }, { objectives: [] }]),
+  ].map((entry): Mistake => ["kv", { objectives: [entry] }, { objectives: [] }]),
   [
     "kv",
     {
@@ -376,7 +376,7 @@ export const mistakes: readonly Mistake[] = [
   ["mesh", { ...objective("message_latency.0.1", { max: "1s" }), "network.peers": 25 }],
   ["mesh", { ...objective("write_gap", { max: "1s" }), "workload.parameters.interval": "2m" }],
   ["mesh", objective("resync_time", { max: "1s" })],
-  // schema/objectives/problems.ts: too few operations, surely or by chance
+  // schema/objectives/problems.ts: the run certainly or probably has too few operations.
   ["kv", { ...objective("put.latency.p99", { max: "1s" }), "workload.arrival.rate": "30/s" }],
   ["kv", { ...objective("get.latency.p99", { max: "1s" }), "workload.arrival": { users: 2, thinkTime: "1s" } }],
   ["kv", { ...objective("get.latency.p99", { max: "1s" }), "workload.arrival.rate": "18/s" }],
@@ -495,7 +495,7 @@ export const mistakes: readonly Mistake[] = [
   ["custom", { ...sentries(), faults: [kill({ group: "sentry", ordinals: [2] })] }],
   ["custom", { ...sentries(), faults: [kill({ group: "sentry", count: 3 })] }],
   ["custom", { ...sentries(), faults: [kill({ group: "sentry", count: 1, ordinals: [0] })] }],
-  ["custom", { ...sentries(), faults: [cut({ isolate: [{ group: "sentry" }, { ordinals: [7] }] })] }],
+  ["custom", { ...sentries(), faults: [partition({ isolate: [{ group: "sentry" }, { ordinals: [7] }] })] }],
   ["custom", { ...sentries(), placement: { zones: { a: [{ group: "sentry" }], b: [{ group: "sentry" }] } } }],
   // schema/placement/declared-zones.ts
   ["kv", { placement: { zones: "a" } }, { placement: { zones: ["a"] } }],

@@ -2,31 +2,31 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import ts from "typescript";
 
-/** An error text in the source of schema/, as a pattern of what it says. */
+/** An error message in the source of schema/, with its location and a pattern that matches it. */
 export interface SourceText {
   readonly place: string;
   readonly pattern: RegExp;
 }
 
-/** Every text that schema/ can tell a user about something wrong: `rule` of problems, `error` and `message` of zod. */
+/** Returns every error message in a source folder: the `rule` of problems, and the `error` and `message` of zod. */
 export function errorTexts(folder: string): SourceText[] {
   const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
-  return files.flatMap((file) => textsOf(join(folder, file)));
+  return files.flatMap((file) => messagesIn(join(folder, file)));
 }
 
-function textsOf(file: string): SourceText[] {
+function messagesIn(file: string): SourceText[] {
   const source = ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.Latest, true);
   const found: SourceText[] = [];
   const visit = (node: ts.Node): void => {
-    const told =
+    const messageNode =
       ts.isPropertyAssignment(node) && ["rule", "error", "message"].includes(node.name.getText())
         ? node.initializer
         : ts.isShorthandPropertyAssignment(node) && ["rule", "message"].includes(node.name.text)
           ? node.name
           : undefined;
-    if (told !== undefined) {
+    if (messageNode !== undefined) {
       const line = source.getLineAndCharacterOfPosition(node.getStart()).line + 1;
-      const patterns = patternsOf(told, source).filter((pattern) => /[a-z]{3}/.test(pattern));
+      const patterns = patternsOf(messageNode, source).filter((pattern) => /[a-z]{3}/.test(pattern));
       found.push(...patterns.map((pattern) => ({ place: `${file}:${line}`, pattern: new RegExp(pattern) })));
     }
     if (!ts.isPropertyAssignment(node) || !node.name.getText().includes("x-kubernetes")) ts.forEachChild(node, visit);
@@ -37,14 +37,14 @@ function textsOf(file: string): SourceText[] {
 
 const escaped = (text: string): string => text.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");
 
-/** Patterns of the texts that an expression can be; none where it only passes another text on. */
+/** Returns patterns for the strings that an expression can produce, or none if it only forwards another string. */
 function patternsOf(node: ts.Node, source: ts.SourceFile): string[] {
   if (ts.isStringLiteralLike(node)) return [escaped(node.text)];
   if (ts.isTemplateExpression(node)) {
     return [[node.head.text, ...node.templateSpans.map(({ literal }) => literal.text)].map(escaped).join("[^]*")];
   }
   if (ts.isConditionalExpression(node))
-    return [node.whenTrue, node.whenFalse].flatMap((one) => patternsOf(one, source));
+    return [node.whenTrue, node.whenFalse].flatMap((branch) => patternsOf(branch, source));
   if (ts.isParenthesizedExpression(node)) return patternsOf(node.expression, source);
   if (ts.isArrowFunction(node)) return ts.isBlock(node.body) ? [] : patternsOf(node.body, source);
   if (ts.isCallExpression(node)) return patternsOf(node.expression, source);
