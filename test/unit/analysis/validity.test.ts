@@ -31,33 +31,33 @@ const fixesOf: Readonly<Record<string, object>> = {
   replication: replicationFixes,
   "service-recovery": serviceFixes,
 };
-const ofCheckers = Object.fromEntries(
+const checkerTexts = Object.fromEntries(
   builtInCheckers.flatMap(({ name, check }) => (check ? [[check.name, { title: check.title, ...fixesOf[name] }]] : [])),
 );
-/** The question and the remedies of every check. */
+/** The title and the suggested fixes of every check. */
 const checkTexts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   ...reasons,
-  ...ofCheckers,
+  ...checkerTexts,
   "nothing-judged": { ...reasons["nothing-judged"], moreKeys, moreWrites },
 };
 
-test("every check is tested both ways", () => {
-  const known = [...[...executionChecks, ...dataChecks].map(([name]) => name), ...Object.keys(ofCheckers)];
-  const elsewhere = ["expressions", "log-lines", "hidden-restarts", "chain", "state", "service-recovery"]; // each has tests under its name
-  expect([...cases.map((one) => one.check), ...elsewhere].sort()).toEqual(known.sort());
+test("every validity check has a passing case and a failing or warning case", () => {
+  const known = [...[...executionChecks, ...dataChecks].map(([name]) => name), ...Object.keys(checkerTexts)];
+  const testedElsewhere = ["expressions", "log-lines", "hidden-restarts", "chain", "state", "service-recovery"];
+  expect([...cases.map((one) => one.check), ...testedElsewhere].sort()).toEqual(known.sort());
   expect(cases.filter((one) => one.passes.length === 0 || one.fails.length + one.warns.length === 0)).toEqual([]);
 });
 
-test("docs/invalid.md has each check with its question", async () => {
+test("docs/invalid.md has a section for each check that contains the check's title", async () => {
   const sections = (await readFile("docs/invalid.md", "utf8")).split("\n## ");
-  for (const [check, own] of Object.entries(checkTexts)) {
+  for (const [check, texts] of Object.entries(checkTexts)) {
     const section = sections.find((one) => one.startsWith(`${check}\n`));
-    expect(section).toContain(own.title);
+    expect(section).toContain(texts.title);
   }
   expect(sections).toHaveLength(1 + Object.keys(checkTexts).length);
 });
 
-test("a good run passes every check", async () => {
+test("a valid run passes every check that applies to it", async () => {
   const { summary } = await analysed({
     ...replication({}, shareOf(1)),
     outage: { fromMs: 4_002, forMs: 800, manner: "refused" },
@@ -65,13 +65,13 @@ test("a good run passes every check", async () => {
   expect(summary.reasons).toEqual([]);
   expect(summary.warnings).toEqual([]);
   const others = summary.checks.filter(({ outcome }) => outcome !== "passed").map(({ check }) => check);
-  // Nothing is done to links, this system has no metrics of its own and no blocks, and neither expressions nor lines are judged.
+  // The run has no link faults, application metrics or blocks, and no PromQL or log objectives.
   expect(others).toEqual(["links", "own-metrics", "expressions", "log-lines", "hidden-restarts", "chain"]);
 });
 
 for (const { check, fails, warns, passes } of cases) {
   describe(check, () => {
-    test.each(fails)("invalid: %s", async (_, options) => {
+    test.each(fails)("invalidates the run if %s", async (_, options) => {
       const analysis = await analysed(options);
       expect(failedChecks(analysis)).toContain(check);
       expect(analysis.summary.verdict).toBe("invalid");
@@ -82,19 +82,19 @@ for (const { check, fails, warns, passes } of cases) {
       );
       expect(unlisted, "remedies that check-texts.ts does not have").toEqual([]);
     });
-    test.each(warns)("remark: %s", async (_, options) => {
+    test.each(warns)("warns if %s", async (_, options) => {
       const analysis = await analysed(options);
       expect(failedChecks(analysis)).not.toContain(check);
       expect(remarkedChecks(analysis)).toContain(check);
     });
-    test.each(passes)("fine: %s", async (_, options) => {
+    test.each(passes)("passes if %s", async (_, options) => {
       const analysis = await analysed(options);
       expect([...failedChecks(analysis), ...remarkedChecks(analysis)]).not.toContain(check);
     });
   });
 }
 
-test("a network that misses its objective on a machine with CPU to spare fails", async () => {
+test("a run fails if it misses an objective on a machine with spare CPU", async () => {
   const { summary } = await analysed(longOutage);
   expect(summary.verdict).toBe("fail");
 });
@@ -114,12 +114,12 @@ test.each([
 test.each([
   ["some keys could not be read back", { keysUnread: 40 }, /why they did not return/],
   ["no key could be read back", { keysUnread: 500, keysChecked: 0 }, /lengthen workload\.phases\.cooldown/],
-])("the advice helps where %s", async (_, change, advice) => {
+])("the verdict suggests a specific fix if %s", async (_, change, advice) => {
   const { summary } = await analysed({ editWorker: durability(change) });
   expect(summary.reasons.map(({ fix }) => fix)).toEqual([expect.stringMatching(advice)]);
 });
 
-test("a percentile needs ten operations beyond it", () => {
+test("a percentile requires enough operations for ten of them to exceed it", () => {
   const needed = (["p50", "p90", "p95", "p99", "p999", "max"] as const).map(operationsNeeded);
   expect(needed).toEqual([20, 100, 200, 1_000, 10_000, 1]);
 });

@@ -27,47 +27,55 @@ beforeAll(async () => {
 });
 afterAll(async () => await rm(folder, { recursive: true }));
 
-/** A network that loses writes when a leader is cut off. */
-function make({ run, settings, loaded }: StudyStep, what = "lost-writes"): StudyRun {
+/** Simulates a run on a network that has a failure of the given kind when its leader is isolated. */
+function simulateRun({ run, settings, loaded }: StudyStep, failureKind = "lost-writes"): StudyRun {
   const { faults, workload } = loaded.experiment;
   const cut = faults.find(
     (fault) => "links" in fault && JSON.stringify(fault.links).includes('"isolate":{"role":"leader"'),
   );
-  const seen: RunFindings = {
+  const findings: RunFindings = {
     conclusive: true,
-    broken: cut === undefined ? [] : [{ what, atMs: cut.at, text: "3 were lost" }],
+    broken: cut === undefined ? [] : [{ what: failureKind, atMs: cut.at, text: "3 were lost" }],
     faults: faults.map(({ kind, at }) => ({ kind, whom: "", atMs: at, backMs: at + 3_000, leaderMs: null })),
   };
-  const made = { verdict: "pass" as const, against: [], objectives: [], deployed: false, record: runRecord(run, {}) };
-  return { ...made, run, settings, seen, tookMs: workload.phases.measure + 15_000 };
+  const defaults = {
+    verdict: "pass" as const,
+    against: [],
+    objectives: [],
+    deployed: false,
+    record: runRecord(run, {}),
+  };
+  return { ...defaults, run, settings, seen: findings, tookMs: workload.phases.measure + 15_000 };
 }
 
-/** Carries the search out, and keeps what a killed command would leave behind. */
-async function carryOut(record: StudyRecord, runner: StudyRunner, now: () => Date): Promise<StudyRecord> {
+/** Runs the search and returns the last saved record, which is what remains if the command is killed. */
+async function executeSearch(record: StudyRecord, runner: StudyRunner, now: () => Date): Promise<StudyRecord> {
   if (!isFaultStudy(study)) throw new Error("this study searches for no faults");
   let saved = record;
   const save = async (changed: StudyRecord) => {
     saved = structuredClone(changed);
   };
-  const means = { runner, save, now, console: { info: () => undefined, warn: () => undefined } };
-  await runSearch(study, record, { ...means, folder: join(folder, "found"), file: "break.yaml" }).catch((error) => {
-    if (!String(error).includes("killed")) throw error;
-  });
+  const dependencies = { runner, save, now, console: { info: () => undefined, warn: () => undefined } };
+  await runSearch(study, record, { ...dependencies, folder: join(folder, "found"), file: "break.yaml" }).catch(
+    (error) => {
+      if (!String(error).includes("killed")) throw error;
+    },
+  );
   return saved;
 }
 
-const madeIn = ({ runs }: StudyRecord): unknown[] => runs.map(({ settings }) => settings);
+const settingsOfRuns = ({ runs }: StudyRecord): unknown[] => runs.map(({ settings }) => settings);
 
-test("a search leaves the shortest experiment that breaks the network, and new networks after damaged ones", async () => {
+test("a search writes a minimal reproducer, and deploys a new network after each run that finds a failure", async () => {
   const steps: StudyStep[] = [];
   const runner: StudyRunner = {
     execute: async (step) => {
       steps.push(step);
-      return make(step);
+      return simulateRun(step);
     },
     recover: async () => undefined,
   };
-  const record = await carryOut(newStudyRecord(study, new Date(0)), runner, clock());
+  const record = await executeSearch(newStudyRecord(study, new Date(0)), runner, clock());
   expect(isStudyComplete(study, record)).toBe(true);
   expect(record.found).toMatchObject([{ what: "lost-writes", broke: 8, of: 8 }]);
   const damaged = record.runs.map(({ seen }) => (seen?.broken.length ?? 0) > 0);
@@ -78,16 +86,16 @@ test("a search leaves the shortest experiment that breaks the network, and new n
   expect(experiment.objectives).toMatchObject([{ metric: "lost_writes", max: 0 }]);
 });
 
-test("runs and found files have the search's time to recover, and enough load to exceed it", async () => {
+test("search runs and reproducers use the search's recovery timeout, and the reproducer's load outlasts it", async () => {
   const steps: StudyStep[] = [];
   const runner: StudyRunner = {
     execute: async (step) => {
       steps.push(step);
-      return make(step, "no-recovery");
+      return simulateRun(step, "no-recovery");
     },
     recover: async () => undefined,
   };
-  await carryOut(newStudyRecord(study, new Date(0)), runner, clock());
+  await executeSearch(newStudyRecord(study, new Date(0)), runner, clock());
   expect(new Set(steps.map(({ loaded }) => loaded.experiment.recover))).toEqual(new Set([15_000]));
   const text = await readFile(join(folder, "found/no-recovery.yaml"), "utf8");
   const { experiment } = parseExperiment(text, "found/no-recovery.yaml");
@@ -98,49 +106,52 @@ test("runs and found files have the search's time to recover, and enough load to
 test.each([
   ["old-values", "stale-reads", "Stale reads"],
   ["different-data", "missing-writes", "Missing writes"],
-])("a stored search that found %s resumes, and writes the file under both names", async (id, name, words) => {
-  const runner: StudyRunner = { execute: async (step) => make(step, id), recover: async () => undefined };
-  const complete = await carryOut(newStudyRecord(study, new Date(0)), runner, clock());
-  const runs = complete.runs.slice(0, -2);
-  const stored = JSON.stringify({ ...complete, runs }).replaceAll('"conclusive":', '"tells":');
-  await writeFile(join(folder, "study.json"), stored);
-  await rm(join(folder, "found"), { recursive: true });
+])(
+  "a stored search with the finding %s resumes, and writes the reproducer under the old and new file names",
+  async (id, name, heading) => {
+    const runner: StudyRunner = { execute: async (step) => simulateRun(step, id), recover: async () => undefined };
+    const complete = await executeSearch(newStudyRecord(study, new Date(0)), runner, clock());
+    const runs = complete.runs.slice(0, -2);
+    const stored = JSON.stringify({ ...complete, runs }).replaceAll('"conclusive":', '"tells":');
+    await writeFile(join(folder, "study.json"), stored);
+    await rm(join(folder, "found"), { recursive: true });
 
-  const resumed = await carryOut(await readStudy(folder), runner, clock());
-  expect(madeIn(resumed)).toEqual(madeIn(complete));
-  expect(resumed.found).toMatchObject([{ what: id, file: join(folder, `found/${name}.yaml`) }]);
-  const text = await readFile(join(folder, `found/${name}.yaml`), "utf8");
-  expect(text).toContain(`# ${words} in 8 of 8 runs`);
-  expect(await readFile(join(folder, `found/${id}.yaml`), "utf8")).toBe(text);
+    const resumed = await executeSearch(await readStudy(folder), runner, clock());
+    expect(settingsOfRuns(resumed)).toEqual(settingsOfRuns(complete));
+    expect(resumed.found).toMatchObject([{ what: id, file: join(folder, `found/${name}.yaml`) }]);
+    const text = await readFile(join(folder, `found/${name}.yaml`), "utf8");
+    expect(text).toContain(`# ${heading} in 8 of 8 runs`);
+    expect(await readFile(join(folder, `found/${id}.yaml`), "utf8")).toBe(text);
 
-  await writeStudy(folder, resumed);
-  const written = JSON.parse(await readFile(join(folder, "study.json"), "utf8"));
-  expect(written.runs[0].seen).toMatchObject({ conclusive: true, tells: true });
-  expect(await readStudy(folder)).toEqual(resumed);
-});
+    await writeStudy(folder, resumed);
+    const written = JSON.parse(await readFile(join(folder, "study.json"), "utf8"));
+    expect(written.runs[0].seen).toMatchObject({ conclusive: true, tells: true });
+    expect(await readStudy(folder)).toEqual(resumed);
+  },
+);
 
-test("a search that is killed again and again makes the same runs", async () => {
-  const whole = await carryOut(
+test("a search that is repeatedly killed and resumed executes the same runs as an uninterrupted search", async () => {
+  const uninterrupted = await executeSearch(
     newStudyRecord(study, new Date(0)),
-    { execute: async (step) => make(step), recover: async () => undefined },
+    { execute: async (step) => simulateRun(step), recover: async () => undefined },
     clock(),
   );
   const now = clock();
   let record = newStudyRecord(study, new Date(0));
   for (let kills = 0; !isStudyComplete(study, record); kills += 1) {
     expect(kills).toBeLessThan(40);
-    let left = 2;
+    let runsUntilKill = 2;
     const runner: StudyRunner = {
       execute: async (step) => {
-        left -= 1;
-        if (left < 0) throw new Error("killed");
-        return make(step);
+        runsUntilKill -= 1;
+        if (runsUntilKill < 0) throw new Error("killed");
+        return simulateRun(step);
       },
-      // Of two runs one was complete when its command died.
-      recover: async (step) => (kills % 2 === 0 ? make(step) : undefined),
+      // In every second attempt, the interrupted run had completed before the command was killed.
+      recover: async (step) => (kills % 2 === 0 ? simulateRun(step) : undefined),
     };
-    record = await carryOut(record, runner, now);
+    record = await executeSearch(record, runner, now);
   }
-  expect(madeIn(record)).toEqual(madeIn(whole));
-  expect(record.found).toEqual(whole.found?.map((found) => ({ ...found, run: expect.any(String) })));
+  expect(settingsOfRuns(record)).toEqual(settingsOfRuns(uninterrupted));
+  expect(record.found).toEqual(uninterrupted.found?.map((found) => ({ ...found, run: expect.any(String) })));
 });

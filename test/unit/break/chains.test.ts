@@ -15,74 +15,74 @@ const withTwins = (of: string) => ({ "network.twins": `{of: ${of}, share: [confi
 async function search(settings: Record<string, string>, weaknesses: Record<string, Weakness>, minutes: number) {
   const { experiment } = await load(settings);
   const choices = faultChoices(experiment);
-  const found = new FaultSearch(planFor(experiment, choices, minutes));
+  const faultSearch = new FaultSearch(planFor(experiment, choices, minutes));
   const network = new SimulatedFaults(weaknesses, 1);
-  for (let next = found.next; next !== undefined; next = found.next) found.add(network.make(next));
+  for (let next = faultSearch.next; next !== undefined; next = faultSearch.next) faultSearch.add(network.make(next));
   return {
-    found,
-    schedules: found.pastRuns.runs.map(({ schedule }) => schedule),
-    frame: baseExperiment(experiment, { choices, recover: 60_000 }),
+    faultSearch,
+    schedules: faultSearch.pastRuns.runs.map(({ schedule }) => schedule),
+    base: baseExperiment(experiment, { choices, recover: 60_000 }),
   };
 }
 
-describe("partitions of twins", () => {
+describe("twinPartitions", () => {
   const texts = (weights: number[], twins: number[]) =>
     twinPartitions({ weights, twins }).map((one) => one.join(" | "));
 
-  test("equivalent ones are listed once, the most dangerous first", () => {
+  test("lists equivalent partitions once, with the most dangerous first", () => {
     expect(texts([1, 1, 1, 1], [0])).toEqual(["0,1,2,3 | 4"]);
     expect(texts([1, 1, 1, 1], [0, 1])).toEqual(["0,1,2,3 | 4,5", "0,1,2,5 | 3,4", "0,1,5 | 2,3,4", "0,1,2,3,5 | 4"]);
   });
 
-  test("members of different weight are not interchangeable", () => {
+  test("does not treat members with different weights as equivalent", () => {
     expect(texts([1, 1, 1, 2], [0])).toHaveLength(2);
   });
 
-  test("a large network with many weights gets a short list", () => {
+  test("returns a short list for a large network with many different weights", () => {
     const weights = Array.from({ length: 30 }, (_, ordinal) => ordinal + 1);
     expect(texts(weights, [0, 1, 2])).toHaveLength(8);
   });
 });
 
-test("the first run separates the twins, and a fork is shortened to that partition", async () => {
+test("the first run of a search separates the twins, and a fork is minimized to that partition", async () => {
   const fork: Weakness = (faults) =>
     faults.find(({ name, atMs, backMs }) => name === "partition twins" && backMs - atMs > 7_000)?.atMs;
-  const { found } = await search(withTwins("[0, 1]"), { "forked-chain": fork }, 10);
-  expect(found.pastRuns.runs[0]?.seen.broken).toHaveLength(1);
-  expect(found.findings.get("forked-chain")?.schedule.faults.map((fault) => writtenFault(fault))).toEqual([
+  const { faultSearch } = await search(withTwins("[0, 1]"), { "forked-chain": fork }, 10);
+  expect(faultSearch.pastRuns.runs[0]?.seen.broken).toHaveLength(1);
+  expect(faultSearch.findings.get("forked-chain")?.schedule.faults.map((fault) => writtenFault(fault))).toEqual([
     { at: "3s", for: "10s", kind: "partition", links: "twins" },
   ]);
 });
 
-test("a chain gets downtimes and late starts, all on one deployment", async () => {
-  const { schedules, frame } = await search({}, {}, 30);
+test("a search on a chain includes downtimes and late starts, and all runs share one deployment", async () => {
+  const { schedules, base } = await search({}, {}, 30);
   const faults = schedules.flatMap(({ faults }) => faults.map((fault, place) => ({ ...writtenFault(fault), place })));
   const kills = faults.filter(({ kind }) => kind === "kill");
   expect(new Set(kills.map((kill) => "for" in kill))).toEqual(new Set([true, false]));
   expect(new Set(faults.filter(({ kind }) => kind === "start").map(({ place }) => place))).toEqual(new Set([0]));
   const empty: FaultSchedule = { faults: [], measureMs: 20_000, load: 1 };
   const experiments = await Promise.all(
-    [empty, ...schedules].map((schedule) => load(scheduleSettings(schedule, frame))),
+    [empty, ...schedules].map((schedule) => load(scheduleSettings(schedule, base))),
   );
   expect(new Set(experiments.map(deploymentKeyOf)).size).toBe(1);
 });
 
-test("a downtime that a failure does not need is removed", async () => {
+test("minimization removes a downtime that the failure does not require", async () => {
   const crash: Weakness = (faults) => faults.find(({ kind }) => kind === "kill")?.atMs;
-  const { found } = await search({}, { crash }, 20);
-  expect(found.findings.get("crash")?.schedule.faults).toEqual([
+  const { faultSearch } = await search({}, { crash }, 20);
+  expect(faultSearch.findings.get("crash")?.schedule.faults).toEqual([
     expect.not.objectContaining({ forMs: expect.anything() }),
   ]);
 });
 
-test("beside twins, no honest validator forgets its votes, and the network keeps its size", async () => {
+test("a search with twins never erases the votes of an honest validator or shrinks the network", async () => {
   const { experiment } = await load(withTwins("[0]"));
-  const forgetting = faultChoices(experiment).filter(({ forgets }) => forgets);
-  expect(forgetting.map(({ name }) => name)).toEqual(["start twin late", "wipe twin"]);
+  const erasingChoices = faultChoices(experiment).filter(({ forgets }) => forgets);
+  expect(erasingChoices.map(({ name }) => name)).toEqual(["start twin late", "wipe twin"]);
   expect(baseExperiment(experiment).smaller).toBeUndefined();
 });
 
-test("the search adds no objective on lost transactions, and its runs get the time to recover", async () => {
+test("a search adds no objective on lost transactions, and passes its recovery timeout to each run", async () => {
   const { experiment } = await load({ objectives: "[]" });
   const { settings } = baseExperiment(experiment, { choices: [], recover: 60_000 });
   const inSearch = (await load(settings)).experiment;
@@ -91,7 +91,7 @@ test("the search adds no objective on lost transactions, and its runs get the ti
   expect(reproducerObjectives("stalled-chain", experiment)).toBe("[]");
 });
 
-test("an objective on quorum_gap stays, spans end with time to miss it, and members are named by ordinal", async () => {
+test("a search keeps a quorum_gap objective, makes spanning faults long enough to miss it, and targets ordinals", async () => {
   const load = await experimentLoader("examples/known-bugs/cometbft-3406.yaml");
   const { experiment } = load({});
   const plan = planFor(experiment, faultChoices(experiment, ["kill", "partition"]), 10);

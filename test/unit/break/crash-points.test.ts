@@ -15,12 +15,15 @@ const { experiment } = load({});
 
 function search(crash: Weakness, hasCrashPoints = true): FaultSearch {
   const network = new SimulatedFaults({ crash }, 1);
-  const found = new FaultSearch({ ...planFor(experiment, faultChoices(experiment, ["kill"]), 40), hasCrashPoints });
-  for (let next = found.next; next !== undefined; next = found.next) found.add(network.make(next));
-  return found;
+  const faultSearch = new FaultSearch({
+    ...planFor(experiment, faultChoices(experiment, ["kill"]), 40),
+    hasCrashPoints,
+  });
+  for (let next = faultSearch.next; next !== undefined; next = faultSearch.next) faultSearch.add(network.make(next));
+  return faultSearch;
 }
 
-test("a search crashes a member between all operations, with valid experiments and only the requested kind", () => {
+test("a search crashes a member at every crash point, using valid experiments with only kill and disk faults", () => {
   const reached = new Set<unknown>();
   const { runs } = search((faults) => {
     for (const { window } of faults) reached.add(window);
@@ -52,7 +55,7 @@ test("a failure that a crash point exposed by chance is reduced to a plain kill"
   expect(faults?.map((fault) => writtenFault(fault))).toEqual([{ at: "3s", kind: "kill", target: expect.anything() }]);
 });
 
-test("a search does not crash at the operations on an unlinked file", () => {
+test("a search creates no crash points for operations on an unlinked file", () => {
   const choices = faultChoices(experiment, ["kill"]);
   const schedule = new FaultSearch(planFor(experiment, choices, 40)).next;
   assert(schedule);

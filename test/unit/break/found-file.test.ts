@@ -8,7 +8,7 @@ import { loadExperiment, parseExperiment } from "../../../schema/load.ts";
 import { faultChoices, isValidWithFaults } from "../../../schema/study/fault-choices.ts";
 import { systemOf } from "../../../schema/systems/index.ts";
 
-/** Settings of a run in which the first fault that an experiment can take happens once. */
+/** Returns the settings of a run that injects the experiment's first supported kill fault once. */
 async function withFirstFault(file: string) {
   const { experiment } = await loadExperiment(file);
   const [choice] = faultChoices(experiment, ["kill"]);
@@ -17,7 +17,7 @@ async function withFirstFault(file: string) {
   return { experiment, settings: scheduleSettings(schedule, baseExperiment(experiment)) };
 }
 
-test("the experiment that shows a finding reads as if somebody had written it", async () => {
+test("a reproducer file is formatted like a handwritten experiment and loads without warnings", async () => {
   const { experiment, settings } = await withFirstFault("examples/kv.yaml");
   const objectives = reproducerObjectives("lost-writes", experiment);
   const { source } = await loadExperiment("examples/kv.yaml", { ...settings, objectives });
@@ -51,13 +51,13 @@ test("the experiment that shows a finding reads as if somebody had written it", 
 test.each([
   ["examples/kv.yaml", ["lost_writes", "success_ratio"]],
   ["examples/custom-script.yaml", ["lost_writes", "max(notes_to_copy)", "success_ratio"]],
-])("faults are tried in %s with the objectives that they alone may not make it miss", async (file, metrics) => {
+])("a search on %s uses only objectives that must hold despite faults", async (file, metrics) => {
   const { settings } = await withFirstFault(file);
   const { experiment } = await loadExperiment(file, settings);
   expect(experiment.objectives.map(({ metric }) => metric)).toEqual(metrics);
 });
 
-test("a search can waive a property, and a found file keeps the bound that the user allowed", async () => {
+test("a reproducer keeps the user's bound on lost writes, and a search can waive properties", async () => {
   const { experiment } = await loadExperiment("examples/kv.yaml", { objectives: "[{metric: lost_writes, max: 5}]" });
   expect(reproducerObjectives("lost-writes", experiment)).toBe("- {metric: lost_writes, max: 5}\n");
   const waive = JSON.stringify(
@@ -68,12 +68,12 @@ test("a search can waive a property, and a found file keeps the bound that the u
   expect(inSearch.experiment.waive).toContain("service");
 });
 
-test("the found file of a log objective has that objective", async () => {
+test("the reproducer of a missed log objective includes that objective", async () => {
   const { experiment } = await loadExperiment("examples/kv.yaml", { objectives: "[{log: panic, max: 0}]" });
   expect(reproducerObjectives("log-panic", experiment)).toBe("- {log: panic, max: 0}\n");
 });
 
-test("the number of members can be lower where nothing else in the experiment needs them all", async () => {
+test("a search can reduce the number of members only if the experiment does not need all of them", async () => {
   const smaller = async (changes: Record<string, string>) =>
     baseExperiment((await loadExperiment("examples/kv.yaml", changes)).experiment).smaller?.path;
   expect(await smaller({})).toBeUndefined();
@@ -81,14 +81,14 @@ test("the number of members can be lower where nothing else in the experiment ne
   expect(baseExperiment((await loadExperiment("examples/dht.yaml")).experiment).smaller).toBeUndefined();
 });
 
-test("members that keep nothing on disk are not all ended at once", async () => {
+test("a search does not kill all members at once if they have no persistent storage", async () => {
   const names = async (file: string) =>
     faultChoices((await loadExperiment(file)).experiment, ["kill"]).map(({ name }) => name);
   expect(await names("examples/kv.yaml")).toContain("kill all members");
   expect(await names("examples/custom-script.yaml")).toEqual(["kill member"]);
 });
 
-test("a kind of fault that the network cannot take is refused, and so are faults that cannot be proved together", async () => {
+test("rejects an unsupported fault kind, and faults that are too close together to be verified", async () => {
   const { experiment } = await loadExperiment("examples/kv.yaml");
   expect(() => faultChoices(experiment, ["rewire"])).toThrow("does not support the fault rewire");
   const kill = (at: string) => ({ at, kind: "kill", target: { ordinals: [0] } });

@@ -13,12 +13,12 @@ const load = await experimentLoader("examples/kv.yaml");
 const { experiment } = load({});
 
 function search(network: SimulatedFaults, kinds: readonly WrittenFaultKind[], minutes: number): FaultSearch {
-  const found = new FaultSearch(planFor(experiment, faultChoices(experiment, kinds), minutes));
-  for (let next = found.next; next !== undefined; next = found.next) found.add(network.make(next));
-  return found;
+  const faultSearch = new FaultSearch(planFor(experiment, faultChoices(experiment, kinds), minutes));
+  for (let next = faultSearch.next; next !== undefined; next = faultSearch.next) faultSearch.add(network.make(next));
+  return faultSearch;
 }
 
-/** While a follower is cut off, the leader restarts and is then paused. */
+/** A bug that occurs if the leader restarts and is then paused while a follower is isolated. */
 const threeEvents: Weakness = (faults) => {
   const named = (wanted: string) => faults.filter(({ name }) => name === wanted);
   return named("pause leader").find(({ atMs }) =>
@@ -28,7 +28,7 @@ const threeEvents: Weakness = (faults) => {
   )?.atMs;
 };
 
-test("a bug that needs three ordered events is found, and its schedule repeats on a slower machine", () => {
+test("a search finds a bug that needs three ordered events, and the schedule reproduces it on a slower machine", () => {
   const { findings } = search(new SimulatedFaults({ crash: threeEvents }, 1), ["kill", "pause", "partition"], 90);
   const schedule = findings.get("crash")?.schedule ?? expect.fail("nothing was found");
   expect(schedule.faults.map((fault) => writtenFault(fault))).toMatchObject([
@@ -42,7 +42,7 @@ test("a bug that needs three ordered events is found, and its schedule repeats o
   expect(slower.make({ ...schedule, faults: timed }).seen.broken).toEqual([]);
 });
 
-test("every schedule is a valid experiment, with times and with events", () => {
+test("every generated schedule is a valid experiment, whether faults start at fixed times or after events", () => {
   const { pastRuns } = search(new SimulatedFaults({}, 1), ["kill", "pause", "partition", "power", "disk", "start"], 30);
   for (const { schedule } of pastRuns.runs) {
     for (const one of [schedule, anchorSchedule(schedule, pastRuns)])
@@ -50,7 +50,7 @@ test("every schedule is a valid experiment, with times and with events", () => {
   }
 });
 
-test("a store's members stay down, and for longer if they restart slowly", () => {
+test("a search keeps killed members of a key-value store down, and for longer if they restart slowly", () => {
   const longestDowntime = (restartMs: number): number => {
     const { runs } = search(Object.assign(new SimulatedFaults({}, 1), { restartMs }), ["kill"], 60).pastRuns;
     return Math.max(...runs.flatMap(({ schedule }) => schedule.faults.map(({ forMs = 0 }) => forMs)));

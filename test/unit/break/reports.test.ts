@@ -10,8 +10,8 @@ import { podRecord } from "../../support/results/conductor-results.ts";
 import { analysed } from "../analysis/run.ts";
 import { runRecord } from "../compare/support.ts";
 
-/** A search whose runs all showed the same, with the summary of one. */
-async function searched(runs: number, found: readonly Found[] = [], changes: Partial<RunFindings> = {}) {
+/** Returns the record of a search whose runs all have the same findings, and the summary of one run. */
+async function completedSearch(runs: number, found: readonly Found[] = [], changes: Partial<RunFindings> = {}) {
   const pods = ["kv-0", "kv-1", "kv-2"].map((pod) => podRecord(pod));
   const analysis = await analysed({
     objectives: [],
@@ -19,15 +19,15 @@ async function searched(runs: number, found: readonly Found[] = [], changes: Par
     editConductor: (conductor) => ({ ...conductor, members: { pods } }),
   });
   const { summary } = analysis;
-  const seen = { ...runFindingsOf(analysis), ...changes };
-  const made = {
+  const findings = { ...runFindingsOf(analysis), ...changes };
+  const runDefaults = {
     settings: {},
     verdict: summary.verdict,
     against: [],
     objectives: [],
     tookMs: 1,
     deployed: false,
-    seen,
+    seen: findings,
   };
   const record: StudyRecord = {
     schema: studyRecordVersion,
@@ -41,37 +41,41 @@ async function searched(runs: number, found: readonly Found[] = [], changes: Par
     found: [...found],
     runs: Array.from({ length: runs }, (_, index) => {
       const run = `run-${index}`;
-      return { ...made, run, record: runRecord(run, {}) };
+      return { ...runDefaults, run, record: runRecord(run, {}) };
     }),
   };
   return { record, summary };
 }
 
-/** Pages keep numbers and units on one line. */
+/** Replaces the non-breaking spaces that HTML reports put between numbers and units. */
 const plain = (text: string): string => text.replaceAll("\u00a0", " ");
 
-test("nothing found says what was tried, and what that rules out", async () => {
-  const { record: nothing } = await searched(100);
-  expect(studyOutcome(nothing)).toBe("pass");
-  for (const text of [studyText(nothing), renderStudyMarkdown(nothing), plain(renderStudy(nothing))]) {
+test("a search without findings reports the number of faults and runs, and the failure rate that it rules out", async () => {
+  const { record: withoutFindings } = await completedSearch(100);
+  expect(studyOutcome(withoutFindings)).toBe("pass");
+  for (const text of [
+    studyText(withoutFindings),
+    renderStudyMarkdown(withoutFindings),
+    plain(renderStudy(withoutFindings)),
+  ]) {
     expect(text).toContain("No failure was found: 100 faults in 100 runs.");
     expect(text).toContain("failure in over 3 % of runs");
   }
 });
 
-test("runs that tell nothing rule nothing out", async () => {
-  const { record: untold } = await searched(3, [], { conclusive: false });
-  expect(studyOutcome(untold)).toBe("invalid");
-  expect(studyText(untold)).toContain("kill 1 × leader: injected 0 times; ruled out: nothing");
+test("a search with only inconclusive runs is invalid and rules out no failure rate", async () => {
+  const { record: inconclusive } = await completedSearch(3, [], { conclusive: false });
+  expect(studyOutcome(inconclusive)).toBe("invalid");
+  expect(studyText(inconclusive)).toContain("kill 1 × leader: injected 0 times; ruled out: nothing");
 });
 
 const kill = { kind: "kill", whom: "1 × leader", atMs: 4_000, backMs: 7_000, leaderMs: null };
 
 test.each([
-  ["acted", { ...kill, atMs: null }],
-  ["was proved", { ...kill, isUnproved: true as const }],
+  ["was injected", { ...kill, atMs: null }],
+  ["was verified", { ...kill, isUnproved: true as const }],
 ])("a search in which no fault %s is invalid", async (_, fault) => {
-  const { record } = await searched(3, [], { faults: [fault] });
+  const { record } = await completedSearch(3, [], { faults: [fault] });
   expect(studyOutcome(record)).toBe("invalid");
   for (const text of [studyText(record), renderStudyMarkdown(record), plain(renderStudy(record))]) {
     expect(text).toContain("No result: no fault took effect in a conclusive run");
@@ -79,30 +83,31 @@ test.each([
   }
 });
 
-test("the faults of one run are one trial", async () => {
-  const { record } = await searched(10, [], { faults: Array.from({ length: 10 }, () => kill) });
+test("several injections in one run count as one trial for the failure rate bound", async () => {
+  const { record } = await completedSearch(10, [], { faults: Array.from({ length: 10 }, () => kill) });
   expect(studyText(record)).toContain("injected 100 times; ruled out: failure in over 26 % of runs");
 });
 
-test("a fault rules nothing out if one of its runs broke the network", async () => {
-  const { record } = await searched(10);
+test("no failure rate is ruled out for a fault if one of its runs found a failure", async () => {
+  const { record } = await completedSearch(10);
   const broken = [{ what: "crash", atMs: null, text: "" }];
-  const { record: other } = await searched(1, [], { broken });
+  const { record: other } = await completedSearch(1, [], { broken });
   expect(faultCoverageOf({ runs: [...record.runs, ...other.runs] }).map(ruledOutText)).toEqual(["nothing"]);
 });
 
-test("a search names the properties that no run checked", async () => {
-  const { record } = await searched(2, [], { notChecked: ["service"] });
+test("the report lists unchecked properties, unsupported faults and excluded faults", async () => {
+  const { record } = await completedSearch(2, [], { notChecked: ["service"] });
   expect(studyText(record)).toContain("No failure was found: 2 faults in 2 runs. Not checked: service.");
   expect(studyText({ ...record, omittedFaults: ["disk"] })).toContain("service. Not supported by the cluster: disk.");
   expect(studyText({ ...record, excludedFaults: ["kill leader"] })).toContain("service. Excluded: kill leader.");
 });
 
-test("a share is ruled out when it would have shown in 95 of 100 searches", () => {
-  for (const held of [1, 10, 300]) expect((1 - failureRateUpperBound(held)) ** held).toBeCloseTo(0.05, 9);
+test("the upper bound on the failure rate has 95 % confidence", () => {
+  for (const passingRuns of [1, 10, 300])
+    expect((1 - failureRateUpperBound(passingRuns)) ** passingRuns).toBeCloseTo(0.05, 9);
 });
 
-test("a finding is shown with its members over time, and with the command that shows it again", async () => {
+test("the report shows a finding with a timeline of the members and the command that reproduces it", async () => {
   const finding = {
     what: "lost-writes",
     text: "3 were lost",
@@ -111,7 +116,7 @@ test("a finding is shown with its members over time, and with the command that s
     broke: 7,
     of: 8,
   };
-  const { record: found, summary } = await searched(9, [{ ...finding, file: "found/lost-writes.yaml" }]);
+  const { record: found, summary } = await completedSearch(9, [{ ...finding, file: "found/lost-writes.yaml" }]);
   expect(studyOutcome(found)).toBe("fail");
   const page = plain(renderStudy(found, new Map([["run-0", summary]])));
   for (const text of [studyText(found), page]) {

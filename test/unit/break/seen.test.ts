@@ -12,27 +12,27 @@ const inSearch: RunOptions = {
   measureMs: 20_000,
   editExperiment: (written) => ({ ...written, recover: "5s" }),
 };
-const seen = async (options: RunOptions) => runFindingsOf(await analysed({ ...inSearch, ...options }));
-const brokenIn = async (options: RunOptions) => (await seen(options)).broken.map(({ what }) => what);
+const findingsOf = async (options: RunOptions) => runFindingsOf(await analysed({ ...inSearch, ...options }));
+const failuresOf = async (options: RunOptions) => (await findingsOf(options)).broken.map(({ what }) => what);
 
-/** No write succeeds from the fault to the end. */
-const dead = { outage: { fromMs: 4_000, forMs: 60_000, manner: "refused" } } as const;
+/** No write succeeds between the fault and the end of the run. */
+const permanentOutage = { outage: { fromMs: 4_000, forMs: 60_000, manner: "refused" } } as const;
 const busy = supply({ nodeBusy: 1 });
 
-test("a network that serves again has not broken, however slow it was meanwhile", async () => {
+test("a temporary outage is not a finding if the network recovers", async () => {
   const outage = { fromMs: 4_000, forMs: 3_000, manner: "hung" } as const;
-  const { conclusive, broken, faults } = await seen({ outage });
+  const { conclusive, broken, faults } = await findingsOf({ outage });
   expect([conclusive, broken]).toEqual([true, []]);
   expect(faults).toMatchObject([{ kind: "kill", whom: "1 × leader", atMs: expect.any(Number) }]);
 });
 
-test("one that does not serve again has, unless nobody had the CPU for it, or the run ended too soon to say", async () => {
-  expect(await brokenIn(dead)).toEqual(["no-recovery"]);
-  expect(await seen({ ...dead, editWorker: busy })).toMatchObject({ conclusive: false, broken: [] });
-  expect(await seen({ ...dead, measureMs: 9_000 })).toMatchObject({ conclusive: false, broken: [] });
+test("a permanent outage is a finding, unless the machine had no idle CPU or the run was too short", async () => {
+  expect(await failuresOf(permanentOutage)).toEqual(["no-recovery"]);
+  expect(await findingsOf({ ...permanentOutage, editWorker: busy })).toMatchObject({ conclusive: false, broken: [] });
+  expect(await findingsOf({ ...permanentOutage, measureMs: 9_000 })).toMatchObject({ conclusive: false, broken: [] });
 });
 
-test("a run that ended early does not miss objectives on the load that it never had", async () => {
+test("a run that stopped early is inconclusive instead of missing a rate objective", async () => {
   const { summary, completeRun } = await analysed({ objectives: [{ metric: "put.rate", min: "5000/s" }] });
   const workers = completeRun?.workers.map((one) => ({
     ...one,
@@ -45,26 +45,26 @@ test("a run that ended early does not miss objectives on the load that it never 
   });
 });
 
-test("a run with an unknown property is inconclusive, and one with a waived property names it", async () => {
+test("a run with an unknown property is inconclusive, and a waived property is listed as not checked", async () => {
   const { summary, completeRun } = await analysed(inSearch);
   const properties = summary.properties?.map((one) => ({ ...one, state: "unknown" as const }));
   expect(runFindingsOf({ summary: { ...summary, properties }, completeRun }).conclusive).toBe(false);
-  const waived = await seen({ editExperiment: (written) => ({ ...written, waive: ["service"] }) });
+  const waived = await findingsOf({ editExperiment: (written) => ({ ...written, waive: ["service"] }) });
   expect(waived).toMatchObject({ conclusive: true, notChecked: expect.arrayContaining(["service"]) });
 });
 
-test("with an unapplied fault, a value that is too low leaves the run inconclusive, but one too high is a finding", async () => {
+test("if a fault was not applied, a missed minimum is inconclusive but an exceeded maximum is a finding", async () => {
   const editConductor = (conductor: ConductorResult) => ({
     ...conductor,
     faults: conductor.faults.map((fault) => ({ ...fault, applied: false })),
   });
-  expect(await seen({ editConductor })).toMatchObject({ conclusive: true, faults: [{ atMs: null }] });
+  expect(await findingsOf({ editConductor })).toMatchObject({ conclusive: true, faults: [{ atMs: null }] });
   const objectives = [{ metric: "put.rate", min: "5000/s" }];
-  expect(await seen({ editConductor, objectives })).toMatchObject({ conclusive: false, broken: [] });
-  expect(await brokenIn({ editConductor, objectives: [{ metric: "put.rate", max: "1/s" }] })).toEqual(["put-rate"]);
+  expect(await findingsOf({ editConductor, objectives })).toMatchObject({ conclusive: false, broken: [] });
+  expect(await failuresOf({ editConductor, objectives: [{ metric: "put.rate", max: "1/s" }] })).toEqual(["put-rate"]);
 });
 
-test("a fault that a validity check doubts is not proved", async () => {
+test("a fault is marked as unverified if a validity check rejects its evidence", async () => {
   const editConductor = (conductor: ConductorResult) => ({
     ...conductor,
     faults: conductor.faults.map((fault) => ({
@@ -72,51 +72,51 @@ test("a fault that a validity check doubts is not proved", async () => {
       members: fault.members.map((member) => ({ ...member, role: "follower" })),
     })),
   });
-  expect((await seen({ editConductor })).faults).toMatchObject([{ isUnproved: true }]);
+  expect((await findingsOf({ editConductor })).faults).toMatchObject([{ isUnproved: true }]);
 
   const links = {
     faults: [{ at: "1s", for: "2s", kind: "partition", links: { isolate: { ordinals: [1] } } }],
   } as const;
-  const unmeasured = await seen({ links, editConductor: (conductor) => ({ ...conductor, network: undefined }) });
+  const unmeasured = await findingsOf({ links, editConductor: (conductor) => ({ ...conductor, network: undefined }) });
   expect(unmeasured.faults.map(({ isUnproved }) => isUnproved)).toEqual([undefined, true]);
-  expect((await seen({ links })).faults.map(({ isUnproved }) => isUnproved)).toEqual([undefined, undefined]);
+  expect((await findingsOf({ links })).faults.map(({ isUnproved }) => isUnproved)).toEqual([undefined, undefined]);
 });
 
-test("lost writes and different data are told apart", async () => {
+test("lost writes and writes that are missing on some members are different findings", async () => {
   const lost = { key: "w0-1", expected: ["b"], found: null };
-  expect(await brokenIn({ editWorker: durability({ lost: 2, examples: [lost] }) })).toEqual(["lost-writes"]);
+  expect(await failuresOf({ editWorker: durability({ lost: 2, examples: [lost] }) })).toEqual(["lost-writes"]);
   const missing = { missing: 1, members: [], examples: [{ ...lost, lost: false, members: [1] }] };
-  expect(await brokenIn({ editWorker: durability(missing) })).toEqual(["different-data"]);
+  expect(await failuresOf({ editWorker: durability(missing) })).toEqual(["different-data"]);
 });
 
-test("a violation that an objective allows is no finding", async () => {
+test("a violation within the bound of an objective is not a finding", async () => {
   const editWorker = durability({ lost: 2, examples: [{ key: "w0-1", expected: ["b"], found: null }] });
-  expect(await brokenIn({ editWorker, objectives: [{ metric: "lost_writes", max: 5 }] })).toEqual([]);
+  expect(await failuresOf({ editWorker, objectives: [{ metric: "lost_writes", max: 5 }] })).toEqual([]);
 });
 
-/** kv-1 exits at these times after the start of the run. */
+/** Returns a run in which kv-1 exits at these times after the start. */
 function crashingAt(...timesMs: number[]): RunOptions {
   const ends = timesMs.map((ms) => ({ container: "kv", atMs: startAtMs + ms, exitCode: 3, reason: "Error" }));
   const pods = [podRecord("kv-0"), podRecord("kv-1", { ends }), podRecord("kv-2")];
   return { killAtMs: null, editConductor: (conductor) => ({ ...conductor, members: { pods } }) };
 }
 
-test("a crash is a finding, and leaves the run inconclusive if CPU was short", async () => {
-  expect(await brokenIn(crashingAt(9_000))).toEqual(["crash"]);
-  expect(await seen({ ...crashingAt(9_000), editWorker: busy })).toMatchObject({ conclusive: false, broken: [] });
+test("a crash is a finding, but makes the run inconclusive if it occurs during a CPU shortage", async () => {
+  expect(await failuresOf(crashingAt(9_000))).toEqual(["crash"]);
+  expect(await findingsOf({ ...crashingAt(9_000), editWorker: busy })).toMatchObject({ conclusive: false, broken: [] });
 });
 
-test("a crash after a CPU shortage is a finding even if an earlier one fell into the shortage", async () => {
+test("a crash after a CPU shortage is a finding even if an earlier crash occurred during the shortage", async () => {
   const twice = { ...crashingAt(6_000, 20_000), editWorker: supply({ nodeBusy: 1 }, 0, 7_000) };
-  expect((await seen(twice)).broken).toMatchObject([{ what: "crash", atMs: 18_000 }]);
+  expect((await findingsOf(twice)).broken).toMatchObject([{ what: "crash", atMs: 18_000 }]);
   const objectives = [{ metric: "restarts", max: 1 }];
-  expect(await seen({ ...twice, objectives })).toMatchObject({ conclusive: false, broken: [] });
+  expect(await findingsOf({ ...twice, objectives })).toMatchObject({ conclusive: false, broken: [] });
 });
 
-test("objectives of the experiment count, in valid runs", async () => {
+test("a missed objective is a finding only in a valid run", async () => {
   const objectives = [{ metric: "put.rate", min: "5000/s" }];
-  expect(await brokenIn({ objectives })).toEqual(["put-rate"]);
-  expect(await brokenIn({ objectives, editWorker: busy })).toEqual([]);
+  expect(await failuresOf({ objectives })).toEqual(["put-rate"]);
+  expect(await failuresOf({ objectives, editWorker: busy })).toEqual([]);
 });
 
 test("a count above its limit is a finding even if the machine caused a warning", async () => {

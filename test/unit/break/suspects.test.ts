@@ -10,33 +10,33 @@ function suspectsOf(count: number, atMs: number | null, text = "", skipped = -1)
     backMs: ms + 5_000,
     pods: [`member-${index}`],
   }));
-  const tried = {
+  const run = {
     schedule: { faults: times.map((ms) => ({ atMs: ms })) },
     seen: { faults, broken: [{ what: "crash", atMs, text }] },
   };
-  return suspectSequences(tried as unknown as ScheduledRun, "crash").map((some) =>
-    some.map((one) => one.atMs / 10_000).join(""),
+  return suspectSequences(run as unknown as ScheduledRun, "crash").map((sequence) =>
+    sequence.map((one) => one.atMs / 10_000).join(""),
   );
 }
 
-test("the fault at the time of the damage comes first, with the one before it", () => {
+test("ranks the fault at the time of the failure first, together with the preceding fault", () => {
   expect(suspectsOf(9, 61_000)).toEqual(["56", "4567", "01234", "45678"]);
 });
 
-test("a write that was acknowledged just before a fault points to that fault", () => {
+test("attributes a write that was acknowledged just before a fault to that fault", () => {
   expect(suspectsOf(9, 59_900)[0]).toBe("56");
 });
 
-test("a fault on the member that the finding names is preferred to a slightly closer one", () => {
+test("prefers a fault on the member that the finding names to a slightly closer fault", () => {
   expect(suspectsOf(9, 28_000, "member-20: exited")[0]).toBe("23");
   expect(suspectsOf(9, 28_000, "member-2: exited")[0]).toBe("12");
 });
 
-test("a fault that did not act is not the closest one", () => {
+test("skips a fault that was not injected when it looks for the closest fault", () => {
   expect(suspectsOf(9, 60_000, "", 6)[0]).toBe("45");
 });
 
-test("without the time of the damage, every pair of consecutive faults is in one half", () => {
+test("splits the faults into overlapping halves if the time of the failure is unknown", () => {
   expect(suspectsOf(6, null)).toEqual(["0123", "345"]);
   expect(suspectsOf(3, null)).toEqual(["01", "12"]);
   expect(suspectsOf(2, 0)).toEqual([]);

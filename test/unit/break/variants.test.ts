@@ -27,7 +27,7 @@ async function studyOf(fields: object, control?: Changes) {
   return { folder, study: await loadStudy(file, {}, control) };
 }
 
-/** Runs a search on a store whose runs with faults end as `outcomeOf` says: with a kind of failure, or inconclusively. */
+/** Runs a simulated search. For each run with faults, `outcomeOf` returns a failure kind, "inconclusive" or false. */
 async function search(fields: object, outcomeOf: (experiment: Experiment) => string | false, control?: Changes) {
   const { folder, study } = await studyOf(fields, control);
   if (!isFaultStudy(study)) throw new Error("the study is no fault search");
@@ -36,10 +36,10 @@ async function search(fields: object, outcomeOf: (experiment: Experiment) => str
     steps.push(step);
     const { run, settings } = step;
     const experiment = step.loaded.experiment as Experiment;
-    const what = experiment.faults.length > 0 && outcomeOf(experiment);
-    const seen = {
-      conclusive: what !== "inconclusive",
-      broken: what && what !== "inconclusive" ? [{ what, atMs: 3_000, text: what }] : [],
+    const outcome = experiment.faults.length > 0 && outcomeOf(experiment);
+    const findings = {
+      conclusive: outcome !== "inconclusive",
+      broken: outcome && outcome !== "inconclusive" ? [{ what: outcome, atMs: 3_000, text: outcome }] : [],
       faults: experiment.faults.map(({ kind, at }) => ({
         kind,
         whom: "",
@@ -52,7 +52,7 @@ async function search(fields: object, outcomeOf: (experiment: Experiment) => str
     return {
       run,
       settings,
-      seen,
+      seen: findings,
       tookMs,
       verdict: "pass",
       against: [],
@@ -75,7 +75,7 @@ async function search(fields: object, outcomeOf: (experiment: Experiment) => str
 
 const vary = { "network.replicas": [3, 5], "workload.parameters.keys": [7, 8, 9], "workload.timeout": ["7s", "8s"] };
 
-test("deployments draw settings and loads, and the result lists each value", async () => {
+test("a search varies settings and load between deployments, and the report lists each value", async () => {
   const { record, steps } = await search({ vary }, () => false);
   expect(renderFaultSearch(record).match(/: survived [1-9]/g)).toHaveLength(7);
   expect(new Set(steps.map(({ settings }) => settings["workload.arrival.rate"])).size).toBe(3);
@@ -83,7 +83,7 @@ test("deployments draw settings and loads, and the result lists each value", asy
   expect(steps.map(({ settings }) => settings.faults).join()).toContain("[0, 1, 2, 3, 4]");
 });
 
-test("a found experiment keeps only the setting that its failure needs", async () => {
+test("a reproducer keeps only the setting that its failure needs", async () => {
   const { record, found } = await search(
     { vary: { ...vary, "network.replicas": undefined } },
     ({ workload }) => workload.parameters.keys === 8 && "lost-writes",
@@ -92,7 +92,7 @@ test("a found experiment keeps only the setting that its failure needs", async (
   expect((await found()).workload.parameters).toMatchObject({ keys: 8 });
 });
 
-test("a setting that a fault depends on stays, and the other settings are still reset", async () => {
+test("a reproducer keeps a setting that its fault depends on, and resets the other settings", async () => {
   const { record } = await search(
     { vary },
     ({ faults }) => JSON.stringify(faults).includes("[0,1,2,3,4]") && "lost-writes",
@@ -100,7 +100,7 @@ test("a setting that a fault depends on stays, and the other settings are still 
   expect(record.found?.[0]?.faults).toBe("kill all members at 3s; with network.replicas 5");
 });
 
-test("every second run has the actions, and a found experiment keeps them if it needs them", async () => {
+test("every second run includes the experiment's actions, and a reproducer keeps them if it needs them", async () => {
   const set = { actions: [{ at: "20s", upgrade: { image: "store:2" } }], faults: [] };
   const { steps, found } = await search({ set }, ({ actions }) => actions.length > 0 && "lost-writes");
   expect(steps.slice(0, 2).map(({ loaded }) => loaded.experiment.actions.length)).toEqual([0, 1]);
@@ -112,7 +112,7 @@ test.each([
   ["lost-writes", 1, "(unconfirmed: the control failed too)"],
   ["crash", 1, "(unconfirmed: the control failed too)"],
   ["inconclusive", 3, "(unconfirmed: the control has no conclusive run)"],
-] as const)("a control whose runs end with %s is run %i times", async (outcome, runs, text) => {
+] as const)("a control whose runs have the outcome %s is run %i times", async (outcome, runs, text) => {
   const outcomeOf = ({ network }: Experiment) => (network.image === "fixed:1" ? outcome : "lost-writes");
   const { record, steps, found } = await search({}, outcomeOf, { "network.image": "fixed:1" });
   expect(record.found?.map(({ what }) => what)).toEqual(["lost-writes"]);
@@ -129,11 +129,11 @@ test.each([
   [{ vary: { "network.replicas": [3, "many"] } }, /network.replicas/],
   [{ break: { ...kills, control: { "network.replicas": 3 } } }, /control must change/],
   [{ break: { ...kills, control: { "network.imag": "fixed:1" } } }, /unknown key "imag"/],
-])("the study %j is refused", async (fields, message) => {
+])("rejects the study %j", async (fields, message) => {
   await expect(studyOf(fields)).rejects.toThrow(message);
 });
 
-test("an excluded fault is not injected with any settings, and the result names it", async () => {
+test("an excluded fault is never injected, and the report lists the exclusion", async () => {
   const without = ["kill leader", "kill 3 of 5 members"];
   const { record, steps } = await search({ vary, break: { ...kills, without } }, () => false);
   const faults = steps.map(({ settings }) => settings.faults).join();
@@ -146,6 +146,6 @@ test.each([
   [["kill leadr"], /break\.yaml:1.*without\[0\].*did you mean "kill leader".*kill follower/s],
   [["pause leader"], /no fault "pause leader".*break\.with: kill/s],
   [["kill leader", "kill follower", "kill 2 of 3 members", "kill all members"], /every fault is excluded/],
-])("excluding %j is refused", async (without, problem) => {
+])("rejects the exclusion of %j", async (without, problem) => {
   await expect(studyOf({ break: { ...kills, without } })).rejects.toThrow(problem);
 });

@@ -50,22 +50,24 @@ function podOf(graph: readonly RenderedResource[]) {
 }
 
 describe("ceramic-anchor-service", () => {
-  test("takes the stand-in's place where images can be pulled, which nobody but it and its chain can tell", async () => {
-    const here = await graphOf(false);
-    const there = await graphOf(true);
-    expect(there.map(({ urn }) => urn)).toEqual(here.map(({ urn }) => urn));
-    const others = there.filter((resource, index) => JSON.stringify(resource) !== JSON.stringify(here[index]));
-    expect(others.map(({ name }) => name)).toEqual([
+  test("replaces the stub if images can be pulled, which changes only the anchoring resources and the stored-data record", async () => {
+    const withStub = await graphOf(false);
+    const withRealService = await graphOf(true);
+    expect(withRealService.map(({ urn }) => urn)).toEqual(withStub.map(({ urn }) => urn));
+    const changed = withRealService.filter(
+      (resource, index) => JSON.stringify(resource) !== JSON.stringify(withStub[index]),
+    );
+    expect(changed.map(({ name }) => name)).toEqual([
       "simulation-stored-data",
       "network-wallet",
       "network-ganache",
       "network-cas",
     ]);
-    expect(podOf(here).containers.map(({ image }) => image)).toEqual(["cas"]);
-    expect(podOf(await graphOf(true, { service: "stand-in" }))).toEqual(podOf(here));
+    expect(podOf(withStub).containers.map(({ image }) => image)).toEqual(["cas"]);
+    expect(podOf(await graphOf(true, { service: "stand-in" }))).toEqual(podOf(withStub));
   });
 
-  test("has its database, its store and an IPFS node in its pod, up before its worker, and that before its API", async () => {
+  test("starts IPFS, the object store and the database in its pod first, then the worker, then the API", async () => {
     const { containers, volumes } = podOf(await graphOf(true, { batchLinger: 3 }));
     expect(containers.map(({ name, image }) => `${name}: ${image}`)).toEqual([
       "ipfs: kubo",
@@ -81,7 +83,7 @@ describe("ceramic-anchor-service", () => {
     }
   });
 
-  test("is told no secret but by reference", async () => {
+  test("receives secrets only by reference", async () => {
     const graph = await graphOf(true);
     const { stringData } = objectsOf(graph).get("Secret ganache-wallet") as {
       readonly stringData: Record<string, string>;
@@ -92,7 +94,7 @@ describe("ceramic-anchor-service", () => {
   });
 });
 
-test("ganache loads a file that keeps the key of its account out of its log", async () => {
+test("ganache preloads a script that redacts the account's private key from its log", async () => {
   const objects = objectsOf(await graphOf(false));
   const { data } = objects.get("ConfigMap ganache-preload") as unknown as { data: Record<string, string> };
   const [[name = "", text = ""] = []] = Object.entries(data);
@@ -101,8 +103,8 @@ test("ganache loads a file that keeps the key of its account out of its log", as
   onTestFinished(() => rm(folder, { recursive: true }));
   await writeFile(join(folder, name), text);
   const key = "ab".repeat(32);
-  const says = `console.log("Private Keys\\n(0) 0x${key}", 1)`;
+  const script = `console.log("Private Keys\\n(0) 0x${key}", 1)`;
   const env = { WALLET_KEY: key, NODE_OPTIONS: `--require ${join(folder, name)}` };
-  const { stdout } = await promisify(execFile)(process.execPath, ["-e", says], { env });
+  const { stdout } = await promisify(execFile)(process.execPath, ["-e", script], { env });
   expect(stdout).toBe("Private Keys\n(0) 0x(hidden) 1\n");
 });

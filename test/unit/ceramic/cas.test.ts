@@ -19,14 +19,14 @@ import { createAnchorApp } from "../../../nodes/cas/server.ts";
 import { genesisCidOf } from "../../../nodes/cas/stream-id.ts";
 import { encodeCar } from "../../../nodes/shared/car.ts";
 
-/** CID of a signed event, as far as this matters: dag-jose. */
+/** Returns a CID with the dag-jose codec, like the CID of a signed event. */
 const tip = async (number: number): Promise<CID> =>
   CID.createV1(0x85, await sha256.digest(new TextEncoder().encode(`tip ${number}`)));
 const tips = async (count: number): Promise<CID[]> =>
   await Promise.all(Array.from({ length: count }, (_, n) => tip(n)));
 const streamOf = (cid: CID): string => base36.encode(Uint8Array.from([0xce, 0x01, 0x03, ...cid.bytes]));
 
-/** The blocks of a CAR file by their CIDs, and its roots: read independently of what wrote it. */
+/** Parses the roots and blocks of a CAR file, independently of the encoder under test. */
 function readCar(bytes: Uint8Array): { readonly roots: readonly CID[]; readonly blocks: ReadonlyMap<string, unknown> } {
   const sections: Uint8Array[] = [];
   for (let at = 0; at < bytes.length; ) {
@@ -48,8 +48,8 @@ function readCar(bytes: Uint8Array): { readonly roots: readonly CID[]; readonly 
   return { roots, blocks: new Map(blocks) };
 }
 
-describe("the tree", () => {
-  test("leads to every leaf by its path over the blocks of its witness, and its root is dag-cbor", async () => {
+describe("merkleTree", () => {
+  test("has a dag-cbor root, and each witness has the path and blocks that lead to its leaf", async () => {
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 1, max: 70 }), async (count) => {
         const leaves = await tips(count);
@@ -65,34 +65,34 @@ describe("the tree", () => {
     );
   });
 
-  test("of nothing is refused", async () => {
+  test("rejects an empty list of leaves", async () => {
     await expect(merkleTree([])).rejects.toThrow("at least one leaf");
   });
 });
 
-test("a CAR file is read back as it was written", async () => {
+test("an encoded CAR file decodes to the same root and blocks", async () => {
   const blocks = [await encodeCborBlock({ a: "x".repeat(300) }), await encodeCborBlock([1, 2])];
   const { roots, blocks: read } = readCar(encodeCar(blocks));
   expect(roots.map(String)).toEqual([String(blocks[0]?.cid)]);
   expect([...read.values()]).toEqual([{ a: "x".repeat(300) }, [1, 2]]);
 });
 
-test("a StreamID holds the CID of the first event, and other texts are refused", async () => {
+test("genesisCidOf extracts the CID of the first event from a StreamID, and rejects other strings", async () => {
   const cid = await tip(1);
   expect(genesisCidOf(streamOf(cid)).toString()).toBe(cid.toString());
-  // One of js-ceramic's documentation.
+  // This StreamID comes from the js-ceramic documentation.
   expect(genesisCidOf("k2t6wyfsu4pg0t2n4j8ms3s33xsgqjhtto04mvq8w5a2v5xo48idyz38l7ydki").version).toBe(1);
   expect(() => genesisCidOf(base36.encode(Uint8Array.from([1, 2, 3])))).toThrow("is no StreamID");
 });
 
-describe("the queue", () => {
+describe("AnchorQueue", () => {
   let folder: string;
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-cas-"));
   });
   afterEach(() => rm(folder, { recursive: true, force: true }));
 
-  test("keeps requests and their ends over a restart, without what a crash cut off", async () => {
+  test("keeps requests and their outcomes across a restart, and discards a partially written record", async () => {
     const queue = await AnchorQueue.open(folder);
     await Promise.all(["a", "b", "c", "a"].map((cid) => queue.add("stream", cid)));
     await queue.write([
@@ -103,20 +103,20 @@ describe("the queue", () => {
     const file = join(folder, "requests.jsonl");
     await writeFile(file, `${await readFile(file, "utf8")}{"kind":"request","cid":"d`);
 
-    const again = await AnchorQueue.open(folder);
-    expect(again.pending().map(({ cid }) => cid)).toEqual(["c"]);
-    expect(again.get("a")?.end).toMatchObject({ kind: "anchored", anchorCid: "x", witness: "w" });
-    expect(again.get("b")?.end).toMatchObject({ kind: "replaced" });
-    expect(again.get("d")).toBeUndefined();
-    await again.add("stream", "e");
-    await again.close();
+    const reopened = await AnchorQueue.open(folder);
+    expect(reopened.pending().map(({ cid }) => cid)).toEqual(["c"]);
+    expect(reopened.get("a")?.end).toMatchObject({ kind: "anchored", anchorCid: "x", witness: "w" });
+    expect(reopened.get("b")?.end).toMatchObject({ kind: "replaced" });
+    expect(reopened.get("d")).toBeUndefined();
+    await reopened.add("stream", "e");
+    await reopened.close();
     const third = await AnchorQueue.open(folder);
     expect(third.pending().map(({ cid }) => cid)).toEqual(["c", "e"]);
     await third.close();
   });
 });
 
-/** A chain that takes transactions and puts each into a block of its own, unless it is down. */
+/** A fake chain that confirms every transaction immediately, unless `down` is set. */
 class FakeChain {
   readonly sent: Record<string, string>[] = [];
   down = false;
@@ -152,7 +152,7 @@ class FakeChain {
   }
 }
 
-describe("the service", () => {
+describe("the stub anchor service", () => {
   let folder: string;
   let queue: AnchorQueue;
   let fake: FakeChain;
@@ -170,20 +170,20 @@ describe("the service", () => {
   });
   const call = async (path: string, body?: object) => {
     const init = body === undefined ? {} : { method: "POST", body: JSON.stringify(body) };
-    const answer = await createAnchorApp(queue, chain).request(path, init);
-    return { status: answer.status, body: (await answer.json()) as Record<string, never> };
+    const response = await createAnchorApp(queue, chain).request(path, init);
+    return { status: response.status, body: (await response.json()) as Record<string, never> };
   };
-  const ask = async (cid: CID, stream: string) =>
+  const requestAnchor = async (cid: CID, stream: string) =>
     await call("/api/v0/requests", { streamId: stream, cid: cid.toString(), timestamp: "2026-01-01T00:00:00Z" });
 
-  test("anchors what was asked for by a transaction, and its witness proves it", async () => {
-    const asked = await tips(3);
-    for (const cid of asked)
-      expect(await ask(cid, streamOf(cid))).toMatchObject({ status: 201, body: { status: "PENDING" } });
+  test("anchors a batch of requests in one transaction, and returns a witness that proves each request", async () => {
+    const requested = await tips(3);
+    for (const cid of requested)
+      expect(await requestAnchor(cid, streamOf(cid))).toMatchObject({ status: 201, body: { status: "PENDING" } });
     await anchorBatch(queue, chain, 10);
     expect(fake.sent).toHaveLength(1);
 
-    for (const cid of asked) {
+    for (const cid of requested) {
       const { body } = await call(`/api/v0/requests/${cid}`);
       expect(body).toMatchObject({ status: "COMPLETED", cid: cid.toString(), streamId: streamOf(cid) });
       const { roots, blocks } = readCar(Buffer.from(String(body.witnessCar), "base64"));
@@ -193,8 +193,8 @@ describe("the service", () => {
       const proof = blocks.get(String(anchor.proof)) as { chainId: string; root: CID; txHash: CID; txType: string };
       expect(proof).toMatchObject({ chainId: "eip155:1337", txType: "f(bytes32)" });
       expect(String(proof.txHash)).toBe(String(transactionCid(`0x${"ab".repeat(32)}`)));
-      const written = `${keccakOf("anchorDagCbor(bytes32)").slice(0, 10)}${Buffer.from(proof.root.multihash.digest).toString("hex")}`;
-      expect(fake.sent[0]?.data).toBe(written);
+      const callData = `${keccakOf("anchorDagCbor(bytes32)").slice(0, 10)}${Buffer.from(proof.root.multihash.digest).toString("hex")}`;
+      expect(fake.sent[0]?.data).toBe(callData);
       const leaf = anchor.path
         .split("/")
         .reduce((at, side) => (blocks.get(String(at)) as CID[])[Number(side)] as CID, proof.root);
@@ -202,19 +202,19 @@ describe("the service", () => {
     }
   });
 
-  test("anchors the newest tip of a stream, which stands for the others", async () => {
+  test("anchors only the newest tip of a stream, and marks older tips as replaced", async () => {
     const [first, second] = await tips(2);
     const stream = streamOf(first as CID);
-    await ask(first as CID, stream);
-    await ask(second as CID, stream);
+    await requestAnchor(first as CID, stream);
+    await requestAnchor(second as CID, stream);
     await anchorBatch(queue, chain, 10);
     expect((await call(`/api/v0/requests/${first}`)).body.status).toBe("REPLACED");
     expect((await call(`/api/v0/requests/${second}`)).body.status).toBe("COMPLETED");
   });
 
-  test("keeps what could not be anchored for the next time", async () => {
+  test("keeps a request pending while the chain is down, and anchors it in the next batch", async () => {
     const [cid] = await tips(1);
-    await ask(cid as CID, streamOf(cid as CID));
+    await requestAnchor(cid as CID, streamOf(cid as CID));
     fake.down = true;
     await expect(anchorBatch(queue, chain, 10)).rejects.toThrow("down");
     expect((await call(`/api/v0/requests/${cid}`)).body.status).toBe("PENDING");
@@ -223,16 +223,19 @@ describe("the service", () => {
     expect((await call(`/api/v0/requests/${cid}`)).body.status).toBe("COMPLETED");
   });
 
-  test("asked twice for the same tip, anchors it once", async () => {
+  test("anchors a tip only once if it is requested repeatedly", async () => {
     const [cid] = await tips(1);
-    await Promise.all([ask(cid as CID, streamOf(cid as CID)), ask(cid as CID, streamOf(cid as CID))]);
+    await Promise.all([
+      requestAnchor(cid as CID, streamOf(cid as CID)),
+      requestAnchor(cid as CID, streamOf(cid as CID)),
+    ]);
     await anchorBatch(queue, chain, 10);
-    await ask(cid as CID, streamOf(cid as CID));
+    await requestAnchor(cid as CID, streamOf(cid as CID));
     await anchorBatch(queue, chain, 10);
     expect(fake.sent).toHaveLength(1);
   });
 
-  test("names its chain, and refuses what it cannot read", async () => {
+  test("reports its chain ID, and rejects malformed and unknown requests", async () => {
     expect((await call("/api/v0/service-info/supported_chains")).body).toEqual({ supportedChains: ["eip155:1337"] });
     expect(await call("/api/v0/requests", { cid: "x" })).toMatchObject({ status: 400 });
     expect(await call("/api/v0/requests", { streamId: "kx", cid: "x" })).toMatchObject({

@@ -12,7 +12,7 @@ const simulation = readFileSync("test/fixtures/keramik/basic.yaml", "utf8");
 const load = (scenario = "ceramic-simple", more = "") =>
   parseExperiment(`${network}${more}\n---\n${simulation.replace("ceramic-simple", scenario)}`, "k.yaml");
 
-/** Image and size of the IPFS beside a peer. */
+/** Returns the image of a peer's IPFS container. */
 async function ipfsOf(experiment: ReturnType<typeof load>["experiment"], pullsImages: boolean) {
   const graph = objectsOf(await sampleGraph(experiment, { target: { pullsImages, images: (name) => name } }));
   const [, set] = [...graph].find(([name]) => name === "StatefulSet ceramic-0") ?? [];
@@ -22,7 +22,7 @@ async function ipfsOf(experiment: ReturnType<typeof load>["experiment"], pullsIm
   return initContainers.find(({ name }) => name === "ipfs")?.image;
 }
 
-test("Keramik's Network without ipfs has ceramic-one where images are pulled, and kubo elsewhere", async () => {
+test("a Keramik Network without `ipfs` uses ceramic-one if the cluster can pull images, and kubo otherwise", async () => {
   const { experiment, warnings } = load();
   expect(await ipfsOf(experiment, true)).toBe("ceramic-one");
   expect(imagesOf(experiment, true)).toContain("ceramic-one");
@@ -31,7 +31,7 @@ test("Keramik's Network without ipfs has ceramic-one where images are pulled, an
   expect(warnings.map(({ rule }) => rule).join("\n")).toMatch(/ceramic-one.*if the cluster can pull images.*kubo/);
 });
 
-test("blocks need kubo and events ceramic-one, whatever the cluster pulls; so do peers beside those with kubo", async () => {
+test("block scenarios and networks with a kubo group always use kubo, and event scenarios always use ceramic-one", async () => {
   for (const pulls of [true, false]) {
     expect(await ipfsOf(load("ipfs-rpc").experiment, pulls)).toBe("kubo");
     expect(await ipfsOf(load("recon-event-sync").experiment, pulls)).toBe("ceramic-one");
@@ -40,7 +40,7 @@ test("blocks need kubo and events ceramic-one, whatever the cluster pulls; so do
   }
 });
 
-test("a deployed network keeps the IPFS that it has", async () => {
+test("a deployed network keeps its IPFS implementation", async () => {
   const target = { pullsImages: true, storageClass: "standard" };
   const record = (kind: string) => ({ "network.groups": "ceramic-0", "network.groups.ceramic-0.ipfs.kind": kind });
   for (const [kind, image] of [

@@ -40,47 +40,49 @@ async function podOf(section: object, name = "ceramic-0") {
     readonly containers: readonly Container[];
     readonly initContainers: readonly Container[];
   };
-  const of = (container: string): Container => {
+  const containerNamed = (container: string): Container => {
     const found = [...initContainers, ...containers].find((one) => one.name === container);
     if (found === undefined) throw new Error(`no container ${container}`);
     return found;
   };
-  const variable = (container: string, key: string) => of(container).env.find((one) => one.name === key)?.value;
-  return { graph, set, of, variable, names: [...initContainers, ...containers].map((one) => one.name) };
+  const variable = (container: string, key: string) =>
+    containerNamed(container).env.find((one) => one.name === key)?.value;
+  return { graph, set, containerNamed, variable, names: [...initContainers, ...containers].map((one) => one.name) };
 }
 
-describe("identities", () => {
-  test("are those that the pod derives", () => {
+describe("peer identities", () => {
+  test("match the keys that the pod derives at startup", () => {
     const groupKey = "0b".repeat(32);
-    const known = peerIdentity(groupKey, "ceramic-0", 2);
-    expect(peerKey(groupKey, "ceramic-0", 2, "ipfs").publicKey.toString("hex")).toBe(known.ipfsKey);
-    expect(peerKey(groupKey, "ceramic-0", 2, "did").publicKey.toString("hex")).toBe(known.didKey);
-    expect(known.ipfsKey).not.toBe(known.didKey);
-    expect(peerIdentity(groupKey, "ceramic-0", 1).peerId).not.toBe(known.peerId);
+    const identity = peerIdentity(groupKey, "ceramic-0", 2);
+    expect(peerKey(groupKey, "ceramic-0", 2, "ipfs").publicKey.toString("hex")).toBe(identity.ipfsKey);
+    expect(peerKey(groupKey, "ceramic-0", 2, "did").publicKey.toString("hex")).toBe(identity.didKey);
+    expect(identity.ipfsKey).not.toBe(identity.didKey);
+    expect(peerIdentity(groupKey, "ceramic-0", 1).peerId).not.toBe(identity.peerId);
   });
 
-  test("have the names that libp2p and did:key give them", () => {
-    // Key of RFC 8032, section 7.1, test 1.
+  test("are encoded in the did:key, libp2p and OpenSSH formats", () => {
+    // This is the key from RFC 8032, section 7.1, test 1.
     const seed = "9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60";
     expect(didOfSeed(seed)).toBe("did:key:z6MktwupdmLXVVqTzCw4i46r4uGyosGXRnR3XjN4Zq7oMMsw");
     const publicKey = Buffer.from("d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a", "hex");
     expect(libp2pPrivateKey({ seed: Buffer.from(seed, "hex"), publicKey })).toMatch(/^CAESQJ1hsZ3v/);
     const file = openSshPrivateKey({ seed: Buffer.from(seed, "hex"), publicKey });
     expect(createHash("sha256").update(file).digest("hex")).toBe(
-      "8e310429d76cb6a28646a554c6f7d4dddaa2fec92836527c4aa0186fcc76830a", // of the file that `ssh-keygen -y` read this public key from
+      // This is the hash of a file from which `ssh-keygen -y` reads the expected public key.
+      "8e310429d76cb6a28646a554c6f7d4dddaa2fec92836527c4aa0186fcc76830a",
     );
   });
 });
 
-describe("the plan", () => {
-  test("numbers peers over all groups, and names them so that one more changes nobody's name", () => {
+describe("planCeramic", () => {
+  test("numbers peers across all groups, and names each pod by its group and its index in the group", () => {
     const { network } = withNetwork({ replicas: 5, groups: [{ name: "a" }, { name: "b" }] });
     const { peers } = planCeramic(network, 1, "ns");
     expect(peers.map(({ ordinal, pod }) => `${ordinal} ${pod}`)).toEqual(["0 a-0", "1 a-1", "2 a-2", "3 b-0", "4 b-1"]);
     expect(peers[3]?.host).toBe("b-0.b.ns.svc.cluster.local");
   });
 
-  test("has another bootstrap for other peers, another method or another seed, and none for one peer", () => {
+  test("renames the bootstrap Job if the peer count, method or seed changes, and omits the Job for a single peer", () => {
     const name = (section: object, seed = 1) => planCeramic(withNetwork(section).network, seed, "ns").bootstrap?.name;
     const names = [
       name({ replicas: 2 }),
@@ -97,15 +99,15 @@ describe("the plan", () => {
   });
 });
 
-describe("the graph", () => {
-  test("grows with groups, not with peers", async () => {
+describe("the resource graph", () => {
+  test("grows with the number of groups, not with the number of peers", async () => {
     const keys = async (section: object) =>
       [...(await graphOf(section)).keys()].filter((key) => !key.startsWith("Job"));
     expect(await keys({ replicas: 100 })).toEqual(await keys({ replicas: 2 }));
     expect((await keys({ replicas: 4, groups: [{}, {}] })).length - (await keys({ replicas: 4 })).length).toBe(4);
   });
 
-  test("has what Keramik has by the same names", async () => {
+  test("uses the same resource names and peer list format as Keramik", async () => {
     const graph = await graphOf({ replicas: 3 });
     for (const key of [
       "Secret ceramic-admin",
@@ -126,7 +128,7 @@ describe("the graph", () => {
     });
   });
 
-  test("tells the Services and sets of two groups apart", async () => {
+  test("gives the Service and StatefulSet of each group a distinct selector", async () => {
     const graph = await graphOf({ replicas: 4, groups: [{ name: "a" }, { name: "b" }] });
     const selectors = ["a", "b"].flatMap((name) => {
       const service = graph.get(`Service ${name}`) as unknown as { readonly spec: { readonly selector: object } };
@@ -137,17 +139,17 @@ describe("the graph", () => {
     expect(new Set(selectors).size).toBe(2);
   });
 
-  test("shows what comes of a Secret of the user's with a stand-in for it, and not that Secret", async () => {
+  test("renders values derived from a user's Secret with a placeholder key, and omits that Secret", async () => {
     const graph = await sampleGraph(withNetwork({ privateKeySecret: "keramik/admin" }));
     const text = manifests(graph);
     expect(text).not.toContain("__pulumiUnknown");
     expect(text).toMatch(/"admin-dids": \[\s+"did:key:z6Mk/);
     expect(graph.map(({ name }) => name)).not.toContain("network-private-key");
-    const own = await sampleGraph(withNetwork({}));
-    expect(graph.map(({ name }) => name)).toEqual(own.map(({ name }) => name));
+    const withoutSecret = await sampleGraph(withNetwork({}));
+    expect(graph.map(({ name }) => name)).toEqual(withoutSecret.map(({ name }) => name));
   });
 
-  test("gives drivers the admin's key and the peers' further interfaces", async () => {
+  test("passes the admin key and the peers' IPFS addresses to the driver", async () => {
     const graph = await graphOf({ replicas: 2 }, { run: "a" });
     const { data } = graph.get("ConfigMap run-a") as { readonly data: Record<string, string> };
     const spec = JSON.parse(data["spec.json"] ?? "") as {
@@ -168,7 +170,7 @@ describe("every pod", () => {
       return spec?.template === undefined ? [] : [{ key, spec: spec.template.spec }];
     });
 
-  test("of an experiment runs on the chosen nodes", async () => {
+  test("of an experiment is scheduled with the configured node selector terms", async () => {
     const terms = [{ matchExpressions: [{ key: "pool", operator: "In", values: ["sim"] }] }];
     const graph = await graphOf({ networkType: "local", nodeSelectorTerms: terms }, { run: "a" });
     const pods = podsOf(graph);
@@ -183,21 +185,21 @@ describe("every pod", () => {
     for (const { key, spec } of pods) expect(JSON.stringify(spec), key).toContain(JSON.stringify(terms));
   });
 
-  test("of a network has no default bounds with devMode", async () => {
+  test("of a network has no default CPU or memory settings in devMode", async () => {
     const network = podsOf(await graphOf({ networkType: "local", devMode: true })).filter(
       ({ key }) => key !== "Deployment conductor",
     );
     expect(network).toHaveLength(4);
     for (const { key, spec } of network) {
       const { containers = [] } = spec as { readonly containers?: readonly { readonly name: string }[] };
-      const own = { ...spec, containers: containers.filter(({ name }) => name !== "shell") };
-      expect(JSON.stringify(own), key).not.toMatch(/"(cpu|memory)":/);
+      const withoutShell = { ...spec, containers: containers.filter(({ name }) => name !== "shell") };
+      expect(JSON.stringify(withoutShell), key).not.toMatch(/"(cpu|memory)":/);
     }
   });
 });
 
 describe("a local network", () => {
-  test("has a chain and an anchor service of its own that peers are told of and may reach", async () => {
+  test("deploys its own chain and anchor service, and configures the peers with their URLs", async () => {
     const graph = await graphOf({ networkType: "local", cas: { batchLinger: 3 } });
     for (const key of ["StatefulSet cas", "StatefulSet ganache", "Service cas", "Service ganache"]) {
       expect([...graph.keys()]).toContain(key);
@@ -214,22 +216,22 @@ describe("a local network", () => {
     });
   });
 
-  test("has none where it is told of another, and an inmemory network never has", async () => {
-    const told = { networkType: "local", casApiUrl: "http://cas.example:80", ethRpcUrl: "https://eth.example" };
-    for (const section of [told, {}]) expect((await graphOf(section)).has("StatefulSet cas")).toBe(false);
-    const { data } = (await graphOf(told)).get("ConfigMap ceramic-0-settings") as { readonly data: object };
+  test("deploys no anchor service if an external one is configured, and neither does an inmemory network", async () => {
+    const external = { networkType: "local", casApiUrl: "http://cas.example:80", ethRpcUrl: "https://eth.example" };
+    for (const section of [external, {}]) expect((await graphOf(section)).has("StatefulSet cas")).toBe(false);
+    const { data } = (await graphOf(external)).get("ConfigMap ceramic-0-settings") as { readonly data: object };
     expect(JSON.stringify(data)).toContain("cas.example");
   });
 });
 
 describe("a peer's pod", () => {
-  test("is prepared, then has kubo beside js-ceramic", async () => {
+  test("runs the prepare, ipfs, ceramic and shell containers in that order, with two volumes", async () => {
     const { names, set } = await podOf({});
     expect(names).toEqual(["prepare", "ipfs", "ceramic", "shell"]);
     expect(set.spec.volumeClaimTemplates).toHaveLength(2);
   });
 
-  test("takes the section's variables over its own, and what comes of them into the configuration", async () => {
+  test("lets a group's `env` override the defaults, and applies the values to the daemon configuration", async () => {
     const { graph, variable } = await podOf({ groups: [{ env: { CERAMIC_LOG_LEVEL: "1", EXTRA: "x" } }] });
     expect(variable("ceramic", "CERAMIC_LOG_LEVEL")).toBe("1");
     expect(variable("ceramic", "EXTRA")).toBe("x");
@@ -241,7 +243,7 @@ describe("a peer's pod", () => {
     });
   });
 
-  test("takes commands into kubo's configuration, and routes by a DHT where that is asked for", async () => {
+  test("applies `commands` to the kubo configuration, and enables DHT routing if requested", async () => {
     const commands = ["ipfs config --json Swarm.ConnMgr.LowWater 7"];
     const { graph, variable } = await podOf({ routing: "dht", groups: [{ ipfs: { kind: "go", commands } }] });
     const { data } = graph.get("ConfigMap ceramic-0-settings") as { readonly data: Record<string, string> };
@@ -254,41 +256,48 @@ describe("a peer's pod", () => {
     expect((await podOf({})).variable("prepare", "CERAMIC_PEERING")).toBe("all");
   });
 
-  test("has the bounds that are written, defaults for the rest, and with devMode none", async () => {
+  test("uses the configured CPU and memory settings, and adds defaults unless devMode or `defaults: false` is set", async () => {
     const groups = [{ resources: { cpu: "100m", cpuLimit: "100m" } }];
-    expect((await podOf({ groups })).of("ceramic").resources).toEqual({
+    expect((await podOf({ groups })).containerNamed("ceramic").resources).toEqual({
       requests: { cpu: "100m", memory: "512Mi" },
       limits: { cpu: "100m", memory: "512Mi" },
     });
     const slow = await podOf({ groups: [{ resources: { cpuLimit: "150m" } }] });
-    expect(slow.of("ceramic").resources).toMatchObject({ requests: { cpu: "150m" }, limits: { cpu: "150m" } });
-    const alone = await podOf({ groups: [{ resources: { cpu: "100m", defaults: false } }] });
-    expect(alone.of("ceramic").resources).toEqual({ requests: { cpu: "100m" }, limits: { cpu: "1000m" } });
+    expect(slow.containerNamed("ceramic").resources).toMatchObject({
+      requests: { cpu: "150m" },
+      limits: { cpu: "150m" },
+    });
+    const withoutDefaults = await podOf({ groups: [{ resources: { cpu: "100m", defaults: false } }] });
+    expect(withoutDefaults.containerNamed("ceramic").resources).toEqual({
+      requests: { cpu: "100m" },
+      limits: { cpu: "1000m" },
+    });
     const dev = await podOf({ groups, devMode: true });
-    expect(dev.of("ceramic").resources).toEqual({ requests: { cpu: "100m" }, limits: { cpu: "100m" } });
-    expect(dev.of("ipfs").resources).toEqual({ requests: {}, limits: {} });
+    expect(dev.containerNamed("ceramic").resources).toEqual({ requests: { cpu: "100m" }, limits: { cpu: "100m" } });
+    expect(dev.containerNamed("ipfs").resources).toEqual({ requests: {}, limits: {} });
   });
 
-  test("runs ceramic-one, PostgreSQL and a debugger when told to", async () => {
-    const { names, of, variable, set } = await podOf({
+  test("runs ceramic-one, PostgreSQL and a debugger if they are configured", async () => {
+    const { names, containerNamed, variable, set } = await podOf({
       debugMode: true,
       groups: [
         { index: "postgres", ipfs: { kind: "rust", image: "ceramic-one:dev", migrationCommand: ["from-ipfs"] } },
       ],
     });
     expect(names).toEqual(["prepare", "ipfs-migration", "ipfs", "postgres", "ceramic", "shell"]);
-    expect(of("ipfs").image).toBe("ceramic-one:dev");
+    expect(containerNamed("ipfs").image).toBe("ceramic-one:dev");
     expect(variable("ceramic", "NODE_OPTIONS")).toBe("--inspect=127.0.0.1:9229");
     const { volumes } = set.spec.template.spec as unknown as { readonly volumes: readonly { readonly name: string }[] };
     const claims = set.spec.volumeClaimTemplates as unknown as readonly {
       readonly metadata: { readonly name: string };
     }[];
     expect(claims).toHaveLength(3);
-    const there = [...volumes.map(({ name }) => name), ...claims.map(({ metadata }) => metadata.name)];
-    for (const name of names) for (const mount of of(name).volumeMounts ?? []) expect(there).toContain(mount.name);
+    const volumeNames = [...volumes.map(({ name }) => name), ...claims.map(({ metadata }) => metadata.name)];
+    for (const name of names)
+      for (const mount of containerNamed(name).volumeMounts ?? []) expect(volumeNames).toContain(mount.name);
   });
 
-  test("tells ceramic-one the network's chain, and has it serve Flight SQL to drivers", async () => {
+  test("passes the Ethereum RPC URL to ceramic-one, and exposes its Flight SQL port to the driver", async () => {
     const groups = [{ ipfs: { kind: "rust" } }];
     const { graph, variable } = await podOf({ groups, networkType: "local" });
     expect(variable("ipfs", "CERAMIC_ONE_ETHEREUM_RPC_URLS")).toBe("http://ganache:8545");
@@ -296,9 +305,10 @@ describe("a peer's pod", () => {
     const policy = [...graph].find(([name]) => name.startsWith("NetworkPolicy") && name.endsWith(" ceramic-traffic"));
     expect(JSON.stringify(policy?.[1] ?? [...graph.values()])).toContain("5102");
     const chain = { networkType: "testnet-clay", ethRpcUrl: "http://chain.example:8545" };
-    const known = await podOf({ groups, ...chain });
-    expect(known.variable("ipfs", "CERAMIC_ONE_ETHEREUM_RPC_URLS")).toBe("http://chain.example:8545");
-    const open = await podOf({ groups, networkType: "testnet-clay" });
-    expect(open.variable("ipfs", "CERAMIC_ONE_ETHEREUM_RPC_URLS")).toBeUndefined(); // it knows public ones
+    const withRpcUrl = await podOf({ groups, ...chain });
+    expect(withRpcUrl.variable("ipfs", "CERAMIC_ONE_ETHEREUM_RPC_URLS")).toBe("http://chain.example:8545");
+    const withoutRpcUrl = await podOf({ groups, networkType: "testnet-clay" });
+    // ceramic-one defaults to public URLs.
+    expect(withoutRpcUrl.variable("ipfs", "CERAMIC_ONE_ETHEREUM_RPC_URLS")).toBeUndefined();
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { isExcludedFromImage, projectFingerprint } from "../../../images/npm-project.ts";
 
-describe("of an npm project's packages", () => {
+describe("the image of an npm project", () => {
   test.each([
     "/a/index.js.map",
     "/a/index.d.ts",
@@ -12,31 +12,31 @@ describe("of an npm project's packages", () => {
     "/sqlite3/build/Makefile",
     "/sqlite3/build/Release/obj.target",
     "/sqlite3/build/Release/sqlite3.a",
-  ])("%s is left out", (path) => expect(isExcludedFromImage(path, ["sqlite3"])).toBe(true));
+  ])("excludes %s", (path) => expect(isExcludedFromImage(path, ["sqlite3"])).toBe(true));
 
   test.each([
     "/a/index.js",
     "/a/package.json",
-    "/a/build/index.js", // where many packages keep what they run
+    "/a/build/index.js", // Many packages keep their runtime code here.
     "/a/src/index.js",
     "/a/docs/x.js",
-    "/a/lib/__tests__/x.js", // js-ceramic's daemon imports some
+    "/a/lib/__tests__/x.js", // The js-ceramic daemon imports some of these files.
     "/classic-level/prebuilds/linux-x64/node.napi.glibc.node",
     "/sqlite3/build",
     "/sqlite3/build/Release",
     "/sqlite3/build/Release/node_sqlite3.node",
     "/sqlite3/lib/sqlite3.js",
-  ])("%s is kept", (path) => expect(isExcludedFromImage(path, ["sqlite3"])).toBe(false));
+  ])("includes %s", (path) => expect(isExcludedFromImage(path, ["sqlite3"])).toBe(false));
 
-  test("another lock, another native part or another thing left out is another image", async () => {
-    const of = (part: object) => projectFingerprint({ project: "images/ceramic", ...part });
-    const all = await Promise.all([
-      of({}),
-      of({ rebuild: ["sqlite3"] }),
-      of({ except: ["aws-sdk/dist"] }),
-      of({ project: "images/ganache" }),
+  test("has a different fingerprint if the lockfile, the native modules or the exclusions differ", async () => {
+    const fingerprintOf = (part: object) => projectFingerprint({ project: "images/ceramic", ...part });
+    const fingerprints = await Promise.all([
+      fingerprintOf({}),
+      fingerprintOf({ rebuild: ["sqlite3"] }),
+      fingerprintOf({ except: ["aws-sdk/dist"] }),
+      fingerprintOf({ project: "images/ganache" }),
     ]);
-    expect(new Set(all).size).toBe(all.length);
-    expect(await of({})).toBe(all[0]);
+    expect(new Set(fingerprints).size).toBe(fingerprints.length);
+    expect(await fingerprintOf({})).toBe(fingerprints[0]);
   });
 });

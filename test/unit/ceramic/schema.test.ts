@@ -11,17 +11,17 @@ const load = { ...workload, workers: 1, timeout: 5_000, parameters: ceramic.para
 const warnings = (section: object) => ceramic.warnings(parse(section), load);
 const problems = (section: object) => ceramic.problems(parse(section)).map(({ path, rule }) => `${path}: ${rule}`);
 
-describe("weights", () => {
+describe("splitByWeight", () => {
   test.each([
     [5, [1, 1], [3, 2]],
     [3, [2, 1], [2, 1]],
     [24, [3, 1], [18, 6]],
     [16, [4, 2, 1], [10, 4, 2]],
-  ])("split %i replicas over %j as Keramik does", (replicas, weights, shares) => {
+  ])("splits %i replicas by the weights %j as Keramik does", (replicas, weights, shares) => {
     expect(splitByWeight(replicas, weights)).toEqual(shares);
   });
 
-  test("that add up to the replicas are the shares, for every two groups", () => {
+  test("returns the weights of two groups unchanged if they add up to the number of replicas", () => {
     for (let replicas = 2; replicas <= 100; replicas += 1) {
       for (let first = 1; first < replicas; first += 1) {
         expect(splitByWeight(replicas, [first, replicas - first])).toEqual([first, replicas - first]);
@@ -29,7 +29,7 @@ describe("weights", () => {
     }
   });
 
-  test("lose no replica, whatever they are", () => {
+  test("assigns every replica for any weights", () => {
     const weights = fc.array(fc.integer({ min: 1, max: 1000 }), { minLength: 1, maxLength: 10 });
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 100 }), weights, (replicas, list) => {
@@ -39,8 +39,8 @@ describe("weights", () => {
   });
 });
 
-describe("the network section", () => {
-  test("is a network of three peers over kubo without anchors when it says nothing", () => {
+describe("the Ceramic network section", () => {
+  test("defaults to three peers with kubo and no anchor service", () => {
     const network = parse({});
     expect(network).toMatchObject({ replicas: 3, networkType: "inmemory", bootstrap: { method: "sentinel", n: 3 } });
     expect(ceramicGroups(network)).toMatchObject([{ name: "ceramic-0", replicas: 3, ipfs: { kind: "go" } }]);
@@ -59,7 +59,7 @@ describe("the network section", () => {
     [{ bootstrap: { method: "star" } }, /method/],
     [{ groups: [{ ipfs: { kind: "go", commands: ["rm -rf /data"] } }] }, /there is no shell/],
     [{ groups: [{ ipfs: { kind: "go", rustLog: "debug" } }] }, /rustLog/],
-  ])("refuses %j", (section, message) => {
+  ])("rejects %j", (section, message) => {
     expect(() => parse(section)).toThrow(message);
   });
 
@@ -87,24 +87,24 @@ describe("the network section", () => {
       { casApiUrl: "http://cas:8081" },
       "network.casApiUrl: an inmemory network has no anchors, so the anchor service would not be used.",
     ],
-  ])("of %j has one problem", (section, problem) => expect(problems(section)).toEqual([problem]));
+  ])("reports exactly one error for %j", (section, problem) => expect(problems(section)).toEqual([problem]));
 
   test.each([
     [{ groups: [{}, { ipfs: { kind: "rust" } }] }, "network.groups"],
     [{ networkType: "mainnet" }, "network.networkType"],
     [{ networkType: "mainnet", casApiUrl: "https://cas.example" }, "network.casApiUrl"],
-  ])("of %j is possible, with a warning", (section, path) => {
+  ])("accepts %j with a warning", (section, path) => {
     expect(problems(section)).toEqual([]);
     expect(warnings(section).map(({ path }) => path)).toEqual([path]);
   });
 
-  test("bounds CPU by no less than is requested", () => {
+  test("rejects a CPU limit below the CPU request", () => {
     const groups = [{ resources: { cpu: "500m", cpuLimit: "100m" } }];
     expect(() => parse({ groups })).toThrow(/less than the CPU that is requested/);
     expect(() => parse({ groups: [{ resources: { cpu: "100m", cpuLimit: "100m" } }] })).not.toThrow();
   });
 
-  test("names the images that its pods run", () => {
+  test("lists the images that its pods need", () => {
     const images = (section: object) => ceramic.images(parse(section), false);
     expect(images({ groups: [{ ipfs: { kind: "go", image: "ipfs/kubo:v0.38.0" } }] })).toEqual(["ceramic"]);
     expect(images({ groups: [{ ipfs: { kind: "rust" } }] })).toEqual(["ceramic", "ceramic-one"]);
@@ -112,13 +112,13 @@ describe("the network section", () => {
   });
 });
 
-describe("a line of commands", () => {
+describe("a line in the kubo `commands` field", () => {
   test.each([
     ["ipfs config Routing.Type none", { path: ["Routing", "Type"], value: "none" }],
     ["ipfs config --json Swarm.RelayClient.Enabled false", { path: ["Swarm", "RelayClient", "Enabled"], value: false }],
     [`ipfs config --json Swarm.ConnMgr '{"LowWater": 1}'`, { path: ["Swarm", "ConnMgr"], value: { LowWater: 1 } }],
     ["ipfs config --bool Pubsub.Enabled true", { path: ["Pubsub", "Enabled"], value: true }],
-  ])("%s is a setting", (line, setting) => expect(parseKuboSetting(line)).toEqual(setting));
+  ])("is parsed as a setting: %s", (line, setting) => expect(parseKuboSetting(line)).toEqual(setting));
 
   test.each([
     "ipfs pin add x",
@@ -127,9 +127,9 @@ describe("a line of commands", () => {
     "sh -c x",
     "",
     "ipfs config a b c",
-  ])("%s is none", (line) => expect(parseKuboSetting(line)).toBeUndefined());
+  ])("is not parsed as a setting: %s", (line) => expect(parseKuboSetting(line)).toBeUndefined());
 
-  test("is taken apart as a shell would", () => {
+  test("is split into words with shell quoting rules", () => {
     expect(splitShellWords(`a 'b c' "d \\"e\\"" f`)).toEqual(["a", "b c", 'd "e"', "f"]);
   });
 });

@@ -10,18 +10,18 @@ const network = {
   seed: fc.nat(),
 };
 
-/** Peers that can be reached from the first over connections, whoever opened them. */
-function reached(peers: number, list: readonly Edge[]): number {
-  const seen = new Set(peers === 0 ? [] : [0]);
-  for (let before = -1; before !== seen.size; ) {
-    before = seen.size;
-    for (const { from, to } of list) if (seen.has(from) || seen.has(to)) seen.add(from).add(to);
+/** Returns the number of peers that are reachable from the first peer, ignoring the direction of edges. */
+function countReachable(peers: number, list: readonly Edge[]): number {
+  const visited = new Set(peers === 0 ? [] : [0]);
+  for (let before = -1; before !== visited.size; ) {
+    before = visited.size;
+    for (const { from, to } of list) if (visited.has(from) || visited.has(to)) visited.add(from).add(to);
   }
-  return seen.size;
+  return visited.size;
 }
 
-describe("edges", () => {
-  test("never connect a peer to itself or twice to another, and stay within the list", () => {
+describe("bootstrapEdges", () => {
+  test("returns no self-loops, duplicate edges or out-of-range peers", () => {
     fc.assert(
       fc.property(network.method, network.n, network.peers, network.seed, (method, n, peers, seed) => {
         const list = bootstrapEdges(method, n, peers, seed);
@@ -34,17 +34,17 @@ describe("edges", () => {
     );
   });
 
-  test("of a ring and of sentinels make one network, and leave nobody of at least two alone by any method", () => {
+  test("returns a connected graph for ring and sentinel, and leaves no peer isolated with any method", () => {
     fc.assert(
       fc.property(network.method, network.n, network.peers, network.seed, (method, n, peers, seed) => {
         const list = bootstrapEdges(method, n, peers, seed);
-        if (method !== "random") expect(reached(peers, list)).toBe(peers);
+        if (method !== "random") expect(countReachable(peers, list)).toBe(peers);
         if (peers >= 2) expect(new Set(list.flatMap(({ from, to }) => [from, to])).size).toBe(peers);
       }),
     );
   });
 
-  test("are n for each peer of a ring or a random network, or to all others where there are fewer", () => {
+  test("gives each peer n edges for ring and random, or an edge to every other peer if there are fewer", () => {
     fc.assert(
       fc.property(
         fc.constantFrom("ring" as const, "random" as const),
@@ -64,23 +64,23 @@ describe("edges", () => {
   test.each([
     ["ring", 1, 3, ["0-1", "1-2", "2-0"]],
     ["ring", 2, 3, ["0-1", "0-2", "1-2", "1-0", "2-0", "2-1"]],
-    ["ring", 5, 2, ["0-1", "1-0"]], // upstream's ring never ended for the last peer, and had no cap
+    ["ring", 5, 2, ["0-1", "1-0"]], // Keramik's ring does not terminate for the last peer, and does not cap n.
     ["sentinel", 1, 4, ["1-0", "2-0", "3-0"]],
     ["sentinel", 2, 3, ["0-1", "1-0", "2-0", "2-1"]],
     ["ring", 3, 1, []],
     ["sentinel", 3, 0, []],
-  ] as const)("of %s with n = %i for %i peers are known", (method, n, peers, expected) => {
+  ] as const)("returns the expected edges for %s with n = %i and %i peers", (method, n, peers, expected) => {
     expect(pairs(bootstrapEdges(method, n, peers, 7))).toEqual(expected);
   });
 
-  test("drawn at random are the same for the same seed, others for another, and differ between peers", () => {
+  test("returns random edges that are determined by the seed and vary between peers", () => {
     expect(bootstrapEdges("random", 3, 20, 7)).toEqual(bootstrapEdges("random", 3, 20, 7));
     expect(bootstrapEdges("random", 3, 20, 7)).not.toEqual(bootstrapEdges("random", 3, 20, 8));
     const steps = bootstrapEdges("random", 1, 20, 7).map(({ from, to }) => (to - from + 20) % 20);
     expect(new Set(steps).size).toBeGreaterThan(5);
   });
 
-  test("drawn at random change for few when a peer is added", () => {
+  test("changes existing random edges only to point to a newly added peer", () => {
     const before = new Set(pairs(bootstrapEdges("random", 3, 20, 7)));
     const after = pairs(bootstrapEdges("random", 3, 21, 7)).filter((pair) => !pair.startsWith("20-"));
     expect(after.filter((pair) => !before.has(pair)).every((pair) => pair.endsWith("-20"))).toBe(true);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { judgeSimulated, loadToMs, plainChain, type SimulatedChain } from "../../support/chains/simulated-chain.ts";
 
-/** Judges a plain chain in which one member, or every member, differs. */
+/** Judges a healthy chain whose members report the state that `view` returns. */
 function judgeWith(
   view: (chain: SimulatedChain, ...at: Parameters<SimulatedChain["view"]>) => ReturnType<SimulatedChain["view"]>,
   changes: Partial<SimulatedChain> = {},
@@ -9,12 +9,12 @@ function judgeWith(
   const chain: SimulatedChain = plainChain({ ...changes, view: (member, ms) => view(chain, member, ms) });
   return judgeSimulated(chain);
 }
-const textsOf = (doubts: readonly { readonly text: string }[] = []): string =>
-  doubts.map(({ text }) => text).join("\n");
+const textsOf = (messages: readonly { readonly text: string }[] = []): string =>
+  messages.map(({ text }) => text).join("\n");
 const lossObjective = [{ metric: "lost_transactions", max: 0 }];
 
-describe("metrics", () => {
-  test("a plain chain has its block time, and a transaction is final with the next block", async () => {
+describe("chain metrics", () => {
+  test("a healthy chain passes with the expected block time, and each transaction is final with the next block", async () => {
     const { metrics, texts, verdict, warnings } = await judgeSimulated(plainChain());
     expect(metrics).toMatchObject({
       block_time: 1_000,
@@ -36,12 +36,12 @@ describe("metrics", () => {
     expect(warnings).toEqual([]);
   });
 
-  test("with finality by depth, finality comes that many blocks after inclusion", async () => {
+  test("with a finality depth of 3, a transaction is final three blocks after its inclusion", async () => {
     const { metrics } = await judgeSimulated(plainChain({ depth: 3 }));
     expect(metrics).toMatchObject({ "send.inclusion.p50": 500, "send.finality.p50": 3_500, lost_transactions: 0 });
   });
 
-  test("a reorg above the final height has its depth and is no violation, also if the new chain is shorter", async () => {
+  test("a reorg above the final height is measured but is not a violation, even if the new chain is shorter", async () => {
     const { metrics, violations, text } = await judgeWith(
       ({ heightAt }, member, ms) =>
         member === 1 && ms >= 4_000 && ms < 7_500
@@ -63,7 +63,7 @@ describe("metrics", () => {
     expect(metrics).toMatchObject({ reorgs: 0, block_lag: 0 });
   });
 
-  test("catching up is timed from the end of the fault", async () => {
+  test("catch-up time is measured from the end of the fault", async () => {
     const faults = [{ actedAtMs: 3_000, forMs: 4_000, members: [{ ordinal: 2, goneAtMs: 3_000 }] as never }];
     const { metrics } = await judgeWith(
       ({ heightAt }, member, ms) =>
@@ -73,7 +73,7 @@ describe("metrics", () => {
     expect(metrics).toMatchObject({ "catch_up_time.2": 2_100, "catch_up_time.1": 0, block_lag: 6, "block_lag.0": 0 });
   });
 
-  test("a halt that begins just before the load ends counts until it is over", async () => {
+  test("a halt that starts just before the load ends is measured until the chain resumes", async () => {
     const heightAt = (ms: number) => 5 + Math.floor((ms < 12_000 ? ms : Math.max(12_000, ms - 9_000)) / 1_000);
     const { metrics, text } = await judgeSimulated(plainChain({ heightAt }));
     expect(text).toContain("no block became final for 10 s");
@@ -83,34 +83,41 @@ describe("metrics", () => {
     });
   });
 
-  test("a halt that fills most of the measure phase is stated, if blocks become final at long intervals", async () => {
+  test("a halt that covers most of the measure phase is reported even if final blocks are rare", async () => {
     const stepsMs = [1_000, 14_000, 16_500];
     const heightAt = (ms: number) => 5 + stepsMs.filter((atMs) => atMs <= ms).length;
     const { text } = await judgeSimulated(plainChain({ heightAt, depth: 2, reportsFinal: true }));
     expect(text).toContain("no block became final for 13 s");
   });
 
-  test("a chain that halts for good loses its pending transactions, and has no bound on finality", async () => {
+  test("a permanent halt loses the pending transactions and makes the finality gap infinite", async () => {
     const judgement = await judgeSimulated(
       plainChain({ heightAt: (ms) => 5 + Math.floor(Math.min(ms, 11_000) / 1_000) }),
     );
-    const never = Number.POSITIVE_INFINITY;
-    expect(judgement.metrics).toMatchObject({ lost_transactions: 8, finality_gap: never, "send.finality.p90": never });
+    const infinity = Number.POSITIVE_INFINITY;
+    expect(judgement.metrics).toMatchObject({
+      lost_transactions: 8,
+      finality_gap: infinity,
+      "send.finality.p90": infinity,
+    });
     expect(judgement.explain?.("finality_gap")).toBe("the chain halted and never resumed");
     expect(judgement.violations).toMatchObject([{ kind: "stalled-chain", cause: "the chain halted at height 16" }]);
   });
 
   test("a lost transaction is listed, with a warning if no objective covers it", async () => {
     const chain = plainChain({ depth: 3 });
-    const lostAt = { ...chain, placesOf: (id: string, ms: number) => (id === "tx-5000" ? [] : chain.placesOf(id, ms)) };
-    const { metrics, tables, warnings } = await judgeSimulated(lostAt);
+    const withLostTransaction = {
+      ...chain,
+      placesOf: (id: string, ms: number) => (id === "tx-5000" ? [] : chain.placesOf(id, ms)),
+    };
+    const { metrics, tables, warnings } = await judgeSimulated(withLostTransaction);
     expect(metrics.lost_transactions).toBe(1);
     expect(tables?.at(-1)?.rows).toEqual([["tx-5000", "send", "member-0", "4 s", "no block"]]);
     expect(textsOf(warnings)).toBe("1 of 48 acknowledged transactions did not reach the final chain.");
   });
 });
 
-test("a fork is shown as its branches", async () => {
+test("a fork is reported with a table of its branches", async () => {
   const { violations = [] } = await judgeWith(({ heightAt }, member, ms) => ({
     head: Math.min(heightAt(ms), member < 2 ? 1_000 : 10),
     ...(member > 1 && { branch: { name: "other", from: 9 } }),
@@ -141,7 +148,7 @@ test("transactions are not judged after a fork", async () => {
   expect(explain?.("lost_transactions")).toBe("the chain forked");
 });
 
-test("a member that returns only headers is named, and causes no lost transactions", async () => {
+test("a member that returns only block headers causes a warning, but no lost transactions", async () => {
   const { metrics, warnings } = await judgeWith(({ heightAt }, member, ms) => ({
     head: heightAt(ms),
     hasOnlyHeaders: member === 0,
@@ -150,7 +157,7 @@ test("a member that returns only headers is named, and causes no lost transactio
   expect(textsOf(warnings)).toContain("for block 7, member-0 returned 0 transactions and member-1 returned 4");
 });
 
-test("the coverage names a member of which few blocks were read", async () => {
+test("the coverage text names a member from which few blocks were read", async () => {
   const { coverage } = await judgeWith(({ heightAt }, member, ms) => ({
     head: heightAt(ms),
     ...(member === 3 && ms > 4_500 && { keeps: 0 }),
@@ -158,7 +165,7 @@ test("the coverage names a member of which few blocks were read", async () => {
   expect(coverage).toBe("18 final heights were compared at 4 members (9 of them at member-3).");
 });
 
-test("one hash with two parents gives no verdict", async () => {
+test("a run is invalid if members return the same block hash with different parents", async () => {
   const chain = plainChain();
   chain.parentOf = (height, member) => `main-${member === 2 && height === 12 ? 10 : height - 1}`;
   const { verdict, texts } = await judgeSimulated(chain);
@@ -168,7 +175,7 @@ test("one hash with two parents gives no verdict", async () => {
   ]);
 });
 
-test("hashes that differ only in spelling are equal", async () => {
+test("hashes that differ only in letter case or a 0x prefix are equal", async () => {
   const hashOf = (height: number, branch: string) =>
     branch === "main" ? `0x${"ab".repeat(16)}${height}` : `${"AB".repeat(16)}${height}`;
   const { violations } = await judgeWith(
@@ -178,11 +185,11 @@ test("hashes that differ only in spelling are equal", async () => {
   expect(violations).toEqual([]);
 });
 
-describe("no verdict", () => {
+describe("the chain checker", () => {
   test.each<[string, () => ReturnType<typeof judgeWith>, string]>([
-    ["no member answers", () => judgeWith(() => undefined), "no member reported its height: connection refused"],
+    ["no member responds", () => judgeWith(() => undefined), "no member reported its height: connection refused"],
     [
-      "the hash is constant",
+      "every block has the same hash",
       () => judgeSimulated(plainChain({ hashOf: () => "chain-id" })),
       "have the same hash, chain-id",
     ],
@@ -192,7 +199,7 @@ describe("no verdict", () => {
       "could not be compared; the last error at member-0",
     ],
     [
-      "all transactions are the same",
+      "all transactions have the same ID",
       () => judgeSimulated(plainChain({ idOf: () => "hello", placesOf: (_, ms) => (ms === 1_000 ? [7] : []) })),
       "the load sent the transaction hello more than once",
     ],
@@ -201,7 +208,7 @@ describe("no verdict", () => {
       () => judgeSimulated(plainChain({ finalAtMost: 3, reportsFinal: true })),
       "the final height stayed at 3",
     ],
-    ["the height never rises", () => judgeWith(() => ({ head: 0 })), "no member reported a final block"],
+    ["the height never increases", () => judgeWith(() => ({ head: 0 })), "no member reported a final block"],
     [
       "one member returns no blocks",
       () => judgeWith(({ heightAt }, member, ms) => ({ head: heightAt(ms), ...(member === 3 && { keeps: 0 }) })),
@@ -213,7 +220,7 @@ describe("no verdict", () => {
       "none of 48 acknowledged transactions was found in the chain: the load sent tx-1000, and no block had one",
     ],
     [
-      "all members stop answering",
+      "all members stop responding",
       () =>
         judgeWith(({ heightAt }, _, ms) => (ms < 12_500 ? { head: heightAt(ms) } : undefined), {
           objectives: lossObjective,
@@ -232,26 +239,26 @@ describe("no verdict", () => {
       "member-0 was behind when the run ended, but it was still catching up",
     ],
     [
-      "a fault still holds a member back",
+      "a member lags because of a fault that is still active",
       () =>
         judgeWith(({ heightAt }, member, ms) => ({ head: heightAt(member > 0 ? ms : 0) }), {
           faults: [{ actedAtMs: 0, links: [], healedAtMs: null }],
         }),
       "member-0 was behind when the run ended, but a fault had not ended",
     ],
-  ])("is given if %s", async (_, judged, text) => {
-    const { violations = [], unknown } = await judged();
+  ])("reports an unknown result if %s", async (_, judge, text) => {
+    const { violations = [], unknown } = await judge();
     expect(violations).toEqual([]);
     expect(textsOf(unknown)).toContain(text);
   });
 
-  test("a transaction whose block the chain is still finalizing is not counted as lost", async () => {
+  test("does not count a transaction as lost while its block is still being finalized", async () => {
     const { metrics, unknown } = await judgeSimulated(plainChain({ objectives: lossObjective, depth: 35 }, 100));
     expect(metrics).not.toHaveProperty("lost_transactions");
     expect(textsOf(unknown)).toContain("were not yet final when the wait ended");
   });
 
-  test("a transaction that may be in an unread block is not counted as lost", async () => {
+  test("does not count a transaction as lost if it may be in an unread block", async () => {
     const chain = plainChain({ objectives: lossObjective, blockMs: 300 });
     const hidden = chain.heightAt(loadToMs - 3_000);
     const hashOf = (height: number, branch: string) => {

@@ -32,7 +32,7 @@ test("setup receives the weights of all 200 members", () => {
   expect(String(weightsOf({})).split(" ")).toHaveLength(200);
 });
 
-test("a share of the weight is taken from all 200 members", () => {
+test("a `weight` target is resolved against all 200 members", () => {
   const kill = { at: "5s", kind: "kill", target: { weight: "over 1/3" } };
   expect(planned({}, kill).spec.faults).toMatchObject([{ target: { ordinals: ordinals(67, 133) } }]);
 });
@@ -60,6 +60,6 @@ test.each([
   { system: "custom", replicas: "many" },
   { system: "custom", replicas: 4, weights: [1, -1, 1, 1] },
   { system: "quorum", nodes: 101 },
-])("the invalid section %j has no validators", (network) => {
+])("the invalid network section %j has no validators", (network) => {
   expect(systemOf(network as never).validators).toEqual({ weights: [], twins: [] });
 });

@@ -14,14 +14,14 @@ import {
 import { judgeObserved } from "../../support/chains/simulated-chain.ts";
 
 const shapes: Shape[] = [plainShape, { ...plainShape, emptyHeights: "absent", depth: 2 }];
-const cases = shapes.flatMap((shape, place) =>
-  (Object.keys(defects) as Defect[]).map((defect) => ({ shape, place, defect })),
+const cases = shapes.flatMap((shape, shapeIndex) =>
+  (Object.keys(defects) as Defect[]).map((defect) => ({ shape, shapeIndex, defect })),
 );
 const members = [0, 1, 2];
 
 type Removal = (row: { readonly member: number | undefined; readonly atMs: number | undefined }) => boolean;
 
-/** Returns the observations of a worker without some rows. */
+/** Returns a worker's observations without the rows that `isRemoved` selects. */
 function without(observed: ChainObservations, isRemoved: Removal): ChainObservations {
   const tables = (Object.keys(chainTables) as ChainTableName[]).map((name) => {
     const { rows, texts } = observed[name];
@@ -39,7 +39,7 @@ function without(observed: ChainObservations, isRemoved: Removal): ChainObservat
   return { ...observed, ...Object.fromEntries(tables) };
 }
 
-describe.each(cases)("a chain of shape $place with a $defect", ({ shape, defect }) => {
+describe.each(cases)("a chain of shape $shapeIndex with the defect $defect", ({ shape, defect }) => {
   test("does not pass if rows of its observations are removed", async () => {
     const { spec, observations } = await observeShape(shape, defect, 3);
     expect(judgeObserved(spec, observations, withLossObjective).states[defects[defect]]).toBe("violated");
@@ -65,7 +65,7 @@ describe.each(cases)("a chain of shape $place with a $defect", ({ shape, defect 
     }
   });
 
-  test("does not pass if the recorder cannot reach a member, or none for the time of the defect", async () => {
+  test("does not pass if one or all members are unreachable, throughout the run or during the defect", async () => {
     const isDuring = (ms: number) => ms >= 2_000 && ms < 14_000;
     const disturbances: Disturbance[] = [
       () => "silent",

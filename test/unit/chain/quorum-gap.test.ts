@@ -25,20 +25,20 @@ test.each([
   ["no fault", [], 6],
   ["one member down", [down(3)], 6],
   ["one member isolated", [cut([3], [0, 1, 2])], 6],
-  ["the isolated member down", [down(3), cut([3], [0, 1, 2])], 6],
+  ["one member both isolated and down", [down(3), cut([3], [0, 1, 2])], 6],
   ["one link cut", [cut([0], [1])], 6],
-  ["a minority that fails and returns", [{ ...cut([3], [0, 1, 2]), actedAtMs: 6_000, healedAtMs: 8_000 }], 6],
-  ["one of two members back early", [down(3), { ...cut([2], [0, 1, 3]), healedAtMs: 6_000 }], 4],
+  ["a minority that is briefly isolated", [{ ...cut([3], [0, 1, 2]), actedAtMs: 6_000, healedAtMs: 8_000 }], 6],
+  ["two members unavailable, of which one rejoins early", [down(3), { ...cut([2], [0, 1, 3]), healedAtMs: 6_000 }], 4],
   ["two members down", [down(2, 3)], 1],
-  ["two halves", [cut([0, 1], [2, 3])], 1],
+  ["a partition into two halves", [cut([0, 1], [2, 3])], 1],
   ["all links cut", [cut([0, 1, 2, 3], [0, 1, 2, 3])], 1],
   ["one member isolated and another down", [down(0), cut([3], [0, 1, 2])], 1],
-])("a halt counts only with a quorum: %s", async (_, faults, seconds) => {
+])("quorum_gap counts a halt only while a quorum is available: %s", async (_, faults, seconds) => {
   const { metrics } = await judgeHalt(faults);
   expect(Number(metrics?.quorum_gap) / 1_000).toBeCloseTo(seconds, 0);
 });
 
-test("a run that never had a quorum has no value", async () => {
+test("quorum_gap has no value if the run never had a quorum", async () => {
   const { metrics, explain } = await judgeHalt([{ ...cut([0, 1], [2, 3]), actedAtMs: 0, healedAtMs: null }]);
   expect(metrics).not.toHaveProperty("quorum_gap");
   expect(explain?.("quorum_gap")).toContain("no quorum");

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { unshapedLink } from "../../../schema/links/links.ts";
 import { judgeSimulated, loadToMs, plainChain, type SimulatedChain } from "../../support/chains/simulated-chain.ts";
 
-/** A chain that makes no block between two times. Its operations wait for their block, so they fail during a permanent halt. */
+/** Returns a chain that halts between two times. Operations wait for their block, so a permanent halt fails them. */
 function halting(fromMs: number, untilMs = Infinity, changes: Partial<SimulatedChain> = {}) {
   const runningMs = (ms: number) => Math.min(ms, fromMs) + Math.max(0, ms - untilMs);
   return plainChain({
@@ -18,7 +18,7 @@ const partition = (actedAtMs: number, healedAtMs: number | null) => ({
   shape: { ...unshapedLink, cut: true },
 });
 
-describe("recovery is violated", () => {
+describe("the recovery property is violated", () => {
   test("by a halt shortly before the load ends, although no acknowledged transaction is lost", async () => {
     const { verdict, texts, metrics } = await judgeSimulated(halting(11_000));
     expect([verdict, metrics.lost_transactions, metrics.finality_gap]).toEqual(["fail", 0, Infinity]);
@@ -32,7 +32,7 @@ describe("recovery is violated", () => {
     expect(texts.recovery).toContain("no block became final for 34 s after the last fault");
   });
 
-  test("by a halt of a chain that gets no transactions", async () => {
+  test("by a halt of a chain that receives no transactions", async () => {
     const { states } = await judgeSimulated(halting(8_000, Infinity, { operations: [] }));
     expect(states).toEqual({ agreement: "held", retention: "held", recovery: "violated", "catch-up": "held" });
   });
@@ -50,14 +50,14 @@ describe("recovery is violated", () => {
     expect((await slow(10_000)).texts.recovery).toContain("16 s after the last fault, and `recover` allows 10 s");
   });
 
-  test("by members that return with one more old block after the load", async () => {
+  test("by a halt, even if members restart after the load and report one more block from before the halt", async () => {
     const chain = halting(8_000, Infinity);
     chain.view = (_, ms) => (ms >= 7_900 && ms < loadToMs + 1_000 ? undefined : { head: chain.heightAt(ms) });
     expect((await judgeSimulated(chain)).states.recovery).toBe("violated");
   });
 });
 
-test("a fault that lasts to the end leaves recovery unchecked, and the gap counts until the watch ends", async () => {
+test("recovery is not checked if a fault lasts to the end, and the finality gap extends to the last observation", async () => {
   const { verdict, texts, metrics } = await judgeSimulated(
     halting(5_000, Infinity, { faults: [partition(5_000, null)] }),
   );
@@ -65,7 +65,7 @@ test("a fault that lasts to the end leaves recovery unchecked, and the gap count
   expect(metrics.finality_gap).toBe(38_000);
 });
 
-test("a waived halt passes, and the verdict still names it", async () => {
+test("a run with a halt passes if recovery is waived, and the result still reports the violation", async () => {
   const { verdict, states, texts } = await judgeSimulated(halting(8_000, Infinity, { waive: ["recovery"] }));
   expect([verdict, states.recovery]).toEqual(["pass", "not-checked"]);
   expect(texts.recovery).toContain("it was violated: the chain halted at height 13");
@@ -76,8 +76,11 @@ test.each<[string, SimulatedChain]>([
     "only one transaction failed after the last block",
     halting(12_600, Infinity, { heightAt: (ms) => 5 + Math.floor(Math.min(ms + 400, 13_000) / 1_000) }),
   ],
-  ["the chain made no block at all, and the load has no transactions", halting(0, Infinity, { operations: [] })],
-  ["blocks are rare", halting(12_500, Infinity, { heightAt: (ms) => 5 + Number(ms > 500) + Number(ms > 9_000) })],
+  ["the chain produced no blocks and the load has no transactions", halting(0, Infinity, { operations: [] })],
+  [
+    "the chain rarely produces blocks",
+    halting(12_500, Infinity, { heightAt: (ms) => 5 + Number(ms > 500) + Number(ms > 9_000) }),
+  ],
 ])("recovery is unknown if %s", async (_, chain) => {
   const { states, violations } = await judgeSimulated(chain);
   expect([states.recovery, violations]).toEqual(["unknown", []]);

@@ -60,7 +60,7 @@ describe("a replicated log", () => {
   const connector = `export const connect = () => ({ entry: ({ height }) => (height > 2 ? null : "same") });`;
   const log = (more: object = {}) => withChain({ block: { call: "entry", entry: "body", ...more } }, { connector });
 
-  test("has one transaction at each position, and equal entries at two positions differ", async () => {
+  test("maps each position to one transaction, and gives equal entries at different positions different hashes", async () => {
     const spec = specOf(log());
     const read = async (position: number) =>
       await blocks(spec.parameters)?.block(endpointAt("http://node:1"), position);
@@ -71,14 +71,16 @@ describe("a replicated log", () => {
     await expect(read(3)).rejects.toThrow(NoBlockError);
   });
 
-  test("without HTTP and without roles, a member that returns its last position counts as running", async () => {
-    const called = `export const connect = ({ ordinal }) => ({ last: () => (ordinal === 0 ? 1 : Promise.reject(new Error("down"))) });`;
-    const { parameters } = specOf(withChain({ head: { call: "last", height: "body" } }, { connector: called }));
+  test("treats a member that returns its last position as running, if there is no HTTP or role request", async () => {
+    const connectorSource = `export const connect = ({ ordinal }) => ({ last: () => (ordinal === 0 ? 1 : Promise.reject(new Error("down"))) });`;
+    const { parameters } = specOf(
+      withChain({ head: { call: "last", height: "body" } }, { connector: connectorSource }),
+    );
     const members = [0, 1].map((ordinal) => role(endpointAt("http://127.0.0.1:1", ordinal), [], parameters));
     expect(await Promise.all(members)).toEqual([{ pod: "member-0", ordinal: 0, role: "member" }, undefined]);
   });
 
-  test("has no hashes, and a chain has no lost entries", () => {
+  test("rejects a `hash` field, and is required for a lost_entries objective", () => {
     expect(() => specOf(log({ hash: "body" }))).toThrow("`entry` instead of hash");
     expect(() => specOf(custom(), { objectives: [{ metric: "lost_entries", max: 0 }] })).toThrow("`entry` in network");
   });
@@ -96,31 +98,31 @@ describe("the prepare request", () => {
     expect(results).toEqual([]);
   });
 
-  test("ends the run with its last failure", async (t) => {
+  test("fails the run with the last error if it never succeeds", async (t) => {
     const client = clientSchema.parse(specOf(network).parameters);
     const node = await rpcServer(t, () => "exists");
     await expect(prepareNetwork(client, node, 0)).rejects.toThrow(/prepare did not succeed at member-0.*is false/);
   });
 });
 
-describe("reading a chain", () => {
+describe("the block reader", () => {
   test.for([
     [26, 26],
     ["26", 26],
     ["0x1A", 26],
-  ])("the height %j is %i", async ([height, expected], t) => {
+  ])("parses the height %j as %i", async ([height, expected], t) => {
     const node = await rpcServer(t, () => height);
     const reader = blocks(specOf(withChain({ head: { ...call("height"), height: "json.result" } })).parameters);
     expect(await reader?.head(node)).toBe(expected);
   });
 
-  test.for([[null], [""], [-1], [1.5], ["1a"], [[3]], [true]])("%j is not a height", async ([height], t) => {
+  test.for([[null], [""], [-1], [1.5], ["1a"], [[3]], [true]])("rejects %j as a height", async ([height], t) => {
     const node = await rpcServer(t, () => height);
     const reader = blocks(specOf(withChain({ head: { ...call("height"), height: "json.result" } })).parameters);
     await expect(reader?.head(node)).rejects.toThrow(UnreadableResponseError);
   });
 
-  test("a height is written as a number, a string or hex, and expressions can calculate with strings", async (t) => {
+  test("formats a height as a number, a string or hex, and supports arithmetic on numeric strings", async (t) => {
     const node = await rpcServer(t, (method, params) => (method === "block" ? JSON.stringify(params) : "0x10"));
     const block = { ...call("block", "{height}", "{string(height)}", "{height.hex()}"), hash: "json.result" };
     const final = { ...call("height"), height: "json.result.number() - 2" };
@@ -129,7 +131,7 @@ describe("reading a chain", () => {
     expect(await reader?.final?.(node)).toBe(14);
   });
 
-  test("a block number is not a hash, and a short response is shown", async (t) => {
+  test("rejects a block number as a hash, and quotes a short response in the error", async (t) => {
     const node = await rpcServer(t, (_, [height]) => (height === "0x1a" ? { number: height } : null));
     const block = { ...call("block", "{height.hex()}"), hash: "json.result.number", transactions: "[]" };
     const reader = blocks(specOf(withChain({ block })).parameters);
@@ -137,7 +139,7 @@ describe("reading a chain", () => {
     await expect(reader?.block(node, 27)).rejects.toThrow('the response is {"jsonrpc":"2.0","id":1,"result":null}');
   });
 
-  test("every request can be a function of the connector", async () => {
+  test("can call a connector function for each kind of request", async () => {
     const connector = `export const connect = () => ({
       head: () => 7,
       block: ({ height }) => (height < 3 ? null : { hash: "h" + height, extrinsics: ["x"] }),
@@ -154,7 +156,7 @@ describe("reading a chain", () => {
     await expect(reader?.block(node, 2)).rejects.toThrow(UnreadableResponseError);
   });
 
-  test("quorum reads Ethereum's blocks, and recognizes a block that a node lacks", async (t) => {
+  test("of the quorum system reads Ethereum blocks, and detects a block that a node does not have", async (t) => {
     const block = { hash: "0xab", parentHash: "0xaa", number: "0xff", transactions: ["0xcd"] };
     const node = await rpcServer(t, (method, [height]) =>
       method === "eth_blockNumber" ? "0xff" : height === "0xff" ? block : null,
@@ -168,9 +170,9 @@ describe("reading a chain", () => {
   test.for<[string, object, unknown, boolean]>([
     ["a null result", {}, null, true],
     ["a block of another height", { height: "json.result.slot" }, { slot: 4, hash: "h" }, true],
-    ["a response that `absent` describes", { absent: "has(json.result.skipped)" }, { skipped: true }, true],
+    ["a response that matches `absent`", { absent: "has(json.result.skipped)" }, { skipped: true }, true],
     ["any other response without a hash", {}, { skipped: true }, false],
-  ])("%s (%j, %j) means that there is no block: %s", async ([, fields, result, isAbsent], t) => {
+  ])("decides whether %s (%j, %j) means that the block is absent: %s", async ([, fields, result, isAbsent], t) => {
     const node = await rpcServer(t, () => result);
     const block = { ...call("block", "{height}"), hash: "json.result.hash", transactions: "[]", ...fields };
     const reader = blocks(specOf(withChain({ block })).parameters);
@@ -184,7 +186,7 @@ describe("reading a chain", () => {
     [{ consensus: "raft", nodes: 3 }, 0],
     [{ consensus: "clique", nodes: 7, validators: 5 }, 5],
     [{ consensus: "clique", chain: { final: { depth: 2 } } }, 2],
-  ])("in quorum with %j, blocks are final at depth %i", (section, depth) => {
+  ])("of a quorum network with %j treats blocks as final at depth %i", (section, depth) => {
     const workload = { operations: { transfer: 1 }, arrival: { rate: "5/s" }, phases: { measure: "30s" } };
     const operations = ["transfer", "contract_call", "private_transfer", "deploy"];
     expect(specOf({ system: "quorum", ...section }, { workload }).chain).toEqual({
@@ -204,15 +206,15 @@ describe("a transaction", () => {
     return await connector.operations.send?.(context);
   };
 
-  test("can take its id from the answer", async (t) => {
+  test("can get its ID from the response", async (t) => {
     expect(await send(t, "json.result", () => "0xabc")).toMatchObject({ ok: true, transaction: "0xabc" });
   });
 
-  test("fails if it is acknowledged without an id", async (t) => {
+  test("fails if it is acknowledged without an ID", async (t) => {
     expect(await send(t, "json.result.hash", () => ({}))).toMatchObject({ ok: false, code: "unexpected_answer" });
   });
 
-  test("is sent once, and keeps its id when the answer is lost", async (t) => {
+  test("is sent only once, and keeps its ID if the response is lost", async (t) => {
     let received = 0;
     const outcome = await send(t, "'tx-' + key", () => {
       received += 1;
@@ -222,7 +224,7 @@ describe("a transaction", () => {
   });
 });
 
-describe("an experiment is refused if it has", () => {
+describe("an experiment is rejected if it has", () => {
   const objectives = (metric: string) => ({ objectives: [{ metric, max: metric.includes(".") ? "5s" : 0 }] });
   test.each<[string, object, object, RegExp]>([
     [
@@ -231,28 +233,33 @@ describe("an experiment is refused if it has", () => {
       {},
       /must contain \{height\}/,
     ],
-    ["no rule for finality", withChain({ final: undefined }), {}, /network\.chain\.final/],
-    ["a transaction without a chain", custom({ chain: undefined }), {}, /cannot be looked up/],
-    ["a call without a connector", withChain({ head: { call: "head", height: "body" } }), {}, /chain\.head\.call/],
+    ["no finality rule", withChain({ final: undefined }), {}, /network\.chain\.final/],
+    ["a transaction but no chain section", custom({ chain: undefined }), {}, /cannot be looked up/],
     [
-      "lost_transactions without a transaction",
+      "a `call` request but no connector",
+      withChain({ head: { call: "head", height: "body" } }),
+      {},
+      /chain\.head\.call/,
+    ],
+    [
+      "a lost_transactions objective but no transaction",
       custom({ operations: { send: { get: "/" } } }),
       objectives("lost_transactions"),
       /needs an operation that submits/,
     ],
     [
-      "finality of an operation that is no transaction",
+      "a finality objective for an operation that is not a transaction",
       custom({ operations: { send: { get: "/" } } }),
       objectives("send.finality.p50"),
       /send\.finality\.p50/,
     ],
-    ["the lag of a member that does not exist", custom(), objectives("catch_up_time.7"), /member 7/],
+    ["a catch-up objective for a member that does not exist", custom(), objectives("catch_up_time.7"), /member 7/],
   ])("%s", (_, network, rest, message) => {
     expect(() => specOf(network, rest)).toThrow(message);
   });
 });
 
-describe("conformance", () => {
+describe("the conformance check", () => {
   const problems = async ({ onTestFinished }: TestContext, network: object, shape: StubShape = {}) => {
     const { endpoints, close } = await stubChain(1, 50, shape);
     onTestFinished(close);
@@ -260,7 +267,7 @@ describe("conformance", () => {
     return findings.flatMap(({ rule, problem }) => (problem === undefined ? [] : `${rule}: ${problem}`));
   };
 
-  test("accepts a correct section", async (t) => {
+  test("accepts a correct chain section", async (t) => {
     expect(await problems(t, custom())).toEqual([]);
   });
 
@@ -269,21 +276,24 @@ describe("conformance", () => {
   test.for<[string, StubShape]>([
     ["heights without a block", { emptyEvery: 2 }],
     ["a large first height and no empty blocks", { firstHeight: 5_000_000, needsTransactions: true }],
-    ["no empty blocks, and a block that is readable only after the next", { needsTransactions: true, indexLag: 1 }],
+    [
+      "no empty blocks, and blocks that are readable only after the next block",
+      { needsTransactions: true, indexLag: 1 },
+    ],
     ["many blocks before a transaction is included", { inclusionDelay: 30 }],
     ["8 MB blocks", { padding: 8_000_000, needsTransactions: true }],
   ])("accepts a chain with %s", async ([, shape], t) => {
     expect(await problems(t, withChain({ block: linked }), shape)).toEqual([]);
   });
 
-  test("finds a parent that is not the previous block", async (t) => {
+  test("reports a parent hash that does not match the previous block", async (t) => {
     const block = { ...linked, parent: "json.result.block_id.hash" };
     expect(await problems(t, withChain({ block }))).toEqual([
       expect.stringMatching(/^chain\.block\.parent .*: it gives \w+ at height \d+, but block \d+ is \w+$/),
     ]);
   });
 
-  test("shows both spellings of a transaction that does not match", async (t) => {
+  test("reports both ID formats if the transaction ID does not match any ID in the blocks", async (t) => {
     const operations = { send: { ...stubSection.operations.send, transaction: "'raw ' + key" } };
     expect(await problems(t, custom({ operations }))).toEqual([
       expect.stringMatching(
@@ -292,7 +302,7 @@ describe("conformance", () => {
     ]);
   });
 
-  test("finds a hash that does not depend on the block, and a height that is not in the answer", async (t) => {
+  test("reports a hash that is the same for every block, and a height that is missing from the response", async (t) => {
     const block = { ...stubSection.chain.block, hash: "json.jsonrpc + '-chain'" };
     const final = { get: "/status", height: "json.result.finalized" };
     expect(await problems(t, withChain({ block, final }))).toEqual([

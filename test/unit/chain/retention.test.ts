@@ -3,21 +3,21 @@ import { judgeSimulated, plainChain, type SimulatedChain } from "../../support/c
 
 const objectives = [{ metric: "lost_transactions", max: 0 }];
 
-/** All members restart at 9 s without their last four blocks, and make no more. */
+/** Returns a chain whose members all restart at 9 s without their last four blocks, and produce no more blocks. */
 function rewound(changes: Partial<SimulatedChain> = {}): SimulatedChain {
   const chain = plainChain({ objectives, isAcknowledged: (sentMs) => sentMs < 8_000, ...changes });
   chain.view = (_, ms) => (ms < 8_900 ? { head: chain.heightAt(ms) } : ms < 10_000 ? undefined : { head: 9 });
   return chain;
 }
 
-test("final blocks that all members lose are a violation, and their transactions are lost", async () => {
+test("losing final blocks on all members is a violation, and the transactions in those blocks count as lost", async () => {
   const { violations = [], metrics, texts } = await judgeSimulated(rewound());
   expect(violations[0]).toMatchObject({ kind: "changed-final-block", cause: "all members lost 4 final blocks" });
   expect(texts.retention).toContain("at heights 10 to 13; the highest head at the end was 9");
   expect(metrics).toMatchObject({ changed_final_blocks: 4, lost_transactions: 16, stuck_members: 0 });
 });
 
-test("they are not known to be lost while a member that may have them does not answer", async () => {
+test("a run does not pass if final blocks are missing and a member that may have them does not respond", async () => {
   const chain = rewound();
   const { view } = chain;
   chain.view = (member, ms) => (member === 3 && ms > 11_000 ? undefined : view(member, ms));
@@ -28,13 +28,13 @@ test("they are not known to be lost while a member that may have them does not a
   );
 });
 
-test("members that replay their blocks after a restart have lost nothing", async () => {
+test("a run passes if members replay their blocks after a restart", async () => {
   const chain = plainChain({ objectives });
   chain.view = (_, ms) => ({ head: ms >= 8_000 && ms < 9_500 ? 0 : chain.heightAt(ms) });
   expect((await judgeSimulated(chain)).verdict).toBe("pass");
 });
 
-/** All members keep their blocks, but report the final height 9 from the end of the load until `untilMs`. */
+/** Returns a chain whose members keep their blocks but report final height 9 from the load's end until `untilMs`. */
 function withRevertedFinality(untilMs: number): SimulatedChain {
   const chain = plainChain({ objectives, reportsFinal: true });
   const revertsAtMs = (member: number) => (member === 0 ? 13_500 : 12_500);
@@ -57,7 +57,7 @@ test("the run waits for members to finalize their blocks again", async () => {
   expect(texts["catch-up"]).toContain("4 members reached height 25");
 });
 
-test("members that report their old height but no longer return the blocks give no verdict", async () => {
+test("a run is invalid if members report their previous height but no longer return the blocks", async () => {
   const chain = plainChain();
   chain.view = (_, ms) => ({ head: chain.heightAt(Math.min(ms, 13_000)), ...(ms > 13_150 && { keeps: 0 }) });
   const { verdict, texts } = await judgeSimulated(chain);
@@ -65,8 +65,8 @@ test("members that report their old height but no longer return the blocks give 
   expect(texts.retention).toContain("could not be read again after the load");
 });
 
-test("after a fork that healed, reversed transactions are listed with their fate", async () => {
-  // Member 3 alone confirms heights 9 to 11. The main branch includes the transactions of that time again, except one.
+test("after a fork heals, the report lists each reversed transaction and whether it was included again", async () => {
+  // Only member 3 confirms heights 9 to 11. The main branch later includes all but one of those transactions.
   const chain = plainChain({
     objectives,
     depth: 1,

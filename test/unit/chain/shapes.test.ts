@@ -4,32 +4,32 @@ import { variables } from "../../support/level.ts";
 
 const kinds = [undefined, ...(Object.keys(defects) as Defect[])];
 
-/** `npm run test:all -- unit` runs all combinations, and the other commands a slice. */
+/** `npm run test:all -- unit` runs all combinations. Other commands run a tenth of them. */
 const combinations = process.env[variables.level] === "all" ? 2_250 : 225;
 
-test(`of ${combinations} combinations of shapes and defects, no defect passes and no sound chain fails`, async () => {
-  const counts = { sound: 0, soundPassed: 0, defective: 0, named: 0 };
+test(`no defective chain passes and no correct chain fails in ${combinations} combinations of shapes and defects`, async () => {
+  const counts = { correct: 0, correctPassed: 0, defective: 0, detected: 0 };
   for (let seed = 0; seed < combinations; seed += 1) {
     const defect = kinds[seed % kinds.length];
     const shape = randomShape(seed);
     const { verdict, states, texts } = await judgeShape(shape, defect, seed);
-    const label = `seed ${seed}, ${defect ?? "sound"}: ${JSON.stringify({ shape, texts })}`;
+    const label = `seed ${seed}, ${defect ?? "correct"}: ${JSON.stringify({ shape, texts })}`;
     expect(verdict, label).not.toBe(defect === undefined ? "fail" : "pass");
     if (defect === undefined) {
-      counts.sound += 1;
-      counts.soundPassed += Number(verdict === "pass");
+      counts.correct += 1;
+      counts.correctPassed += Number(verdict === "pass");
     } else {
       counts.defective += 1;
-      counts.named += Number(states[defects[defect]] === "violated");
+      counts.detected += Number(states[defects[defect]] === "violated");
     }
   }
   console.log(counts);
-  expect(counts.named / counts.defective).toBeGreaterThanOrEqual(0.95);
-  // The others have no verdict: their last block can never be read, because it waits for a next block that an idle chain does not make.
-  expect(counts.soundPassed / counts.sound).toBeGreaterThanOrEqual(0.85);
+  expect(counts.detected / counts.defective).toBeGreaterThanOrEqual(0.95);
+  // The other correct chains are invalid: their last block is readable only after a next block, which never follows.
+  expect(counts.correctPassed / counts.correct).toBeGreaterThanOrEqual(0.85);
 }, 3_600_000);
 
-test("a reorg below the depth of finality prevents a pass, also if the replaced blocks were not yet read as final", async () => {
+test("a reorg deeper than the finality depth invalidates the run, even if the replaced blocks were not read as final", async () => {
   const { verdict, texts } = await judgeShape(randomShape(362), "healed fork", 362);
   expect(verdict).toBe("invalid");
   expect(texts.retention).toMatch(/replaced \d\d blocks from height \d+ on, more than the depth of 1 allows/);
@@ -49,14 +49,14 @@ describe("heights without a block", () => {
     expect(metrics.block_time).toBeGreaterThan(1.1 * slots.slotMs);
   });
 
-  test("that members answer with an error need the parent of each block", async () => {
+  test("require parent hashes if members respond to them with an error", async () => {
     const errors = { ...slots, emptyHeights: "error" } as const;
     const { verdict, unknown = [] } = await judgeShape(errors, undefined, 1);
     expect([verdict, unknown[0]?.fix]).toEqual(["invalid", expect.stringContaining("add `parent` or `absent`")]);
     expect((await judgeShape({ ...errors, hasParents: true }, undefined, 1)).verdict).toBe("pass");
   });
 
-  test("are distinguished from a hole in the storage of one member", async () => {
+  test("are distinguished from a gap in the storage of one member", async () => {
     const { verdict, warnings = [] } = await judgeShape(slots, undefined, 1, (member, _, height) =>
       member === 1 && height !== undefined && height >= 18 && height <= 23 ? "absent" : undefined,
     );
@@ -67,7 +67,7 @@ describe("heights without a block", () => {
   });
 });
 
-test("the last transactions of an idle chain with finality by depth are not lost, and not infinitely slow", async () => {
+test("with finality by depth, the last transactions of an idle chain are not lost and have a finite latency", async () => {
   const { verdict, texts, metrics } = await judgeShape(
     { ...plainShape, hasEmptyBlocks: false, depth: 3 },
     undefined,
@@ -78,7 +78,7 @@ test("the last transactions of an idle chain with finality by depth are not lost
   expect(metrics["send.finality.max"]).toBeLessThan(3_000);
 });
 
-test("a chain that begins at a large height with the load has no lag", async () => {
+test("a chain that starts with the load at a large height has no block lag", async () => {
   const { verdict, metrics } = await judgeShape(
     { ...plainShape, firstHeight: 5_000_000, startsWithLoad: true },
     undefined,
@@ -88,7 +88,7 @@ test("a chain that begins at a large height with the load has no lag", async () 
   expect(metrics.block_time).toBeCloseTo(500, -2);
 });
 
-test("a rate limit that refuses half of the time does not prevent a pass", async () => {
+test("a rate limit that rejects requests half of the time does not prevent a pass", async () => {
   const { verdict } = await judgeShape(plainShape, undefined, 1, (_, ms) =>
     ms % 5_000 > 2_500 ? "refused" : undefined,
   );

@@ -43,7 +43,7 @@ const partition = (links: unknown, more: object = {}) => ({ at: "5s", for: "5s",
 const kill = (target: object) => ({ at: "5s", kind: "kill", target });
 const oneTwin = { twins: { of: [1] } };
 
-describe("the plan", () => {
+describe("planning a network with twins", () => {
   test("gives a twin the next ordinal, and marks both copies", () => {
     expect(
       specOf({ ...oneTwin, weights: [2, 7, 2, 2] }).endpoints.map(({ pod, twin, weight }) => [pod, twin, weight]),
@@ -56,7 +56,7 @@ describe("the plan", () => {
     ]);
   });
 
-  test("passes twins and weights to setup, and ties the stored result to them", () => {
+  test("passes twins and weights to the setup command, and records them as inputs of its stored result", () => {
     const { env, inputs = "" } = planSetup(experimentWith({ ...oneTwin, weights: [2, 7, 2, 2] }).network, "n") ?? {};
     expect(env).toMatchObject({ ORRERY_TWINS: "member-4.member.n.svc.cluster.local", ORRERY_WEIGHTS: "2 7 2 2" });
     expect(String(env?.ORRERY_MEMBERS).split(" ")).toHaveLength(4);
@@ -67,13 +67,13 @@ describe("the plan", () => {
     [{ twins: { of: [0] } }, [0, 1, 3], [4, 2]],
     [{ twins: { of: [0, 1] } }, [0, 1, 2], [4, 5, 3]],
     [{ twins: { of: [0] }, weights: [1, 1, 1, 2] }, [0, 3], [4, 1, 2]],
-  ])("splits %j into %j and %j", (network, one, other) => {
+  ])("partitions the network %j into %j and %j", (network, one, other) => {
     expect(specOf(network, partition("twins")).faults).toMatchObject([
       { links: { between: [{ ordinals: one }, { ordinals: other }] } },
     ]);
   });
 
-  test("isolates the copies in turn", () => {
+  test("isolates the two copies alternately with `alternating-twins`", () => {
     const { faults } = specOf(oneTwin, partition("alternating-twins", { repeat: { every: "5s", times: 3 } }));
     expect(faults).toMatchObject([4, 1, 4].map((ordinal) => ({ links: { isolate: { ordinals: [ordinal] } } })));
   });
@@ -89,11 +89,11 @@ describe("the plan", () => {
     [oneTwin, { role: "twin" }, [4]],
     [oneTwin, { role: "twin", count: 2 }, [4, 1]],
     [oneTwin, { role: "honest", count: 2 }, [0, 2]],
-  ])("in %j, the target %j is %j", (network, target, ordinals) => {
+  ])("resolves, in the network %j, the target %j to the ordinals %j", (network, target, ordinals) => {
     expect(specOf(network, kill(target)).faults).toMatchObject([{ target: { ordinals } }]);
   });
 
-  test("a role at the end of links means all its pods", () => {
+  test("resolves a role in `links` to all pods with that role", () => {
     expect(specOf(oneTwin, partition({ isolate: { role: "twin" } })).faults).toMatchObject([
       { links: { isolate: { ordinals: [4, 1] } } },
     ]);
@@ -109,16 +109,16 @@ describe("the plan", () => {
     [{ ...oneTwin, setup: undefined }, [], /twins need `setup`/],
     [{ twins: { of: [0], share: ["../0/key"] } }, [], /relative to the member's folder/],
     [{ weights: [1, 2] }, [], /one weight for each of the 4 members/],
-  ])("refuses %j with %j", (network, faults, message) => {
+  ])("rejects the network %j with the faults %j", (network, faults, message) => {
     expect(() => experimentWith(network, ...faults)).toThrow(message);
   });
 
-  test("the search tries the partition of twins first", () => {
+  test("ranks the partition of twins first in a fault search", () => {
     const [first] = faultChoices(experimentWith(oneTwin)).toSorted((one, other) => one.rank - other.rank);
     expect(first?.fault).toEqual({ kind: "partition", links: "twins" });
   });
 
-  test("the search waives the separation of twins only in runs without that partition", () => {
+  test("waives the twins property only in search runs that do not separate the twins", () => {
     const experiment = experimentWith(oneTwin);
     const waivedWith = (choice: FaultChoice) =>
       scheduleSettings(
@@ -142,8 +142,8 @@ test("a twin that crashes does not count as a restart", () => {
   expect(exits.map(({ pod }) => pod)).toEqual(["member-0", "member-2", "member-3"]);
 });
 
-describe("the judgement", () => {
-  /** Four validators, of which the first ones have twins. A partition separates the copies from 5 s to 10 s. */
+describe("the verdict of a run with twins", () => {
+  /** Judges four validators, of which the first `twins` have a twin. The copies are separated from 5 s to 10 s. */
   function judgeWith(
     twins: number,
     change: (member: number, ms: number, head: number) => Partial<View> | undefined,
@@ -165,7 +165,7 @@ describe("the judgement", () => {
   }
   const other = { branch: { name: "other", from: 11 } };
 
-  test("twins may fork and get stuck after the partition has begun", async () => {
+  test("is a pass if only the twins fork or stall after the partition starts", async () => {
     const { verdict, texts } = await judgeWith(1, (member, _, head) =>
       member === 4 ? other : member === 0 ? { head: Math.min(head, 11) } : {},
     );
@@ -175,14 +175,14 @@ describe("the judgement", () => {
     );
   });
 
-  test("a fork among honest members names the weight of the twins", async () => {
+  test("reports the voting weight of the twins if honest members fork", async () => {
     const { texts } = await judgeWith(2, (member) => (member >= 3 ? other : {}));
     expect(texts.agreement).toMatch(
       /^the chain forked at height 11, .*member-3 finalized block other-11; .*; twins have 50 % of the voting weight, more than a third$/,
     );
   });
 
-  test("a replaced final block names the partition, and the weight once, without a promise for finality by depth", async () => {
+  test("names the partition for a replaced final block, and the twins' weight once, with a caveat on finality by depth", async () => {
     const { violations = [], texts } = await judgeWith(
       1,
       (member, ms) => (member === 3 && ms < 11_000 ? other : {}),
@@ -220,13 +220,13 @@ describe("the judgement", () => {
       [cut([0, 1, 3], [4, 2], 5_000, 5_500)],
       "the partition lasted 500 ms, and a block needs about 2 s",
     ],
-  ])("healthy twins give no verdict if %s", async (_, faults, reason) => {
+  ])("is invalid, although the twins are healthy, if %s", async (_, faults, reason) => {
     const { verdict, texts } = await judgeWith(1, () => ({}), 0, faults);
     expect(verdict).toBe("invalid");
     expect(texts.twins).toContain(reason);
   });
 
-  test("copies that are isolated in turn leave the property unchecked", async () => {
+  test("leaves the twins property unchecked if the copies are isolated alternately", async () => {
     const turns = [cut([4], [0, 1, 2, 3], 4_000, 7_000), cut([0], [4, 1, 2, 3], 7_000, 10_000)];
     const { verdict, states } = await judgeWith(1, () => ({}), 0, turns);
     expect([verdict, states.twins]).toEqual(["pass", "not-checked"]);
@@ -244,12 +244,12 @@ describe("the judgement", () => {
       "member-4 had stopped at height 7 while its side was at 9",
     ],
     [
-      "the member had stalled",
+      "the original member had stalled",
       (member, ms) => (member === 0 && ms < 9_000 ? { head: 5 } : {}),
       "member-0 was at height 5",
     ],
     [
-      "the twin has another chain",
+      "the twin is on a different chain",
       (member) => (member === 4 ? { branch: { name: "own", from: 0 } } : {}),
       "member-4 had another block",
     ],
@@ -266,7 +266,7 @@ describe("the judgement", () => {
       (member) => (member === 4 ? { keeps: 0 } : {}),
       "no final block of member-4 could be compared",
     ],
-  ])("there is no verdict if %s", async (_, change, reason) => {
+  ])("reports an unknown result if %s", async (_, change, reason) => {
     const { violations, unknown = [] } = await judgeWith(1, change);
     expect(violations).toEqual([]);
     expect(unknown.map(({ text }) => text)).toEqual([

@@ -15,14 +15,17 @@ import {
   supply,
 } from "./changes.ts";
 
-/** A run of a system that compares its driver with a raw sender, and what the first worker found. */
-const reference = (reference_ratio: Measurement): RunOptions => ({
+/** Returns a run in which the first worker reports this ratio of the driver's rate to a reference sender's rate. */
+const withReferenceRatio = (reference_ratio: Measurement): RunOptions => ({
   editExperiment: asSystem("quorum", "transfer", { reference: {} }),
   editWorker: firstWorker((worker) => ({ ...worker, own: { reference_ratio } })),
 });
-/** Eight in a hundred operations are sent 40 ms late. */
+/** Sends 8 % of the operations 40 ms late. */
 const lateTail = (random: () => number): number => (random() < 0.08 ? 40 : 0.5);
-const tail = (max: string): RunOptions => ({ latenessMs: lateTail, ...judged("get.latency.p95", max) });
+const lateTailWithObjective = (max: string): RunOptions => ({
+  latenessMs: lateTail,
+  ...judged("get.latency.p95", max),
+});
 const missedBySlowNetwork: RunOptions = { serviceMs: () => 50, ...judged("get.latency.p90", "20ms") };
 
 export const driverCases: Cases = {
@@ -32,23 +35,26 @@ export const driverCases: Cases = {
         "one operation was dropped",
         { editWorker: firstWorker(counters((get) => ({ offered: get.offered + 1, dropped: 1 }))) },
       ],
-      ["a tenth was never due", { editOperations: (operations) => operations.filter((_, index) => index % 10 !== 0) }],
       [
-        "more was due than planned",
+        "a tenth of the planned operations were never scheduled",
+        { editOperations: (operations) => operations.filter((_, index) => index % 10 !== 0) },
+      ],
+      [
+        "more operations were scheduled than the arrival rate allows",
         { editSpec: (spec) => ({ ...spec, arrival: { kind: "open", ratePerSecond: 90, process: "uniform" } }) },
       ],
-      ["operations were sent 40 ms late", { latenessMs: (random) => random() * 40 }],
+      ["operations were sent up to 40 ms late", { latenessMs: (random) => random() * 40 }],
       [
-        "one worker of two sent late",
+        "one of two workers sent its operations late",
         { editOperations: (operations) => operations.map((one) => (one.worker === 1 ? late(one, 60) : one)) },
       ],
-      ["a latency objective is missed where the driver made the tail", tail("20ms")],
+      ["a latency objective is missed, and driver delay caused the tail latency", lateTailWithObjective("20ms")],
       [
-        "the same of all writes together",
+        "an objective on the latency of all writes is missed, and driver delay caused the tail latency",
         { ...judgedWrites("writes.latency.p95", "20ms"), latenessMs: lateTail, killAtMs: null },
       ],
       [
-        "the same, closed: answers were noticed late",
+        "a latency objective is missed with closed arrival, and event loop delay inflated the tail latency",
         {
           ...missedBySlowNetwork,
           editSpec: closed,
@@ -56,7 +62,7 @@ export const driverCases: Cases = {
         },
       ],
       [
-        "closed arrival noticed half of the answers late",
+        "event loop delay inflated the median latency with closed arrival",
         {
           editSpec: closed,
           editWorker: health({ eventLoopDelayMs: { p50: 30, p99: 60, max: 90 } }),
@@ -65,80 +71,95 @@ export const driverCases: Cases = {
       ],
     ],
     warns: [
-      ["a latency objective is met although the driver made the tail", tail("100ms")],
-      ["the driver made the tail, and nobody judges it", { latenessMs: lateTail }],
+      ["a latency objective is met although driver delay caused the tail latency", lateTailWithObjective("100ms")],
+      ["driver delay caused the tail latency, but no objective covers the tail", { latenessMs: lateTail }],
     ],
     passes: [
-      ["operations were late by a timer's step", { latenessMs: (random) => random() * 3 }],
+      ["operations were late only by the timer resolution", { latenessMs: (random) => random() * 3 }],
       [
-        "fast networks are not measured against lateness",
+        "the send delay is small, although it exceeds the latency of a very fast network",
         { latenessMs: (random) => random() * 2, serviceMs: () => 0.3 },
       ],
       [
-        "poisson arrival varies by chance",
+        "the number of operations varies by chance with Poisson arrival",
         { editSpec: (spec) => ({ ...spec, arrival: { kind: "open", ratePerSecond: 107, process: "poisson" } }) },
       ],
-      ["a stall of the network holds nothing back", { outage: { fromMs: 4_002, forMs: 1_500, manner: "held" } }],
       [
-        "closed arrival has no plan to fall short of",
+        "the network stalled, but the driver kept sending on schedule",
+        { outage: { fromMs: 4_002, forMs: 1_500, manner: "held" } },
+      ],
+      [
+        "fewer operations ran with closed arrival, which has no planned rate",
         { editSpec: closed, editOperations: (operations) => operations.filter((_, index) => index % 3 > 0) },
       ],
     ],
   },
   "driver-busy": {
     warns: [
-      ["the event loop was delayed by", { editWorker: health({ eventLoopDelayMs: { p50: 2, p99: 25, max: 80 } }) }],
       [
-        "it used up its CPU limit",
+        "the p99 event loop delay was 25 ms",
+        { editWorker: health({ eventLoopDelayMs: { p50: 2, p99: 25, max: 80 } }) },
+      ],
+      [
+        "the driver used nearly all of its CPU limit",
         { editWorker: health({ cpu: { usedSeconds: 9.5, throttledSeconds: 0, limitCores: 1 } }) },
       ],
       [
-        "it came near the operations it may have in flight",
+        "the driver came close to its limit of operations in flight",
         { editWorker: health({ maxInFlight: 90, inFlightLimit: 100 }) },
       ],
-      ["it was throttled", { editWorker: health({ cpu: { usedSeconds: 9, throttledSeconds: 0.6, limitCores: 1 } }) }],
+      [
+        "the driver's CPU was throttled",
+        { editWorker: health({ cpu: { usedSeconds: 9, throttledSeconds: 0.6, limitCores: 1 } }) },
+      ],
     ],
     passes: [
       ["the event loop stalled once", { editWorker: health({ eventLoopDelayMs: { p50: 2, p99: 19, max: 300 } }) }],
       [
-        "users of a closed arrival are all in flight",
+        "every user of a closed arrival has an operation in flight",
         { editSpec: closed, editWorker: health({ maxInFlight: 4, inFlightLimit: 4 }) },
       ],
-      ["CPU use cannot be read", { editWorker: health({ cpu: null }) }],
+      ["CPU usage is unavailable", { editWorker: health({ cpu: null }) }],
     ],
   },
   "machine-starved": {
     fails: [
       [
-        "the node had no CPU left",
+        "the node had no idle CPU during an outage",
         { ...longOutage, editWorker: supply({ nodeBusy: validityThresholds.maxNodeBusy + 0.01 }) },
       ],
       [
-        "the hypervisor kept it",
+        "the hypervisor stole CPU time during an outage",
         { ...longOutage, editWorker: supply({ nodeStolen: validityThresholds.maxNodeStolen + 0.01 }) },
       ],
       [
-        "drivers waited for a CPU",
+        "the workers waited for a CPU during an outage",
         { ...longOutage, editWorker: supply({ waited: validityThresholds.maxCpuWait + 0.01 }) },
       ],
       [
-        "drivers were throttled",
+        "the workers were throttled during an outage",
         { ...longOutage, editWorker: supply({ throttled: validityThresholds.maxThrottled + 0.01 }) },
       ],
       [
-        "their event loops stalled",
+        "the workers' event loops were saturated during an outage",
         { ...longOutage, editWorker: supply({ loopBusy: validityThresholds.maxLoopBusy + 0.01 }) },
       ],
-      ["for most of the outage", { ...longOutage, editWorker: supply({ nodeBusy: 1 }, 6_000, 10_000) }],
-      ["a percentile is missed", { ...missedBySlowNetwork, editWorker: supply({ nodeBusy: 1 }) }],
       [
-        "a rate is missed, and no operation stands out",
+        "the node had no idle CPU for most of an outage",
+        { ...longOutage, editWorker: supply({ nodeBusy: 1 }, 6_000, 10_000) },
+      ],
+      [
+        "a latency objective is missed while the node has no idle CPU",
+        { ...missedBySlowNetwork, editWorker: supply({ nodeBusy: 1 }) },
+      ],
+      [
+        "a rate objective is missed while the node has no idle CPU",
         { editWorker: supply({ nodeBusy: 1 }), objectives: [{ metric: "get.rate", min: "500/s" }] },
       ],
     ],
     passes: [
       [
-        "every share is at its bound",
+        "every CPU shortage metric is exactly at its threshold",
         {
           ...longOutage,
           editWorker: supply({
@@ -151,26 +172,29 @@ export const driverCases: Cases = {
         },
       ],
       [
-        "it was short for a small part of the outage",
+        "the node had no idle CPU for only a small part of an outage",
         { ...longOutage, editWorker: supply({ nodeBusy: 1 }, 6_000, 8_000) },
       ],
-      ["it was short before the outage", { ...longOutage, editWorker: supply({ nodeBusy: 1 }, 0, 6_000) }],
-      ["all objectives are met", { editWorker: supply({ nodeBusy: 1, waited: 0.6 }) }],
       [
-        "the kernel does not tell",
+        "the node had no idle CPU only before an outage",
+        { ...longOutage, editWorker: supply({ nodeBusy: 1 }, 0, 6_000) },
+      ],
+      ["all objectives are met despite a CPU shortage", { editWorker: supply({ nodeBusy: 1, waited: 0.6 }) }],
+      [
+        "the kernel reports no CPU statistics",
         { ...longOutage, editWorker: supply({ nodeBusy: null, waited: null, nodeStolen: null }) },
       ],
     ],
   },
   "own-metrics": {
     warns: [
-      ["it got half of a raw sender's rate through", reference({ value: 0.5 })],
-      ["it could not be compared", reference({ problem: "a node was away" })],
+      ["the driver reached only half the rate of a reference sender", withReferenceRatio({ value: 0.5 })],
+      ["the driver could not be compared with a reference sender", withReferenceRatio({ problem: "a node was away" })],
       [
-        "the connector calls a metric by another name than the definition",
+        "the connector reports a metric name that the system does not define",
         { editWorker: (worker) => ({ ...worker, own: { refrence_ratio: { value: 1 } } }) },
       ],
     ],
-    passes: [["it got nearly as much through", reference({ value: 0.83 })]],
+    passes: [["the driver reached nearly the rate of a reference sender", withReferenceRatio({ value: 0.83 })]],
   },
 };

@@ -11,8 +11,8 @@ const withoutIdle = (worker: WorkerResult): WorkerResult => {
   const { idle: _, ...rest } = worker.health;
   return { ...worker, health: rest };
 };
-/** The first two seconds of the measure phase are ten times as slow; the fault comes late enough to see it. */
-const unsettled: RunOptions = {
+/** The first two seconds of the measure phase are ten times slower. The fault is injected well after that period. */
+const slowStart: RunOptions = {
   measureMs: 12_000,
   killAtMs: 11_000,
   serviceMs: (random, _, dueMs) => (dueMs < 4_000 ? 50 : 5) * (0.8 + 0.4 * random()),
@@ -22,11 +22,11 @@ export const noiseCases: Cases = {
   "noise-floor": {
     fails: [
       [
-        "the bound is finer than the idle machine's own delay",
+        "a missed latency bound is below the event loop delay of the idle machine",
         { editWorker: health({ idle: idleWith(30) }), serviceMs: () => 40, ...judged("get.latency.p90", "25ms") },
       ],
       [
-        "the same of the writes of one member",
+        "a missed bound on one member's write latency is below the event loop delay of the idle machine",
         {
           ...judgedWrites("writes.1.latency.p50", "25ms"),
           editWorker: health({ idle: idleWith(30) }),
@@ -35,36 +35,48 @@ export const noiseCases: Cases = {
       ],
     ],
     warns: [
-      ["the value is within chance of its bound", judged("get.latency.p50", "2.45ms")],
-      ["the same of all writes together", judgedWrites("writes.latency.p50", "4.6ms")],
-      ["the machine was busy before the load", { editWorker: health({ idle: idleWith(30) }) }],
+      ["a latency is within sampling error of its bound", judged("get.latency.p50", "2.45ms")],
+      ["the latency of all writes is within sampling error of its bound", judgedWrites("writes.latency.p50", "4.6ms")],
+      ["the machine was busy before the load started", { editWorker: health({ idle: idleWith(30) }) }],
     ],
     passes: [
-      ["the bound is far off", judged("get.latency.p50", "20ms")],
+      ["a latency is far below its bound", judged("get.latency.p50", "20ms")],
       [
-        "a bound is met in spite of the machine's delay",
+        "a latency bound is met despite the event loop delay of the idle machine",
         { editWorker: health({ idle: idleWith(15) }), ...judged("get.latency.p50", "10ms") },
       ],
       [
-        "a bound is missed by far more than the machine's delay",
+        "a latency bound is missed by far more than the event loop delay of the idle machine",
         { editWorker: health({ idle: idleWith(15) }), serviceMs: () => 400, ...judged("get.latency.p50", "10ms") },
       ],
-      ["nothing is known of the idle machine", { editWorker: withoutIdle }],
+      ["the idle machine was not measured", { editWorker: withoutIdle }],
     ],
   },
   "warm-up": {
     fails: [
-      ["an unsettled beginning decides an objective", { ...unsettled, ...judged("get.latency.p95", "20ms") }],
-      ["the same of all writes together", { ...unsettled, ...judgedWrites("writes.latency.p95", "20ms") }],
+      [
+        "an objective is missed because latency had not stabilized when the measure phase started",
+        { ...slowStart, ...judged("get.latency.p95", "20ms") },
+      ],
+      [
+        "an objective on all writes is missed because latency had not stabilized when the measure phase started",
+        { ...slowStart, ...judgedWrites("writes.latency.p95", "20ms") },
+      ],
     ],
     warns: [
-      ["an unsettled beginning decides nothing", unsettled],
-      ["there is none", { warmupMs: 0 }],
-      ["everything failed in it", { editOperations: changed((one) => one.phase === "warmup", { outcome: "timeout" }) }],
+      ["latency had not stabilized when the measure phase started, but no objective is affected", slowStart],
+      ["the run has no warm-up phase", { warmupMs: 0 }],
+      [
+        "every operation failed during the warm-up",
+        { editOperations: changed((one) => one.phase === "warmup", { outcome: "timeout" }) },
+      ],
     ],
     passes: [
-      ["it was slow, the measure phase no more", { serviceMs: (_, __, dueMs) => (dueMs < 1_900 ? 60 : 3) }],
-      ["some of it failed", { editOperations: changed((one) => one.intendedMs < 1_000, { outcome: "timeout" }) }],
+      ["latency was high only during the warm-up", { serviceMs: (_, __, dueMs) => (dueMs < 1_900 ? 60 : 3) }],
+      [
+        "some operations failed during the warm-up",
+        { editOperations: changed((one) => one.intendedMs < 1_000, { outcome: "timeout" }) },
+      ],
     ],
   },
 };

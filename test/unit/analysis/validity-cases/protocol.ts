@@ -22,7 +22,7 @@ const fault =
   });
 const member = (change: Partial<FaultEvidence["members"][number]>) =>
   fault((evidence) => ({ members: evidence.members.map((one) => ({ ...one, ...change })) }));
-/** A run without faults in which something became of kv-1. */
+/** Returns a run without faults, with these changes to the pod record of kv-1. */
 const pods = (
   changes: Partial<PodRecord>,
   more: readonly PodRecord[] = [],
@@ -34,12 +34,12 @@ const pods = (
     return { ...conductor, members: { pods: [...members, ...more], ...watched } };
   },
 });
-/** The kill was to keep its member down for 2 s. */
+/** Returns a run whose kill fault is planned to keep its member down for 2 s. `downMs` is the measured downtime. */
 const keptDown = (downMs: number | undefined): RunOptions => ({
   editSpec: (spec) => ({ ...spec, faults: spec.faults.map((planned) => ({ ...planned, forMs: 2_000 })) }),
   editConductor: member(downMs === undefined ? {} : { down: { fromMs: startAtMs, untilMs: startAtMs + downMs } }),
 });
-/** kv-0 is not ready when the load begins, and a fault of this kind replaced its pod. */
+/** Returns a run in which kv-0 is not ready when the load starts, and a fault of this kind replaced its pod. */
 const unready = (kind: "kill" | "start"): RunOptions => ({
   editConductor: (conductor) => ({
     ...fault(() => ({ kind }))(member({ replacementUid: "uid-kv-0" })(conductor)),
@@ -47,8 +47,8 @@ const unready = (kind: "kill" | "start"): RunOptions => ({
   }),
 });
 const goneAtMs = startAtMs + 5_000;
-const later = { uid: "second", seenAtMs: goneAtMs + 400, readyAtMs: goneAtMs + 900 };
-const end = { container: "kv", atMs: goneAtMs, exitCode: 137, reason: "OOMKilled" };
+const replacement = { uid: "second", seenAtMs: goneAtMs + 400, readyAtMs: goneAtMs + 900 };
+const oomKill = { container: "kv", atMs: goneAtMs, exitCode: 137, reason: "OOMKilled" };
 const partition = { at: "5s", for: "2s", kind: "partition", links: { isolate: { ordinals: [1] } } };
 const briefLoss = { at: "5s", for: "1s", kind: "loss", share: 0.01 };
 
@@ -72,19 +72,19 @@ export const protocolCases: Cases = {
   },
   members: {
     fails: [
-      ["a pod was deleted and came back", pods({ goneAtMs }, [podRecord("kv-1", later)])],
-      ["a pod was deleted and stayed away", pods({ goneAtMs })],
+      ["a pod was deleted and recreated", pods({ goneAtMs }, [podRecord("kv-1", replacement)])],
+      ["a pod was deleted and not recreated", pods({ goneAtMs })],
       ["a node was drained", pods({ goneAtMs, goneBecause: "EvictionByEvictionAPI: evicting" })],
-      ["a pod was on its way out when the load began", pods({ goneAtMs: startAtMs - 1_500, readyAtMs: null })],
-      ["a pod was not ready when the load began", pods({ readyAtMs: startAtMs + 10 })],
-      ["a member that does not start late was not ready", unready("kill")],
-      ["a member had no pod when the load began", pods({ seenAtMs: startAtMs + 10 })],
-      ["somebody scaled the network up", pods({}, [podRecord("kv-3", { seenAtMs: goneAtMs })])],
-      ["a container was lost with its node", pods({ ends: [{ ...end, reason: "ContainerStatusUnknown" }] })],
-      ["a pod that answers no operations was deleted", pods({}, [podRecord("bootnode-5d7f", { goneAtMs })])],
+      ["a pod was terminating when the load started", pods({ goneAtMs: startAtMs - 1_500, readyAtMs: null })],
+      ["a pod was not ready when the load started", pods({ readyAtMs: startAtMs + 10 })],
+      ["a member without a planned late start was not ready when the load started", unready("kill")],
+      ["a member had no pod when the load started", pods({ seenAtMs: startAtMs + 10 })],
+      ["the network was scaled up during the run", pods({}, [podRecord("kv-3", { seenAtMs: goneAtMs })])],
+      ["a container was lost with its node", pods({ ends: [{ ...oomKill, reason: "ContainerStatusUnknown" }] })],
+      ["a pod that serves no operations was deleted", pods({}, [podRecord("bootnode-5d7f", { goneAtMs })])],
       ["the pods could not be watched", pods({}, [], { problem: "the API server does not answer" })],
       [
-        "the killed member came back as another version",
+        "the killed member restarted with a different revision",
         {
           editConductor: ({ members, ...conductor }) => ({
             ...conductor,
@@ -97,66 +97,78 @@ export const protocolCases: Cases = {
     ],
     passes: [
       [
-        "the conductor first looked at ready pods when the load had just begun",
+        "the conductor first listed the pods, all ready, just after the load started",
         pods({ seenAtMs: startAtMs + 300, readyAtMs: startAtMs + 300 }),
       ],
       ["a member was killed by a fault", {}],
-      ["a member waited for its late start", unready("start")],
-      ["a member ended by itself", pods({ ends: [end] })],
+      ["a member was not ready because of a planned late start", unready("start")],
+      ["a member crashed", pods({ ends: [oomKill] })],
       [
-        "a member crashed before the load and again after",
-        pods({ readyAtMs: null, ends: [{ ...end, atMs: startAtMs - 9 }] }),
+        "a member crashed before the load and never became ready",
+        pods({ readyAtMs: null, ends: [{ ...oomKill, atMs: startAtMs - 9 }] }),
       ],
       [
-        "a member filled its own volume",
+        "a member was evicted for filling its volume",
         pods({ goneAtMs, goneBecause: 'Evicted: Usage of EmptyDir volume "x" exceeds the limit "1Mi".' }),
       ],
-      ["older conductors did not watch the pods", { editConductor: ({ members: _, ...conductor }) => conductor }],
+      [
+        "the results come from an older conductor that did not watch pods",
+        { editConductor: ({ members: _, ...conductor }) => conductor },
+      ],
     ],
   },
   faults: {
     fails: [
-      ["it was not applied", { editConductor: fault(() => ({ applied: false, reason: "no pod leads" })) }],
-      ["it never acted", { editConductor: fault(() => ({ actedAtMs: null })) }],
-      ["there is no evidence", { editConductor: (conductor) => ({ ...conductor, faults: [] }) }],
-      ["nothing is seen gone", { editConductor: member({ goneAtMs: null }) }],
-      ["the pod is the one it was", { editConductor: member({ replacementUid: "5e0c8a3e-0001" }) }],
-      ["the member was down too briefly", keptDown(1_999)],
-      ["the downtime was not measured", keptDown(undefined)],
-      ["a follower was hit", { editConductor: member({ role: "follower" }) }],
+      ["the fault was not applied", { editConductor: fault(() => ({ applied: false, reason: "no pod leads" })) }],
+      ["the fault has no injection time", { editConductor: fault(() => ({ actedAtMs: null })) }],
       [
-        "it acted after the measure phase",
+        "the conductor recorded no evidence of the fault",
+        { editConductor: (conductor) => ({ ...conductor, faults: [] }) },
+      ],
+      ["the killed pod was never observed to terminate", { editConductor: member({ goneAtMs: null }) }],
+      ["the killed pod still has the same UID", { editConductor: member({ replacementUid: "5e0c8a3e-0001" }) }],
+      ["the member was down for less than the planned time", keptDown(1_999)],
+      ["the downtime was not measured", keptDown(undefined)],
+      ["a fault that targets the leader hit a follower", { editConductor: member({ role: "follower" }) }],
+      [
+        "the fault was injected after the measure phase",
         { editConductor: fault(({ plannedAtMs }) => ({ actedAtMs: plannedAtMs + 60_000 })) },
       ],
     ],
     warns: [
       [
-        "it acted late",
+        "the fault was injected late",
         {
           editConductor: fault(({ plannedAtMs }) => ({ actedAtMs: plannedAtMs + validityThresholds.faultDelayMs + 1 })),
         },
       ],
-      ["the member was down much longer", keptDown(2_001 + validityThresholds.downtimeOverrunMs)],
-      ["the pod never came back", { editConductor: member({ readyAtMs: null }) }],
+      ["the member was down much longer than planned", keptDown(2_001 + validityThresholds.downtimeOverrunMs)],
+      ["the killed pod never became ready again", { editConductor: member({ readyAtMs: null }) }],
     ],
     passes: [
-      ["it acted a little late", { editConductor: fault(({ plannedAtMs }) => ({ actedAtMs: plannedAtMs + 400 })) }],
-      ["the member was down as requested, and took a while to start", keptDown(2_010)],
+      [
+        "the fault was injected only slightly late",
+        { editConductor: fault(({ plannedAtMs }) => ({ actedAtMs: plannedAtMs + 400 })) },
+      ],
+      ["the member was down for slightly longer than planned", keptDown(2_010)],
       ["no fault is planned", { killAtMs: null }],
     ],
   },
   links: {
     fails: [
-      ["a link was to be cut, and packets went on", { links: { faults: [partition], actual: () => unshapedLink } }],
       [
-        "links were to be cut, and nobody measured them",
+        "packets still passed over a link that should have been cut",
+        { links: { faults: [partition], actual: () => unshapedLink } },
+      ],
+      [
+        "the links of a partition were not measured",
         { links: { faults: [partition] }, editConductor: ({ network: _, ...conductor }) => conductor },
       ],
     ],
-    warns: [["a loss was too short to be told from none", { links: { faults: [briefLoss] } }]],
+    warns: [["packet loss was too brief to be detected", { links: { faults: [briefLoss] } }]],
     passes: [
-      ["links were cut as asked for", { links: { faults: [partition] } }],
-      ["links are left alone", {}],
+      ["the links were cut as planned", { links: { faults: [partition] } }],
+      ["the run has no link faults", {}],
     ],
   },
 };
