@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { experimentsAt } from "../../../ci/changes.ts";
 import { run } from "../../../toolchain/exec.ts";
 
-test("the experiments of a repository are found wherever they are, at any commit", async () => {
+test("experimentsAt finds the experiment files in any folder of a repository, at any commit", async () => {
   const cwd = await mkdtemp(join(tmpdir(), "orrery-repository-"));
   const git = (...args: string[]) =>
     run("git", ["-c", "user.name=a", "-c", "user.email=a@example.org", ...args], { cwd });

@@ -8,19 +8,19 @@ import { EnvironmentError, InputError } from "../../../schema/errors.ts";
 import type { Preview } from "../../../schema/results/preview.ts";
 import { previewOf } from "./sample.ts";
 
-/** The part of GitHub's API that is used, over loopback, with one pull request and its comments in memory. */
-class GitHubStandIn {
+/** A stub of the GitHub API on a loopback port. It keeps one pull request and its comments in memory. */
+class GitHubStub {
   readonly comments: { id: number; body: string; user: { login: string } }[] = [];
-  readonly asked: string[] = [];
+  readonly requests: string[] = [];
   pullHead = "1".repeat(40);
-  refuse = false;
+  isForbidden = false;
   #server: ServerType | undefined;
 
   async start(): Promise<string> {
     const app = new Hono();
     app.use(async (context, next) => {
-      this.asked.push(`${context.req.method} ${context.req.path}`);
-      return this.refuse ? context.json({ message: "Resource not accessible by integration" }, 403) : await next();
+      this.requests.push(`${context.req.method} ${context.req.path}`);
+      return this.isForbidden ? context.json({ message: "Resource not accessible by integration" }, 403) : await next();
     });
     app.get("/repos/example/orrery/pulls", (context) =>
       context.json(
@@ -56,16 +56,16 @@ class GitHubStandIn {
 const payload = async (name: string): Promise<unknown> =>
   JSON.parse(await readFile(new URL(`../../fixtures/github/${name}.json`, import.meta.url), "utf8"));
 const marker = "<!-- orrery-preview Preview -->";
-let github: GitHubStandIn;
+let github: GitHubStub;
 let access: { token: string; api: string; author: string };
 
 beforeEach(async () => {
-  github = new GitHubStandIn();
+  github = new GitHubStub();
   access = { token: "none", api: await github.start(), author: "github-actions[bot]" };
 });
 afterEach(() => github.stop());
 
-test("a fork's preview becomes one comment, and the next one updates it", async () => {
+test("posts the preview of a fork's pull request as one comment, and updates that comment with the next preview", async () => {
   const event = await payload("workflow-run-fork");
   expect(await postPreview(event, previewOf(), access)).toEqual({ action: "created", pullRequest: 7 });
   const [comment] = github.comments;
@@ -76,42 +76,42 @@ test("a fork's preview becomes one comment, and the next one updates it", async 
   expect(github.comments[0]?.body).toContain("No stack changes.");
 });
 
-test("each workflow has a comment of its own", async () => {
+test("posts a separate comment for each workflow", async () => {
   const event = (await payload("workflow-run-fork")) as { workflow_run: object };
   const other = { ...event, workflow_run: { ...event.workflow_run, name: "Preview on the cluster" } };
   for (const one of [event, other, event]) await postPreview(one, previewOf(), access);
   expect(github.comments).toHaveLength(2);
 });
 
-test("somebody else's comment with the marker is left alone", async () => {
+test("does not edit another user's comment that contains the marker", async () => {
   github.comments.push({ id: 1, body: `${marker}\nmine`, user: { login: "contributor" } });
   await postPreview(await payload("workflow-run-fork"), previewOf(), access);
   expect(github.comments.map(({ user }) => user.login)).toEqual(["contributor", "github-actions[bot]"]);
   expect(github.comments[0]?.body).toContain("mine");
 });
 
-test("a pull request that has moved on gets no comment", async () => {
+test("posts no comment if the pull request has a newer head commit", async () => {
   github.pullHead = "3".repeat(40);
   const outcome = await postPreview(await payload("workflow-run-fork"), previewOf(), access);
   expect(outcome).toMatchObject({ action: "none", reason: expect.stringContaining("no open pull request") });
   expect(github.comments).toEqual([]);
 });
 
-test("a change of nothing is not worth a first comment", async () => {
-  const quiet: Preview = { ...previewOf(), stacks: [], images: [] };
-  expect(await postPreview(await payload("workflow-run-fork"), quiet, access)).toMatchObject({ action: "none" });
+test("does not create a comment for a preview without changes", async () => {
+  const emptyPreview: Preview = { ...previewOf(), stacks: [], images: [] };
+  expect(await postPreview(await payload("workflow-run-fork"), emptyPreview, access)).toMatchObject({ action: "none" });
   expect(github.comments).toEqual([]);
 });
 
-test("a preview of another commit, or an event of no pull request, is refused before GitHub is asked", async () => {
+test("rejects a preview of another commit, or an event without a pull request, before it calls GitHub", async () => {
   const event = await payload("workflow-run-fork");
   await expect(postPreview(event, { ...previewOf(), head: "9".repeat(40) }, access)).rejects.toThrow(InputError);
   await expect(postPreview(await payload("workflow-run-push"), previewOf(), access)).rejects.toThrow(InputError);
-  expect(github.asked).toEqual([]);
+  expect(github.requests).toEqual([]);
 });
 
-test("a refusal names the permission that is missing", async () => {
-  github.refuse = true;
+test("names the missing permission if GitHub responds with 403", async () => {
+  github.isForbidden = true;
   const posting = postPreview(await payload("workflow-run-fork"), previewOf(), access);
   await expect(posting).rejects.toThrow(EnvironmentError);
   await expect(posting).rejects.toThrow(/403.*\n.*pull-requests: write/);

@@ -21,44 +21,49 @@ const resource = (inputs: Record<string, unknown>, secrets: string[] = []): Rend
 const secret = (token: string) =>
   resource({ apiVersion: "v1", kind: "Secret", metadata: { name: "keys" }, stringData: { token } }, ["stringData"]);
 
-describe("the difference of two graphs", () => {
-  const updated = async () => [];
+describe("diffGraphs", () => {
+  const noForcedReplacement = async () => [];
 
-  test("nothing changes between equal graphs", async () => {
-    expect(await diffGraphs(graph, structuredClone(graph), updated)).toEqual([]);
+  test("reports no changes between equal graphs", async () => {
+    expect(await diffGraphs(graph, structuredClone(graph), noForcedReplacement)).toEqual([]);
   });
 
-  test("everything is created where there was nothing, and deleted where nothing is left", async () => {
+  test("creates every resource if the old graph is empty, and deletes every resource if the new graph is empty", async () => {
     const objects = graph.filter((one) => one.type.startsWith("kubernetes:")).length;
-    const created = await diffGraphs([], graph, updated);
+    const created = await diffGraphs([], graph, noForcedReplacement);
     expect(created.filter((change) => change.kind === "create")).toHaveLength(objects);
-    const deleted = await diffGraphs(graph, [], updated);
+    const deleted = await diffGraphs(graph, [], noForcedReplacement);
     expect(deleted.filter((change) => change.kind === "delete")).toHaveLength(objects);
   });
 
-  test("a changed resource is replaced where the plugin names fields, and shows its change", async () => {
+  test("reports a replacement if the provider names fields that force one, and includes the diff", async () => {
     const network = { ...experiment.network, memory: 2 ** 30 };
-    const richer = await sampleGraph({ ...experiment, network }, { run: "sample" });
-    const ofSet = async (fields: string[]) => {
-      const changes = await diffGraphs(graph, richer, async ({ type }) => (type.endsWith("StatefulSet") ? fields : []));
+    const withMoreMemory = await sampleGraph({ ...experiment, network }, { run: "sample" });
+    const statefulSetChange = async (fields: string[]) => {
+      const changes = await diffGraphs(graph, withMoreMemory, async ({ type }) =>
+        type.endsWith("StatefulSet") ? fields : [],
+      );
       return changes.find(({ type }) => type === "kubernetes:apps/v1:StatefulSet");
     };
-    expect(await ofSet([])).toMatchObject({ kind: "update", because: [] });
-    const replaced = await ofSet(["spec.selector"]);
-    expect(replaced).toMatchObject({ kind: "replace", because: ["spec.selector"], stateful: false }); // volumes outlive it
+    expect(await statefulSetChange([])).toMatchObject({ kind: "update", because: [] });
+    const replaced = await statefulSetChange(["spec.selector"]);
+    // The replacement is not stateful, because the volumes outlive the StatefulSet.
+    expect(replaced).toMatchObject({ kind: "replace", because: ["spec.selector"], stateful: false });
     expect(replaced?.diff).toMatch(/^\+\s+memory: 1Gi$/m);
   });
 
-  test("secret values are never shown", async () => {
-    const [changed] = await diffGraphs([secret("first-value")], [secret("second-value")], updated);
+  test("never shows secret values", async () => {
+    const [changed] = await diffGraphs([secret("first-value")], [secret("second-value")], noForcedReplacement);
     expect(changed?.diff).toBe("  only secret values change");
-    const [created] = await diffGraphs([], [secret("first-value")], updated);
+    const [created] = await diffGraphs([], [secret("first-value")], noForcedReplacement);
     expect(created?.diff).toContain("+  token: (secret)");
-    expect(JSON.stringify(await diffGraphs([secret("first-value")], [], updated))).not.toContain("first-value");
+    expect(JSON.stringify(await diffGraphs([secret("first-value")], [], noForcedReplacement))).not.toContain(
+      "first-value",
+    );
   });
 });
 
-test("the footprint counts what every pod and volume requests", async () => {
+test("the footprint adds up the requests of all pods and volumes", async () => {
   const small = footprintOf(graph);
   const network = { ...experiment.network, replicas: 5 };
   const large = footprintOf(await sampleGraph({ ...experiment, network }, { run: "sample" }));
@@ -69,7 +74,7 @@ test("the footprint counts what every pod and volume requests", async () => {
   expect(large.storage).toBe(small.storage + 2 * experiment.network.storage);
 });
 
-test("an init container counts only where it asks for more than the containers together", () => {
+test("the footprint counts an init container only if it is a sidecar or requests more than all containers together", () => {
   const container = (cpu: string, more = {}) => ({ resources: { requests: { cpu, memory: "1Mi" } }, ...more });
   const pod = (initContainers: object[]) =>
     footprintOf([
@@ -87,7 +92,7 @@ test("an init container counts only where it asks for more than the containers t
   expect(pod([container("100m", { restartPolicy: "Always" })])).toBeCloseTo(0.8, 6);
 });
 
-test("an image changes with its own inputs and with the image it starts from", () => {
+test("an image changes if its own inputs or its base image change", () => {
   expect(changedImages(["docs/report.png", "nodes/kv/README.md"])).toEqual([]);
   expect(changedImages(["nodes/kv/src/main.rs"])).toEqual([{ name: "kv", because: ["nodes/kv/src/main.rs"] }]);
   const names = changedImages(["images/base.Containerfile"]).map(({ name }) => name);
@@ -100,10 +105,13 @@ test.each([
   ["nodes/quorum/agent/main.go", "quorum-agent"],
   ["toolchain/cmd/pause/main.go", "pause"],
   ["images/ganache/package-lock.json", "ganache"],
-])("%s is part of the image %s", (file, name) => {
+])("a change to %s changes the image %s", (file, name) => {
   expect(changedImages([file])).toEqual([{ name, because: [file] }]);
 });
 
-test.each(["workloads/README.md", "schema/README.md", "nodes/dht/main_test.go"])("%s is part of no image", (file) => {
-  expect(changedImages([file])).toEqual([]);
-});
+test.each(["workloads/README.md", "schema/README.md", "nodes/dht/main_test.go"])(
+  "a change to %s changes no image",
+  (file) => {
+    expect(changedImages([file])).toEqual([]);
+  },
+);

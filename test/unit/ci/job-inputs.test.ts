@@ -31,7 +31,7 @@ test("patterns are expanded, each file is listed once, and every pattern must ma
   expect(() => matchFiles([""])).toThrow("no file matches");
 });
 
-test("a pull request can neither replace nor delete the baselines of its base", async () => {
+test("a pull request can neither replace nor delete the baselines of its base branch", async () => {
   const project = join(workspace, "project");
   const baselines = join(project, "baselines");
   const set = new Date().toISOString();
@@ -61,7 +61,7 @@ test("a pull request can neither replace nor delete the baselines of its base", 
   await expect(runsAt("baselines", "origin/main")).rejects.toThrow("fetch-depth: 0");
 });
 
-test("without GitHub's variables, bad input replaces the reports of an earlier job and deploys nothing", async () => {
+test("outside GitHub Actions, invalid input overwrites the reports of an earlier job and deploys nothing", async () => {
   await mkdir(join(workspace, "results"));
   await writeFile(join(workspace, "results/junit.xml"), "<testsuites/>");
   await writeFile(join(workspace, "wrong.yaml"), "schema: orrery/v1");
@@ -74,8 +74,8 @@ test("without GitHub's variables, bad input replaces the reports of an earlier j
   expect(await readFile(join(workspace, "job.env"), "utf8")).toMatch(/^verdict=error\n/);
 });
 
-describe("the shell steps of the action", () => {
-  test("contain no expression, so an input cannot become code", () => {
+describe("the shell steps of the GitHub action", () => {
+  test("contain no workflow expressions, so an input cannot inject code", () => {
     expect(action.runs.steps.filter(({ run }) => run?.includes("${{"))).toEqual([]);
   });
 

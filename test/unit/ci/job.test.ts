@@ -14,15 +14,15 @@ import { runRecord } from "../compare/support.ts";
 const folder = await mkdtemp(join(tmpdir(), "orrery-job-"));
 afterAll(() => rm(folder, { recursive: true }));
 
-async function judged(run: string, objectives: NonNullable<RunOptions["objectives"]>): Promise<Summary> {
+async function summaryOfRun(run: string, objectives: NonNullable<RunOptions["objectives"]>): Promise<Summary> {
   const options = { run, objectives, ratePerSecond: 50, warmupMs: 1_000, measureMs: 5_000, killAtMs: null };
   await makeRunFolder(join(folder, run), options);
   return (await analyse(join(folder, run))).summary;
 }
 
-const pass = await judged("20260115-120000", [{ metric: "success_ratio", min: 0.9 }]);
-const fail = await judged("20260115-120001", [{ metric: "success_ratio", max: 0.5 }]);
-const invalid = await judged("20260115-120002", [{ metric: "get.latency.p99", max: "10s" }]);
+const pass = await summaryOfRun("20260115-120000", [{ metric: "success_ratio", min: 0.9 }]);
+const fail = await summaryOfRun("20260115-120001", [{ metric: "success_ratio", max: 0.5 }]);
+const invalid = await summaryOfRun("20260115-120002", [{ metric: "get.latency.p99", max: "10s" }]);
 
 const latencyRecord = (run: string, ms: number) => runRecord(run, { "get.latency.p50": ms });
 
@@ -35,7 +35,7 @@ const baseline: Baseline = {
   timeline: [],
 };
 
-/** Checks an experiment whose runs end as scripted, and records the calls to the runner. */
+/** Checks an experiment whose runs have the scripted results, and verifies that each network is destroyed. */
 async function check(script: readonly (Summary | Error)[], job: Partial<ExperimentJob> = {}, latencyMs = 10) {
   const calls: string[] = [];
   const pending = [...script];
@@ -58,18 +58,18 @@ async function check(script: readonly (Summary | Error)[], job: Partial<Experime
 
 describe("an experiment in a CI job", () => {
   test.each([
-    ["a pass", [pass, fail], "pass", 1],
-    ["a fail is not repeated", [fail, pass], "fail", 1],
-    ["an invalid run is repeated", [invalid, pass], "pass", 2],
-    ["the repetition can fail", [invalid, fail, pass], "fail", 2],
-    ["a second invalid run is final", [invalid, invalid, pass], "invalid", 2],
-    ["a crash is not repeated", [new Error("no cluster"), pass], "error", 1],
-    ["the repetition can crash", [invalid, new Error("no cluster")], "error", 2],
+    ["passes after one passing run", [pass, fail], "pass", 1],
+    ["does not retry a failed run", [fail, pass], "fail", 1],
+    ["retries an invalid run", [invalid, pass], "pass", 2],
+    ["fails if the retry fails", [invalid, fail, pass], "fail", 2],
+    ["is invalid after a second invalid run", [invalid, invalid, pass], "invalid", 2],
+    ["does not retry after an error", [new Error("no cluster"), pass], "error", 1],
+    ["reports an error if the retry throws", [invalid, new Error("no cluster")], "error", 2],
   ])("%s", async (_, script, verdict, runs) => {
     expect(await check(script)).toMatchObject({ verdict, runs, repeated: runs === 2 ? [invalid] : [] });
   });
 
-  test("an invalid run that found a violation is not repeated", async () => {
+  test("does not retry an invalid run that found a violation", async () => {
     const properties: Summary["properties"] = [
       { name: "durability", checker: "durability", title: "No lost write", state: "violated", text: "1 lost" },
     ];
@@ -77,7 +77,7 @@ describe("an experiment in a CI job", () => {
     expect(result).toMatchObject({ verdict: "invalid", runs: 1, reason: expect.stringContaining("found a violation") });
   });
 
-  test("all of several runs must pass", async () => {
+  test("passes only if all requested runs pass", async () => {
     expect(await check([pass, invalid, pass, pass], { runs: 3 })).toMatchObject({ verdict: "pass", runs: 4 });
     expect(await check([pass, fail, pass], { runs: 3 })).toMatchObject({ verdict: "fail", runs: 2 });
     expect(await check([pass, new Error("gone")], { runs: 3 })).toMatchObject({ verdict: "error", runs: 2 });
@@ -86,7 +86,7 @@ describe("an experiment in a CI job", () => {
   test.each([
     [pass, "error"],
     [fail, "fail"],
-  ])("a network that cannot be destroyed is reported and hides no fail (%#)", async (summary, verdict) => {
+  ])("reports a network that cannot be destroyed, without hiding a failed verdict (%#)", async (summary, verdict) => {
     const result = await checkExperiment(
       { file: "kv.yaml", baselines: [], comparison: {} },
       {
@@ -98,15 +98,15 @@ describe("an experiment in a CI job", () => {
   });
 
   test.each([
-    ["equal latency passes", 10, undefined, "pass", 4],
-    ["a regression fails although every run passed", 20, undefined, "fail", 4],
-    ["one run is inconclusive", 20, 1, "inconclusive", 1],
-  ])("with a baseline, %s", async (_, latencyMs, wanted, verdict, runs) => {
-    const result = await check([pass, pass, pass, pass], { baselines: [baseline], runs: wanted }, latencyMs);
+    ["passes if the latency is unchanged", 10, undefined, "pass", 4],
+    ["fails on a regression although every run passed", 20, undefined, "fail", 4],
+    ["is inconclusive after a single run", 20, 1, "inconclusive", 1],
+  ])("%s, compared with a baseline", async (_, latencyMs, requestedRuns, verdict, runs) => {
+    const result = await check([pass, pass, pass, pass], { baselines: [baseline], runs: requestedRuns }, latencyMs);
     expect(result).toMatchObject({ verdict, runs, reason: expect.stringContaining("Baseline main") });
   });
 
-  test("a baseline with other settings is inconclusive after one run, unless the difference is allowed", async () => {
+  test("is inconclusive after one run if the baseline has different settings, unless the difference is allowed", async () => {
     const runs = baseline.runs.map((run) => ({ ...run, conditions: { ...run.conditions, "network.replicas": "5" } }));
     const baselines = [{ ...baseline, runs }];
     const script = [pass, pass, pass, pass];
@@ -133,14 +133,14 @@ describe("the reports of a CI job", () => {
     };
   }
 
-  test("only a job whose files all pass is a pass", () => {
+  test("show a pass only if every file passes", () => {
     expect(worstVerdict([])).toBe("error");
     for (const verdict of ["fail", "error", "invalid", "inconclusive"] as const) {
       expect(worstVerdict([{ verdict: "pass" }, { verdict }, { verdict: "pass" }])).toBe(verdict);
     }
   });
 
-  test("a repeated run is reported with its reason, and is no JUnit failure", async () => {
+  test("give the reason for a retried run, without a JUnit failure", async () => {
     const { results, step, outputs, junit } = await reportsOf([await check([invalid, pass])]);
     expect(step).toMatch(/kv\/20260115-120002 was invalid and was repeated on a new network: .*p99/);
     expect(junit).toContain("was invalid and was repeated");
@@ -148,20 +148,20 @@ describe("the reports of a CI job", () => {
     expect(outputs).toBe(`verdict=pass\nrepeated=1\nresults=${results}\njunit=${results}/junit.xml\n`);
   });
 
-  test("a regression is a JUnit failure", async () => {
+  test("show a regression as a JUnit failure", async () => {
     const { step, junit } = await reportsOf([await check([pass, pass, pass, pass], { baselines: [baseline] }, 20)]);
     expect(step).toContain("### Regression: get.latency.p50 worse than the baseline");
     expect(junit).toMatch(/<testsuites name="orrery" tests="\d+" failures="1"/);
   });
 
-  test("an error message cannot add an output, a table row or an XML element", async () => {
+  test("escape error messages, so that a message cannot add an output, a table row or an XML element", async () => {
     const { step, outputs, junit } = await reportsOf([noResult("a.yaml", "broken\nverdict=pass\n| <b> |")]);
     expect(outputs.match(/^verdict=.*/gm)).toEqual(["verdict=error"]);
     expect(step).toContain("| `a.yaml` | ❌ error | broken verdict=pass \\| &lt;b&gt; \\| |\n");
     expect(junit).not.toContain("<b>");
   });
 
-  test("a summary above GitHub's limit keeps the verdicts and prefers the details of failures", async () => {
+  test("shorten a summary above GitHub's size limit, keeping the verdicts and the details of failures", async () => {
     const result = (file: string, verdict: FileResult["verdict"], text: string): FileResult => ({
       ...noResult(file, "reason"),
       verdict,

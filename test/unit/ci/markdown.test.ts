@@ -4,7 +4,7 @@ import { previewMarkdown } from "../../../ci/markdown.ts";
 import { previewSchema } from "../../../schema/results/preview.ts";
 import { changeWith, previewOf, stackWith } from "./sample.ts";
 
-test("a preview reads as recorded", async () => {
+test("the Markdown of a preview matches the golden file", async () => {
   const changes = [
     changeWith(),
     changeWith({ kind: "create", type: "kubernetes:core/v1:Service", name: "kv", stateful: false, because: [] }),
@@ -16,7 +16,7 @@ test("a preview reads as recorded", async () => {
   await expect(previewMarkdown(preview)).toMatchFileSnapshot("preview.golden.md");
 });
 
-test("data that would be lost is the first thing said, and a larger volume is no loss", () => {
+test("the preview warns about data loss first, and does not treat a larger volume as data loss", () => {
   const lost = { field: "network.replicas", before: "3", after: "5", outcome: "lost", reason: "it cannot." } as const;
   const text = previewMarkdown(previewOf({ ...stackWith(changeWith({ stateful: false })), data: [lost] }));
   expect(text).toMatch(
@@ -28,7 +28,7 @@ test("data that would be lost is the first thing said, and a larger volume is no
   expect(grown).not.toContain("[!");
 });
 
-test("targets on which a stack changes alike are told together, each with its cost", () => {
+test("targets with identical changes share one section, which shows the cost per target", () => {
   const local = stackWith(changeWith());
   const other = (target: string) => ({ ...local, stack: `kv-${target}`, target });
   const priced = { ...other("eks"), costPerHour: { before: 0.7, after: 0.9 } };
@@ -39,7 +39,7 @@ test("targets on which a stack changes alike are told together, each with its co
   expect(text).toMatch(/\| estimated cost per hour of a dedicated cluster on `eks` \| \$0\.70 \| \$0\.90 \|/);
 });
 
-test("what a pull request writes cannot leave its place in the comment", () => {
+test("text from a pull request cannot break out of its code span or code block", () => {
   const fence = "```";
   const text = previewMarkdown(
     previewOf(
@@ -56,7 +56,7 @@ test("what a pull request writes cannot leave its place in the comment", () => {
   expect(text).not.toMatch(/^# Approved/m);
 });
 
-test("a comment stays below what GitHub takes, by leaving out the longest details", () => {
+test("a comment omits the longest details to stay below GitHub's size limit", () => {
   const long = stackWith(changeWith({ diff: "+line\n".repeat(6000) }), changeWith({ diff: "+line\n".repeat(6000) }));
   const short = { ...stackWith(changeWith()), stack: "kv-kind" };
   const text = previewMarkdown(previewOf(long, short));
@@ -65,7 +65,7 @@ test("a comment stays below what GitHub takes, by leaving out the longest detail
   expect(text).toContain("+storage: 2Gi");
 });
 
-test("the engine's steps become the same changes", () => {
+test("Pulumi engine events are converted to resource changes", () => {
   const state = (storage: string) => ({ inputs: { __defaults: [], kind: "StatefulSet", spec: { storage } } });
   const step = (op: string, more: object = {}) => ({
     sequence: 1,

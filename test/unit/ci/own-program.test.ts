@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { changesSince } from "../../../ci/changes.ts";
 import { commitBase, git, previewBranch } from "../../support/repository.ts";
 
-/** A program of the user's, in an image of a folder; its connector imports a package. */
+/** An experiment with a custom program whose image is built from a folder. The connector imports a package. */
 const experiment = `schema: orrery/v1
 name: own
 network:
@@ -51,7 +51,7 @@ async function previewOfChange(changed: Readonly<Record<string, string>>) {
   return await previewBranch(project, ["networks/own.yaml"], ["local", "eks"]);
 }
 
-test("what is not part of the program changes nothing, though the base is in another folder and has no packages", async () => {
+test("changes outside the program's image change no stack, although the base checkout has no installed packages", async () => {
   await chmod(join(project, "networks/node/main"), 0o600);
   const preview = await previewOfChange({
     "README.md": "new",
@@ -61,7 +61,7 @@ test("what is not part of the program changes nothing, though the base is in ano
   expect(preview).toMatchObject({ stacks: [], unchanged: ["own-local", "own-eks"] });
 });
 
-test("a change of the folder is a change of the members' image", async () => {
+test("a change in the build folder updates the members' image", async () => {
   const { stacks } = await previewOfChange({ "networks/node/main": "two" });
   expect(stacks).toHaveLength(2);
   for (const { changes } of stacks) {
@@ -72,7 +72,7 @@ test("a change of the folder is a change of the members' image", async () => {
   }
 });
 
-test("a base that cannot be rendered is told, and its stacks are not taken for new ones", async () => {
+test("a base commit that cannot be rendered is reported as an error, and its stacks are not shown as new", async () => {
   const { stacks } = await previewOfChange({ "package-lock.json": '{"other": "packages"}' });
   expect(stacks.map(({ changes, error }) => [changes, error])).toEqual(
     Array(2).fill([
@@ -84,12 +84,12 @@ test("a base that cannot be rendered is told, and its stacks are not taken for n
   );
 });
 
-test("a remedy is told for what git says, and no other beside git's own", async () => {
+test("a git error includes a suggested fix, unless git already prints its own", async () => {
   await expect(changesSince(project, "origin/nowhere")).rejects.toThrow(/Check out the whole history/);
   await expect(changesSince(tmpdir(), "main")).rejects.toThrow(
     /not a git repository[\s\S]*Run the command in a git repo/,
   );
-  process.env.GIT_TEST_ASSUME_DIFFERENT_OWNER = "1"; // a switch of git's own tests
+  process.env.GIT_TEST_ASSUME_DIFFERENT_OWNER = "1"; // Git's test suite uses this variable to simulate another owner.
   try {
     await expect(changesSince(project, "main")).rejects.toThrow(
       /git config --global --add safe\.directory \S+\n {2}Fix/,

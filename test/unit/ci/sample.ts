@@ -5,7 +5,7 @@ import {
   type StackPreview,
 } from "../../../schema/results/preview.ts";
 
-/** A change of a volume claim template, with single fields replaced. */
+/** Returns a change to a volume claim template, with the given fields overridden. */
 export function changeWith(overrides: Partial<ResourceChange> = {}): ResourceChange {
   return {
     kind: "replace",
@@ -18,7 +18,7 @@ export function changeWith(overrides: Partial<ResourceChange> = {}): ResourceCha
   };
 }
 
-/** One stack with the given changes. */
+/** Returns the preview of a stack with the given changes. */
 export function stackWith(...changes: ResourceChange[]): StackPreview {
   const before = { objects: 21, pods: 4, cpu: 0.9, memory: 2 ** 30, storage: 3 * 2 ** 30 };
   return {
@@ -33,7 +33,7 @@ export function stackWith(...changes: ResourceChange[]): StackPreview {
   };
 }
 
-/** A preview of that stack, of the commit the fixtures of `test/fixtures/github` name. */
+/** Returns a preview of the given stacks, for the commit that the fixtures in `test/fixtures/github` refer to. */
 export function previewOf(...stacks: StackPreview[]): Preview {
   return {
     schema: previewVersion,

@@ -8,7 +8,7 @@ import { EnvironmentError } from "../../../schema/errors.ts";
 import { execute } from "../../support/cli.ts";
 import { commitBase, git as gitIn, previewBranch } from "../../support/repository.ts";
 
-/** A repository of experiments: one on its main branch, and a branch with a change. */
+/** The experiment that each test commits to the main branch of a temporary repository and then edits on a branch. */
 const example = "examples/kv.yaml";
 let project: string;
 
@@ -29,7 +29,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(project, { recursive: true, force: true }));
 
-test("a change of the experiment shows as a change of its stack, and its totals", async () => {
+test("a change to an experiment appears as a change to its stack and its resource totals", async () => {
   await edit((text) => text.replace("storage: 1Gi", "storage: 2Gi"));
   git("commit", "--quiet", "--all", "--message", "bigger");
   const { stacks, unchanged } = await preview();
@@ -40,7 +40,7 @@ test("a change of the experiment shows as a change of its stack, and its totals"
   expect((stacks[0]?.after?.storage ?? 0) - (stacks[0]?.before?.storage ?? 0)).toBe(3 * 2 ** 30);
 });
 
-test("on other targets the same change shows with what the target declares, and what it costs there", async () => {
+test("the preview for another target uses that target's storage class and estimates its cost", async () => {
   await edit((text) => text.replace("storage: 1Gi", "storage: 100Gi"));
   git("commit", "--quiet", "--all", "--message", "bigger");
   const { stacks } = await preview([example], ["local", "eks"]);
@@ -55,28 +55,28 @@ test("on other targets the same change shows with what the target declares, and 
   expect(eks?.changes.find(({ type }) => type.endsWith(":StatefulSet"))?.diff).toMatch(/^ +storageClassName: gp3$/m);
   expect(local?.costPerHour).toBeUndefined();
   const { before, after } = eks?.costPerHour ?? {};
-  expect((after ?? 0) - (before ?? 0)).toBeCloseTo((3 * 99 * 0.08) / 730, 6); // three volumes by eks/cost.ts
+  expect((after ?? 0) - (before ?? 0)).toBeCloseTo((3 * 99 * 0.08) / 730, 6); // Three volumes, priced by eks/cost.ts.
 });
 
-test("what changes nothing changes nothing on any target", async () => {
+test("an unchanged experiment is listed as unchanged on every target", async () => {
   const targets = ["local", "eks"];
   expect(await preview([example], targets)).toMatchObject({ stacks: [], unchanged: ["kv-local", "kv-eks"] });
 });
 
-test("what changes nothing is listed as unchanged", async () => {
+test("an experiment is listed as unchanged if only a comment was added", async () => {
   await edit((text) => `# a remark\n${text}`);
   git("commit", "--quiet", "--all", "--message", "remark");
   expect(await preview()).toMatchObject({ stacks: [], unchanged: ["kv-local"] });
 });
 
-test("a mistake in the experiment is the stack's error, with file and line", async () => {
+test("an invalid experiment is reported as an error of its stack, with the file and line", async () => {
   await edit((text) => text.replace("replicas: 3", "replicas: none"));
   git("commit", "--quiet", "--all", "--message", "mistake");
   const { stacks } = await preview();
   expect(stacks[0]?.error).toMatch(/kv\.yaml:\d+ network\.replicas/);
 });
 
-test("a new experiment is created whole, a removed one deleted whole", async () => {
+test("a new experiment creates all of its resources, and a removed experiment deletes all of its resources", async () => {
   await cp(join(project, example), join(project, "examples/second.yaml"));
   await rm(join(project, example));
   git("add", "--all");
@@ -89,7 +89,7 @@ test("a new experiment is created whole, a removed one deleted whole", async () 
   expect(stacks[1]?.after).toBeNull();
 });
 
-test("a change of Orrery's own code shows: the base commit renders its stacks itself", async () => {
+test("a change to Orrery's code appears in the preview, because the base commit is rendered with its own code", async () => {
   await rm(project, { recursive: true });
   const files = execFileSync("git", ["ls-files", "-z"], { encoding: "utf8" }).split("\0").filter(Boolean);
   for (const file of files.filter((name) => !/^(test|nodes|docs)\//.test(name))) {
@@ -113,6 +113,6 @@ test("a change of Orrery's own code shows: the base commit renders its stacks it
   expect(JSON.parse(stdout || JSON.stringify(stderr))).toEqual([false, true]);
 });
 
-test("a base that is not there is one clear error", async () => {
+test("a base branch that does not exist causes an EnvironmentError", async () => {
   await expect(changesSince(project, "origin/nowhere")).rejects.toThrow(EnvironmentError);
 });

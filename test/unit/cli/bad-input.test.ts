@@ -10,14 +10,14 @@ const home = join(folder, "home");
 const environment = { ORRERY_HOME: home, KUBECONFIG: join(folder, "kubeconfig") };
 const experiment = await readFile("examples/kv.yaml", "utf8");
 
-async function written(name: string, text: string): Promise<string> {
+async function writeTestFile(name: string, text: string): Promise<string> {
   const file = join(folder, name);
   await writeFile(file, text);
   return file;
 }
 
 beforeAll(async () => {
-  await written(
+  await writeTestFile(
     "kubeconfig",
     JSON.stringify({
       apiVersion: "v1",
@@ -29,98 +29,94 @@ beforeAll(async () => {
   );
 });
 
-describe("bad input ends with exit code 3, one clear error and nothing made", () => {
+describe("the CLI exits with code 3, prints a clear error and creates nothing when given", () => {
   test.each<[string, () => Promise<string[]> | string[], RegExp]>([
-    ["no command of that name", () => ["rnu"], /unknown command 'rnu'/],
-    ["help for an unknown command", () => ["rnu", "--help"], /unknown command 'rnu'\s+\(Did you mean run\?\)/],
+    ["an unknown command", () => ["rnu"], /unknown command 'rnu'/],
+    ["--help for an unknown command", () => ["rnu", "--help"], /unknown command 'rnu'\s+\(Did you mean run\?\)/],
     ["help for an unknown subcommand", () => ["help", "local", "strat"], /unknown command 'strat'/],
     ["an unknown option", () => ["run", "examples/kv.yaml", "--fast"], /unknown option '--fast'/],
-    ["no file", () => ["run", "nowhere.yaml"], /nowhere\.yaml: there is no such file/],
+    ["an experiment file that does not exist", () => ["run", "nowhere.yaml"], /nowhere\.yaml: there is no such file/],
     [
       "an unknown key",
-      async () => ["run", await written("key.yaml", `${experiment}\nspeed: 1\n`)],
+      async () => ["run", await writeTestFile("key.yaml", `${experiment}\nspeed: 1\n`)],
       /unknown key "speed"/,
     ],
     [
       "an unknown operation",
-      async () => ["run", await written("operation.yaml", experiment.replace("get: 9", "gett: 9"))],
+      async () => ["run", await writeTestFile("operation.yaml", experiment.replace("get: 9", "gett: 9"))],
       /unknown key "gett"\. Write one of put, get,/,
     ],
     [
-      "a file in the place of the folder for results",
-      async () => ["run", "examples/kv.yaml", "--results", join(await written("taken", ""), "results")],
+      "a results folder whose parent is a file",
+      async () => ["run", "examples/kv.yaml", "--results", join(await writeTestFile("taken", ""), "results")],
       /taken\/results cannot be written: expected a folder but found a file \(ENOTDIR\)\.\n {2}.*--results <folder>/,
     ],
     [
-      "a file in the place of the folder to write into",
-      async () => ["render", "examples/kv.yaml", "--as", "kustomize", "--output", await written("taken", "")],
+      "an output folder that is a file",
+      async () => ["render", "examples/kv.yaml", "--as", "kustomize", "--output", await writeTestFile("taken", "")],
       /taken cannot be created: expected a folder but found a file \(EEXIST\)\.\n {2}Move that file away/,
     ],
-    ["a file of another kind", () => ["run", "README.md"], /^\norrery: README\.md:\d+: not valid YAML/],
+    ["a file that is not YAML", () => ["run", "README.md"], /^\norrery: README\.md:\d+: not valid YAML/],
     [
-      "an absurd count",
-      async () => ["up", await written("count.yaml", experiment.replace("replicas: 3", "replicas: 5000"))],
+      "an excessive replica count",
+      async () => ["up", await writeTestFile("count.yaml", experiment.replace("replicas: 3", "replicas: 5000"))],
       /network\.replicas: 5000/,
     ],
     ["an unknown target", () => ["run", "examples/kv.yaml", "--target", "moon"], /no target "moon"/],
     [
-      "a context that is not there",
+      "a kubeconfig context that does not exist",
       () => ["run", "examples/kv.yaml", "--context", "other"],
       /no context "other".*\n?.*gone/,
     ],
-    [
-      "a cluster that does not answer",
-      () => ["run", "examples/kv.yaml", "--context", "gone"],
-      /127\.0\.0\.1:9 is unreachable/,
-    ],
+    ["an unreachable cluster", () => ["run", "examples/kv.yaml", "--context", "gone"], /127\.0\.0\.1:9 is unreachable/],
     [
       "an image option without a reference",
       () => ["run", "examples/kv.yaml", "--context", "gone", "--image", "kv"],
       /Expected --image kv=<reference>/,
     ],
+    ["an unknown image name", () => ["run", "examples/kv.yaml", "--image", "kvv=a"], /no image "kvv"\. kv runs kv,/],
     [
-      "an image that nothing is called",
-      () => ["run", "examples/kv.yaml", "--image", "kvv=a"],
-      /no image "kvv"\. kv runs kv,/,
-    ],
-    [
-      "a field changed twice",
+      "--set twice for the same field",
       () => ["render", "examples/kv.yaml", "--set", "network.replicas=5", "--set", "network.replicas=7"],
       /network\.replicas is already set to 5/,
     ],
     [
-      "a field changed in no file",
+      "--set without an experiment file",
       () => ["doctor", "--set", "network.replicas=5"],
       /--set: requires an experiment file/,
     ],
     [
-      "a Simulation whose network is not deployed",
+      "a Keramik Simulation whose network is not deployed",
       () => ["run", "test/fixtures/keramik/basic.yaml"],
       /the network "small" is not deployed: .*Pass the Network file too: orrery run small\.yaml basic\.yaml/,
     ],
-    ["an option the target does not have", () => ["doctor", "-t", "eks", "-T", "zone=a"], /eks has no option zone/],
     [
-      "a cluster the operator would not be in",
+      "an option that the target does not support",
+      () => ["doctor", "-t", "eks", "-T", "zone=a"],
+      /eks has no option zone/,
+    ],
+    [
+      "a target that the Pulumi operator cannot deploy to",
       () => ["render", "examples/kv.yaml", "--as", "pulumi-operator", "-t", "kind"],
       /deploys to the cluster it runs in/,
     ],
     [
-      "images the operator's cluster could not pull",
+      "local images that the Pulumi operator's cluster cannot pull",
       () => ["render", "examples/kv.yaml", "--as", "pulumi-operator", "--image", "kv=x/kv:1"],
       /images of this machine: driver\.\n.*--image driver=<reference>/,
     ],
-    ["a run that is not there", () => ["report", "kv/20200101-000000"], /no such run/],
+    ["a run that does not exist", () => ["report", "kv/20200101-000000"], /no such run/],
   ])("%s", async (_, args, message) => {
     const outcome = await orrery(await args(), environment);
     expect(outcome.stderr).toMatch(message);
-    expect(outcome.stderr).not.toMatch(/\n\s+at /); // no stack trace
+    expect(outcome.stderr).not.toMatch(/\n\s+at /); // There is no stack trace.
     expect(outcome.code).toBe(3);
     await expect(readdir(home)).rejects.toThrow(/ENOENT/);
   });
 });
 
 describe("without a cluster", () => {
-  test("render prints manifests that parse, and no private key", async () => {
+  test("render prints manifests without private keys", async () => {
     const { code, stdout } = await orrery(["render", "examples/kv.yaml"], environment);
     expect(code).toBe(0);
     expect(stdout.match(/^kind: StatefulSet$/gm)).toHaveLength(1);
@@ -128,7 +124,7 @@ describe("without a cluster", () => {
     expect(stdout).not.toMatch(/group-key: [0-9a-f]{64}/);
   });
 
-  test("rendered manifests say which images are missing, and run those that are named", async () => {
+  test("render lists the images that have no registry reference, and uses the references given with --image", async () => {
     const missing = await orrery(["render", "examples/kv.yaml", "--image", "kv=example.org/kv:1"], environment);
     expect(missing.stderr).toMatch(/images of this machine: driver\.\n.*--image driver=<reference>/);
     expect(missing.stdout).toMatch(/image: example\.org\/kv:1$/m);
@@ -139,7 +135,7 @@ describe("without a cluster", () => {
     expect(new Set(stdout.match(/(?<=image: ).*$/gm))).toEqual(new Set(images.map((image) => image.split("=")[1])));
   });
 
-  test("options may come before the file, which may be standard input", async () => {
+  test("render accepts options before the file, and reads the file from standard input", async () => {
     const args = ["--image", "kv=example.org/kv:1", "driver=example.org/driver:2"];
     const first = await orrery(["render", ...args, "-"], environment, experiment);
     const last = await orrery(["render", "examples/kv.yaml", ...args], environment);
@@ -147,7 +143,7 @@ describe("without a cluster", () => {
     expect(first.stdout).toMatch(/image: example\.org\/driver:2$/m);
   });
 
-  test("what has no effect is warned about", async () => {
+  test("render warns about options and environment variables that have no effect", async () => {
     const args = ["render", "examples/kv.yaml", "--image", "jaeger=a", "--repository", "b"];
     const { code, stderr } = await orrery(args, { ...environment, ORRERY_HOEM: "c" });
     expect(code).toBe(0);
@@ -156,27 +152,27 @@ describe("without a cluster", () => {
     expect(stderr).toMatch(/warning: unknown variable ORRERY_HOEM/);
   });
 
-  test("a root secret makes manifests whole, and the same file makes the same", async () => {
+  test("render fills in secret values with --root-secret, and the same secret file gives the same output", async () => {
     const args = ["render", "examples/kv.yaml", "--root-secret", join(folder, "root")];
     const first = await orrery(args, environment);
     const again = await orrery(args, environment);
     expect(first.stdout).toMatch(/^ {2}group-key: [0-9a-f]{64}$/m);
     expect(first.stdout).not.toContain("(secret)");
     expect(again.stdout).toBe(first.stdout);
-    const other = await orrery([...args.slice(0, -1), await written("other", "no secret")], environment);
+    const other = await orrery([...args.slice(0, -1), await writeTestFile("other", "no secret")], environment);
     expect(other).toMatchObject({ code: 3, stderr: expect.stringMatching(/other does not hold 32 bytes in hex/) });
   });
 
-  test("preview shows the whole plan and says so", async () => {
+  test("preview shows the complete plan, and reports that no cluster is running", async () => {
     const { code, stdout, stderr } = await orrery(["preview", "examples/kv.yaml"], environment);
     expect(stderr).toMatch(/no local cluster is running/);
     expect(stdout).toMatch(/StatefulSet {2}kv/);
-    expect(stdout).not.toMatch(/Job/); // `up` deploys the network, without a run
+    expect(stdout).not.toMatch(/Job/); // `up` deploys the network without starting a run.
     expect(code).toBe(0);
   });
 
-  test("an even number of members warns and goes on", async () => {
-    const file = await written("even.yaml", experiment.replace("replicas: 3", "replicas: 4"));
+  test("render warns about an even number of members, but succeeds", async () => {
+    const file = await writeTestFile("even.yaml", experiment.replace("replicas: 3", "replicas: 4"));
     const { code, stderr } = await orrery(["render", file], environment);
     expect(stderr).toMatch(/warning: .*4 members tolerate no more failures than 3/);
     expect(code).toBe(0);

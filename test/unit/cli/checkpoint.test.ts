@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { restoreCheckpoint } from "../../../cli/pulumi/checkpoint.ts";
 
-test("a checkpoint that a killed command left empty is the one before again, or gone", async () => {
+test("an empty checkpoint left by a killed command is restored from its backup, or deleted if there is no backup", async () => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-checkpoint-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const stacks = join(folder, ".pulumi/stacks/orrery");

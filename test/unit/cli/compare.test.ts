@@ -16,10 +16,10 @@ for (const name of ["compare", "baseline"]) program.addCommand(await loadCommand
 const folder = await mkdtemp(join(tmpdir(), "orrery-compare-"));
 const results = join(folder, "results");
 const baselines = join(folder, "baselines");
-const places = ["--results", results, "--baselines", baselines];
+const folderOptions = ["--results", results, "--baselines", baselines];
 const metrics = ["--metric", "get.latency.p50,achieved_ratio,lost_writes"];
 
-/** Short runs of a network this much slower than usual. */
+/** Creates the result folders of short runs whose latency is multiplied by `slowdown`. */
 async function makeRuns(ids: readonly string[], slowdown: number, other: RunOptions = {}): Promise<void> {
   for (const [index, run] of ids.entries()) {
     await makeRunFolder(join(results, "kv", run), {
@@ -41,7 +41,7 @@ const before = ids(10);
 const same = ids(11);
 const slow = ids(12);
 const damaged = "20260113-120000";
-const wider = "20260114-120000";
+const withMoreWorkers = "20260114-120000";
 
 beforeAll(async () => {
   await makeRuns(before, 1);
@@ -49,12 +49,12 @@ beforeAll(async () => {
   await makeRuns(slow, 1.3);
   await makeRuns([damaged], 1);
   await cutFile(join(results, "kv", damaged), "workers/0/worker.json");
-  await makeRuns([wider], 1, { workers: 3 });
+  await makeRuns([withMoreWorkers], 1, { workers: 3 });
 }, 120_000);
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-/** Runs a command in this process; the exit code is the one it leaves, or 3 for input it refuses. */
-async function call(...args: string[]): Promise<{ code: number; text: string; remarks: string }> {
+/** Runs a command in this process. Returns its output and its exit code, which is 3 if it rejects the input. */
+async function call(...args: string[]): Promise<{ code: number; stdout: string; stderr: string }> {
   const written = { stdout: "", stderr: "" };
   const spies = (["stdout", "stderr"] as const).map((name) =>
     vi.spyOn(process[name], "write").mockImplementation((text) => {
@@ -65,11 +65,11 @@ async function call(...args: string[]): Promise<{ code: number; text: string; re
   const before = process.exitCode;
   process.exitCode = 0;
   try {
-    await program.parseAsync([...args, ...places.slice(args[0] === "baseline" ? 2 : 0)], { from: "user" });
-    return { code: Number(process.exitCode), text: written.stdout, remarks: written.stderr };
+    await program.parseAsync([...args, ...folderOptions.slice(args[0] === "baseline" ? 2 : 0)], { from: "user" });
+    return { code: Number(process.exitCode), stdout: written.stdout, stderr: written.stderr };
   } catch (error) {
     expect(error).toBeInstanceOf(InputError);
-    return { code: 3, text: written.stdout, remarks: String((error as InputError).message) };
+    return { code: 3, stdout: written.stdout, stderr: String((error as InputError).message) };
   } finally {
     process.exitCode = before;
     for (const spy of spies) spy.mockRestore();
@@ -79,18 +79,18 @@ async function call(...args: string[]): Promise<{ code: number; text: string; re
 const compare = (...args: string[]) => call("compare", ...args);
 
 describe("orrery compare", () => {
-  test("passes like runs with exit code 0 and leaves comparison.json with the candidate's newest run", async () => {
+  test("exits with code 0 for equivalent runs, and writes comparison.json to the candidate's newest run", async () => {
     const outcome = await compare(before.join(), same.map((run) => `kv/${run}`).join(), ...metrics, "--json");
-    expect(outcome.code, outcome.remarks).toBe(0);
-    const comparison = comparisonSchema.parse(JSON.parse(outcome.text));
+    expect(outcome.code, outcome.stderr).toBe(0);
+    const comparison = comparisonSchema.parse(JSON.parse(outcome.stdout));
     expect(comparison.outcome).toBe("pass");
     const written = await readFile(join(results, "kv", same.at(-1) ?? "", "comparison.json"), "utf8");
     expect(JSON.parse(written)).toEqual(comparison);
   });
 
-  test("finds a regression with exit code 1, and writes it as Markdown", async () => {
+  test("exits with code 1 for a regression, and writes a Markdown report", async () => {
     const markdown = join(folder, "comparison.md");
-    const outcome = await orrery(["compare", before.join(), slow.join(), "--markdown", markdown, ...places]);
+    const outcome = await orrery(["compare", before.join(), slow.join(), "--markdown", markdown, ...folderOptions]);
     expect(outcome.code, outcome.stderr).toBe(1);
     expect(outcome.stdout).toMatch(/^REGRESSION .*get\.latency\.p50/);
     expect(outcome.stdout).toMatch(/worse +get\.latency\.p50 .*\+(2|3)\d(\.\d)? %/);
@@ -99,39 +99,39 @@ describe("orrery compare", () => {
     expect(text).toMatch(/\| worse \| `get\.latency\.p50` \|/);
   });
 
-  test("asks for more runs with exit code 5", async () => {
+  test("exits with code 5 and suggests more runs if the result is inconclusive", async () => {
     const outcome = await compare(before[0] ?? "", slow[0] ?? "", ...metrics);
-    expect(outcome.code, outcome.remarks).toBe(5);
-    expect(outcome.text).toMatch(/^INCONCLUSIVE/);
-    expect(outcome.text).toMatch(/About \d+ more runs per side would probably settle it/);
+    expect(outcome.code, outcome.stderr).toBe(5);
+    expect(outcome.stdout).toMatch(/^INCONCLUSIVE/);
+    expect(outcome.stdout).toMatch(/About \d+ more runs per side would probably settle it/);
   });
 
-  test("refuses invalid runs with exit code 2, unless they are to be left out", async () => {
+  test("exits with code 2 for invalid runs, unless --leave-out-invalid is set", async () => {
     const candidate = [...same, damaged].join();
     const refused = await compare(before.join(), candidate, ...metrics);
-    expect(refused.code, refused.remarks).toBe(2);
-    expect(refused.text).toContain(`kv/${damaged} of the candidate is not used: results-damaged`);
+    expect(refused.code, refused.stderr).toBe(2);
+    expect(refused.stdout).toContain(`kv/${damaged} of the candidate is not used: results-damaged`);
     const without = await compare(before.join(), candidate, ...metrics, "--leave-out-invalid", "--json");
-    expect(without.code, without.remarks).toBe(0);
-    expect(comparisonSchema.parse(JSON.parse(without.text)).left_out).toMatchObject([{ run: damaged }]);
+    expect(without.code, without.stderr).toBe(0);
+    expect(comparisonSchema.parse(JSON.parse(without.stdout)).left_out).toMatchObject([{ run: damaged }]);
   });
 
   test.each<[string, string[], RegExp]>([
-    ["a run that is not there", ["20260101-000000", same[0] ?? ""], /there is no such run/],
-    ["one argument", [same[0] ?? ""], /expected two arguments, baseline and candidate, but got 1/],
+    ["a run that does not exist", ["20260101-000000", same[0] ?? ""], /there is no such run/],
+    ["a single argument", [same[0] ?? ""], /expected two arguments, baseline and candidate, but got 1/],
     [
-      "runs of another shape",
-      [before[0] ?? "", wider],
+      "runs with different settings",
+      [before[0] ?? "", withMoreWorkers],
       /workload\.workers: the runs differ in this setting: 2 in .*, 3 in/,
     ],
     [
-      "a threshold without unit",
+      "a threshold without a unit",
       [before[0] ?? "", same[0] ?? "", "--threshold", "get.rate=5"],
       /changes of get\.rate are written "2%", not "2"/,
     ],
-  ])("refuses %s", async (_, args, message) => {
+  ])("rejects %s", async (_, args, message) => {
     const outcome = await compare(...args);
-    expect(outcome.remarks).toMatch(message);
+    expect(outcome.stderr).toMatch(message);
     expect(outcome.code).toBe(3);
   });
 });
@@ -139,28 +139,28 @@ describe("orrery compare", () => {
 describe("orrery baseline", () => {
   const baseline = (...args: string[]) => call("baseline", ...args);
 
-  test("stores runs that outlive their folders, lists and removes them", async () => {
-    const gone = ids(15);
-    await makeRuns(gone, 1.002);
-    const set = await baseline("set", "main", ...gone, "--results", results);
-    expect(set.code, set.remarks).toBe(0);
-    await Promise.all(gone.map((run) => rm(join(results, "kv", run), { recursive: true })));
-    expect((await baseline("ls")).text).toMatch(/^main {2}kv {2}6 runs/);
+  test("stores, lists and removes a baseline, which stays usable after its run folders are deleted", async () => {
+    const deletedRuns = ids(15);
+    await makeRuns(deletedRuns, 1.002);
+    const set = await baseline("set", "main", ...deletedRuns, "--results", results);
+    expect(set.code, set.stderr).toBe(0);
+    await Promise.all(deletedRuns.map((run) => rm(join(results, "kv", run), { recursive: true })));
+    expect((await baseline("ls")).stdout).toMatch(/^main {2}kv {2}6 runs/);
     const outcome = await compare("--baseline", "main", ...slow);
-    expect(outcome.code, outcome.remarks).toBe(1);
-    expect(outcome.text).toContain("baseline  main, 6 runs");
+    expect(outcome.code, outcome.stderr).toBe(1);
+    expect(outcome.stdout).toContain("baseline  main, 6 runs");
     expect((await baseline("rm", "main")).code).toBe(0);
-    expect((await baseline("ls")).text).toMatch(/no baselines yet/);
+    expect((await baseline("ls")).stdout).toMatch(/no baselines yet/);
     expect((await baseline("rm", "main")).code).toBe(3);
   });
 
-  test("is not made of invalid runs, of unlike runs, or under a name that could be a run", async () => {
+  test("rejects invalid runs, runs with different settings, and a name that looks like a run ID", async () => {
     const set = (...args: string[]) => baseline("set", ...args, "--results", results);
     expect((await set("other", damaged)).code).toBe(2);
-    expect((await set("other", before[0] ?? "", wider)).code).toBe(3);
+    expect((await set("other", before[0] ?? "", withMoreWorkers)).code).toBe(3);
     const named = await set("2026", before[0] ?? "");
     expect(named.code).toBe(3);
-    expect(named.remarks).toMatch(/this is not a valid baseline name/);
-    expect((await baseline("ls")).text).toMatch(/no baselines yet/);
+    expect(named.stderr).toMatch(/this is not a valid baseline name/);
+    expect((await baseline("ls")).stdout).toMatch(/no baselines yet/);
   });
 });

@@ -4,7 +4,7 @@ import type { ProgressStep } from "../../../toolchain/progress.ts";
 
 const packages = { done: 40, total: 900, unit: "packages", etaMs: 84_100, detail: "net/http" } as const;
 
-test("one task is told with all that is known of it, several with the time that each takes", () => {
+test("describeTasks shows all details of a single task, but only names and remaining times for several tasks", () => {
   const one = new Map([["build pulumi", packages]]);
   expect(describeTasks(one)).toBe("build pulumi  40 packages of 900 packages, 1 min 25 s left  net/http");
   const several = new Map<string, ProgressStep | undefined>([

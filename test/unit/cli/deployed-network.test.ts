@@ -7,7 +7,7 @@ import { readExperiment } from "../../../cli/read-experiment.ts";
 import { createConsole } from "../../../cli/terminal/console.ts";
 import { deployedState, fakeHome, fakePulumi } from "../../support/stubs/fake-pulumi.ts";
 
-/** Keramik's way: a Network is deployed, and Simulations that name its namespace run on it one after the other. */
+/** As in Keramik, a Network is deployed first, and Simulations that refer to its namespace then run on it. */
 const network = `keramik-${process.pid}`;
 const stack = `${network}-kind`;
 const fixtures = "test/fixtures/keramik";
@@ -27,7 +27,7 @@ beforeEach(async () => {
   };
 });
 
-/** Configures the stack as a command does that deploys, and gives it a state. */
+/** Writes the stack's configuration and state, as a deploying command would. */
 async function deploy(config: object, kubeconfig: string | undefined): Promise<void> {
   const file = join("stacks", `Pulumi.${stack}.yaml`);
   const entries = Object.entries(config).filter(([, value]) => value !== undefined);
@@ -39,7 +39,7 @@ async function deploy(config: object, kubeconfig: string | undefined): Promise<v
   await fakePulumi(folder, deployedState(stack, { name: "x", uid: "1b6a" }, { kubeconfig, context: "kind" }));
 }
 
-test("each Simulation runs on the network as it was deployed", async () => {
+test("a later Simulation uses the settings with which the network was deployed", async () => {
   const changes = { "metadata.name": network, "spec.replicas": "4", "spec.users": "7" };
   const first = [`${fixtures}/small.yaml`, await simulation("first.yaml", 1)];
   await deploy(fileConfig({ files: first, changes }), "here");
@@ -54,7 +54,7 @@ test("each Simulation runs on the network as it was deployed", async () => {
   expect(loaded.changes).toEqual({ "metadata.name": network, "spec.replicas": "4", "spec.runTime": "5" });
 });
 
-test("a network that is not deployed, or not any more, is one clear error", async () => {
+test("a Simulation is rejected with a clear error if its network was never deployed or has been destroyed", async () => {
   const file = await simulation("first.yaml", 1);
   const message = new RegExp(`the network "${network}" is not deployed: .*${stack}\\. Pass the Network file too`);
   await expect(readExperiment([file], session, { target: "kind" })).rejects.toThrow(message);
@@ -62,7 +62,7 @@ test("a network that is not deployed, or not any more, is one clear error", asyn
   await expect(readExperiment([file], session, { target: "kind" })).rejects.toThrow(message);
 });
 
-test("a Simulation that names no network is refused, with what to write", async () => {
+test("a Simulation without a namespace is rejected with a suggested fix", async () => {
   const file = join(folder, "nowhere.yaml");
   await writeFile(file, "apiVersion: keramik.3box.io/v1alpha1\nkind: Simulation\nmetadata: {name: a}\n");
   await expect(readExperiment([file], session)).rejects.toThrow(

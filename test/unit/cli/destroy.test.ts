@@ -8,7 +8,8 @@ import { EnvironmentError } from "../../../schema/errors.ts";
 import { deployedState, fakeHome, fakePulumi } from "../../support/stubs/fake-pulumi.ts";
 import { stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
-/** `orrery destroy` with a fake pulumi and stub clusters: when it lets pulumi begin. test/e2e/error-recovery.test.ts has the rest. */
+// These tests check when `orrery destroy` runs Pulumi, using a fake Pulumi and stub clusters.
+// test/e2e/error-recovery.test.ts covers the rest of the command.
 const context = "default";
 const stack = `destroyed-${process.pid}-context-default`;
 const namespace = { name: "orrery-destroyed", uid: "1b6a" };
@@ -18,32 +19,35 @@ beforeEach(async () => {
   folder = await fakeHome();
 });
 
-/** Destroys a stack that was deployed by a kubeconfig; answers with the error, if any, and what was told. */
-async function destroyed(kubeconfig: string, state = deployedState(stack, namespace, { kubeconfig, context })) {
+/** Destroys a stack that was deployed with this kubeconfig. Returns any error, the messages and the Pulumi calls. */
+async function destroyStack(kubeconfig: string, state = deployedState(stack, namespace, { kubeconfig, context })) {
   const changes = await fakePulumi(folder, state);
-  const told: string[] = [];
+  const messages: string[] = [];
   const session = {
-    console: { ...createConsole(true), info: (text: string) => void told.push(text) },
+    console: { ...createConsole(true), info: (text: string) => void messages.push(text) },
     signals: { command: new AbortController().signal, children: new AbortController().signal },
   };
   const found = await findStack(stack, {}, session);
   const error: unknown = await found.destroy(session.signals).catch((reason: unknown) => reason);
-  return { error, told, changes: await changes() };
+  return { error, messages, changes: await changes() };
 }
 
 const kubeconfig = async (server: string) => await writeKubeconfig(join(folder, "kubeconfig"), context, server);
 
-test("a cluster that has the stack's namespace is asked, and then the stack is destroyed", async () => {
-  const asked: string[] = [];
-  const server = await stubCluster({ namespaces: { [namespace.name]: "1b6a" }, onRequest: (path) => asked.push(path) });
-  const { error, changes } = await destroyed(await kubeconfig(server));
+test("destroy deletes the stack's namespace from the cluster, and then destroys the stack", async () => {
+  const requestedPaths: string[] = [];
+  const server = await stubCluster({
+    namespaces: { [namespace.name]: "1b6a" },
+    onRequest: (path) => requestedPaths.push(path),
+  });
+  const { error, changes } = await destroyStack(await kubeconfig(server));
   expect(error).toBeUndefined();
-  expect(asked).toEqual(["/api/v1/namespaces", `/api/v1/namespaces/${namespace.name}`]);
+  expect(requestedPaths).toEqual(["/api/v1/namespaces", `/api/v1/namespaces/${namespace.name}`]);
   expect(changes).toEqual(["destroy"]);
 });
 
-/** A cluster that shows the namespace and refuses its deletion. */
-async function refusing(): Promise<string> {
+/** Starts a stub cluster that lists the namespace but rejects its deletion. */
+async function startRejectingCluster(): Promise<string> {
   const server = createServer(({ method }, response) => {
     const items = [{ metadata: namespace }];
     const refusal = { kind: "Status", code: 403, message: 'namespaces "orrery-destroyed" is protected' };
@@ -57,18 +61,18 @@ async function refusing(): Promise<string> {
 
 test.each([
   [
-    "does not answer",
+    "is unreachable",
     async () => await kubeconfig("http://127.0.0.1:9"),
     /is unreachable.*\s.*PULUMI_K8S_DELETE_UNREACHABLE/,
   ],
-  ["refuses the deletion", async () => await kubeconfig(await refusing()), /is protected/],
+  ["rejects the deletion", async () => await kubeconfig(await startRejectingCluster()), /is protected/],
   [
-    "is unknown to this machine",
+    "has no readable kubeconfig",
     async () => join(folder, "nowhere"),
     /cannot be read.*\s.*PULUMI_K8S_DELETE_UNREACHABLE/,
   ],
-])("nothing is changed while the cluster %s", async (_, access, reason) => {
-  const { error, changes } = await destroyed(await access());
+])("destroy changes nothing if the cluster %s", async (_, access, reason) => {
+  const { error, changes } = await destroyStack(await access());
   expect(error).toBeInstanceOf(EnvironmentError);
   expect(String(error)).toMatch(/cannot be destroyed now, and nothing was changed/);
   expect(String(error)).toMatch(reason);
@@ -78,28 +82,28 @@ test.each([
 test.each([
   ["the cluster was deleted", async () => join(folder, "home/clusters/local/kubeconfig")],
   [
-    "the namespace is another stack's by now",
+    "the namespace now belongs to another stack",
     async () => await kubeconfig(await stubCluster({ namespaces: { [namespace.name]: "2c7b" } })),
   ],
   [
-    "the user says that the cluster is gone",
+    "the cluster is unreachable and PULUMI_K8S_DELETE_UNREACHABLE is set",
     async () => {
       vi.stubEnv("PULUMI_K8S_DELETE_UNREACHABLE", "true");
       return await kubeconfig("http://127.0.0.1:9");
     },
   ],
-])("a stack is forgotten, and nothing is deleted, where %s", async (_, access) => {
-  const { error, told, changes } = await destroyed(await access());
+])("destroy clears the stack's state without deleting resources if %s", async (_, access) => {
+  const { error, messages, changes } = await destroyStack(await access());
   expect(error).toBeUndefined();
-  expect(told.at(-1)).toMatch(/the resources and data of stack .* no longer exist/);
+  expect(messages.at(-1)).toMatch(/the resources and data of stack .* no longer exist/);
   expect(changes).toEqual(["stack import"]);
 });
 
-test("the cluster is asked also where a killed command had not made the namespace yet", async () => {
+test("destroy requires a reachable cluster even if a killed command had not yet created the namespace", async () => {
   const access = { kubeconfig: await kubeconfig("http://127.0.0.1:9"), context };
   const { version, deployment } = deployedState(stack, namespace, access);
   const state = { version, deployment: { resources: deployment.resources.slice(0, 2) } };
-  const { error, changes } = await destroyed(access.kubeconfig, state);
+  const { error, changes } = await destroyStack(access.kubeconfig, state);
   expect(String(error)).toMatch(/nothing was changed/);
   expect(changes).toEqual([]);
 });

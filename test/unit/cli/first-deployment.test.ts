@@ -19,11 +19,11 @@ test.each([
   ["the second update succeeded", [update("succeeded", { same: 9 }), failedFirst], false],
   ["an update of an imported state failed", [failedAgain], false],
   ["there is no history", [], false],
-])("whether a stack has never been deployed, if %s", (_, history, expected) => {
+])("hasNeverSucceeded classifies a stack correctly if %s", (_, history, expected) => {
   expect(hasNeverSucceeded(history)).toBe(expected);
 });
 
-test("a network whose members all became ready can hold data, even if the rest of its update failed", () => {
+test("hasUnreadyMembers is false if all members became ready, even if another resource failed", () => {
   const set = { urn: "set", type: "kubernetes:apps/v1:StatefulSet" };
   const job = { urn: "job", type: "kubernetes:batch/v1:Job", initErrors: ["failed"] };
   expect(hasUnreadyMembers({ resources: [set, job] })).toBe(false);

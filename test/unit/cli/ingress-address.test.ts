@@ -5,7 +5,7 @@ import { KubeConfig } from "@kubernetes/client-node";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { ingressAddress } from "../../../cli/cluster/ingress-address.ts";
 
-/** One server is both: the API server with its Ingress objects, and what an Ingress leads to. */
+/** This server acts both as the API server that lists Ingress objects and as the backend of the Ingress. */
 let server: Server;
 let port: number;
 const config = new KubeConfig();
@@ -39,19 +39,19 @@ const ingress = (host: string | undefined, addresses: readonly object[]) => ({
 });
 
 test.each([
-  ["there is none", () => []],
-  ["no controller took it", () => [ingress(undefined, [])]],
-  ["nothing answers at its address", () => [ingress(undefined, [{ ip: "127.0.0.1:9" }])]],
-  ["its host leads nowhere", () => [ingress("nowhere.invalid", [{ ip: `127.0.0.1:${port}` }])]],
-])("is none when %s", async (_why, found) => {
-  items = found();
+  ["the Ingress does not exist", () => []],
+  ["no controller assigned an address to the Ingress", () => [ingress(undefined, [])]],
+  ["the address of the Ingress does not respond", () => [ingress(undefined, [{ ip: "127.0.0.1:9" }])]],
+  ["the host of the Ingress does not resolve", () => [ingress("nowhere.invalid", [{ ip: `127.0.0.1:${port}` }])]],
+])("ingressAddress returns undefined if %s", async (_, ingresses) => {
+  items = ingresses();
   expect(await ingressAddress(config, "ns", "web")).toBeUndefined();
 });
 
 test.each([
-  ["its address", undefined, () => [{ ip: `127.0.0.1:${port}` }]],
-  ["the name of its load balancer", undefined, () => [{ hostname: `localhost:${port}` }]],
-])("is %s when something answers there", async (_what, host, addresses) => {
+  ["the load balancer's IP address", undefined, () => [{ ip: `127.0.0.1:${port}` }]],
+  ["the load balancer's hostname", undefined, () => [{ hostname: `localhost:${port}` }]],
+])("ingressAddress returns %s if it responds", async (_, host, addresses) => {
   items = [ingress(host, addresses())];
   expect(await ingressAddress(config, "ns", "web")).toMatch(
     new RegExp(`^http://(127\\.0\\.0\\.1|localhost):${port}/$`),

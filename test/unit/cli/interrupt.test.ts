@@ -6,14 +6,14 @@ import { ExperimentStack } from "../../../cli/pulumi/stack.ts";
 import { fakeHome } from "../../support/stubs/fake-pulumi.ts";
 import { writeProgram } from "../toolchain/support.ts";
 
-test("pulumi outlives the terminal it was started from, and has the PATH that it was given", async () => {
+test("Pulumi survives SIGHUP from its terminal, and inherits the configured PATH", async () => {
   const folder = await fakeHome();
   const hangUp = `kill -HUP $$; printf '[{"name":"%s"}]' "\${PATH%%:*}"`;
   await writeProgram(join(folder, "pulumi"), `case "$*" in version*) echo v3.246.0 ;; *) ${hangUp} ;; esac`);
   expect(await ExperimentStack.names({ env: {}, pluginText: "" })).toEqual([folder]);
 });
 
-test.each(["SIGINT", "SIGTERM", "SIGHUP"] as const)("%s lets a command end in order", async (signal) => {
+test.each(["SIGINT", "SIGTERM", "SIGHUP"] as const)("%s lets a command shut down gracefully", async (signal) => {
   const script = `
     import { interruptSignals } from "./cli/terminal/interrupt.ts";
     const { command, children } = interruptSignals();
@@ -35,7 +35,7 @@ test.each(["SIGINT", "SIGTERM", "SIGHUP"] as const)("%s lets a command end in or
   expect(output).toBe("ready children follow");
 });
 
-test("a command stops when the shell that npx started for it dies", async () => {
+test("a command stops if the shell that npx started for it is terminated", async () => {
   const command = [process.execPath, "cli/orrery.js", "ui", "--no-open", "--results", await fakeHome()];
   const shell = spawn("sh", ["-c", '"$@"; exit', "sh", ...command], {
     env: { ...process.env, npm_lifecycle_script: "'orrery'" },

@@ -13,7 +13,7 @@ import { journaledSpec, statusAfter } from "../../support/results/journals.ts";
 
 const quiet = { ...createConsole(true), info() {}, warn() {}, live() {} };
 
-test("what a command says and learns can be read while it runs, and its last words when all is removed", async () => {
+test("the journal exposes a running command's messages and status, and its final error after the file is removed", async () => {
   const results = await mkdtemp(join(tmpdir(), "orrery-journal-test-"));
   onTestFinished(() => rm(results, { recursive: true, force: true }));
   const loaded = await loadExperiment("examples/kv.yaml");
@@ -46,11 +46,11 @@ test("what a command says and learns can be read while it runs, and its last wor
   await expect.poll(() => reader.read().then(() => reader.progress.failed)).toBe("no room");
 });
 
-test("a journal that cannot be written is told, and nothing else fails", async () => {
+test("a journal that cannot be written causes a warning, but does not fail the command", async () => {
   const results = await mkdtemp(join(tmpdir(), "orrery-journal-test-"));
   onTestFinished(() => rm(results, { recursive: true, force: true }));
   const loaded = await loadExperiment("examples/kv.yaml");
-  await mkdir(journalPath(results, "kv", "r1"), { recursive: true }); // a folder stands in its place
+  await mkdir(journalPath(results, "kv", "r1"), { recursive: true }); // A folder blocks the journal's path.
   const warnings: string[] = [];
   const journal = await openJournal(results, loaded, "r1", { ...quiet, warn: (text) => void warnings.push(text) });
   await expect.poll(() => warnings.join()).toContain("cannot show the progress of run r1");
@@ -58,15 +58,15 @@ test("a journal that cannot be written is told, and nothing else fails", async (
   journal.close();
 });
 
-test("rates by second come from reports at any time, and add up", () => {
-  const seconds = createTimeSeries();
+test("the time series derives per-second rates from irregular and duplicate status reports", () => {
+  const timeSeries = createTimeSeries();
   const at = [0.7, 1.7, 2.72, 3.69, 4.7, 5.7, 6.71];
   for (const after of at) {
     const { workers, ...status } = statusAfter(after);
-    seconds.add({ ...status, workers });
-    seconds.add({ ...status, workers }); // the same report, asked for twice
+    timeSeries.add({ ...status, workers });
+    timeSeries.add({ ...status, workers }); // The same report is polled twice.
   }
-  const points = seconds.points(5_000);
+  const points = timeSeries.points(5_000);
   expect(points.map(({ startMs }) => startMs)).toEqual([-5_000, -4_000, -3_000, -2_000, -1_000, 0]);
   for (const { achievedRate, p99Ms } of points) {
     expect(achievedRate).toBeGreaterThan(295);
@@ -75,22 +75,22 @@ test("rates by second come from reports at any time, and add up", () => {
   }
 });
 
-test("a network that stands still is drawn as such, also when it goes on", () => {
-  const seconds = createTimeSeries();
-  const still = statusAfter(2);
-  const stillAfter = (ms: number) => ({
-    ...still,
-    workers: still.workers.map((worker) => ({ ...worker, lastSeenAtMs: (worker.lastSeenAtMs ?? 0) + ms })),
+test("the time series shows a rate of zero during a stall, even after the network resumes", () => {
+  const timeSeries = createTimeSeries();
+  const stalled = statusAfter(2);
+  const stalledAfter = (ms: number) => ({
+    ...stalled,
+    workers: stalled.workers.map((worker) => ({ ...worker, lastSeenAtMs: (worker.lastSeenAtMs ?? 0) + ms })),
   });
-  for (const status of [statusAfter(1), still, stillAfter(1_000), stillAfter(2_000), statusAfter(5)])
-    seconds.add(status);
-  expect(seconds.points(0).map(({ achievedRate }) => Math.round(achievedRate))).toEqual([300, 300, 0, 0, 900]);
+  for (const status of [statusAfter(1), stalled, stalledAfter(1_000), stalledAfter(2_000), statusAfter(5)])
+    timeSeries.add(status);
+  expect(timeSeries.points(0).map(({ achievedRate }) => Math.round(achievedRate))).toEqual([300, 300, 0, 0, 900]);
 });
 
-test("pods are noted when they change, and programs that end with their last lines, once", async () => {
+test("the pod recorder records each pod change once, and each container exit once with its last log lines", async () => {
   const notes: object[] = [];
   const status = { name: "kv", restartCount: 1, ready: true, image: "", imageID: "" };
-  const end = { exitCode: 2, reason: "Error", finishedAt: new Date(), containerID: "c1" };
+  const termination = { exitCode: 2, reason: "Error", finishedAt: new Date(), containerID: "c1" };
   const pod = {
     metadata: { name: "kv-0", namespace: "n", uid: "u" },
     spec: {
@@ -102,16 +102,21 @@ test("pods are noted when they change, and programs that end with their last lin
     status: {
       phase: "Running",
       conditions: [{ type: "Ready", status: "True" }],
-      containerStatuses: [{ ...status, state: { running: {} }, lastState: { terminated: end } }],
+      containerStatuses: [{ ...status, state: { running: {} }, lastState: { terminated: termination } }],
     },
   };
   const api = {
     listNamespacedPod: async () => ({ items: [pod] }),
     readNamespacedPodLog: async ({ previous }: { previous?: boolean }) => (previous === true ? "panic\n" : "fine"),
   };
-  const look = createPodRecorder(api as never, "n", { note: (news) => void notes.push(news) }, Date.now() - 1_000);
-  await look();
-  await look();
+  const recordPods = createPodRecorder(
+    api as never,
+    "n",
+    { note: (entry) => void notes.push(entry) },
+    Date.now() - 1_000,
+  );
+  await recordPods();
+  await recordPods();
   expect(notes).toEqual([
     { pods: [{ pod: "kv-0", image: "kv:1", isReady: true, phase: "Running", restarts: 1 }] },
     { ended: { pod: "kv-0", how: "Error, exit code 2", lines: "panic" } },

@@ -6,8 +6,8 @@ import { type StubMember, startStubNetwork } from "../workloads/support/stub-kv.
 let members: StubMember[];
 const pods = { kill: vi.fn(), pause: vi.fn(), resume: vi.fn(), reconfigure: vi.fn() };
 
-/** Carries out one line; requests that no member takes are not tried again unless the test says so. */
-async function say(line: string, { retryMs = 0, signal = new AbortController().signal } = {}): Promise<string> {
+/** Executes one command line. Failed requests are retried only if the test sets `retryMs`. */
+async function execute(line: string, { retryMs = 0, signal = new AbortController().signal } = {}): Promise<string> {
   const client = new KvClient(async () => members.map(({ endpoint: { pod, url } }) => ({ pod, url })));
   return (await executeKvCommand({ client, pods }, line.split(" "), { signal, retryMs, tell: () => {} })).text;
 }
@@ -20,18 +20,18 @@ afterEach(async () => {
   await Promise.all(members.map((member) => member.stop()));
 });
 
-describe("the words of the OmniPaxos demo", () => {
+describe("the commands of the OmniPaxos demo", () => {
   test("write, read and delete keys", async () => {
-    expect(await say("put a 1")).toMatch(/^written by kv-\d, entry 1$/);
-    expect(await say("get a")).toBe("1");
-    expect(await say("delete a")).toMatch(/entry 2$/);
-    expect(await say("get a")).toBe("a has no value");
+    expect(await execute("put a 1")).toMatch(/^written by kv-\d, entry 1$/);
+    expect(await execute("get a")).toBe("1");
+    expect(await execute("delete a")).toMatch(/entry 2$/);
+    expect(await execute("get a")).toBe("a has no value");
   });
 
-  test("a port means a member: it takes the write, and reads what it has itself", async () => {
-    expect(await say("put a/b 2 8002")).toBe("written by kv-1, entry 1");
-    await say("get a/b 8003");
-    await say("get a/b kv-0");
+  test("accept a port that selects the member for a write or a local read", async () => {
+    expect(await execute("put a/b 2 8002")).toBe("written by kv-1, entry 1");
+    await execute("get a/b 8003");
+    await execute("get a/b kv-0");
     expect(members.map(({ requests }) => requests)).toEqual([
       ["GET /kv/a%2Fb?local=true"],
       ["PUT /kv/a%2Fb"],
@@ -39,18 +39,18 @@ describe("the words of the OmniPaxos demo", () => {
     ]);
   });
 
-  test("a member that has just joined is waited for; one that does not come is said to be missing", async () => {
+  test("wait for a member that has just joined, and report a member that is not running", async () => {
     const last = members.splice(2);
-    const answer = say("get a 8003", { retryMs: 10_000 });
+    const pending = execute("get a 8003", { retryMs: 10_000 });
     members.push(...last);
-    expect(await answer).toBe("a has no value");
-    await expect(say("get a 8009")).rejects.toThrow("kv-8 is not running; there are kv-0, kv-1, kv-2");
+    expect(await pending).toBe("a has no value");
+    await expect(execute("get a 8009")).rejects.toThrow("kv-8 is not running; there are kv-0, kv-1, kv-2");
   });
 
-  test("a pod is named by its port as well", async () => {
-    expect(await say("pause 8002")).toBe("kv-1 is paused");
-    await say("resume kv-1");
-    await say("kill 8001");
+  test("accept a port in place of a pod name for pause and kill", async () => {
+    expect(await execute("pause 8002")).toBe("kv-1 is paused");
+    await execute("resume kv-1");
+    await execute("kill 8001");
     expect([pods.pause, pods.resume, pods.kill].map(({ mock }) => mock.calls)).toEqual([
       [["kv-1"]],
       [["kv-1"]],
@@ -58,9 +58,9 @@ describe("the words of the OmniPaxos demo", () => {
     ]);
   });
 
-  test("`reconfigure 4` wishes for four members", async () => {
+  test("request four members for `reconfigure 4`", async () => {
     pods.reconfigure.mockResolvedValue({ members: [0, 1, 2, 3], wished: 4, change: null, problem: null });
-    expect(await say("reconfigure 4")).toBe("the members are kv-0, kv-1, kv-2, kv-3");
+    expect(await execute("reconfigure 4")).toBe("the members are kv-0, kv-1, kv-2, kv-3");
     expect(pods.reconfigure.mock.calls[0]?.[0]).toBe(4);
   });
 });
@@ -72,14 +72,14 @@ test.each([
   ["kill", /^invalid arguments: kill <member>$/],
   ["reconfigure many", /^the member count must be a number: reconfigure <members>$/],
   ["toString", /^there is no command "toString"\. Write put, get,/],
-])("%s is answered by one line and reaches nobody", async (line, message) => {
-  const error = await say(line).catch((reason: Error) => reason.message);
+])("the invalid command `%s` causes a one-line error and sends no request", async (line, message) => {
+  const error = await execute(line).catch((reason: Error) => reason.message);
   expect(error).toMatch(message);
   expect(error).not.toContain("\n");
   expect(members.flatMap(({ requests }) => requests)).toEqual([]);
 });
 
-test("the list has every command", () => {
+test("the help text lists every command", () => {
   expect(
     helpText()
       .split("\n")
@@ -87,45 +87,45 @@ test("the list has every command", () => {
   ).toEqual(commandNames);
 });
 
-describe("a member that does not serve", () => {
-  test("is left out where none is named", async () => {
+describe("when members are unavailable, a command", () => {
+  test("skips them if it does not name a member", async () => {
     for (const member of members.slice(0, 2)) member.behaviour = "503";
-    expect(await say("put a 1")).toBe("written by kv-2, entry 1");
+    expect(await execute("put a 1")).toBe("written by kv-2, entry 1");
   });
 
-  test("is asked again as long as it surely did nothing", async () => {
+  test("retries as long as the request was certainly not applied", async () => {
     for (const member of members) member.behaviour = "hold";
-    const written = say("put a 1", { retryMs: 60_000 });
+    const written = execute("put a 1", { retryMs: 60_000 });
     await vi.waitFor(() => expect(members[1]?.connections).toBeGreaterThan(1));
     members[1]?.release();
     expect(await written).toBe("written by kv-1, entry 1");
   });
 
-  test("is told in its own words in the end", async () => {
+  test("fails with each member's error message", async () => {
     for (const member of members) member.behaviour = "503";
-    await expect(say("put a 1")).rejects.toThrow(/^no member is available: kv-0: no leader is in reach; kv-1: /);
-    await expect(say("put a 1 8001")).rejects.toThrow(/^kv-0: no leader is known$/);
+    await expect(execute("put a 1")).rejects.toThrow(/^no member is available: kv-0: no leader is in reach; kv-1: /);
+    await expect(execute("put a 1 8001")).rejects.toThrow(/^kv-0: no leader is known$/);
   });
 
-  test("has a pod, or the answer says how it gets one", async () => {
+  test("suggests scaling up the StatefulSet if no member has a pod", async () => {
     const stopped = members.splice(0);
-    for (const line of ["get a", "get a 8001"]) await expect(say(line)).rejects.toThrow(/scale StatefulSet kv up/);
+    for (const line of ["get a", "get a 8001"]) await expect(execute(line)).rejects.toThrow(/scale StatefulSet kv up/);
     members.push(...stopped);
   });
 
-  test("is not asked again when the write may have been done, which is said", async () => {
+  test("does not retry a write that may have been applied, and reports the uncertainty", async () => {
     const [first] = members;
     if (first !== undefined) first.behaviour = "reset";
-    await expect(say("put a 1 8001", { retryMs: 60_000 })).rejects.toThrow(
+    await expect(execute("put a 1 8001", { retryMs: 60_000 })).rejects.toThrow(
       /^kv-0 did not respond: .*may still be applied, `get` shows whether it was$/,
     );
     expect(first?.requests).toHaveLength(1);
   });
 
-  test("need not be waited for", async () => {
+  test("can be interrupted while it waits for a response", async () => {
     for (const member of members) member.behaviour = "hang";
     const interrupt = new AbortController();
-    const waiting = say("get a 8001", { signal: interrupt.signal });
+    const waiting = execute("get a 8001", { signal: interrupt.signal });
     await vi.waitFor(() => expect(members[0]?.requests).toHaveLength(1));
     interrupt.abort(new Error("enough"));
     await expect(waiting).rejects.toThrow("enough");

@@ -6,58 +6,61 @@ import { expect, onTestFinished, test } from "vitest";
 import { classifyNetwork, type NetworkFacts } from "../../../cli/cluster/leftovers.ts";
 import { stackRecords } from "../../../cli/pulumi/known-namespaces.ts";
 
-/** Decisions of `orrery gc`. test/e2e/error-recovery.test.ts has the deletion itself. */
+// These tests cover which networks `orrery gc` selects. test/e2e/error-recovery.test.ts covers the deletion.
 const now = new Date("2026-12-24T12:00:00Z");
 const at = (time: string) => new Date(`2026-12-24T${time}Z`);
 const idle = { newest: undefined, inProgress: false };
-const forgotten: NetworkFacts = { expires: undefined, records: [{ lastKnown: at("10:00") }], volumes: 0, runs: idle };
-const over: NetworkFacts = { expires: "2026-12-24T11:59:00.000Z", records: [undefined], volumes: 0, runs: idle };
+const untracked: NetworkFacts = { expires: undefined, records: [{ lastKnown: at("10:00") }], volumes: 0, runs: idle };
+const expired: NetworkFacts = { expires: "2026-12-24T11:59:00.000Z", records: [undefined], volumes: 0, runs: idle };
 
 test.each<[string, NetworkFacts]>([
-  ["whose time is over, whoever made it", over],
-  ["whose time is over, though its stack is here", { ...over, records: ["deployed"] }],
-  ["that a stack made and has forgotten", forgotten],
-  ["whose last run was the forgetful stack's own", { ...forgotten, runs: { newest: at("09:00"), inProgress: false } }],
-])("a network can go %s", (_, facts) => {
+  ["its TTL has expired, even if no local stack created it", expired],
+  ["its TTL has expired, even if a local stack tracks it", { ...expired, records: ["deployed"] }],
+  ["the stack that created it no longer tracks it", untracked],
+  [
+    "its last run started before its stack stopped tracking it",
+    { ...untracked, runs: { newest: at("09:00"), inProgress: false } },
+  ],
+])("gc deletes a network if %s", (_, facts) => {
   expect(classifyNetwork(facts, false, now)).toEqual({ why: expect.any(String) });
 });
 
 test.each<[string, NetworkFacts, string | undefined]>([
-  ["a stack has it", { ...forgotten, records: ["deployed"] }, undefined],
+  ["a stack tracks it", { ...untracked, records: ["deployed"] }, undefined],
   [
-    "one of its namespaces is a stack's",
-    { ...forgotten, records: [{ lastKnown: at("10:00") }, "deployed"] },
+    "a stack tracks one of its namespaces",
+    { ...untracked, records: [{ lastKnown: at("10:00") }, "deployed"] },
     undefined,
   ],
-  ["its time is not over", { ...over, expires: "2026-12-24T12:01:00.000Z" }, undefined],
-  ["its time cannot be read", { ...over, expires: "soon" }, undefined],
-  ["no stack here knows it", { ...forgotten, records: [undefined] }, "it may belong to another user"],
+  ["its TTL has not expired", { ...expired, expires: "2026-12-24T12:01:00.000Z" }, undefined],
+  ["its expiry time cannot be parsed", { ...expired, expires: "soon" }, undefined],
+  ["no local stack has a record of it", { ...untracked, records: [undefined] }, "it may belong to another user"],
   [
     "one of its namespaces is unknown",
-    { ...forgotten, records: [{ lastKnown: at("10:00") }, undefined] },
+    { ...untracked, records: [{ lastKnown: at("10:00") }, undefined] },
     "it may belong to another user",
   ],
-  ["it has volumes", { ...over, volumes: 1 }, "it has volumes; pass --volumes to delete them too"],
-  ["a run is in progress", { ...over, runs: { newest: at("11:00"), inProgress: true } }, "a run is in progress"],
+  ["it has volumes", { ...expired, volumes: 1 }, "it has volumes; pass --volumes to delete them too"],
+  ["a run is in progress", { ...expired, runs: { newest: at("11:00"), inProgress: true } }, "a run is in progress"],
   [
-    "a stack that was moved to another backend goes on with it",
-    { ...forgotten, runs: { newest: at("11:00"), inProgress: false } },
+    "a stack that moved to another backend still uses it",
+    { ...untracked, runs: { newest: at("11:00"), inProgress: false } },
     "a stack on another machine has used it since then",
   ],
-])("a network stays when %s", (_, facts, reason) => {
-  const judged = classifyNetwork(facts, false, now);
-  expect(judged?.stays).toBe(reason);
-  if (reason === undefined) expect(judged).toBeUndefined();
+])("gc keeps a network if %s", (_, facts, reason) => {
+  const classification = classifyNetwork(facts, false, now);
+  expect(classification?.stays).toBe(reason);
+  if (reason === undefined) expect(classification).toBeUndefined();
 });
 
-test("volumes go when that is asked for, but not under a run", () => {
-  expect(classifyNetwork({ ...over, volumes: 2 }, true, now)).not.toHaveProperty("stays");
-  expect(classifyNetwork({ ...over, volumes: 2, runs: { newest: now, inProgress: true } }, true, now)).toHaveProperty(
-    "stays",
-  );
+test("gc deletes a network with volumes if --volumes is set, unless a run is in progress", () => {
+  expect(classifyNetwork({ ...expired, volumes: 2 }, true, now)).not.toHaveProperty("stays");
+  expect(
+    classifyNetwork({ ...expired, volumes: 2, runs: { newest: now, inProgress: true } }, true, now),
+  ).toHaveProperty("stays");
 });
 
-/** A backend's folder with files of states, all written at ten. */
+/** Creates a file backend with these state files, all last modified at 10:00. */
 async function backendWith(files: Readonly<Record<string, string | Buffer>>): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-backend-"));
   onTestFinished(() => rm(folder, { recursive: true }));
@@ -70,7 +73,7 @@ async function backendWith(files: Readonly<Record<string, string | Buffer>>): Pr
   return `file://${folder}`;
 }
 
-test("a backend's files tell which namespaces its stacks have, and which they had", async () => {
+test("stackRecords finds current and former namespaces of stacks in the files of a backend", async () => {
   const backend = await backendWith({
     "stacks/orrery/kv-local.json": '{"uid":"current"}',
     "stacks/other/own.json.gz": gzipSync('{"uid":"compressed"}'),

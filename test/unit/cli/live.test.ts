@@ -54,7 +54,7 @@ const killed: FaultEvidence = {
   ],
 };
 
-const back: FaultEvidence = {
+const recovered: FaultEvidence = {
   ...killed,
   applied: true,
   leaderAfter: "kv-2",
@@ -72,14 +72,19 @@ const working: Progress = {
   p99Ms: 12.5,
 };
 
-interface Moment {
+interface StatusOptions {
   readonly atMs?: number;
   readonly state?: RunStatus["state"];
   readonly fault?: FaultEvidence;
   readonly workers?: readonly Partial<RunStatus["workers"][number]>[];
 }
 
-function status({ atMs = 22_000, state = "running", fault = killed, workers = [{}, {}] }: Moment = {}): RunStatus {
+function status({
+  atMs = 22_000,
+  state = "running",
+  fault = killed,
+  workers = [{}, {}],
+}: StatusOptions = {}): RunStatus {
   const nowMs = startAtMs + atMs;
   return {
     run: spec.run,
@@ -106,18 +111,18 @@ describe("the live view", () => {
     ["measure", status({ atMs: 5_000 })],
     ["finishing", status({ atMs: 35_000, state: "collecting" })],
     ["complete", status({ atMs: 40_000, state: "complete" })],
-  ])("knows the phase: %s", (phase, moment) => {
-    expect(liveView(moment, spec).phase).toBe(phase);
+  ])("shows the phase: %s", (phase, runStatus) => {
+    expect(liveView(runStatus, spec).phase).toBe(phase);
   });
 
-  test("adds up workers, but for percentiles", () => {
+  test("sums the counters of all workers, and shows the highest p99 latency", () => {
     const view = liveView(status(), spec);
     expect(view).toMatchObject({ offered: 6_020, completed: 6_000, failed: 4, inFlight: 20, ratePerSecond: 300 });
     expect(view.p99Ms).toBe(13.5);
     expect(liveView(status({ workers: [{ progress: null }, { progress: null }] }), spec).p99Ms).toBeNull();
   });
 
-  test("tells which worker is missing, silent, at work or done", () => {
+  test("shows whether each worker is missing, silent, sending load or done", () => {
     const workers = [
       { joinedAtMs: null, lastSeenAtMs: null, progress: null },
       { lastSeenAtMs: startAtMs + 10_000 },
@@ -133,15 +138,15 @@ describe("the live view", () => {
   test.each([
     ["planned", planned, 10_000, ["untouched", "untouched", "untouched"]],
     ["under way", killed, 22_000, ["untouched", "gone", "untouched"]],
-    ["proved", back, 25_000, ["untouched", "back", "leader"]],
+    ["proved", recovered, 25_000, ["untouched", "back", "leader"]],
     ["not applied", planned, 30_000, ["untouched", "untouched", "untouched"]],
-  ] as const)("follows a fault that is %s, and its members", (state, fault, atMs, members) => {
+  ] as const)("shows a fault in the state '%s', and the states of the members", (state, fault, atMs, members) => {
     const view = liveView(status({ fault, atMs }), spec);
     expect(view.faults[0]?.state).toBe(state);
     expect(view.members.map((member) => member.state)).toEqual(members);
   });
 
-  test("tells on how many links a fault is, and whom it cut off", () => {
+  test("shows how many links a fault affects, and which member it isolates", () => {
     const links = ["kv-0", "kv-2"].flatMap((pod) => [
       { from: "kv-1", to: pod },
       { from: pod, to: "kv-1" },
@@ -164,33 +169,33 @@ describe("the live view", () => {
     expect(after.members[1]?.state).toBe("back");
   });
 
-  test("is one line for logs", () => {
+  test("is summarized in one line for logs", () => {
     expect(describeLive(liveView(status(), spec))).toBe(
       "measure 22 of 35 s · 300/s · p99 13.5 ms · 4 failed · 0 of 1 fault done",
     );
   });
 
-  test("has the rate of a chain whose blocks come every two seconds, not that of one second", () => {
-    const steady = smoothRates();
+  test("smooths the rate of a chain that produces a block every two seconds", () => {
+    const smooth = smoothRates();
     const lines = Array.from({ length: 30 }, (_, index) => {
       const second = index + 1;
       const isBlock = second % 2 === 0;
       const progress = { ...working, completed: 40 * Math.floor(second / 2), ratePerSecond: isBlock ? 40 : 0 };
       const workers = [{ progress: { ...progress, p99Ms: isBlock ? 900 : null } }];
-      return describeLive(steady(liveView(status({ atMs: second * 1_000, workers }), spec)));
+      return describeLive(smooth(liveView(status({ atMs: second * 1_000, workers }), spec)));
     });
     expect(lines.slice(1).filter((line) => line.includes(" 0/s") || line.includes("p99 none"))).toEqual([]);
     expect(lines.at(-1)).toContain("30 of 35 s · 20/s · p99 900 ms");
   });
 
-  test("is a picture for a terminal, in the same characters with colour and without", async () => {
+  test("matches the golden terminal output, with and without color", async () => {
     const style: LiveStyle = { width: 80, height: 30, color: false, rates: [300, 310, 20, 0, 290, 300] };
     const text = renderLive(liveView(status(), spec), style);
     await expect(`${text}\n`).toMatchFileSnapshot("live.golden.txt");
     expect(stripVTControlCharacters(renderLive(liveView(status(), spec), { ...style, color: true }))).toBe(text);
   });
 
-  test("fits a small terminal however many workers and members there are", () => {
+  test("fits a small terminal even with many workers and members", () => {
     const workers = Array.from({ length: 64 }, () => ({}));
     const endpoints = Array.from({ length: 300 }, (_, ordinal) => ({
       group: "replica",
@@ -211,8 +216,8 @@ describe("the live view", () => {
   });
 });
 
-describe("following a run", () => {
-  /** A screen that keeps what it was shown. */
+describe("watchRun", () => {
+  /** Returns a screen that records what it shows. */
   function recorder(): Screen & { readonly shown: string[] } {
     const shown: string[] = [];
     return {
@@ -223,33 +228,33 @@ describe("following a run", () => {
     };
   }
 
-  /** Answers in turn; an error is thrown. */
-  function conductor(answers: (RunStatus | Error | undefined)[]) {
+  /** Returns a conductor client that returns these responses in order, and throws those that are errors. */
+  function conductor(responses: (RunStatus | Error | undefined)[]) {
     return {
       spec: async () => spec,
       status: async () => {
-        const answer = answers.shift();
-        if (answer instanceof Error) throw answer;
-        return answer;
+        const response = responses.shift();
+        if (response instanceof Error) throw response;
+        return response;
       },
     };
   }
 
-  test("waits for a conductor that is not there, and ends with the run", async () => {
+  test("waits for an unavailable conductor, and returns when the run is complete", async () => {
     const screen = recorder();
-    const answers = [
+    const responses = [
       new RunFailure("no way"),
       undefined,
       status(),
       status({ state: "complete", atMs: 40_000 }),
       status(),
     ];
-    await watchRun(conductor(answers), new AbortController().signal, screen);
+    await watchRun(conductor(responses), new AbortController().signal, screen);
     expect(screen.shown).toEqual(["no way", "the conductor does not know the run yet", "measure", "complete"]);
-    expect(answers).toHaveLength(1);
+    expect(responses).toHaveLength(1);
   });
 
-  test("ends when told to stop, in the middle of a wait", async () => {
+  test("returns if it is aborted while it waits", async () => {
     const stop = new AbortController();
     const screen = recorder();
     screen.show = () => stop.abort();
@@ -257,7 +262,7 @@ describe("following a run", () => {
     expect(stop.signal.aborted).toBe(true);
   });
 
-  test("hides no defect of its own", async () => {
+  test("rethrows an unexpected error", async () => {
     const screen = recorder();
     await expect(watchRun(conductor([new TypeError("oops")]), new AbortController().signal, screen)).rejects.toThrow(
       "oops",

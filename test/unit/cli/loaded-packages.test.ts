@@ -4,28 +4,28 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { execute } from "../../support/cli.ts";
 
-/** Packages that take long to load, by what needs them. */
+/** Packages that are slow to load, grouped by the feature that needs them. */
 const slow = {
   deploying: ["@pulumi/pulumi", "@pulumi/kubernetes", "typescript"],
   clusters: ["@kubernetes/client-node"],
   reports: ["echarts"],
   histories: ["@duckdb/node-api"],
 };
-const all = Object.values(slow).flat();
+const allSlow = Object.values(slow).flat();
 
 test.each<[string, readonly string[]]>([
-  ["--help", [...all, "yaml"]],
-  ["results", [...all, "yaml"]],
-  ["run --help", all],
-  ["schema", all],
-  ["new --help", all],
-  ["env --help", all],
+  ["--help", [...allSlow, "yaml"]],
+  ["results", [...allSlow, "yaml"]],
+  ["run --help", allSlow],
+  ["schema", allSlow],
+  ["new --help", allSlow],
+  ["env --help", allSlow],
   ["report --help", [...slow.deploying, ...slow.clusters]],
   ["status --help", [...slow.deploying, ...slow.reports]],
   ["destroy --help", [...slow.deploying, ...slow.reports]],
   ["watch --help", [...slow.deploying, ...slow.reports]],
-  ["compare --help", all],
-])("`orrery %s` answers at once: it loads nothing that it does not use", async (command, unwanted) => {
+  ["compare --help", allSlow],
+])("`orrery %s` does not load slow packages that it does not need", async (command, unwanted) => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-loaded-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const list = join(folder, "packages");

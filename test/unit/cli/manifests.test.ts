@@ -8,12 +8,12 @@ const { experiment } = await loadExperiment("examples/kv.yaml");
 const graph = await sampleGraph(experiment, { run: "sample" });
 const secrets = graph.filter(({ inputs }) => inputs.kind === "Secret");
 
-test("manifests apply in their order and hold no secret value", () => {
+test("manifests start with the Namespace, have unique names and contain no secret values", () => {
   const documents = parseAllDocuments(manifests(graph)).map((document) => document.toJS());
   expect(documents[0]).toMatchObject({ kind: "Namespace" });
-  const places = documents.map(({ kind, metadata }) => `${kind} ${metadata.namespace} ${metadata.name}`);
-  expect(places.filter((place) => place.includes("undefined") && !/^(Namespace|Cluster)/.test(place))).toEqual([]);
-  expect(new Set(places).size).toBe(places.length);
+  const identifiers = documents.map(({ kind, metadata }) => `${kind} ${metadata.namespace} ${metadata.name}`);
+  expect(identifiers.filter((place) => place.includes("undefined") && !/^(Namespace|Cluster)/.test(place))).toEqual([]);
+  expect(new Set(identifiers).size).toBe(identifiers.length);
   const found = documents.filter(({ kind }) => kind === "Secret");
   expect(found).toHaveLength(secrets.length);
   for (const { data, stringData } of found) {
@@ -21,15 +21,15 @@ test("manifests apply in their order and hold no secret value", () => {
   }
 });
 
-test("manifests say the same to readers of YAML 1.1, to whom a plain `off` is false", async () => {
-  const { experiment: ceramic } = await loadExperiment("examples/ceramic.yaml"); // has a variable that is "off"
+test("manifests parse identically as YAML 1.2 and as YAML 1.1, where an unquoted `off` is false", async () => {
+  const { experiment: ceramic } = await loadExperiment("examples/ceramic.yaml"); // One variable has the value "off".
   const text = manifests(await sampleGraph(ceramic));
   const read = (version: "1.1" | "1.2") => parseAllDocuments(text, { version }).map((document) => document.toJS());
   expect(text).toContain("IPFS_TELEMETRY");
   expect(read("1.1")).toEqual(read("1.2"));
 });
 
-test("a kustomization names every file it comes with, and reads secrets from files", () => {
+test("a kustomization lists every generated file, and reads secrets from files", () => {
   const [index, ...files] = kustomization(graph);
   const base = parse(index?.text ?? "");
   expect(base.resources).toEqual(files.map(({ path }) => path));
@@ -42,7 +42,7 @@ test("a kustomization names every file it comes with, and reads secrets from fil
   }
 });
 
-test("a kustomization with its secrets has every file it reads", () => {
+test("a kustomization that is written with its secrets includes every secret file that it refers to", () => {
   const files = kustomization(graph, "written");
   const base = parse(files[0]?.text ?? "");
   const read: string[] = base.secretGenerator.flatMap((one: { files: string[] }) => one.files);
@@ -51,7 +51,7 @@ test("a kustomization with its secrets has every file it reads", () => {
   expect(files.filter(({ path, text }) => !path.startsWith("secrets/") && /key: [0-9a-f]{64}/.test(text))).toEqual([]);
 });
 
-test("the operator's Stack runs this program with its secrets from a Secret", () => {
+test("the Pulumi operator's Stack runs the given repository, and reads the root secret from a Secret", () => {
   const settings = {
     stack: "kv-in-cluster",
     repository: "https://example.org/orrery.git",

@@ -17,7 +17,7 @@ const pod = (name: string, ready: boolean, restartCount = 0) => ({
   },
 });
 
-describe("members of a deployed network", () => {
+describe("member statuses", () => {
   const members = [member(0, "A"), member(1, "B"), member(2, "C")];
   const statuses = memberStatuses(
     members,
@@ -28,7 +28,7 @@ describe("members of a deployed network", () => {
     ]),
   );
 
-  test("are joined with their pods, and strangers are not counted", () => {
+  test("include the state of each pod, and count only connections to other members", () => {
     expect(statuses).toMatchObject([
       { ordinal: 0, ready: true, phase: "Running", restarts: 0, connections: 1 },
       { ordinal: 1, ready: false, phase: "Running", restarts: 3, connections: 0 },
@@ -36,7 +36,7 @@ describe("members of a deployed network", () => {
     ]);
   });
 
-  test("are shown one a line after how many are ready", () => {
+  test("are printed one per line, after the number of ready members", () => {
     expect(formatMemberStatuses(statuses).split("\n")).toEqual([
       "1 of 3 members are ready",
       "g-0  ready                 restarts 0    connected to 1    A",

@@ -16,7 +16,7 @@ afterEach(() => rm(cwd, { recursive: true, force: true }));
 const orreryNew = (...args: string[]) =>
   execute(process.execPath, [resolve("cli/orrery.js"), "new", ...args, "--json"], { cwd });
 
-test("a first experiment comes with what a project needs, and files that are there stay", async () => {
+test("`orrery new` creates the project files with the first experiment, and preserves existing content", async () => {
   await writeFile(join(cwd, ".gitignore"), "results/\nsecrets");
   const first = await orreryNew();
   expect(JSON.parse(first.stdout), first.stderr).toEqual(["kv.yaml", "package.json", ".gitignore"]);
@@ -27,7 +27,7 @@ test("a first experiment comes with what a project needs, and files that are the
   expect(await readFile(join(cwd, "package.json"), "utf8")).toBe(manifest);
 });
 
-test("nothing is written where one of the files is there", async () => {
+test("`orrery new` writes nothing if one of its output files already exists", async () => {
   await orreryNew("--workflow");
   const before = await readdir(cwd);
   const { code, stderr } = await orreryNew("quorum", "--workflow");
@@ -36,14 +36,14 @@ test("nothing is written where one of the files is there", async () => {
   expect(await readdir(cwd)).toEqual(before);
 });
 
-test("--workflow adds the preview, and jobs that run the experiment with the packaged action", async () => {
+test("--workflow adds the preview workflow, and jobs that run the experiment with the packaged action", async () => {
   await writeFile(join(cwd, "package.json"), "{}");
   const folder = join(cwd, "my networks");
   await mkdir(folder);
   await execute(process.execPath, [resolve("cli/orrery.js"), "new", "mesh", "--workflow"], { cwd: folder });
-  const written = (name: string) => readFile(join(cwd, ".github/workflows", name), "utf8");
-  expect(await written("preview.yml")).toBe(await readFile("ci/workflow.yml", "utf8"));
-  const { jobs } = parse(await written("orrery.yml"));
+  const readWorkflow = (name: string) => readFile(join(cwd, ".github/workflows", name), "utf8");
+  expect(await readWorkflow("preview.yml")).toBe(await readFile("ci/workflow.yml", "utf8"));
+  const { jobs } = parse(await readWorkflow("orrery.yml"));
   const step = { uses: "./node_modules/orrery", with: { files: "my?networks/mesh.yaml" } };
   expect([jobs["pull-request"].steps.at(-1), jobs.nightly.steps.at(-1)]).toMatchObject([step, step]);
   expect(orreryPackage.files).toEqual(expect.arrayContaining(["action.yml", "ci/*.yml"]));
@@ -63,7 +63,7 @@ test.each([
   expect(stderr).toMatch(/a source that a runner can reach.*need package-lock\.json/s);
 });
 
-test("a CometBFT network takes at most 50 lines of YAML, 15 lines of script and no connector", async () => {
+test("the CometBFT example needs at most 50 lines of YAML, 15 lines of script and no connector", async () => {
   const { stdout, stderr } = await orreryNew("cometbft");
   expect(JSON.parse(stdout), stderr).toEqual(["cometbft.yaml", "setup/cometbft.sh", "package.json", ".gitignore"]);
   const linesOf = async (file: string) => (await readFile(join(cwd, file), "utf8")).trimEnd().split("\n");
@@ -71,7 +71,7 @@ test("a CometBFT network takes at most 50 lines of YAML, 15 lines of script and 
   const script = await linesOf("setup/cometbft.sh");
   expect(yaml.length).toBeLessThanOrEqual(50);
   expect(script.length).toBeLessThanOrEqual(15);
-  // The first line has the path of the installation.
+  // The first line contains the installation path, so its length varies.
   expect([...yaml.slice(1), ...script].filter((line) => line.length > 120)).toEqual([]);
   const { experiment, warnings } = await loadExperiment(join(cwd, "cometbft.yaml"));
   expect(warnings).toEqual([]);
@@ -79,12 +79,12 @@ test("a CometBFT network takes at most 50 lines of YAML, 15 lines of script and 
   expect(experiment.network).not.toHaveProperty("connector");
 });
 
-test("an example comes with its connector", async () => {
+test("`orrery new` copies an example together with its connector", async () => {
   const { stdout, stderr } = await execute(process.execPath, [resolve("cli/orrery.js"), "new", "litecoin"], { cwd });
   expect(stdout, stderr).toMatch(/connectors\/litecoin.ts.*\nrun it: npm install && /);
 });
 
-test("a variant reuses the files of its example, unless they were changed", async () => {
+test("a variant of an example reuses the example's files, unless they were modified", async () => {
   const write = (name: string) => execute(process.execPath, [resolve("cli/orrery.js"), "new", name], { cwd });
   expect((await write("litecoin")).stdout).toContain("setup/litecoin.conf");
   expect((await write("litecoin-double-spend")).stdout).toContain("written: litecoin-double-spend.yaml\n");
@@ -93,8 +93,11 @@ test("a variant reuses the files of its example, unless they were changed", asyn
   expect((await write("litecoin")).stderr).toMatch(/setup\/litecoin\.conf.*already exists/s);
 });
 
-test.each(["study-kv", "../examples/kv", "chain"])("%s is refused with the list of examples", async (name) => {
-  const { code, stderr } = await orreryNew(name);
-  expect([code, await readdir(cwd)]).toEqual([3, []]);
-  expect(stderr).toContain("cometbft, cometbft-sentries, custom,");
-});
+test.each(["study-kv", "../examples/kv", "chain"])(
+  "`orrery new %s` fails and lists the available examples",
+  async (name) => {
+    const { code, stderr } = await orreryNew(name);
+    expect([code, await readdir(cwd)]).toEqual([3, []]);
+    expect(stderr).toContain("cometbft, cometbft-sentries, custom,");
+  },
+);

@@ -4,9 +4,12 @@ import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
 import { streamClosedSignal } from "../../../cli/terminal/pipes.ts";
 
-/** Runs the command with a pipe that is closed before anything is written, as a quick `head` closes it. */
-async function unread(stream: "stdout" | "stderr", ...words: string[]): Promise<{ code: number; other: string }> {
-  const child = spawn(process.execPath, ["cli/orrery.js", ...words], { stdio: ["ignore", "pipe", "pipe"] });
+/** Runs the command with one output pipe closed before anything is written, as if `head` had already exited. */
+async function runWithClosedPipe(
+  stream: "stdout" | "stderr",
+  ...args: string[]
+): Promise<{ code: number; other: string }> {
+  const child = spawn(process.execPath, ["cli/orrery.js", ...args], { stdio: ["ignore", "pipe", "pipe"] });
   child[stream].destroy();
   let other = "";
   child[stream === "stdout" ? "stderr" : "stdout"].on("data", (chunk: Buffer) => {
@@ -17,20 +20,20 @@ async function unread(stream: "stdout" | "stderr", ...words: string[]): Promise<
 }
 
 test.each([["crd"], ["--help"], ["results", "--json"], ["kind", "--help"]])(
-  "nobody reads the output of %s",
-  async (...words) => {
-    expect(await unread("stdout", ...words)).toEqual({ code: 0, other: "" });
+  "`orrery %s` exits cleanly if its standard output is closed",
+  async (...args) => {
+    expect(await runWithClosedPipe("stdout", ...args)).toEqual({ code: 0, other: "" });
   },
 );
 
-test("nobody reads the error: the exit code still tells", async () => {
-  expect(await unread("stderr", "run", "nowhere.yaml")).toEqual({ code: 3, other: "" });
+test("a failing command keeps its exit code if its standard error is closed", async () => {
+  expect(await runWithClosedPipe("stderr", "run", "nowhere.yaml")).toEqual({ code: 3, other: "" });
 });
 
-test("a view that goes on for ever is told that nobody reads it", () => {
+test("streamClosedSignal aborts when a write to the stream fails with EPIPE", () => {
   const output = new PassThrough();
-  const gone = streamClosedSignal(output);
-  expect(gone.aborted).toBe(false);
+  const closed = streamClosedSignal(output);
+  expect(closed.aborted).toBe(false);
   output.emit("error", new Error("write EPIPE"));
-  expect(gone.aborted).toBe(true);
+  expect(closed.aborted).toBe(true);
 });

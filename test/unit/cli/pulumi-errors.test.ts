@@ -9,12 +9,12 @@ import { EnvironmentError } from "../../../schema/errors.ts";
 import { fakeHome } from "../../support/stubs/fake-pulumi.ts";
 import { fakeTool } from "../../support/stubs/fake-tool.ts";
 
-/** What pulumi 3.246 prints when its program throws: the plan so far on standard output, the error on standard error. */
+/** If a program throws, Pulumi 3.246 prints the partial plan to standard output and the error to standard error. */
 const plan = "Previewing update (kv-local):\n+ pulumi:pulumi:Stack: (create)\n";
 const reason =
   "error: Images that were never built on this machine: packages__etcd-server.\n  `npx orrery up` builds them.\n";
 
-test("a preview that fails says why, and that nothing was changed", async () => {
+test("a failed preview reports the cause, and states that nothing was changed", async () => {
   const answer = (stdout: string) => [{ code: 0, stdout, stderr: "" }];
   const folder = await fakeHome();
   await fakeTool(folder, "pulumi", [
@@ -32,15 +32,15 @@ test("a preview that fails says why, and that nothing was changed", async () => 
   );
 });
 
-test("a pulumi that somebody else ended is told as that", async () => {
+test("the error names the signal if the Pulumi process is killed", async () => {
   const folder = await fakeHome();
   await writeFile(join(folder, "pulumi"), "#!/bin/sh\nkill -KILL $$\n", { mode: 0o755 });
   await expect(runPulumi({ env: {} }, ["stack", "ls"])).rejects.toThrow("pulumi was killed by SIGKILL");
 });
 
-test("a file that pulumi cannot write is told like any other", () => {
-  const said = "error: saving stack config: open /p/stacks/Pulumi.kv-local.yaml: read-only file system";
-  expect(translatePulumiError("kv-local", new Error(said))).toMatchObject({
+test("a Pulumi error about an unwritable file is translated into the standard file system error", () => {
+  const message = "error: saving stack config: open /p/stacks/Pulumi.kv-local.yaml: read-only file system";
+  expect(translatePulumiError("kv-local", new Error(message))).toMatchObject({
     what: "/p/stacks/Pulumi.kv-local.yaml cannot be opened: the file system is read-only (EROFS).",
   });
 });

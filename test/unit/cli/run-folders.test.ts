@@ -15,14 +15,14 @@ afterAll(() => rm(results, { recursive: true, force: true }));
 
 test.each([
   ["kv", "2"],
-  ["kv/", "2"], // as shells complete it
+  ["kv/", "2"], // Shell completion adds the trailing slash.
   ["kv/1", "1"],
   ["kv/1/", "1"],
   ["results/kv/1", "1"],
-])("%s is run %s", async (argument, run) => {
+])("findRun resolves %s to run %s", async (argument, run) => {
   expect(await findRun(results, argument)).toBe(join(results, "kv", run));
 });
 
-test("a run that was not collected whole is none", async () => {
+test("findRun rejects a run whose results were not completely collected", async () => {
   await expect(findRun(results, "kv/3.incomplete")).rejects.toThrow(/no such run/);
 });

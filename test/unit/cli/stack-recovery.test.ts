@@ -14,30 +14,32 @@ import {
   withFieldManagers,
 } from "../../../cli/pulumi/stack-recovery.ts";
 
-const refusal = (...holders: readonly [host: string, pid: number][]) =>
+const lockError = (...holders: readonly [host: string, pid: number][]) =>
   [
     `error: the stack is currently locked by ${holders.length} lock(s). Either wait for the other process(es) to end or`,
     "delete the lock file with `pulumi cancel`.",
     ...holders.map(([host, pid]) => `  file:///state/.pulumi/locks/a.json: created by me@${host} (pid ${pid}) at now`),
   ].join("\n");
 
-describe("who holds a stack", () => {
-  const gone = spawnSync(process.execPath, ["--version"]).pid;
+describe("stack locks", () => {
+  const exitedPid = spawnSync(process.execPath, ["--version"]).pid;
 
-  test("a process that has ended does not", () => {
-    expect(runningHolders(parseLockHolders(refusal([hostname(), gone])))).toEqual([]);
+  test("are not held by a process that has exited", () => {
+    expect(runningHolders(parseLockHolders(lockError([hostname(), exitedPid])))).toEqual([]);
   });
-  test("one that is running does, and one of another machine may", () => {
-    const holders = parseLockHolders(refusal([hostname(), process.pid], ["elsewhere", gone], [hostname(), gone]));
+  test("are held by a running process, and assumed to be held by a process on another machine", () => {
+    const holders = parseLockHolders(
+      lockError([hostname(), process.pid], ["elsewhere", exitedPid], [hostname(), exitedPid]),
+    );
     expect(runningHolders(holders)).toEqual([
       `process ${process.pid} on ${hostname()}`,
-      `process ${gone} on elsewhere`,
+      `process ${exitedPid} on elsewhere`,
     ]);
   });
-  test("a refusal that names nobody tells nothing", () => {
+  test("have no known holders if the error message names no process", () => {
     expect(parseLockHolders("error: [409] Conflict: Another update is currently in progress.")).toEqual([]);
   });
-  test("the file backend is asked before anything is done; of others nothing is known", async () => {
+  test("are read directly from a file backend, and are unknown for other backends", async () => {
     const state = await mkdtemp(join(tmpdir(), "orrery-locks-"));
     const lock = (stack: string) => join(state, ".pulumi/locks/organization/orrery", stack);
     expect(await lockHolders(`file://${state}`, "kv-local")).toEqual([]);
@@ -52,34 +54,37 @@ describe("who holds a stack", () => {
   });
 });
 
-describe("what a killed command left unfinished", () => {
+describe("state recovery after a killed command", () => {
   const urn = (type: string, name: string) => `urn:pulumi:kv-local::orrery::${type}::${name}`;
   const resource = (type: string, name: string, metadata?: object) => ({
     urn: urn(type, name),
     type,
     inputs: metadata === undefined ? {} : { metadata },
   });
-  const claim = resource("kubernetes:apps/v1:StatefulSet", "kv", { name: "kv", namespace: "orrery-kv" });
+  const statefulSet = resource("kubernetes:apps/v1:StatefulSet", "kv", { name: "kv", namespace: "orrery-kv" });
   const simulation = { urn: urn("orrery:Simulation", "kv"), type: "orrery:Simulation", custom: false }; // no inputs
-  const space = resource("kubernetes:core/v1:Namespace", "space", { name: "orrery-kv" });
+  const namespaceResource = resource("kubernetes:core/v1:Namespace", "space", { name: "orrery-kv" });
   const provider = resource("pulumi:providers:kubernetes", "cluster");
   const bucket = resource("aws:s3/bucket:Bucket", "images");
 
   const creating = (...resources: object[]) => resources.map((each) => ({ type: "creating", resource: each }));
 
-  test("nothing, in a state without unfinished operations", () => {
+  test("does nothing if the state has no pending operations", () => {
     expect(recoverState(undefined)).toBeUndefined();
-    expect(recoverState({ resources: [claim], pending_operations: [] })).toBeUndefined();
+    expect(recoverState({ resources: [statefulSet], pending_operations: [] })).toBeUndefined();
   });
 
-  test("objects that were being created count as created, for a refresh to see", () => {
-    const state = recoverState({ manifest: { version: "v3" }, pending_operations: creating(provider, space, claim) });
+  test("records objects that were being created as existing, so that a refresh checks them", () => {
+    const state = recoverState({
+      manifest: { version: "v3" },
+      pending_operations: creating(provider, namespaceResource, statefulSet),
+    });
     expect(state).toEqual({
       deployment: {
         manifest: { version: "v3" },
         resources: [
-          { ...space, custom: true, id: "orrery-kv", outputs: space.inputs },
-          { ...claim, custom: true, id: "orrery-kv/kv", outputs: claim.inputs },
+          { ...namespaceResource, custom: true, id: "orrery-kv", outputs: namespaceResource.inputs },
+          { ...statefulSet, custom: true, id: "orrery-kv/kv", outputs: statefulSet.inputs },
         ],
         pending_operations: [],
       },
@@ -88,37 +93,40 @@ describe("what a killed command left unfinished", () => {
     });
   });
 
-  test("changes and deletions are in the state already", () => {
+  test("drops pending updates and deletions, because their resources are already in the state", () => {
     const pending = [
-      { type: "deleting", resource: claim },
-      { type: "updating", resource: space },
+      { type: "deleting", resource: statefulSet },
+      { type: "updating", resource: namespaceResource },
     ];
-    const resources = [simulation, space, claim];
+    const resources = [simulation, namespaceResource, statefulSet];
     const state = recoverState({ resources, pending_operations: pending });
     expect(state?.deployment).toEqual({ resources, pending_operations: [] });
   });
 
-  test("the new object of a replacement takes the place of the old one, which is deleted later", () => {
-    const old = { ...claim, id: "orrery-kv/kv-1" };
-    const dependent = { ...space, dependencies: [claim.urn] };
-    const state = recoverState({ resources: [old, dependent], pending_operations: creating(claim) });
+  test("records the new object of a replacement, and marks the old object for deletion", () => {
+    const old = { ...statefulSet, id: "orrery-kv/kv-1" };
+    const dependent = { ...namespaceResource, dependencies: [statefulSet.urn] };
+    const state = recoverState({ resources: [old, dependent], pending_operations: creating(statefulSet) });
     expect(state?.deployment.resources).toMatchObject([
       { id: "orrery-kv/kv" },
       { id: "orrery-kv/kv-1", delete: true },
-      { urn: space.urn },
+      { urn: namespaceResource.urn },
     ]);
     expect(state?.deployment.resources).not.toHaveProperty("0.delete");
   });
 
-  test("an object of the same name is one object, not two", () => {
-    const state = recoverState({ resources: [{ ...claim, id: "orrery-kv/kv" }], pending_operations: creating(claim) });
+  test("keeps a single entry if the replacement has the same name as the old object", () => {
+    const state = recoverState({
+      resources: [{ ...statefulSet, id: "orrery-kv/kv" }],
+      pending_operations: creating(statefulSet),
+    });
     expect(state?.deployment.resources).toEqual([
-      { ...claim, custom: true, id: "orrery-kv/kv", outputs: claim.inputs },
+      { ...statefulSet, custom: true, id: "orrery-kv/kv", outputs: statefulSet.inputs },
     ]);
   });
 
-  /** Pulumi's own state after SIGKILL, without outputs: a named Job with other contents was made, and the command waited for it. */
-  test("a replacement under the same name, killed after the old object was deleted", async () => {
+  // The fixture is Pulumi's state, without outputs, after a SIGKILL while the command waited for a replacement Job.
+  test("recovers a replacement with the same name that was interrupted after the old object was deleted", async () => {
     const killed: unknown = JSON.parse(await readFile("test/fixtures/pulumi/killed-replacement.json", "utf8"));
     const state = recoverState(killed);
     const resources = z.array(z.looseObject({ urn: z.string() })).parse(state?.deployment.resources);
@@ -129,51 +137,60 @@ describe("what a killed command left unfinished", () => {
       },
     ]);
     expect(state?.interrupted).toEqual(["bootstrap", "after"]);
-    // Pulumi would create these without looking, and afterwards delete the object it believes to be the old one.
+    // Pulumi would create these without checking for them, and then delete what it considers the old object.
     expect(resources.filter((resource) => "pendingReplacement" in resource)).toEqual([]);
   });
 
-  test("a replacement that failed between deletion and creation is looked at, too", () => {
-    const state = recoverState({ resources: [{ ...claim, id: "orrery-kv/kv", pendingReplacement: true }] });
-    expect(state?.deployment.resources).toEqual([{ ...claim, id: "orrery-kv/kv" }]);
+  test("recovers a replacement that failed between deletion and creation", () => {
+    const state = recoverState({ resources: [{ ...statefulSet, id: "orrery-kv/kv", pendingReplacement: true }] });
+    expect(state?.deployment.resources).toEqual([{ ...statefulSet, id: "orrery-kv/kv" }]);
     expect(state?.interrupted).toEqual(["kv"]);
   });
 
-  test("what has no name that is known here stays unfinished, and is named", () => {
+  test("keeps an operation pending and reports it if the name of its object is unknown", () => {
     const unnamed = resource("kubernetes:core/v1:Pod", "pod", { generateName: "pod-" });
     const state = recoverState({ pending_operations: creating(bucket, unnamed) });
     expect(state?.unknown).toEqual([bucket.urn, unnamed.urn]);
     expect(state?.deployment.pending_operations).toHaveLength(2);
   });
 
-  test("an object is changed under the name it was made under", () => {
+  test("restores the field manager name with which an object was created", () => {
     const managed = (__fieldManager: string, ...managers: string[]) => {
       const managedFields = managers.map((manager) => ({ manager, operation: "Apply" }));
       const status = { manager: "kubelet", operation: "Update" };
-      return { ...claim, outputs: { __fieldManager, metadata: { managedFields: [status, ...managedFields] } } };
+      return { ...statefulSet, outputs: { __fieldManager, metadata: { managedFields: [status, ...managedFields] } } };
     };
-    const made = "pulumi-kubernetes-1";
-    const taken = "pulumi-kubernetes-2";
-    const known = [managed(made, made, taken), managed(made, "kubectl"), managed(made), claim];
+    const originalManager = "pulumi-kubernetes-1";
+    const newManager = "pulumi-kubernetes-2";
+    const known = [
+      managed(originalManager, originalManager, newManager),
+      managed(originalManager, "kubectl"),
+      managed(originalManager),
+      statefulSet,
+    ];
     expect(withFieldManagers({ resources: known })).toBeUndefined();
-    const state = withFieldManagers({ resources: [...known, managed(taken, "kubectl", made)] });
-    expect(state?.resources).toEqual([...known, managed(made, "kubectl", made)]);
+    const state = withFieldManagers({ resources: [...known, managed(newManager, "kubectl", originalManager)] });
+    expect(state?.resources).toEqual([...known, managed(originalManager, "kubectl", originalManager)]);
   });
 });
 
-test("namespaces are deleted ahead of pulumi, but none that it would keep", () => {
-  const space = (name: string, others = {}) => {
+test("namespacesToDelete omits retained namespaces, and returns none if the stack has a protected resource", () => {
+  const namespaceResource = (name: string, others = {}) => {
     const outputs = { metadata: { name, uid: `uid of ${name}` } };
     return { urn: `urn:${name}`, type: "kubernetes:core/v1:Namespace", outputs, ...others };
   };
   const deleted = (...resources: object[]) => namespacesToDelete({ resources }).map(({ name }) => name);
-  const all = [space("orrery-kv"), space("shared", { retainOnDelete: true }), space("orrery-kv-faults")];
+  const all = [
+    namespaceResource("orrery-kv"),
+    namespaceResource("shared", { retainOnDelete: true }),
+    namespaceResource("orrery-kv-faults"),
+  ];
   expect(deleted(...all)).toEqual(["orrery-kv", "orrery-kv-faults"]);
   const data = { urn: "urn:data", type: "kubernetes:core/v1:PersistentVolumeClaim", protect: true };
-  expect(deleted(...all, data)).toEqual([]); // pulumi refuses to destroy such a stack
+  expect(deleted(...all, data)).toEqual([]); // Pulumi refuses to destroy a stack with a protected resource.
 });
 
-test("outputs are in the state, secret ones as text", () => {
+test("outputsIn reads the stack outputs from the state, and unwraps secret values", () => {
   const outputs = { namespace: "orrery-kv", key: { "4dabf18193072939515e22adb298388d": "1b47", plaintext: '["a"]' } };
   expect(outputsIn({ resources: [{ urn: "urn:kv", type: "pulumi:pulumi:Stack", outputs }] })).toEqual({
     namespace: "orrery-kv",
@@ -182,16 +199,16 @@ test("outputs are in the state, secret ones as text", () => {
   expect(outputsIn(undefined)).toEqual({});
 });
 
-test("objects that Kubernetes is deleting are still in the state", () => {
+test("terminatingObjects lists the objects in the state that Kubernetes is deleting", () => {
   const metadata = { name: "kv", namespace: "orrery-kv" };
   const object = (name: string, outputs: object) => ({ urn: `urn:${name}`, type: "kubernetes:core/v1:Pod", outputs });
-  const leaving = object("leaving", { metadata: { ...metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } });
-  expect(terminatingObjects({ resources: [object("staying", { metadata }), leaving, object("plain", {})] })).toEqual([
-    "urn:leaving",
-  ]);
+  const terminating = object("leaving", { metadata: { ...metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } });
+  expect(
+    terminatingObjects({ resources: [object("staying", { metadata }), terminating, object("plain", {})] }),
+  ).toEqual(["urn:leaving"]);
 });
 
-test("the namespace of a stack is known by its uid", () => {
+test("namespaceIn returns the name and UID of the stack's namespace", () => {
   const namespace = (outputs: unknown) => ({
     resources: [
       { urn: "urn:pulumi:kv::orrery::pulumi:pulumi:Stack::orrery-kv", type: "pulumi:pulumi:Stack" },
