@@ -6,7 +6,7 @@ import { VirtualClock } from "./support/virtual-clock.ts";
 const oneFault = { faults: [{}] as RunSpec["faults"] };
 const killEndingAt = (readyAtMs: number | null) => [{ kind: "kill", members: [{ readyAtMs }] }] as FaultEvidence[];
 
-/** Returns the seconds that a cool-down of at most a minute lasted, and those that it reported as unused. */
+/** Returns the used and the unused seconds of a cool-down that is limited to one minute. */
 async function secondsOf(changes: (clock: VirtualClock) => Partial<CooldownOptions>) {
   const clock = new VirtualClock();
   const unusedMs = coolDown({
@@ -26,7 +26,7 @@ test("a run without faults does not wait", async () => {
   expect(await secondsOf(() => ({}))).toEqual([0, 60]);
 });
 
-test("the wait ends 15 s after a member has returned", async () => {
+test("the cool-down ends 15 s after a killed member is ready again", async () => {
   const changes = (clock: VirtualClock) => ({
     spec: oneFault,
     faults: async () => killEndingAt(clock.nowUs() < 10_000_000 ? null : 10_000),
@@ -35,11 +35,11 @@ test("the wait ends 15 s after a member has returned", async () => {
 });
 
 test.each<[string, Partial<CooldownOptions>]>([
-  ["a member does not return", { spec: oneFault, faults: async () => killEndingAt(null) }],
+  ["a killed member does not become ready", { spec: oneFault, faults: async () => killEndingAt(null) }],
   ["a fault has not started", { spec: oneFault }],
-  ["the conductor does not answer", { spec: oneFault, faults: () => Promise.reject(new Error("refused")) }],
+  ["the conductor does not respond", { spec: oneFault, faults: () => Promise.reject(new Error("refused")) }],
   ["the connector measures after the load", { hasOwnMeasurements: true }],
   ["the run has a custom checker", { spec: { faults: [], checkers: ["totals"] } }],
-])("the whole cool-down is used if %s", async (_, changes) => {
+])("the full cool-down is used if %s", async (_, changes) => {
   expect(await secondsOf(() => changes)).toEqual([60, 0]);
 });

@@ -16,11 +16,11 @@ afterEach(async () => {
   await rm(root, { recursive: true, force: true });
 });
 
-/** Two CPUs over ten seconds are 2,000 ticks. */
+/** Returns the contents of /proc/stat. Two CPUs accumulate 2,000 ticks in ten seconds. */
 const stat = (user: number, idle: number, iowait: number, stolen: number): string =>
   `cpu  ${user} 0 0 ${idle} ${iowait} 0 0 ${stolen} ${user} 0\ncpu0 1 2 3 4 5 6 7 8 9 0\nctxt 7\n`;
 
-test("shares come from the kernel's counters: waiting threads, busy CPUs, and those the hypervisor kept", async () => {
+test("computes the shares of run-queue wait, busy time and steal time from kernel counters", async () => {
   await writeFile(join(root, "proc/self/schedstat"), "5000000000 1000000000 900\n");
   await writeFile(join(root, "proc/stat"), stat(1_000, 4_000, 100, 50));
   const before = readCpuTimes(root);
@@ -30,7 +30,7 @@ test("shares come from the kernel's counters: waiting threads, busy CPUs, and th
   expect(shares).toEqual({ waited: 0.4, throttled: null, nodeBusy: 0.8, nodeStolen: 0.25 });
 });
 
-test("nothing is made up where the kernel does not tell", () => {
+test("returns null shares if the kernel counters are unavailable", () => {
   const unknown = readCpuTimes(root);
   expect(cpuSharesBetween(unknown, unknown, 1_000)).toEqual({
     waited: null,
@@ -40,12 +40,12 @@ test("nothing is made up where the kernel does not tell", () => {
   });
 });
 
-test("every second of the span is noted once", async () => {
+test("records one sample for each second of the time span", async () => {
   const clock = new VirtualClock(7_000_000);
   const span = { startUs: 5_000_000, fromUs: 7_000_000, toUs: 9_500_000 };
-  const noted = watchCpuSupply(clock, span, new AbortController().signal);
-  await clock.runUntil(noted);
-  expect((await noted).map(({ fromMs, toMs }) => [fromMs, toMs])).toEqual([
+  const samples = watchCpuSupply(clock, span, new AbortController().signal);
+  await clock.runUntil(samples);
+  expect((await samples).map(({ fromMs, toMs }) => [fromMs, toMs])).toEqual([
     [2_000, 3_000],
     [3_000, 4_000],
     [4_000, 4_500],

@@ -22,25 +22,25 @@ const fault: PlannedMemberFault = { index: 0, kind: "kill", atMs: 0, target: { o
 
 type FaultKubernetes = FaultContext["kubernetes"];
 
-/** The leader's pod as a kubelet treats it: what ends in it is started again, unless the pod is being deleted. */
+/** Simulates the kubelet of the leader's pod, which restarts an exited container unless the pod is being deleted. */
 class Kubelet implements FaultKubernetes {
   uid = "first";
   state: "runs" | "stopped" | "killed" = "runs";
   deleting = false;
   /** The run ends after this time. */
-  overMs = 20_000;
-  /** So long it takes to run a program in the pod. */
-  busyMs = 0;
+  runDurationMs = 20_000;
+  /** The time that it takes to run a command in the pod. */
+  execDelayMs = 0;
   restarts = 0;
-  /** UID of the claim on its volume. */
+  /** The UID of the pod's PersistentVolumeClaim. */
   claim = "old";
   wiped = false;
-  /** Claims that are deleted go, and the agent does what it is asked for. */
-  obeys = true;
-  /** The kubelet's reason for the last end of the container. */
+  /** If true, claim deletions and requests to the fault agent take effect. */
+  faultsTakeEffect = true;
+  /** The reason that the kubelet reports for the container's last termination. */
   ended: string | undefined;
-  /** Output of a program that stops the process, and kills it when the kubelet has come to end it. */
-  stops = true;
+  /** If true, `exec` stops the process and kills it when the pod is deleted. If false, `exec` fails. */
+  execSucceeds = true;
 
   pod: Kubernetes["pod"] = async (_, name): Promise<Pod> => {
     const { uid, restarts } = this;
@@ -80,8 +80,8 @@ class Kubelet implements FaultKubernetes {
   };
 
   exec: Kubernetes["exec"] = async (_namespace, _pod, _command, { onOutput } = {}) => {
-    if (!this.stops) return { output: "", failure: "there is no process" };
-    await sleep(this.busyMs);
+    if (!this.execSucceeds) return { output: "", failure: "there is no process" };
+    await sleep(this.execDelayMs);
     this.state = "stopped";
     onOutput?.("stopped 1");
     await this.#killWhenDeleted();
@@ -89,7 +89,7 @@ class Kubelet implements FaultKubernetes {
   };
 
   async #killWhenDeleted(): Promise<void> {
-    for (let patience = 50; patience > 0 && !this.deleting; patience -= 1) await sleep(10);
+    for (let pollsLeft = 50; pollsLeft > 0 && !this.deleting; pollsLeft -= 1) await sleep(10);
     this.state = "killed";
     if (!this.deleting) {
       this.restarts += 1;
@@ -97,22 +97,22 @@ class Kubelet implements FaultKubernetes {
     }
   }
 
-  /** What the runtime and the kernel report of a kill for memory. */
+  /** The termination reason and the kernel's OOM kill count that are reported after a memory fault. */
   reason = "OOMKilled";
   oomKills: number | null = null;
 
-  /** The agent of its node. */
+  /** Simulates the fault agent on the pod's node. */
   byAgent: AgentFaultInjector = async (_, fault) => {
-    if (fault === "memory" && this.obeys) {
+    if (fault === "memory" && this.faultsTakeEffect) {
       Object.assign(this, { ended: this.reason, restarts: this.restarts + 1 });
     } else if (fault === "power") this.state = "stopped";
-    const tell = async () => {
+    const report = async () => {
       if (fault === "power") await this.#killWhenDeleted();
-      return { killed: 1, oomKills: this.oomKills, volumes: [{ name: "pvc-1", isCut: this.obeys }] };
+      return { killed: 1, oomKills: this.oomKills, volumes: [{ name: "pvc-1", isCut: this.faultsTakeEffect }] };
     };
     return {
-      seen: async (schema) => schema.parse(await tell()),
-      release: async (schema) => schema.parse(await tell()),
+      seen: async (schema) => schema.parse(await report()),
+      release: async (schema) => schema.parse(await report()),
     };
   };
 
@@ -124,9 +124,9 @@ class Kubelet implements FaultKubernetes {
 
   claims: Kubernetes["claims"] = async (_, names) => new Map(names.map((name) => [name, this.claim]));
 
-  /** It goes with the pod that uses it; the next pod gets another one. */
+  /** Deletes the claim together with its pod. The replacement pod gets a new claim. */
   deleteClaim: Kubernetes["deleteClaim"] = async () => {
-    this.wiped = this.obeys;
+    this.wiped = this.faultsTakeEffect;
   };
 
   changeConfigMap: Kubernetes["changeConfigMap"] = async () => expect.fail("a fault without `for` holds no pod");
@@ -145,8 +145,8 @@ beforeEach(() => {
   kubelet = new Kubelet();
 });
 
-/** @param misses Which of the first questions for its role the leader does not answer in time. */
-async function killed(
+/** @param misses For each role query in order, true if the leader fails to respond in time. */
+async function runFault(
   misses: boolean[] = [],
   kind: "kill" | "wipe" | "power" | "memory" = "kill",
 ): Promise<FaultEvidence | undefined> {
@@ -164,7 +164,7 @@ async function killed(
     },
     now: Date.now,
     save: async (evidence) => void saved.push(structuredClone(evidence)),
-    over: AbortSignal.timeout(kubelet.overMs),
+    over: AbortSignal.timeout(kubelet.runDurationMs),
   };
   await executeFault(
     faultHandlers[kind],
@@ -176,23 +176,23 @@ async function killed(
   return saved.at(-1);
 }
 
-test("a member that crashes is not started again in its old pod", async () => {
-  expect(await killed()).toMatchObject({
+test("a kill fault replaces the pod without restarting the container in the old pod", async () => {
+  expect(await runFault()).toMatchObject({
     applied: true,
     members: [{ uid: "first", crashed: true, replacementUid: "second" }],
   });
   expect(kubelet.restarts).toBe(0);
 });
 
-test("a leader that only answers late before it dies is not taken for the next one", async () => {
-  kubelet.busyMs = 300;
-  const seldom = Array.from({ length: 40 }, (_, question) => question % 4 === 3);
-  expect(await killed(seldom)).toMatchObject({ applied: true, leaderBefore: "kv-0", leaderAfter: "kv-1" });
+test("does not report the killed leader as the new leader if it misses some role queries before it dies", async () => {
+  kubelet.execDelayMs = 300;
+  const everyFourth = Array.from({ length: 40 }, (_, query) => query % 4 === 3);
+  expect(await runFault(everyFourth)).toMatchObject({ applied: true, leaderBefore: "kv-0", leaderAfter: "kv-1" });
 });
 
-test("a member whose processes could not be stopped has not crashed, though its pod is deleted", async () => {
-  kubelet.stops = false;
-  const evidence = await killed();
+test("a kill fault is not applied if the processes could not be stopped, even though the pod is replaced", async () => {
+  kubelet.execSucceeds = false;
+  const evidence = await runFault();
   expect(evidence).toMatchObject({
     applied: false,
     reason: "kv-0 could not be made to crash: there is no process",
@@ -200,48 +200,48 @@ test("a member whose processes could not be stopped has not crashed, though its 
   });
 });
 
-test("a member that is wiped is proved by the claim of the next pod", async () => {
-  expect(await killed([], "wipe")).toMatchObject({
+test("a wipe fault counts as applied only if the replacement pod has a new volume claim", async () => {
+  expect(await runFault([], "wipe")).toMatchObject({
     applied: true,
     members: [{ crashed: true, claims: [{ name: "data-kv-0", uid: "old", newUid: "new" }] }],
   });
   kubelet = new Kubelet();
-  kubelet.obeys = false;
-  expect(await killed([], "wipe")).toMatchObject({
+  kubelet.faultsTakeEffect = false;
+  expect(await runFault([], "wipe")).toMatchObject({
     applied: false,
     reason: "the pods were not seen replaced, with new volumes",
   });
 });
 
-test("a power failure is proved by the volumes that were shut down and mounted anew", async () => {
-  expect(await killed([], "power")).toMatchObject({
+test("a power fault counts as applied only if the volumes were shut down and mounted again", async () => {
+  expect(await runFault([], "power")).toMatchObject({
     applied: true,
     members: [{ crashed: true, replacementUid: "second", volumes: [{ name: "pvc-1", isCut: true }] }],
   });
   expect(kubelet.restarts).toBe(0);
   kubelet = new Kubelet();
-  kubelet.obeys = false;
-  expect(await killed([], "power")).toMatchObject({
+  kubelet.faultsTakeEffect = false;
+  expect(await runFault([], "power")).toMatchObject({
     applied: false,
     reason: "the volumes were not seen shut down and mounted anew, and the pods replaced",
   });
 });
 
-test("a pod that the agent refuses to hit is left alone", async () => {
+test("does not delete the pod if the fault agent rejects a power fault", async () => {
   kubelet.byAgent = () => Promise.reject(new Error("volume pvc-1 is a folder"));
-  expect(await killed([], "power")).toMatchObject({ applied: false, reason: "volume pvc-1 is a folder" });
+  expect(await runFault([], "power")).toMatchObject({ applied: false, reason: "volume pvc-1 is a folder" });
   expect(kubelet).toMatchObject({ deleting: false, uid: "first" });
 });
 
-test("a member that was killed for memory comes back in its pod, which says so", async () => {
-  expect(await killed([], "memory")).toMatchObject({
+test("a memory fault counts as applied if the container restarts in the same pod with the reason OOMKilled", async () => {
+  expect(await runFault([], "memory")).toMatchObject({
     applied: true,
     members: [{ ended: "OOMKilled", restarts: 0, replacementUid: null }],
   });
   kubelet = new Kubelet();
-  kubelet.obeys = false;
-  kubelet.overMs = 500;
-  expect(await killed([], "memory")).toMatchObject({
+  kubelet.faultsTakeEffect = false;
+  kubelet.runDurationMs = 500;
+  expect(await runFault([], "memory")).toMatchObject({
     applied: false,
     reason: "the pods' status did not say OOMKilled",
   });
@@ -251,12 +251,15 @@ test.each([
   [1, true],
   [0, false],
   [null, false],
-])("if systemd hides the reason and the kernel counts %s OOM kills, the proof is %s", async (oomKills, applied) => {
-  Object.assign(kubelet, { reason: "Error", oomKills, overMs: 500 });
-  expect(await killed([], "memory")).toMatchObject({ applied, members: [{ ended: "Error", exitCode: 137 }] });
-});
+])(
+  "if systemd hides the OOMKilled reason and the kernel counts %s OOM kills, applied is %s",
+  async (oomKills, applied) => {
+    Object.assign(kubelet, { reason: "Error", oomKills, runDurationMs: 500 });
+    expect(await runFault([], "memory")).toMatchObject({ applied, members: [{ ended: "Error", exitCode: 137 }] });
+  },
+);
 
-test("the last state of a pod is told by a watch, and the end of the run does not disturb anybody later", async () => {
+test("lastState returns a deleted pod's final state after a failed watch, and a later abort raises no error", async () => {
   const server = new FakeKubernetes();
   await server.start();
   server.create("kv-0", true);
@@ -265,17 +268,17 @@ test("the last state of a pod is told by a watch, and the end of the run does no
   const tokenFile = join(folder, "token");
   await writeFile(tokenFile, server.token);
   const kubernetes = new Kubernetes({ url: server.url, tokenFile });
-  const over = new AbortController();
+  const controller = new AbortController();
   const pod = (await kubernetes.pod("test", "kv-0")) ?? expect.fail("there is no pod");
-  const last = kubernetes.lastState("test", pod, over.signal);
-  const patience = { timeout: 20_000 };
-  await expect.poll(() => server.watching, patience).toBe(1);
+  const last = kubernetes.lastState("test", pod, controller.signal);
+  const pollOptions = { timeout: 20_000 };
+  await expect.poll(() => server.watching, pollOptions).toBe(1);
   server.failWatches();
-  await expect.poll(() => server.watching, patience).toBe(1);
+  await expect.poll(() => server.watching, pollOptions).toBe(1);
   await kubernetes.delete("test", pod);
   expect(await last).toMatchObject({ uid: pod.uid, killed: true });
-  over.abort();
-  await sleep(10); // an error that nobody handles would end the conductor, and fails this test
+  controller.abort();
+  await sleep(10); // An unhandled error would crash the conductor, and it would fail this test here.
   await kubernetes.close();
   await server.stop();
   await rm(folder, { recursive: true });

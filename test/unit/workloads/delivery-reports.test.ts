@@ -17,10 +17,10 @@ function reportOf(ordinal: number): PeerReport {
 
 const measured = (reports: readonly PeerReport[], fault: object = partition) =>
   new PeerReports({ endpoints }, new Map(reports.entries()), [fault as FaultEvidence]).measurements();
-const sound = [reportOf(0), reportOf(1)];
+const healthy = [reportOf(0), reportOf(1)];
 
-test("complete reports show the peer that is slow and lacks writes", () => {
-  expect(measured([...sound, reportOf(2)])).toMatchObject({
+test("complete reports reveal a peer that is slow and is missing writes", () => {
+  expect(measured([...healthy, reportOf(2)])).toMatchObject({
     delivered_ratio: { part: 52, of: 60 },
     message_latency_p99: { value: 900 },
     resync_time: { problem: expect.stringContaining("still lacked writes") },
@@ -28,10 +28,10 @@ test("complete reports show the peer that is slow and lacks writes", () => {
 });
 
 test.each([
-  ["that peer", sound],
-  ["any peer", []],
-])("without the report of %s, no metric of the whole mesh has a value", (_, reports) => {
-  const found = measured(reports);
+  ["the slow peer", healthy],
+  ["every peer", []],
+])("mesh-wide metrics have no value if the report of %s is missing", (_, reports) => {
+  const measurements = measured(reports);
   const names = [
     "delivered_ratio",
     "message_latency",
@@ -40,16 +40,17 @@ test.each([
     "resync_time",
     "write_gap",
   ];
-  for (const name of names) expect(found[name], name).toEqual({ problem: expect.stringContaining("did not report") });
+  for (const name of names)
+    expect(measurements[name], name).toEqual({ problem: expect.stringContaining("did not report") });
 });
 
 test("writes that are removed from a report count as not delivered", () => {
-  expect(measured([...sound, { ...reportOf(2), received: [] }]).delivered_ratio).toEqual({ part: 40, of: 60 });
+  expect(measured([...healthy, { ...reportOf(2), received: [] }]).delivered_ratio).toEqual({ part: 40, of: 60 });
 });
 
-test("a peer that was killed and did not return leaves the latencies of the others", () => {
+test("still reports the latency of the other peers if a killed peer never restarts", () => {
   const kill = { kind: "kill", actedAtMs: 1_000, members: [{ ordinal: 2, readyAtMs: null }] };
-  expect(measured(sound, kill)).toMatchObject({
+  expect(measured(healthy, kill)).toMatchObject({
     message_latency: { value: 1 },
     delivered_ratio: { problem: expect.stringContaining("did not report") },
   });

@@ -8,7 +8,7 @@ import { overruled } from "../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 import { createValueGenerator } from "../../../workloads/core/values.ts";
 
-const never = Number.POSITIVE_INFINITY;
+const neverUs = Number.POSITIVE_INFINITY;
 const acked = (value: string | null, startUs: number, endUs: number): Write => ({
   value,
   startUs,
@@ -18,34 +18,42 @@ const acked = (value: string | null, startUs: number, endUs: number): Write => (
 const unknown = (value: string | null, startUs: number): Write => ({
   value,
   startUs,
-  acknowledgedUs: never,
-  settledUs: never,
+  acknowledgedUs: neverUs,
+  settledUs: neverUs,
 });
 
-describe("which values a key may have in the end", () => {
+describe("the possible final values of a key", () => {
   test.each<[string, Write[], (string | null)[] | undefined]>([
-    ["the later of two in sequence", [acked("a", 0, 1), acked("b", 2, 3)], ["b"]],
-    ["either of two that overlap", [acked("a", 0, 5), acked("b", 2, 3)], ["a", "b"]],
-    ["either of two that touch", [acked("a", 0, 2), acked("b", 2, 3)], ["a", "b"]],
-    ["one that was never acknowledged, for ever", [unknown("a", 0), acked("b", 9, 10)], ["a", "b"]],
+    ["include only the later of two sequential writes", [acked("a", 0, 1), acked("b", 2, 3)], ["b"]],
+    ["include both of two overlapping writes", [acked("a", 0, 5), acked("b", 2, 3)], ["a", "b"]],
     [
-      "an acknowledged one of which an attempt lingers",
-      [{ ...acked("a", 0, 1), settledUs: never }, acked("b", 2, 3)],
+      "include both writes if the second starts exactly when the first ends",
+      [acked("a", 0, 2), acked("b", 2, 3)],
       ["a", "b"],
     ],
-    ["absent after a delete", [acked("a", 0, 1), acked(null, 2, 3)], [null]],
-    ["anything, when nothing was acknowledged", [unknown("a", 0)], undefined],
+    [
+      "include an unacknowledged write even after a later acknowledged write",
+      [unknown("a", 0), acked("b", 9, 10)],
+      ["a", "b"],
+    ],
+    [
+      "include an overwritten write if one of its attempts may still take effect",
+      [{ ...acked("a", 0, 1), settledUs: neverUs }, acked("b", 2, 3)],
+      ["a", "b"],
+    ],
+    ["include only null after a delete", [acked("a", 0, 1), acked(null, 2, 3)], [null]],
+    ["are unrestricted if no write was acknowledged", [unknown("a", 0)], undefined],
   ])("%s", (_, writes, expected) => {
     const possible = possibleValues(writes);
     expect(possible === undefined ? undefined : [...possible].sort()).toEqual(expected);
   });
 });
 
-test("of a long value only its digest stays in memory", () => {
+test("the write log keeps only the digest of a long value in memory", () => {
   setFlagsFromString("--expose-gc");
-  const collect = runInNewContext("gc") as () => void;
+  const collectGarbage = runInNewContext("gc") as () => void;
   const usedMiB = (): number => {
-    collect();
+    collectGarbage();
     return process.memoryUsage().heapUsed / 2 ** 20;
   };
   const before = usedMiB();
@@ -54,14 +62,14 @@ test("of a long value only its digest stays in memory", () => {
     const value = `${write}${"x".repeat(2 ** 18)}`;
     log.add(`key-${write % 300}`, acked(value, write, write + 0.5));
   }
-  expect(usedMiB() - before).toBeLessThan(10); // 300 values are 75 MiB
+  expect(usedMiB() - before).toBeLessThan(10); // The 300 values would occupy 75 MiB.
   expect(log.acknowledged).toEqual({ acknowledged: 600, acknowledgedDeletes: 0 });
 });
 
 interface Step {
   readonly value: string | null;
   readonly startUs: number;
-  /** When it takes effect; infinity when it never does. */
+  /** The time at which the write takes effect, or infinity if it never does. */
   readonly effectUs: number;
   readonly acknowledgedUs: number;
   readonly settledUs: number;
@@ -86,9 +94,9 @@ const history = fc
       return {
         value: deletes && index % 4 === 0 ? null : `v${index}`,
         startUs,
-        effectUs: fate === "never applied" ? never : startUs + tookUs * effect + lateUs,
-        acknowledgedUs: known ? startUs + tookUs : never,
-        settledUs: known ? startUs + tookUs : never,
+        effectUs: fate === "never applied" ? neverUs : startUs + tookUs * effect + lateUs,
+        acknowledgedUs: known ? startUs + tookUs : neverUs,
+        settledUs: known ? startUs + tookUs : neverUs,
       };
     }),
   );
@@ -96,7 +104,7 @@ const history = fc
 const byEnd = (steps: readonly Step[]): Step[] => [...steps].sort((a, b) => a.acknowledgedUs - b.acknowledgedUs);
 
 function finalValue(steps: readonly Step[]): string | null {
-  const applied = steps.filter(({ effectUs }) => effectUs < never).sort((a, b) => a.effectUs - b.effectUs);
+  const applied = steps.filter(({ effectUs }) => effectUs < neverUs).sort((a, b) => a.effectUs - b.effectUs);
   return applied.at(-1)?.value ?? null;
 }
 
@@ -108,8 +116,8 @@ function expectedOf(steps: readonly Step[]): ReadonlySet<string | null> | undefi
   return [...log.expected()][0]?.possible;
 }
 
-describe("properties", () => {
-  test("the final value of a linearizable store is never called lost", () => {
+describe("write log properties", () => {
+  test("never reports the final value of a linearizable store as a lost write", () => {
     fc.assert(
       fc.property(history, (steps) => {
         const possible = possibleValues(steps);
@@ -119,7 +127,7 @@ describe("properties", () => {
     );
   });
 
-  test("forgetting what can no longer be final changes nothing", () => {
+  test("pruning writes that can no longer be final does not change the possible values", () => {
     fc.assert(
       fc.property(history, (steps) => {
         expect(expectedOf(steps)).toEqual(possibleValues(steps));
@@ -128,10 +136,10 @@ describe("properties", () => {
     );
   });
 
-  test("a planted loss is seen: the last acknowledged write, begun after all others had settled, is undone", () => {
+  test("detects the loss of a final acknowledged write that started after all other writes had settled", () => {
     fc.assert(
       fc.property(history, (steps) => {
-        const settled = steps.filter(({ settledUs }) => settledUs < never);
+        const settled = steps.filter(({ settledUs }) => settledUs < neverUs);
         fc.pre(settled.some(({ value }) => value !== "last"));
         const last: Step = { value: "last", startUs: 1000, effectUs: 1001, acknowledgedUs: 1002, settledUs: 1002 };
         const possible = expectedOf([...settled, last]);
@@ -143,7 +151,7 @@ describe("properties", () => {
   });
 });
 
-/** Time passes with each round: there are ten. */
+/** Returns read-back options whose time limit expires after ten rounds. */
 const tenRounds = () => {
   let rounds = 0;
   return {
@@ -155,32 +163,32 @@ const tenRounds = () => {
     },
   };
 };
-/** A system that answers by itself, whichever member that is. */
-const asWhole = (read: (key: string) => Promise<string | null | typeof overruled>): KeyReader => ({
+/** Returns a reader for a system that is read as a single store, without selecting a member. */
+const singleStoreReader = (read: (key: string) => Promise<string | null | typeof overruled>): KeyReader => ({
   members: [null],
   read,
 });
-/** Members with copies of their own. */
-const asMembers = (...copies: readonly Readonly<Record<string, string>>[]): KeyReader => ({
+/** Returns a reader for members that each have a separate copy of the data. */
+const perMemberReader = (...copies: readonly Readonly<Record<string, string>>[]): KeyReader => ({
   members: copies.map((_, ordinal) => ordinal),
   read: async (key, member) => copies[member ?? 0]?.[key] ?? null,
 });
 
-describe("reading back", () => {
+describe("checkDurability", () => {
   const log = new WriteLog();
   log.add("a", acked("1", 0, 1));
   log.add("a", acked("2", 2, 3));
   log.add("b", acked("3", 0, 1));
   log.add("c", unknown("4", 0));
 
-  test("a key that went back to an older value is lost, with what was expected", async () => {
+  test("reports a key that reverted to an older value as lost, with the expected value", async () => {
     const stored = new Map([
       ["a", "1"],
       ["b", "3"],
     ]);
     const { result } = await checkDurability(
       log,
-      asWhole(async (key) => stored.get(key) ?? null),
+      singleStoreReader(async (key) => stored.get(key) ?? null),
       tenRounds(),
     );
     expect(result).toEqual({
@@ -194,24 +202,24 @@ describe("reading back", () => {
     });
   });
 
-  test("a write that no member has is lost, one that some lack is missing there", async () => {
-    const reader = asMembers({ a: "2", b: "3" }, { a: "1", b: "3" }, { a: "2", b: "3" });
+  test("counts a write as lost if no member has it, and as missing if only some members lack it", async () => {
+    const reader = perMemberReader({ a: "2", b: "3" }, { a: "1", b: "3" }, { a: "2", b: "3" });
     const { result } = await checkDurability(log, reader, tenRounds());
     expect(result).toMatchObject({ keysChecked: 2, lost: 0, missing: 1 });
     expect(result.members).toEqual([0, 1, 2].map((ordinal) => ({ ordinal, keys: 2, lacks: ordinal === 1 ? 1 : 0 })));
     expect(result.examples).toEqual([{ key: "a", expected: ["2"], found: "1", members: [1], lost: false }]);
-    const gone = await checkDurability(log, asMembers({ a: "1", b: "3" }, { b: "3" }), tenRounds());
-    expect(gone.result).toMatchObject({ lost: 1, missing: 0, examples: [{ members: [0, 1], lost: true }] });
+    const lostEverywhere = await checkDurability(log, perMemberReader({ a: "1", b: "3" }, { b: "3" }), tenRounds());
+    expect(lostEverywhere.result).toMatchObject({ lost: 1, missing: 0, examples: [{ members: [0, 1], lost: true }] });
   });
 
-  test("a member that is catching up is given the time for it", async () => {
+  test("waits for a lagging member to catch up", async () => {
     const copies = [{ a: "2", b: "3" }, { b: "3" }];
     const rounds = tenRounds();
     const pause = async (): Promise<void> => {
       await rounds.pause();
       if (rounds.timePassed() === 0.9) copies[1] = { a: "2", b: "3" };
     };
-    const { result } = await checkDurability(log, asMembers(...copies.map((_, one) => copyOf(one))), {
+    const { result } = await checkDurability(log, perMemberReader(...copies.map((_, ordinal) => copyOf(ordinal))), {
       ...rounds,
       pause,
     });
@@ -223,8 +231,8 @@ describe("reading back", () => {
     }
   });
 
-  test("members that do not tell hold nobody up and lack nothing", async () => {
-    const { read } = asMembers({ a: "2", b: "3" });
+  test("does not wait for a member that fails every read, and does not count its keys as missing", async () => {
+    const { read } = perMemberReader({ a: "2", b: "3" });
     const reader: KeyReader = {
       members: [0, 1],
       read: async (key, member) => (member === 0 ? read(key, 0) : Promise.reject(new Error("http_503"))),
@@ -236,55 +244,55 @@ describe("reading back", () => {
     expect(rounds.timePassed()).toBe(0);
   });
 
-  test("a value that an earlier run has left is told as that", async () => {
+  test("flags a value that was left by an earlier run", async () => {
     const [before, now] = ["run-1", "run-2"].map((run) => createValueGenerator(0, run, 32)(5)) as [string, string];
     const written = new WriteLog();
     written.add("a", acked(now, 0, 1));
-    const { result } = await checkDurability(written, asMembers({ a: before }), tenRounds());
+    const { result } = await checkDurability(written, perMemberReader({ a: before }), tenRounds());
     expect(result.examples).toMatchObject([{ expected: [now], found: before, earlierRun: true }]);
   });
 
-  test("a key is read again until it can be; one that never can proves nothing", async () => {
+  test("retries a failed read, and counts a key that is never readable as unread instead of lost", async () => {
     let attempts = 0;
     const read = (key: string): Promise<string | null> => {
       attempts += 1;
       return key === "b" || attempts < 5 ? Promise.reject(new Error("no_leader at member 1")) : Promise.resolve("2");
     };
-    const { result, reasons } = await checkDurability(log, asWhole(read), tenRounds());
+    const { result, reasons } = await checkDurability(log, singleStoreReader(read), tenRounds());
     expect(result).toMatchObject({ keysChecked: 1, keysUnread: 1, lost: 0 });
     expect(reasons).toEqual(["no_leader at member 1"]);
   });
 
-  test("a key whose last write the system set aside is counted apart from lost ones", async () => {
+  test("counts a write that conflict resolution discarded as overruled instead of lost", async () => {
     const { result } = await checkDurability(
       log,
-      asWhole(async () => overruled),
+      singleStoreReader(async () => overruled),
       tenRounds(),
     );
     expect(result).toMatchObject({ keysChecked: 2, lost: 0, overruled: 2 });
   });
 
-  test("long values are told apart by their digest", async () => {
+  test("distinguishes long values by their digest", async () => {
     const long = new WriteLog();
     long.add("k", acked(`${"x".repeat(5000)}1`, 0, 1));
-    const check = async (k: string) => (await checkDurability(long, asMembers({ k }), tenRounds())).result.lost;
+    const check = async (k: string) => (await checkDurability(long, perMemberReader({ k }), tenRounds())).result.lost;
     expect(await check(`${"x".repeat(5000)}1`)).toBe(0);
     expect(await check(`${"x".repeat(5000)}2`)).toBe(1);
     expect(fingerprint("x".repeat(5000))?.length).toBeLessThan(120);
   });
 });
 
-describe("writes whose loss would show", () => {
-  const shownBy = (fill: (log: WriteLog) => void) => {
+describe("the count of writes whose loss is detectable", () => {
+  const detectableWrites = (fill: (log: WriteLog) => void) => {
     const log = new WriteLog();
     fill(log);
     return [...log.expected()].map(({ shows }) => shows);
   };
 
   test.each<[string, (log: WriteLog) => void, { writes: number; deletes: number }]>([
-    ["a key that is written once", (log) => log.add("k", acked("1", 0, 1)), { writes: 1, deletes: 0 }],
+    ["includes a key that is written once", (log) => log.add("k", acked("1", 0, 1)), { writes: 1, deletes: 0 }],
     [
-      "not one that is written again: nobody can tell the first write's fate",
+      "excludes an overwritten key, because the loss of the first write cannot be detected",
       (log) => {
         log.add("k", acked("1", 0, 1));
         log.add("k", acked("2", 2, 3));
@@ -292,7 +300,7 @@ describe("writes whose loss would show", () => {
       { writes: 0, deletes: 0 },
     ],
     [
-      "all writes of a key where each holds the ones before",
+      "includes every write of a key whose writes are cumulative",
       (log) => {
         log.add("k", acked("1", 0, 1), { cumulative: true });
         log.add("k", acked("2", 2, 3), { cumulative: true });
@@ -300,18 +308,22 @@ describe("writes whose loss would show", () => {
       { writes: 2, deletes: 0 },
     ],
     [
-      "a sampled delete of a value",
+      "includes a sampled delete of an existing value",
       (log) => {
         log.add("k", acked("1", 0, 1), { sampled: false });
         log.add("k", acked(null, 2, 3), { sampled: true });
       },
       { writes: 0, deletes: 1 },
     ],
-    ["not a delete of nothing", (log) => log.add("k", acked(null, 2, 3), { sampled: true }), { writes: 0, deletes: 0 }],
-  ])("%s", (_, fill, shows) => expect(shownBy(fill)).toEqual([shows]));
+    [
+      "excludes a delete of a key that has no value",
+      (log) => log.add("k", acked(null, 2, 3), { sampled: true }),
+      { writes: 0, deletes: 0 },
+    ],
+  ])("%s", (_, fill, shows) => expect(detectableWrites(fill)).toEqual([shows]));
 });
 
-test("a member that lacked a write and then stops answering still lacks it", async () => {
+test("a write stays missing on a member that lacked it and then stopped responding", async () => {
   const log = new WriteLog();
   log.add("k", acked("new", 0, 1));
   let round = 0;

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { fileListSchema } from "../../../schema/run/spec.ts";
 import { Stage, until } from "./support/processes.ts";
 
-// Driver and conductor are the real programs in processes of their own; the network and the API server are stand-ins.
+// The real driver and conductor run as separate processes. The network and the Kubernetes API server are stubs.
 
 let stage: Stage;
 
@@ -15,7 +15,7 @@ afterEach(async () => {
   await stage.clear();
 });
 
-test("two workers share a start, offer the whole rate, and every delivered file is as its checksum says", async () => {
+test("two workers start together, offer the full rate and upload files that match their checksums", async () => {
   const spec = stage.publish({ workers: 2 });
   const conductor = await stage.startConductor();
   const drivers = [await stage.startDriver(spec, 0), await stage.startDriver(spec, 1)];
@@ -40,17 +40,17 @@ test("two workers share a start, offer the whole rate, and every delivered file 
 
   for (const worker of workers) {
     const { put, get } = worker.operations;
-    expect((put?.offered ?? 0) + (get?.offered ?? 0)).toBe(200); // 100 a second each, for 2 s
+    expect((put?.offered ?? 0) + (get?.offered ?? 0)).toBe(200); // Each worker offers 100/s for 2 s.
     expect(put?.errors).toEqual({});
     expect(worker.health.inFlightLimit).toBeGreaterThanOrEqual(worker.health.maxInFlight);
-    // Both programs run on one clock here; whatever the exchanges leave open is all there can be.
+    // Both programs use the same clock here, so the offset can change only by the uncertainty of the round trips.
     const { end, roundTripMs, offsetMs, wallStepMs } = worker.clock;
     expect(Math.abs((end?.offsetMs ?? 1e9) - offsetMs)).toBeLessThan(roundTripMs + (end?.roundTripMs ?? 0) + 1);
     expect(Math.abs(wallStepMs ?? 1e9)).toBeLessThan(1000);
     expect(worker.durability).toMatchObject({ keysUnread: 0, lost: 0 });
     expect(worker.durability?.keysChecked).toBeGreaterThan(10);
     const events = await stage.events(spec.run, worker.worker);
-    expect(events).toHaveLength(250); // the warm-up too
+    expect(events).toHaveLength(250); // This includes the warm-up.
     const startUs = BigInt(worker.startAtMs) * 1000n;
     const intended = events.map((event) => Number((event.intended_us as bigint) - startUs)).sort((a, b) => a - b);
     expect(intended).toEqual(Array.from({ length: 250 }, (_, slot) => (slot * 2 + worker.worker) * 5000));
@@ -61,7 +61,7 @@ test("two workers share a start, offer the whole rate, and every delivered file 
   expect(new Set(keys)).toEqual(new Set(["0", "1"]));
 });
 
-test("the same seed sends the same keys and values again", async () => {
+test("the same seed produces the same requests", async () => {
   await stage.startConductor();
   const [member] = stage.members;
   const sent: string[][] = [];
@@ -73,17 +73,17 @@ test("the same seed sends the same keys and values again", async () => {
     const endpoints = stage.members.slice(0, 1).map(({ endpoint }) => endpoint);
     const driver = await stage.startDriver(stage.publish({ run, phases, endpoints }));
     expect(await driver.exitCode(), driver.output).toBe(0);
-    // Sorted: the operations go out over several connections, so the member may see neighbours swapped.
+    // Operations use several connections and may arrive out of order, so the requests are sorted.
     sent.push(member?.requests.slice(0, 100).sort() ?? []);
   }
   expect(sent[0]).toHaveLength(100);
   expect(sent[1]).toEqual(sent[0]);
 });
 
-test("a member that acknowledges writes and drops them is found out", async () => {
-  const liar = stage.members[1];
-  if (liar !== undefined) {
-    liar.behaviour = "drop-writes";
+test("detects lost writes if a member acknowledges writes and drops them", async () => {
+  const faulty = stage.members[1];
+  if (faulty !== undefined) {
+    faulty.behaviour = "drop-writes";
   }
   const spec = stage.publish();
   const conductor = await stage.startConductor();
@@ -95,7 +95,7 @@ test("a member that acknowledges writes and drops them is found out", async () =
   expect(durability?.examples[0]).toMatchObject({ key: expect.stringMatching(/^w0-(sampled-)?\d+$/) });
 });
 
-test("users of a closed arrival never have more than one operation in flight each", async () => {
+test("each user of a closed workload has at most one operation in flight", async () => {
   const spec = stage.publish({ arrival: { kind: "closed", users: 4, thinkTimeMs: 5 } });
   const conductor = await stage.startConductor();
   const driver = await stage.startDriver(spec);
@@ -106,7 +106,7 @@ test("users of a closed arrival never have more than one operation in flight eac
   expect(operations.put?.succeeded).toBeGreaterThan(100);
 });
 
-test("acknowledged writes are followed to every member, and one that lags or never shows them is found out", async () => {
+test("tracks acknowledged writes on every member and detects members that lag or never report them", async () => {
   const [, lagging, silent] = stage.members;
   if (lagging === undefined || silent === undefined) {
     throw new Error("three members are set");
@@ -124,28 +124,28 @@ test("acknowledged writes are followed to every member, and one that lags or nev
     const { replication, durability } = await stage.workerResult(spec.run, worker);
     const rows = await stage.rows(spec.run, "replication.parquet", worker);
     expect(rows).toHaveLength((durability?.acknowledged ?? 0) * 3);
-    const after = (member: number): number[] =>
+    const delaysAt = (member: number): number[] =>
       rows
         .filter((row) => row.member === member && row.seen_us !== null)
         .map((row) => Number((row.seen_us as bigint) - (row.accepted_us as bigint)) / 1000);
-    expect(after(0)).toHaveLength(rows.length / 3);
-    expect(after(1)).toHaveLength(rows.length / 3);
-    // It shows each write 150 ms after it was made, which is before the acknowledgement has arrived.
+    expect(delaysAt(0)).toHaveLength(rows.length / 3);
+    expect(delaysAt(1)).toHaveLength(rows.length / 3);
+    // The lagging member reports each write 150 ms after applying it, which is before the acknowledgement arrives.
     const sent = rows
       .filter((row) => row.member === 1)
       .map((row) => Number((row.seen_us as bigint) - (row.sent_us as bigint)));
     expect(Math.min(...sent)).toBeGreaterThan(149_000);
-    expect(after(2)).toEqual([]);
+    expect(delaysAt(2)).toEqual([]);
     expect(new Set(rows.filter((row) => row.member === 2).map((row) => row.state))).toEqual(new Set(["missing"]));
     expect(replication?.events).toBe(rows.length / 3);
     expect(replication?.members.map(({ gaps }) => gaps)).toEqual([[], [], []]);
   }
-  // Each worker asked for its own keys, and where a stream broke off on a busy machine, from where it was.
-  const asked = new Set(lagging.feed.asked.map((query) => query.replace(/&after=\d+$/, "")));
-  expect(asked).toEqual(new Set(["prefix=w0-", "prefix=w1-"]));
+  // Each worker requested only its key prefix. On a busy machine, a stream may also have been resumed with `after`.
+  const queries = new Set(lagging.feed.asked.map((query) => query.replace(/&after=\d+$/, "")));
+  expect(queries).toEqual(new Set(["prefix=w0-", "prefix=w1-"]));
 });
 
-test("a driver whose connector fails ends with exit 4, open feeds or not", async () => {
+test("the driver exits with code 4 if its connector throws, even while feeds are open", async () => {
   for (const member of stage.members) {
     member.behaviour = "nonsense";
   }
@@ -156,7 +156,7 @@ test("a driver whose connector fails ends with exit 4, open feeds or not", async
   expect(driver.output).toContain("not valid JSON");
 });
 
-test("a driver that is told to stop delivers what it has", async () => {
+test("the driver uploads its partial results on SIGTERM", async () => {
   const spec = stage.publish({ phases: { warmupMs: 0, measureMs: 60_000, cooldownMs: 0 } });
   const conductor = await stage.startConductor();
   const driver = await stage.startDriver(spec);
@@ -174,15 +174,15 @@ test("a driver that is told to stop delivers what it has", async () => {
   );
 });
 
-test("a spec that cannot be used is exit 3, a run that refuses the worker exit 4", async () => {
+test("the driver exits with code 3 if its worker index is out of range, and 4 if its token is rejected", async () => {
   const spec = stage.publish();
   await stage.startConductor();
-  const outside = await stage.startDriver(spec, 1);
-  expect(await outside.exitCode()).toBe(3);
-  expect(outside.output).toContain("JOB_COMPLETION_INDEX is 1, but the run has 1 workers");
-  const stranger = await stage.startDriver(spec, 0, "00".repeat(32));
-  expect(await stranger.exitCode()).toBe(4);
-  expect(stranger.output).toContain("401");
+  const outOfRange = await stage.startDriver(spec, 1);
+  expect(await outOfRange.exitCode()).toBe(3);
+  expect(outOfRange.output).toContain("JOB_COMPLETION_INDEX is 1, but the run has 1 workers");
+  const unauthorized = await stage.startDriver(spec, 0, "00".repeat(32));
+  expect(await unauthorized.exitCode()).toBe(4);
+  expect(unauthorized.output).toContain("401");
 });
 
 test("with stopOnViolation, a reported violation ends the load and the faults, and the results are delivered", async () => {
@@ -201,7 +201,7 @@ test("with stopOnViolation, a reported violation ends the load and the faults, a
   expect((await stage.workerResult(spec.run)).phases.map(({ name }) => name)).toEqual(["warmup", "measure"]);
 });
 
-test("a member that is absent during the warm-up ends the run there, and no fault is injected", async () => {
+test("the run ends during the warm-up without injecting faults if a member's pod is absent", async () => {
   const phases = { warmupMs: 600_000, measureMs: 600_000, cooldownMs: 0 };
   const spec = stage.publish({ phases, faults: [{ index: 0, kind: "kill", atMs: 0, target: { ordinals: [2] } }] });
   stage.kubernetes.pods.delete("kv-1");

@@ -15,9 +15,12 @@ const specOf = (faults: object[], valueSize = 64) =>
   }) as unknown as RunSpec;
 const crash = { kind: "power", atMs: 4_000 };
 
-/** Writes to one key, or to a sampled one, every 10 ms for 20 s. The store loses the last write before `crashMs`. */
-function isLossSeen(spec: RunSpec, crashMs: number, seed: number): boolean {
-  const sampled = new SampledKeys(spec, (place) => `sampled-${place}`);
+/**
+ * Writes to one key, or to a sampled key, every 10 ms for 20 s, and loses the last write before `crashMs`. Returns true
+ * if the read-back detects the loss.
+ */
+function isLossDetected(spec: RunSpec, crashMs: number, seed: number): boolean {
+  const sampled = new SampledKeys(spec, (index) => `sampled-${index}`);
   const guarded = new GuardedKeys(spec);
   const log = new WriteLog();
   const store = new Map<string, string>();
@@ -32,12 +35,16 @@ function isLossSeen(spec: RunSpec, crashMs: number, seed: number): boolean {
   return log.selectKeys(seededRandom(seed, 0)).some(({ key, possible }) => !possible.has(store.get(key) ?? null));
 }
 
-test.each([0, 300, 2_000])("the last write before a fault that acts %i ms late is always read back", (lateMs) => {
-  const seen = (faults: object[]) =>
-    Array.from({ length: 20 }, (_, seed) => isLossSeen(specOf(faults), 5_000 + lateMs, seed)).filter(Boolean).length;
-  expect(seen([crash])).toBe(20);
-  expect(seen([])).toBeLessThan(17);
-});
+test.each([0, 300, 2_000])(
+  "always reads back the last write before a fault, even if the fault starts %i ms late",
+  (lateMs) => {
+    const detections = (faults: object[]) =>
+      Array.from({ length: 20 }, (_, seed) => isLossDetected(specOf(faults), 5_000 + lateMs, seed)).filter(Boolean)
+        .length;
+    expect(detections([crash])).toBe(20);
+    expect(detections([])).toBeLessThan(17);
+  },
+);
 
 test("reads follow a key to its new version, so they still find stale values", () => {
   const keys = new GuardedKeys(specOf([crash]));
@@ -48,7 +55,7 @@ test("reads follow a key to its new version, so they still find stale values", (
   expect(steps).toEqual(["key", "key", "key", "key-v1", "key-v1"].map((key) => [key, key]));
 });
 
-test("the additional keys are bounded by the size of their values", () => {
+test("limits the number of additional keys by the total size of their values", () => {
   const keys = new GuardedKeys(specOf([crash], 2 ** 20));
   const names = Array.from({ length: 2_000 }, (_, ms) => keys.forWrite({ key: "key" }, { elapsedMs: 5_000 + ms }).key);
   expect(new Set(names).size).toBe(1 + 128);

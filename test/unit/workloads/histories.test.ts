@@ -12,11 +12,11 @@ import { Load } from "../../../workloads/core/load.ts";
 import { connect } from "../../../workloads/kv/connector.ts";
 import { type Behaviour, startStubNetwork } from "./support/stub-kv.ts";
 
-const wanted = 600;
+const operationCount = 600;
 
 /**
- * Eight users load three stand-ins for members of nodes/kv, of which the second behaves in this way, through the real
- * connector; what is logged is judged as the analysis of a run does it.
+ * Runs eight users against three stub kv members through the real connector, with the given behavior on the second
+ * member. Returns the result of checking the event log for linearizability, as the analysis of a run does.
  */
 async function historiesWith(behaviour: Behaviour, keys: number): Promise<HistoryCheckResult> {
   const members = await startStubNetwork(3);
@@ -55,7 +55,7 @@ async function historiesWith(behaviour: Behaviour, keys: number): Promise<Histor
     dropped: () => undefined,
     completed: (done) => {
       log.add(done, true, done.outcome.code ?? "ok");
-      if (log.rows === wanted) load.stop();
+      if (log.rows === operationCount) load.stop();
     },
   });
   await load.run();
@@ -74,16 +74,19 @@ test.each<[Behaviour, number]>([
   ["503", 20],
   ["applied-504", 20],
   ["reset", 20],
-])("where one member does %s, histories of %i keys are linearizable", async (behaviour, keys) => {
-  const found = await historiesWith(behaviour, keys);
-  expect(found).toMatchObject({ keys, violated: 0, unchecked: 0, reasons: [] });
-  expect(found.accesses).toBeGreaterThan(wanted / 2);
+])("with the behavior %s on one member, the histories of %i keys are linearizable", async (behaviour, keys) => {
+  const result = await historiesWith(behaviour, keys);
+  expect(result).toMatchObject({ keys, violated: 0, unchecked: 0, reasons: [] });
+  expect(result.accesses).toBeGreaterThan(operationCount / 2);
 });
 
-test.each<Behaviour>(["stale-reads", "drop-writes"])("a member with %s is found out", async (behaviour) => {
-  const { violated, violation } = await historiesWith(behaviour, 20);
-  expect(violated).toBeGreaterThan(0);
-  expect(violation?.key).toMatch(/^w0-\d+$/);
-  expect(violation?.proof.length).toBeLessThan(5);
-  expect(violation?.proof.some(({ kind }) => kind === "read")).toBe(true);
-});
+test.each<Behaviour>(["stale-reads", "drop-writes"])(
+  "detects a linearizability violation if a member has the behavior %s",
+  async (behaviour) => {
+    const { violated, violation } = await historiesWith(behaviour, 20);
+    expect(violated).toBeGreaterThan(0);
+    expect(violation?.key).toMatch(/^w0-\d+$/);
+    expect(violation?.proof.length).toBeLessThan(5);
+    expect(violation?.proof.some(({ kind }) => kind === "read")).toBe(true);
+  },
+);

@@ -26,7 +26,12 @@ afterEach(async () => {
 
 const startUs = 1_700_000_000_000_000;
 
-const ended = (intended: number, sent: number, completed: number, changes: Partial<Completed> = {}): Completed => ({
+const completion = (
+  intended: number,
+  sent: number,
+  completed: number,
+  changes: Partial<Completed> = {},
+): Completed => ({
   operation: "put",
   intendedUs: startUs + intended,
   sentUs: startUs + sent,
@@ -36,7 +41,7 @@ const ended = (intended: number, sent: number, completed: number, changes: Parti
 });
 
 describe("histograms", () => {
-  test("parts merge to the whole, exactly", () => {
+  test("merging partial histograms gives exactly the histogram of all values", () => {
     fc.assert(
       fc.property(fc.array(fc.array(fc.integer({ min: 0, max: 700_000_000 }), { maxLength: 40 })), (parts) => {
         const encode = (values: readonly number[]): string => {
@@ -46,10 +51,10 @@ describe("histograms", () => {
           }
           return encodeHistogram(histogram);
         };
-        const whole = decodeHistogram(encode(parts.flat()));
+        const combined = decodeHistogram(encode(parts.flat()));
         const merged = mergeHistograms(parts.map(encode));
-        expect(merged.totalCount).toBe(whole.totalCount);
-        expect(percentilesMs(merged)).toEqual(percentilesMs(whole));
+        expect(merged.totalCount).toBe(combined.totalCount);
+        expect(percentilesMs(merged)).toEqual(percentilesMs(combined));
         expect(merged.outputPercentileDistribution()).toBe(
           mergeHistograms([encode(parts.flat())]).outputPercentileDistribution(),
         );
@@ -58,7 +63,7 @@ describe("histograms", () => {
     );
   });
 
-  test("1 µs to 10 min are kept with three digits, and what is longer counts as 10 min", () => {
+  test("records 1 µs to 10 min with three significant digits and clamps longer values to 10 min", () => {
     for (const us of [1, 999, 123_456, 59_999_999, maxTrackableUs]) {
       const histogram = emptyHistogram();
       recordUs(histogram, us);
@@ -70,15 +75,15 @@ describe("histograms", () => {
   });
 });
 
-describe("recorder", () => {
-  const recorded = () => {
+describe("OperationStats", () => {
+  const populatedRecorder = () => {
     const recorder = new OperationStats(["put", "get"], startUs, startUs + 1e6, new EventLog(0));
     const fail = { ok: false, code: "timeout", endpoint: 2, attempts: 3 };
     const all = [
-      ended(500_000, 500_000, 501_000), // warm-up
-      ended(999_999, 1_000_000, 1_200_000), // warm-up by its intended time
-      ended(1_000_000, 1_000_500, 1_004_000),
-      ended(1_500_000, 1_500_000, 3_500_000, { outcome: fail }),
+      completion(500_000, 500_000, 501_000), // This operation is in the warm-up.
+      completion(999_999, 1_000_000, 1_200_000), // The intended time is still in the warm-up.
+      completion(1_000_000, 1_000_500, 1_004_000),
+      completion(1_500_000, 1_500_000, 3_500_000, { outcome: fail }),
     ];
     for (const done of all) {
       recorder.offered(done.operation, done.intendedUs);
@@ -92,38 +97,38 @@ describe("recorder", () => {
     return recorder;
   };
 
-  test("the measure phase counts by intended time; failures stay in the distribution with their duration", () => {
-    const recorder = recorded();
+  test("assigns operations to the measure phase by intended time and includes failures in the latency histogram", () => {
+    const recorder = populatedRecorder();
     const put = recorder.finish(startUs + 3_600_000).put;
     expect(put).toMatchObject({ offered: 3, sent: 2, succeeded: 1, dropped: 1, errors: { timeout: 1 } });
-    const of = (encoded: string | undefined) => percentilesMs(decodeHistogram(encoded ?? ""));
-    expect(of(put?.latency)?.max).toBeCloseTo(2000, -1);
-    expect(of(put?.successLatency)?.max).toBeCloseTo(4, 1);
-    expect(of(put?.serviceTime)?.p50).toBeCloseTo(3.5, 1);
+    const percentilesOf = (encoded: string | undefined) => percentilesMs(decodeHistogram(encoded ?? ""));
+    expect(percentilesOf(put?.latency)?.max).toBeCloseTo(2000, -1);
+    expect(percentilesOf(put?.successLatency)?.max).toBeCloseTo(4, 1);
+    expect(percentilesOf(put?.serviceTime)?.p50).toBeCloseTo(3.5, 1);
     expect(recorder.peakInFlight).toBe(4);
   });
 
-  test("times of the system's own are kept as well", () => {
+  test("records system-specific times, such as the time to inclusion", () => {
     const recorder = new OperationStats(["put", "get"], startUs, startUs, new EventLog(0));
     const included = { ok: true, endpoint: 0, attempts: 1, earlierMs: { inclusion: 250 } };
-    recorder.completed(ended(0, 10_000, 1_500_000, { outcome: included }));
-    recorder.completed(ended(0, 10_000, 9_500_000));
+    recorder.completed(completion(0, 10_000, 1_500_000, { outcome: included }));
+    recorder.completed(completion(0, 10_000, 9_500_000));
     const { put, get } = recorder.finish(startUs + 10_000_000);
     const histogram = decodeHistogram(put?.times?.inclusion ?? "");
     expect([histogram.totalCount, Math.round(histogram.maxValue / 10_000)]).toEqual([1, 125]);
     expect(get).not.toHaveProperty("times");
   });
 
-  test("intervals hold every second of the whole run: offered by intended time, answered by time of answer", () => {
-    const result = recorded().finish(startUs + 3_600_000);
-    const seen = result.put?.intervals.map(({ atMs, offered, completed, failed, latency }) => [
+  test("per-second intervals count offered operations by intended time and completed operations by response time", () => {
+    const result = populatedRecorder().finish(startUs + 3_600_000);
+    const intervals = result.put?.intervals.map(({ atMs, offered, completed, failed, latency }) => [
       atMs,
       offered,
       completed,
       failed,
       decodeHistogram(latency).totalCount,
     ]);
-    expect(seen).toEqual([
+    expect(intervals).toEqual([
       [0, 2, 1, 0, 1],
       [1000, 3, 2, 0, 2],
       [2000, 0, 0, 0, 0],
@@ -132,8 +137,8 @@ describe("recorder", () => {
     expect(result.get?.intervals.map(({ completed }) => completed)).toEqual([0, 0, 0, 0]);
   });
 
-  test("progress tells totals and the last whole second", () => {
-    const recorder = recorded();
+  test("progress reports the totals and the rate and p99 of the last complete second", () => {
+    const recorder = populatedRecorder();
     recorder.roll(startUs + 4_000_001);
     expect(recorder.progress()).toMatchObject({ offered: 5, completed: 4, failed: 1, inFlight: 0, ratePerSecond: 1 });
     expect(recorder.progress().p99Ms).toBeCloseTo(2000, -1);
@@ -141,13 +146,13 @@ describe("recorder", () => {
 });
 
 describe("event log", () => {
-  test("every row comes back as it was, over several row groups, in the columns of the contract", async () => {
+  test("round-trips rows across several Parquet row groups, with the columns that the schema defines", async () => {
     const log = new EventLog(3);
     const rows = 150_000;
     for (let row = 0; row < rows; row += 1) {
       const ok = row % 7 !== 0;
       const outcome = { ok, endpoint: row % 3, attempts: 1 + (row % 2), ...(ok ? {} : { code: "no_leader" }) };
-      const done = ended(row, row + 5, row + 1005, { operation: row % 2 === 0 ? "put" : "get", outcome });
+      const done = completion(row, row + 5, row + 1005, { operation: row % 2 === 0 ? "put" : "get", outcome });
       log.add(done, row >= 1000, ok ? "ok" : "no_leader");
     }
     const file = join(folder, "events.parquet");
@@ -171,7 +176,7 @@ describe("event log", () => {
       value: null,
       effect: null,
     });
-    const table = await readEvents(file, 3); // as the analysis reads it
+    const table = await readEvents(file, 3); // The analysis uses the same reader.
     expect(table.rows).toBe(rows);
     expect(table.measured.reduce((sum, measured) => sum + measured, 0)).toBe(rows - 1000);
     expect(table.intendedUs[149_999]).toBe(startUs + 149_999);
@@ -179,10 +184,10 @@ describe("event log", () => {
     expect(table.outcome.filter((outcome) => outcome === failed)).toHaveLength(Math.ceil(rows / 7));
   });
 
-  test("what was read and written is told by key, a number for each value, and the fate of writes", async () => {
+  test("records the key, a numeric value ID and the write effect of each read and write", async () => {
     const log = new EventLog(0);
     const add = (outcome: Omit<Outcome, "endpoint" | "attempts">): void =>
-      log.add(ended(0, 1, 2, { outcome: { ...outcome, endpoint: 0, attempts: 1 } }), true, outcome.code ?? "ok");
+      log.add(completion(0, 1, 2, { outcome: { ...outcome, endpoint: 0, attempts: 1 } }), true, outcome.code ?? "ok");
     const written = { key: "a", value: "one", lingering: false };
     const long = "0".repeat(100_000);
     add({ ok: true, write: written });
@@ -197,16 +202,16 @@ describe("event log", () => {
     await log.write(file);
     const { accesses } = await readEvents(file, 0);
     const { key = [], keys = [], value = [], effect = [], effects = [] } = accesses ?? {};
-    expect(Array.from(key, (place) => keys[place])).toEqual(["a", "a", "a", "b", "a", "a", "b", undefined]);
-    const fates = ["once", undefined, "repeated", "unknown", "none", "once", undefined, undefined];
-    expect(Array.from(effect, (place) => effects[place])).toEqual(fates);
+    expect(Array.from(key, (index) => keys[index])).toEqual(["a", "a", "a", "b", "a", "a", "b", undefined]);
+    const expectedEffects = ["once", undefined, "repeated", "unknown", "none", "once", undefined, undefined];
+    expect(Array.from(effect, (index) => effects[index])).toEqual(expectedEffects);
     const [one, read, second, third, ...others] = value;
     expect(read).toBe(one);
     expect(new Set([one, second, third]).size).toBe(3);
     expect(others).toEqual([one, Number.NaN, Number.NaN, Number.NaN]);
   });
 
-  test("a log without a row is a whole file too", async () => {
+  test("writes a valid Parquet file for an empty log", async () => {
     const file = join(folder, "events.parquet");
     await new EventLog(0).write(file);
     expect((await readEvents(file, 0)).rows).toBe(0);
@@ -214,7 +219,7 @@ describe("event log", () => {
 });
 
 describe("CPU accounting", () => {
-  const lay = async (files: Readonly<Record<string, string>>): Promise<string> => {
+  const writeFiles = async (files: Readonly<Record<string, string>>): Promise<string> => {
     for (const [path, text] of Object.entries(files)) {
       await mkdir(join(folder, path, ".."), { recursive: true });
       await writeFile(join(folder, path), text);
@@ -222,20 +227,20 @@ describe("CPU accounting", () => {
     return folder;
   };
 
-  test("cgroup v2, as a container sees it and as its host does", async () => {
+  test("reads cgroup v2 statistics from both the container's and the host's directory layout", async () => {
     const stat = "usage_usec 2500000\nuser_usec 1\nnr_throttled 3\nthrottled_usec 750000\n";
     const files = { "sys/fs/cgroup/cpu.stat": stat, "sys/fs/cgroup/cpu.max": "150000 100000\n" };
-    const root = await lay({ "proc/self/cgroup": "0::/kubepods/pod1/c1\n", ...files });
+    const root = await writeFiles({ "proc/self/cgroup": "0::/kubepods/pod1/c1\n", ...files });
     expect(readCpu(root)).toEqual({ usedSeconds: 2.5, throttledSeconds: 0.75, limitCores: 1.5 });
-    await lay({
+    await writeFiles({
       "sys/fs/cgroup/kubepods/pod1/c1/cpu.stat": stat.replace("2500000", "1000000"),
       "sys/fs/cgroup/kubepods/pod1/c1/cpu.max": "max 100000\n",
     });
     expect(readCpu(root)).toEqual({ usedSeconds: 1, throttledSeconds: 0.75, limitCores: null });
   });
 
-  test("cgroup v1", async () => {
-    const root = await lay({
+  test("reads cgroup v1 statistics", async () => {
+    const root = await writeFiles({
       "proc/self/cgroup": "9:cpu,cpuacct:/pod1/c1\n4:memory:/pod1/c1\n",
       "sys/fs/cgroup/cpu,cpuacct/cpuacct.usage": "3000000000\n",
       "sys/fs/cgroup/cpu,cpuacct/cpu.stat": "nr_periods 9\nnr_throttled 2\nthrottled_time 500000000\n",
@@ -245,7 +250,7 @@ describe("CPU accounting", () => {
     expect(readCpu(root)).toEqual({ usedSeconds: 3, throttledSeconds: 0.5, limitCores: 2 });
   });
 
-  test("nothing is made up where nothing can be read", async () => {
+  test("returns null if the statistics are unavailable, and otherwise the difference between two readings", async () => {
     expect(readCpu(folder)).toBeNull();
     expect(cpuBetween(null, { usedSeconds: 1, throttledSeconds: 0, limitCores: null })).toBeNull();
     expect(

@@ -10,7 +10,7 @@ import { acknowledged, observeOf, StubPeer } from "./support/stub-peers.ts";
 import { VirtualClock } from "./support/virtual-clock.ts";
 
 const startUs = 1_700_000_000_000_000;
-const never = new AbortController().signal;
+const neverAborted = new AbortController().signal;
 
 interface Row {
   readonly event: string;
@@ -21,15 +21,15 @@ interface Row {
   readonly state: string;
 }
 
-interface Stage {
+interface Fixture {
   readonly clock: VirtualClock;
   readonly peers: readonly StubPeer[];
   readonly watch: ReplicationWatch;
 }
 
-/** Sets peers up, lets the test act, and waits for the end; times are µs after the start. */
-async function observed(
-  act: (stage: Stage) => void,
+/** Creates peers, runs `act` and waits for the observation to end. Times are in µs after the start. */
+async function observe(
+  act: (fixture: Fixture) => void,
   { count = 2, deadlineMs = 1_000 } = {},
 ): Promise<{ rows: Row[]; result: ReplicationResult; endUs: number }> {
   const clock = new VirtualClock(startUs);
@@ -39,7 +39,7 @@ async function observed(
     { endpoints, deadlineMs, timeoutMs: 5_000, worker: 0 },
     observeOf(peers),
     clock,
-    never,
+    neverAborted,
   );
   act({ clock, peers, watch });
   const folder = await temporaryFolder();
@@ -49,7 +49,7 @@ async function observed(
   await clock.runUntil(
     (async () => {
       await new Promise<void>((resolve) => clock.schedule(startUs + lastActUs, resolve));
-      await watch.settled(never);
+      await watch.settled(neverAborted);
       endUs = clock.nowUs() - startUs;
       result = await watch.stop();
     })(),
@@ -62,10 +62,10 @@ async function observed(
   return { rows, result, endUs };
 }
 
-/** Acts of a test lie before this. */
+/** All actions of a test are scheduled before this time. */
 const lastActUs = 60_000_000;
 
-function write({ clock, watch }: Stage, event: string, acceptedUs: number, acceptedBy = 0): void {
+function write({ clock, watch }: Fixture, event: string, acceptedUs: number, acceptedBy = 0): void {
   clock.schedule(startUs + acceptedUs, () =>
     watch.completed(acknowledged(event, startUs + acceptedUs, acceptedBy), true),
   );
@@ -73,24 +73,25 @@ function write({ clock, watch }: Stage, event: string, acceptedUs: number, accep
 
 const afterUs = (row: Row | undefined): number | null =>
   row === undefined || row.seen_us === null ? null : Number(row.seen_us - row.accepted_us);
-const at = (rows: Row[], event: string, member: number): Row | undefined =>
+const rowOf = (rows: Row[], event: string, member: number): Row | undefined =>
   rows.find((row) => row.event === event && row.member === member);
 
-describe("what is seen", () => {
-  test("every event has its time at every member, whether it was seen before or after its acknowledgement", async () => {
-    const { rows, result, endUs } = await observed((stage) => {
+describe("replication tracking", () => {
+  test("records when each event became visible on each member, whether before or after its acknowledgement", async () => {
+    const { rows, result, endUs } = await observe((fixture) => {
       const random = uniformRandom(5);
       for (let index = 0; index < 500; index += 1) {
         const acceptedUs = 1_000_000 + index * 10_000;
-        write(stage, `e${index}`, acceptedUs, index % 2);
-        stage.peers[0]?.show(`e${index}`, startUs + acceptedUs - 1_000);
-        stage.peers[1]?.show(`e${index}`, startUs + acceptedUs + Math.round(logNormal(random, 40_000, 0.5)));
+        write(fixture, `e${index}`, acceptedUs, index % 2);
+        fixture.peers[0]?.show(`e${index}`, startUs + acceptedUs - 1_000);
+        fixture.peers[1]?.show(`e${index}`, startUs + acceptedUs + Math.round(logNormal(random, 40_000, 0.5)));
       }
     });
     const random = uniformRandom(5);
     for (let index = 0; index < 500; index += 1) {
-      expect(afterUs(at(rows, `e${index}`, 0))).toBe(-700); // its way took 300 µs of the 1000
-      expect(afterUs(at(rows, `e${index}`, 1))).toBe(Math.round(logNormal(random, 40_000, 0.5)) + 300);
+      // The event is 1000 µs early and spends 300 µs in transit.
+      expect(afterUs(rowOf(rows, `e${index}`, 0))).toBe(-700);
+      expect(afterUs(rowOf(rows, `e${index}`, 1))).toBe(Math.round(logNormal(random, 40_000, 0.5)) + 300);
     }
     expect(rows).toHaveLength(1000);
     expect(new Set(rows.map(({ state }) => state))).toEqual(new Set(["seen"]));
@@ -99,27 +100,27 @@ describe("what is seen", () => {
       [500, 1, []],
       [500, 1, []],
     ]);
-    expect(endUs).toBe(lastActUs); // nothing was left to wait for
+    expect(endUs).toBe(lastActUs); // No events were pending.
   });
 
-  test("an event told twice counts once, at its first time; one that nobody wrote is left out", async () => {
-    const { rows, result } = await observed((stage) => {
-      write(stage, "a", 1_000_000);
-      const [first, second] = stage.peers;
+  test("counts a duplicate event once, at its first time, and excludes an event that the worker did not write", async () => {
+    const { rows, result } = await observe((fixture) => {
+      write(fixture, "a", 1_000_000);
+      const [first, second] = fixture.peers;
       first?.show("a", startUs + 1_000_000);
       second?.show("a", startUs + 1_005_000);
-      first?.show("a", startUs + 1_002_000); // while the other has not shown it yet
+      first?.show("a", startUs + 1_002_000); // The second peer has not reported the event yet.
       second?.show("stranger", startUs + 1_000_000);
     });
     expect(rows.map(afterUs)).toEqual([300, 5_300]);
     expect(result).toMatchObject({ events: 1, duplicates: 1, unclaimed: 1 });
   });
 
-  test("one that a member never shows is missing there, and waited for until its deadline", async () => {
-    const { rows, endUs } = await observed(
-      (stage) => {
-        write(stage, "a", lastActUs - 100_000);
-        stage.peers[0]?.show("a", startUs + lastActUs - 90_000);
+  test("waits until the deadline and then marks an event as missing on a member that never reports it", async () => {
+    const { rows, endUs } = await observe(
+      (fixture) => {
+        write(fixture, "a", lastActUs - 100_000);
+        fixture.peers[0]?.show("a", startUs + lastActUs - 90_000);
       },
       { deadlineMs: 2_000 },
     );
@@ -128,11 +129,11 @@ describe("what is seen", () => {
     expect(endUs).toBeLessThan(lastActUs + 2_000_000);
   });
 
-  test("observation that ends before the deadline cannot say that an event is missing", async () => {
+  test("marks an event as unknown instead of missing if observation ends before the deadline", async () => {
     const clock = new VirtualClock(startUs);
     const peer = new StubPeer(0, clock);
     const plan = { endpoints: [peer.endpoint], deadlineMs: 60_000, timeoutMs: 1_000, worker: 0 };
-    const watch = new ReplicationWatch(plan, observeOf([peer]), clock, never);
+    const watch = new ReplicationWatch(plan, observeOf([peer]), clock, neverAborted);
     watch.completed(acknowledged("a", startUs), true);
     await clock.runUntil(watch.settled(AbortSignal.abort()).then(() => watch.stop()));
     const folder = await temporaryFolder();
@@ -142,50 +143,50 @@ describe("what is seen", () => {
   });
 });
 
-describe("a feed that breaks off", () => {
-  test("without a place to go on from, what may have been missed is unknown; what came before and after is not", async () => {
-    const { rows, result } = await observed((stage) => {
-      const [, second] = stage.peers;
+describe("an interrupted feed", () => {
+  test("makes only the events during the gap unknown if the feed cannot resume", async () => {
+    const { rows, result } = await observe((fixture) => {
+      const [, second] = fixture.peers;
       if (second !== undefined) {
         second.whole = false;
         second.breakOff(startUs + 10_000_000, startUs + 12_000_000);
       }
       ["before", "during", "after"].forEach((event, index) => {
         const acceptedUs = 5_000_000 + index * 6_000_000;
-        write(stage, event, acceptedUs);
-        for (const peer of stage.peers) {
+        write(fixture, event, acceptedUs);
+        for (const peer of fixture.peers) {
           peer.show(event, startUs + acceptedUs + 1_000);
         }
       });
-      write(stage, "lost", 30_000_000);
-      stage.peers[0]?.show("lost", startUs + 30_001_000);
+      write(fixture, "lost", 30_000_000);
+      fixture.peers[0]?.show("lost", startUs + 30_001_000);
     });
-    const states = ["before", "during", "after", "lost"].map((event) => at(rows, event, 1)?.state);
+    const states = ["before", "during", "after", "lost"].map((event) => rowOf(rows, event, 1)?.state);
     expect(states).toEqual(["seen", "unknown", "seen", "missing"]);
     const gaps = result.members[1]?.gaps ?? [];
     expect(gaps).toHaveLength(1);
     expect(gaps[0]).toMatchObject({ why: "refused by the test" });
-    // From the last thing that was heard: the stream may have been dead since.
+    // The gap starts at the last received message, because the stream may have been dead since then.
     expect(gaps[0]?.fromMs).toBe((startUs + 5_001_300) / 1000);
     expect(gaps[0]?.toMs).toBeGreaterThanOrEqual((startUs + 12_000_000) / 1000);
     expect(gaps[0]?.toMs).toBeLessThan((startUs + 12_200_000) / 1000);
     expect(result.members[0]?.gaps).toEqual([]);
   });
 
-  test("with one, nothing is missed, and the member's own times stand for what is told late", async () => {
-    const { rows, result } = await observed(
-      (stage) => {
-        const [, second] = stage.peers;
+  test("misses no events if the feed can resume, and uses the member's timestamps for replayed events", async () => {
+    const { rows, result } = await observe(
+      (fixture) => {
+        const [, second] = fixture.peers;
         if (second !== undefined) {
-          second.offsetUs = -7_654_321; // as wrong as clocks get
+          second.offsetUs = -7_654_321; // The member's clock is off by several seconds.
           second.breakOff(startUs + 10_000_000, startUs + 12_000_000);
         }
         for (const [event, acceptedUs] of [
           ["before", 9_000_000],
           ["during", 11_000_000],
         ] as const) {
-          write(stage, event, acceptedUs);
-          for (const peer of stage.peers) {
+          write(fixture, event, acceptedUs);
+          for (const peer of fixture.peers) {
             peer.show(event, startUs + acceptedUs + 40_000);
           }
         }
@@ -196,7 +197,7 @@ describe("a feed that breaks off", () => {
     expect(result.members[1]).toMatchObject({ streams: 2, gaps: [] });
   });
 
-  test("one that tells how far it is, instead of each event, bounds the time by silence and return", async () => {
+  test("bounds an event's time by the last message and the reconnection if the feed reports only its position", async () => {
     const clock = new VirtualClock(startUs);
     const { endpoint } = new StubPeer(0, clock);
     const plan = { endpoints: [endpoint], deadlineMs: 9_000, timeoutMs: 1_000, worker: 0 };
@@ -224,7 +225,7 @@ describe("a feed that breaks off", () => {
         await new Promise<void>((resolve) => signal.addEventListener("abort", () => resolve()));
       },
       clock,
-      never,
+      neverAborted,
     );
     for (const [event, us] of [
       ["2", 900_000],
@@ -235,7 +236,7 @@ describe("a feed that breaks off", () => {
     }
     await clock.runUntil(
       until(5_100_000)
-        .then(() => watch.settled(never))
+        .then(() => watch.settled(neverAborted))
         .then(() => watch.stop()),
     );
     const folder = await temporaryFolder();
@@ -253,7 +254,7 @@ describe("a feed that breaks off", () => {
   });
 });
 
-test("whatever the order and the breaks, each event has one row of each member, and is seen where it was shown", async () => {
+test("records every event once per member with correct time bounds, for any order and any feed interruptions", async () => {
   const eventTimes = fc.array(
     fc.record({
       acceptedMs: fc.integer({ min: 0, max: 5_000 }),
@@ -261,21 +262,21 @@ test("whatever the order and the breaks, each event has one row of each member, 
     }),
     { minLength: 1, maxLength: 40 },
   );
-  const cut = fc.record({
+  const interruption = fc.record({
     member: fc.nat(2),
     fromMs: fc.integer({ min: 0, max: 5_000 }),
     forMs: fc.integer({ min: 1, max: 900 }),
   });
   await fc.assert(
-    fc.asyncProperty(eventTimes, fc.array(cut, { maxLength: 3 }), async (events, cuts) => {
-      const { rows } = await observed(
-        (stage) => {
-          for (const { member, fromMs, forMs } of cuts) {
-            stage.peers[member]?.breakOff(startUs + fromMs * 1_000, startUs + (fromMs + forMs) * 1_000);
+    fc.asyncProperty(eventTimes, fc.array(interruption, { maxLength: 3 }), async (events, interruptions) => {
+      const { rows } = await observe(
+        (fixture) => {
+          for (const { member, fromMs, forMs } of interruptions) {
+            fixture.peers[member]?.breakOff(startUs + fromMs * 1_000, startUs + (fromMs + forMs) * 1_000);
           }
           events.forEach(({ acceptedMs, delays }, index) => {
-            write(stage, `e${index}`, 1_000_000 + acceptedMs * 1_000);
-            stage.peers.forEach((peer, member) => {
+            write(fixture, `e${index}`, 1_000_000 + acceptedMs * 1_000);
+            fixture.peers.forEach((peer, member) => {
               peer.show(`e${index}`, startUs + 1_000_000 + (acceptedMs + (delays[member] ?? 0)) * 1_000);
             });
           });
@@ -289,7 +290,8 @@ test("whatever the order and the breaks, each event has one row of each member, 
         const upperUs = afterUs(row) ?? Number.NaN;
         const lowerUs = row.not_before_us === null ? upperUs : Number(row.not_before_us - row.accepted_us);
         expect(upperUs).toBeGreaterThanOrEqual(shownUs);
-        expect(lowerUs).toBeLessThanOrEqual(shownUs + 300); // the way of a line; what a new feed begins with has none
+        // Live events spend 300 µs in transit. Replayed events do not.
+        expect(lowerUs).toBeLessThanOrEqual(shownUs + 300);
       }
     }),
     { numRuns: 25 },

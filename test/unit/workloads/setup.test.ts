@@ -54,7 +54,7 @@ describe("the archive", () => {
     });
 
     test.each(["1", "boot/1"])("gives the pod of %s only its own folder", (folder) => {
-      for (const one of ["1", "boot/0", "boot/1"]) write(`in/${one}/key`, one);
+      for (const podFolder of ["1", "boot/0", "boot/1"]) write(`in/${podFolder}/key`, podFolder);
       extractOnce(unpackArchive(packedWithGroup()), folder, at("out"), at("marker"));
       expect(fs.readdirSync(at("out"))).toEqual(["key"]);
       expect(fs.readFileSync(at("out/key"), "utf8")).toBe(folder);
@@ -65,7 +65,7 @@ describe("the archive", () => {
       ["in/boot/key", /boot\/key, which no member would receive/],
       ["in/other/0/key", /only if network\.setup\.groups lists it/],
       ["elsewhere", /wrote no files/],
-    ])("is refused with %s", (path, message) => {
+    ])("is rejected if setup writes only %s", (path, message) => {
       write(path, "key");
       expect(packedWithGroup).toThrow(message);
     });
@@ -84,7 +84,7 @@ describe("the archive", () => {
         write(`in/1/${name}`, "member");
     });
 
-    test("has the shared paths of its member, and otherwise its own files", () => {
+    test("has the shared paths of the original member, and the twin's files elsewhere", () => {
       for (const name of ["config/signing_key", "config/node_key"]) write(`in/10/${name}`, "twin");
       expect(filesOfTwin(["config/signing_key", "store/a"])).toEqual({
         "config/signing_key": "member",
@@ -93,18 +93,18 @@ describe("the archive", () => {
       });
     });
 
-    test("is a copy of its member's folder if no paths are named", () => {
+    test("is a copy of the original member's folder if no shared paths are listed", () => {
       write("in/10/other_key", "twin");
       expect(Object.values(filesOfTwin())).toEqual(["member", "member", "member", "member"]);
     });
 
-    test("is refused if a shared path does not exist, or if setup ignored the twin", () => {
+    test("is rejected if a shared path does not exist, or if setup wrote no files for the twin", () => {
       expect(() => filesOfTwin(["config/signing"])).toThrow(/no file at \S+\/1\/config\/signing, which the twin/);
       expect(() => filesOfTwin(["config/signing_key"])).toThrow(/setup wrote nothing to \S+\/10\//);
     });
   });
 
-  test("holds 4 MB of random bytes in parts that fit into Secrets, also with a copy for every member", () => {
+  test("splits 4 MB of random bytes into parts that fit into Secrets, even if every member has a copy", () => {
     const genesis = randomBytes(4_200_000);
     for (const folder of ["shared", ...Array(members).keys()]) write(`in/${folder}/genesis`, genesis);
     expect(Math.max(...packed().map(({ length }) => length))).toBeLessThan(2 ** 20);
@@ -112,7 +112,7 @@ describe("the archive", () => {
     expect(fs.readFileSync(at("out/genesis")).equals(genesis)).toBe(true);
   });
 
-  test("keeps the data of a volume, resumes an interrupted copy, and copies only once", () => {
+  test("keeps existing files on a volume, resumes an interrupted copy, and copies only once", () => {
     for (const name of ["data/state", "data/key"]) write(`in/0/${name}`, "initial");
     for (const name of ["out/data/state", "out/data/blocks", "marker.partial"]) write(name, "later");
     extract("0");
@@ -128,12 +128,12 @@ describe("the archive", () => {
     ["in/shared/zeros", () => Buffer.alloc(32_000_001), /32 MB before compression/],
     ["in/node0/key", () => "key", /node0, which no member would receive/],
     ["elsewhere", () => "key", /wrote no files/],
-  ])("is refused with %s", (path, content, message) => {
+  ])("is rejected if setup writes only %s", (path, content, message) => {
     write(path, content());
     expect(packed).toThrow(message);
   });
 
-  test("counts identical files once, also if two copies would exceed the limit", () => {
+  test("counts identical files once, even if two copies would exceed the size limit", () => {
     const blocks = Buffer.alloc(17_000_000, "block");
     for (const folder of [0, 1, 2]) write(`in/${folder}/blocks`, blocks);
     extract("2");
@@ -147,13 +147,13 @@ describe("the archive", () => {
     expect(packed).toThrow(/are:\n.*2\/state \(17 MB\)\n.*0\/blocks \(16 MB\)\n.*genesis \(1 MB\)\nDelete/);
   });
 
-  test("ranks files by their compressed size if only that is too large", () => {
+  test("ranks files by compressed size if only the compressed size exceeds the limit", () => {
     write("in/0/zeros", Buffer.alloc(20_000_000));
     write("in/1/random", randomBytes(8_100_000));
     expect(packed).toThrow(/after compression are:\n.*1\/random \(8.1 MB\)\n.*0\/zeros \(0.02 MB\)/);
   });
 
-  test("is not unpacked from the parts of two results", () => {
+  test("cannot be unpacked from a mix of parts from two setup runs", () => {
     const [first = [], second = []] = [1, 2].map(() => {
       write("in/shared/genesis", randomBytes(1_100_000));
       return packed();
@@ -162,8 +162,8 @@ describe("the archive", () => {
   });
 });
 
-describe("storing", () => {
-  async function written(recorded: string | undefined, hasSecret: boolean): Promise<string[]> {
+describe("storing the setup output", () => {
+  async function writtenSecrets(recorded: string | undefined, hasSecret: boolean): Promise<string[]> {
     const names: string[] = [];
     const kubernetes = {
       configMapValue: async () => recorded,
@@ -174,27 +174,27 @@ describe("storing", () => {
     return names;
   }
 
-  test("replaces a result that no member has used", async () => {
-    expect(await written(undefined, true)).toEqual(setupSecrets);
+  test("replaces output that no member has used", async () => {
+    expect(await writtenSecrets(undefined, true)).toEqual(setupSecrets);
   });
-  test("writes the first result of manifests that were applied all at once", async () => {
-    expect(await written("inputs", false)).toEqual(setupSecrets);
+  test("writes the first output even if all manifests were applied at once", async () => {
+    expect(await writtenSecrets("inputs", false)).toEqual(setupSecrets);
   });
-  test("never replaces a result that members use", async () => {
-    expect(await written("inputs", true)).toEqual([]);
-    await expect(written("other inputs", true)).rejects.toThrow(/different setup/);
+  test("never replaces output that members are using", async () => {
+    expect(await writtenSecrets("inputs", true)).toEqual([]);
+    await expect(writtenSecrets("other inputs", true)).rejects.toThrow(/different setup/);
   });
 });
 
-describe("the start of a member", () => {
-  test("looks up the names of pods only after their Service lists them all", async () => {
-    const answers = [0, 1, 2, 1, 0, 1];
-    const asked: string[] = [];
-    await waitForNames({ "member.ns": 2 }, async (name) => answers[asked.push(name) - 1] ?? 1);
+describe("member startup", () => {
+  test("looks up pod names only after the Service lists all pods", async () => {
+    const addressCounts = [0, 1, 2, 1, 0, 1];
+    const lookups: string[] = [];
+    await waitForNames({ "member.ns": 2 }, async (name) => addressCounts[lookups.push(name) - 1] ?? 1);
     const service = "member.ns";
     const first = "member-0.member.ns";
     const second = "member-1.member.ns";
-    expect(asked).toEqual([service, service, service, first, second, second]);
+    expect(lookups).toEqual([service, service, service, first, second, second]);
   });
 
   test("does not wait for a missing pod after the network has started", async () => {

@@ -20,19 +20,19 @@ describe("choosing the start time", () => {
     return { secrets, file };
   }
 
-  test("replaces the time of a failed attempt", async () => {
+  test("replaces the start time that a failed attempt left behind", async () => {
     const { secrets, file } = await choose(undefined);
     expect(secrets).toEqual({ "setup-start-time": { ORRERY_START_TIME: btoa("1031") } });
     expect(await readFile(file, "utf8")).toBe("1031\n");
   });
 
-  test("keeps the time of a result that members use", async () => {
+  test("keeps the start time if members already use the setup output", async () => {
     expect((await choose("inputs")).secrets).toEqual({});
   });
 });
 
 describe("checking the start time", () => {
-  /** @param started The Unix time at which each container started, or undefined if it is not running */
+  /** @param started The Unix time at which each container started, or undefined if it is not running. */
   const pod = (name: string, started: Record<string, number | undefined>): PodObject => ({
     metadata: { name, uid: name },
     spec: { containers: [] },
@@ -48,12 +48,12 @@ describe("checking the start time", () => {
     awaitStartTime({ pods: async () => ({ pods, version: "" }) }, settings, time);
   const punctual = pod("member-0", { member: 990 });
 
-  test("passes if every program was running, whenever other containers and pods started", async () => {
+  test("passes if every member container started in time, and ignores other containers and pods", async () => {
     const pods = [punctual, pod("member-boot-0", { boot: 1_000, shell: 1_005 }), pod("conductor", { main: 1_005 })];
     await expect(check(pods)).resolves.toBeUndefined();
   });
 
-  test("names the latest pod, by its latest container, and the time that was needed", async () => {
+  test("reports the pod whose container started last, and the start delay that would have been sufficient", async () => {
     const pods = [pod("member-0", { member: 1_002 }), pod("member-boot-0", { boot: 990, second: 1_012 })];
     await expect(check(pods)).rejects.toThrow(
       /^2 pods missed .*member-boot-0 started 12 s late.* 42s .*--discard-data/,
@@ -71,7 +71,7 @@ describe("checking the start time", () => {
     await expect(check([], Number.NaN)).rejects.toThrow(/holds no start time/);
   });
 
-  test("does not end before the start time", async () => {
+  test("waits until the start time before it returns", async () => {
     const time = Math.ceil(Date.now() / 1_000) + 1;
     await check([punctual, pod("member-boot-0", { boot: 990 })], time);
     expect(Math.round(Date.now() / 1_000)).toBeGreaterThanOrEqual(time);

@@ -7,9 +7,9 @@ import { connect } from "../../../workloads/kv/connector.ts";
 import { until } from "./support/processes.ts";
 import { type StubMember, startStubNetwork } from "./support/stub-kv.ts";
 
-// A network in trouble must not get more of it from drivers: members count connections, requests and repeats.
+// The driver must not add load to a failing network. The stub members count connections and requests to verify this.
 
-/** Long enough for a machine that is busy with other tests. */
+/** A timeout that is long enough for a machine that is busy with other tests. */
 const timeoutMs = 100_000;
 let members: StubMember[];
 let connector: Connector;
@@ -46,28 +46,28 @@ const sum = (pick: (member: StubMember) => number): number => members.reduce((al
 const requests = (): number => sum((member) => member.requests.length);
 const failed = (outcomes: readonly Outcome[]): Outcome[] => outcomes.filter(({ ok }) => !ok);
 
-test("a silent member costs the first requests that go to it, and none when its turn comes again", async () => {
-  const [silent] = members;
-  if (silent === undefined) throw new Error("there are no members");
+test("after a member hangs, sends it only health probes and no further operations", async () => {
+  const [hung] = members;
+  if (hung === undefined) throw new Error("there are no members");
   await getMany(30);
-  silent.behaviour = "hang";
+  hung.behaviour = "hang";
   expect(failed(await getMany(30))).toEqual([]);
-  const before = silent.requests.length;
-  const connections = silent.connections;
+  const before = hung.requests.length;
+  const connections = hung.connections;
   const fromMs = performance.now();
   for (let round = 0; round < 20; round += 1) {
     expect(failed(await getMany(10))).toEqual([]);
-    await sleep(150); // three seconds in all
+    await sleep(150); // The loop lasts three seconds in total.
   }
-  expect(silent.requests.length).toBe(before);
+  expect(hung.requests.length).toBe(before);
   const seconds = (performance.now() - fromMs) / 1000;
-  expect(silent.connections - connections).toBeLessThan(2 + seconds); // one probe at a time, each given a second
+  expect(hung.connections - connections).toBeLessThan(2 + seconds); // Probes are sequential and time out after 1 s.
 }, 120_000);
 
-test("requests that a network holds for seconds are not sent again, and their connections stay", async () => {
+test("does not resend requests or replace connections while all members delay their responses for seconds", async () => {
   await getMany(30);
   for (const member of members) member.behaviour = "hold";
-  const outcomes = getMany(450); // more than there may be connections
+  const outcomes = getMany(450); // This exceeds the connection limit.
   await until(() => requests() >= 30 + 3 * 128);
   await sleep(2_500);
   expect(requests()).toBe(30 + 3 * 128);
@@ -78,7 +78,7 @@ test("requests that a network holds for seconds are not sent again, and their co
   expect(sum((member) => member.connections)).toBe(3 * 128);
 }, 120_000);
 
-test("while no member can serve, operations wait without asking; then new ones do not queue behind them", async () => {
+test("operations wait without retrying while no member can serve, and new operations bypass them after recovery", async () => {
   await getMany(30);
   for (const member of members) member.behaviour = "503";
   const before = requests();
@@ -94,6 +94,6 @@ test("while no member can serve, operations wait without asking; then new ones d
   await until(() => waiting < 400);
   expect(await get()).toMatchObject({ ok: true, attempts: 1 });
   expect(waiting).toBeGreaterThan(0);
-  expect(failed(await getMany(400))).toEqual([]); // each lets one of those go that wait
+  expect(failed(await getMany(400))).toEqual([]); // Each success releases one waiting operation.
   expect(failed(await Promise.all(outcomes))).toEqual([]);
 }, 120_000);

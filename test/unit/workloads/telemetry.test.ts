@@ -3,7 +3,7 @@ import type { RunSpec } from "../../../schema/run/spec.ts";
 import { OtlpReceiver } from "./support/otlp-receiver.ts";
 import { Stage } from "./support/processes.ts";
 
-// The driver is a process of its own and exports over loopback; what came out is decoded by another library.
+// The driver runs as a separate process and exports over loopback. An independent library decodes the exported data.
 
 vi.setConfig({ testTimeout: 180_000 });
 
@@ -24,8 +24,8 @@ afterEach(async () => {
 const phases = { warmupMs: 200, measureMs: 800, cooldownMs: 0 };
 
 async function run(name: string, telemetry: Partial<RunSpec["telemetry"]> | undefined, exportLimitMs = 60_000) {
-  const to = { endpoint: receiver.url, sampleRatio: 1, gooseMetrics: false, ...telemetry };
-  const spec = stage.publish({ run: name, phases, ...(telemetry === undefined ? {} : { telemetry: to }) });
+  const settings = { endpoint: receiver.url, sampleRatio: 1, gooseMetrics: false, ...telemetry };
+  const spec = stage.publish({ run: name, phases, ...(telemetry === undefined ? {} : { telemetry: settings }) });
   const environment = { OTEL_EXPORTER_OTLP_TIMEOUT: String(exportLimitMs) };
   const driver = await stage.startDriver(spec, 0, undefined, environment);
   expect(await driver.exitCode(), driver.output).toBe(0);
@@ -35,20 +35,22 @@ async function run(name: string, telemetry: Partial<RunSpec["telemetry"]> | unde
 const totalOf = (name: string, attributes: Record<string, unknown>): number => {
   const metric = receiver.metrics.get(name);
   const all = [...(metric?.sum?.dataPoints ?? []), ...(metric?.gauge?.dataPoints ?? [])];
-  const wanted = all.filter((point) =>
+  const matching = all.filter((point) =>
     Object.entries(attributes).every(([key, value]) => point.attributes[key] === value),
   );
-  return wanted.reduce((sum, { value }) => sum + value, 0);
+  return matching.reduce((sum, { value }) => sum + value, 0);
 };
 
-test("every operation is a span that the member was told of, with the times of the event log", async () => {
+test("exports a span for every operation with the times of the event log, and sends its trace context to the member", async () => {
   await stage.startConductor();
   const { worker, events } = await run("traced", {});
   expect(worker.telemetry).toMatchObject({ spans: { made: 200, exported: 200, lost: 0 }, lastError: null });
   expect(receiver.spans).toHaveLength(200);
-  const told = stage.members.flatMap(({ traceparents }) => traceparents);
-  expect(new Set(told)).toEqual(new Set(receiver.spans.map(({ traceId, spanId }) => `00-${traceId}-${spanId}-01`)));
-  expect(told).toHaveLength(200);
+  const receivedHeaders = stage.members.flatMap(({ traceparents }) => traceparents);
+  expect(new Set(receivedHeaders)).toEqual(
+    new Set(receiver.spans.map(({ traceId, spanId }) => `00-${traceId}-${spanId}-01`)),
+  );
+  expect(receivedHeaders).toHaveLength(200);
 
   const timesOf = (span: (typeof receiver.spans)[number]) => [
     span.name,
@@ -73,7 +75,7 @@ test("every operation is a span that the member was told of, with the times of t
   });
 });
 
-test("metrics say what the results say, and failed operations are told apart", async () => {
+test("exported metrics match the results for each operation, outcome and phase", async () => {
   const [, , broken] = stage.members;
   if (broken !== undefined) {
     broken.behaviour = "reset";
@@ -92,9 +94,11 @@ test("metrics say what the results say, and failed operations are told apart", a
   expect(latency?.unit).toBe("s");
   for (const point of latency?.histogram?.dataPoints ?? []) {
     const { "orrery.operation": operation, "orrery.outcome": outcome, "orrery.phase": phase } = point.attributes;
-    const same = events.filter((row) => row.operation === operation && row.outcome === outcome && row.phase === phase);
-    expect(point.count).toBe(same.length);
-    const seconds = same.map((row) => Number((row.completed_us as bigint) - (row.intended_us as bigint)) / 1e6);
+    const matching = events.filter(
+      (row) => row.operation === operation && row.outcome === outcome && row.phase === phase,
+    );
+    expect(point.count).toBe(matching.length);
+    const seconds = matching.map((row) => Number((row.completed_us as bigint) - (row.intended_us as bigint)) / 1e6);
     expect(point.sum).toBeCloseTo(
       seconds.reduce((sum, value) => sum + value, 0),
       6,
@@ -110,7 +114,7 @@ test("metrics say what the results say, and failed operations are told apart", a
   expect(receiver.metrics.has("nodejs.eventloop.delay.p99")).toBe(true);
 });
 
-test("the same seed samples the same operations, under other ids in another run", async () => {
+test("the same seed samples the same operations in another run, with different trace IDs", async () => {
   await stage.startConductor();
   await run("first", { sampleRatio: 0.3 });
   await run("second", { sampleRatio: 0.3 });
@@ -120,13 +124,13 @@ test("the same seed samples the same operations, under other ids in another run"
   const sampled = [first, second].map((spans) =>
     spans?.map(({ attributes }) => Number(attributes["orrery.sequence"])).sort((a, b) => a - b),
   );
-  expect(sampled[0]?.length).toBeGreaterThan(30); // of 200, for this seed
+  expect(sampled[0]?.length).toBeGreaterThan(30); // The run has 200 operations.
   expect(sampled[0]?.length).toBeLessThan(90);
   expect(sampled[1]).toEqual(sampled[0]);
   expect(new Set(receiver.spans.map(({ traceId }) => traceId)).size).toBe(receiver.spans.length);
 });
 
-test("a collector that is away changes nothing but the counts of what was lost", async () => {
+test("an unreachable collector does not affect operations, and the lost telemetry is counted", async () => {
   await stage.startConductor();
   const { worker, events, output } = await run("lonely", { endpoint: "http://127.0.0.1:9" }, 1_000);
   expect(events).toHaveLength(200);
@@ -138,7 +142,7 @@ test("a collector that is away changes nothing but the counts of what was lost",
   expect(output).toContain("telemetry did not reach the collector");
 });
 
-test("Keramik's names are there when asked for, with what the results say", async () => {
+test("exports Keramik's metric names only with gooseMetrics, and their values match the results", async () => {
   await stage.startConductor();
   await run("plain", {});
   expect([...receiver.metrics.keys()].filter((name) => /^(goose|simulation)_/.test(name))).toEqual([]);
@@ -167,11 +171,12 @@ test("Keramik's names are there when asked for, with what the results say", asyn
   expect(totalOf("goose_scenarios_total", {})).toBe(measured.length);
   const latencies = measured.map((row) => Number((row.completed_us as bigint) - (row.intended_us as bigint)) / 1000);
   const median = latencies.sort((a, b) => a - b)[Math.ceil(latencies.length / 2) - 1] ?? 0;
-  const told = totalOf("goose_scenarios_duration_percentiles", { percentile: "0.5" });
-  expect(Math.abs(told - median)).toBeLessThanOrEqual(median / 1000 + 0.001); // the histogram's three digits
+  const exportedMedian = totalOf("goose_scenarios_duration_percentiles", { percentile: "0.5" });
+  // The histogram keeps three digits.
+  expect(Math.abs(exportedMedian - median)).toBeLessThanOrEqual(median / 1000 + 0.001);
 });
 
-test("without telemetry in the spec nothing is sent and nothing said", async () => {
+test("exports and reports no telemetry if the run specification does not enable it", async () => {
   await stage.startConductor();
   const { worker } = await run("silent", undefined);
   expect(worker.telemetry).toBeUndefined();

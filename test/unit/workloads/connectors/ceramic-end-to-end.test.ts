@@ -25,7 +25,7 @@ afterEach(async () => {
   await stage.clear();
 });
 
-async function credentials(): Promise<string> {
+async function createCredentials(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-ceramic-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   await writeFile(join(folder, "admin-seed"), "07".repeat(32));
@@ -41,13 +41,13 @@ const ceramicRun = {
   replication: { deadlineMs: 20_000 },
 } satisfies Partial<RunSpec>;
 
-test("a worker makes models, writes, follows every write to both peers, and says what peers hold", async () => {
+test("a worker creates models and documents, tracks every write on both peers and reports their storage rates", async () => {
   const conductor = await stage.startConductor();
   const spec = stage.publish({
     ...ceramicRun,
     endpoints: network.peers.map(({ endpoint }) => endpoint),
   });
-  const driver = await stage.startDriver(spec, 0, undefined, { ORRERY_CREDENTIALS: await credentials() });
+  const driver = await stage.startDriver(spec, 0, undefined, { ORRERY_CREDENTIALS: await createCredentials() });
   await stage.untilComplete(spec.run, conductor);
   expect(await driver.exitCode(), driver.output).toBe(0);
   const result = await stage.workerResult(spec.run);
@@ -71,7 +71,7 @@ test("a worker makes models, writes, follows every write to both peers, and says
   for (const rate of Object.values(members)) expect(rate).toBeGreaterThan(0);
 }, 60_000);
 
-test("a worker that the network gives no credentials says so and delivers nothing", async () => {
+test("a worker exits with code 4 and an error message if the network provides no credentials", async () => {
   await stage.startConductor();
   const spec = stage.publish({ ...ceramicRun, endpoints: network.peers.map(({ endpoint }) => endpoint) });
   const driver = await stage.startDriver(spec);

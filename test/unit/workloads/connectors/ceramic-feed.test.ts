@@ -24,8 +24,8 @@ import { temporaryFolder } from "../../toolchain/support.ts";
 import { StubCeramicNetwork } from "../support/stub-ceramic.ts";
 import { acknowledged } from "../support/stub-peers.ts";
 
-/** Time that the test sets; what waits for a time is woken by the machine's own timers. */
-class SetClock implements Clock {
+/** A clock that the test sets manually. Scheduled callbacks run after 2 ms of real time. */
+class ManualClock implements Clock {
   us = 1_700_000_000_000_000;
   nowUs(): number {
     return this.us;
@@ -39,43 +39,43 @@ class SetClock implements Clock {
 const admin = new Signer(Buffer.alloc(32, 7));
 const model = modelGenesis(admin, modelDefinition("m", "small"));
 const modelId = streamId(streamTypes.model, model.cid);
-const patience = { timeout: 30_000, interval: 2 };
+const waitOptions = { timeout: 30_000, interval: 2 };
 
 let network: StubCeramicNetwork;
-let clock: SetClock;
+let clock: ManualClock;
 let order: WriteOrder;
-/** By ordinal: places in the feed that the worker has got to, over whichever stream. */
+/** The feed cursors that the worker has reached on any stream, indexed by peer ordinal. */
 let reached: Set<string>[];
 let watch: ReplicationWatch;
 
 beforeEach(async () => {
   network = await new StubCeramicNetwork(2).listen();
-  clock = new SetClock();
+  clock = new ManualClock();
   network.nowMs = () => clock.us / 1000;
   order = new WriteOrder();
   reached = [new Set(), new Set()];
   const endpoints = network.peers.map(({ endpoint }) => endpoint);
   const first = firstToken(clock.us / 1000);
-  const observe = (feed: MemberFeed, signal: AbortSignal) => followDocuments(counted(feed), order, first, signal);
+  const observe = (feed: MemberFeed, signal: AbortSignal) => followDocuments(trackCursors(feed), order, first, signal);
   const plan = { endpoints, deadlineMs: 10_000, timeoutMs: 1_000, worker: 0 };
-  const never = new AbortController().signal;
-  watch = new ReplicationWatch(plan, observe, clock, never);
-  await listening(0);
-  await listening(1);
+  const neverAborted = new AbortController().signal;
+  watch = new ReplicationWatch(plan, observe, clock, neverAborted);
+  await waitForFeed(0);
+  await waitForFeed(1);
   clock.us += 5_000_000;
 });
 
 afterEach(() => network.stop());
 
-function counted(feed: MemberFeed): MemberFeed {
+function trackCursors(feed: MemberFeed): MemberFeed {
   return {
     endpoint: feed.endpoint,
     get cursor() {
       return feed.cursor;
     },
-    delivered: (take) =>
+    delivered: (deliver) =>
       feed.delivered((delivery) =>
-        take({
+        deliver({
           ...delivery,
           reached: (cursor) => {
             delivery.reached(cursor);
@@ -86,11 +86,11 @@ function counted(feed: MemberFeed): MemberFeed {
   };
 }
 
-const listening = (ordinal: number): Promise<void> =>
-  vi.waitFor(() => expect(network.peer(ordinal).openFeeds).toBe(1), patience);
+const waitForFeed = (ordinal: number): Promise<void> =>
+  vi.waitFor(() => expect(network.peer(ordinal).openFeeds).toBe(1), waitOptions);
 
-/** Makes a document at the first peer; nobody is told of it yet. */
-async function created(
+/** Creates a document on the first peer without publishing it to any feed. */
+async function createDocument(
   index: number,
 ): Promise<{ id: string; event: string; genesis: ReturnType<typeof documentGenesis> }> {
   const genesis = documentGenesis(admin, modelId, { red: 1 }, Buffer.from(`document-${index}`));
@@ -103,13 +103,13 @@ async function created(
   return { id, event, genesis };
 }
 
-async function result(): Promise<{ result: ReplicationResult; rows: Row[] }> {
+async function stopAndRead(): Promise<{ result: ReplicationResult; rows: Row[] }> {
   const folder = await temporaryFolder();
   const file = join(folder, "replication.parquet");
-  const ended = await watch.stop();
+  const replication = await watch.stop();
   await watch.write(file);
   return {
-    result: ended,
+    result: replication,
     rows: (await parquetReadObjects({ file: await asyncBufferFromFile(file) })) as unknown as Row[],
   };
 }
@@ -131,61 +131,63 @@ const timesAt = (rows: readonly Row[], member: number): number[] =>
 const percentile = (sorted: readonly number[], share: number): number =>
   sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)] ?? Number.NaN;
 
-/** Times at the second peer against those the test made; for a third of them its feed is broken off. */
-test("percentiles are those of the injected delays to 2 ms or 2 %, over a feed that breaks off and goes on", async () => {
+/** Compares the second peer's measured times with the injected delays. Its feed is down for a third of the writes. */
+test("measured percentiles match the injected delays within 2 ms or 2 %, even if the feed is interrupted", async () => {
   const random = uniformRandom(11);
   const events = 300;
-  const truth: number[] = [];
-  const occurrences: { readonly atUs: number; readonly act: () => Promise<void> | void }[] = [];
+  const injectedMs: number[] = [];
+  const timeline: { readonly atUs: number; readonly act: () => Promise<void> | void }[] = [];
   let accepted = clock.us;
   for (let index = 0; index < events; index += 1) {
-    const { id, event } = await created(index);
+    const { id, event } = await createDocument(index);
     accepted += 20_000;
     const acceptedUs = accepted;
     const delayUs = Math.round(logNormal(random, 300_000, 0.6));
-    truth.push(delayUs / 1000);
-    occurrences.push(
+    injectedMs.push(delayUs / 1000);
+    timeline.push(
       { atUs: acceptedUs, act: () => watch.completed(acknowledged(event, acceptedUs), true) },
-      { atUs: acceptedUs, act: () => shown(0, id) },
-      { atUs: acceptedUs + delayUs, act: () => shown(1, id) },
+      { atUs: acceptedUs, act: () => publish(0, id) },
+      { atUs: acceptedUs + delayUs, act: () => publish(1, id) },
     );
   }
   const breakUs = clock.us + 2_000_000;
-  occurrences.push({ atUs: breakUs, act: () => network.peer(1).close(true) });
-  occurrences.push({
+  timeline.push({ atUs: breakUs, act: () => network.peer(1).close(true) });
+  timeline.push({
     atUs: breakUs + 2_000_000,
     act: async () => {
       network.peer(1).close(false);
-      await listening(1);
-      await vi.waitFor(() => expect(reached[1]?.size).toBe(told[1]), patience);
+      await waitForFeed(1);
+      await vi.waitFor(() => expect(reached[1]?.size).toBe(publishedCounts[1]), waitOptions);
     },
   });
-  const told = [0, 0];
-  async function shown(ordinal: number, id: string): Promise<void> {
+  const publishedCounts = [0, 0];
+  async function publish(ordinal: number, id: string): Promise<void> {
     network.peer(ordinal).show(id);
-    told[ordinal] = (told[ordinal] ?? 0) + 1;
-    const cut = ordinal === 1 && clock.us >= breakUs && clock.us < breakUs + 2_000_000;
-    if (!cut) {
-      await vi.waitFor(() => expect(reached[ordinal]?.size).toBe(told[ordinal]), patience);
+    publishedCounts[ordinal] = (publishedCounts[ordinal] ?? 0) + 1;
+    const isInterrupted = ordinal === 1 && clock.us >= breakUs && clock.us < breakUs + 2_000_000;
+    if (!isInterrupted) {
+      await vi.waitFor(() => expect(reached[ordinal]?.size).toBe(publishedCounts[ordinal]), waitOptions);
     }
   }
-  for (const { atUs, act } of occurrences.sort((a, b) => a.atUs - b.atUs)) {
+  for (const { atUs, act } of timeline.sort((a, b) => a.atUs - b.atUs)) {
     clock.us = atUs;
     await act();
   }
-  const { result: ended, rows } = await result();
-  const seen = timesAt(rows, 1);
-  const sorted = truth.sort((a, b) => a - b);
-  expect(seen).toHaveLength(events);
-  expect(ended.members[1]?.streams).toBeGreaterThan(1);
+  const { result: replication, rows } = await stopAndRead();
+  const measuredMs = timesAt(rows, 1);
+  const sorted = injectedMs.sort((a, b) => a - b);
+  expect(measuredMs).toHaveLength(events);
+  expect(replication.members[1]?.streams).toBeGreaterThan(1);
   for (const share of [0.5, 0.9, 0.95, 0.99, 0.999]) {
-    const real = percentile(sorted, share);
-    expect(Math.abs(percentile(seen, share) - real), `p${share}`).toBeLessThanOrEqual(Math.max(2, 0.02 * real));
+    const expectedMs = percentile(sorted, share);
+    expect(Math.abs(percentile(measuredMs, share) - expectedMs), `p${share}`).toBeLessThanOrEqual(
+      Math.max(2, 0.02 * expectedMs),
+    );
   }
 }, 60_000);
 
-test("a change that is overtaken shows with the one that overtook it; what is told twice counts once", async () => {
-  const { id, event, genesis } = await created(0);
+test("a superseded commit counts as visible with the later commit, and a duplicate feed entry counts once", async () => {
+  const { id, event, genesis } = await createDocument(0);
   const accepted = clock.us;
   const changes = [];
   let tip = genesis.cid;
@@ -205,34 +207,34 @@ test("a change that is overtaken shows with the one that overtook it; what is to
   clock.us += 250_000;
   for (const ordinal of [0, 1]) {
     network.peer(ordinal).show(id);
-    network.peer(ordinal).show(id); // js-ceramic tells each new stream twice
-    await vi.waitFor(() => expect(reached[ordinal]?.size).toBe(2), patience);
+    network.peer(ordinal).show(id); // js-ceramic reports each new stream twice.
+    await vi.waitFor(() => expect(reached[ordinal]?.size).toBe(2), waitOptions);
   }
-  const { result: ended, rows } = await result();
+  const { result: replication, rows } = await stopAndRead();
   expect(rows).toHaveLength(6);
   expect(timesAt(rows, 0)).toEqual([250, 250, 250]);
   expect(timesAt(rows, 1)).toEqual([250, 250, 250]);
-  expect(ended).toMatchObject({ events: 3, duplicates: 0, unclaimed: 0 });
+  expect(replication).toMatchObject({ events: 3, duplicates: 0, unclaimed: 0 });
 });
 
-test("a write that an anchor overtook before it was told shows with the anchor", async () => {
-  const { id, event } = await created(0);
+test("a write counts as visible if the feed reports only the anchor commit that follows it", async () => {
+  const { id, event } = await createDocument(0);
   watch.completed(acknowledged(event, clock.us), true);
   network.streams.get(id)?.log.push(cborCid(Buffer.from("an anchor")));
   clock.us += 250_000;
   for (const ordinal of [0, 1]) network.peer(ordinal).show(id);
-  await vi.waitFor(() => expect(order.isBehind(0) || order.isBehind(1)).toBe(false), patience);
-  const { rows } = await result();
+  await vi.waitFor(() => expect(order.isBehind(0) || order.isBehind(1)).toBe(false), waitOptions);
+  const { rows } = await stopAndRead();
   expect([timesAt(rows, 0), timesAt(rows, 1)]).toEqual([[250], [250]]);
 });
 
-test("a last write that the feed keeps to itself is asked for, and gets the time it had", async () => {
-  const before = await created(0);
+test("fetches the last write from a stalled feed and records the time at which the peer originally stored it", async () => {
+  const before = await createDocument(0);
   for (const ordinal of [0, 1]) {
     network.peer(ordinal).show(before.id);
-    await vi.waitFor(() => expect(reached[ordinal]?.size).toBe(1), patience);
+    await vi.waitFor(() => expect(reached[ordinal]?.size).toBe(1), waitOptions);
   }
-  const last = await created(1);
+  const last = await createDocument(1);
   network.peer(1).stuck = true;
   const acceptedUs = clock.us;
   watch.completed(acknowledged(before.event, acceptedUs), true);
@@ -240,30 +242,30 @@ test("a last write that the feed keeps to itself is asked for, and gets the time
   clock.us += 40_000;
   network.peer(0).show(last.id);
   network.peer(1).show(last.id);
-  await vi.waitFor(() => expect(reached[0]?.size).toBe(2), patience);
+  await vi.waitFor(() => expect(reached[0]?.size).toBe(2), waitOptions);
   clock.us += 3_000_000;
-  await vi.waitFor(() => expect(reached[1]?.size).toBe(2), patience);
-  const { rows } = await result();
+  await vi.waitFor(() => expect(reached[1]?.size).toBe(2), waitOptions);
+  const { rows } = await stopAndRead();
   expect(timesAt(rows, 1)).toEqual([0, 40]);
 });
 
-test("a peer that was never reached leaves its sightings unknown; one that shows nothing leaves them missing", async () => {
+test("marks writes as unknown on an unreachable peer, and as missing on a reachable peer that never reports them", async () => {
   await watch.stop();
   const endpoints = network.peers.map(({ endpoint }) => endpoint);
   await network.peer(1).stop();
   const observe = (feed: MemberFeed, signal: AbortSignal) =>
-    followDocuments(counted(feed), order, firstToken(clock.us / 1000), signal);
+    followDocuments(trackCursors(feed), order, firstToken(clock.us / 1000), signal);
   const plan = { endpoints, deadlineMs: 10_000, timeoutMs: 1_000, worker: 0 };
   watch = new ReplicationWatch(plan, observe, clock, new AbortController().signal);
-  await listening(0);
-  const { id, event } = await created(1);
-  network.peer(0).show(id); // so that the stream is known to flow
-  await vi.waitFor(() => expect(reached[0]?.size).toBe(1), patience);
+  await waitForFeed(0);
+  const { id, event } = await createDocument(1);
+  network.peer(0).show(id); // This proves that the feed delivers events.
+  await vi.waitFor(() => expect(reached[0]?.size).toBe(1), waitOptions);
   clock.us += 1_000_000;
   watch.completed(acknowledged(event, clock.us), true);
   watch.completed(acknowledged("never", clock.us), true);
   clock.us += 20_000_000;
-  const { rows } = await result();
+  const { rows } = await stopAndRead();
   const states = rows.map(({ event: name, member, state }) => `${name === event ? "shown" : name} ${member} ${state}`);
   expect(states).toEqual(["shown 0 seen", "shown 1 unknown", "never 0 missing", "never 1 unknown"]);
   await network.peer(1).listen();

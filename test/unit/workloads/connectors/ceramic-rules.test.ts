@@ -15,7 +15,7 @@ import { seededRandom } from "../../../../workloads/core/random.ts";
 import { StubCeramicNetwork } from "../support/stub-ceramic.ts";
 
 let network: StubCeramicNetwork;
-const never = new AbortController().signal;
+const neverAborted = new AbortController().signal;
 
 beforeEach(async () => {
   network = await new StubCeramicNetwork(2).listen();
@@ -23,7 +23,12 @@ beforeEach(async () => {
 
 afterEach(() => network.stop());
 
-async function connected(run: string, parameters: object = {}, worker = 0, operation = "create"): Promise<Connector> {
+async function connectWorker(
+  run: string,
+  parameters: object = {},
+  worker = 0,
+  operation = "create",
+): Promise<Connector> {
   const credentials = await mkdtemp(join(tmpdir(), "orrery-ceramic-"));
   onTestFinished(() => rm(credentials, { recursive: true }));
   await writeFile(join(credentials, "admin-seed"), "07".repeat(32));
@@ -52,55 +57,55 @@ async function create(connector: Connector, count: number): Promise<string[]> {
 
 const span = { fromMs: 0, toMs: 50, begun: Promise.resolve() };
 
-describe("what members hold", () => {
-  test("is the run's own documents: those of an earlier run are not among them", async () => {
-    const earlier = await connected("r1");
-    const own = await connected("r2");
-    const gained = async (writer: Connector) => {
+describe("the member_rate metric", () => {
+  test("counts only the documents of the current run", async () => {
+    const earlier = await connectWorker("r1");
+    const current = await connectWorker("r2");
+    const rateWhileWriting = async (writer: Connector) => {
       network.counts = 0;
-      const written = async () => {
+      const writeDocuments = async () => {
         while (network.counts < network.peers.length) await sleep(1);
         await create(writer, 2);
       };
-      return (await own.measureDuring?.({ ...span, ended: written() }))?.member_rate;
+      return (await current.measureDuring?.({ ...span, ended: writeDocuments() }))?.member_rate;
     };
-    expect(await gained(earlier)).toEqual({ members: { 0: 0, 1: 0 } });
-    expect(await gained(own)).not.toEqual({ members: { 0: 0, 1: 0 } });
+    expect(await rateWhileWriting(earlier)).toEqual({ members: { 0: 0, 1: 0 } });
+    expect(await rateWhileWriting(current)).not.toEqual({ members: { 0: 0, 1: 0 } });
   });
 
-  test("is told by one worker where models are shared, by each where they are not", async () => {
-    expect((await connected("r1", {}, 1)).measureDuring).toBeUndefined();
-    expect((await connected("r1", { model: "author" }, 1)).measureDuring).toBeDefined();
+  test("is measured by the first worker if models are shared, and by every worker if each author has a model", async () => {
+    expect((await connectWorker("r1", {}, 1)).measureDuring).toBeUndefined();
+    expect((await connectWorker("r1", { model: "author" }, 1)).measureDuring).toBeDefined();
   });
 
-  test("is not counted where no documents are made: updates add none", async () => {
-    expect((await connected("r1", { documents: 1 }, 0, "update")).measureDuring).toBeUndefined();
+  test("is not measured if the workload only updates documents", async () => {
+    expect((await connectWorker("r1", { documents: 1 }, 0, "update")).measureDuring).toBeUndefined();
   });
 
-  test("grows at a rate that is known where a member says it at both ends of the measure phase", async () => {
+  test("has a value only if every member reports its count both before and after the measure phase", async () => {
     const endpoints = network.peers.map((peer) => peer.endpoint);
-    const measured = async (silent?: number) => {
-      let asked = 0;
+    const measure = async (failingOrdinal?: number) => {
+      let calls = 0;
       const count = async ({ ordinal }: { ordinal: number }): Promise<number> => {
-        asked += 1;
-        if (ordinal === silent && asked > endpoints.length) throw new Error("gone");
-        return asked > endpoints.length ? 25 : 5;
+        calls += 1;
+        if (ordinal === failingOrdinal && calls > endpoints.length) throw new Error("gone");
+        return calls > endpoints.length ? 25 : 5;
       };
       return await measureMemberRate(count, endpoints, { ...span, ended: sleep(50) });
     };
     const sinceMs = performance.now();
-    const { member_rate } = (await measured()) as { member_rate: { members: Record<string, number> } };
-    const tookMs = performance.now() - sinceMs; // longer than between the two counts
+    const { member_rate } = (await measure()) as { member_rate: { members: Record<string, number> } };
+    const tookMs = performance.now() - sinceMs; // This is longer than the time between the two counts.
     expect(Object.keys(member_rate.members)).toEqual(["0", "1"]);
     for (const rate of Object.values(member_rate.members)) {
       expect(rate).toBeGreaterThanOrEqual(20_000 / tookMs);
       expect(rate).toBeLessThan(Number.POSITIVE_INFINITY);
     }
     const problem = `${endpoints[1]?.pod} did not report how many events it held after the measure phase`;
-    expect(await measured(1)).toEqual({ member_rate: { problem } });
+    expect(await measure(1)).toEqual({ member_rate: { problem } });
   });
 
-  test("of ceramic-one is a counter among its metrics, under its new name or its old one", async () => {
+  test("reads the event counter of ceramic-one under either its new or its old metric name", async () => {
     const name = "ceramic_one_store_key_value_insert_count_total";
     expect(parseEventCount(`# TYPE ${name} counter\n${name} 12\nother 3\n`)).toBe(12);
     expect(parseEventCount(`${name}{a="b"} 2\n${name}{a="c"} 5\n`)).toBe(7);
@@ -112,8 +117,8 @@ describe("what members hold", () => {
   });
 });
 
-describe("anchors", () => {
-  test("are looked at in a sample that knows a share to 2 % with 99 % confidence", () => {
+describe("the anchor check", () => {
+  test("uses a sample that is large enough to estimate a ratio within 2 % at 99 % confidence", () => {
     expect([1, 100, 10_000, 1_000_000].map(sampleSize)).toEqual([1, 98, 2_932, 4_131]);
     expect(sampleSize(0)).toBe(0);
     fc.assert(
@@ -121,14 +126,14 @@ describe("anchors", () => {
         const list = values.map((value, index) => `${index} ${value}`);
         const sample = sampleOf(list, size, seededRandom(seed));
         expect(new Set(sample).size).toBe(Math.min(size, list.length));
-        expect(sample.every((one) => list.includes(one))).toBe(true);
+        expect(sample.every((item) => list.includes(item))).toBe(true);
         expect(sampleOf(list, size, seededRandom(seed))).toEqual(sample);
       }),
     );
   });
 
-  test("that failed, and documents that another peer lacks, are told from those that are anchored or pending", async () => {
-    const keys = await create(await connected("r1", { anchors: { wait: 0 } }), 8);
+  test("counts anchored, pending, failed, unrequested and unreadable documents separately", async () => {
+    const keys = await create(await connectWorker("r1", { anchors: { wait: 0 } }), 8);
     const status = ["ANCHORED", "ANCHORED", "FAILED", "PENDING", "PROCESSING", "NOT_REQUESTED", "ANCHORED", "ANCHORED"];
     keys.forEach((key, index) => {
       const stream = network.streams.get(key);
@@ -141,7 +146,7 @@ describe("anchors", () => {
       await Promise.all(peers.map((peer) => peer.close()));
     });
     const created = keys.map((id) => ({ id, peer: peers[network.streams.get(id)?.maker ?? -1] ?? expect.fail() }));
-    expect(await checkAnchors(created, peers, { waitMs: 0, seed: 1, stop: never })).toEqual({
+    expect(await checkAnchors(created, peers, { waitMs: 0, seed: 1, stop: neverAborted })).toEqual({
       created: 8,
       sampled: 8,
       unread: 1,
@@ -152,28 +157,30 @@ describe("anchors", () => {
     });
   });
 
-  test("are asked of the peer that made each document, because others know of none that failed", async () => {
-    const connector = await connected("r1", { anchors: { wait: 0 } });
+  test("queries the peer that created each document, because other peers do not know about failed anchors", async () => {
+    const connector = await connectWorker("r1", { anchors: { wait: 0 } });
     const streams = (await create(connector, 8)).map((key) => network.streams.get(key) ?? expect.fail());
     expect(new Set(streams.map(({ maker }) => maker)).size).toBe(2);
     for (const stream of streams) stream.anchorStatus = "FAILED";
-    expect(await connector.measureAfter?.(never, async () => [])).toMatchObject({ bad_anchors: { value: 8 } });
+    expect(await connector.measureAfter?.(neverAborted, async () => [])).toMatchObject({ bad_anchors: { value: 8 } });
   });
 
-  test("are waited for no longer than one is on its way", async () => {
-    const connector = await connected("r1", { anchors: { wait: 3_600 } });
+  test("stops waiting as soon as no anchor is pending", async () => {
+    const connector = await connectWorker("r1", { anchors: { wait: 3_600 } });
     const keys = await create(connector, 3);
     for (const key of keys) Object.assign(network.streams.get(key) ?? {}, { anchorStatus: "ANCHORED" });
-    expect(await connector.measureAfter?.(never, async () => [])).toMatchObject({
+    expect(await connector.measureAfter?.(neverAborted, async () => [])).toMatchObject({
       bad_anchors: { value: 0 },
       anchored_ratio: { part: 3, of: 3 },
     });
   });
 
-  test("are looked at only where the run asks for it", async () => {
-    expect((await connected("r1")).measureAfter).toBeUndefined();
-    const connector = await connected("r1", { anchors: { wait: 0 } });
+  test("runs only if the anchors parameter is set", async () => {
+    expect((await connectWorker("r1")).measureAfter).toBeUndefined();
+    const connector = await connectWorker("r1", { anchors: { wait: 0 } });
     await create(connector, 3);
-    expect(await connector.measureAfter?.(never, async () => [])).toMatchObject({ anchored_ratio: { part: 0, of: 3 } });
+    expect(await connector.measureAfter?.(neverAborted, async () => [])).toMatchObject({
+      anchored_ratio: { part: 0, of: 3 },
+    });
   });
 });

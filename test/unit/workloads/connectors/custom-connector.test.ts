@@ -8,29 +8,29 @@ import { loadConformance } from "../../../../workloads/core/conformance.ts";
 import { type Connector, loadConnector, type OperationContext } from "../../../../workloads/core/connector.ts";
 import type { Random } from "../../../../workloads/core/random.ts";
 
-/** A member of a network that nobody here wrote: values behind JSON in base64, as etcd has them. */
+/** A stub member of a third-party store. Like etcd, it exchanges base64-encoded values in JSON. */
 class Store {
   readonly values: Map<string, string>;
   readonly requests: string[] = [];
   status = 200;
   leader = "0";
-  /** Told by an answer that has the status of a success. */
+  /** An error message to return in the body of a response with status 200. */
   error: string | undefined;
   readonly #server: Server;
 
   constructor(values: Map<string, string>, id: string) {
     this.values = values;
-    this.#server = createServer(async (request, answer) => {
+    this.#server = createServer(async (request, response) => {
       const body = await text(request);
       this.requests.push(`${request.method} ${request.url} ${request.headers["content-type"]} ${body}`);
-      if (this.status !== 200) return answer.writeHead(this.status).end("no");
-      if (this.error !== undefined) return answer.end(JSON.stringify({ error: this.error }));
-      if (request.url === "/status") return answer.end(JSON.stringify({ id, leader: this.leader }));
-      if (request.url === "/count" || request.url === "/") return answer.end("1");
+      if (this.status !== 200) return response.writeHead(this.status).end("no");
+      if (this.error !== undefined) return response.end(JSON.stringify({ error: this.error }));
+      if (request.url === "/status") return response.end(JSON.stringify({ id, leader: this.leader }));
+      if (request.url === "/count" || request.url === "/") return response.end("1");
       const { key, value } = JSON.parse(body);
       if (value !== undefined) values.set(key, value);
       const found = values.get(key);
-      answer.end(JSON.stringify(found === undefined ? {} : { kvs: [{ value: found }] }));
+      response.end(JSON.stringify(found === undefined ? {} : { kvs: [{ value: found }] }));
     });
   }
 
@@ -92,14 +92,14 @@ afterEach(async () => {
   await Promise.all(stores.map((store) => store.stop()));
 });
 
-/** Has `perform` use another connector. @returns the one before */
-function connectorInUse(next: Connector): Connector {
-  const before = connector;
+/** Switches `perform` to another connector and returns the previous connector. */
+function swapConnector(next: Connector): Connector {
+  const previous = connector;
   connector = next;
-  return before;
+  return previous;
 }
 
-/** Chooses the experiment's first key, and no sampled one. */
+/** A random source that always selects the experiment's first key, never a sampled key. */
 const alwaysFirst: Random = { next: () => 0, below: () => 0 };
 let sequence = 0;
 async function perform(name: string, ms = 3000) {
@@ -110,7 +110,7 @@ async function perform(name: string, ms = 3000) {
   return await connector.operations[name]?.(context);
 }
 
-test("what an operation writes is what others read, through the forms that the experiment describes", async () => {
+test("reads return the written value, using the request templates of the experiment", async () => {
   expect(await perform("get")).toMatchObject({ ok: true, read: { key: "w0-0", value: null } });
   const put = await perform("put");
   expect(put).toMatchObject({ ok: true, write: { key: "w0-0", lingering: false } });
@@ -120,28 +120,31 @@ test("what an operation writes is what others read, through the forms that the e
   expect(Buffer.from(value, "base64").toString()).toBe(put?.write?.value);
 });
 
-test("a write that a member answers with an error may have taken effect, and an answer of another form is no value", async () => {
+test("treats a write that gets status 500 as possibly applied, and fails a read with an unexpected response", async () => {
   for (const store of stores) store.status = 500;
   const put = await perform("put");
   expect(put).toMatchObject({ ok: false, code: "http_500", write: { value: expect.any(String) } });
   expect(put?.write).not.toHaveProperty("refused");
-  expect(await perform("get"), "an error is no word on the key").toMatchObject({ ok: false, code: "http_500" });
+  expect(await perform("get"), "an error does not mean that the key is absent").toMatchObject({
+    ok: false,
+    code: "http_500",
+  });
   for (const store of stores) store.status = 200;
   stores[0]?.values.set(Buffer.from("w0-0").toString("base64"), 7 as unknown as string);
   expect(await perform("get")).toMatchObject({ ok: false, code: "unexpected_answer" });
 });
 
-test("an operation of unknown effect is sent to one member only, others to the next", async () => {
+test("does not retry an operation with unknown side effects on another member", async () => {
   for (const store of stores) store.status = 503;
   expect(await perform("count", 300)).toMatchObject({ ok: false, code: "http_503", attempts: 1 });
-  const asked = stores.flatMap(({ requests }) => requests).filter((request) => request.startsWith("POST"));
-  expect(asked).toEqual([expect.stringContaining("/count")]);
+  const posts = stores.flatMap(({ requests }) => requests).filter((request) => request.startsWith("POST"));
+  expect(posts).toEqual([expect.stringContaining("/count")]);
 });
 
 test.each([
   { statuses: [307, 308, 421, 425], lingering: false },
   { statuses: [301, 302, 408, 429, 500, 502, 504], lingering: true },
-])("a member that is not the one to ask is passed over: %j", async ({ statuses, lingering }) => {
+])("tries the next member after a redirect or a retryable status: %j", async ({ statuses, lingering }) => {
   for (const status of statuses) {
     for (const store of stores) store.status = status;
     const [, , leader] = stores;
@@ -153,11 +156,12 @@ test.each([
       expect(await perform("get"), `${status}`).toMatchObject({ ok: true, read: { value: put?.write?.value } });
     }
     const counts = [await perform("count"), await perform("count"), await perform("count")];
-    expect(counts.filter((one) => one?.ok).length, `${status}`).toBe(lingering ? 1 : 3); // an unknown effect is not repeated
+    // A request that may have been applied is not retried.
+    expect(counts.filter((outcome) => outcome?.ok).length, `${status}`).toBe(lingering ? 1 : 3);
   }
 });
 
-test("each member is asked once where all decline, and only one where the request itself is wrong", async () => {
+test("tries each member once after status 307 or 500, and only one member after a client error", async () => {
   for (const [status, attempts] of [
     [307, 3],
     [500, 3],
@@ -173,7 +177,7 @@ test("each member is asked once where all decline, and only one where the reques
   }
 });
 
-test("an answer that says in its body that the request failed sends it on; one that means success does not", async () => {
+test("tries the next member if the ok expression is false, and accepts a redirect if the expression is true", async () => {
   const { put, get } = network.operations;
   const operations = {
     put: { ...put, ok: "!has(json.error)" },
@@ -181,15 +185,15 @@ test("an answer that says in its body that the request failed sends it on; one t
     count: { post: "/count", ok: "status == 302", headers: {} },
   };
   const parameters = { ...spec.parameters, operations };
-  const before = connectorInUse(await (await loadConnector("custom")).connect({ ...spec, parameters }, { worker: 0 }));
+  const previous = swapConnector(await (await loadConnector("custom")).connect({ ...spec, parameters }, { worker: 0 }));
   for (const store of stores.slice(0, 2)) store.error = "not the leader";
   for (const _ of stores) expect(await perform("put")).toMatchObject({ ok: true, endpoint: 2 });
   for (const store of stores) store.status = 302;
   expect(await perform("count")).toMatchObject({ ok: true, attempts: 1 });
-  await connectorInUse(before).close();
+  await swapConnector(previous).close();
 });
 
-test("conformance tries each operation at one member, and says what it does not keep", async () => {
+test("the conformance check tries each operation on one member and reports the rules that it violates", async () => {
   const checkServer = await loadConformance("custom");
   const problems = async () => {
     const findings = await checkServer(spec.endpoints[0]?.url ?? "", undefined, spec.parameters);
@@ -202,41 +206,41 @@ test("conformance tries each operation at one member, and says what it does not 
     ["count succeeds", undefined],
   ]);
   const [store] = stores;
-  if (store !== undefined) store.values.set = () => store.values; // it forgets what it is told
+  if (store !== undefined) store.values.set = () => store.values; // The store now discards writes.
   expect(await problems()).toContainEqual(["a value written by put can be read", 'get finds null, not "first"']);
 });
 
-test("the leader is the one whose id members tell, or the only one that says so itself", async () => {
+test("identifies the leader by the ID that members report, or as the only member that claims to lead", async () => {
   const { role } = await loadConnector("custom");
-  const ask = async (parameters: RunSpec["parameters"], connects = (_one: string, _other: string) => true) => {
-    const all = () =>
+  const queryLeaders = async (parameters: RunSpec["parameters"], connects = (_one: string, _other: string) => true) => {
+    const queryAll = () =>
       Promise.all(
         spec.endpoints.map((endpoint) =>
           role(endpoint, spec.endpoints, parameters, (pod) => connects(endpoint.pod, pod)),
         ),
       );
-    await all(); // ids are known when each was asked once
-    return (await all()).map((member) => member?.leader);
+    await queryAll(); // The IDs are known after each member has been queried once.
+    return (await queryAll()).map((member) => member?.leader);
   };
   for (const store of stores) store.leader = "2";
-  expect(await ask(spec.parameters)).toEqual(["member-2", "member-2", "member-2"]);
-  const own = { ...spec.parameters, role: { get: "/status", leader: "json.leader == json.id", headers: {} } };
-  expect(await ask(own)).toEqual(["member-2", "member-2", "member-2"]);
+  expect(await queryLeaders(spec.parameters)).toEqual(["member-2", "member-2", "member-2"]);
+  const selfReported = { ...spec.parameters, role: { get: "/status", leader: "json.leader == json.id", headers: {} } };
+  expect(await queryLeaders(selfReported)).toEqual(["member-2", "member-2", "member-2"]);
   for (const [ordinal, store] of stores.entries()) store.leader = ordinal === 0 ? "0" : "2";
-  expect(await ask({ ...own })).toEqual([null, null, null]);
+  expect(await queryLeaders({ ...selfReported })).toEqual([null, null, null]);
   const withoutFirst = (one: string, other: string) => ![one, other].includes("member-0");
-  expect(await ask({ ...own }, withoutFirst)).toEqual(["member-0", "member-2", "member-2"]);
-  expect(await ask({ ...spec.parameters, role: undefined })).toEqual([undefined, undefined, undefined]);
+  expect(await queryLeaders({ ...selfReported }, withoutFirst)).toEqual(["member-0", "member-2", "member-2"]);
+  expect(await queryLeaders({ ...spec.parameters, role: undefined })).toEqual([undefined, undefined, undefined]);
 });
 
-test("what is not HTTP is asked by a module of the user's, and a connection that failed is made anew", async () => {
+test("uses a custom connector module for a non-HTTP protocol and reconnects after the connection closes", async () => {
   const lines = new Map<string, string>();
   const server = createTcpServer((socket) => {
     socket.on("data", (data) => {
-      const [what = "", key = "", value = ""] = data.toString().trim().split(" ");
-      if (what === "SET") lines.set(key, value);
-      if (what === "DIE") socket.destroy();
-      else socket.write(`${what === "SET" ? "OK" : (lines.get(key) ?? "NIL")}\n`);
+      const [command = "", key = "", value = ""] = data.toString().trim().split(" ");
+      if (command === "SET") lines.set(key, value);
+      if (command === "DIE") socket.destroy();
+      else socket.write(`${command === "SET" ? "OK" : (lines.get(key) ?? "NIL")}\n`);
     });
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -268,27 +272,27 @@ test("what is not HTTP is asked by a module of the user's, and a connection that
   const endpoints = [{ group: "member", ordinal: 0, pod: "member-0", url: `http://127.0.0.1:${port}` }];
   const parameters = { keys: 1, valueSize: 16, ports: {}, connector, operations };
   const { connect, role } = await loadConnector("custom");
-  const own = await connect({ ...spec, endpoints, parameters }, { worker: 0 });
-  const before = connectorInUse(own);
+  const moduleConnector = await connect({ ...spec, endpoints, parameters }, { worker: 0 });
+  const previous = swapConnector(moduleConnector);
   expect(await perform("read")).toMatchObject({ ok: true, read: { key: "w0-0", value: null } });
   const written = await perform("write");
   expect(written).toMatchObject({ ok: true, endpoint: 0 });
   expect(await perform("die")).toMatchObject({ ok: false, code: "closed" });
   expect(await perform("read")).toMatchObject({ ok: true, read: { value: written?.write?.value } });
   expect(await role(endpoints[0] as (typeof endpoints)[0], endpoints, parameters)).toMatchObject({ role: "member" });
-  await connectorInUse(before).close();
+  await swapConnector(previous).close();
 });
 
-test("doctor shows what each request is and what its answer means, writes first", async () => {
+test("lists the trial requests for doctor, with writes before reads, and interprets their responses", async () => {
   const { trials } = await loadConnector("custom");
-  const tried = trials?.({ ...network, ports: { http: 8080 } }) ?? [];
-  expect(tried.map(({ name, port, request }) => [name, port, request.method, request.path])).toEqual([
+  const trialRequests = trials?.({ ...network, ports: { http: 8080 } }) ?? [];
+  expect(trialRequests.map(({ name, port, request }) => [name, port, request.method, request.path])).toEqual([
     ["role", 8080, "GET", "/status"],
     ["put", 8080, "POST", "/put"],
     ["get", 8080, "POST", "/range"],
     ["count", 8080, "POST", "/count"],
   ]);
-  const [role, put, get] = tried.map(
+  const [role, put, get] = trialRequests.map(
     ({ meaning }) =>
       (body: string, status = 200) =>
         meaning({ kind: "answer", status, body }),
@@ -302,11 +306,11 @@ test("doctor shows what each request is and what its answer means, writes first"
   );
 });
 
-test("a member that a module cannot connect to is unreachable, not slow", async () => {
-  const own = { connector: "export const connect = () => new Promise(() => {})", role: undefined };
+test("reports a member as unreachable, not as timed out, if a connector module never connects to it", async () => {
+  const overrides = { connector: "export const connect = () => new Promise(() => {})", role: undefined };
   const operations = { get: { call: "get", reads: "body", headers: {} } };
-  const parameters = { ...spec.parameters, ...own, operations };
-  const alone = { ...spec, parameters, endpoints: spec.endpoints.slice(0, 1) };
-  await connectorInUse(await (await loadConnector("custom")).connect(alone, { worker: 0 })).close();
+  const parameters = { ...spec.parameters, ...overrides, operations };
+  const singleMemberSpec = { ...spec, parameters, endpoints: spec.endpoints.slice(0, 1) };
+  await swapConnector(await (await loadConnector("custom")).connect(singleMemberSpec, { worker: 0 })).close();
   expect(await perform("get", 5000)).toMatchObject({ ok: false, code: "unreachable" });
 });

@@ -14,8 +14,8 @@ import { LatencyTracker } from "../../../../workloads/custom/latency-tracker.ts"
 
 type Handler = (body: string, response: ServerResponse, ordinal: number, request: IncomingMessage) => unknown;
 
-/** Starts three members, and connects to them by the path of a run: from YAML through the JSON of the run specification. */
-async function network({ onTestFinished }: TestContext, operation: string, handle: Handler, more = "") {
+/** Starts three members and connects to them as a real run does: from YAML through the JSON run specification. */
+async function network({ onTestFinished }: TestContext, operation: string, handle: Handler, extraFields = "") {
   const received: string[] = [];
   const endpoints = await Promise.all(
     [0, 1, 2].map(async (ordinal) => {
@@ -33,12 +33,12 @@ async function network({ onTestFinished }: TestContext, operation: string, handl
   );
   const yaml = `schema: orrery/v1
 name: test
-network: {system: custom, image: node, ports: {http: 80}, operations: {op: {${operation}}}, ${more}}
+network: {system: custom, image: node, ports: {http: 80}, operations: {op: {${operation}}}, ${extraFields}}
 workload: {operations: {op: 1}, arrival: {rate: 10/s}, phases: {measure: 30s}}`;
   const place = { namespace: "n", endpoints, podSelector: {}, conductorUrl: "http://127.0.0.1:1" };
   const planned = planRun(parseExperiment(yaml, "test.yaml").experiment, "run-1", place);
   const spec = runSpecSchema.parse(JSON.parse(JSON.stringify(planned)));
-  const parameters = { ...spec.parameters, ports: {} }; // each member has its own port
+  const parameters = { ...spec.parameters, ports: {} }; // Each member listens on a different port.
   const connector = await connect({ ...spec, parameters }, { worker: 0 });
   onTestFinished(() => connector.close());
   let sequence = 0;
@@ -55,7 +55,7 @@ workload: {operations: {op: 1}, arrival: {rate: 10/s}, phases: {measure: 30s}}`;
 
 const write = 'post: /tx, body: "{key}={value}", writes: true';
 
-/** Like a blockchain: a write is answered after a delay, and its duplicates are refused at once. */
+/** Returns a handler that acts like a blockchain: it responds to a write after a delay and rejects duplicates. */
 function chain(delayMs: () => number): Handler {
   const cache = new Set<string>();
   return async (body, response) => {
@@ -66,13 +66,13 @@ function chain(delayMs: () => number): Handler {
   };
 }
 
-/** Sends writes until the connector can know that they are quick. */
+/** Sends enough writes for the connector to learn that they are normally fast. */
 async function warmUp(send: () => Promise<unknown>): Promise<void> {
   for (let count = 0; count < 12; count += 1) await send().then(() => sleep(110));
 }
 
 describe.concurrent("slow requests", () => {
-  test("a write that is slow by design is sent once", async (context) => {
+  test("sends a write only once if the operation is not known to be fast", async (context) => {
     const { send, received } = await network(
       context,
       write,
@@ -82,7 +82,7 @@ describe.concurrent("slow requests", () => {
     expect(received).toHaveLength(1);
   });
 
-  test("a refused copy does not fail a write that is slow for once", async (context) => {
+  test("an unusually slow write succeeds even though its resent copies are rejected as duplicates", async (context) => {
     let delayMs = 0;
     const { send } = await network(
       context,
@@ -97,36 +97,39 @@ describe.concurrent("slow requests", () => {
   test.for([
     ["", { ok: true, attempts: 2, write: { lingering: true } }],
     ["resendAfter: never", { ok: false, code: "timeout", attempts: 1 }],
-  ] as const)("a quick write to a member that hangs, with %j", async ([field, outcome], context) => {
-    let hangs = 0;
-    const { send } = await network(context, `${write}, ${field}`, (_, response) => hangs-- > 0 || response.end());
-    await warmUp(send);
-    hangs = 1;
-    expect(await send(3_000)).toMatchObject(outcome);
-  });
+  ] as const)(
+    "applies resendAfter to a normally fast write when a member hangs: %j",
+    async ([field, outcome], context) => {
+      let hangs = 0;
+      const { send } = await network(context, `${write}, ${field}`, (_, response) => hangs-- > 0 || response.end());
+      await warmUp(send);
+      hangs = 1;
+      expect(await send(3_000)).toMatchObject(outcome);
+    },
+  );
 
-  test("with a duration, each member gets one copy, and the original's failure is reported", async (context) => {
+  test("with resendAfter set to a duration, sends one copy to each member and reports the original timeout", async (context) => {
     const { send, received } = await network(context, "post: /tx, resendAfter: 50ms", () => undefined);
     expect(await send(900)).toMatchObject({ ok: false, code: "timeout", attempts: 3 });
     expect(received).toHaveLength(3);
   });
 
-  test("a failure names the first error, not only the refusal of the duplicate", async (context) => {
+  test("the failure message includes the first error as well as the rejection of the duplicate", async (context) => {
     const errors = ["mempool is full"];
     const refuse: Handler = (_, response) => response.writeHead(500).end(errors.pop() ?? "already in cache");
     expect(await (await network(context, write, refuse)).send()).toMatchObject({
       message: "status 500: mempool is full; after resending: status 500: already in cache",
       answer: "already in cache",
     });
-    const never = await network(context, `${write}, resendAfter: never`, refuse);
-    expect(await never.send()).toMatchObject({ code: "http_500", attempts: 1 });
+    const withoutResend = await network(context, `${write}, resendAfter: never`, refuse);
+    expect(await withoutResend.send()).toMatchObject({ code: "http_500", attempts: 1 });
   });
 
-  test("the quick answers at the end of each block do not make an operation quick", () => {
-    const pace = new LatencyTracker();
+  test("does not classify an operation as fast because of the fast responses at the end of each block", () => {
+    const tracker = new LatencyTracker();
     for (let blockMs = 1_000; blockMs < 10_000; blockMs += 1_000) {
-      for (let tookMs = 1_000; tookMs > 0; tookMs -= 10) pace.succeeded(tookMs, blockMs);
-      expect(pace.isQuick).toBe(false);
+      for (let tookMs = 1_000; tookMs > 0; tookMs -= 10) tracker.succeeded(tookMs, blockMs);
+      expect(tracker.isQuick).toBe(false);
     }
   });
 });
@@ -148,11 +151,19 @@ describe("errors with status 200", () => {
     [`${read}, absent: "!has(json.result)"`, unknown, "rpc_error", "method not found"],
     [`${read}, absent: json.result == null`, error, "unexpected_answer", "in cache"],
     ["post: /r, ok: has(json.result)", error, "http_200", "in cache (has(json.result) is false)"],
-  ] as const)("%s fails with %s", async ([operation, answer, code, message], context) => {
-    const { send, problems } = await network(context, operation, (_, response) => response.end(answer));
-    expect(await send()).toMatchObject({ ok: false, code, answer, message: expect.stringContaining(message) });
-    expect(await problems()).toEqual([expect.stringContaining(message)]);
-  });
+  ] as const)(
+    "the operation %s fails on the response %s",
+    async ([operation, responseBody, code, message], context) => {
+      const { send, problems } = await network(context, operation, (_, response) => response.end(responseBody));
+      expect(await send()).toMatchObject({
+        ok: false,
+        code,
+        answer: responseBody,
+        message: expect.stringContaining(message),
+      });
+      expect(await problems()).toEqual([expect.stringContaining(message)]);
+    },
+  );
 
   test.for([
     [`post: /r, json: ${call}`, result],
@@ -161,15 +172,15 @@ describe("errors with status 200", () => {
     [`${read}, absent: has(json.error)`, error],
     ["get: /r", '{"id":1,"error":"of the last job","errors":[{"message":"old"}]}'],
     ["post: /r", '{"data":{},"errors":[]}'],
-  ] as const)("%s succeeds with %s", async ([operation, answer], context) => {
-    const { send, problems } = await network(context, operation, (_, response) => response.end(answer));
+  ] as const)("the operation %s succeeds on the response %s", async ([operation, responseBody], context) => {
+    const { send, problems } = await network(context, operation, (_, response) => response.end(responseBody));
     expect(await send()).toMatchObject({ ok: true });
     expect(await problems()).toEqual([]);
   });
 });
 
 describe("large integers", () => {
-  test("are sent as written", async (context) => {
+  test("are sent without loss of precision", async (context) => {
     const json = "[1000000000000000001,-9007199254740993,1000000000000000000000,0.1234567890123456789,7]";
     const { send, received } = await network(context, `post: /r, json: ${json}`, (_, response) => response.end());
     await send();
@@ -183,38 +194,40 @@ describe("large integers", () => {
     ["string(json.huge) == '1000000000000000000000001' && json.huge > 1000000000000000000000000", true],
     ["json.huge / 1e18 > 999999.0 && json.small + 1.0 == 2.0", true],
     ["body.json().big == 9007199254740993", true],
-  ] as const)("are exact in %s", async ([expression, ok], context) => {
-    const answer = '{"big":9007199254740993,"below":9007199254740992,"small":1,"huge":1000000000000000000000001}';
-    const { send } = await network(context, `get: /r, ok: "${expression}"`, (_, response) => response.end(answer));
+  ] as const)("keep their exact value in the expression %s", async ([expression, ok], context) => {
+    const responseBody = '{"big":9007199254740993,"below":9007199254740992,"small":1,"huge":1000000000000000000000001}';
+    const { send } = await network(context, `get: /r, ok: "${expression}"`, (_, response) =>
+      response.end(responseBody),
+    );
     expect(await send()).toMatchObject(ok ? { ok } : { code: "http_200" });
   });
 
-  test.for([0n, 10276657743932975437n])("identify members, from %s", async (first, context) => {
+  test.for([0n, 10276657743932975437n])("work as member IDs, starting at %s", async (first, context) => {
     const status: Handler = (_, response, ordinal) =>
       response.end(`{"id":${first + BigInt(ordinal)},"leader":${first + 1n}}`);
-    const question = "role: {get: /status, id: json.id, leader: json.leader}";
-    const { endpoints, parameters, problems } = await network(context, "get: /r", status, question);
-    const ask = () => Promise.all(endpoints.map((endpoint) => role(endpoint, endpoints, parameters)));
-    await ask();
-    expect((await ask()).map((member) => member?.role)).toEqual(["follower", "leader", "follower"]);
+    const roleField = "role: {get: /status, id: json.id, leader: json.leader}";
+    const { endpoints, parameters, problems } = await network(context, "get: /r", status, roleField);
+    const queryRoles = () => Promise.all(endpoints.map((endpoint) => role(endpoint, endpoints, parameters)));
+    await queryRoles();
+    expect((await queryRoles()).map((member) => member?.role)).toEqual(["follower", "leader", "follower"]);
     expect(await problems()).toEqual([]);
   });
 });
 
-describe("conformance", () => {
+describe("the conformance check", () => {
   test("explains a redirect", async (context) => {
     const redirect: Handler = (_, response) => response.writeHead(307, { location: "http://leader/tx" }).end();
     const [problem] = await (await network(context, write, redirect)).problems();
     expect(problem).toMatch(/^status 307, a redirect to http:\/\/leader\/tx\. .*give the leader's address/);
   });
 
-  test("says why the answer about the leader does not fit", async (context) => {
-    const question = "role: {get: /status, id: json.id, leader: json.leader}";
-    const { problems } = await network(context, "get: /r", (_, response) => response.end('{"id":[1]}'), question);
+  test("explains why the response to the role query is invalid", async (context) => {
+    const roleField = "role: {get: /status, id: json.id, leader: json.leader}";
+    const { problems } = await network(context, "get: /r", (_, response) => response.end('{"id":[1]}'), roleField);
     expect(await problems()).toEqual(['"json.id" gives [1], not a string or an integer']);
   });
 
-  test("does not print a header that the member repeats", async (context) => {
+  test("redacts a header value that the member echoes", async (context) => {
     const echo: Handler = (_, response, __, { headers }) => response.writeHead(401).end(`bad ${headers["x-auth"]}`);
     const { problems, connector } = await network(context, "get: /r, headers: {X-Auth: open-sesame}", echo);
     expect(await problems()).toEqual(["status 401: bad [redacted]"]);

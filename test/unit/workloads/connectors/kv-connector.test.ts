@@ -42,11 +42,11 @@ async function reconnect(): Promise<void> {
   connector = await connect(specFor(members), { worker: 0 });
 }
 
-/** Chooses the experiment's first key, and no sampled one. */
+/** A random source that always selects the experiment's first key, never a sampled key. */
 const alwaysFirst: Random = { next: () => 0, below: () => 0 };
 let sequence = 0;
 
-function within(ms: number): OperationContext {
+function contextWithTimeout(ms: number): OperationContext {
   const endMs = performance.now() + ms;
   sequence += 1;
   return { sequence, random: alwaysFirst, headers: {}, remainingMs: () => endMs - performance.now() };
@@ -57,10 +57,10 @@ const perform = async (name: string, ms = 3000) => {
   if (operation === undefined) {
     throw new Error(`no operation ${name}`);
   }
-  return await operation(within(ms));
+  return await operation(contextWithTimeout(ms));
 };
 
-const behave = (...behaviours: Behaviour[]): void => {
+const setBehaviours = (...behaviours: Behaviour[]): void => {
   for (const [index, behaviour] of behaviours.entries()) {
     const member = members[index];
     if (member !== undefined) {
@@ -70,7 +70,7 @@ const behave = (...behaviours: Behaviour[]): void => {
 };
 
 describe("operations", () => {
-  test("what is put is got, locally and not, until it is deleted", async () => {
+  test("get returns the value of a put until the key is deleted, and get_local records no read", async () => {
     const put = await perform("put");
     expect(put).toMatchObject({ ok: true, attempts: 1, write: { key: "w0-0", lingering: false } });
     expect(await connector.readBackAt?.("w0-0", 0)).toBe(put.write?.value);
@@ -81,7 +81,7 @@ describe("operations", () => {
     });
     const local = await perform("get_local");
     expect(local).toMatchObject({ ok: true });
-    expect(local.read).toBeUndefined(); // it may be old
+    expect(local.read).toBeUndefined(); // A local read may be stale.
     expect(await perform("delete")).toMatchObject({ ok: true, write: { key: "w0-0", value: null } });
     expect(await connector.readBackAt?.("w0-0", 2)).toBeNull();
     expect(await perform("get")).toMatchObject({ ok: true, read: { key: "w0-0", value: null } });
@@ -90,7 +90,7 @@ describe("operations", () => {
     expect(requests).toContain("DELETE /kv/w0-0");
   });
 
-  test("members take turns", async () => {
+  test("sends requests to the members in round-robin order", async () => {
     const endpoints = [];
     for (let turn = 0; turn < 6; turn += 1) {
       endpoints.push((await perform("get")).endpoint);
@@ -99,25 +99,28 @@ describe("operations", () => {
     expect(endpoints.slice(3)).toEqual(endpoints.slice(0, 3));
   });
 
-  test("values name their write, are of the size asked for, and differ between runs", () => {
-    const make = createValueGenerator(3, "run-a", 64);
-    expect(make(35)).toMatch(/^3-z\./);
-    expect(new Set(Array.from({ length: 1000 }, (_, n) => make(n))).size).toBe(1000);
-    expect(make(1)).toHaveLength(64);
-    expect(createValueGenerator(3, "run-b", 64)(35)).not.toBe(make(35));
+  test("generated values identify their write, have the requested size and differ between runs", () => {
+    const generate = createValueGenerator(3, "run-a", 64);
+    expect(generate(35)).toMatch(/^3-z\./);
+    expect(new Set(Array.from({ length: 1000 }, (_, n) => generate(n))).size).toBe(1000);
+    expect(generate(1)).toHaveLength(64);
+    expect(createValueGenerator(3, "run-b", 64)(35)).not.toBe(generate(35));
     expect(createValueGenerator(0, "run-a", 8)(7)).toHaveLength(8);
   });
 });
 
 describe("failing members", () => {
-  test.each<Behaviour>(["503", "504", "reset"])("one that answers %s is passed over", async (behaviour) => {
-    behave(behaviour, behaviour, "serve");
-    for (let turn = 0; turn < 3; turn += 1) {
-      expect(await perform("put")).toMatchObject({ ok: true, endpoint: 2 });
-    }
-  });
+  test.each<Behaviour>(["503", "504", "reset"])(
+    "tries the next member if a member responds with %s",
+    async (behaviour) => {
+      setBehaviours(behaviour, behaviour, "serve");
+      for (let turn = 0; turn < 3; turn += 1) {
+        expect(await perform("put")).toMatchObject({ ok: true, endpoint: 2 });
+      }
+    },
+  );
 
-  test("one whose process is gone is passed over, avoided, and used again when it is back", async () => {
+  test("skips a stopped member and uses it again after it restarts", async () => {
     await members[0]?.stop();
     for (let turn = 0; turn < 6; turn += 1) {
       expect(await perform("put")).toMatchObject({ ok: true });
@@ -133,16 +136,16 @@ describe("failing members", () => {
     expect(used.sort()).toEqual([0, 1, 2]);
   });
 
-  test("one that swallows requests costs an attempt, not the whole time-out", async () => {
-    behave("hang", "hang", "serve");
-    const begunMs = performance.now();
+  test("tries the next member before the operation times out if a member hangs", async () => {
+    setBehaviours("hang", "hang", "serve");
+    const startMs = performance.now();
     const outcome = await perform("put", 10_000);
     expect(outcome).toMatchObject({ ok: true, endpoint: 2 });
-    expect(performance.now() - begunMs).toBeLessThan(10_000);
+    expect(performance.now() - startMs).toBeLessThan(10_000);
   });
 
-  test("a slow member's answer counts even after the request went to others", async () => {
-    behave("hold", "hold", "hold");
+  test("accepts a late response from a slow member after the request was resent to other members", async () => {
+    setBehaviours("hold", "hold", "hold");
     const holding = () => members.filter(({ requests }) => requests.length > 0);
     const outcome = perform("put", 6_000);
     await expect.poll(holding, { interval: 10 }).toHaveLength(1);
@@ -154,46 +157,48 @@ describe("failing members", () => {
   });
 
   test("status 404 does not acknowledge a put", async () => {
-    behave("404", "404", "404");
+    setBehaviours("404", "404", "404");
     expect(await perform("put")).toMatchObject({ ok: false, code: "http_404", answer: "no route" });
   });
 
-  test("when none can serve, the last word is the code and the time-out holds", async () => {
-    behave("503", "503", "503");
-    const begunMs = performance.now();
+  test("if no member can serve, fails at the timeout with the code of the last error", async () => {
+    setBehaviours("503", "503", "503");
+    const startMs = performance.now();
     const outcome = await perform("put", 300);
-    const tookMs = performance.now() - begunMs;
+    const tookMs = performance.now() - startMs;
     expect(outcome).toMatchObject({ ok: false, code: "no_leader", write: { refused: true } });
     expect(tookMs).toBeGreaterThan(250);
     expect(tookMs).toBeLessThan(10_000);
     await reconnect();
-    behave("hang", "hang", "hang");
+    setBehaviours("hang", "hang", "hang");
     const hung = await perform("put", 200);
     expect(hung).toMatchObject({ ok: false, code: "timeout" });
-    expect(hung.write?.refused).toBeUndefined(); // it may take effect yet
+    expect(hung.write?.refused).toBeUndefined(); // The write may still take effect.
     await reconnect();
     await Promise.all(members.map((member) => member.stop()));
     expect(await perform("get", 200)).toMatchObject({ ok: false, code: "refused" });
   });
 
-  test("a write that may still take effect elsewhere lingers; one that surely was not applied does not", async () => {
-    behave("applied-504", "applied-504", "serve");
-    expect((await collect("put")).some(({ write, attempts }) => attempts > 1 && write?.lingering === true)).toBe(true);
+  test("marks a retried write as lingering after status 504, but not after status 503", async () => {
+    setBehaviours("applied-504", "applied-504", "serve");
+    expect(
+      (await performThreeTimes("put")).some(({ write, attempts }) => attempts > 1 && write?.lingering === true),
+    ).toBe(true);
     await reconnect();
-    behave("503", "503", "serve");
-    const outcomes = await collect("put");
+    setBehaviours("503", "503", "serve");
+    const outcomes = await performThreeTimes("put");
     expect(outcomes.some(({ attempts }) => attempts > 1)).toBe(true);
     expect(outcomes.every(({ write }) => write?.lingering === false)).toBe(true);
   });
 
-  test("a key that cannot be read back now is an error, not an answer", async () => {
-    behave("reset", "reset", "reset");
+  test("readBackAt throws if the member is unreachable", async () => {
+    setBehaviours("reset", "reset", "reset");
     await Promise.all(members.map((member) => member.stop()));
     await expect(connector.readBackAt?.("w0-0", 1)).rejects.toThrow(/^refused at member \d$/);
   }, 10_000);
 });
 
-async function collect(name: string) {
+async function performThreeTimes(name: string) {
   const outcomes = [];
   for (let turn = 0; turn < 3; turn += 1) {
     outcomes.push(await perform(name));
@@ -202,7 +207,7 @@ async function collect(name: string) {
 }
 
 describe("roles", () => {
-  test("members tell role and leader; one that does not answer, or has left the group, has none", async () => {
+  test("reports each member's role and leader, and no role if the member is down or has left the group", async () => {
     await members[1]?.stop();
     expect(await Promise.all(members.map(({ endpoint }) => role(endpoint)))).toEqual([
       { pod: "kv-0", ordinal: 0, role: "leader", members: 3, leader: "kv-0" },
@@ -219,8 +224,8 @@ describe("roles", () => {
   });
 });
 
-describe("looking connectors up", () => {
-  test("by the system's name; what is missing is named", async () => {
+describe("loadConnector", () => {
+  test("loads a connector by system name and explains why a name cannot be loaded", async () => {
     expect((await loadConnector("kv")).role).toBe(role);
     await expect(loadConnector("warp")).rejects.toThrow("workloads/warp/connector.ts cannot be loaded");
     await expect(loadConnector("../cli")).rejects.toThrow("is not a valid system name");

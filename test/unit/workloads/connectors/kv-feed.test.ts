@@ -22,26 +22,26 @@ function memberAt(ordinal: number): StubMember {
   return member;
 }
 
-/** Keeps what a stream told, in words. */
-class Notes implements MemberFeed {
+/** A feed that records each delivery as a string. */
+class RecordingFeed implements MemberFeed {
   readonly endpoint;
   cursor: string | null = null;
-  readonly told: string[] = [];
+  readonly deliveries: string[] = [];
 
   constructor(member: StubMember) {
     this.endpoint = member.endpoint;
   }
 
-  delivered(take: (delivery: FeedDelivery) => void): void {
-    take({
-      opened: (whole) => this.told.push(whole ? "whole" : "opened"),
+  delivered(deliver: (delivery: FeedDelivery) => void): void {
+    deliver({
+      opened: (isComplete) => this.deliveries.push(isComplete ? "whole" : "opened"),
       seen: (event, memberUs, replayed) => {
         expect(memberUs).toBeGreaterThan(1.6e15);
-        this.told.push(`${event}${replayed ? " replayed" : ""}`);
+        this.deliveries.push(`${event}${replayed ? " replayed" : ""}`);
       },
       caughtUp: (covers, replayed) => {
         const upTo = [9, 8, 7, 6, 5, 4, 3, 2, 1, 0].find((index) => covers(String(index)));
-        this.told.push(`up to ${upTo}${replayed ? " replayed" : ""}`);
+        this.deliveries.push(`up to ${upTo}${replayed ? " replayed" : ""}`);
       },
       reached: (cursor) => {
         this.cursor = cursor;
@@ -51,55 +51,55 @@ class Notes implements MemberFeed {
 }
 
 const put = async (member: StubMember, key: string): Promise<void> => {
-  const answer = await fetch(`${member.endpoint.url}/kv/${key}`, { method: "PUT", body: "v" });
-  expect(answer.status).toBe(200);
+  const response = await fetch(`${member.endpoint.url}/kv/${key}`, { method: "PUT", body: "v" });
+  expect(response.status).toBe(200);
 };
 
-test("a stream tells how far the member is, then every change of the prefix, whoever took it", async () => {
-  const notes = new Notes(memberAt(1));
+test("the feed reports the member's position, then the writes of all members under the key prefix", async () => {
+  const feed = new RecordingFeed(memberAt(1));
   await put(memberAt(0), "w0-old");
   const stop = new AbortController();
-  const following = followFeed(notes, "w0-", stop.signal).catch((error: Error) => error.name);
-  await until(() => notes.told.length === 2);
+  const following = followFeed(feed, "w0-", stop.signal).catch((error: Error) => error.name);
+  await until(() => feed.deliveries.length === 2);
   await put(memberAt(0), "w0-a");
   await put(memberAt(0), "w1-b");
   await put(memberAt(1), "w0-c");
-  await until(() => notes.told.length === 4);
-  expect(notes.told).toEqual(["whole", "up to 1 replayed", "2", "4"]);
-  expect(notes.cursor).toBe("4");
+  await until(() => feed.deliveries.length === 4);
+  expect(feed.deliveries).toEqual(["whole", "up to 1 replayed", "2", "4"]);
+  expect(feed.cursor).toBe("4");
   stop.abort();
   expect(await following).toBe("AbortError");
 });
 
-test("a stream that breaks off says why, and the next goes on from where it was", async () => {
+test("an interrupted feed throws with the reason, and the next stream resumes from the cursor", async () => {
   const member = memberAt(0);
-  const notes = new Notes(member);
+  const feed = new RecordingFeed(member);
   const stop = new AbortController();
-  const first = followFeed(notes, "", stop.signal);
+  const first = followFeed(feed, "", stop.signal);
   const failed = expect(first).rejects.toThrow("too_slow: said the test");
-  await until(() => notes.told.length === 2);
+  await until(() => feed.deliveries.length === 2);
   await put(member, "a");
-  await until(() => notes.told.includes("1"));
+  await until(() => feed.deliveries.includes("1"));
   member.feed.end("too_slow");
   await failed;
   await put(member, "b");
-  const second = followFeed(notes, "", stop.signal).catch(() => undefined);
-  await until(() => notes.told.includes("2 replayed"));
+  const second = followFeed(feed, "", stop.signal).catch(() => undefined);
+  await until(() => feed.deliveries.includes("2 replayed"));
   await put(member, "c");
-  await until(() => notes.told.includes("3"));
-  expect(notes.told).toEqual(["whole", "up to 0 replayed", "1", "whole", "up to 1 replayed", "2 replayed", "3"]);
+  await until(() => feed.deliveries.includes("3"));
+  expect(feed.deliveries).toEqual(["whole", "up to 0 replayed", "1", "whole", "up to 1 replayed", "2 replayed", "3"]);
   expect(member.feed.asked).toEqual(["prefix=", "prefix=&after=1"]);
   stop.abort();
   await second;
 });
 
-test("a member that is gone, or speaks otherwise, is an error that says so", async () => {
+test("throws a descriptive error if the member is down, returns status 503 or sends invalid JSON", async () => {
   const signal = AbortSignal.timeout(20_000);
-  const gone = new Notes(memberAt(0));
+  const unreachable = new RecordingFeed(memberAt(0));
   await memberAt(0).stop();
-  await expect(followFeed(gone, "", signal)).rejects.toMatchObject({ code: "ECONNREFUSED" });
+  await expect(followFeed(unreachable, "", signal)).rejects.toMatchObject({ code: "ECONNREFUSED" });
   const member = memberAt(1);
-  const other = new Notes(member);
+  const other = new RecordingFeed(member);
   member.feed.answer = (_, response) => void response.writeHead(503).end('{"code":"shutting_down"}');
   await expect(followFeed(other, "", signal)).rejects.toThrow('returned 503 {"code":"shutting_down"}');
   member.feed.answer = (_, response) => void response.writeHead(200).end("<html>\n");

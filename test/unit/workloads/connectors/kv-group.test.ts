@@ -15,7 +15,7 @@ afterEach(async () => {
   await Promise.all(members.map((member) => member.stop()));
 });
 
-test("the newest configuration that any member knows of is the group's, as its leader tells it", async () => {
+test("group returns the newest configuration known to any member and prefers the leader's report", async () => {
   const [old, leader, follower] = members;
   const change = { configurationId: 3, members: [0, 1], waitsFor: "member 1 lacks 7 entries" };
   if (old)
@@ -36,16 +36,16 @@ test("the newest configuration that any member knows of is the group's, as its l
   expect(await group(network)).toBeUndefined();
 });
 
-test("a change is asked for until a member takes it, and one that nobody wishes for any more is given up", async () => {
-  const [silent, busy, other] = members;
-  await silent?.stop();
+test("resize tries members until one accepts the change, and cancels an obsolete reconfiguration", async () => {
+  const [stopped, busy, other] = members;
+  await stopped?.stop();
   if (busy) busy.refusals.POST = { status: 409, code: "reconfiguring", error: "configuration 2 is under way" };
   await resize(network, 5);
   expect(busy?.requests).toEqual(["POST /reconfigure?replicas=5", "DELETE /reconfigure"]);
   expect(other?.requests).toEqual(["POST /reconfigure?replicas=5"]);
 });
 
-test("a change that no member takes fails with what they say", async () => {
+test("resize fails with the members' error if all reject the change, unless the group already has that size", async () => {
   for (const member of members)
     member.refusals.POST = { status: 503, code: "no_leader", error: "no leader is in reach" };
   await expect(resize(network, 5)).rejects.toThrow("no leader is in reach");

@@ -32,7 +32,7 @@ describe.concurrent("the load of the evm preset", () => {
     expect(failuresIn(await second.sendAll())).toEqual([]);
   });
 
-  test("accounts that cannot pay their fees are reported with both remedies", async (context) => {
+  test("reports accounts that cannot pay their fees and suggests ORRERY_ACCOUNTS or fundFrom", async (context) => {
     const network = await evmNetwork(context, { hasFunder: false });
     network.intercept(({ method }, forward) => (method === "eth_getBalance" ? "0xffff" : forward()));
     await expect(network.connect()).rejects.toThrow(
@@ -40,7 +40,7 @@ describe.concurrent("the load of the evm preset", () => {
     );
   });
 
-  test("it works without the optional methods", async (context) => {
+  test("works if the node lacks the optional JSON-RPC methods", async (context) => {
     const network = await evmNetwork(context);
     network.intercept(({ method }, forward) => {
       if (!/BlockReceipts|maxPriorityFee|estimateGas/.test(method)) return forward();
@@ -49,7 +49,7 @@ describe.concurrent("the load of the evm preset", () => {
     expect(failuresIn(await (await network.connect()).sendAll())).toEqual([]);
   });
 
-  test("a reverted transaction fails, keeps its ID and blocks nothing", async (context) => {
+  test("a reverted transaction fails with its hash and does not block the next transaction", async (context) => {
     const network = await evmNetwork(context, { accounts: 1 });
     const { connector, send } = await network.connect();
     await network.chain.call("anvil_setCode", connector.ledger?.token, "0x60006000fd");
@@ -64,7 +64,7 @@ describe.concurrent("the load of the evm preset", () => {
 
 describe.concurrent("an account recovers", () => {
   test.for([
-    ["a pool has lost its transaction", "0x"],
+    ["the transaction pool has dropped its transaction", "0x"],
     ["a submission had an unknown outcome", disconnect],
   ] as const)("after %s", async ([, result], context) => {
     const network = await evmNetwork(context, oneAccount);
@@ -79,7 +79,7 @@ describe.concurrent("an account recovers", () => {
     });
   });
 
-  test("after a reorg, with the transactions that were acknowledged", async (context) => {
+  test("after a reorg, and the acknowledged transactions are mined again", async (context) => {
     const network = await evmNetwork(context, oneAccount);
     const { send } = await network.connect();
     const snapshot = await network.chain.call("evm_snapshot");
@@ -90,7 +90,7 @@ describe.concurrent("an account recovers", () => {
       expect(await network.chain.call("eth_getTransactionReceipt", transaction)).toMatchObject({ status: "0x1" });
   });
 
-  test("after a rejection has left a gap below an accepted transaction", async (context) => {
+  test("after a rejected transaction has left a nonce gap below an accepted transaction", async (context) => {
     const network = await evmNetwork(context, oneAccount);
     const { send } = await network.connect();
     let submissions = 0;
@@ -105,7 +105,7 @@ describe.concurrent("an account recovers", () => {
     expect(await send("transfer")).toMatchObject({ ok: true, attempts: 1 });
   });
 
-  test("after the minimum price has risen above that of a lost transaction", async (context) => {
+  test("after the minimum gas price has risen above the price of a dropped transaction", async (context) => {
     const network = await evmNetwork(context, { ...oneAccount, hardfork: "berlin" });
     const { connector, send } = await network.connect();
     let lost: unknown;

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { NodeRpc } from "../../../../workloads/evm/rpc.ts";
 
-/** A node that answers every batch at once, but one with a call of `held`, which waits. */
+/** A stub node that responds to every batch immediately, unless the batch calls the method `held`. */
 let server: Server;
 let held: ServerResponse | undefined;
 let rpc: NodeRpc;
@@ -31,16 +31,16 @@ afterEach(async () => {
 
 const minuteMs = 60_000;
 
-/** Makes the call that waits; whatever is asked from then on is another batch. */
+/** Sends the `held` call and waits until the server has it, so that later calls go into separate batches. */
 async function hold(limitMs: number, patienceMs: number): Promise<{ readonly answer: Promise<unknown> }> {
   const answer = rpc.call("held", [], limitMs, patienceMs);
-  answer.catch(() => undefined); // looked at later
+  answer.catch(() => undefined); // The test checks the result later.
   while (held === undefined) await sleep(5);
   return { answer };
 }
 
-test("a node that answers others is waited for beyond the limit, since it is slow and not gone", async () => {
-  const limitMs = 3_000; // no machine is so busy that the others take as long
+test("waits for a call beyond the silence limit while the node still responds to other calls", async () => {
+  const limitMs = 3_000; // The other calls finish within this limit even on a busy machine.
   const { answer } = await hold(limitMs, minuteMs);
   for (const endMs = performance.now() + 1.5 * limitMs; performance.now() < endMs; await sleep(50)) {
     expect(await rpc.call("other", [], minuteMs)).toBe("soon");
@@ -49,11 +49,11 @@ test("a node that answers others is waited for beyond the limit, since it is slo
   expect(await answer).toBe("late");
 });
 
-test("a node that answers nobody is given up at the limit, however patient the caller", async () => {
+test("times out at the silence limit if the node responds to no calls, even with a longer total timeout", async () => {
   await expect(rpc.call("held", [], 100, minuteMs)).rejects.toMatchObject({ timedOut: true, sent: true });
 });
 
-test("patience ends too", async () => {
+test("times out when the total timeout expires", async () => {
   const { answer } = await hold(minuteMs, 500);
   await expect(answer).rejects.toMatchObject({ timedOut: true });
 });

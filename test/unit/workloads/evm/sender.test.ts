@@ -10,22 +10,22 @@ const inclusions = {
   forget: () => undefined,
 } as unknown as InclusionTracker;
 
-/** Sends a private transaction to a node that answers its calls in this way, one after the other. */
-async function send(...answers: readonly Error[]) {
-  const left = [...answers];
-  const node = { endpoint: { ordinal: 0 }, call: async () => Promise.reject(left.shift()) } as unknown as NodeRpc;
+/** Sends a private transaction to a node that fails successive calls with the given errors. */
+async function send(...errors: readonly Error[]) {
+  const remaining = [...errors];
+  const node = { endpoint: { ordinal: 0 }, call: async () => Promise.reject(remaining.shift()) } as unknown as NodeRpc;
   const sender = new Sender(chain, [node], [new Account(new Uint8Array(32).fill(1))], inclusions);
   const content = { to: new Uint8Array(20), value: 0n, data: new Uint8Array(), gas: 21_000 };
   return await sender.send(content, { ...publicRoute(chain), node }, deadlineIn(1_000));
 }
 
-const duplicate = new RpcError(-32000, "Non-200 status code: 500, duplicate key"); // as Tessera has it
+const duplicate = new RpcError(-32000, "Non-200 status code: 500, duplicate key"); // This is Tessera's message.
 
-test("a payload that Tessera took at an attempt without an answer is there, and refused only as a second one", async () => {
-  const lost = new RpcTransportError("no answer", { sent: true, timedOut: true });
-  expect(await send(lost, duplicate)).toMatchObject({ ok: true, attempts: 2 });
+test("a private transaction succeeds if Tessera rejects it as a duplicate after an attempt that timed out", async () => {
+  const timedOut = new RpcTransportError("no answer", { sent: true, timedOut: true });
+  expect(await send(timedOut, duplicate)).toMatchObject({ ok: true, attempts: 2 });
 });
 
-test("one that was refused at once is not", async () => {
+test("a private transaction fails if Tessera rejects the first attempt as a duplicate", async () => {
   expect(await send(duplicate)).toMatchObject({ ok: false, code: "refused", message: duplicate.message, attempts: 1 });
 });

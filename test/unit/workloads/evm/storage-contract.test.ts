@@ -2,6 +2,6 @@ import { expect, test } from "vitest";
 import { contractBytes } from "../../../../schema/systems/quorum-gas-costs.ts";
 import { deployCode } from "../../../../workloads/evm/storage-contract.ts";
 
-test("the gas that deploying takes is reckoned with the size of the contract's code", () => {
+test("the contract size in the deployment gas estimate matches the actual bytecode", () => {
   expect(deployCode).toHaveLength(contractBytes);
 });

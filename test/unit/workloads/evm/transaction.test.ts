@@ -17,7 +17,7 @@ import { addressOf, signPrivateTransaction, signTransaction, toHex } from "../..
 
 const key = accountKey("07".repeat(32), 3);
 
-/** Transactions with every length of every field. */
+/** Generates transactions whose fields have a wide range of lengths. */
 const transactions = fc.record({
   nonce: fc.integer({ min: 0, max: 2 ** 40 }),
   gasPrice: fc.bigInt({ min: 0n, max: 2n ** 64n }),
@@ -27,7 +27,7 @@ const transactions = fc.record({
   data: fc.uint8Array({ maxLength: 300 }),
 });
 
-test("accounts are those that the network funds", async () => {
+test("derives the same account addresses that the network funds", async () => {
   const text = await readFile("test/fixtures/quorum/keys.json", "utf8");
   const vectors = JSON.parse(text) as { group: string; groupKey: string; ordinal: number; address: string }[];
   const accounts = vectors.filter(({ group }) => group === "account");
@@ -38,24 +38,24 @@ test("accounts are those that the network funds", async () => {
   }
 });
 
-test("another library reads a public transaction as it was meant", () => {
+test("ethers decodes a signed public transaction to the original fields", () => {
   fc.assert(
     fc.property(transactions, fc.integer({ min: 2, max: 2 ** 31 }), (transaction, chainId) => {
       const { raw, hash } = signTransaction(transaction, key, chainId);
-      const read = EthersTransaction.from(raw);
-      expect(read.from?.toLowerCase()).toBe(addressOf(key));
-      expect(read.hash).toBe(hash);
-      expect(read).toMatchObject({ type: 0, nonce: transaction.nonce, chainId: BigInt(chainId) });
-      expect(read).toMatchObject({ gasPrice: transaction.gasPrice, value: transaction.value });
-      expect(read.gasLimit).toBe(BigInt(transaction.gas));
-      expect(read.data).toBe(toHex(transaction.data));
-      expect(read.to?.toLowerCase() ?? "0x").toBe(toHex(transaction.to));
+      const decoded = EthersTransaction.from(raw);
+      expect(decoded.from?.toLowerCase()).toBe(addressOf(key));
+      expect(decoded.hash).toBe(hash);
+      expect(decoded).toMatchObject({ type: 0, nonce: transaction.nonce, chainId: BigInt(chainId) });
+      expect(decoded).toMatchObject({ gasPrice: transaction.gasPrice, value: transaction.value });
+      expect(decoded.gasLimit).toBe(BigInt(transaction.gas));
+      expect(decoded.data).toBe(toHex(transaction.data));
+      expect(decoded.to?.toLowerCase() ?? "0x").toBe(toHex(transaction.to));
     }),
     { numRuns: 50 },
   );
 });
 
-test("an EIP-1559 transaction has the same bytes as in another library", () => {
+test("encodes an EIP-1559 transaction to the same bytes as ethers", () => {
   fc.assert(
     fc.property(transactions, fc.bigInt({ min: 1n, max: 1000n }), (transaction, divisor) => {
       const { nonce, gasPrice, gas, to, value, data } = transaction;
@@ -73,11 +73,11 @@ test("an EIP-1559 transaction has the same bytes as in another library", () => {
   );
 });
 
-test("a private transaction has v 37 or 38 and is bound to no chain", () => {
+test("a private transaction has a v of 37 or 38 and is signed without a chain ID", () => {
   fc.assert(
     fc.property(transactions, (transaction) => {
       const { raw } = signPrivateTransaction(transaction, key);
-      const { signature, serialized } = EthersTransaction.from(raw); // takes v 37 for chain 1
+      const { signature, serialized } = EthersTransaction.from(raw); // ethers interprets v = 37 as chain 1.
       const { nonce, gasPrice, gas, to, value, data } = transaction;
       const number = (value: bigint) => (value === 0n ? "0x" : `0x${pad(value.toString(16))}`);
       const numbers = [BigInt(nonce), gasPrice, BigInt(gas)].map(number);
@@ -92,14 +92,14 @@ test("a private transaction has v 37 or 38 and is bound to no chain", () => {
 
 const pad = (hex: string): string => (hex.length % 2 === 0 ? hex : `0${hex}`);
 
-test("calls are encoded as the contract's interface says", () => {
+test("encodes and decodes calls according to the contract's ABI", () => {
   const contract = new Interface(artifact.abi);
   fc.assert(
     fc.property(fc.bigInt({ min: 0n, max: 2n ** 256n - 1n }), fc.uint8Array({ maxLength: 200 }), (number, value) => {
       expect(toHex(encodePut(number, value))).toBe(contract.encodeFunctionData("put", [number, value]));
       expect(encodeGet(number)).toBe(contract.encodeFunctionData("get", [number]));
-      const answer = decodeGet(AbiCoder.defaultAbiCoder().encode(["bytes"], [value]));
-      expect(answer).toEqual(value.length === 0 ? null : value);
+      const decoded = decodeGet(AbiCoder.defaultAbiCoder().encode(["bytes"], [value]));
+      expect(decoded).toEqual(value.length === 0 ? null : value);
     }),
     { numRuns: 50 },
   );

@@ -56,69 +56,71 @@ function specOf(operations: readonly string[] = ["transfer"], workers = 1): RunS
   } as unknown as RunSpec;
 }
 
-/** Connects, with blocks for what that takes. */
+/** Connects, and mines the blocks that the setup transactions need. */
 async function open(operations: readonly string[] = ["transfer"]): Promise<Connector> {
   const connecting = connect(specOf(operations), { worker: 0, credentials: folder });
   connector = await mining(connecting);
-  await until("somebody follows the blocks", () => chain.nodes.some(({ subscribers }) => subscribers > 0));
+  await until("a node has a block subscriber", () => chain.nodes.some(({ subscribers }) => subscribers > 0));
   return connector;
 }
 
 let sequence = 0;
-async function operate(on: Connector, name: string, limitMs = 25_000): Promise<Outcome> {
+async function operate(target: Connector, name: string, limitMs = 25_000): Promise<Outcome> {
   sequence += 1;
   const endMs = performance.now() + limitMs;
   const random = seededRandom(sequence);
   const context: OperationContext = { sequence, random, headers: {}, remainingMs: () => endMs - performance.now() };
-  const operation = on.operations[name];
+  const operation = target.operations[name];
   if (operation === undefined) throw new Error(`there is no operation ${name}`);
   return await operation(context);
 }
 
-/** Makes blocks as long as something is not settled. */
+/** Mines blocks until the promise settles. */
 async function mining<T>(promise: Promise<T>): Promise<T> {
-  let over = false;
+  let isSettled = false;
   const settled = promise.finally(() => {
-    over = true;
+    isSettled = true;
   });
   settled.catch(() => undefined);
-  while (!over) {
+  while (!isSettled) {
     if (chain.pooled > 0) chain.mine();
     await sleep(5);
   }
   return await settled;
 }
 
-async function until(what: string, holds: () => boolean): Promise<void> {
+async function until(description: string, condition: () => boolean): Promise<void> {
   const endMs = performance.now() + 20_000;
-  while (!holds()) {
-    if (performance.now() > endMs) throw new Error(`it did not come true: ${what}`);
+  while (!condition()) {
+    if (performance.now() > endMs) throw new Error(`timed out waiting until ${description}`);
     await sleep(5);
   }
 }
 
-/** Takes the next transaction of each node in this way. */
-function mood(next: Mood): void {
+/** Sets how each node handles its next transaction. */
+function setNextResponse(next: Mood): void {
   for (const node of chain.nodes) node.moods.push(next);
 }
 
-describe("beside a raw sender", () => {
-  const never = new AbortController().signal;
+describe("comparison with a raw sender", () => {
+  const neverAborted = new AbortController().signal;
   const compare = async (plan: { transfers: number; pairs: number }) => {
     const spec = { ...specOf(), parameters: { keys: 4, valueSize: 24, reference: plan } };
     connector = await mining(connect(spec, { worker: 0, credentials: folder }));
-    return await mining(connector.measureBefore?.(never) ?? Promise.reject(new Error("it does not compare")));
+    return await mining(
+      connector.measureBefore?.(neverAborted) ?? Promise.reject(new Error("the connector has no measureBefore")),
+    );
   };
 
-  test("both send as many, and every transfer ends in a block", async () => {
+  test("both senders send the same number of transfers, and every transfer is mined", async () => {
     const { reference_rate, reference_ratio } = await compare({ transfers: 20, pairs: 2 });
     expect(reference_rate).toEqual({ value: expect.any(Number) });
     expect(reference_ratio).toMatchObject({ note: expect.stringContaining("in 2 windows of 20") });
-    expect(chain.nonceOf(account)).toBe(6 * 20); // with a window of each to warm up
+    expect(chain.nonceOf(account)).toBe(6 * 20); // This includes one warm-up window for each sender.
     expect(chain.pooled).toBe(0);
   });
 
-  test("medians of the windows make the ratio, so that one slow window decides nothing", () => {
+  test("computes the ratio from window medians, so one slow window does not affect it", () => {
     const windows = { raw: [2, 2, 50], connector: [2.5, 2, 2.5] };
     const sent = (["raw", "connector"] as const).flatMap((sender) =>
       windows[sender].map((seconds) => ({ sender, seconds, cpuSeconds: sender === "raw" ? 0.1 : 0.8 })),
@@ -139,31 +141,33 @@ describe("beside a raw sender", () => {
     });
   });
 
-  test("what a node refuses is said, and the account can be used afterwards", async () => {
+  test("reports a rejected transfer as a problem and leaves the account usable", async () => {
     for (const node of chain.nodes) node.moods.push(...Array.from({ length: 5 }, (): Mood => "full"));
-    const found = await compare({ transfers: 5, pairs: 1 });
-    expect(found.reference_ratio).toMatchObject({ problem: expect.stringContaining("txpool") });
+    const measurements = await compare({ transfers: 5, pairs: 1 });
+    expect(measurements.reference_ratio).toMatchObject({ problem: expect.stringContaining("txpool") });
     for (const node of chain.nodes) node.moods.length = 0;
     if (connector === undefined) throw new Error("there is no connector");
     expect(await mining(operate(connector, "transfer"))).toMatchObject({ ok: true });
   });
 
-  test("a raw sender that is refused leaves no gap in the nonces", async () => {
-    const raw = seededRandom(7, 0).below(2); // its node; the connector's only account is at home at node 0, and warms up first
+  test("a rejected transfer of the raw sender leaves no nonce gap", async () => {
+    const raw = seededRandom(7, 0).below(2); // The raw sender's node. The connector uses node 0 and warms up first.
     chain.node(raw).moods.push(...(raw === 0 ? (["take", "take", "take", "full"] as const) : (["full"] as const)));
-    const found = await compare({ transfers: 3, pairs: 1 });
-    expect(found.reference_ratio).toMatchObject({ problem: expect.stringContaining("the raw sender was refused") });
+    const measurements = await compare({ transfers: 3, pairs: 1 });
+    expect(measurements.reference_ratio).toMatchObject({
+      problem: expect.stringContaining("the raw sender was refused"),
+    });
     for (const node of chain.nodes) node.moods.length = 0;
     if (connector === undefined) throw new Error("there is no connector");
     expect(await mining(operate(connector, "transfer"))).toMatchObject({ ok: true });
     expect(await mining(operate(connector, "transfer"))).toMatchObject({ ok: true });
   });
 
-  test("only the first worker compares, and only where it is asked for", async () => {
+  test("runs only on the first worker, and only if the reference parameter is set", async () => {
     await writeFile(join(folder, "accounts"), "2");
-    const asked = { keys: 4, valueSize: 24, reference: { transfers: 5, pairs: 1 } };
+    const withReference = { keys: 4, valueSize: 24, reference: { transfers: 5, pairs: 1 } };
     for (const [worker, parameters] of [
-      [1, asked],
+      [1, withReference],
       [0, { keys: 4, valueSize: 24 }],
     ] as const) {
       const spec = { ...specOf(["transfer"], 2), parameters };
@@ -175,17 +179,17 @@ describe("beside a raw sender", () => {
 });
 
 describe("transactions", () => {
-  test("one settles when a block holds it, and is named by its hash", async () => {
+  test("a transaction completes when it is mined and is identified by its hash", async () => {
     const opened = await open();
     const transfer = operate(opened, "transfer");
-    await until("it is with a node", () => chain.pooled === 1);
+    await until("the transaction is in the pool", () => chain.pooled === 1);
     chain.mine();
     const outcome = await transfer;
     expect(outcome).toMatchObject({ ok: true, attempts: 1, earlierMs: { inclusion: expect.any(Number) } });
     expect(chain.head.transactions).toEqual([outcome.event]);
   });
 
-  test("many of one account are under way at once, each with its nonce", async () => {
+  test("sends many concurrent transactions from one account, each with a different nonce", async () => {
     const opened = await open();
     const outcomes = await mining(Promise.all(Array.from({ length: 50 }, () => operate(opened, "transfer"))));
     expect(outcomes.filter(({ ok }) => !ok)).toEqual([]);
@@ -193,10 +197,10 @@ describe("transactions", () => {
     expect(chain.nonceOf(account)).toBe(50);
     const calls = chain.nodes.flatMap((node) => node.calls);
     expect(calls).toContain("graphql");
-    expect(calls, "blocks tell how all ended").not.toContain("eth_getTransactionReceipt");
+    expect(calls, "statuses are read per block").not.toContain("eth_getTransactionReceipt");
   });
 
-  test("where there is no GraphQL, a receipt is asked for once, when there is one", async () => {
+  test("requests each receipt exactly once if the node has no GraphQL endpoint", async () => {
     chain.graphql = false;
     const opened = await open();
     const outcomes = await mining(Promise.all([1, 2, 3].map(() => operate(opened, "transfer"))));
@@ -205,14 +209,14 @@ describe("transactions", () => {
     expect(calls.filter((call) => call === "eth_getTransactionReceipt")).toHaveLength(3);
   });
 
-  test("one that reverts fails, and its nonce is used up", async () => {
+  test("a reverted transaction fails and consumes its nonce", async () => {
     const opened = await open(["deploy", "transfer"]);
     chain.reverting = "0x60";
     expect(await mining(operate(opened, "deploy"))).toMatchObject({ ok: false, code: "reverted" });
     expect(await mining(operate(opened, "transfer"))).toMatchObject({ ok: true });
   });
 
-  test("a nonce that somebody else has used is counted anew", async () => {
+  test("reloads the nonce and retries if another sender has used it", async () => {
     const opened = await open();
     chain.useNonce(account);
     const outcome = await mining(operate(opened, "transfer"));
@@ -220,16 +224,16 @@ describe("transactions", () => {
     expect(chain.nonceOf(account)).toBe(2);
   });
 
-  test("one that no pool has room for fails, and the next has its nonce", async () => {
+  test("a transaction fails if every pool is full, and the next transaction reuses its nonce", async () => {
     const opened = await open();
-    mood("full");
+    setNextResponse("full");
     expect(await operate(opened, "transfer")).toMatchObject({ ok: false, code: "txpool_full" });
     for (const node of chain.nodes) node.moods.length = 0;
     expect(await mining(operate(opened, "transfer"))).toMatchObject({ ok: true });
     expect(chain.nonceOf(account)).toBe(1);
   });
 
-  test("a node that takes one and says nothing costs another try, not another transaction", async () => {
+  test("resends the same transaction to another node if a node accepts it without responding", async () => {
     const opened = await open();
     chain.node(0).moods.push("silent");
     const outcome = await mining(operate(opened, "transfer"));
@@ -237,23 +241,23 @@ describe("transactions", () => {
     expect(chain.nonceOf(account)).toBe(1);
   });
 
-  test("one that a node took and lost is given to another", async () => {
+  test("resubmits a transaction that a node accepted and then dropped", async () => {
     const opened = await open();
     chain.node(0).moods.push("drop");
     expect(await mining(operate(opened, "transfer"))).toMatchObject({ ok: true, endpoint: 0 });
     expect(chain.nonceOf(account)).toBe(1);
   });
 
-  test("one that was lost after its time-out does not hold up those after it", async () => {
+  test("a dropped transaction that timed out does not block later transactions", async () => {
     const opened = await open();
-    mood("drop");
+    setNextResponse("drop");
     expect(await operate(opened, "transfer", 300)).toMatchObject({ ok: false, code: "timeout" });
     for (const node of chain.nodes) node.moods.length = 0;
     expect(await mining(operate(opened, "transfer"))).toMatchObject({ ok: true });
     expect(chain.nonceOf(account), "both are in blocks").toBe(2);
   });
 
-  test("nodes that are gone are said, and nothing hangs", async () => {
+  test("fails without hanging if all nodes are down", async () => {
     const opened = await open();
     await chain.close();
     const outcome = await operate(opened, "transfer", 400);
@@ -261,29 +265,30 @@ describe("transactions", () => {
     expect(["unreachable", "reset", "timeout"]).toContain(outcome.code);
   });
 
-  test("a stream that breaks off goes on where it was", async () => {
+  test("resumes an interrupted block subscription without missing blocks", async () => {
     const opened = await open();
     const transfer = operate(opened, "transfer");
-    await until("it is with a node", () => chain.pooled === 1);
+    await until("the transaction is in the pool", () => chain.pooled === 1);
     for (const node of chain.nodes) node.breakStreams();
     chain.mine();
     chain.mine();
     expect(await transfer).toMatchObject({ ok: true });
   });
 
-  test("a paused node does not hide blocks for as long as it leaves questions unanswered", async () => {
+  test("gets blocks from another node before the requests to a paused node time out", async () => {
     const opened = await open();
-    const transfer = operate(opened, "transfer", 8_500); // 2 s of silence; a question is given up after 5 s more
-    await until("it is with a node", () => chain.pooled === 1);
+    // Silence is detected after 2 s. A request times out 5 s later.
+    const transfer = operate(opened, "transfer", 8_500);
+    await until("the transaction is in the pool", () => chain.pooled === 1);
     for (const node of chain.nodes) node.paused = node.subscribers > 0;
     chain.mine();
     expect(await transfer).toMatchObject({ ok: true });
   });
 
-  test("closing ends what is under way", async () => {
+  test("closing the connector fails the transactions in flight", async () => {
     const opened = await open();
     const transfer = operate(opened, "transfer");
-    await until("it is with a node", () => chain.pooled === 1);
+    await until("the transaction is in the pool", () => chain.pooled === 1);
     await opened.close();
     expect(await transfer).toMatchObject({ ok: false, code: "timeout" });
   });
@@ -292,7 +297,7 @@ describe("transactions", () => {
 describe("contracts", () => {
   const value = (text: string) => AbiCoder.defaultAbiCoder().encode(["bytes"], [Buffer.from(text)]);
 
-  test("a call says what it writes, and each member is asked for final values", async () => {
+  test("contract_call reports the written key and value, and readBackAt reads the value from the contract", async () => {
     const opened = await open(["contract_call"]);
     const outcome = await mining(operate(opened, "contract_call"));
     expect(outcome).toMatchObject({ ok: true, write: { key: expect.stringMatching(/^\d$/), lingering: false } });
@@ -308,14 +313,14 @@ describe("contracts", () => {
     expect(await opened.readBackAt?.("0", 0)).toBeNull();
   });
 
-  test("a contract is made though the node that is asked has its block later than the one that told of it", async () => {
+  test("deploys the contract even if the queried node has the receipt later than the node that announced the block", async () => {
     chain.lateReceipts = 3;
     const opened = await open(["contract_call"]);
     expect(chain.lateReceipts).toBeLessThan(0);
     expect(await mining(operate(opened, "contract_call"))).toMatchObject({ ok: true });
   });
 
-  test("a read fails where there is no such contract, as at a node that catches up", async () => {
+  test("contract_read fails if the node does not have the contract yet or the call reverts", async () => {
     const opened = await open(["contract_read"]);
     chain.answerCall = () => value("something");
     expect(await operate(opened, "contract_read")).toMatchObject({ ok: true });
@@ -329,68 +334,68 @@ describe("contracts", () => {
 });
 
 describe("feeds", () => {
-  /** Everything a feed tells, as text. */
-  function recorded(cursor: string | null = null): { readonly feed: MemberFeed; readonly told: string[] } {
-    const told: string[] = [];
+  /** Returns a feed that records each delivery as a string. */
+  function recordingFeed(cursor: string | null = null): { readonly feed: MemberFeed; readonly deliveries: string[] } {
+    const deliveries: string[] = [];
     const delivery: FeedDelivery = {
-      opened: (whole) => told.push(`opened ${whole}`),
-      seen: (event, _at, replayed) => told.push(`${replayed ? "replayed" : "seen"} ${event}`),
-      caughtUp: () => told.push("caught up"),
-      reached: (place) => told.push(`reached ${place}`),
+      opened: (isComplete) => deliveries.push(`opened ${isComplete}`),
+      seen: (event, _at, replayed) => deliveries.push(`${replayed ? "replayed" : "seen"} ${event}`),
+      caughtUp: () => deliveries.push("caught up"),
+      reached: (position) => deliveries.push(`reached ${position}`),
     };
     const [endpoint] = chain.endpoints;
     if (endpoint === undefined) throw new Error("no endpoint");
-    return { told, feed: { endpoint, cursor, delivered: (take) => take(delivery) } };
+    return { deliveries, feed: { endpoint, cursor, delivered: (deliver) => deliver(delivery) } };
   }
 
-  test("a member tells of each block once, of a changed chain anew from the fork, and goes on after a break", async () => {
+  test("reports each block once, reports blocks again after a fork, and resumes after an interruption", async () => {
     const opened = await open();
-    const first = recorded();
+    const first = recordingFeed();
     const stream = followFeed(first.feed, new AbortController().signal);
-    await until("the feed flows", () => first.told.includes("opened true"));
+    await until("the feed is open", () => first.deliveries.includes("opened true"));
     const { event } = await mining(operate(opened, "transfer"));
-    await until("it is told", () => first.told.includes("reached 1"));
-    expect(first.told).toEqual(["opened true", "reached 0", `seen ${event}`, "reached 1"]);
+    await until("the block is reported", () => first.deliveries.includes("reached 1"));
+    expect(first.deliveries).toEqual(["opened true", "reached 0", `seen ${event}`, "reached 1"]);
     chain.fork();
-    await until("the fork is told", () => first.told.includes("reached 2"));
-    expect(first.told.slice(4)).toEqual([`seen ${event}`, "reached 1", "reached 2"]);
+    await until("the fork is reported", () => first.deliveries.includes("reached 2"));
+    expect(first.deliveries.slice(4)).toEqual([`seen ${event}`, "reached 1", "reached 2"]);
     chain.node(0).breakStreams();
     await expect(stream).rejects.toThrow("ended the stream");
 
     const missed = await mining(operate(opened, "transfer"));
-    const over = new AbortController();
-    const second = recorded("2");
-    const again = followFeed(second.feed, over.signal);
-    await until("what was missed is told", () => second.told.includes("reached 3"));
-    expect(second.told).toEqual(["opened true", "reached 2", `replayed ${missed.event}`, "reached 3"]);
-    over.abort();
-    await expect(again).rejects.toThrow();
+    const controller = new AbortController();
+    const second = recordingFeed("2");
+    const resumed = followFeed(second.feed, controller.signal);
+    await until("the missed block is reported", () => second.deliveries.includes("reached 3"));
+    expect(second.deliveries).toEqual(["opened true", "reached 2", `replayed ${missed.event}`, "reached 3"]);
+    controller.abort();
+    await expect(resumed).rejects.toThrow();
   });
 });
 
-describe("setting up", () => {
-  test("no credentials, and fewer accounts than workers, are refused", async () => {
+describe("setup", () => {
+  test("rejects missing credentials, and fewer accounts than workers", async () => {
     await expect(connect(specOf(), { worker: 0 })).rejects.toThrow("provides no credentials");
     const second = connect(specOf(["transfer"], 2), { worker: 1, credentials: folder });
     await expect(second).rejects.toThrow("1 accounts leave none for worker 1 of 2");
   });
 
-  test("private transactions need managers", async () => {
+  test("rejects private transactions if the nodes have no private-transaction managers", async () => {
     const connecting = connect(specOf(["private_transfer"]), { worker: 0, credentials: folder });
     await expect(connecting).rejects.toThrow("have no private-transaction managers");
   });
 });
 
 describe("roles", () => {
-  test("a member whose consensus is not known has none", async () => {
+  test("reports no role if the member's consensus protocol is unknown", async () => {
     const [first] = chain.endpoints;
     expect(first && (await role(first, chain.endpoints))).toBeUndefined();
   });
 
-  test("members that agree by raft name their leader, also to a fault, which asks each on its own", async () => {
+  test("Raft members report their roles and their leader to RoleWatch", async () => {
     chain.raftLeader = 1;
     const watch = new RoleWatch(chain.endpoints, role, Date.now);
-    await until("everybody has been asked", () => watch.complete);
+    await until("every member has been queried", () => watch.complete);
     expect(watch.members().sort((a, b) => a.ordinal - b.ordinal)).toEqual([
       { pod: "quorum-0", ordinal: 0, role: "verifier", leader: "quorum-1" },
       { pod: "quorum-1", ordinal: 1, role: "minter", leader: "quorum-1" },

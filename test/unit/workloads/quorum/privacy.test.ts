@@ -20,13 +20,16 @@ const endpoint = (attributes: Record<string, string>): Endpoint => ({
   attributes,
 });
 
-test.each(["tessera", "constellation"] as const)("a manager that speaks as %s takes payloads", async (mode) => {
-  network = await PtmNetwork.create(2, mode);
-  const own = { endpoint: endpoint({ ptmUrl: network.member(0).clientUrl }) } as NodeRpc;
-  node = await openPrivateNode(own, endpoint({ ptm: keyOf(1) }));
-  const stored = await node.store(new TextEncoder().encode("payload"), 10_000);
-  expect(stored).toHaveLength(64);
-  expect(node.route.method).toBe(mode === "tessera" ? "eth_sendRawPrivateTransaction" : "eth_sendRawTransaction");
-  await network.member(0).end("SIGKILL");
-  await expect(node.store(new Uint8Array([1]), 10_000)).rejects.toMatchObject({ code: "ptm_unreachable" });
-});
+test.each(["tessera", "constellation"] as const)(
+  "stores a payload in a transaction manager in %s mode, and fails if the manager is down",
+  async (mode) => {
+    network = await PtmNetwork.create(2, mode);
+    const localNode = { endpoint: endpoint({ ptmUrl: network.member(0).clientUrl }) } as NodeRpc;
+    node = await openPrivateNode(localNode, endpoint({ ptm: keyOf(1) }));
+    const stored = await node.store(new TextEncoder().encode("payload"), 10_000);
+    expect(stored).toHaveLength(64);
+    expect(node.route.method).toBe(mode === "tessera" ? "eth_sendRawPrivateTransaction" : "eth_sendRawTransaction");
+    await network.member(0).end("SIGKILL");
+    await expect(node.store(new Uint8Array([1]), 10_000)).rejects.toMatchObject({ code: "ptm_unreachable" });
+  },
+);

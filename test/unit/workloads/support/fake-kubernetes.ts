@@ -6,20 +6,20 @@ import { FakeStatefulSet } from "./fake-stateful-set.ts";
 interface FakePod {
   uid: string;
   ready: boolean;
-  /** Requests and limits of its one container `node`. */
+  /** The CPU requests and limits of the pod's only container, `node`. */
   cpu?: { readonly requests: { readonly cpu: string }; readonly limits?: { readonly cpu: string } };
-  /** Number of times its container was started again, and how it ended last. */
+  /** The container's restart count. `lastEnd` describes its last termination. */
   restarts?: number;
   lastEnd?: { readonly exitCode: number; readonly reason: string };
-  /** Name of the settings it was made from. */
+  /** The StatefulSet revision from which the pod was created. */
   revision?: string;
-  /** The kubelet's reason why its container does not start. */
+  /** The reason that the kubelet reports for a container that cannot start. */
   waiting?: string;
 }
 
 /**
- * A stand-in for the Kubernetes API server over HTTP: pods by name, ConfigMaps, and the calls the conductor makes. It
- * knows preconditions and refuses a wrong token; scheduling and kubelets it does not have.
+ * A fake Kubernetes API server over HTTP that supports pods, ConfigMaps and the other calls that the conductor makes.
+ * It checks preconditions and the bearer token. It has no scheduler and no kubelets.
  */
 export class FakeKubernetes {
   readonly token = "service-account-token";
@@ -27,21 +27,21 @@ export class FakeKubernetes {
   readonly configMaps = new Map<string, Record<string, string>>();
   /** Addresses of the nodes, by name and type. */
   readonly nodes = new Map<string, Record<string, string>>();
-  /** Bodies of the deletions that were asked for. */
+  /** The bodies of the received delete requests. */
   readonly deletions: { readonly name: string; readonly body: unknown }[] = [];
   /** Called after a pod was deleted. */
   onDeleted: (name: string) => void = () => undefined;
-  /** Answers every deletion with this status instead. */
+  /** If set, every delete request fails with this status. */
   refuseDeletions: number | undefined;
-  /** Says yes to every deletion and does nothing. */
+  /** If true, delete requests succeed but have no effect. */
   ignoreDeletions = false;
-  /** The end of the containers of deleted pods; SIGKILL once a command was run in one. */
+  /** The exit code of a deleted pod's container. It changes to 137 (SIGKILL) after any exec request. */
   exitCode = 143;
-  /** Bodies of the changes of CPU that were asked for. */
+  /** The bodies of the received CPU resize requests. */
   readonly resizes: unknown[] = [];
-  /** Says yes to every change of CPU, and no kubelet applies it. */
+  /** If true, CPU resize requests succeed but are never applied. */
   ignoreResizes = false;
-  /** The StatefulSet that its pods are of. */
+  /** The StatefulSet that owns the pods. */
   readonly statefulSet = new FakeStatefulSet(this);
   /** Open watches of all pods. */
   readonly #watches = new Set<ServerResponse>();
@@ -103,11 +103,11 @@ export class FakeKubernetes {
       }
       send(response, 200, podObject(name, pod));
     });
-    this.#takeCommands();
+    this.#acceptExecRequests();
   }
 
-  /** Says of every command in a pod that it has stopped and killed a process. */
-  #takeCommands(): void {
+  /** Responds to every exec request with output that reports one stopped and killed process. */
+  #acceptExecRequests(): void {
     const sockets = new WebSocketServer({ noServer: true, handleProtocols: () => "v5.channel.k8s.io" });
     this.#server.on("upgrade", (request, socket, head) => {
       sockets.handleUpgrade(request, socket, head, (client) => {
@@ -118,7 +118,7 @@ export class FakeKubernetes {
     });
   }
 
-  /** Ends every watch as an API server does that cannot keep up. */
+  /** Ends every watch with status 410, as an API server does when a watch has expired. */
   failWatches(): void {
     const event = { type: "ERROR", object: { kind: "Status", status: "Failure", code: 410 } };
     for (const watch of this.#watches) watch.end(`${JSON.stringify(event)}\n`);
@@ -142,7 +142,7 @@ export class FakeKubernetes {
     await new Promise<void>((resolve) => this.#server.close(() => resolve()));
   }
 
-  /** A new pod of that name, with a uid of its own. */
+  /** Creates a pod with a new UID and returns the UID. */
   create(name: string, ready: boolean): string {
     this.#created += 1;
     const uid = `uid-${this.#created}`;
@@ -165,7 +165,7 @@ export class FakeKubernetes {
       this.pods.delete(name);
       const event = JSON.stringify({ type: "DELETED", object: podObject(name, pod, this.exitCode) });
       for (const watch of this.#watches) {
-        watch.write(event.slice(0, 20)); // answers come in pieces
+        watch.write(event.slice(0, 20)); // A real server may split an event across chunks.
         watch.write(`${event.slice(20)}\n`);
       }
       this.onDeleted(name);

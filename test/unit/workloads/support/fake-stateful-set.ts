@@ -9,14 +9,14 @@ interface Change {
 }
 
 /**
- * The StatefulSet of a fake cluster's pods, with its controller: pods from the partition on get the template's version, the last
- * one first, and each when the ones behind it are ready.
+ * A fake StatefulSet and its controller. Pods with an ordinal at or above the partition are updated to the template's
+ * revision in descending order, each after the pods with higher ordinals are ready.
  */
 export class FakeStatefulSet {
   readonly name = "kv";
-  /** Changes that were asked for, with the name they were made in. */
+  /** The received patches, each with its field manager. */
   readonly changes: { readonly manager: string | null; readonly body: Change }[] = [];
-  /** Pods of these images never start, for a reason of the kubelet. */
+  /** Images whose pods never start, mapped to the reason that the kubelet reports. */
   readonly broken = new Map<string, string>();
   /** Pods that were replaced, in order. */
   readonly replaced: string[] = [];
@@ -30,7 +30,7 @@ export class FakeStatefulSet {
     this.#kubernetes = kubernetes;
   }
 
-  /** Answers as the API server does. */
+  /** Applies the patch, if there is one, and returns the StatefulSet as the API server would. */
   answer(url: URL, body: Change | undefined): object {
     if (body !== undefined) this.#change(body, url.searchParams.get("fieldManager"));
     return {
@@ -56,16 +56,16 @@ export class FakeStatefulSet {
 
   #replaceNext(): void {
     const pods = [...this.#kubernetes.pods].sort(([one], [other]) => (one < other ? 1 : -1));
-    const behind = pods.slice(0, pods.length - this.partition);
-    const next = behind.find(([, pod]) => (pod.revision ?? "one") !== this.#revision || !pod.ready);
+    const updatable = pods.slice(0, pods.length - this.partition);
+    const next = updatable.find(([, pod]) => (pod.revision ?? "one") !== this.#revision || !pod.ready);
     if (next === undefined || next[1].revision === this.#revision) return;
     const [name] = next;
     this.replaced.push(name);
     this.#kubernetes.create(name, false);
     const pod = this.#kubernetes.pods.get(name);
-    const trouble = this.broken.get(this.image);
-    Object.assign(pod ?? {}, { revision: this.#revision, ...(trouble && { waiting: trouble }) });
-    if (trouble !== undefined) return;
+    const waitingReason = this.broken.get(this.image);
+    Object.assign(pod ?? {}, { revision: this.#revision, ...(waitingReason && { waiting: waitingReason }) });
+    if (waitingReason !== undefined) return;
     setTimeout(() => {
       Object.assign(pod ?? {}, { ready: true });
       this.#replaceNext();

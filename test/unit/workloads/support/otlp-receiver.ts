@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import { parse } from "protobufjs";
 import { z } from "zod";
 
-// The part of opentelemetry-proto (v1) that the tests look at; field numbers as in its trace.proto and metrics.proto.
+// The subset of opentelemetry-proto v1 that the tests check. Field numbers match trace.proto and metrics.proto.
 const { root } = parse(`
   syntax = "proto3";
   message AnyValue { oneof value { string string_value = 1; bool bool_value = 2; int64 int_value = 3; double double_value = 4; } }
@@ -82,11 +82,11 @@ const metricsSchema = z.object({
 /** Receives telemetry and decodes it with a library that shares no code with the exporters. */
 export class OtlpReceiver {
   readonly spans: (z.output<typeof spanSchema> & { readonly resource: Record<string, unknown> })[] = [];
-  /** Each metric as it was sent last. */
+  /** The most recent export of each metric, by name. */
   readonly metrics = new Map<string, z.output<typeof metricSchema>>();
   readonly resources: Record<string, unknown>[] = [];
   readonly #server: Server = createServer((request, response) => {
-    this.#take(request).then(
+    this.#receive(request).then(
       () => response.writeHead(200, { "content-type": "application/x-protobuf" }).end(),
       (error: unknown) => response.writeHead(400).end(String(error)),
     );
@@ -105,7 +105,7 @@ export class OtlpReceiver {
     await new Promise<void>((resolve) => this.#server.close(() => resolve()));
   }
 
-  async #take(request: IncomingMessage): Promise<void> {
+  async #receive(request: IncomingMessage): Promise<void> {
     const chunks: Buffer[] = [];
     for await (const chunk of request) {
       chunks.push(chunk as Buffer);
@@ -124,7 +124,7 @@ export class OtlpReceiver {
         }
       }
     } else {
-      throw new Error(`${request.url} is no OTLP path`);
+      throw new Error(`${request.url} is not an OTLP path`);
     }
   }
 }

@@ -30,12 +30,12 @@ const root = fileURLToPath(new URL("../../../../", import.meta.url));
 export const runKeyHex = "0123456789abcdef".repeat(4);
 export const tokenOf = (run: string): string => runToken(parseRunKey(runKeyHex), run);
 
-/** A program of workloads/ as a process of its own. */
+/** A program from workloads/ that runs as a child process. */
 export class Program {
   readonly #child: ChildProcess;
   output = "";
 
-  /** @param checkout Folder of the project. */
+  /** @param checkout The project's root folder. */
   constructor(file: string, environment: Readonly<Record<string, string>>, checkout: string) {
     this.#child = spawn(process.execPath, [join(checkout, "workloads", file)], {
       env: { PATH: process.env.PATH ?? "", NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE, ...environment },
@@ -66,8 +66,8 @@ export class Program {
 }
 
 /**
- * A network of stubs, a fake API server that knows their pods, a folder, and the real programs on demand. The conductor
- * keeps its port when it is started again.
+ * A test harness with stub members, a fake API server that lists their pods, and a temporary folder. It starts the real
+ * conductor and driver on demand. The conductor keeps its port across restarts.
  */
 export class Stage {
   readonly folder: string;
@@ -91,7 +91,7 @@ export class Stage {
     this.members = members;
   }
 
-  /** @param checkout Folder of the project whose programs are run; this one unless another is given. */
+  /** @param checkout The project folder whose programs are run. Defaults to the current checkout. */
   static async set(checkout = root): Promise<Stage> {
     const kubernetes = new FakeKubernetes();
     await kubernetes.start();
@@ -109,7 +109,7 @@ export class Stage {
     return `http://127.0.0.1:${this.port}`;
   }
 
-  /** A small run of the kv system, with anything of it changed; its ConfigMap is there. */
+  /** Returns the specification of a small kv run with the given overrides, and stores it in the run's ConfigMap. */
   publish(changes: Partial<RunSpec> = {}): RunSpec {
     const spec = runSpecSchema.parse({
       schema: runSpecVersion,
@@ -169,18 +169,18 @@ export class Stage {
     });
   }
 
-  /** A request to the conductor about a run, with its token. */
+  /** Sends a request about a run to the conductor, authenticated with the run's token. */
   async ask(run: string, path: string, request: RequestInit = {}): Promise<Response> {
     const headers = { [runTokenHeader]: tokenOf(run), ...request.headers };
     return await fetch(`${this.url}/v1/runs/${run}/${path}`, { ...request, headers });
   }
 
   async file(run: string, path: string): Promise<Buffer> {
-    const answer = await this.ask(run, `files/${path}`);
-    if (!answer.ok) {
-      throw new Error(`${path}: ${answer.status} ${await answer.text()}`);
+    const response = await this.ask(run, `files/${path}`);
+    if (!response.ok) {
+      throw new Error(`${path}: ${response.status} ${await response.text()}`);
     }
-    return Buffer.from(await answer.arrayBuffer());
+    return Buffer.from(await response.arrayBuffer());
   }
 
   async status(run: string): Promise<RunStatus> {
@@ -203,7 +203,7 @@ export class Stage {
     return await this.rows(run, "events.parquet", worker);
   }
 
-  /** Rows of a parquet file that a worker delivered. */
+  /** Returns the rows of a Parquet file that a worker uploaded. */
   async rows(run: string, file: string, worker = 0): Promise<Record<string, unknown>[]> {
     const { buffer, byteOffset, byteLength } = await this.file(run, `workers/${worker}/${file}`);
     return await parquetReadObjects({ file: buffer.slice(byteOffset, byteOffset + byteLength) as ArrayBuffer });
@@ -223,25 +223,25 @@ export class Stage {
   }
 }
 
-/** Asks until the answer is yes; connection errors count as no. */
+/** Polls until the condition is true. An error, such as a refused connection, counts as false. */
 export async function until(
-  ask: () => Promise<boolean> | boolean,
+  condition: () => Promise<boolean> | boolean,
   explain: () => string = () => "",
   limitMs = 20_000,
 ): Promise<void> {
   const endMs = Date.now() + limitMs;
-  let last: unknown;
+  let lastError: unknown;
   while (Date.now() < endMs) {
     try {
-      if (await ask()) {
+      if (await condition()) {
         return;
       }
     } catch (error) {
-      last = error;
+      lastError = error;
     }
     await sleep(25);
   }
-  throw new Error(`it did not happen within ${limitMs} ms: ${String(last)}\n${explain()}`);
+  throw new Error(`the condition was not met within ${limitMs} ms: ${String(lastError)}\n${explain()}`);
 }
 
 export async function freePort(): Promise<number> {

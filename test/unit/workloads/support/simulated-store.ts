@@ -19,22 +19,22 @@ import { startAtMs } from "../../../support/results/operation-results.ts";
 import { editJson, makeRunFolder, type RunOptions } from "../../../support/results/results.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 
-/** A write as it reaches a store. */
+/** A write that a store has received. */
 export interface ArrivedWrite {
   readonly member: number;
   readonly key: string;
   /** Null for a delete. */
   readonly value: string | null;
-  /** Share of the run that has passed. */
+  /** The elapsed fraction of the run. */
   readonly at: number;
 }
 
-/** Members of a store in memory, each with a copy of its own. */
+/** An in-memory store in which each member has a separate copy of the data. */
 export interface Store {
   readonly members: readonly Map<string, string>[];
-  /** Takes a write that is then acknowledged, whatever becomes of it. */
+  /** Receives a write. The write is then acknowledged, whether or not the store keeps it. */
   write(write: ArrivedWrite): void;
-  /** Members that do not answer at that time. */
+  /** Returns true if the member is down at the given fraction of the run. */
   isAway?(member: number, at: number): boolean;
 }
 
@@ -45,9 +45,9 @@ export interface StoreRun {
   readonly arrival: { readonly ratePerSecond: number } | { readonly users: number };
   readonly operations: Readonly<Record<string, number>>;
   readonly measureMs: number;
-  /** When a member was killed, after the start of the measure phase; null for no fault. */
+  /** The time of a kill fault, relative to the start of the measure phase. Null means no fault. */
   readonly killAtMs?: number | null;
-  /** No read is promised the latest value. */
+  /** If true, reads may return stale values. */
   readonly mayBeStale?: boolean;
   readonly run?: string;
   readonly objectives?: RunOptions["objectives"];
@@ -56,12 +56,12 @@ export interface StoreRun {
 const warmupMs = 1_000;
 const timeoutMs = 5_000;
 
-/** The module of a custom network whose members are in this process. */
+/** The connector module for a custom network whose members run in this process. */
 const module = `export const connect = ({ ordinal }) => globalThis.simulatedStore.connect(ordinal);`;
 
 /**
- * Runs a load on members in memory and judges the run: with the driver's own load, connector and read-back and the whole
- * analysis, on a virtual clock.
+ * Runs a load against an in-memory store on a virtual clock and returns the summary. It uses the real load generator,
+ * connector, read-back and analysis.
  */
 export async function runOn(store: Store, settings: StoreRun): Promise<Summary> {
   const { seed, workers, operations, measureMs, arrival, mayBeStale, killAtMs = null } = settings;
@@ -69,7 +69,7 @@ export async function runOn(store: Store, settings: StoreRun): Promise<Summary> 
   const endMs = startAtMs + warmupMs + measureMs;
   const random = seededRandom(seed, 99);
   const at = (): number => (clock.nowUs() / 1000 - startAtMs) / (endMs - startAtMs);
-  const answer = async <Result>(member: number, work: () => Result): Promise<Result> => {
+  const respond = async <Result>(member: number, work: () => Result): Promise<Result> => {
     if (at() < 1) await sleepUntil(clock, clock.nowUs() + 1_000 + random.below(8_000));
     if (store.isAway?.(member, at())) throw new Error("away");
     return work();
@@ -79,9 +79,9 @@ export async function runOn(store: Store, settings: StoreRun): Promise<Summary> 
     const copy = store.members[member] as Map<string, string>;
     return {
       put: ({ key, value }: { key: string; value: string }) =>
-        answer(member, () => store.write({ member, key, value, at: at() })),
-      remove: ({ key }: { key: string }) => answer(member, () => store.write({ member, key, value: null, at: at() })),
-      get: ({ key }: { key: string }) => answer(member, () => copy.get(key) ?? null),
+        respond(member, () => store.write({ member, key, value, at: at() })),
+      remove: ({ key }: { key: string }) => respond(member, () => store.write({ member, key, value: null, at: at() })),
+      get: ({ key }: { key: string }) => respond(member, () => copy.get(key) ?? null),
     };
   };
   Object.assign(globalThis, { simulatedStore: { connect: client } });
@@ -100,8 +100,8 @@ export async function runOn(store: Store, settings: StoreRun): Promise<Summary> 
     },
   };
   const { connector, ports, role, operations: described } = network;
-  const spec = (made: RunSpec): RunSpec => ({
-    ...made,
+  const spec = (generated: RunSpec): RunSpec => ({
+    ...generated,
     system: "custom",
     arrival:
       "users" in arrival
@@ -124,8 +124,8 @@ export async function runOn(store: Store, settings: StoreRun): Promise<Summary> 
       ratePerSecond: 20,
       run: settings.run ?? "20260115-120000-ab12",
       objectives: settings.objectives ?? [{ metric: "lost_writes", max: 0 }],
-      editSpec: (made) => {
-        planned = spec(made);
+      editSpec: (generated) => {
+        planned = spec(generated);
         return planned;
       },
       editExperiment: (written) => ({
@@ -138,14 +138,14 @@ export async function runOn(store: Store, settings: StoreRun): Promise<Summary> 
         },
       }),
     };
-    await makeRunFolder(folder, options); // what its workers did is replaced below
+    await makeRunFolder(folder, options); // The generated worker results are replaced below.
     if (planned === undefined) throw new Error("there is no plan");
     const plan = planned;
     const connectors = await Promise.all(Array.from({ length: workers }, (_, worker) => connect(plan, { worker })));
-    const driven = Promise.all(connectors.map((connector, worker) => drive(plan, connector, worker, clock, endMs)));
-    await clock.runUntil(driven);
-    for (const [worker, { events, result }] of (await driven).entries()) {
-      await editJson(folder, `workers/${worker}/worker.json`, (made) => ({ ...made, ...result }));
+    const outputs = Promise.all(connectors.map((connector, worker) => drive(plan, connector, worker, clock, endMs)));
+    await clock.runUntil(outputs);
+    for (const [worker, { events, result }] of (await outputs).entries()) {
+      await editJson(folder, `workers/${worker}/worker.json`, (generated) => ({ ...generated, ...result }));
       await events.write(join(folder, `workers/${worker}/events.parquet`));
     }
     return (await analyseRun(folder)).summary;
@@ -154,7 +154,7 @@ export async function runOn(store: Store, settings: StoreRun): Promise<Summary> 
   }
 }
 
-interface Driven {
+interface WorkerOutput {
   readonly result: Pick<WorkerResult, "operations" | "durability">;
   readonly events: EventLog;
 }
@@ -165,7 +165,7 @@ async function drive(
   worker: number,
   clock: VirtualClock,
   endMs: number,
-): Promise<Driven> {
+): Promise<WorkerOutput> {
   const events = new EventLog(worker, spec.run);
   const startUs = startAtMs * 1000;
   const recorder = new OperationStats(Object.keys(spec.operations), startUs, startUs + warmupMs * 1000, events);
@@ -182,11 +182,11 @@ async function drive(
   await new Load({ spec, worker, startUs, endUs: endMs * 1000 }, connector, clock, observer).run();
   const reader = createKeyReader(connector, endpointsOf(spec.endpoints.length));
   if (reader === undefined) throw new Error("nothing can be read back");
-  const beganUs = clock.nowUs();
+  const readBackStartUs = clock.nowUs();
   const { result } = await checkDurability(writes, reader, {
     run: spec.run,
     random: seededRandom(spec.seed, worker),
-    timePassed: () => (clock.nowUs() - beganUs) / 30e6,
+    timePassed: () => (clock.nowUs() - readBackStartUs) / 30e6,
     pause: () => sleepUntil(clock, clock.nowUs() + 10e6),
   });
   await connector.close();

@@ -14,7 +14,7 @@ interface Stream {
   readonly model: string;
   content: Record<string, unknown>;
   readonly log: CID[];
-  /** The peer that asks for its anchor; others know of none until it is there. */
+  /** The peer that created the stream and requests its anchor. Other peers see the anchor only when it is complete. */
   readonly maker: number;
   anchorStatus: string;
 }
@@ -27,31 +27,31 @@ interface Payload {
 }
 
 /**
- * js-ceramic's HTTP API at one peer, over one store for the whole network: signatures, the order of commits and admin
- * codes are checked as there; nothing is kept, and documents are validated by no schema.
+ * A stub of one peer's js-ceramic HTTP API, backed by a store that all peers share. Like js-ceramic, it checks
+ * signatures, commit order and admin codes. It persists nothing and does not validate documents against a schema.
  */
 export class StubCeramic {
   readonly #network: StubCeramicNetwork;
   readonly ordinal: number;
   readonly #server: Server;
   readonly #feeds = new Set<ServerResponse>();
-  readonly #told: { readonly token: string; readonly commitId: string }[] = [];
+  readonly #feedEntries: { readonly token: string; readonly commitId: string }[] = [];
   readonly #codes = new Set<string>();
-  /** Answers 500 to changes as long as it is set. */
+  /** If true, new commits fail with status 500. */
   refusing = false;
-  /** Answers wait for this. */
+  /** If set, responses are delayed until this promise resolves. */
   held: Promise<unknown> | undefined;
-  /** Tells nothing new to feeds that are open, as js-ceramic does when a write comes at the wrong moment. */
+  /** If true, open feeds receive no new entries. A race between a write and the feed causes this in js-ceramic. */
   stuck = false;
-  /** Streams it does not have, though the network does. */
+  /** Streams that exist in the network but not on this peer. */
   readonly missing = new Set<string>();
-  /** Refuses new feeds, and ends those there are. */
+  /** If true, the peer rejects new feed requests. */
   #closed = false;
 
   constructor(network: StubCeramicNetwork, ordinal: number) {
     this.#network = network;
     this.ordinal = ordinal;
-    this.#server = createServer((request, response) => void this.#answer(request, response));
+    this.#server = createServer((request, response) => void this.#handle(request, response));
   }
 
   async listen(): Promise<void> {
@@ -68,25 +68,25 @@ export class StubCeramic {
     return this.#feeds.size;
   }
 
-  /** Tells the newest state of a stream to whoever follows the feed, as of now by the network's clock. */
+  /** Publishes the latest state of a stream to the feed, with the current time of the network's clock. */
   show(id: string): void {
     const stream = this.#network.streams.get(id);
     const tip = stream?.log.at(-1);
     if (stream === undefined || tip === undefined) {
       throw new Error(`there is no stream ${id}`);
     }
-    const count = String(this.#told.length).padStart(6, "0");
+    const count = String(this.#feedEntries.length).padStart(6, "0");
     const entry = {
       token: `${Math.floor(this.#network.nowMs())}${count}`,
       commitId: commitId(stream.type, stream.genesis, tip),
     };
-    this.#told.push(entry);
+    this.#feedEntries.push(entry);
     for (const feed of this.stuck ? [] : this.#feeds) {
       feed.write(lineOf(entry));
     }
   }
 
-  /** Ends all feeds and takes no new ones, or takes them again. */
+  /** Closes all feeds and rejects new feed requests if `closed` is true. Otherwise accepts feed requests again. */
   close(closed: boolean): void {
     this.#closed = closed;
     for (const feed of closed ? this.#feeds : []) {
@@ -99,7 +99,7 @@ export class StubCeramic {
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { pathname, searchParams } = new URL(request.url ?? "", "http://stub");
     const path = pathname.replace("/api/v0", "");
     response.setHeader("date", new Date(this.#network.nowMs()).toUTCString());
@@ -110,8 +110,8 @@ export class StubCeramic {
     const text = await textOf(request);
     await this.held;
     try {
-      const answer = this.#reply(`${request.method} ${path}`, text === "" ? undefined : JSON.parse(text));
-      response.setHeader("content-type", "application/json").end(JSON.stringify(answer));
+      const reply = this.#reply(`${request.method} ${path}`, text === "" ? undefined : JSON.parse(text));
+      response.setHeader("content-type", "application/json").end(JSON.stringify(reply));
     } catch (error) {
       response.writeHead(500).end(JSON.stringify({ error: String(error) }));
     }
@@ -123,7 +123,7 @@ export class StubCeramic {
       return;
     }
     response.writeHead(200, { "content-type": "text/event-stream" });
-    for (const entry of this.#told.filter(({ token }) => token > after)) {
+    for (const entry of this.#feedEntries.filter(({ token }) => token > after)) {
       response.write(lineOf(entry));
     }
     this.#feeds.add(response);
@@ -151,11 +151,11 @@ export class StubCeramic {
         return this.#change(String(body?.streamId), body?.commit as Container);
       case "POST /collection": {
         const filters = body?.queryFilters as { where: Record<string, { equalTo: unknown }> } | undefined;
-        const wanted = Object.entries(filters?.where ?? {});
+        const conditions = Object.entries(filters?.where ?? {});
         const found = this.#documentsOf(body?.model).filter(
           ({ content, genesis }) =>
             !this.missing.has(streamId(3, genesis)) &&
-            wanted.every(([field, { equalTo }]) => content[field] === equalTo),
+            conditions.every(([field, { equalTo }]) => content[field] === equalTo),
         );
         return { edges: found.map(({ content, log }) => ({ node: { content, log: this.#logOf(log) } })) };
       }
@@ -193,14 +193,14 @@ export class StubCeramic {
   }
 
   #create(type: number, container: Container): unknown {
-    const { cid, payload } = opened(container);
+    const { cid, payload } = verifyAndDecode(container);
     const id = streamId(type, cid);
     if (!this.#network.streams.has(id)) {
       const model = payload.header?.model ?? new Uint8Array();
       const name = type === 3 ? streamId(2, CID.decode(model.subarray(3))) : "";
       const content = payload.data as Record<string, unknown>;
-      const made = { type, genesis: cid, model: name, content, log: [cid], maker: this.ordinal };
-      this.#network.streams.set(id, { ...made, anchorStatus: "PENDING" });
+      const stream = { type, genesis: cid, model: name, content, log: [cid], maker: this.ordinal };
+      this.#network.streams.set(id, { ...stream, anchorStatus: "PENDING" });
       this.#network.written(id, this.ordinal);
     }
     return this.#stateOf(id);
@@ -208,7 +208,7 @@ export class StubCeramic {
 
   #change(id: string, container: Container): unknown {
     const stream = this.#network.streams.get(id);
-    const { cid, payload } = opened(container);
+    const { cid, payload } = verifyAndDecode(container);
     if (this.refusing || stream === undefined || !payload.prev?.equals(stream.log.at(-1))) {
       throw new Error(`commit ${cid} does not follow the newest one of ${id}`);
     }
@@ -232,18 +232,18 @@ export class StubCeramic {
   }
 }
 
-/** Some stub peers with one store; what is written is told by `written`, and shown at peers by the test. */
+/** Stub peers that share one store. `written` is called for each write, and the test publishes it with `show`. */
 export class StubCeramicNetwork {
   readonly streams = new Map<string, Stream>();
-  /** Commits in logs that are anchors. */
+  /** The CIDs of the anchor commits in stream logs. */
   readonly anchors = new Set<string>();
-  /** `<ordinal> <model>`. */
+  /** The indexed models, as `<ordinal> <model>`. */
   readonly indexed = new Set<string>();
   readonly peers: readonly StubCeramic[];
   nowMs: () => number = Date.now;
   written: (id: string, ordinal: number) => void = () => undefined;
 
-  /** Times that anybody asked how many documents there are. */
+  /** The number of document count requests received. */
   counts = 0;
 
   constructor(count: number) {
@@ -268,15 +268,15 @@ export class StubCeramicNetwork {
   }
 }
 
-/** A container whose hashes and signature are right, taken apart. */
-function opened({ jws, linkedBlock }: Container): { cid: CID; payload: Payload } {
+/** Verifies the hashes and the signature of a commit container, and returns its CID and payload. */
+function verifyAndDecode({ jws, linkedBlock }: Container): { cid: CID; payload: Payload } {
   const [{ protected: head, signature }] = jws.signatures;
   const linked = Buffer.from(linkedBlock, "base64");
   if (
     cborCid(linked).toString() !== jws.link ||
     CID.decode(Buffer.from(jws.payload, "base64url")).toString() !== jws.link
   ) {
-    throw new Error("the signature is of another block");
+    throw new Error("the signature belongs to another block");
   }
   const { kid } = JSON.parse(Buffer.from(head, "base64url").toString()) as { kid: string };
   verifyJws(head, jws.payload, signature, kid);

@@ -6,14 +6,14 @@ interface Change {
   readonly atUs: number;
 }
 
-/** Numbers writes for all members of a stub network, and shows each at every member, at once or after a while. */
+/** Assigns an index to each write in a stub network and publishes the write to every member's feed. */
 export class StubLog {
   readonly feeds: StubFeed[] = [];
-  /** Values that later writes of their keys replaced. */
+  /** The previous value of each key that was overwritten or deleted. */
   readonly replaced = new Map<string, string>();
   #index = 0;
 
-  /** @returns the index of the write */
+  /** Publishes a write and returns its index. */
   write(key: string): number {
     this.#index += 1;
     for (const feed of this.feeds) {
@@ -23,11 +23,11 @@ export class StubLog {
   }
 }
 
-/** `GET /feed` of one stub member. */
+/** The `GET /feed` endpoint of one stub member. */
 export class StubFeed {
-  /** From a write until this member shows it; infinity: never. */
+  /** The delay between a write and its appearance in this feed. With infinity, writes never appear. */
   delayMs = 0;
-  /** Streams asked for so far, by their query. */
+  /** The query strings of the feed requests received so far. */
   readonly asked: string[] = [];
   readonly #streams = new Map<ServerResponse, string>();
   readonly #changes: Change[] = [];
@@ -59,14 +59,14 @@ export class StubFeed {
       }
     }
     this.#streams.set(response, prefix);
-    const alive = setInterval(() => response.write(line({ applied: this.#applied, at: nowUs() })), 1_000);
+    const heartbeat = setInterval(() => response.write(line({ applied: this.#applied, at: nowUs() })), 1_000);
     response.on("close", () => {
-      clearInterval(alive);
+      clearInterval(heartbeat);
       this.#streams.delete(response);
     });
   }
 
-  /** Ends every stream, as a reader that is too slow, or a member that stops, would see it. */
+  /** Ends every stream with an error code, as a member does when it shuts down or the reader is too slow. */
   end(code: string): void {
     for (const stream of this.#streams.keys()) {
       stream.end(line({ end: code, error: "said the test" }));

@@ -4,8 +4,8 @@ import type { Endpoint } from "../../../../schema/run/spec.ts";
 import { StubFeed, StubLog } from "./stub-feed.ts";
 
 /**
- * Reaction of a stub member to requests for keys; `applied-504` does the write and then claims not to know, `hold` keeps
- * them until it is told to serve, `stale-reads` answers with the value before the last.
+ * The way a stub member responds to key requests. `applied-504` applies the write and then returns status 504, `hold`
+ * queues requests until `release` is called, and `stale-reads` returns the previous value.
  */
 export type Behaviour =
   | "serve"
@@ -33,9 +33,9 @@ interface StubRefusal {
 }
 
 /**
- * A stand-in for one member of nodes/kv: its HTTP contract over loopback, with a store that several members may share.
- * It replicates nothing; it shows what the connector makes of answers, not what the network does. Its feed tells what
- * any member wrote, when the test wants it told.
+ * A stub of one nodes/kv member that serves the same HTTP API on loopback, from a store that several members can share.
+ * It does not replicate, so it tests only how the connector handles responses. Its feed reports the writes of all
+ * members, with a delay that the test controls.
  */
 export class StubMember {
   readonly ordinal: number;
@@ -43,18 +43,18 @@ export class StubMember {
   readonly feed = new StubFeed();
   readonly #log: StubLog;
   behaviour: Behaviour = "serve";
-  /** Connections that were ever opened to it. */
+  /** The total number of connections accepted. */
   connections = 0;
   readonly #held: (() => void)[] = [];
   role = "follower";
   leaderPid: number | null = null;
-  /** Ordinals of the members, as it knows them. */
+  /** This member's view of the group configuration. `members` holds ordinals. */
   group = { configurationId: 1, members: [] as number[], reconfiguration: null as StubChange | null };
-  /** Answers to `/reconfigure`, by method; 202 without one. */
+  /** Error responses to `/reconfigure`, by HTTP method. Methods without an entry get status 202. */
   readonly refusals: { POST?: StubRefusal; DELETE?: StubRefusal } = {};
   /** Requests for keys, as `METHOD path`. */
   readonly requests: string[] = [];
-  /** The trace context of those that had one. */
+  /** The `traceparent` headers of the key requests that had one. */
   readonly traceparents: string[] = [];
   #server: Server;
   #port = 0;
@@ -64,7 +64,7 @@ export class StubMember {
     this.store = store;
     this.#log = log;
     log.feeds.push(this.feed);
-    this.#server = this.#make();
+    this.#server = this.#createServer();
   }
 
   get endpoint(): Endpoint {
@@ -77,7 +77,7 @@ export class StubMember {
     this.#port = (this.#server.address() as AddressInfo).port;
   }
 
-  /** As a killed process: connections are cut, new ones refused. */
+  /** Stops like a killed process: it closes open connections and refuses new connections. */
   async stop(): Promise<void> {
     this.feed.stop();
     if (!this.#server.listening) {
@@ -89,11 +89,11 @@ export class StubMember {
 
   /** Serves again on the same port. */
   async restart(): Promise<void> {
-    this.#server = this.#make();
+    this.#server = this.#createServer();
     await this.start();
   }
 
-  /** Serves from now on, beginning with what it held. */
+  /** Serves the queued requests and resumes normal service. */
   release(): void {
     this.behaviour = "serve";
     for (const serve of this.#held.splice(0)) {
@@ -101,14 +101,14 @@ export class StubMember {
     }
   }
 
-  #make(): Server {
-    const server = createServer((request, response) => void this.#answer(request, response));
+  #createServer(): Server {
+    const server = createServer((request, response) => void this.#handle(request, response));
     return server.on("connection", () => {
       this.connections += 1;
     });
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const chunks: Buffer[] = [];
     for await (const chunk of request) {
       chunks.push(chunk as Buffer);
@@ -130,7 +130,7 @@ export class StubMember {
       return;
     }
     if (url.pathname === "/readyz") {
-      this.#answerProbe(response);
+      this.#handleProbe(response);
       return;
     }
     this.requests.push(`${request.method} ${request.url}`);
@@ -184,7 +184,7 @@ export class StubMember {
     this.#serve(request, response, url);
   }
 
-  #answerProbe(response: ServerResponse): void {
+  #handleProbe(response: ServerResponse): void {
     if (this.behaviour === "503" || this.behaviour === "hold") {
       send(response, 503, { error: "no leader is in reach", code: "not_ready" });
     } else if (this.behaviour !== "hang") {
@@ -210,7 +210,7 @@ function send(response: ServerResponse, status: number, body: unknown): void {
   response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
 }
 
-/** Members over one store; the first leads. */
+/** Starts stub members that share one store. The first member is the leader. */
 export async function startStubNetwork(count: number): Promise<StubMember[]> {
   const store = new Map<string, string>();
   const log = new StubLog();

@@ -3,19 +3,19 @@ import type { Connector, MemberFeed } from "../../../../workloads/core/connector
 import type { Completed } from "../../../../workloads/core/load.ts";
 import type { VirtualClock } from "./virtual-clock.ts";
 
-/** A member whose feed tells what the test says, at the time the test says, on a virtual clock. */
+/** A stub member whose feed reports the events that the test schedules on a virtual clock. */
 export class StubPeer {
   readonly endpoint: Endpoint;
   readonly #clock: VirtualClock;
-  #stream: { readonly feed: MemberFeed; readonly fail: (why: Error) => void } | undefined;
-  /** A new stream tells all that happened while there was none; it can be had at all while `reachable`. */
+  #stream: { readonly feed: MemberFeed; readonly fail: (error: Error) => void } | undefined;
+  /** If true, a new stream replays the events that occurred while no stream was open. */
   whole = true;
   reachable = true;
-  /** This member's clock minus the virtual one, µs. */
+  /** The offset of this member's clock from the virtual clock, in µs. */
   offsetUs = 0;
-  /** Way of a message to the worker, µs. */
+  /** The time that a message takes to reach the worker, in µs. */
   transitUs = 300;
-  /** Events that nobody was there to hear, with the member's time. */
+  /** Events that occurred while no stream was open, with their times. */
   readonly #backlog: (readonly [string, number])[] = [];
 
   constructor(ordinal: number, clock: VirtualClock) {
@@ -23,7 +23,7 @@ export class StubPeer {
     this.#clock = clock;
   }
 
-  /** Shows an event at a time; whoever listens then hears of it. */
+  /** Makes an event visible at the given time and reports it to the stream that is open then, if any. */
   show(event: string, atUs: number): void {
     this.#clock.schedule(atUs, () => {
       const stream = this.#stream;
@@ -37,7 +37,7 @@ export class StubPeer {
     });
   }
 
-  /** Breaks the stream at a time, and lets it be opened again at another. */
+  /** Interrupts the stream at `fromUs` and refuses new streams until `toUs`. */
   breakOff(fromUs: number, toUs: number): void {
     this.#clock.schedule(fromUs, () => {
       this.reachable = false;
@@ -67,7 +67,7 @@ export class StubPeer {
   }
 }
 
-/** The connector's side of some peers. */
+/** Returns a connector's `observe` function for the given stub peers. */
 export function observeOf(peers: readonly StubPeer[]): NonNullable<Connector["observe"]> {
   return async (feed, signal) => {
     const peer = peers.find(({ endpoint }) => endpoint === feed.endpoint);
@@ -78,7 +78,7 @@ export function observeOf(peers: readonly StubPeer[]): NonNullable<Connector["ob
   };
 }
 
-/** A write acknowledged by a member at a time. */
+/** Returns a completed write that a member acknowledged at the given time. */
 export function acknowledged(event: string, acceptedUs: number, acceptedBy = 0): Completed {
   return {
     operation: "put",

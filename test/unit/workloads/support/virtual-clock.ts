@@ -5,7 +5,7 @@ interface Timer {
   readonly callback: () => void;
 }
 
-/** Time that passes only from one timer to the next, so that what it measures is exact. */
+/** A clock that jumps from one timer to the next, which makes measured durations exact. */
 export class VirtualClock implements Clock {
   #nowUs: number;
   #timers: Timer[] = [];
@@ -27,7 +27,7 @@ export class VirtualClock implements Clock {
     };
   }
 
-  /** Runs timers in order until the work is done; what a timer sets off is finished before the next. */
+  /** Runs timers in order until the work is done. The microtasks of each timer finish before the next timer runs. */
   async runUntil(work: Promise<unknown>): Promise<void> {
     let done = false;
     const end = work.finally(() => {
@@ -42,7 +42,7 @@ export class VirtualClock implements Clock {
       }
       const timer = this.#timers.shift();
       if (timer === undefined) {
-        throw new Error("nothing is left to happen, and the work is not done");
+        throw new Error("the work is not done, but no timers remain");
       }
       this.#nowUs = timer.atUs;
       timer.callback();
