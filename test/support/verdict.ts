@@ -2,11 +2,11 @@ import { expect, TestRunner } from "vitest";
 import type { Summary } from "../../schema/results/summary.ts";
 import { busyMachine } from "./runner/tally.ts";
 
-/** The parts of a summary that decide how a test ends. */
-type Judged = Pick<Summary, "verdict" | "reasons" | "objectives">;
+/** The fields of a summary that determine the result of a test. */
+type RunOutcome = Pick<Summary, "verdict" | "reasons" | "objectives">;
 
 /** The last attempt at a run. `discarded` is the summary of the first attempt, or null if there was only one. */
-export type Measured<Run> = Run & { readonly discarded: Judged | null };
+export type Measured<Run> = Run & { readonly discarded: RunOutcome | null };
 
 declare module "vitest" {
   interface TaskMeta {
@@ -15,25 +15,25 @@ declare module "vitest" {
   }
 }
 
-/** True if a run is invalid and the machine is the cause of every reason. */
-const isInvalidByMachine = ({ verdict, reasons }: Judged): boolean =>
+/** Returns true if a run is invalid and all of the reasons are attributed to the machine, such as high CPU load. */
+const isInvalidByMachine = ({ verdict, reasons }: RunOutcome): boolean =>
   verdict === "invalid" && reasons.length > 0 && reasons.every(({ machine }) => machine === true);
 
-const missedIn = ({ objectives }: Judged) => objectives.filter(({ met }) => !met);
+const missedObjectives = ({ objectives }: RunOutcome) => objectives.filter(({ met }) => !met);
 
 /** Lists the reasons and the missed objectives of a run. */
-const findingsOf = (summary: Judged): string =>
+const findingsOf = (summary: RunOutcome): string =>
   [
     ...summary.reasons.map(({ text }) => text),
-    ...missedIn(summary).map((objective) => `Missed objective: ${JSON.stringify(objective)}.`),
+    ...missedObjectives(summary).map((objective) => `Missed objective: ${JSON.stringify(objective)}.`),
   ].join(" ");
 
 /**
- * Performs a run, and repeats it once if the machine made it invalid. No other result is repeated.
+ * Performs a run, and retries it once if it was invalid because of the machine. No other result causes a retry.
  *
  * @param reset Removes the effects of the first attempt, for tests that need a new network
  */
-export async function measure<Run extends { readonly summary: Judged }>(
+export async function measure<Run extends { readonly summary: RunOutcome }>(
   attempt: () => Promise<Run>,
   reset?: () => Promise<void>,
 ): Promise<Measured<Run>> {
@@ -44,8 +44,8 @@ export async function measure<Run extends { readonly summary: Judged }>(
   return { ...(await attempt()), discarded: first.summary };
 }
 
-/** Asserts the verdict of a run. If the machine made both attempts invalid, it skips the current test with the reason. */
-export function expectVerdict(run: Measured<{ readonly summary: Judged }>, expected: Summary["verdict"]): void {
+/** Asserts the verdict of a run. Skips the current test if both attempts were invalid because of the machine. */
+export function expectVerdict(run: Measured<{ readonly summary: RunOutcome }>, expected: Summary["verdict"]): void {
   const { summary, discarded } = run;
   const test = TestRunner.getCurrentTest();
   if (discarded !== null && test !== undefined) {
@@ -53,5 +53,5 @@ export function expectVerdict(run: Measured<{ readonly summary: Judged }>, expec
     if (isInvalidByMachine(summary)) test.context.skip(`${busyMachine}: ${findingsOf(summary)}`);
   }
   expect(summary.verdict, findingsOf(summary)).toBe(expected);
-  if (expected === "pass") expect([...summary.reasons, ...missedIn(summary)]).toEqual([]);
+  if (expected === "pass") expect([...summary.reasons, ...missedObjectives(summary)]).toEqual([]);
 }

@@ -12,15 +12,15 @@ import { freePorts } from "../ports.ts";
 
 const startTimeoutMs = 180_000;
 
-/** The answer to a request; `body` is the parsed JSON. */
+/** The response to an API request. `body` is the parsed JSON. */
 export interface ApiAnswer {
   readonly status: number;
   readonly body: unknown;
 }
 
 /**
- * A Kubernetes API server without nodes, ready in seconds and without root. Objects are validated and stored; with
- * `controllers` they are also acted on, up to pods that nobody schedules.
+ * A Kubernetes API server without nodes that starts in seconds and does not need root. It validates and stores objects.
+ * With `controllers`, the objects are also reconciled, so pods are created, but they are never scheduled.
  */
 export class BareApiServer {
   readonly #folder: string;
@@ -36,7 +36,7 @@ export class BareApiServer {
     this.#stop = stop;
   }
 
-  /** Starts etcd and kube-apiserver of the tool cache, with every API that Kubernetes ships. */
+  /** Starts etcd and kube-apiserver from the tool cache, with all built-in Kubernetes APIs enabled. */
   static async start(home: OrreryHome, options: { readonly controllers?: boolean } = {}): Promise<BareApiServer> {
     const tools = await resolveTools(home, ["kubernetes", "etcd"]);
     const folder = await mkdtemp(join(tmpdir(), "orrery-api-server-"));
@@ -49,15 +49,15 @@ export class BareApiServer {
     });
     await writeFile(join(folder, "accounts.key"), key.privateKey, { mode: 0o600 });
     await writeFile(join(folder, "tokens.csv"), `${token},admin,admin,system:masters\n`, { mode: 0o600 });
-    const urls = (at: number) => `http://127.0.0.1:${at}`;
+    const urlOf = (listenPort: number) => `http://127.0.0.1:${listenPort}`;
     const etcd = runInBackground(tools.path("etcd"), [
       ...["--data-dir", join(folder, "etcd"), "--unsafe-no-fsync"],
-      ...["--listen-client-urls", urls(client), "--advertise-client-urls", urls(client)],
-      ...["--listen-peer-urls", urls(peer), "--initial-advertise-peer-urls", urls(peer)],
-      ...["--initial-cluster", `default=${urls(peer)}`],
+      ...["--listen-client-urls", urlOf(client), "--advertise-client-urls", urlOf(client)],
+      ...["--listen-peer-urls", urlOf(peer), "--initial-advertise-peer-urls", urlOf(peer)],
+      ...["--initial-cluster", `default=${urlOf(peer)}`],
     ]);
     const server = runInBackground(tools.path("kube-apiserver"), [
-      ...["--etcd-servers", urls(client), "--bind-address", "127.0.0.1", "--secure-port", String(port)],
+      ...["--etcd-servers", urlOf(client), "--bind-address", "127.0.0.1", "--secure-port", String(port)],
       ...["--cert-dir", folder, "--token-auth-file", join(folder, "tokens.csv")],
       ...["--service-account-issuer", "https://orrery.test", "--service-cluster-ip-range", "10.0.0.0/16"],
       ...["--service-account-key-file", join(folder, "accounts.key")],
@@ -79,9 +79,9 @@ export class BareApiServer {
       if (options.controllers === true) {
         const kubeconfig = join(folder, "kubeconfig");
         await writeFile(kubeconfig, started.kubeconfig(), { mode: 0o600 });
-        const own = ["--kubeconfig", kubeconfig, "--leader-elect=false", "--secure-port=0"];
-        const accounts = ["--service-account-private-key-file", join(folder, "accounts.key")];
-        controllers = runInBackground(tools.path("kube-controller-manager"), [...own, ...accounts]);
+        const controllerArgs = ["--kubeconfig", kubeconfig, "--leader-elect=false", "--secure-port=0"];
+        const accountArgs = ["--service-account-private-key-file", join(folder, "accounts.key")];
+        controllers = runInBackground(tools.path("kube-controller-manager"), [...controllerArgs, ...accountArgs]);
       }
     } catch (error) {
       await stop();
@@ -93,24 +93,25 @@ export class BareApiServer {
   async #untilReady(failure: () => string | undefined): Promise<void> {
     const deadline = Date.now() + startTimeoutMs;
     for (;;) {
-      const ended = failure();
-      if (ended !== undefined || Date.now() > deadline) throw new Error(`the API server did not start: ${ended ?? ""}`);
+      const startError = failure();
+      if (startError !== undefined || Date.now() > deadline)
+        throw new Error(`the API server did not start: ${startError ?? ""}`);
       this.#certificate = await readFile(join(this.#folder, "apiserver.crt"), "utf8").catch(() => "");
       if (this.#certificate !== "" && (await this.#isReady())) return;
       await delay(100);
     }
   }
 
-  /** Its own Service, which every cluster has, comes a moment after it calls itself ready. */
+  /** Also checks for the default `kubernetes` Service, which is created shortly after `/readyz` succeeds. */
   async #isReady(): Promise<boolean> {
     for (const path of ["/readyz", "/api/v1/namespaces/default/services/kubernetes"]) {
-      const answer = await this.send("GET", path).catch(() => undefined);
-      if (answer?.status !== 200) return false;
+      const response = await this.send("GET", path).catch(() => undefined);
+      if (response?.status !== 200) return false;
     }
     return true;
   }
 
-  /** A kubeconfig in JSON, for clients that take its content. */
+  /** Returns the content of a kubeconfig for this server, as JSON. */
   kubeconfig(): string {
     const cluster = {
       server: `https://127.0.0.1:${this.#port}`,
@@ -126,7 +127,7 @@ export class BareApiServer {
     });
   }
 
-  /** One request. An answer with an error status is an answer. */
+  /** Sends one request. An HTTP error status is returned, not thrown. */
   async send(method: string, path: string, body?: unknown, type = "application/json"): Promise<ApiAnswer> {
     return await new Promise((resolve, reject) => {
       const options = {
@@ -137,11 +138,11 @@ export class BareApiServer {
         ca: this.#certificate,
         headers: { authorization: `Bearer ${this.#token}`, "content-type": type },
       };
-      const sent = request(options, (response) => {
+      const outgoing = request(options, (response) => {
         let text = "";
         response.setEncoding("utf8");
-        response.on("data", (part: string) => {
-          text += part;
+        response.on("data", (chunk: string) => {
+          text += chunk;
         });
         response.once("error", reject);
         response.once("end", () => {
@@ -149,11 +150,11 @@ export class BareApiServer {
           resolve({ status: response.statusCode ?? 0, body: isJson ? JSON.parse(text) : text });
         });
       });
-      sent.once("error", reject);
+      outgoing.once("error", reject);
       const content = body === undefined ? undefined : JSON.stringify(body);
-      // Node.js does not frame the body of a DELETE request by itself.
-      if (content !== undefined) sent.setHeader("content-length", Buffer.byteLength(content));
-      sent.end(content);
+      // Node.js does not set Content-Length automatically for a DELETE request.
+      if (content !== undefined) outgoing.setHeader("content-length", Buffer.byteLength(content));
+      outgoing.end(content);
     });
   }
 
@@ -162,10 +163,10 @@ export class BareApiServer {
   }
 }
 
-/** Runs a program in the background; its last words are the failure when it ends by itself. */
+/** Runs a program in the background. If the program exits, `failure()` returns its exit code and the end of stderr. */
 export function runInBackground(program: string, args: readonly string[]) {
   const child = spawn(program, args, { stdio: ["ignore", "ignore", "pipe"] });
-  const ended = once(child, "close");
+  const closed = once(child, "close");
   let tail = "";
   let error: string | undefined;
   child.stderr.on("data", (chunk: Buffer) => {
@@ -177,7 +178,7 @@ export function runInBackground(program: string, args: readonly string[]) {
   return {
     failure: () => error ?? (child.exitCode === null ? undefined : `${program} ended with ${child.exitCode}\n${tail}`),
     async stop() {
-      if (child.exitCode === null && child.kill("SIGTERM")) await ended;
+      if (child.exitCode === null && child.kill("SIGTERM")) await closed;
     },
   };
 }

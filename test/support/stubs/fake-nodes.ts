@@ -8,7 +8,7 @@ import type { OrreryHome } from "../../../toolchain/home.ts";
 import { resolveTools } from "../../../toolchain/toolchain.ts";
 import { BareApiServer, runInBackground } from "./api-server.ts";
 
-/** A real control plane whose nodes are kwok's: pods are scheduled and reported as ready, but nothing runs. */
+/** A real control plane with nodes simulated by kwok. Pods are scheduled and reported as ready, but nothing runs. */
 export interface FakeCluster {
   readonly server: BareApiServer;
   /** The path of a kubeconfig with the context `bare`. */
@@ -20,7 +20,7 @@ export interface FakeCluster {
 export const kwokModule = "sigs.k8s.io/kwok";
 export const kwokVersion = "v0.8.0";
 
-/** Returns the options that give kwok its own standard life cycles of nodes and pods, which are files of its Go module. */
+/** Returns the kwok options that load the default node and pod lifecycle stages from kwok's Go module. */
 async function stageOptions(): Promise<string[]> {
   const { stdout } = await exec("go", ["mod", "download", "-json", `${kwokModule}@${kwokVersion}`]);
   const stages = [
@@ -32,9 +32,10 @@ async function stageOptions(): Promise<string[]> {
 }
 
 /**
- * Removes terminating pods by their UID, as a kubelet does. kwok's own stage deletes by name after each update, and can hit a pod's replacement.
+ * Removes terminating pods by UID, as a kubelet does. The equivalent kwok stage deletes by name after each update, so
+ * it can delete a pod's replacement.
  *
- * @returns a function that stops the removal, and returns its errors
+ * @returns a function that stops the removal and returns the errors that occurred
  */
 async function removeTerminatingPods(server: BareApiServer): Promise<() => Promise<unknown[]>> {
   const config = new KubeConfig();
@@ -45,30 +46,30 @@ async function removeTerminatingPods(server: BareApiServer): Promise<() => Promi
     if (deletionTimestamp === undefined) return;
     const options = { kind: "DeleteOptions", apiVersion: "v1", gracePeriodSeconds: 0, preconditions: { uid } };
     const { status, body } = await server.send("DELETE", `/api/v1/namespaces/${namespace}/pods/${name}`, options);
-    if (![200, 404, 409].includes(status)) errors.push(body); // 404 and 409: it is already gone
+    if (![200, 404, 409].includes(status)) errors.push(body); // 404 and 409 mean that the pod is already deleted.
   };
   pods.on("update", (pod) => void remove(pod).catch((error: unknown) => errors.push(error)));
   pods.on("error", (error) => errors.push(error));
   await pods.start();
   return async () => {
-    const untilNow = [...errors]; // stopping aborts the watch, which is reported as an error
+    const errorsBeforeStop = [...errors]; // Stopping aborts the watch, which is reported as an error.
     await pods.stop();
-    return untilNow;
+    return errorsBeforeStop;
   };
 }
 
-/** Starts a cluster with nodes in four zones and one volume, for the conductor. `kwok` and `go` must be on the PATH. */
+/** Starts a cluster with nodes in four zones and a volume for the conductor. `kwok` and `go` must be on the PATH. */
 export async function startFakeCluster(home: OrreryHome, folder: string, size: number): Promise<FakeCluster> {
   const tools = await resolveTools(home, ["kubernetes"]);
   const stages = await stageOptions();
   const server = await BareApiServer.start(home, { controllers: true });
   const kubeconfig = join(folder, "kubeconfig");
   await writeFile(kubeconfig, server.kubeconfig(), { mode: 0o600 });
-  const access = `--kubeconfig=${kubeconfig}`;
+  const kubeconfigOption = `--kubeconfig=${kubeconfig}`;
   const programs = [
-    runInBackground(tools.path("kube-scheduler"), [access, "--leader-elect=false", "--secure-port=0"]),
+    runInBackground(tools.path("kube-scheduler"), [kubeconfigOption, "--leader-elect=false", "--secure-port=0"]),
     runInBackground("kwok", [
-      access,
+      kubeconfigOption,
       ...stages,
       "--manage-all-nodes",
       "--cidr=198.18.0.0/16",
@@ -83,9 +84,9 @@ export async function startFakeCluster(home: OrreryHome, folder: string, size: n
     if (errors.length > 0) throw new AggregateError(errors, "terminating pods could not be removed");
   };
   const create = async (path: string, body: object) => {
-    const answer = await server.send("POST", path, body);
+    const response = await server.send("POST", path, body);
     const failure = programs.map((program) => program.failure()).find(Boolean);
-    if (answer.status !== 201 || failure) throw new Error(failure ?? `${path}: ${JSON.stringify(answer.body)}`);
+    if (response.status !== 201 || failure) throw new Error(failure ?? `${path}: ${JSON.stringify(response.body)}`);
   };
   const nodes = Array.from({ length: size }, (_, index) => `node-${index}`);
   try {
@@ -120,7 +121,7 @@ export async function startFakeCluster(home: OrreryHome, folder: string, size: n
   return { server, kubeconfig, nodes, stop };
 }
 
-/** Kubernetes taints a new node until it is ready. */
+/** Waits until no node has taints. Kubernetes taints a new node until it is ready. */
 async function untilReady(server: BareApiServer, size: number): Promise<void> {
   for (let attempt = 0; attempt < 240; attempt += 1) {
     const { items } = (await server.send("GET", "/api/v1/nodes")).body as V1NodeList;

@@ -4,7 +4,7 @@ import { delimiter, join } from "node:path";
 import { onTestFinished, vi } from "vitest";
 import { fakeTool } from "./fake-tool.ts";
 
-/** A folder that is first on PATH and has Orrery's home in it. Ends with the test. */
+/** Creates a temporary folder that is first on the PATH and contains Orrery's home. It is removed after the test. */
 export async function fakeHome(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-stack-"));
   onTestFinished(async () => {
@@ -19,39 +19,39 @@ export async function fakeHome(): Promise<string> {
 }
 
 /**
- * Puts a fake pulumi into a folder on PATH, with a stack in a state.
+ * Writes a fake `pulumi` executable, which exports the given stack state, to a folder on the PATH.
  *
- * @param unknown Name for which there is no stack
- * @returns what changes pulumi was told to make, so far
+ * @param missingStack The name of a stack that does not exist
+ * @returns a function that lists the state-changing commands that were run so far
  */
 export async function fakePulumi(
   folder: string,
   state: { readonly version?: number; readonly deployment?: unknown },
-  unknown = "none",
+  missingStack = "none",
 ): Promise<() => Promise<string[]>> {
-  const answer = (stdout: unknown) => [{ code: 0, stdout: JSON.stringify(stdout), stderr: "" }];
+  const jsonOutput = (stdout: unknown) => [{ code: 0, stdout: JSON.stringify(stdout), stderr: "" }];
   const calls = await fakeTool(folder, "pulumi", [
     {
-      pattern: `stack export * --stack ${unknown} *`,
-      answers: [{ code: 255, stdout: "", stderr: `error: no stack named '${unknown}' found` }],
+      pattern: `stack export * --stack ${missingStack} *`,
+      answers: [{ code: 255, stdout: "", stderr: `error: no stack named '${missingStack}' found` }],
     },
-    { pattern: "version", answers: [{ code: 0, stdout: "v3.246.0\n", stderr: "" }] }, // asked by those who look for it on PATH
-    { pattern: "stack export*", answers: answer(state) },
-    { pattern: "stack history*", answers: answer([]) },
-    { pattern: "*", answers: answer({}) },
+    { pattern: "version", answers: [{ code: 0, stdout: "v3.246.0\n", stderr: "" }] }, // The PATH lookup runs this.
+    { pattern: "stack export*", answers: jsonOutput(state) },
+    { pattern: "stack history*", answers: jsonOutput([]) },
+    { pattern: "*", answers: jsonOutput({}) },
   ]);
   for (const program of ["pulumi-language-nodejs", "pulumi-resource-kubernetes"]) await fakeTool(folder, program, []);
   return async () =>
     (await calls()).flatMap((line) => /^(up|destroy|refresh|stack import|config set)/.exec(line)?.[0] ?? []);
 }
 
-/** The state of a stack with its namespace; without a kubeconfig, of one that was not deployed. */
+/** Returns the state of a stack that contains a namespace. Without a kubeconfig, the state has no resources. */
 export function deployedState(
   stack: string,
   namespace: { readonly name: string; readonly uid: string },
   access: { readonly kubeconfig: string | undefined; readonly context: string },
 ) {
-  const urn = (type: string, of: string) => `urn:pulumi:${stack}::orrery::${type}::${of}`;
+  const urn = (type: string, resourceName: string) => `urn:pulumi:${stack}::orrery::${type}::${resourceName}`;
   const provider = urn("pulumi:providers:kubernetes", "cluster");
   const resources = [
     { urn: urn("pulumi:pulumi:Stack", stack), type: "pulumi:pulumi:Stack", outputs: { namespace: namespace.name } },

@@ -1,9 +1,9 @@
 import { chmod, mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
-/** Output and exit code of a command; one of `test/fixtures/<tool>/answers.json`. */
+/** The output and exit code of a command, as stored in `test/fixtures/<tool>/answers.json`. */
 export interface Answer {
-  /** Origin: `documentation: ...` or `recorded: <version of the tool>`. */
+  /** The origin of the response: `documentation: ...` or `recorded: <version of the tool>`. */
   readonly source: string;
   readonly args: readonly string[];
   readonly code: number;
@@ -11,18 +11,18 @@ export interface Answer {
   readonly stderr: string;
 }
 
-/** Answers of a fake to a matching command line, in turn; the last one repeats. */
+/** The responses of a fake tool to a matching command line. They are returned in order, and the last one repeats. */
 export interface Script {
-  /** Shell pattern of the whole command line, e.g. `profile list *`. */
+  /** A shell pattern that must match the entire command line, such as `profile list *`. */
   readonly pattern: string;
   readonly answers: readonly Pick<Answer, "code" | "stdout" | "stderr">[];
 }
 
 /**
- * Writes an executable that replays answers and notes how it was called. What is not in the script ends with 64, so that
- * a call nobody expected is seen.
+ * Writes an executable that replays scripted responses and records its arguments. A command line that matches no script
+ * exits with code 64, so unexpected calls are noticed.
  *
- * @returns the command lines it was called with so far
+ * @returns a function that lists the command lines recorded so far
  */
 export async function fakeTool(
   folder: string,

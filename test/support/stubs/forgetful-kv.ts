@@ -2,7 +2,7 @@ import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { checkout } from "../checkout.ts";
 
-/** For the copy: a new leader that is the second one within twenty seconds deletes the last entries. */
+/** The Rust code to inject. After the second leader change within 20 s, the new leader deletes the latest entries. */
 const defect = `
         static LED: std::sync::Mutex<Vec<(Ballot, std::time::Instant)>> = std::sync::Mutex::new(Vec::new());
         let mut led = LED.lock().expect("one thread has it");
@@ -25,17 +25,18 @@ const defect = `
             }
         }
 `;
-const place = "let accepted = consensus.accepted_leader().filter(|_| votes);\n";
+const insertionPoint = "let accepted = consensus.accepted_leader().filter(|_| votes);\n";
 
 /**
- * A second checkout with a defect in its key-value node: acknowledged writes are lost when the leader changes twice in twenty
- * seconds, and never otherwise. Its `orrery` deploys that node.
+ * Creates a second checkout whose key-value node has a defect: it loses acknowledged writes if, and only if, the leader
+ * changes twice within 20 s. The `orrery` command of that checkout deploys the defective node.
  */
 export async function checkoutWithForgetfulStore(folder: string): Promise<string> {
   await checkout(folder);
   const file = join(folder, "nodes/kv/src/replica/leadership.rs");
   const source = await readFile(file, "utf8");
-  if (source.split(place).length !== 2) throw new Error(`${file} has no single place for the defect: ${place}`);
-  await writeFile(file, source.replace(place, `${place}${defect}`));
+  if (source.split(insertionPoint).length !== 2)
+    throw new Error(`${file} has no single place for the defect: ${insertionPoint}`);
+  await writeFile(file, source.replace(insertionPoint, `${insertionPoint}${defect}`));
   return folder;
 }

@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { KubeConfig } from "@kubernetes/client-node";
 import { onTestFinished } from "vitest";
 
-/** A certificate of this file alone: clients of {@link stubApiServer} do not check it. */
+/** A test-only key for the self-signed certificate below. Clients of {@link stubApiServer} skip TLS verification. */
 const key = `-----BEGIN PRIVATE KEY-----
 MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQgh1O+FB0SZQsTSoWl
 xGMfOXfmPApEzhPAb/50zgUwhgahRANCAATOENMh79pdue6vWAmPGKvdSgQEwwF+
@@ -25,9 +25,9 @@ ixvtUcw/fkiwkmAARjqUVqP22w==
 -----END CERTIFICATE-----
 `;
 
-/** Answers in the place of an API server until the test ends; the configuration leads clients to it. */
-export async function stubApiServer(answer: RequestListener): Promise<KubeConfig> {
-  const server = createServer({ key, cert }, answer);
+/** Starts a stub API server that runs until the test ends, and returns a kubeconfig that points to it. */
+export async function stubApiServer(listener: RequestListener): Promise<KubeConfig> {
+  const server = createServer({ key, cert }, listener);
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => {
     server.closeAllConnections();

@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
 
-/** A proxy that leads nowhere and notes whom it was asked for. Ends with the test. */
+/** Starts an HTTP proxy that records the target of each request and responds with 502. It stops after the test. */
 export async function deadEndProxy(): Promise<{ readonly url: string; readonly asked: string[] }> {
   const asked: string[] = [];
   const server = createServer((request, response) => {

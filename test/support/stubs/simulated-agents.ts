@@ -9,17 +9,20 @@ interface SimulatedPod {
   groups: readonly (readonly string[])[];
   readonly sent: Record<string, Record<string, number>>;
   received: AgentReport["pods"][string]["received"];
-  /** The time up to which its probes were sent. */
+  /** The time up to which the pod's probes have been sent. */
   untilMs: number;
 }
 
-/** Fault agents of several nodes on loopback. They speak the real protocol, and compute what probes would see of cut links. */
+/**
+ * Simulates the fault agents of several nodes on the loopback interface. The agents implement the real protocol and
+ * compute probe results, in which cut links drop every probe.
+ */
 export class SimulatedAgents {
-  /** One for each node. */
+  /** The address of each node's agent. */
   readonly addresses: string[] = [];
   port = 0;
   readonly #servers: Server[] = [];
-  /** By address. */
+  /** The simulated pods, keyed by IP address. */
   readonly #pods = new Map<string, SimulatedPod>();
 
   async start(nodes: readonly string[]): Promise<void> {
@@ -44,8 +47,8 @@ export class SimulatedAgents {
       const { id, hello, set, report } = JSON.parse(line);
       this.#sendProbes();
       if (set !== undefined) this.#set(node, set.pods, set.groups);
-      const answer = hello ? { node, problem: null } : report ? this.#report(node) : { problems: {} };
-      socket.write(`${JSON.stringify({ id, ...answer })}\n`);
+      const response = hello ? { node, problem: null } : report ? this.#report(node) : { problems: {} };
+      socket.write(`${JSON.stringify({ id, ...response })}\n`);
     });
   }
 
@@ -54,9 +57,9 @@ export class SimulatedAgents {
     for (const [address, pod] of this.#pods)
       if (pod.node === node && !addresses.has(address)) this.#pods.delete(address);
     for (const wanted of pods) {
-      const known = this.#pods.get(wanted.address);
+      const existing = this.#pods.get(wanted.address);
       const pod =
-        known?.wanted.uid === wanted.uid ? known : { node, sent: {}, received: [], untilMs: performance.now() };
+        existing?.wanted.uid === wanted.uid ? existing : { node, sent: {}, received: [], untilMs: performance.now() };
       this.#pods.set(wanted.address, { ...pod, wanted, groups });
     }
   }
@@ -83,8 +86,8 @@ export class SimulatedAgents {
   }
 
   #report(node: string): AgentReport {
-    const own = [...this.#pods.values()].filter((pod) => pod.node === node);
-    const pods = own.map(({ wanted, sent, received }) => [
+    const nodePods = [...this.#pods.values()].filter((pod) => pod.node === node);
+    const pods = nodePods.map(({ wanted, sent, received }) => [
       wanted.pod,
       { sent, received: received.splice(0), trains: [], queueFull: 0, bufferFull: 0 },
     ]);

@@ -16,7 +16,7 @@ async function listen(listener: RequestListener, port = 0) {
   return { server, stop, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
 }
 
-/** One key-value store on loopback that answers for all members. */
+/** Starts a single key-value store on the loopback interface that serves the requests for all members. */
 export function startSharedStore(port: number) {
   const values = new Map<string | undefined, string>();
   return listen(async (incoming, response) => {
@@ -26,8 +26,8 @@ export function startSharedStore(port: number) {
 }
 
 /**
- * Forwards the conductor's requests to an API server with fake nodes. A command in a pod has no kubelet to run it, so this proxy
- * plays the crash that a kill asks for.
+ * Forwards the conductor's requests to an API server with fake nodes. There is no kubelet to run a command in a pod, so
+ * the proxy handles an exec request by simulating the container crash of a kill fault.
  */
 export async function startKubeletProxy(api: BareApiServer) {
   const { clusters, users } = JSON.parse(api.kubeconfig());
@@ -35,10 +35,14 @@ export async function startKubeletProxy(api: BareApiServer) {
   const ca = Buffer.from(certificate, "base64");
   const proxy = await listen((incoming, response) => {
     const headers = { ...incoming.headers, authorization: `Bearer ${users[0].user.token}` };
-    const forwarded = request(`${upstream}${incoming.url}`, { method: incoming.method, headers, ca }, (answer) => {
-      response.writeHead(answer.statusCode ?? 502, answer.headers).flushHeaders();
-      answer.on("error", () => response.destroy()).pipe(response);
-    });
+    const forwarded = request(
+      `${upstream}${incoming.url}`,
+      { method: incoming.method, headers, ca },
+      (upstreamResponse) => {
+        response.writeHead(upstreamResponse.statusCode ?? 502, upstreamResponse.headers).flushHeaders();
+        upstreamResponse.on("error", () => response.destroy()).pipe(response);
+      },
+    );
     incoming.pipe(forwarded).on("error", () => response.destroy());
     response.once("close", () => response.writableFinished || forwarded.destroy());
   });

@@ -10,7 +10,7 @@ const node = {
     conditions: [{ type: "Ready", status: "True" }],
   },
 };
-const standard = {
+const defaultStorageClass = {
   metadata: { name: "standard", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
 };
 const groups = ["apps", "batch", "networking.k8s.io", "policy", "rbac.authorization.k8s.io"].map((name) => ({
@@ -18,33 +18,33 @@ const groups = ["apps", "batch", "networking.k8s.io", "policy", "rbac.authorizat
   versions: [{ groupVersion: `${name}/v1`, version: "v1" }],
 }));
 
-/** Objects of a stub beside a node with room for everything. */
+/** The objects that the stub cluster serves. By default, it has one node with ample capacity. */
 export interface StubCluster {
-  /** Uids of namespaces by their names. */
+  /** The UID of each namespace, keyed by name. */
   readonly namespaces?: Readonly<Record<string, string>>;
-  /** The ConfigMap of each namespace that describes its data. */
+  /** The content of the `stored-data` ConfigMap, which is returned for every namespace. */
   readonly data?: Readonly<Record<string, string>>;
-  /** Objects of all namespaces by their kind: `pods`, `events`. */
+  /** Objects of all namespaces, keyed by resource type, such as `pods` or `events`. */
   readonly items?: Readonly<Record<string, readonly object[]>>;
-  /** Called before each answer. */
+  /** Called before each response. */
   readonly onRequest?: (path: string) => void;
 }
 
-/** An API server that answers what a deployment asks before anything is changed. Ends with the test. */
+/** Starts a stub API server for the checks that precede a deployment, and returns its URL. It stops after the test. */
 export async function stubCluster({
   namespaces = {},
   data,
-  items: more,
+  items: extraItems,
   onRequest,
 }: StubCluster = {}): Promise<string> {
-  const answers: Readonly<Record<string, object>> = {
+  const responses: Readonly<Record<string, object>> = {
     "/version": { gitVersion: "v1.34.4" },
     "/apis": { groups },
-    "/api/v1/nodes": { items: more?.nodes ?? [node] },
+    "/api/v1/nodes": { items: extraItems?.nodes ?? [node] },
     "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes": {
       ports: [{ name: "https", port: 8443 }],
     },
-    "/apis/storage.k8s.io/v1/storageclasses": { items: more?.storageclasses ?? [standard] },
+    "/apis/storage.k8s.io/v1/storageclasses": { items: extraItems?.storageclasses ?? [defaultStorageClass] },
     "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews": { status: { allowed: true } },
   };
   const server = createServer((request, response) => {
@@ -59,9 +59,9 @@ export async function stubCluster({
           : [{ metadata: { name, uid } }]
         : pathname.endsWith("/configmaps") && data !== undefined
           ? [{ metadata: { name: "stored-data" }, data }]
-          : (more?.[pathname.split("/").at(-1) ?? ""] ?? []);
+          : (extraItems?.[pathname.split("/").at(-1) ?? ""] ?? []);
     response.writeHead(200, { "content-type": "application/json" });
-    response.end(JSON.stringify(answers[pathname] ?? { items }));
+    response.end(JSON.stringify(responses[pathname] ?? { items }));
   });
   await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
   onTestFinished(() => new Promise<void>((done) => server.close(() => done())));

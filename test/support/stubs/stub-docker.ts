@@ -4,7 +4,10 @@ import { join } from "node:path";
 import { onTestFinished, vi } from "vitest";
 import { OrreryHome } from "../../../toolchain/home.ts";
 
-/** The state is in files: `engine` and `registry` have lines of `reference id architecture`, and `node` has image names. */
+/**
+ * A stub of `docker` that keeps its state in files. `engine` and `registry` contain lines of
+ * `reference id architecture`, and `node` contains image names.
+ */
 const dockerProgram = `#!/bin/sh
 cd "$(dirname "$0")"
 echo "$*" >> calls
@@ -35,7 +38,7 @@ case "$1" in
 esac
 `;
 
-/** Puts stubs of docker and kind on the PATH, with a running cluster of one node, and selects an empty home. */
+/** Puts stubs of docker and kind on the PATH that report a running one-node cluster, and sets an empty Orrery home. */
 export async function stubDocker() {
   const folder = await mkdtemp(join(tmpdir(), "orrery-docker-"));
   onTestFinished(async () => {

@@ -8,7 +8,7 @@ const change = 3;
 const alive = 4;
 const markLength = 12;
 
-/** An application with yjs that is a neighbour of a mesh's peer: it speaks the frames of nodes/mesh/README.md. */
+/** A Yjs client that connects to a mesh peer as its neighbour, using the wire protocol in nodes/mesh/README.md. */
 export class YjsPeer {
   readonly document = new Doc();
   readonly #socket: Socket;
@@ -36,10 +36,10 @@ export class YjsPeer {
   }
 
   #send(kind: number, data: Uint8Array = new Uint8Array()): void {
-    const head = Buffer.alloc(5);
-    head.writeUInt32BE(data.length + 1);
-    head[4] = kind;
-    this.#socket.write(Buffer.concat([head, data]));
+    const header = Buffer.alloc(5);
+    header.writeUInt32BE(data.length + 1);
+    header[4] = kind;
+    this.#socket.write(Buffer.concat([header, data]));
   }
 
   #read(chunk: Buffer): void {

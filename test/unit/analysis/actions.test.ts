@@ -9,8 +9,8 @@ import type { FaultEvidence } from "../../../schema/run/spec.ts";
 import { podRecord } from "../../support/results/conductor-results.ts";
 import { analysed } from "./run.ts";
 
-/** Evidence of two members that joined 4 s into the measure phase, within 3 s. */
-function joined(conductor: ConductorResult, readyAfterMs: number | null): ConductorResult {
+/** Adds evidence that two members were added 4 s into the measure phase and were ready `readyAfterMs` later. */
+function withAddedMembers(conductor: ConductorResult, readyAfterMs: number | null): ConductorResult {
   const actedAtMs = (conductor.startAtMs ?? 0) + 6_000;
   const members = [3, 4].map((ordinal) => ({
     pod: `kv-${ordinal}`,
@@ -28,20 +28,20 @@ function joined(conductor: ConductorResult, readyAfterMs: number | null): Conduc
   return { ...conductor, faults: [{ ...fault, ...times, ...leader, ...applied }] };
 }
 
-const changedRun = (readyAfterMs: number | null) =>
+const scaledRun = (readyAfterMs: number | null) =>
   analysed({
     killAtMs: null,
-    editExperiment: (written) => ({ ...written, actions: [{ at: "4s", reconfigure: { replicas: 5 } }] }),
+    editExperiment: (experiment) => ({ ...experiment, actions: [{ at: "4s", reconfigure: { replicas: 5 } }] }),
     editSpec: (spec) => ({
       ...spec,
       members: 3,
       faults: [{ index: 0, kind: "reconfigure", atMs: 4_000, replicas: 5 }],
     }),
-    editConductor: (conductor) => joined(conductor, readyAfterMs),
+    editConductor: (conductor) => withAddedMembers(conductor, readyAfterMs),
   });
 
-test("members that changed are told like a fault, with the gap they made", async () => {
-  const { summary } = await changedRun(3_000);
+test("a scaling action is reported like a fault, including the gap in service that it caused", async () => {
+  const { summary } = await scaledRun(3_000);
   expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ meanwhile: { lasted_ms: 3_000 } }] });
   expect(summary.metrics.gap).toBe(summary.faults[0]?.meanwhile?.gap_ms);
   expect(describeFaults(summary)[0]).toContain(
@@ -50,23 +50,23 @@ test("members that changed are told like a fault, with the gap they made", async
   expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/reconfigure to 5 members kv-3, kv-4 +proved/);
 });
 
-test("members that did not change make the run invalid, with the reason", async () => {
-  const { summary } = await changedRun(null);
+test("a scaling action that was not applied makes the run invalid and reports the reason", async () => {
+  const { summary } = await scaledRun(null);
   const text = "Fault 1 (reconfigure) was not applied: member 3 is not connected.";
   expect(summary.reasons).toMatchObject([{ check: "faults", text }]);
 });
 
-const next = { image: "orrery/kv:2", revision: "kv-2" };
+const newVersion = { image: "orrery/kv:2", revision: "kv-2" };
 
-/** Evidence that kv-2 was upgraded 4 s into the measure phase, within 2 s, and the pods of the network as they were seen. */
-function upgradedTo(seen: typeof next, conductor: ConductorResult): ConductorResult {
+/** Adds evidence of a 2 s upgrade of kv-2, 4 s into the measure phase, and a record of its replacement pod. */
+function withUpgrade(observed: typeof newVersion, conductor: ConductorResult): ConductorResult {
   const actedAtMs = (conductor.startAtMs ?? 0) + 6_000;
   const goneAtMs = actedAtMs + 100;
   const readyAtMs = actedAtMs + 2_000;
   const member = { pod: "kv-2", ordinal: 2, role: "follower", uid: "uid-kv-2", replacementUid: "new" };
   const leader = { leaderBefore: "kv-0", leaderAfter: null, leaderAfterAtMs: null };
-  const fault = { index: 0, kind: "upgrade" as const, image: next.image, applied: true, observations: [] };
-  const containers = [{ name: "kv", image: seen.image, digest: null, endedBefore: 0 }];
+  const fault = { index: 0, kind: "upgrade" as const, image: newVersion.image, applied: true, observations: [] };
+  const containers = [{ name: "kv", image: observed.image, digest: null, endedBefore: 0 }];
   const { pods } = conductor.members ?? { pods: [] };
   return {
     ...conductor,
@@ -74,18 +74,18 @@ function upgradedTo(seen: typeof next, conductor: ConductorResult): ConductorRes
     members: {
       pods: [
         ...pods.map((pod) => (pod.uid === member.uid ? { ...pod, goneAtMs } : pod)),
-        podRecord("kv-2", { uid: "new", revision: seen.revision, containers, seenAtMs: goneAtMs, readyAtMs }),
+        podRecord("kv-2", { uid: "new", revision: observed.revision, containers, seenAtMs: goneAtMs, readyAtMs }),
       ],
     },
   };
 }
 
-const upgradedRun = (seen: typeof next, container?: string) =>
+const upgradedRun = (observed: typeof newVersion, container?: string) =>
   analysed({
     killAtMs: null,
-    editExperiment: (written) => ({
-      ...written,
-      actions: [{ at: "4s", upgrade: { image: next.image, members: 1 } }],
+    editExperiment: (experiment) => ({
+      ...experiment,
+      actions: [{ at: "4s", upgrade: { image: newVersion.image, members: 1 } }],
     }),
     editSpec: (spec) => ({
       ...spec,
@@ -96,18 +96,18 @@ const upgradedRun = (seen: typeof next, container?: string) =>
           atMs: 4_000,
           pods: ["kv-2", "kv-1", "kv-0"],
           members: 1,
-          program: { image: next.image, name: container },
+          program: { image: newVersion.image, name: container },
           version: "2",
           before: ["1"],
           oneWay: false,
         },
       ],
     }),
-    editConductor: (conductor) => upgradedTo(seen, conductor),
+    editConductor: (conductor) => withUpgrade(observed, conductor),
   });
 
-test("an upgraded member is replaced by the experiment, and the report has its versions over time", async () => {
-  const analysis = await upgradedRun(next);
+test("a pod replaced by an upgrade is attributed to the action, and the report shows its versions over time", async () => {
+  const analysis = await upgradedRun(newVersion);
   const { summary } = analysis;
   expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ meanwhile: { lasted_ms: 2_000 } }] });
   expect(summary.members?.changes).toMatchObject([{ pod: "kv-2", by: "fault" }]);
@@ -117,22 +117,22 @@ test("an upgraded member is replaced by the experiment, and the report has its v
 });
 
 test.each([
-  ["another image", { ...next, image: "orrery/kv:1" }],
-  ["the version it had", { ...next, revision: "kv-1" }],
-])("a member that was seen with %s makes the run invalid", async (_, seen) => {
-  const { summary } = await upgradedRun(seen);
+  ["the wrong image", { ...newVersion, image: "orrery/kv:1" }],
+  ["its previous revision", { ...newVersion, revision: "kv-1" }],
+])("an upgrade makes the run invalid if the replacement pod has %s", async (_, observed) => {
+  const { summary } = await upgradedRun(observed);
   const text = "Fault 1 (upgrade): kv-2 was not seen to serve with orrery/kv:2.";
   expect(summary.reasons).toMatchObject([{ check: "faults", text }]);
 });
 
-test("an upgrade of one container is not proved by the image of another", async () => {
-  expect((await upgradedRun(next, "kv")).summary.reasons).toEqual([]);
+test("an upgrade is not verified if the new image runs in a different container than the one requested", async () => {
+  expect((await upgradedRun(newVersion, "kv")).summary.reasons).toEqual([]);
   const text = "Fault 1 (upgrade): kv-2 was not seen to serve with orrery/kv:2.";
-  expect((await upgradedRun(next, "side")).summary.reasons).toMatchObject([{ check: "faults", text }]);
+  expect((await upgradedRun(newVersion, "side")).summary.reasons).toMatchObject([{ check: "faults", text }]);
 });
 
-test("the figure of versions names the image that changed, in whichever container", async () => {
-  const { summary } = await upgradedRun(next);
+test("the version chart shows the image that changed, even if it is not in the first container", async () => {
+  const { summary } = await upgradedRun(newVersion);
   const first = { name: "first", image: "unchanged:1", digest: null, endedBefore: 0 };
   const pods = summary.members?.pods.map((pod) => ({ ...pod, containers: [first, ...pod.containers] }));
   const figure = versionFigure({ ...summary, members: { ...summary.members, pods } } as Summary, 0, {
@@ -142,13 +142,13 @@ test("the figure of versions names the image that changed, in whichever containe
   expect(JSON.stringify(figure)).toMatch(/kv-2: orrery\/kv:1 from [^,]+, orrery\/kv:2 from/);
 });
 
-/** A run in which a request was sent to two members 4 s into the measure phase. */
+/** Analyses a run in which a request action was sent to two members 4 s into the measure phase. */
 function requestRun(outcome: Pick<FaultEvidence, "applied" | "reason">, ...results: (readonly [boolean, string])[]) {
   const action = { index: 0, kind: "request" as const, target: { ordinals: [0, 1] } };
   return analysed({
     killAtMs: null,
-    editExperiment: (written) => ({
-      ...written,
+    editExperiment: (experiment) => ({
+      ...experiment,
       actions: [{ at: "4s", request: { target: action.target, post: "/vote" } }],
       objectives: [{ metric: "gap", max: "1s" }],
     }),
@@ -165,7 +165,7 @@ function requestRun(outcome: Pick<FaultEvidence, "applied" | "reason">, ...resul
 
 const voted = [true, "responded with status 200, vote counted"] as const;
 
-test("a request is reported with its responses, and its gap covers the time after them", async () => {
+test("a request action is reported with its responses, and its impact is also measured after the responses", async () => {
   const analysis = await requestRun({ applied: true }, voted, voted);
   const { summary } = analysis;
   expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ failover: { state: "none" } }] });
@@ -177,7 +177,7 @@ test("a request is reported with its responses, and its gap covers the time afte
   expect(renderReport(analysis)).toContain("kv-1 responded with status 200, vote counted");
 });
 
-test("a request that failed, or that lacks a response, makes the run invalid", async () => {
+test("a request action that failed or lacks a response makes the run invalid", async () => {
   const reason = "kv-1 responded with a failure (status 503)";
   const failed = await requestRun({ applied: false, reason }, voted, [false, reason]);
   expect(failed.summary.verdict).toBe("invalid");

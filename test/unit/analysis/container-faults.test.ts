@@ -58,7 +58,7 @@ async function summaryOf(pod: Partial<PodRecord>, member: Partial<Member> = {}) 
   return summary;
 }
 
-test("the exit that the fault caused is no crash, and the report has the container and its real downtime", async () => {
+test("an exit caused by a container kill is not counted as a crash, and the report shows the actual downtime", async () => {
   const summary = await summaryOf({ ends: [killed] });
   expect(summary).toMatchObject({ verdict: "pass", metrics: { restarts: 0 } });
   expect(summary.warnings.filter(({ check }) => check === "faults")).toEqual([]);
@@ -77,11 +77,11 @@ test.each([
   expect(failureAdvice(summary)).toContain(`kubectl logs kv-1 -c ${crash.container} --previous`);
 });
 
-test("the fault does not explain a deletion of the pod", async () => {
+test("deleting the pod during a container kill makes the run invalid", async () => {
   expect((await summaryOf({ ends: [killed], goneAtMs: actedAtMs + 1_000 })).verdict).toBe("invalid");
 });
 
-test("a restart that Kubernetes delays is reported, and the member is not expected back before it", async () => {
+test("a restart that Kubernetes delays causes a warning and extends the fault period", async () => {
   const late = { restartedAtMs: actedAtMs + 10_000, readyAtMs: null };
   expect(JSON.stringify((await summaryOf({ ends: [killed] }, late)).warnings)).toContain("delayed its restart by 8");
   const endsOf = (fault: FaultEvidence) => [
@@ -92,6 +92,6 @@ test("a restart that Kubernetes delays is reported, and the member is not expect
   expect(endsOf(evidenceWith({ ...late, restartedAtMs: null }))).toEqual([Infinity, Infinity]);
 });
 
-test("the links of the pod must still be measured while one container is down", () => {
+test("a container kill does not count as a pod replacement, so the pod's links must still be measured", () => {
   expect(podsReplaced([evidenceWith()], { fromAtMs: actedAtMs, toAtMs: actedAtMs + 1_000 })).toEqual(new Set());
 });

@@ -6,7 +6,7 @@ import type { RunOptions } from "../../support/results/results.ts";
 import { analysed, fastClock, shortRun } from "./run.ts";
 
 const partition = { at: "3s", for: "4s", kind: "partition", links: { isolate: { role: "leader" } } };
-const cut: RunOptions = { killAtMs: null, links: { faults: [partition] } };
+const partitioned: RunOptions = { killAtMs: null, links: { faults: [partition] } };
 
 async function effectOf(options: RunOptions): Promise<NonNullable<Summary["faults"][number]["meanwhile"]>> {
   const { summary } = await analysed(options);
@@ -15,9 +15,9 @@ async function effectOf(options: RunOptions): Promise<NonNullable<Summary["fault
   return effect;
 }
 
-describe("what a fault did", () => {
-  test("to operations: those due while it lasted, and how many of them failed", async () => {
-    const outage: RunOptions = { ...cut, outage: { fromMs: 3_100, forMs: 1_000, manner: "refused" } };
+describe("the measured impact of a fault", () => {
+  test("counts the operations scheduled during the fault and how many of them failed", async () => {
+    const outage: RunOptions = { ...partitioned, outage: { fromMs: 3_100, forMs: 1_000, manner: "refused" } };
     const failed = simulate({ ...shortRun, ...outage }).filter(({ outcome }) => outcome !== "ok").length;
     expect(failed).toBeGreaterThan(10);
     const effect = await effectOf(outage);
@@ -26,20 +26,27 @@ describe("what a fault did", () => {
     expect(effect.lasted_ms).toBeCloseTo(4_003, 0);
   });
 
-  test.each([1_000, 60_000])("to clients: the longest time in which nothing succeeded, within %d ms", async (forMs) => {
-    const outage: RunOptions = { ...cut, operations: { put: 1 }, outage: { fromMs: 3_100, forMs, manner: "refused" } };
-    const operations = simulate({ ...shortRun, ...outage });
-    const succeeded = operations.filter(({ outcome }) => outcome === "ok").map(({ completedMs }) => completedMs);
-    const times = [...succeeded, Math.max(...operations.map(({ completedMs }) => completedMs))].sort((a, b) => a - b);
-    const longest = Math.max(...times.slice(1).map((atMs, place) => atMs - (times[place] ?? atMs)));
-    const { summary } = await analysed(outage);
-    expect(summary.faults[0]?.meanwhile?.gap_ms).toBeCloseTo(longest, 0);
-    expect(summary.metrics.gap).toBeCloseTo(longest, 0);
-  });
+  test.each([1_000, 60_000])(
+    "reports the longest period without a success as the gap (outage of %d ms)",
+    async (forMs) => {
+      const outage: RunOptions = {
+        ...partitioned,
+        operations: { put: 1 },
+        outage: { fromMs: 3_100, forMs, manner: "refused" },
+      };
+      const operations = simulate({ ...shortRun, ...outage });
+      const succeeded = operations.filter(({ outcome }) => outcome === "ok").map(({ completedMs }) => completedMs);
+      const times = [...succeeded, Math.max(...operations.map(({ completedMs }) => completedMs))].sort((a, b) => a - b);
+      const longest = Math.max(...times.slice(1).map((atMs, index) => atMs - (times[index] ?? atMs)));
+      const { summary } = await analysed(outage);
+      expect(summary.faults[0]?.meanwhile?.gap_ms).toBeCloseTo(longest, 0);
+      expect(summary.metrics.gap).toBeCloseTo(longest, 0);
+    },
+  );
 
-  test("to writes: a halt is a gap even if reads succeed", async () => {
+  test("counts a write outage as a gap even if reads succeed", async () => {
     const { data, completeRun } = await analysed({
-      ...cut,
+      ...partitioned,
       outage: { fromMs: 3_100, forMs: 3_000, manner: "refused" },
     });
     const reads = collectWrites(data.workers, ["get"]);
@@ -50,7 +57,7 @@ describe("what a fault did", () => {
     expect(completeRun?.metrics.gap).toBeLessThan(3_300);
   });
 
-  test("is the same beside other faults, whether they overlap or not", async () => {
+  test("does not depend on other faults, whether or not they overlap", async () => {
     const outage = { fromMs: 3_100, forMs: 1_000, manner: "refused" } as const;
     const killAtMs = [1_000, 3_000, 3_500, 6_700];
     const { summary } = await analysed({ outage, killAtMs });
@@ -61,27 +68,27 @@ describe("what a fault did", () => {
     expect(new Set(summary.faults.map(({ meanwhile }) => meanwhile?.failed)).size).toBe(3);
   });
 
-  test("after its end: the time until writes are served again counts from there", async () => {
-    const { recovery } = await effectOf({ ...cut, outage: { fromMs: 3_100, forMs: 4_900, manner: "refused" } });
+  test("measures the recovery time from the end of the fault until writes succeed again", async () => {
+    const { recovery } = await effectOf({ ...partitioned, outage: { fromMs: 3_100, forMs: 4_900, manner: "refused" } });
     expect(recovery.state).toBe("recovered");
-    // Ended 7,007 ms into the measure phase, served from 8,000 ms on; a write comes every 40 ms or so.
+    // The fault ends 7,007 ms into the measure phase and service resumes at 8,000 ms. Writes are about 40 ms apart.
     expect(recovery.ms).toBeGreaterThanOrEqual(990);
     expect(recovery.ms).toBeLessThan(1_400);
   });
 
-  test("to replication: of writes acknowledged meanwhile only", async () => {
-    const slowFrom = 5_004; // with the warm-up
+  test("includes the replication times of only those writes that were acknowledged during the fault", async () => {
+    const slowFrom = 5_004; // This includes the warm-up.
     const delayMs = (_write: number, member: number, { completedMs }: { readonly completedMs: number }): number =>
       member === 2 && completedMs > slowFrom && completedMs < slowFrom + 4_003 ? 700 : 20;
     const { replication_ms } = await effectOf({
-      ...cut,
+      ...partitioned,
       replication: { deadlineMs: 5_000, delayMs },
       editWorker: fastClock,
     });
     expect(replication_ms).toMatchObject({ p50: 700, max: 700 });
   });
 
-  test("lasts until the pod is back after a kill; without an end there is nothing to tell", async () => {
+  test("covers a kill until the pod is ready again, and is null if the pod never becomes ready", async () => {
     expect(await effectOf({})).toMatchObject({ lasted_ms: 3_200 });
     const { summary } = await analysed({
       editConductor: (conductor) => ({

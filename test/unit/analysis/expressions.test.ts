@@ -13,18 +13,22 @@ const elections = "max(rate(raft_elections_total[30s]))";
 const members = ["kv-0", "kv-1", "kv-2"];
 type Value = MetricsFile["series"][number]["points"][number][1];
 
-/** Analyses a run in which Prometheus had these values every 5 s, from the begin of the measure phase on. */
-async function judged(bounds: object, values: readonly (readonly Value[])[], read = members) {
+/** Analyses a run in which Prometheus recorded these values every 5 s from the start of the measure phase. */
+async function analyseWithSeries(bounds: object, values: readonly (readonly Value[])[], scrapedPods = members) {
   return await analysed({ ...shortRun, objectives: [{ promql: elections, ...bounds }] }, async (folder) => {
     const fromMs = startAtMs + 2_000;
     const points = (series: readonly Value[]) =>
       series.map((value, index): [number, Value] => [fromMs + 5_000 * index, value]);
     const series = [
-      ...values.map((one, index) => ({ name: elections, labels: { shard: String(index) }, points: points(one) })),
+      ...values.map((seriesValues, index) => ({
+        name: elections,
+        labels: { shard: String(index) },
+        points: points(seriesValues),
+      })),
       ...members.map((pod) => ({
         name: "members_read",
         labels: { pod },
-        points: points([read.includes(pod) ? 1 : 0]),
+        points: points([scrapedPods.includes(pod) ? 1 : 0]),
       })),
     ];
     const file = { schema: metricsVersion, run: "run-1", stepMs: 5_000, series };
@@ -32,30 +36,32 @@ async function judged(bounds: object, values: readonly (readonly Value[])[], rea
   });
 }
 
-test("the worst value of any series in the measure phase is judged", async () => {
-  // The last one comes after the phase.
-  const found = await judged({ max: 0.1 }, [[0, 0.05, 0, 7], [0.02]]);
-  expect(found.summary).toMatchObject({
+test("a PromQL objective is evaluated on the worst value of any series in the measure phase", async () => {
+  // The last value of the first series is after the measure phase.
+  const analysis = await analyseWithSeries({ max: 0.1 }, [[0, 0.05, 0, 7], [0.02]]);
+  expect(analysis.summary).toMatchObject({
     verdict: "pass",
     metrics: { [elections]: 0.05 },
     objectives: [{ metric: elections, kind: "value", value: 0.05, met: true }],
   });
-  expect((await judged({ max: 0.1 }, [[0], [0, 0.2, 0]])).summary).toMatchObject({ verdict: "fail" });
-  expect((await judged({ min: 1 }, [[3], [2, 0.5, 2]])).summary.objectives[0]).toMatchObject({
+  expect((await analyseWithSeries({ max: 0.1 }, [[0], [0, 0.2, 0]])).summary).toMatchObject({ verdict: "fail" });
+  expect((await analyseWithSeries({ min: 1 }, [[3], [2, 0.5, 2]])).summary.objectives[0]).toMatchObject({
     value: 0.5,
     met: false,
   });
-  expect((await judged({ max: 9, during: "run" }, [[0, 0, 0, 10]])).summary).toMatchObject({ verdict: "fail" });
+  expect((await analyseWithSeries({ max: 9, during: "run" }, [[0, 0, 0, 10]])).summary).toMatchObject({
+    verdict: "fail",
+  });
 });
 
-test("the report draws them, with the faults", async () => {
-  const report = renderReport(await judged({ max: 1 }, [[0, 0.5, 0]]));
+test("the report has a chart for each PromQL objective", async () => {
+  const report = renderReport(await analyseWithSeries({ max: 1 }, [[0, 0.5, 0]]));
   expect(report).toContain("Application metrics and logs");
   expect(report).toContain(`<h3>${elections}</h3>`);
 });
 
-test("they are compared by the way that the objective bounds them, and can be asked in SQL", async () => {
-  const analysis = await judged({ max: 1 }, [[0, "+Inf", 0.5]]);
+test("a PromQL metric with an upper bound is compared as lower-is-better, and can be queried with SQL", async () => {
+  const analysis = await analyseWithSeries({ max: 1 }, [[0, "+Inf", 0.5]]);
   expect(
     comparisonRulesOf([toLoadedRun(analysis).record], []).find(({ metric }) => metric === elections),
   ).toMatchObject({
@@ -69,15 +75,15 @@ test("they are compared by the way that the objective bounds them, and can be as
   expect(rows).toHaveLength(4);
 });
 
-test("an infinite value is worse than any bound", async () => {
-  const { summary } = await judged({ max: 1e300 }, [[0, "+Inf", 0]]);
+test("an infinite value exceeds any upper bound", async () => {
+  const { summary } = await analyseWithSeries({ max: 1e300 }, [[0, "+Inf", 0]]);
   expect(summary).toMatchObject({ verdict: "fail", objectives: [{ value: null, met: false }] });
 });
 
-test("a run in which it never had a value, or not of every member, is invalid", async () => {
-  expect(failedChecks(await judged({ max: 1 }, []))).toEqual(["expressions"]);
-  expect(failedChecks(await judged({ max: 1 }, [[0, 0, 0]], ["kv-0", "kv-2"]))).toEqual(["expressions"]);
-  expect(remarkedChecks(await judged({ max: 1 }, [[0, 0, 0]]))).not.toContain("expressions");
-  const unasked = await analysed({ ...shortRun, objectives: [{ promql: elections, max: 1 }] });
-  expect(failedChecks(unasked)).toEqual(["expressions"]);
+test("a run is invalid if the PromQL expression has no values or a member was not scraped", async () => {
+  expect(failedChecks(await analyseWithSeries({ max: 1 }, []))).toEqual(["expressions"]);
+  expect(failedChecks(await analyseWithSeries({ max: 1 }, [[0, 0, 0]], ["kv-0", "kv-2"]))).toEqual(["expressions"]);
+  expect(remarkedChecks(await analyseWithSeries({ max: 1 }, [[0, 0, 0]]))).not.toContain("expressions");
+  const withoutMetricsFile = await analysed({ ...shortRun, objectives: [{ promql: elections, max: 1 }] });
+  expect(failedChecks(withoutMetricsFile)).toEqual(["expressions"]);
 });

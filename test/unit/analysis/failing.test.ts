@@ -6,28 +6,28 @@ import { analysed, shortRun } from "./run.ts";
 
 type Edit = (operations: SimulatedOperation[]) => SimulatedOperation[];
 
-/** Makes the first so many of each hundred operations fail, some ms after they were sent. */
+/** Makes `percent` of every 100 operations with this name fail `afterMs` after they were sent. */
 const failing =
   (name: string, percent: number, outcome = "http_400", afterMs = 1): Edit =>
   (operations) => {
-    let seen = 0;
-    return operations.map((one) => {
-      if (one.operation !== name) return one;
-      seen += 1;
-      return seen % 100 < percent ? { ...one, outcome, completedMs: one.sentMs + afterMs } : one;
+    let count = 0;
+    return operations.map((operation) => {
+      if (operation.operation !== name) return operation;
+      count += 1;
+      return count % 100 < percent ? { ...operation, outcome, completedMs: operation.sentMs + afterMs } : operation;
     });
   };
 
-const calm = { ...shortRun, killAtMs: null };
+const withoutFaults = { ...shortRun, killAtMs: null };
 
-describe("a latency objective where operations fail", () => {
+describe("a latency objective in a run with failed operations", () => {
   test.each([
     ["the network has no leader", "no_leader"],
     ["pools are full", "pool_full"],
-    ["requests are refused", "http_400"],
-  ])("is missed when %s, however fast the refusals come", async (_, outcome) => {
+    ["requests are rejected", "http_400"],
+  ])("is missed when %s, even though the errors return quickly", async (_, outcome) => {
     const { summary } = await analysed({
-      ...calm,
+      ...withoutFaults,
       replication: { deadlineMs: 1_000, delayMs: () => 5 },
       objectives: [
         { metric: "put.latency.p50", max: "2s" },
@@ -46,24 +46,24 @@ describe("a latency objective where operations fail", () => {
     expect(summary.objectives[1]?.reason).toBe("100 % of writes failed, and p50 allows 50 %");
   });
 
-  test("judges the answers that succeeded as long as the percentile has room for the rest", async () => {
+  test("is met only if the share of failed operations fits above the percentile", async () => {
     const objectives = ["p50", "p90", "p95", "max"].map((name) => ({ metric: `put.latency.${name}`, max: "1s" }));
-    const { summary } = await analysed({ ...calm, objectives, editOperations: failing("put", 8) });
+    const { summary } = await analysed({ ...withoutFaults, objectives, editOperations: failing("put", 8) });
     expect(summary.objectives.map(({ met }) => met)).toEqual([true, true, false, false]);
     expect(summary.objectives[2]?.reason).toMatch(/^8\.?\d* % of put failed, and p95 allows 5 %$/);
     expect(summary.objectives[3]?.reason).toMatch(/^8\.?\d* % of put failed, and max allows none$/);
   });
 
-  test("sees failed operations behind all others, not as fast ones", async () => {
-    const whole = await analysed(calm);
-    const half = await analysed({ ...calm, editOperations: failing("get", 40) });
-    const p50 = (run: typeof whole) => run.summary.metrics["get.latency.p50"] ?? Number.NaN;
-    expect(p50(half)).toBeGreaterThan(1.3 * p50(whole)); // the median of all is the p83 of those that succeeded
+  test("ranks failed operations as the slowest, even if they failed quickly", async () => {
+    const healthy = await analysed(withoutFaults);
+    const degraded = await analysed({ ...withoutFaults, editOperations: failing("get", 40) });
+    const p50 = (run: typeof healthy) => run.summary.metrics["get.latency.p50"] ?? Number.NaN;
+    expect(p50(degraded)).toBeGreaterThan(1.3 * p50(healthy)); // The overall median is the p83 of the successful operations.
   });
 });
 
 /** Objectives that a network can meet while most operations fail. */
-const easy = [
+const lenientObjectives = [
   { metric: "lost_writes", max: 0 },
   { metric: "halt", max: "60s" },
   { metric: "put.rate", max: "1000/s" },
@@ -78,39 +78,40 @@ const successObjectives = fc.record({
 });
 
 describe("a run in which most operations fail", () => {
-  test("passes only when an objective on a success ratio takes that, whatever else is judged", async () => {
-    const passed = { failing: 0, whole: 0 };
+  test("passes only if an objective on a success ratio explicitly allows the failures", async () => {
+    const passed = { failing: 0, healthy: 0 };
     await fc.assert(
       fc.asyncProperty(
         fc.constantFrom(0, 20, 45, 55, 80, 100),
         fc.constantFrom(0, 20, 45, 55, 80, 100),
-        fc.subarray([...easy], { maxLength: 3 }),
+        fc.subarray([...lenientObjectives], { maxLength: 3 }),
         fc.array(successObjectives, { maxLength: 1 }),
-        async (ofPuts, ofGets, others, onSuccess) => {
-          const asked = onSuccess.map(({ metric, bound, value }) => ({ metric, [bound]: value }));
+        async (putFailurePercent, getFailurePercent, others, onSuccess) => {
+          const ratioObjectives = onSuccess.map(({ metric, bound, value }) => ({ metric, [bound]: value }));
           const { summary } = await analysed({
-            ...calm,
+            ...withoutFaults,
             warmupMs: 500,
             measureMs: 2_000,
-            objectives: [...others, ...asked],
-            editOperations: (operations) => failing("put", ofPuts)(failing("get", ofGets)(operations)),
+            objectives: [...others, ...ratioObjectives],
+            editOperations: (operations) =>
+              failing("put", putFailurePercent)(failing("get", getFailurePercent)(operations)),
           });
           const counts = Object.values(summary.operations);
           const succeeded = counts.reduce((sum, { count, errors }) => sum + count - errors, 0);
           const mostFailed = succeeded < counts.reduce((sum, { offered }) => sum + offered, 0) / 2;
-          const wanted = onSuccess.some(({ bound, value }) => bound === "max" || value < 0.5);
-          passed[mostFailed ? "failing" : "whole"] += summary.verdict === "pass" ? 1 : 0;
-          expect(summary.verdict === "pass" && mostFailed && !wanted).toBe(false);
+          const allowsFailures = onSuccess.some(({ bound, value }) => bound === "max" || value < 0.5);
+          passed[mostFailed ? "failing" : "healthy"] += summary.verdict === "pass" ? 1 : 0;
+          expect(summary.verdict === "pass" && mostFailed && !allowsFailures).toBe(false);
         },
       ),
       { numRuns: 40, seed: 11 },
     );
-    expect(passed.whole).toBeGreaterThan(0);
-    expect(passed.failing).toBeGreaterThan(0); // where it was asked for
+    expect(passed.healthy).toBeGreaterThan(0);
+    expect(passed.failing).toBeGreaterThan(0); // An objective allowed the failures in these runs.
   });
 
-  test("has it said in the verdict, though nobody wrote an objective", async () => {
-    const { summary } = await analysed({ ...calm, objectives: [], editOperations: failing("put", 100) });
+  test("fails on an implied success ratio objective if the experiment has no objectives", async () => {
+    const { summary } = await analysed({ ...withoutFaults, objectives: [], editOperations: failing("put", 100) });
     expect(summary.verdict).toBe("fail");
     expect(summary.objectives).toEqual([
       expect.objectContaining({ metric: "put.success_ratio", min: 0.5, met: false, implied: true }),

@@ -16,10 +16,10 @@ import { simulate, startAtMs } from "../../support/results/operation-results.ts"
 import type { RunOptions } from "../../support/results/results.ts";
 import { analysed } from "./run.ts";
 
-const none = Number.POSITIVE_INFINITY;
+const noLimit = Number.POSITIVE_INFINITY;
 
-/** A write every `gapMs` for `forMs`, each answered after 4 ms or so, changed by `change`. */
-function steady(
+/** Returns one write every `gapMs` for `forMs`, each with a latency of about 4 ms and transformed by `change`. */
+function steadyWrites(
   gapMs: number,
   forMs: number,
   change: (write: TimedWrite) => TimedWrite = (write) => write,
@@ -43,116 +43,122 @@ const heldBetween =
       : write;
 
 describe("failover of one fault", () => {
-  const of = (writes: TimedWrite[], actedAtMs: number, nextMs = none): Failover =>
+  const failoverAt = (writes: TimedWrite[], actedAtMs: number, nextMs = noLimit): Failover =>
     failoverOf(writes, actedAtMs, nextMs, disturbanceThreshold(writes, 0, actedAtMs) ?? Number.NaN);
 
   test.each([
     ["refused", refusedBetween],
     ["held", heldBetween],
-  ])("is the length of a known outage within one gap between writes (%s)", (_, outage) => {
+  ])("equals the length of a known outage, to within one write interval (%s writes)", (_, outage) => {
     fc.assert(
       fc.property(fc.integer({ min: 2, max: 60 }), fc.integer({ min: 250, max: 6_000 }), (gapMs, outageMs) => {
-        const found = of(steady(gapMs, 20_000, outage(8_000, 8_000 + outageMs)), 8_000);
-        expect(found.state).toBe("recovered");
-        expect(found.failoverMs).toBeGreaterThanOrEqual(outageMs);
-        // The first write after it begins within a gap, and takes its usual time.
-        expect(found.failoverMs).toBeLessThanOrEqual(outageMs + gapMs + 25);
+        const failover = failoverAt(steadyWrites(gapMs, 20_000, outage(8_000, 8_000 + outageMs)), 8_000);
+        expect(failover.state).toBe("recovered");
+        expect(failover.failoverMs).toBeGreaterThanOrEqual(outageMs);
+        // The first write after the outage starts within one interval and has the usual latency.
+        expect(failover.failoverMs).toBeLessThanOrEqual(outageMs + gapMs + 25);
       }),
     );
   });
 
-  test("does not wait for writes that hang in their client long after new ones are served", () => {
+  test("ends when new writes succeed, even if earlier writes still hang in the client", () => {
     const hung = (write: TimedWrite): TimedWrite =>
       write.completedMs > 8_000 && write.intendedMs < 8_900
         ? { ...write, completedMs: write.intendedMs + 5_000, ok: false }
         : write;
-    const found = of(steady(30, 20_000, hung), 8_000);
-    expect(found.failoverMs).toBeGreaterThanOrEqual(900);
-    expect(found.failoverMs).toBeLessThanOrEqual(955);
-    expect(found.failed).toBe(30); // every 30 ms from 8,010 to 8,880
+    const failover = failoverAt(steadyWrites(30, 20_000, hung), 8_000);
+    expect(failover.failoverMs).toBeGreaterThanOrEqual(900);
+    expect(failover.failoverMs).toBeLessThanOrEqual(955);
+    expect(failover.failed).toBe(30); // One write fails every 30 ms from 8,010 to 8,880 ms.
   });
 
-  test("does not end with a write that was due at the same moment as the last disturbed one", () => {
-    const at = (intendedMs: number, ok: boolean): TimedWrite => ({ intendedMs, completedMs: intendedMs + 4, ok });
-    expect(failoverOf([at(8_000, false), at(8_000, true), at(8_050, true)], 7_990, none, 100).failoverMs).toBe(64);
+  test("does not end at a write that was scheduled at the same time as the last disturbed write", () => {
+    const writeAt = (intendedMs: number, ok: boolean): TimedWrite => ({ intendedMs, completedMs: intendedMs + 4, ok });
+    expect(
+      failoverOf([writeAt(8_000, false), writeAt(8_000, true), writeAt(8_050, true)], 7_990, noLimit, 100).failoverMs,
+    ).toBe(64);
   });
 
-  test("counts from the act even when the outage sets in later", () => {
-    const found = of(steady(20, 20_000, refusedBetween(10_000, 10_500)), 8_000);
-    expect(found.failoverMs).toBeGreaterThanOrEqual(2_500);
-    expect(found.failoverMs).toBeLessThanOrEqual(2_545);
+  test("is measured from the fault injection even if the outage starts later", () => {
+    const failover = failoverAt(steadyWrites(20, 20_000, refusedBetween(10_000, 10_500)), 8_000);
+    expect(failover.failoverMs).toBeGreaterThanOrEqual(2_500);
+    expect(failover.failoverMs).toBeLessThanOrEqual(2_545);
   });
 
-  test("is none for one late write while others are served", () => {
+  test("is not reported for a single late write while other writes succeed", () => {
     const late = (write: TimedWrite): TimedWrite =>
       write.intendedMs === 12_600 ? { ...write, completedMs: 12_992 } : write;
-    expect(of(steady(100, 20_000, late), 8_000)).toMatchObject({ state: "none", failoverMs: null, delayed: 1 });
+    expect(failoverAt(steadyWrites(100, 20_000, late), 8_000)).toMatchObject({
+      state: "none",
+      failoverMs: null,
+      delayed: 1,
+    });
   });
 
   test("is the length of a brief pause that follows seconds of normal service, not the time since the fault", () => {
-    const found = of(steady(20, 20_000, heldBetween(12_600, 12_990)), 8_000);
-    expect(found).toMatchObject({ state: "recovered", failed: 0 });
-    expect(found.failoverMs).toBeCloseTo(400, -2);
-    expect(of(steady(20, 20_000, heldBetween(10_000, 12_000)), 8_000).failoverMs).toBeCloseTo(4_000, -2);
+    const failover = failoverAt(steadyWrites(20, 20_000, heldBetween(12_600, 12_990)), 8_000);
+    expect(failover).toMatchObject({ state: "recovered", failed: 0 });
+    expect(failover.failoverMs).toBeCloseTo(400, -2);
+    expect(failoverAt(steadyWrites(20, 20_000, heldBetween(10_000, 12_000)), 8_000).failoverMs).toBeCloseTo(4_000, -2);
   });
 
-  test("is the longest stretch when a hiccup comes before it or after it", () => {
-    const hiccup = (atMs: number) => (write: TimedWrite) =>
+  test("is taken from the longest disturbance if short latency spikes precede and follow it", () => {
+    const latencySpike = (atMs: number) => (write: TimedWrite) =>
       Math.abs(write.intendedMs - atMs) < 15 ? { ...write, completedMs: write.intendedMs + 200 } : write;
     const outage = refusedBetween(9_900, 10_900);
-    const writes = steady(20, 20_000, (write) => hiccup(12_700)(outage(hiccup(7_990)(write))));
-    const found = of(writes, 8_000);
-    expect(found.failoverMs).toBeGreaterThanOrEqual(2_900);
-    expect(found.failoverMs).toBeLessThanOrEqual(2_945);
+    const writes = steadyWrites(20, 20_000, (write) => latencySpike(12_700)(outage(latencySpike(7_990)(write))));
+    const failover = failoverAt(writes, 8_000);
+    expect(failover.failoverMs).toBeGreaterThanOrEqual(2_900);
+    expect(failover.failoverMs).toBeLessThanOrEqual(2_945);
   });
 
-  test("is the stretch with the failed writes when a longer one follows in which they are only late", () => {
+  test("is taken from the disturbance with failed writes, even if a longer one with only late writes follows", () => {
     const outage = refusedBetween(8_000, 8_050);
-    const found = of(
-      steady(10, 20_000, (write) => heldBetween(10_900, 11_900)(outage(write))),
+    const failover = failoverAt(
+      steadyWrites(10, 20_000, (write) => heldBetween(10_900, 11_900)(outage(write))),
       8_000,
     );
-    expect(found).toMatchObject({ state: "recovered", failed: 5, delayed: 0 });
-    expect(found.failoverMs).toBeLessThanOrEqual(50 + 10 + 25);
+    expect(failover).toMatchObject({ state: "recovered", failed: 5, delayed: 0 });
+    expect(failover.failoverMs).toBeLessThanOrEqual(50 + 10 + 25);
   });
 
-  test("is not recovered when writes failed for a moment, and later hang to the end", () => {
+  test("has the state not-recovered if writes fail briefly and later hang until the end of the run", () => {
     const outage = refusedBetween(8_000, 8_050);
-    const writes = steady(10, 20_000, (write) => heldBetween(10_900, 60_000)(outage(write)));
-    expect(of(writes, 8_000)).toMatchObject({ state: "not-recovered" });
+    const writes = steadyWrites(10, 20_000, (write) => heldBetween(10_900, 60_000)(outage(write)));
+    expect(failoverAt(writes, 8_000)).toMatchObject({ state: "not-recovered" });
   });
 
-  test("is none when no write was disturbed, and when the trouble came before or long after", () => {
+  test("is not reported if no write was disturbed, or only before the fault or long after it", () => {
     for (const writes of [
-      steady(20, 20_000),
-      steady(20, 20_000, refusedBetween(5_000, 5_500)),
-      steady(20, 20_000, refusedBetween(8_000 + failoverRequirements.onsetMs + 100, 15_000)),
+      steadyWrites(20, 20_000),
+      steadyWrites(20, 20_000, refusedBetween(5_000, 5_500)),
+      steadyWrites(20, 20_000, refusedBetween(8_000 + failoverRequirements.onsetMs + 100, 15_000)),
     ]) {
-      expect(of(writes, 8_000)).toMatchObject({ state: "none", failoverMs: null, failed: 0, delayed: 0 });
+      expect(failoverAt(writes, 8_000)).toMatchObject({ state: "none", failoverMs: null, failed: 0, delayed: 0 });
     }
   });
 
-  test("is not recovered when writes stay disturbed to the end", () => {
-    expect(of(steady(20, 20_000, refusedBetween(8_000, none)), 8_000)).toMatchObject({
+  test("has the state not-recovered if writes keep failing until the end of the run", () => {
+    expect(failoverAt(steadyWrites(20, 20_000, refusedBetween(8_000, noLimit)), 8_000)).toMatchObject({
       state: "not-recovered",
       failoverMs: null,
     });
   });
 
-  test("counts a write that was due long before the act and hung, and reads no further than it has to", () => {
+  test("counts a hung write that was scheduled long before the fault, and reads only the writes it needs", () => {
     const hung = (write: TimedWrite): TimedWrite =>
       write.intendedMs === 1_000 ? { ...write, completedMs: 8_500 } : write;
-    const writes = [...indexPendingWrites(steady(20, 60_000, hung))(8_000)];
+    const writes = [...indexPendingWrites(steadyWrites(20, 60_000, hung))(8_000)];
     const unread = writes.values();
-    expect(failoverOf(unread, 8_000, none, 100)).toMatchObject({ state: "recovered", delayed: 1 });
+    expect(failoverOf(unread, 8_000, noLimit, 100)).toMatchObject({ state: "recovered", delayed: 1 });
     expect(writes[0]?.intendedMs).toBe(500);
     expect(unread.next().value?.intendedMs).toBe(8_000 + failoverRequirements.onsetMs + 20);
   });
 
-  test("leaves to the next fault what sets in after it", () => {
-    const writes = steady(20, 20_000, refusedBetween(9_000, 9_700));
-    expect(of(writes, 8_000, 8_990).state).toBe("none");
-    expect(of(writes, 8_990).failoverMs).toBeGreaterThanOrEqual(710);
+  test("excludes an outage that starts after the next fault", () => {
+    const writes = steadyWrites(20, 20_000, refusedBetween(9_000, 9_700));
+    expect(failoverAt(writes, 8_000, 8_990).state).toBe("none");
+    expect(failoverAt(writes, 8_990).failoverMs).toBeGreaterThanOrEqual(710);
   });
 });
 
@@ -160,21 +166,21 @@ describe("the disturbance threshold", () => {
   const constant = (ms: number, count = 100): TimedWrite[] =>
     Array.from({ length: count }, (_, index) => ({ intendedMs: index * 10, completedMs: index * 10 + ms, ok: true }));
 
-  test("has a floor, follows the p99 of quiet runs, and is held down by the slowest write of noisy ones", () => {
-    expect(disturbanceThreshold(constant(3), 0, none)).toBe(failoverRequirements.shortestMs);
-    expect(disturbanceThreshold(constant(80), 0, none)).toBe(160);
+  test("has a minimum, follows the p99 latency, and ignores a single slow write", () => {
+    expect(disturbanceThreshold(constant(3), 0, noLimit)).toBe(failoverRequirements.shortestMs);
+    expect(disturbanceThreshold(constant(80), 0, noLimit)).toBe(160);
     const spiky = [...constant(12), { intendedMs: 2_000, completedMs: 2_900, ok: true }];
-    expect(disturbanceThreshold(spiky, 0, none)).toBe(120);
+    expect(disturbanceThreshold(spiky, 0, noLimit)).toBe(120);
   });
 
   test("is unknown with too few writes before the fault", () => {
-    expect(disturbanceThreshold(constant(3, failoverRequirements.writesBefore - 1), 0, none)).toBeUndefined();
+    expect(disturbanceThreshold(constant(3, failoverRequirements.writesBefore - 1), 0, noLimit)).toBeUndefined();
     expect(disturbanceThreshold(constant(3), 0, 50)).toBeUndefined();
   });
 });
 
-test("a machine that is slow at first does not hide an outage", () => {
-  const writes = steady(30, 20_000, (write) => {
+test("slow writes at the start of a run do not hide a later outage", () => {
+  const writes = steadyWrites(30, 20_000, (write) => {
     const slow = write.intendedMs < 3_500 ? { ...write, completedMs: write.completedMs + 900 } : write;
     return heldBetween(15_000, 16_600)(slow);
   });
@@ -183,21 +189,21 @@ test("a machine that is slow at first does not hide an outage", () => {
   expect(measureFailovers(sent, [fault], 0, [])).toMatchObject([{ state: "recovered", thresholdMs: 100 }]);
 });
 
-test("a halt that starts late in a fault is the outage of that fault", () => {
-  const writes = steady(30, 40_000, heldBetween(16_000, 25_000)).map((write) => ({
+test("a halt that starts late during a fault is attributed to that fault", () => {
+  const writes = steadyWrites(30, 40_000, heldBetween(16_000, 25_000)).map((write) => ({
     ...write,
     endpoint: 0,
     attempts: 1,
   }));
-  const lasting = (healedAtMs: number) => [
+  const faultUntil = (healedAtMs: number) => [
     { actedAtMs: 8_000, healedAtMs, links: [], members: [] } as unknown as FaultEvidence,
   ];
-  const [during] = measureFailovers(writes, lasting(25_000), 0, [], longestHalt(writes));
+  const [during] = measureFailovers(writes, faultUntil(25_000), 0, [], longestHalt(writes));
   expect(during?.failoverMs).toBeCloseTo(17_000, -3);
-  expect(measureFailovers(writes, lasting(10_000), 0, [], longestHalt(writes))).toMatchObject([{ state: "none" }]);
+  expect(measureFailovers(writes, faultUntil(10_000), 0, [], longestHalt(writes))).toMatchObject([{ state: "none" }]);
 });
 
-test("writes are judged, or everything where a workload writes nothing", () => {
+test("failover is measured on writes, or on all operations if the workload has no writes", () => {
   expect(failoverOperations(["get", "put", "delete"], ["put", "delete", "merge"])).toEqual(["put", "delete"]);
   expect(failoverOperations(["get", "get_local"], ["put", "delete"])).toEqual(["get", "get_local"]);
 });
@@ -207,28 +213,36 @@ describe("failover in a run folder", () => {
     [400, 900, 2_500].map((forMs) => ({ manner, forMs })),
   );
 
-  test.each(outages)("of $forMs ms $manner is found within one gap", async ({ manner, forMs }) => {
-    const options: RunOptions = { outage: { fromMs: 4_002, forMs, manner }, timeoutMs: 1_000 };
-    const { summary } = await analysed(options);
-    const writes = simulate({ ratePerSecond: 100, operations: { put: 1, get: 3 }, warmupMs: 2_000, measureMs: 10_000 })
-      .filter((operation) => operation.operation === "put")
-      .map((operation) => operation.intendedMs);
-    const endMs = 2_000 + 4_002 + forMs;
-    const gapMs = (writes.find((intendedMs) => intendedMs >= endMs) ?? Number.NaN) - endMs;
-    const [fault] = summary.faults;
-    expect(fault?.failover_ms).toBeGreaterThanOrEqual(forMs);
-    expect(fault?.failover_ms).toBeLessThanOrEqual(forMs + gapMs + 25);
-    expect(summary.metrics.failover).toBe(fault?.failover_ms);
-    expect((fault?.actedAtMs ?? 0) - startAtMs).toBe(6_002);
-  });
+  test.each(outages)(
+    "matches an outage of $forMs ms with $manner writes to within one write interval",
+    async ({ manner, forMs }) => {
+      const options: RunOptions = { outage: { fromMs: 4_002, forMs, manner }, timeoutMs: 1_000 };
+      const { summary } = await analysed(options);
+      const writes = simulate({
+        ratePerSecond: 100,
+        operations: { put: 1, get: 3 },
+        warmupMs: 2_000,
+        measureMs: 10_000,
+      })
+        .filter((operation) => operation.operation === "put")
+        .map((operation) => operation.intendedMs);
+      const endMs = 2_000 + 4_002 + forMs;
+      const gapMs = (writes.find((intendedMs) => intendedMs >= endMs) ?? Number.NaN) - endMs;
+      const [fault] = summary.faults;
+      expect(fault?.failover_ms).toBeGreaterThanOrEqual(forMs);
+      expect(fault?.failover_ms).toBeLessThanOrEqual(forMs + gapMs + 25);
+      expect(summary.metrics.failover).toBe(fault?.failover_ms);
+      expect((fault?.actedAtMs ?? 0) - startAtMs).toBe(6_002);
+    },
+  );
 
-  test("is zero, as a metric, when the fault disturbed nothing", async () => {
+  test("is reported as a metric of 0 if the fault disturbed no writes", async () => {
     const { summary } = await analysed();
     expect(summary.faults[0]).toMatchObject({ failover_ms: null, failover: { state: "none" } });
     expect(summary.metrics.failover).toBe(0);
   });
 
-  test("has no value, and so misses its objective, when service never came back", async () => {
+  test("has no value and misses its objective if the service never recovers", async () => {
     const { summary } = await analysed({
       outage: { fromMs: 4_002, forMs: 20_000, manner: "refused" },
       objectives: [{ metric: "failover", max: "5s" }],

@@ -6,7 +6,7 @@ test.each([
   ["pause", { goneAtMs: 1_100, paused: true }, 4_000],
   ["clock", { goneAtMs: null }, 4_000],
   ["slow", { goneAtMs: 1_100 }, Number.POSITIVE_INFINITY],
-])("an unverified %s fault has an end only if it cannot still be in force", (kind, member, toMs) => {
+])("the period of an unverified %s fault ends only if the fault cannot still be active", (kind, member, toMs) => {
   const fault = { kind, applied: false, actedAtMs: 1_000, forMs: 3_000, members: [{ ...member, readyAtMs: null }] };
   expect(faultPeriods({ faults: [fault] } as ConductorResult)).toMatchObject([{ toMs }]);
 });

@@ -14,7 +14,7 @@ import { analysed, remarkedChecks, shortRun } from "./run.ts";
 
 const atMs = startAtMs + 2_000;
 
-async function warnsOf(text: string, ends: PodRecord["ends"] = []): Promise<boolean> {
+async function causesWarning(text: string, ends: PodRecord["ends"] = []): Promise<boolean> {
   const members = { pods: [podRecord("kv-0", { ends }), podRecord("kv-1"), podRecord("kv-2")] };
   const analysis = await analysed(
     { ...shortRun, editConductor: (conductor) => ({ ...conductor, members, logs: {} }) },
@@ -29,10 +29,14 @@ test.each([
   ["/run.sh: line 3:     7 Killed                  node main.js", true],
   ["WARN exited: node (exit status 2; not expected)", true],
   ["Aborted transaction 7", false],
-])("the line %j causes a warning: %s", async (text, warns) => expect(await warnsOf(text)).toBe(warns));
+])("the log line %j causes a hidden-restart warning: %s", async (text, warns) =>
+  expect(await causesWarning(text)).toBe(warns),
+);
 
-test("a crash that ended its container is counted as a restart instead", async () => {
-  expect(await warnsOf("Killed", [{ container: "kv", atMs: atMs + 900, exitCode: 137, reason: "Error" }])).toBe(false);
+test("a crash message causes no hidden-restart warning if the container also exited", async () => {
+  expect(await causesWarning("Killed", [{ container: "kv", atMs: atMs + 900, exitCode: 137, reason: "Error" }])).toBe(
+    false,
+  );
 });
 
 test.each([
@@ -45,12 +49,12 @@ test.each([
   ["while true; do nc -z db 5432 && break; done; exec server", false],
   ["while true; do sleep 60; done", false],
   ["exec server", false],
-])("the script %j causes a warning before the run and in its summary: %s", (script, warns) => {
-  for (const place of [{ "network.command": ["sh", "-c", script] }, { "network.files": { "/run.sh": script } }]) {
-    const { experiment, warnings } = parseExperiment(stringify(changed(experiments.custom, place)), "x.yaml");
+])("the script %j causes a restart warning in validation and in the summary: %s", (script, warns) => {
+  for (const fields of [{ "network.command": ["sh", "-c", script] }, { "network.files": { "/run.sh": script } }]) {
+    const { experiment, warnings } = parseExperiment(stringify(changed(experiments.custom, fields)), "x.yaml");
     expect(warnings.some(({ rule }) => rule.includes("restart a program"))).toBe(warns);
-    const found = new CheckFindings();
-    hiddenRestartsCheck({ experiment, conductor: {}, crashReports: [] } as unknown as CompleteRun, found);
-    expect(found.all).toHaveLength(warns ? 1 : 0);
+    const findings = new CheckFindings();
+    hiddenRestartsCheck({ experiment, conductor: {}, crashReports: [] } as unknown as CompleteRun, findings);
+    expect(findings.all).toHaveLength(warns ? 1 : 0);
   }
 });

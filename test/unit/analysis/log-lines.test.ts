@@ -9,8 +9,8 @@ import { analysed, failedChecks, shortRun } from "./run.ts";
 
 const metric = "log /panic|race/";
 
-/** Analyses a run whose members wrote this, one line each. */
-const judged = (texts: readonly string[], max: number, logs: object | null = {}, log = "panic|race") =>
+/** Analyses a run in which a member logged these lines. */
+const analyseWithLogs = (texts: readonly string[], max: number, logs: object | null = {}, log = "panic|race") =>
   analysed(
     {
       ...shortRun,
@@ -23,24 +23,24 @@ const judged = (texts: readonly string[], max: number, logs: object | null = {},
     },
   );
 
-test("lines of the members are counted", async () => {
+test("a log objective counts the matching lines in the members' logs", async () => {
   const texts = ["starting", "data race found", "panic: no"];
-  const analysis = await judged(texts, 1);
+  const analysis = await analyseWithLogs(texts, 1);
   const { summary } = analysis;
   expect(summary).toMatchObject({ verdict: "fail", metrics: { [metric]: 2 }, objectives: [{ metric, value: 2 }] });
-  expect((await judged(texts, 2)).summary.verdict).toBe("pass");
+  expect((await analyseWithLogs(texts, 2)).summary.verdict).toBe("pass");
   expect(renderReport(analysis)).toContain("<code>data race found</code>");
 });
 
-test("a run of which lines may be missing is invalid, unless those that are there are too many", async () => {
+test("a run with incomplete logs is invalid, unless the collected lines already exceed the bound", async () => {
   const problem = "the conductor was started again while the run lasted";
-  expect(failedChecks(await judged(["starting"], 0, { problem }))).toEqual(["log-lines"]);
-  expect((await judged(["panic"], 0, { problem })).summary.verdict).toBe("fail");
-  expect(failedChecks(await judged([], 0, null))).toEqual(["log-lines"]);
+  expect(failedChecks(await analyseWithLogs(["starting"], 0, { problem }))).toEqual(["log-lines"]);
+  expect((await analyseWithLogs(["panic"], 0, { problem })).summary.verdict).toBe("fail");
+  expect(failedChecks(await analyseWithLogs([], 0, null))).toEqual(["log-lines"]);
 });
 
 test("objectives match the text that `orrery logs` prints", async () => {
-  const analysis = await judged(["\x1b[31mERR\x1b[0m root\tmismatch\r"], 0, {}, "^ERR root mismatch$");
+  const analysis = await analyseWithLogs(["\x1b[31mERR\x1b[0m root\tmismatch\r"], 0, {}, "^ERR root mismatch$");
   expect(analysis.summary.verdict).toBe("fail");
   expect(renderReport(analysis)).toContain("<code>ERR root mismatch</code>");
 });
@@ -51,15 +51,18 @@ test.each([
   [String.raw`panic\|fatal`, "panic|fatal", "fail", undefined],
   ["panic[|]fatal", "fatal: no disk", "pass", undefined],
   ["[ERROR] disk (full)", "[ERROR] disk (full)", "invalid", String.raw`Write \[ERROR\] disk \(full\) to`],
-])("no verdict depends on the dialect of %s: the line %j gives %s", async (log, text, verdict, fix) => {
-  const { summary } = await judged([text], 0, {}, log);
-  expect(summary.verdict).toBe(verdict);
-  expect(summary.reasons).toMatchObject(fix === undefined ? [] : [{ fix: expect.stringContaining(fix) }]);
-});
+])(
+  "a pattern that other regex dialects read differently cannot pass by mistake: %s on the line %j gives %s",
+  async (log, text, verdict, fix) => {
+    const { summary } = await analyseWithLogs([text], 0, {}, log);
+    expect(summary.verdict).toBe(verdict);
+    expect(summary.reasons).toMatchObject(fix === undefined ? [] : [{ fix: expect.stringContaining(fix) }]);
+  },
+);
 
 test("a pattern that reaches its time limit has no count, and makes the run invalid", async () => {
   const log = "^(?=a)(a+)+$";
-  const { completeRun, data } = await judged(["b"], 0, {}, log);
+  const { completeRun, data } = await analyseWithLogs(["b"], 0, {}, log);
   const line = { atMs: 0, pod: "kv-0", container: "kv", text: `${"a".repeat(100)}!` };
   const folder = await mkdtemp(join(tmpdir(), "orrery-logs-"));
   onTestFinished(() => rm(folder, { recursive: true }));
@@ -69,7 +72,7 @@ test("a pattern that reaches its time limit has no count, and makes the run inva
   expect(reasons).toMatchObject([{ check: "log-lines", text: expect.stringContaining("time limit") }]);
 });
 
-test("a line is attributed to its container where a pod has several", () => {
+test("a line's source includes the container name only if the pod has several containers", () => {
   const lines = ["a-0 main", "a-0 ipfs", "b-0 main"].map((source) => {
     const [pod = "", container = ""] = source.split(" ");
     return { atMs: 0, pod, container, text: "" };

@@ -6,7 +6,7 @@ import type { SimulatedOperation } from "../../support/results/operation-results
 import { makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 import { shortRun, temporaryFolder } from "./run.ts";
 
-async function made(options: RunOptions = {}): Promise<{ run: CompleteRun; operations: SimulatedOperation[] }> {
+async function createRun(options: RunOptions = {}): Promise<{ run: CompleteRun; operations: SimulatedOperation[] }> {
   const folder = await temporaryFolder();
   const operations = await makeRunFolder(folder, { ...shortRun, ...options });
   const { completeRun } = await analyseRun(folder);
@@ -16,39 +16,43 @@ async function made(options: RunOptions = {}): Promise<{ run: CompleteRun; opera
   return { run: completeRun, operations };
 }
 
-/** Nearest rank by sorting. */
-function exact(values: readonly number[], share: number): number | null {
+/** Returns the nearest-rank quantile by sorting. */
+function exactQuantile(values: readonly number[], share: number): number | null {
   return [...values].sort((a, b) => a - b)[Math.ceil(values.length * share) - 1] ?? null;
 }
 
 const latencies = (operations: readonly SimulatedOperation[]): number[] =>
-  operations.map((one) => (Math.round(one.completedMs * 1000) - Math.round(one.intendedMs * 1000)) / 1000);
+  operations.map(
+    (operation) => (Math.round(operation.completedMs * 1000) - Math.round(operation.intendedMs * 1000)) / 1000,
+  );
 
-test("every operation is counted once, at its member and in its second, with exact percentiles", async () => {
-  const { run, operations } = await made({ outage: { fromMs: 4_000, forMs: 900, manner: "refused" } });
+test("the member grid counts every operation once, by member and second, with exact percentiles", async () => {
+  const { run, operations } = await createRun({ outage: { fromMs: 4_000, forMs: 900, manner: "refused" } });
   const grid = memberGrid(run);
   expect(grid).toMatchObject({ fromMs: -2_000, widthMs: 1_000 });
   expect(grid.rows.map(({ pod }) => pod)).toEqual(["kv-0", "kv-1", "kv-2"]);
   for (const row of grid.rows) {
-    const own = operations.filter(({ endpoint }) => endpoint === row.ordinal);
-    expect(row.count).toBe(own.length);
-    expect(row.failed).toBe(own.filter(({ outcome }) => outcome !== "ok").length);
-    expect(row.p99Ms).toBeCloseTo(exact(latencies(own), 0.99) ?? -1, 3);
-    expect(row.p50Ms).toBeCloseTo(exact(latencies(own), 0.5) ?? -1, 3);
+    const memberOperations = operations.filter(({ endpoint }) => endpoint === row.ordinal);
+    expect(row.count).toBe(memberOperations.length);
+    expect(row.failed).toBe(memberOperations.filter(({ outcome }) => outcome !== "ok").length);
+    expect(row.p99Ms).toBeCloseTo(exactQuantile(latencies(memberOperations), 0.99) ?? -1, 3);
+    expect(row.p50Ms).toBeCloseTo(exactQuantile(latencies(memberOperations), 0.5) ?? -1, 3);
     for (const [second, cell] of row.cells.entries()) {
-      const within = own.filter(({ completedMs }) => Math.floor(Math.round(completedMs * 1000) / 1e6) === second);
+      const within = memberOperations.filter(
+        ({ completedMs }) => Math.floor(Math.round(completedMs * 1000) / 1e6) === second,
+      );
       expect(cell.count).toBe(within.length);
       expect(cell.failed).toBe(within.filter(({ outcome }) => outcome !== "ok").length);
       if (cell.p99Ms !== null) {
-        expect(cell.p99Ms).toBeCloseTo(exact(latencies(within), 0.99) ?? -1, 3);
+        expect(cell.p99Ms).toBeCloseTo(exactQuantile(latencies(within), 0.99) ?? -1, 3);
       }
     }
   }
   expect(grid.rows.some(({ failed }) => failed > 0)).toBe(true);
 });
 
-test("long runs are put together in stretches, and nothing is lost", async () => {
-  const { run, operations } = await made({ measureMs: 200_000, ratePerSecond: 20, killAtMs: null });
+test("the member grid uses wider time buckets for a long run and still counts every operation", async () => {
+  const { run, operations } = await createRun({ measureMs: 200_000, ratePerSecond: 20, killAtMs: null });
   const grid = memberGrid(run, 50);
   expect(grid.columns).toBeLessThanOrEqual(50);
   expect(grid.widthMs).toBe(5_000);
@@ -56,17 +60,17 @@ test("long runs are put together in stretches, and nothing is lost", async () =>
   expect(counted).toBe(operations.length);
 });
 
-test("operations that no member answered have a row of their own", async () => {
-  const { run } = await made({
+test("the member grid has a separate row for operations that no member answered", async () => {
+  const { run } = await createRun({
     editOperations: (all) =>
-      all.map((one, index) => (index === 500 ? { ...one, endpoint: -1, outcome: "timeout" } : one)),
+      all.map((operation, index) => (index === 500 ? { ...operation, endpoint: -1, outcome: "timeout" } : operation)),
   });
   expect(memberGrid(run).rows[0]).toMatchObject({ pod: "no member", count: 1, failed: 1 });
 });
 
 test.each([
-  ["during the load gets a warning", 3_000, [expect.stringMatching(/Container kv of kv-2 stopped being ready/)]],
-  ["after the load gets none", 60_000, []],
+  ["during the load causes a warning", 3_000, [expect.stringMatching(/Container kv of kv-2 stopped being ready/)]],
+  ["after the load causes no warning", 60_000, []],
 ])("a container that stops being ready %s", async (_, afterMs, expected) => {
   const folder = await temporaryFolder();
   const editConductor: RunOptions["editConductor"] = (conductor) => {

@@ -11,27 +11,27 @@ import { podRecord } from "../../support/results/conductor-results.ts";
 import { startAtMs } from "../../support/results/operation-results.ts";
 import { editJson, makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 
-interface Scene {
+interface Scenario {
   readonly nodes?: readonly string[];
   readonly more?: readonly PodRecord[];
   readonly conductor?: object;
   readonly environment?: Partial<Environment>;
 }
 
-/** Judges a run without faults, with three members on a cluster of three nodes in two zones. */
-async function judged(
-  { nodes = ["n0", "n1", "n2"], more = [], conductor, environment }: Scene,
+/** Analyses a run without faults, with three members on a cluster of three nodes in two zones. */
+async function analyseScenario(
+  { nodes = ["n0", "n1", "n2"], more: extraPods = [], conductor, environment }: Scenario,
   options: RunOptions = {},
 ) {
   const folder = await mkdtemp(join(tmpdir(), "orrery-nodes-"));
   onTestFinished(() => rm(folder, { recursive: true }));
-  const pods = [...nodes.map((node, ordinal) => podRecord(`kv-${ordinal}`, { node })), ...more];
+  const pods = [...nodes.map((node, ordinal) => podRecord(`kv-${ordinal}`, { node })), ...extraPods];
   await makeRunFolder(folder, {
     killAtMs: null,
-    editConductor: (all) => ({ ...all, members: { pods }, ...conductor }),
+    editConductor: (original) => ({ ...original, members: { pods }, ...conductor }),
     ...options,
   });
-  const described = ["a", "b", "b"].map((zone, index) => ({
+  const clusterNodes = ["a", "b", "b"].map((zone, index) => ({
     name: `n${index}`,
     zone,
     cpu: "2",
@@ -40,7 +40,7 @@ async function judged(
     os: "",
     runtime: "",
   }));
-  await editJson(folder, "environment.json", (all) => ({ ...all, nodes: described, ...environment }));
+  await editJson(folder, "environment.json", (original) => ({ ...original, nodes: clusterNodes, ...environment }));
   return await analyseRun(folder);
 }
 
@@ -51,14 +51,14 @@ const incident = {
   pods: ["kv-1"],
 };
 
-test("the summary states that the nodes could not be watched", async () => {
-  const { summary } = await judged({ environment: { nodeWatchProblem: "connection refused" } });
+test("the summary warns if the nodes could not be watched", async () => {
+  const { summary } = await analyseScenario({ environment: { nodeWatchProblem: "connection refused" } });
   expect(summary.verdict).toBe("pass");
   expect(summary.warnings.map(({ text }) => text).join()).toMatch(/nodes could not be watched.*: connection refused\./);
 });
 
-test("a failed node makes a run invalid that met its objectives, and the conclusion names it", async () => {
-  const { summary } = await judged({ environment: { nodeIncidents: [incident] } });
+test("a node failure makes the run invalid even if the objectives were met, and the conclusion names the node", async () => {
+  const { summary } = await analyseScenario({ environment: { nodeIncidents: [incident] } });
   expect(summary.verdict).toBe("invalid");
   const busy = { check: "machine-starved", text: "Slow.", fix: "", machine: true as const };
   const text = conclusion({ ...summary, reasons: [busy, ...summary.reasons] });
@@ -68,8 +68,8 @@ test("a failed node makes a run invalid that met its objectives, and the conclus
   expect(text).not.toContain("busy");
 });
 
-test("a run that ended in the warm-up has only its cause as a reason, and no figures", async () => {
-  const { summary } = await judged(
+test("a run that was aborted during the warm-up reports only the cause and has no metrics", async () => {
+  const { summary } = await analyseScenario(
     { conductor: { endedInWarmUp: "node n1 failed", faults: [] } },
     { killAtMs: 15_000 },
   );
@@ -80,23 +80,24 @@ test("a run that ended in the warm-up has only its cause as a reason, and no fig
   expect(summary.metrics).toEqual({});
 });
 
-test("a pod that never gets a node makes the run invalid; one that waits long causes a warning", async () => {
+test("a pod that is never scheduled makes the run invalid, and a long scheduling delay causes a warning", async () => {
   const reason = "0/3 nodes are available: 1 node(s) were unschedulable";
   const waiting = (untilMs: number | null) => ({
     more: [podRecord("kv-3", { seenAtMs: startAtMs, readyAtMs: startAtMs, unschedulable: { reason, untilMs } })],
   });
-  expect((await judged(waiting(null))).summary.reasons).toMatchObject([
+  expect((await analyseScenario(waiting(null))).summary.reasons).toMatchObject([
     { text: expect.stringContaining(reason), fix: expect.stringContaining("Uncordon") },
   ]);
-  const { summary } = await judged(waiting(startAtMs + 20_000));
+  const { summary } = await analyseScenario(waiting(startAtMs + 20_000));
   expect(summary).toMatchObject({
     verdict: "pass",
     warnings: [{ text: `Pod kv-3 waited 20 s for a node (${reason}).` }],
   });
 });
 
-test("a majority on one node causes a warning, unless the cluster has no other node", async () => {
-  const warningsOf = async (scene: Scene) => (await judged(scene)).summary.warnings.map(({ text }) => text);
+test("a majority of members on one node causes a warning, unless the cluster has no other node", async () => {
+  const warningsOf = async (scenario: Scenario) =>
+    (await analyseScenario(scenario)).summary.warnings.map(({ text }) => text);
   expect(await warningsOf({})).toEqual([]);
   expect(await warningsOf({ nodes: ["n1", "n0", "n1"] })).toEqual([
     expect.stringContaining("2 of 3 members share node n1 (kv-0, kv-2)"),
@@ -106,7 +107,7 @@ test("a majority on one node causes a warning, unless the cluster has no other n
 
 test("the report shows the zone and node of the members", async () => {
   expect(
-    renderReport(await judged({}))
+    renderReport(await analyseScenario({}))
       .replace(/<[^>]+>\s*/g, "|")
       .replace(/\|+/g, "|"),
   ).toContain("|a|n0|1|kv-0|b|n1|1|kv-1|b|n2|1|kv-2|");

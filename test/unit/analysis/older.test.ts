@@ -9,49 +9,49 @@ import type { Summary } from "../../../schema/results/summary.ts";
 import { cutFile, editJson, makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 import { shortRun, temporaryFolder } from "./run.ts";
 
-async function made(options: RunOptions = {}): Promise<string> {
+async function createRun(options: RunOptions = {}): Promise<string> {
   const folder = await temporaryFolder();
   await makeRunFolder(folder, { ...shortRun, ...options });
   return folder;
 }
 
-/** Files of the folder whose bytes reading it must not change. */
-const bytesOf = (folder: string) =>
+/** Returns the contents of the summary and the reports, which a repeated analysis must not change. */
+const readReports = (folder: string) =>
   Promise.all(["summary.json", "report.html", "report.md"].map((file) => readFile(join(folder, file), "utf8")));
 
-describe("the files of an earlier version are read whole", () => {
-  test("spec.json with the commands for faults", async () => {
+describe("files from an older release are read without errors", () => {
+  test("spec.json with the legacy crash and pause commands", async () => {
     const command = { container: "kv", command: ["/usr/local/bin/orrery-crash", "orrery-kv"] };
-    const folder = await made({
+    const folder = await createRun({
       editSpec: (spec) => ({ ...spec, pods: { ...spec.pods, crash: command, pause: command } }),
     });
     expect((await readRun(folder)).damage).toEqual([]);
   });
 
   test.each([
-    ["a pause of under 2 s", { faults: [{ at: "4s", for: "500ms", kind: "pause", target: { ordinal: 0 } }] }],
-    ["an objective on a metric that is no more", { objectives: [{ metric: "get.inclusion.p99", max: "5s" }] }],
+    ["a pause shorter than 2 s", { faults: [{ at: "4s", for: "500ms", kind: "pause", target: { ordinal: 0 } }] }],
+    ["an objective on a removed metric", { objectives: [{ metric: "get.inclusion.p99", max: "5s" }] }],
     ["an objective that no value can meet", { objectives: [{ metric: "get.latency.p99", min: "5s", max: "1s" }] }],
   ])("experiment.yaml with %s", async (_, older) => {
-    const folder = await made({ editExperiment: (written) => ({ ...written, ...older }) });
+    const folder = await createRun({ editExperiment: (document) => ({ ...document, ...older }) });
     expect((await readRun(folder)).damage).toEqual([]);
   });
 });
 
-describe("the verdict that a run got", () => {
-  test("stands when its results can no longer be read, and so do its reports", async () => {
-    const folder = await made();
+describe("the stored verdict of a run", () => {
+  test("is kept, along with the reports, if the raw results become unreadable", async () => {
+    const folder = await createRun();
     await writeReports(folder, await analyse(folder));
-    const before = await bytesOf(folder);
+    const before = await readReports(folder);
     await cutFile(folder, "spec.json");
     const analysis = await analyse(folder);
     await writeReports(folder, analysis);
     expect(analysis).toMatchObject({ summary: { verdict: "pass" }, recomputed: { verdict: "invalid" } });
-    expect(await bytesOf(folder)).toEqual(before);
+    expect(await readReports(folder)).toEqual(before);
   });
 
-  test("stands when today's analysis would give another; its run can still be compared", async () => {
-    const folder = await made({ latenessMs: () => 500 });
+  test("is kept if the current analysis disagrees, and the run can still be compared", async () => {
+    const folder = await createRun({ latenessMs: () => 500 });
     const { summary } = await analyse(folder);
     expect(summary.verdict).toBe("invalid");
     await rm(join(folder, "summary.json"));
@@ -62,19 +62,19 @@ describe("the verdict that a run got", () => {
     expect((await readRunRecord(folder)).against).toEqual([]);
   });
 
-  test("is given anew when damaged results were collected again, or other objectives are asked for", async () => {
-    const folder = await made();
-    const whole = await readFile(join(folder, "spec.json"));
+  test("is recomputed if damaged results are collected again or the objectives change", async () => {
+    const folder = await createRun();
+    const intact = await readFile(join(folder, "spec.json"));
     await cutFile(folder, "spec.json");
     expect((await analyse(folder)).summary.verdict).toBe("invalid");
-    await writeFile(join(folder, "spec.json"), whole);
+    await writeFile(join(folder, "spec.json"), intact);
     expect((await analyse(folder)).summary.verdict).toBe("pass");
     const experiment = await readFile(join(folder, "experiment.yaml"), "utf8");
     await writeFile(join(folder, "experiment.yaml"), experiment.replace("min: 0.9", "min: 1\n    max: 0"));
     await analyse(folder);
-    await editJson(folder, "summary.json", (written) => {
-      expect(written).toMatchObject({ verdict: "fail", objectives: [{ min: 1, max: 0 }, {}] });
-      return written;
+    await editJson(folder, "summary.json", (document) => {
+      expect(document).toMatchObject({ verdict: "fail", objectives: [{ min: 1, max: 0 }, {}] });
+      return document;
     });
   });
 });

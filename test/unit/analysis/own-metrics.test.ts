@@ -4,8 +4,8 @@ import { upgradeWorkerResult } from "../../../analysis/results/older-formats.ts"
 import { type Measurement, type WorkerResult, workerResultSchema } from "../../../schema/results/run-files.ts";
 import { analysed, asSystem, remarkedChecks, shortRun } from "./run.ts";
 
-/** Analyses a run in which each of two workers measured this for the metric. */
-async function judged(metric: string, bound: object, measured: readonly (Measurement | undefined)[]) {
+/** Analyses a run in which the two workers reported these measurements for the metric. */
+async function analyseWithMetric(metric: string, bound: object, measured: readonly (Measurement | undefined)[]) {
   const system = metric.startsWith("reference")
     ? asSystem("quorum", "transfer", { reference: {} })
     : asSystem("ceramic", "create", { anchors: { wait: 1 } });
@@ -15,71 +15,72 @@ async function judged(metric: string, bound: object, measured: readonly (Measure
     killAtMs: null,
     objectives: [{ metric, ...bound }],
     editWorker: (worker) => {
-      const own = measured[worker.worker];
-      return own === undefined ? worker : { ...worker, own: { [metric]: own } };
+      const measurement = measured[worker.worker];
+      return measurement === undefined ? worker : { ...worker, own: { [metric]: measurement } };
     },
   });
 }
-const objective = async (...given: Parameters<typeof judged>) => (await judged(...given)).summary.objectives[0];
+const objective = async (...args: Parameters<typeof analyseWithMetric>) =>
+  (await analyseWithMetric(...args)).summary.objectives[0];
 
-describe("metrics that only one system has", () => {
-  test("are a sum over the workers", async () => {
-    const found = await objective("bad_anchors", { max: 3 }, [{ value: 1 }, { value: 3 }]);
-    expect(found).toMatchObject({ value: 4, met: false });
+describe("system-specific metrics", () => {
+  test("are summed over the workers if they are counts", async () => {
+    const result = await objective("bad_anchors", { max: 3 }, [{ value: 1 }, { value: 3 }]);
+    expect(result).toMatchObject({ value: 4, met: false });
   });
 
-  test("are a share of what all workers looked at", async () => {
+  test("are computed from the totals of all workers if they are ratios", async () => {
     const parts = [
       { part: 1, of: 1 },
       { part: 1, of: 4 },
     ];
     expect(await objective("anchored_ratio", { min: 0.4 }, parts)).toMatchObject({ value: 0.4, met: true });
-    const none = await objective("anchored_ratio", { min: 0.4 }, [{ part: 0, of: 0 }, undefined]);
-    expect(none).toMatchObject({ value: null, met: false, reason: "there was no data to measure" });
+    const empty = await objective("anchored_ratio", { min: 0.4 }, [{ part: 0, of: 0 }, undefined]);
+    expect(empty).toMatchObject({ value: null, met: false, reason: "there was no data to measure" });
   });
 
-  test("are that of the slowest member, by what all workers counted there", async () => {
+  test("use the slowest member, summed over all workers, if they are measured per member", async () => {
     const members = [{ members: { 0: 100, 1: 90, 2: 100 } }, { members: { 0: 200, 1: 209, 2: 200 } }];
     expect(await objective("member_rate", { min: "300/s" }, members)).toMatchObject({ value: 299, met: false });
     const missing = await objective("member_rate", { min: "1/s" }, [{ members: { 0: 1, 2: 1 } }, undefined]);
     expect(missing).toMatchObject({ met: false, reason: "no worker measured it at kv-1" });
   });
 
-  test("have no value where a worker says why, or none measured them", async () => {
-    const gone = await objective("bad_anchors", { max: 0 }, [{ value: 0 }, { problem: "the peer was away" }]);
-    expect(gone).toMatchObject({ value: null, met: false, reason: "the peer was away" });
-    const silent = await objective("bad_anchors", { max: 0 }, []);
-    expect(silent).toMatchObject({ met: false, reason: "no worker measured it" });
+  test("have no value if a worker reports a problem or no worker measured them", async () => {
+    const withProblem = await objective("bad_anchors", { max: 0 }, [{ value: 0 }, { problem: "the peer was away" }]);
+    expect(withProblem).toMatchObject({ value: null, met: false, reason: "the peer was away" });
+    const unmeasured = await objective("bad_anchors", { max: 0 }, []);
+    expect(unmeasured).toMatchObject({ met: false, reason: "no worker measured it" });
   });
 
-  test("are in the summary with the figures of a comparison", async () => {
+  test("include the reference measurement in the summary if a worker reported one", async () => {
     const sender = { rate: 500, cpu_ms: 0.1 };
     const reference = { windows: 4, transfers: 2_000, raw: sender, connector: sender, ratio: 1 };
-    const { summary } = await judged("reference_ratio", { min: 0.8 }, [{ value: 1, reference }, undefined]);
+    const { summary } = await analyseWithMetric("reference_ratio", { min: 0.8 }, [{ value: 1, reference }, undefined]);
     expect(summary).toMatchObject({ reference, metrics: { reference_ratio: 1 } });
-    expect((await judged("reference_ratio", {}, [{ value: 1 }])).summary).not.toHaveProperty("reference");
+    expect((await analyseWithMetric("reference_ratio", {}, [{ value: 1 }])).summary).not.toHaveProperty("reference");
   });
 
-  test("below what the system expects are remarked upon with their figures; the run stays valid", async () => {
+  test("cause a warning with the worker's note if they are lower than expected, and the run stays valid", async () => {
     const note = "the driver got 250/s through, a raw sender 500/s.";
-    const run = await judged("reference_ratio", { min: 0.8 }, [{ value: 0.5, note }, undefined]);
+    const run = await analyseWithMetric("reference_ratio", { min: 0.8 }, [{ value: 0.5, note }, undefined]);
     expect(remarkedChecks(run)).toContain("own-metrics");
     expect(run.summary.warnings.find(({ check }) => check === "own-metrics")?.text).toContain(note);
     expect(run.summary).toMatchObject({ valid: true, verdict: "fail" });
   });
 });
 
-describe("a worker.json of an older driver", () => {
-  const made = async (): Promise<WorkerResult> => {
+describe("a worker.json from an older driver", () => {
+  const currentResult = async (): Promise<WorkerResult> => {
     const { data } = await analysed({ ...shortRun, killAtMs: null });
     return JSON.parse(await readFile(`${data.folder}/workers/0/worker.json`, "utf8"));
   };
 
-  test("has its own fields for such metrics, which are read", async () => {
-    const today = await made();
-    const [name = "", operation] = Object.entries(today.operations)[0] ?? [];
+  test("has its legacy fields converted to system-specific metrics", async () => {
+    const current = await currentResult();
+    const [name = "", operation] = Object.entries(current.operations)[0] ?? [];
     const older = {
-      ...today,
+      ...current,
       operations: { [name]: { ...operation, inclusion: operation?.latency } },
       held: [
         { ordinal: 0, before: 10, after: 30, seconds: 10 },
@@ -94,9 +95,9 @@ describe("a worker.json of an older driver", () => {
         ],
       },
     };
-    const read = workerResultSchema.parse(upgradeWorkerResult(older));
-    expect(read.operations[name]?.times).toEqual({ inclusion: operation?.latency });
-    expect(read.own).toEqual({
+    const upgraded = workerResultSchema.parse(upgradeWorkerResult(older));
+    expect(upgraded.operations[name]?.times).toEqual({ inclusion: operation?.latency });
+    expect(upgraded.own).toEqual({
       member_rate: { members: { 0: 2, 1: 0 } },
       bad_anchors: { value: 3 },
       anchored_ratio: { part: 4, of: 8 },
@@ -112,13 +113,13 @@ describe("a worker.json of an older driver", () => {
         },
       },
     });
-    const silent = upgradeWorkerResult({ ...older, held: [{ ordinal: 1, before: 1, after: null, seconds: 10 }] });
-    expect(silent).toMatchObject({ own: { member_rate: { problem: expect.stringContaining("member 1") } } });
+    const unmeasured = upgradeWorkerResult({ ...older, held: [{ ordinal: 1, before: 1, after: null, seconds: 10 }] });
+    expect(unmeasured).toMatchObject({ own: { member_rate: { problem: expect.stringContaining("member 1") } } });
   });
 
-  test("is left alone where it has none of them", async () => {
-    const today = await made();
-    expect(upgradeWorkerResult(today)).toEqual(today);
+  test("is returned unchanged if it has no legacy fields", async () => {
+    const current = await currentResult();
+    expect(upgradeWorkerResult(current)).toEqual(current);
     expect(upgradeWorkerResult("no document")).toBe("no document");
   });
 });

@@ -14,7 +14,7 @@ const removed =
   (file: string): Change =>
   (folder) =>
     rm(join(folder, file), { recursive: true });
-const cut =
+const truncated =
   (file: string, share = 0.6): Change =>
   (folder) =>
     cutFile(folder, file, share);
@@ -23,52 +23,68 @@ const withField =
   (folder) =>
     editJson(folder, file, (document) => ({ ...document, [field]: value }));
 
-const results = ["spec.json", "conductor.json", "workers/0/worker.json", "workers/1/events.parquet"];
+const resultFiles = ["spec.json", "conductor.json", "workers/0/worker.json", "workers/1/events.parquet"];
 
 describe("a damaged run folder", () => {
   const damages: [string, Change, string][] = [
-    ...[...results, "experiment.yaml"].map((file): [string, Change, string] => [
+    ...[...resultFiles, "experiment.yaml"].map((file): [string, Change, string] => [
       `${file} is missing`,
       removed(file),
       "results-missing",
     ]),
-    ["a whole worker is missing", removed("workers/1"), "results-missing"],
+    ["a worker's folder is missing", removed("workers/1"), "results-missing"],
     ["all workers are missing", removed("workers"), "results-missing"],
-    ...[...results, "environment.json"].map((file): [string, Change, string] => [
-      `${file} is cut`,
-      cut(file),
+    ...[...resultFiles, "environment.json"].map((file): [string, Change, string] => [
+      `${file} is truncated`,
+      truncated(file),
       "results-damaged",
     ]),
-    ["events.parquet is empty", cut("workers/0/events.parquet", 0), "results-damaged"],
-    ["events.parquet lost its last byte", cut("workers/0/events.parquet", 0.9999), "results-damaged"],
-    ["worker.json is empty", cut("workers/0/worker.json", 0), "results-damaged"],
-    ["worker.json is text", (folder) => writeFile(join(folder, "workers/0/worker.json"), "lost"), "results-damaged"],
-    ["worker.json has a new field", withField("workers/0/worker.json", "extra", 1), "results-damaged"],
+    ["events.parquet is empty", truncated("workers/0/events.parquet", 0), "results-damaged"],
+    ["events.parquet lost its last byte", truncated("workers/0/events.parquet", 0.9999), "results-damaged"],
+    ["worker.json is empty", truncated("workers/0/worker.json", 0), "results-damaged"],
+    [
+      "worker.json is not JSON",
+      (folder) => writeFile(join(folder, "workers/0/worker.json"), "lost"),
+      "results-damaged",
+    ],
+    ["worker.json has an unknown field", withField("workers/0/worker.json", "extra", 1), "results-damaged"],
     [
       "experiment.yaml is not valid",
       (folder) => writeFile(join(folder, "experiment.yaml"), "name: [1"),
       "results-damaged",
     ],
-    ["the spec is newer", withField("spec.json", "schema", "orrery/run/v2"), "results-version"],
-    ["the conductor is newer", withField("conductor.json", "schema", "orrery/conductor/v2"), "results-version"],
-    ["a worker is newer", withField("workers/1/worker.json", "schema", "orrery/worker/v9"), "results-version"],
-    ["a worker has no version", withField("workers/1/worker.json", "schema", undefined), "results-version"],
-    ["a worker is of another run", withField("workers/0/worker.json", "run", "other"), "results-mismatch"],
-    ["the conductor is of another run", withField("conductor.json", "run", "other"), "results-mismatch"],
-    ["a worker has another index", withField("workers/1/worker.json", "worker", 0), "results-mismatch"],
+    ["the spec has a newer schema version", withField("spec.json", "schema", "orrery/run/v2"), "results-version"],
     [
-      "a worker too many",
+      "the conductor result has a newer schema version",
+      withField("conductor.json", "schema", "orrery/conductor/v2"),
+      "results-version",
+    ],
+    [
+      "a worker result has a newer schema version",
+      withField("workers/1/worker.json", "schema", "orrery/worker/v9"),
+      "results-version",
+    ],
+    [
+      "a worker result has no schema version",
+      withField("workers/1/worker.json", "schema", undefined),
+      "results-version",
+    ],
+    ["a worker result belongs to another run", withField("workers/0/worker.json", "run", "other"), "results-mismatch"],
+    ["the conductor result belongs to another run", withField("conductor.json", "run", "other"), "results-mismatch"],
+    ["a worker result has the wrong index", withField("workers/1/worker.json", "worker", 0), "results-mismatch"],
+    [
+      "there is an extra worker folder",
       (folder) => cp(join(folder, "workers/0"), join(folder, "workers/2"), { recursive: true }),
       "results-mismatch",
     ],
-    ["the spec is of another experiment", withField("spec.json", "experiment", "other"), "results-mismatch"],
+    ["the spec belongs to another experiment", withField("spec.json", "experiment", "other"), "results-mismatch"],
     [
-      "events of one worker lie in the folder of another",
+      "a worker's folder contains the events of another worker",
       (folder) => cp(join(folder, "workers/0/events.parquet"), join(folder, "workers/1/events.parquet")),
       "results-damaged",
     ],
     [
-      "a file stands where a folder should",
+      "conductor.json is a directory",
       (folder) =>
         mkdir(join(folder, "conductor.json.d"))
           .then(() => removed("conductor.json")(folder))
@@ -77,7 +93,7 @@ describe("a damaged run folder", () => {
     ],
   ];
 
-  test.each(damages)("(%s) is invalid with a reason, and has no numbers", async (_, change, check) => {
+  test.each(damages)("is invalid, with a reason and no metrics, if %s", async (_, change, check) => {
     const { completeRun, summary } = await analysed({}, change);
     expect(summary.verdict).toBe("invalid");
     expect(summary.reasons.map((reason) => reason.check)).toContain(check);
@@ -91,7 +107,10 @@ describe("a damaged run folder", () => {
   });
 
   const brokenHistograms: [string, RunOptions["editWorker"]][] = [
-    ["latency", (worker) => ({ ...worker, operations: { get: { ...worker.operations.get, latency: "AAAA" } } })],
+    [
+      "an operation's latency",
+      (worker) => ({ ...worker, operations: { get: { ...worker.operations.get, latency: "AAAA" } } }),
+    ],
     [
       "an interval's latency",
       (worker) => {
@@ -104,49 +123,53 @@ describe("a damaged run folder", () => {
     ],
   ];
 
-  test.each(brokenHistograms)("(%s cannot be decoded) says which", async (_, editWorker) => {
+  test.each(brokenHistograms)("names the field if %s histogram cannot be decoded", async (_, editWorker) => {
     const analysis = await analysed(editWorker === undefined ? {} : { editWorker });
     expect(failedChecks(analysis)).toEqual(["results-damaged"]);
     expect(analysis.summary.reasons[0]?.text).toMatch(/worker\.json cannot be read: operations\.get\..*latency/);
   });
 
-  test("is never a crash, wherever a file is cut", async () => {
-    for (const file of results) {
+  test("is invalid and does not crash the analysis, regardless of where a file is truncated", async () => {
+    for (const file of resultFiles) {
       for (const share of [0.03, 0.2, 0.5, 0.8, 0.97]) {
-        const { summary } = await analysed({}, cut(file, share));
+        const { summary } = await analysed({}, truncated(file, share));
         expect(`${file} ${share} ${summary.verdict}`).toBe(`${file} ${share} invalid`);
       }
     }
   });
 
-  test("names every damage at once", async () => {
+  test("reports all problems at once", async () => {
     const analysis = await analysed({}, async (folder) => {
       await removed("conductor.json")(folder);
-      await cut("workers/0/worker.json")(folder);
+      await truncated("workers/0/worker.json")(folder);
       await withField("spec.json", "schema", "orrery/run/v2")(folder);
     });
     expect(failedChecks(analysis).sort()).toEqual(["results-damaged", "results-missing", "results-version"]);
   });
 });
 
-describe("a whole run folder", () => {
-  test("is read with every event, and needs no environment to be valid", async () => {
+describe("an intact run folder", () => {
+  test("is read with all events, and a missing environment.json causes only a warning", async () => {
     const folder = await temporaryFolder();
-    const truth = await makeRunFolder(folder, shortRun);
+    const operations = await makeRunFolder(folder, shortRun);
     await removed("environment.json")(folder);
     const data = await readRun(folder);
     expect(data.damage).toEqual([]);
     expect(data.warnings.map((warning) => warning.check)).toEqual(["results-missing"]);
     for (const { index, events } of data.workers) {
-      const own = truth.filter((operation) => operation.worker === index);
-      expect(events.rows).toBe(own.length);
-      expect([...events.operation].map((code) => events.operations[code])).toEqual(own.map((one) => one.operation));
-      expect([...events.measured]).toEqual(own.map((one) => (one.phase === "measure" ? 1 : 0)));
-      expect([...events.endpoint]).toEqual(own.map((one) => one.endpoint));
+      const workerOperations = operations.filter((operation) => operation.worker === index);
+      expect(events.rows).toBe(workerOperations.length);
+      expect([...events.operation].map((code) => events.operations[code])).toEqual(
+        workerOperations.map((operation) => operation.operation),
+      );
+      expect([...events.measured]).toEqual(
+        workerOperations.map((operation) => (operation.phase === "measure" ? 1 : 0)),
+      );
+      expect([...events.endpoint]).toEqual(workerOperations.map((operation) => operation.endpoint));
     }
   });
 
-  test("may hold no event at all", async () => {
+  test("may contain no events", async () => {
     const folder = await temporaryFolder();
     await makeRunFolder(folder, { ...shortRun, editOperations: () => [] });
     const data = await readRun(folder);
@@ -155,11 +178,11 @@ describe("a whole run folder", () => {
   });
 });
 
-test("a folder that is not there is the caller's mistake, not an invalid run", async () => {
+test("a nonexistent run folder causes an InputError instead of an invalid verdict", async () => {
   await expect(readRun(await temporaryFolder())).rejects.toBeInstanceOf(InputError);
 });
 
-test("a run whose experiment would be refused by now can still be read", async () => {
+test("a run can be read even if current validation would reject its experiment", async () => {
   const folder = await temporaryFolder();
   const kill = { at: "1s", kind: "kill", target: { ordinals: [0] } };
   await makeRunFolder(folder, { ...shortRun, editExperiment: (written) => ({ ...written, faults: [kill, kill] }) });
@@ -168,7 +191,7 @@ test("a run whose experiment would be refused by now can still be read", async (
   expect(experiment?.faults).toHaveLength(2);
 });
 
-test("an event log that another program wrote anew is read as the same operations", async () => {
+test("an event log that was rewritten by DuckDB produces the same summary", async () => {
   const { summary } = await analysed({}, async (folder) => {
     const file = join(folder, "workers/0/events.parquet");
     const database = await (await DuckDBInstance.create()).connect();
@@ -179,32 +202,32 @@ test("an event log that another program wrote anew is read as the same operation
   expect(summary).toEqual((await analysed()).summary);
 });
 
-describe("an event log with one wrong bit", () => {
+describe("an event log with one flipped bit", () => {
   const file = "workers/0/events.parquet";
-  const flipped = async (folder: string, placeIn: (bytes: Buffer) => number, bit: number): Promise<void> => {
+  const flipBit = async (folder: string, offsetIn: (bytes: Buffer) => number, bit: number): Promise<void> => {
     const bytes = await readFile(join(folder, file));
-    const place = placeIn(bytes);
-    await writeFile(join(folder, file), bytes.fill((bytes[place] ?? 0) ^ bit, place, place + 1));
+    const offset = offsetIn(bytes);
+    await writeFile(join(folder, file), bytes.fill((bytes[offset] ?? 0) ^ bit, offset, offset + 1));
   };
-  const noteChecksum = async (folder: string): Promise<void> => {
+  const writeChecksum = async (folder: string): Promise<void> => {
     const sha256 = hash("sha256", await readFile(join(folder, file)));
     await writeFile(join(folder, checksumFile), checksumText([{ path: file, sha256 }]).replace("\n", "\r\n"));
   };
 
-  test("is told by its checksum, also where it could be read", async () => {
-    expect((await analysed({}, noteChecksum)).summary.verdict).toBe("pass");
+  test("is detected by its checksum even if the file is still readable", async () => {
+    expect((await analysed({}, writeChecksum)).summary.verdict).toBe("pass");
     const { summary } = await analysed({}, async (folder) => {
-      await noteChecksum(folder);
-      await flipped(folder, (bytes) => bytes.lastIndexOf("hyparquet"), 0x20);
+      await writeChecksum(folder);
+      await flipBit(folder, (bytes) => bytes.lastIndexOf("hyparquet"), 0x20);
     });
     expect(summary.verdict).toBe("invalid");
     expect(summary.reasons[0]?.text).toContain(`${file} cannot be read: it has changed since it was collected`);
   });
 
-  test("is refused without a checksum where texts would be taken for numbers", async () => {
+  test("is rejected without a checksum if the bit turns a string column into a numeric column", async () => {
     const typeOfPhase = (bytes: Buffer): number =>
       bytes.lastIndexOf(Buffer.from([0x15, 0x0c, 0x19]), bytes.lastIndexOf("phase")) + 1;
-    const { summary } = await analysed({}, (folder) => flipped(folder, typeOfPhase, 0x08));
+    const { summary } = await analysed({}, (folder) => flipBit(folder, typeOfPhase, 0x08));
     expect(summary.reasons[0]?.text).toContain("a part of column phase is INT64, not BYTE_ARRAY");
   });
 });

@@ -8,19 +8,19 @@ import { analysed, shortRun } from "./run.ts";
 
 const crash = { container: "kv", atMs: startAtMs + 5_000, exitCode: 3, reason: "Error" };
 
-/** A run without faults but for those that are given. */
-const ended = (ends: PodRecord["ends"], options: RunOptions = {}) =>
+/** Analyses a run with these container exits of kv-1. The run has no faults unless `options` adds them. */
+const analyseWithExits = (exits: PodRecord["ends"], options: RunOptions = {}) =>
   analysed({
     killAtMs: null,
     editConductor: (conductor) => ({
       ...conductor,
-      members: { pods: [podRecord("kv-0"), podRecord("kv-1", { ends }), podRecord("kv-2")] },
+      members: { pods: [podRecord("kv-0"), podRecord("kv-1", { ends: exits }), podRecord("kv-2")] },
     }),
     ...options,
   });
 
-test("a member that ends by itself fails a run that is good otherwise, and the summary says which and how", async () => {
-  const { summary } = await ended([crash, { ...crash, atMs: crash.atMs + 900 }]);
+test("a member crash fails an otherwise passing run, and the summary names the pod and the exit code", async () => {
+  const { summary } = await analyseWithExits([crash, { ...crash, atMs: crash.atMs + 900 }]);
   expect(summary).toMatchObject({ verdict: "fail", valid: true, metrics: { restarts: 2 } });
   expect(summary.objectives.filter(({ met }) => !met)).toMatchObject([
     {
@@ -35,16 +35,16 @@ test("a member that ends by itself fails a run that is good otherwise, and the s
   expect(summary.members?.changes).toMatchObject([{ pod: "kv-1", by: "itself" }, { by: "itself" }]);
 });
 
-test("an objective says how often members may end", async () => {
+test("an objective on restarts sets how many crashes are allowed", async () => {
   const allowing = (max: number) => ({ objectives: [...(shortRun.objectives ?? []), { metric: "restarts", max }] });
-  expect((await ended([crash], allowing(1))).summary.verdict).toBe("pass");
-  expect((await ended([crash, crash], allowing(1))).summary.verdict).toBe("fail");
+  expect((await analyseWithExits([crash], allowing(1))).summary.verdict).toBe("pass");
+  expect((await analyseWithExits([crash, crash], allowing(1))).summary.verdict).toBe("fail");
 });
 
-test("the end of a paused member is the fault's, until shortly after it", async () => {
+test("an exit during or shortly after a pause is attributed to the fault and not counted as a restart", async () => {
   const actedAtMs = startAtMs + 4_000;
-  const paused = (ends: PodRecord["ends"]) =>
-    ended(ends, {
+  const paused = (exits: PodRecord["ends"]) =>
+    analyseWithExits(exits, {
       editConductor: (conductor) => {
         const member = {
           pod: "kv-1",
@@ -54,7 +54,7 @@ test("the end of a paused member is the fault's, until shortly after it", async 
           paused: true,
           replacementUid: null,
         };
-        const seen = {
+        const evidence = {
           members: [{ ...member, goneAtMs: actedAtMs + 9, readyAtMs: actedAtMs + 2_000 }],
           observations: [],
         };
@@ -67,13 +67,13 @@ test("the end of a paused member is the fault's, until shortly after it", async 
           actedAtMs,
           applied: true,
         };
-        const pods = [podRecord("kv-0"), podRecord("kv-1", { ends }), podRecord("kv-2")];
-        return { ...conductor, faults: [{ ...fault, ...seen, ...leader }], members: { pods } };
+        const pods = [podRecord("kv-0"), podRecord("kv-1", { ends: exits }), podRecord("kv-2")];
+        return { ...conductor, faults: [{ ...fault, ...evidence, ...leader }], members: { pods } };
       },
     });
-  const at = (ms: number) => ({ ...crash, atMs: actedAtMs + ms });
-  expect((await paused([at(1_000), at(2_500)])).summary.metrics.restarts).toBe(0);
-  expect((await paused([at(-500), at(8_000)])).summary.metrics.restarts).toBe(2);
+  const exitAt = (ms: number) => ({ ...crash, atMs: actedAtMs + ms });
+  expect((await paused([exitAt(1_000), exitAt(2_500)])).summary.metrics.restarts).toBe(0);
+  expect((await paused([exitAt(-500), exitAt(8_000)])).summary.metrics.restarts).toBe(2);
 });
 
 test.each([
@@ -81,7 +81,7 @@ test.each([
   { exits: 2, readyAtMs: startAtMs + 6_000, restarts: 0 },
   { exits: 1, readyAtMs: null, restarts: 0 },
 ])(
-  "a kill excuses the exits of the new pod unless it stays in a crash loop: %o",
+  "exits of the replacement pod after a kill count as restarts only if it stays in a crash loop: %o",
   async ({ exits, readyAtMs, restarts }) => {
     const { summary } = await analysed({
       editConductor: (conductor) => ({

@@ -7,7 +7,7 @@ import type { WorkerResult } from "../../../schema/results/run-files.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
 import { makeRunFolder, type RunOptions } from "../../support/results/results.ts";
 
-/** A short run that is good in every respect: 100 operations a second for 10 s, the leader killed at 4 s. */
+/** The options of a short passing run: 100 operations per second for 10 s, with the leader killed at 4 s. */
 export const shortRun: RunOptions = {
   ratePerSecond: 100,
   operations: { put: 1, get: 3 },
@@ -20,30 +20,30 @@ export const shortRun: RunOptions = {
   ],
 };
 
-/** Says that the load went to another system, whose metrics can then be judged. */
+/** Returns an edit that switches the experiment to another system, so objectives can use that system's metrics. */
 export const asSystem =
   (system: string, operation: string, parameters: object): NonNullable<RunOptions["editExperiment"]> =>
-  (written) => ({
-    ...written,
+  (experiment) => ({
+    ...experiment,
     network: { system },
-    workload: { ...written.workload, operations: { [operation]: 1 }, parameters },
+    workload: { ...experiment.workload, operations: { [operation]: 1 }, parameters },
     faults: [],
   });
 
-/** The clock of a worker is 2 s ahead of the conductor's; what it writes is on the conductor's all the same. */
+/** Sets a worker's clock 2 s ahead of the conductor's. Its recorded timestamps remain on the conductor's clock. */
 export const fastClock = (worker: WorkerResult): WorkerResult => ({
   ...worker,
   clock: { ...worker.clock, offsetMs: 2_000, end: { offsetMs: 2_000, roundTripMs: 0.6 } },
 });
 
-/** A folder `<experiment>/<run>` that is gone after the test. */
+/** Returns a temporary `<experiment>/<run>` path that is removed after the test. */
 export async function temporaryFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-analysis-"));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   return join(folder, "kv", "run-1");
 }
 
-/** Makes a run folder, lets the test change it, and analyses it. */
+/** Creates a run folder, applies `change` to it, and analyses it. */
 export async function analysed(
   options: RunOptions = {},
   change: (folder: string) => Promise<void> = async () => {},
@@ -65,11 +65,11 @@ export async function summaryWithOutage(): Promise<Summary> {
   }
 }
 
-/** Names of the checks that speak against a run, each once. */
+/** Returns the distinct names of the checks that made a run invalid. */
 export const failedChecks = ({ summary }: Analysis): string[] => [
   ...new Set(summary.reasons.map((reason) => reason.check)),
 ];
-/** Names of the checks that only remark on something, each once. */
+/** Returns the distinct names of the checks that produced a warning. */
 export const remarkedChecks = ({ summary }: Analysis): string[] => [
   ...new Set(summary.warnings.map((warning) => warning.check)),
 ];

@@ -6,7 +6,7 @@ import { logNormal, uniformRandom } from "../../support/random.ts";
 import type { RunOptions } from "../../support/results/results.ts";
 import { analysed } from "./run.ts";
 
-async function wholeOf(options: RunOptions): Promise<CompleteRun> {
+async function completeRunOf(options: RunOptions): Promise<CompleteRun> {
   const { completeRun } = await analysed({ measureMs: 20_000, killAtMs: null, ...options });
   if (completeRun === null) {
     throw new Error("the run is not whole");
@@ -14,7 +14,7 @@ async function wholeOf(options: RunOptions): Promise<CompleteRun> {
   return completeRun;
 }
 
-/** Latency ten times as high at the start of the measure phase, falling off within `forMs`. */
+/** Returns options in which latency is ten times higher at the start of the measure phase and settles in `forMs`. */
 const settlingAfter = (forMs: number): RunOptions => ({
   serviceMs: (random, _, intendedMs) => {
     const intoMs = intendedMs - 2_000;
@@ -22,64 +22,64 @@ const settlingAfter = (forMs: number): RunOptions => ({
   },
 });
 
-describe("a beginning unlike the rest", () => {
-  test("is cut by MSER where the standard error of what remains is least", () => {
+describe("an initial latency transient", () => {
+  test("is truncated by MSER at the point that minimizes the standard error of the remaining values", () => {
     expect(mserCut([9, 8, 7, 1, 1, 1, 1, 1, 1, 1])).toBe(3);
     expect(mserCut([1, 1, 1, 1, 1, 1])).toBe(0);
-    expect(mserCut([10, 9, 8, 7, 6, 5, 4, 3])).toBe(4); // never settles: half is as far as it looks
+    expect(mserCut([10, 9, 8, 7, 6, 5, 4, 3])).toBe(4); // This series never settles, and MSER cuts at most half.
   });
 
-  test.each([3_000, 6_000])("of %i ms is found, and its length", async (forMs) => {
-    const found = await detectSteadyState(await wholeOf(settlingAfter(forMs)));
-    expect(found?.settledMs).toBeGreaterThan(forMs * 0.5);
-    expect(found?.settledMs).toBeLessThan(forMs * 1.5);
-    expect(found?.beforeMs).toBeGreaterThan(2 * (found?.afterMs ?? 0));
+  test.each([3_000, 6_000])("of %i ms is detected with approximately that length", async (forMs) => {
+    const steadyState = await detectSteadyState(await completeRunOf(settlingAfter(forMs)));
+    expect(steadyState?.settledMs).toBeGreaterThan(forMs * 0.5);
+    expect(steadyState?.settledMs).toBeLessThan(forMs * 1.5);
+    expect(steadyState?.beforeMs).toBeGreaterThan(2 * (steadyState?.afterMs ?? 0));
   });
 
-  test("is not found where there is none: 40 steady runs", async () => {
+  test("is not detected in any of 40 steady runs", async () => {
     let alarms = 0;
     for (let seed = 1; seed <= 40; seed += 1) {
-      const whole = await wholeOf({ seed, measureMs: 10_000, serviceMs: (random) => logNormal(random, 3, 0.6) });
-      alarms += (detectSteadyState(whole)?.settledMs ?? 0) > 0 ? 1 : 0;
+      const run = await completeRunOf({ seed, measureMs: 10_000, serviceMs: (random) => logNormal(random, 3, 0.6) });
+      alarms += (detectSteadyState(run)?.settledMs ?? 0) > 0 ? 1 : 0;
     }
     expect(alarms).toBe(0);
   }, 60_000);
 
-  test("is not looked for where a fault follows at once", async () => {
-    expect(detectSteadyState(await wholeOf({ ...settlingAfter(3_000), killAtMs: 500 }))).toBeNull();
+  test("is not evaluated if a fault occurs at the start of the measure phase", async () => {
+    expect(detectSteadyState(await completeRunOf({ ...settlingAfter(3_000), killAtMs: 500 }))).toBeNull();
   });
 
-  test("does not mistake a fault's outage for it", async () => {
+  test("is not confused with the outage caused by a fault", async () => {
     const outage = { fromMs: 8_000, forMs: 2_000, manner: "held" } as const;
-    const found = detectSteadyState(await wholeOf({ killAtMs: 7_990, outage, operations: { put: 1 } }));
-    expect(found).toMatchObject({ settledMs: 0 });
-    expect(found?.lookedMs).toBeLessThan(8_001);
+    const steadyState = detectSteadyState(await completeRunOf({ killAtMs: 7_990, outage, operations: { put: 1 } }));
+    expect(steadyState).toMatchObject({ settledMs: 0 });
+    expect(steadyState?.lookedMs).toBeLessThan(8_001);
   });
 });
 
 describe("noise floor", () => {
-  test("holds the mean of what varies by chance in 95 of 100 runs, drift or none", () => {
+  test("covers the true mean in about 95 % of random runs, with or without drift", () => {
     for (const drift of [0, 0.05]) {
       const random = uniformRandom(5);
-      let held = 0;
+      let covered = 0;
       const runs = 2_000;
       for (let run = 0; run < runs; run += 1) {
-        const windows = Array.from({ length: 20 }, (_, at) => {
+        const windows = Array.from({ length: 20 }, (_, index) => {
           const normal = Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random());
-          return 50 + normal + drift * (at - 9.5);
+          return 50 + normal + drift * (index - 9.5);
         });
         const mean = windows.reduce((sum, value) => sum + value, 0) / windows.length;
-        held += Math.abs(mean - 50) <= (noiseFloorOf(windows) ?? 0) ? 1 : 0;
+        covered += Math.abs(mean - 50) <= (noiseFloorOf(windows) ?? 0) ? 1 : 0;
       }
-      expect(held / runs).toBeGreaterThan(0.93);
-      expect(held / runs).toBeLessThan(0.985);
+      expect(covered / runs).toBeGreaterThan(0.93);
+      expect(covered / runs).toBeLessThan(0.985);
     }
   });
 
-  test("falls with the root of the number of operations, and rises with their spread", async () => {
+  test("decreases with the square root of the number of operations, and increases with their variance", async () => {
     const floor = async (ratePerSecond: number, sigma: number): Promise<number> => {
-      const whole = await wholeOf({ ratePerSecond, serviceMs: (random) => logNormal(random, 5, sigma) });
-      return noiseFloors(whole)["get.latency.p50"] ?? Number.NaN;
+      const run = await completeRunOf({ ratePerSecond, serviceMs: (random) => logNormal(random, 5, sigma) });
+      return noiseFloors(run)["get.latency.p50"] ?? Number.NaN;
     };
     const few = await floor(60, 0.5);
     const many = await floor(600, 0.5);
@@ -89,18 +89,18 @@ describe("noise floor", () => {
     expect(spread).toBeGreaterThan(1.5 * few);
   });
 
-  test("is not told of too little, nor taken from what a fault disturbed", async () => {
+  test("is null with too few windows, and ignores the windows that a fault disturbed", async () => {
     expect(noiseFloorOf([1, 2, 1, 2, 1])).toBeNull();
     expect(noiseFloorOf([1, 2, null, 2, null, 1, null, 2, null, 1])).toBeNull();
-    const calm = Array.from({ length: 12 }, (_, at) => (at % 2 === 0 ? 1 : 1.2));
-    const hit = calm.map((value, at) => (at === 5 ? null : value));
-    expect(noiseFloorOf(hit)).toBeLessThan((noiseFloorOf(calm) ?? 0) * 1.3);
+    const undisturbed = Array.from({ length: 12 }, (_, index) => (index % 2 === 0 ? 1 : 1.2));
+    const withGap = undisturbed.map((value, index) => (index === 5 ? null : value));
+    expect(noiseFloorOf(withGap)).toBeLessThan((noiseFloorOf(undisturbed) ?? 0) * 1.3);
     expect(noiseRules.leastWindows).toBe(6);
     const outage = { fromMs: 8_000, forMs: 2_000, manner: "held" } as const;
-    const [quiet, struck] = [{}, { killAtMs: 7_990, outage }].map((options) =>
-      wholeOf({ killAtMs: null, operations: { put: 1 }, ratePerSecond: 100, ...options }),
+    const [withoutFault, withFault] = [{}, { killAtMs: 7_990, outage }].map((options) =>
+      completeRunOf({ killAtMs: null, operations: { put: 1 }, ratePerSecond: 100, ...options }),
     );
-    const floors = [await quiet, await struck].map((whole) => whole && noiseFloors(whole)["put.latency.p90"]);
+    const floors = [await withoutFault, await withFault].map((run) => run && noiseFloors(run)["put.latency.p90"]);
     expect(floors[1]).toBeLessThan((floors[0] ?? 0) * 3);
   });
 });

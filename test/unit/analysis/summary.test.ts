@@ -8,16 +8,16 @@ import type { SimulatedOperation } from "../../support/results/operation-results
 import { cutFile, makeRunFolder } from "../../support/results/results.ts";
 import { analysed, shortRun, temporaryFolder } from "./run.ts";
 
-const measured = (truth: readonly SimulatedOperation[], name: string): SimulatedOperation[] =>
-  truth.filter((one) => one.operation === name && one.phase === "measure");
+const measured = (operations: readonly SimulatedOperation[], name: string): SimulatedOperation[] =>
+  operations.filter((operation) => operation.operation === name && operation.phase === "measure");
 
-function exact(values: readonly number[], share: number): number {
+function exactQuantile(values: readonly number[], share: number): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[Math.ceil(sorted.length * share) - 1] ?? Number.NaN;
 }
 
 describe("summary.json", () => {
-  test("is written whole, passes its schema, and replaces an earlier one", async () => {
+  test("matches its schema, replaces an existing file and leaves no temporary file", async () => {
     const folder = await temporaryFolder();
     await makeRunFolder(folder, shortRun);
     await writeFile(join(folder, "summary.json"), "an older one");
@@ -27,7 +27,7 @@ describe("summary.json", () => {
     expect((await readdir(folder)).filter((name) => name.startsWith("."))).toEqual([]);
   });
 
-  test("is the same for the same folder", async () => {
+  test("is identical when the same folder is analysed twice", async () => {
     const folder = await temporaryFolder();
     await makeRunFolder(folder, shortRun);
     await analyse(folder);
@@ -36,7 +36,7 @@ describe("summary.json", () => {
     expect(await readFile(join(folder, "summary.json"), "utf8")).toBe(first);
   });
 
-  test("passes its schema even when nothing could be read", async () => {
+  test("matches its schema even if no input file can be read", async () => {
     const { summary } = await analysed({}, async (folder) => {
       for (const file of ["spec.json", "conductor.json", "experiment.yaml", "environment.json"]) {
         await cutFile(folder, file, 0.3);
@@ -47,28 +47,36 @@ describe("summary.json", () => {
   });
 });
 
-describe("its numbers", () => {
-  test("are those of the raw operations", async () => {
+describe("the metrics in the summary", () => {
+  test("match the raw operations", async () => {
     const folder = await temporaryFolder();
-    const truth = await makeRunFolder(folder, {
+    const operations = await makeRunFolder(folder, {
       ...shortRun,
       workers: 3,
       outage: { fromMs: 4_002, forMs: 1_200, manner: "refused" },
     });
     const { summary } = await analyse(folder);
     for (const name of ["put", "get"]) {
-      const own = measured(truth, name);
-      const good = own.filter((one) => one.outcome === "ok");
-      const latencies = own.map((one) => one.completedMs - one.intendedMs);
-      const services = own.map((one) => one.completedMs - one.sentMs);
-      const answeredInPhase = truth.filter(
-        (one) => one.operation === name && one.outcome === "ok" && one.completedMs >= 2_000 && one.completedMs < 12_000,
+      const phaseOperations = measured(operations, name);
+      const succeeded = phaseOperations.filter((operation) => operation.outcome === "ok");
+      const latencies = phaseOperations.map((operation) => operation.completedMs - operation.intendedMs);
+      const services = phaseOperations.map((operation) => operation.completedMs - operation.sentMs);
+      const answeredInPhase = operations.filter(
+        (operation) =>
+          operation.operation === name &&
+          operation.outcome === "ok" &&
+          operation.completedMs >= 2_000 &&
+          operation.completedMs < 12_000,
       );
-      const found = summary.operations[name];
-      expect(found).toMatchObject({ count: own.length, offered: own.length, errors: own.length - good.length });
-      expect(found?.offered_rate).toBeCloseTo(own.length / 10);
-      expect(found?.achieved_rate).toBeCloseTo(answeredInPhase.length / 10);
-      expect(summary.metrics[`${name}.success_ratio`]).toBeCloseTo(good.length / own.length);
+      const actual = summary.operations[name];
+      expect(actual).toMatchObject({
+        count: phaseOperations.length,
+        offered: phaseOperations.length,
+        errors: phaseOperations.length - succeeded.length,
+      });
+      expect(actual?.offered_rate).toBeCloseTo(phaseOperations.length / 10);
+      expect(actual?.achieved_rate).toBeCloseTo(answeredInPhase.length / 10);
+      expect(summary.metrics[`${name}.success_ratio`]).toBeCloseTo(succeeded.length / phaseOperations.length);
       for (const [percentile, share] of [
         ["p50", 0.5],
         ["p90", 0.9],
@@ -76,24 +84,28 @@ describe("its numbers", () => {
         ["p99", 0.99],
         ["max", 1],
       ] as const) {
-        // Resolution of the histogram, and a microsecond of rounding on either side.
-        expect(Math.abs((found?.latency_ms?.[percentile] ?? 0) / exact(latencies, share) - 1)).toBeLessThan(0.0015);
-        expect(Math.abs((found?.service_ms?.[percentile] ?? 0) / exact(services, share) - 1)).toBeLessThan(0.0015);
+        // The tolerance covers the histogram's resolution and a microsecond of rounding on either side.
+        expect(Math.abs((actual?.latency_ms?.[percentile] ?? 0) / exactQuantile(latencies, share) - 1)).toBeLessThan(
+          0.0015,
+        );
+        expect(Math.abs((actual?.service_ms?.[percentile] ?? 0) / exactQuantile(services, share) - 1)).toBeLessThan(
+          0.0015,
+        );
       }
     }
     expect(summary.operations.put?.errors_by_code).toEqual({
-      no_leader: measured(truth, "put").filter((one) => one.outcome === "no_leader").length,
+      no_leader: measured(operations, "put").filter((operation) => operation.outcome === "no_leader").length,
     });
   });
 
   test("do not depend on how many workers shared the load", async () => {
-    const one = await analysed({ workers: 1 });
-    const four = await analysed({ workers: 4 });
-    expect(four.summary.metrics).toEqual(one.summary.metrics);
-    expect(four.summary.operations).toEqual(one.summary.operations);
+    const oneWorker = await analysed({ workers: 1 });
+    const fourWorkers = await analysed({ workers: 4 });
+    expect(fourWorkers.summary.metrics).toEqual(oneWorker.summary.metrics);
+    expect(fourWorkers.summary.operations).toEqual(oneWorker.summary.operations);
   });
 
-  test("count an operation never sent against success", async () => {
+  test("count an operation that was never sent as unsuccessful", async () => {
     const { summary } = await analysed({
       editWorker: (worker) => {
         const get = worker.operations.get;
@@ -111,8 +123,8 @@ describe("its numbers", () => {
     expect(summary.metrics["get.success_ratio"]).toBeLessThan(0.95);
   });
 
-  test("show a backlog as a lower achieved rate, not as work done in time", async () => {
-    // Served one after the other at 80 a second while 100 arrive.
+  test("show a backlog as an achieved rate below the offered rate", async () => {
+    // Operations are served sequentially at 80 per second, while 100 per second arrive.
     let freeMs = 0;
     const { summary } = await analysed({
       latenessMs: () => 0,
@@ -127,7 +139,7 @@ describe("its numbers", () => {
     expect(summary.metrics.achieved_ratio).toBeCloseTo(0.8, 1);
   });
 
-  test("are not needed for lost writes to fail the run", async () => {
+  test("include lost writes, which fail the run even without an objective", async () => {
     const { summary } = await analysed({
       objectives: [],
       editWorker: (worker) => ({
@@ -142,7 +154,7 @@ describe("its numbers", () => {
 });
 
 describe("the time series", () => {
-  test("has every operation once, at whatever width", async () => {
+  test("counts every operation exactly once at any bucket width", async () => {
     const { completeRun } = await analysed({ outage: { fromMs: 4_002, forMs: 1_200, manner: "refused" } });
     for (const maxPoints of [600, 5, 1]) {
       const points = mergeTimeline(completeRun?.workers ?? [], 2_000, maxPoints);

@@ -45,7 +45,7 @@ const forked: Judgement = {
   violations: [{ kind: "fork", text: "two blocks at height 17", atMs: 4_100, proof }],
 };
 
-function judgedAs(result: unknown, options: RunOptions = {}, checkers = ["forks"]) {
+function analyseWithJudgement(result: unknown, options: RunOptions = {}, checkers = ["forks"]) {
   judge = typeof result === "function" ? (result as Checker["judge"]) : () => result as Judgement;
   return analysed({ editSpec: (spec) => ({ ...spec, checkers }), ...options });
 }
@@ -55,13 +55,13 @@ test("a checker reads the operations of the run, and objectives can use its metr
     ...healthy,
     metrics: { forks: [...run.operations()].filter(({ measured }) => measured).length },
   });
-  const { summary } = await judgedAs(count, { objectives: [{ metric: "forks", min: 1_000, max: 1_000 }] });
+  const { summary } = await analyseWithJudgement(count, { objectives: [{ metric: "forks", min: 1_000, max: 1_000 }] });
   expect(summary.verdict).toBe("pass");
   expect(summary.checks).toContainEqual({ check: "forks", title: "Forks", outcome: "passed", text: healthy.coverage });
 });
 
-test("a violation fails the run without an objective, and appears in every report and in the search", async () => {
-  const analysis = await judgedAs(forked);
+test("a violation fails the run without an objective, and appears in all reports and in the fault search findings", async () => {
+  const analysis = await analyseWithJudgement(forked);
   const { summary, completeRun } = analysis;
   expect(summary.verdict).toBe("fail");
   expect(summary.objectives).toContainEqual(expect.objectContaining({ metric: "forks", value: 2, implied: true }));
@@ -79,23 +79,25 @@ test("a violation fails the run without an objective, and appears in every repor
   expect(reproducerObjectives("fork", completeRun.experiment)).toBe("- {metric: forks, max: 0}\n");
 });
 
-test("a violation fails a run that a busy machine would make invalid", async () => {
+test("a violation fails a run that would otherwise be invalid because of a busy machine", async () => {
   const busy = { objectives: [{ metric: "put.rate", min: "5000/s" }], editWorker: supply({ nodeBusy: 1 }) };
-  expect((await judgedAs(healthy, busy)).summary.verdict).toBe("invalid");
-  expect((await judgedAs(forked, busy)).summary.verdict).toBe("fail");
+  expect((await analyseWithJudgement(healthy, busy)).summary.verdict).toBe("invalid");
+  expect((await analyseWithJudgement(forked, busy)).summary.verdict).toBe("fail");
 });
 
 test.each([
-  ["allows the violations that it counts", forked, 2, "pass"],
-  ["does not allow more", forked, 1, "fail"],
-  ["does not hide a violation that the metric misses", { ...forked, metrics: { forks: 0 } }, 0, "fail"],
-])("an objective %s", async (_, result, max, verdict) => {
-  expect((await judgedAs(result, { objectives: [{ metric: "forks", max }] })).summary.verdict).toBe(verdict);
+  ["passes the run if the violation count is within its bound", forked, 2, "pass"],
+  ["fails the run if the violation count exceeds its bound", forked, 1, "fail"],
+  ["does not hide a violation that its metric does not count", { ...forked, metrics: { forks: 0 } }, 0, "fail"],
+])("an objective on a checker's metric %s", async (_, result, max, verdict) => {
+  expect((await analyseWithJudgement(result, { objectives: [{ metric: "forks", max }] })).summary.verdict).toBe(
+    verdict,
+  );
 });
 
 test.each([
   [
-    "cannot judge",
+    "reports an unknown result",
     { ...healthy, unknown: [{ text: "no height was readable.", fix: "Check the route." }] },
     /No height was readable/,
   ],
@@ -104,9 +106,9 @@ test.each([
   ["misspells a field", { ...healthy, violation: forked.violations }, /invalid result.*"violation"/],
   ["returns NaN", { ...healthy, metrics: { forks: Number.NaN } }, /invalid result/],
   ["overwrites another metric", { ...healthy, metrics: { lost_writes: 0 } }, /metric lost_writes/],
-  ["returns an undeclared kind", { ...forked, violations: [{ kind: "reorg", text: "deep" }] }, /kind reorg/],
+  ["returns an undeclared violation kind", { ...forked, violations: [{ kind: "reorg", text: "deep" }] }, /kind reorg/],
 ])("a checker that %s makes the run invalid", async (_, result, text) => {
-  const { summary } = await judgedAs(result);
+  const { summary } = await analyseWithJudgement(result);
   expect(summary).toMatchObject({
     verdict: "invalid",
     reasons: [{ check: "forks", text: expect.stringMatching(text) }],
@@ -117,16 +119,16 @@ test.each([
   ["is no longer registered", "gone", /does not list it/],
   ["has no observations", "recording", /worker 0 delivered no observations/],
 ])("a run is invalid if one of its checkers %s", async (_, name, text) => {
-  const { summary } = await judgedAs(healthy, {}, [name]);
+  const { summary } = await analyseWithJudgement(healthy, {}, [name]);
   expect(summary).toMatchObject({ verdict: "invalid", reasons: [{ text: expect.stringMatching(text) }] });
 });
 
-test("a checker does not judge runs that were started without it", async () => {
-  expect((await judgedAs(forked, {}, [])).summary.verdict).toBe("pass");
+test("a checker is not applied to a run that was started without it", async () => {
+  expect((await analyseWithJudgement(forked, {}, [])).summary.verdict).toBe("pass");
 });
 
-test("a checker without `properties` has one with its own name, whose evidence is its coverage", async () => {
-  const { summary } = await judgedAs(healthy);
+test("a checker without `properties` gets one property named after it, with its coverage text as evidence", async () => {
+  const { summary } = await analyseWithJudgement(healthy);
   expect(summary.verdict).toBe("pass");
   expect(summary.properties).toContainEqual({
     name: "forks",
@@ -135,27 +137,30 @@ test("a checker without `properties` has one with its own name, whose evidence i
     state: "held",
     text: "40 heights were compared",
   });
-  expect(statesOf(await judgedAs(forked))).toMatchObject({ verdict: "fail", forks: "violated" });
+  expect(statesOf(await analyseWithJudgement(forked))).toMatchObject({ verdict: "fail", forks: "violated" });
 });
 
-test("a waived violation passes", async () => {
-  const editExperiment = (written: object) => ({ ...written, waive: ["forks"] });
-  expect(statesOf(await judgedAs(forked, { editExperiment }))).toMatchObject({ verdict: "pass", forks: "not-checked" });
+test("a run passes if its violated property is waived", async () => {
+  const editExperiment = (experiment: object) => ({ ...experiment, waive: ["forks"] });
+  expect(statesOf(await analyseWithJudgement(forked, { editExperiment }))).toMatchObject({
+    verdict: "pass",
+    forks: "not-checked",
+  });
 });
 
 test.each([
-  ["evidence for both", { held: { order: "9 blocks", size: "9 blocks" } }, "pass", "held"],
-  ["evidence for one", { held: { order: "9 blocks" } }, "invalid", "unknown"],
-  ["empty evidence", { held: { order: "9 blocks", size: "" } }, "invalid", "unknown"],
-  ["a misspelled name", { held: { order: "9 blocks", sise: "9 blocks" } }, "invalid", "unknown"],
+  ["evidence for both is valid", { held: { order: "9 blocks", size: "9 blocks" } }, "pass", "held"],
+  ["evidence for only one is invalid", { held: { order: "9 blocks" } }, "invalid", "unknown"],
+  ["empty evidence is invalid", { held: { order: "9 blocks", size: "" } }, "invalid", "unknown"],
+  ["a misspelled property name is invalid", { held: { order: "9 blocks", sise: "9 blocks" } }, "invalid", "unknown"],
   [
-    "a reason not to check one",
+    "evidence for one and a reason to skip the other is valid",
     { held: { order: "9 blocks" }, notChecked: { size: "no limit is set" } },
     "pass",
     "not-checked",
   ],
-])("a checker with two properties that returns %s", async (_, result, verdict, size) => {
-  const analysis = await judgedAs({ metrics: {}, coverage: "", ...result }, {}, ["blocks"]);
+])("a run whose checker has two properties and returns %s", async (_, result, verdict, size) => {
+  const analysis = await analyseWithJudgement({ metrics: {}, coverage: "", ...result }, {}, ["blocks"]);
   expect(statesOf(analysis)).toMatchObject({ verdict, size });
   expect(analysis.summary.valid).toBe(verdict === "pass");
 });

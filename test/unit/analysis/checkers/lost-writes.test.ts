@@ -7,34 +7,33 @@ import type { WorkerResult } from "../../../../schema/results/run-files.ts";
 import { analysed } from "../run.ts";
 import { durability } from "../validity-cases/changes.ts";
 
-const kind = (acknowledged: number, readBack: number) => ({ acknowledged, readBack });
+const writeCounts = (acknowledged: number, readBack: number) => ({ acknowledged, readBack });
 
 test.each([
-  ["everything was read back: one lost write", [kind(50, 50)], 1 / 50],
-  ["half was: ten", [kind(600, 300)], 10 / 600],
-  ["nothing was", [kind(600, 0)], 1],
-  ["no delete was: all of these, and then ten writes", [kind(600, 300), kind(60, 0)], 70 / 660],
-  ["nothing of the one kind there is", [kind(0, 0), kind(9, 0)], 1],
-])("the smallest loss that shows where %s", (_, kinds, share) =>
-  expect(minDetectableLoss(kinds)).toBeCloseTo(share, 9),
-);
+  ["one write if all writes were read back", [writeCounts(50, 50)], 1 / 50],
+  ["ten writes if half of the writes were read back", [writeCounts(600, 300)], 10 / 600],
+  ["100 % if no write was read back", [writeCounts(600, 0)], 1],
+  ["all deletes plus ten writes if no delete was read back", [writeCounts(600, 300), writeCounts(60, 0)], 70 / 660],
+  ["100 % if there are only deletes and none was read back", [writeCounts(0, 0), writeCounts(9, 0)], 1],
+])("the minimum detectable loss is %s", (_, kinds, share) => expect(minDetectableLoss(kinds)).toBeCloseTo(share, 9));
 
-test("a loss that is said to show does so in 999 of 1,000 cases, whichever writes were lost", () => {
-  for (const [all, readBack] of [
+test("a loss of the minimum detectable size is detected with a probability of at least 99.9 %", () => {
+  for (const [total, readBack] of [
     [100, 50],
     [637, 160],
     [20_000, 5_000],
     [1_000_000, 5_000],
   ] as const) {
-    const lost = Math.round(minDetectableLoss([kind(all, readBack)]) * all);
-    let unseen = 1; // all lost ones are among those that were not read back
-    for (let one = 0; one < lost; one += 1) unseen *= Math.max(0, (all - readBack - one) / (all - one));
-    expect(unseen).toBeLessThanOrEqual(0.001);
-    expect(unseen).toBeGreaterThan(0.0001);
+    const lost = Math.round(minDetectableLoss([writeCounts(total, readBack)]) * total);
+    let missProbability = 1; // The probability that none of the lost writes is read back.
+    for (let index = 0; index < lost; index += 1)
+      missProbability *= Math.max(0, (total - readBack - index) / (total - index));
+    expect(missProbability).toBeLessThanOrEqual(0.001);
+    expect(missProbability).toBeGreaterThan(0.0001);
   }
 });
 
-describe("writes that only some members have", () => {
+describe("writes that are missing on some members", () => {
   const missing = durability({
     missing: 4,
     members: [0, 1, 2].map((ordinal) => ({ ordinal, keys: 100, lacks: ordinal === 1 ? 4 : 0 })),
@@ -57,7 +56,7 @@ describe("writes that only some members have", () => {
     expect((await run("missing_writes", 4)).summary.verdict).toBe("pass");
   });
 
-  test("are shown with key, values and member wherever a run is told of", async () => {
+  test("are listed with key, values and member in the terminal, Markdown and HTML reports", async () => {
     const analysis = await run("lost_writes");
     const { summary } = analysis;
     const texts = [
@@ -71,16 +70,16 @@ describe("writes that only some members have", () => {
   });
 });
 
-test("lost writes fail a run that has no objective on them", async () => {
+test("lost writes fail the run unless an objective on lost_writes allows them", async () => {
   const verdictWith = async (metric: string) =>
     (await analysed({ objectives: [{ metric, max: 100 }], editWorker: durability({ lost: 2 }) })).summary.verdict;
   expect(await verdictWith("missing_writes")).toBe("fail");
   expect(await verdictWith("lost_writes")).toBe("pass");
 });
 
-test("runs of older versions, which do not say what was sampled, are judged as they were", async () => {
-  const editWorker = ({ durability: found, ...worker }: WorkerResult) => {
-    const { acknowledged = 0 } = found ?? {};
+test("results from older releases, which do not record the sample size, pass without the newer metrics", async () => {
+  const editWorker = ({ durability: readBack, ...worker }: WorkerResult) => {
+    const { acknowledged = 0 } = readBack ?? {};
     return { ...worker, durability: { acknowledged, keysChecked: 8, keysUnread: 0, lost: 0, examples: [] } };
   };
   const { summary } = await analysed({ editWorker });

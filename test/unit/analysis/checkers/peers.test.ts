@@ -19,7 +19,7 @@ const peers: SimulatedPeers = {
 const half = { isolate: { ordinals: [0, 1, 2, 3, 4, 5] } };
 const links = { faults: [{ at: "4s", for: "3s", kind: "partition", links: half }] };
 
-/** Text of a report about peers; `change` damages the run's folder before. */
+/** Returns the HTML report of a run with 12 peers. `change` modifies the run folder before the analysis. */
 async function report(change: (folder: string) => Promise<void> = async () => {}): Promise<string> {
   const folder = await temporaryFolder();
   await makeRunFolder(folder, { ...shortRun, killAtMs: null, members: 12, links });
@@ -28,7 +28,7 @@ async function report(change: (folder: string) => Promise<void> = async () => {}
   return await readFile(html, "utf8");
 }
 
-test("the report shows what went over each link, and how peers caught up", async () => {
+test("the report shows the traffic between peers, in total and for each link", async () => {
   const text = await report((folder) => writePeerTables(folder, peers));
   expect(text).toContain("Between peers");
   expect(text).toMatch(/61 kB.*944 kB \(6\.5.%\)/s);
@@ -36,10 +36,10 @@ test("the report shows what went over each link, and how peers caught up", async
   const links = [...map.matchAll(/<title>peers (\d+ – \d+): ([\d.]+) kB\/s on average/g)];
   expect(links).toHaveLength(24);
   const rateOf = (name: string) => Number(links.find(([, link]) => link === name)?.[2]);
-  expect(rateOf("5 – 6")).toBeLessThan(0.9 * rateOf("4 – 5")); // that one was cut for a while
+  expect(rateOf("5 – 6")).toBeLessThan(0.9 * rateOf("4 – 5")); // The partition cut the link 5 – 6.
 });
 
-test("runs without such tables have no such section; a damaged one is said to be so", async () => {
+test("the report omits the peer section if there are no peer tables, and flags a corrupt table as damaged", async () => {
   expect(await report()).not.toContain("Between peers");
   const damaged = await report(async (folder) => {
     await writePeerTables(folder, peers);
@@ -48,7 +48,7 @@ test("runs without such tables have no such section; a damaged one is said to be
   expect(damaged).toContain("is damaged");
 });
 
-test("a table that can be read, but is not the one that was collected, is not shown", async () => {
+test("the report flags a readable peer table as damaged if its checksum does not match", async () => {
   const changed = await report(async (folder) => {
     await writePeerTables(folder, peers);
     const collected = { path: "workers/0/link_use.parquet", sha256: "0".repeat(64) };

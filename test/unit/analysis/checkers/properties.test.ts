@@ -16,8 +16,8 @@ const checker: Checker = {
 const held = { held: { order: "9 blocks were read.", size: "9 blocks were measured" } };
 const notChecked = { notChecked: { order: "there is one block" } };
 const notApplicable = { notApplicable: ["order"] };
-const doubt = { unknown: [{ property: "order", text: "a block was unreadable.", fix: "Run again." }] };
-const generalGap = { unknown: [{ text: "no block was read.", fix: "Run again." }] };
+const unknownOrder = { unknown: [{ property: "order", text: "a block was unreadable.", fix: "Run again." }] };
+const unknownAll = { unknown: [{ text: "no block was read.", fix: "Run again." }] };
 const violation = { metrics: { swaps: 2 }, violations: [{ kind: "swap", text: "block 3 came before block 2" }] };
 const atMost = (max: number, metric = "swaps"): Requirements["objectives"] => [{ metric, kind: "count", max }];
 
@@ -31,13 +31,13 @@ function outcome(result: Partial<BuiltInJudgement>, requirements: Partial<Requir
 const orderOf = (...args: Parameters<typeof outcome>) =>
   outcome(...args).properties.find(({ name }) => name === "order");
 
-test("a property without evidence is unknown, and a gap says so", () => {
+test("a property without evidence is unknown, and the judgement reports the missing evidence", () => {
   const { properties, judgement } = outcome({ held: { size: "9 blocks were measured" } });
   expect(properties.map(({ state }) => state)).toEqual(["unknown", "held"]);
   expect(judgement.unknown).toMatchObject([{ property: "order", text: expect.stringContaining("no evidence") }]);
 });
 
-test("a property that held has its title and its evidence as a clause", () => {
+test("a property that held includes its title and its evidence, without the final period", () => {
   expect(orderOf(held)).toEqual({
     name: "order",
     checker: "blocks",
@@ -50,21 +50,36 @@ test("a property that held has its title and its evidence as a clause", () => {
 
 test.each<[string, Partial<BuiltInJudgement>, string | undefined]>([
   ["notChecked overrides evidence", { ...held, ...notChecked }, "not-checked"],
-  ["notApplicable overrides both", { ...held, ...notChecked, ...notApplicable }, undefined],
-  ["a gap overrides all three", { ...held, ...notChecked, ...notApplicable, ...doubt }, "unknown"],
-  ["a gap without a property overrides evidence", { ...held, ...generalGap }, "unknown"],
-  ["a gap without a property does not make a property apply", { ...notApplicable, ...generalGap }, undefined],
-  ["a violation overrides everything", { ...held, ...notApplicable, ...doubt, ...violation }, "violated"],
+  ["notApplicable overrides evidence and notChecked", { ...held, ...notChecked, ...notApplicable }, undefined],
+  [
+    "an `unknown` entry overrides evidence, notChecked and notApplicable",
+    { ...held, ...notChecked, ...notApplicable, ...unknownOrder },
+    "unknown",
+  ],
+  ["an `unknown` entry that names no property overrides evidence", { ...held, ...unknownAll }, "unknown"],
+  [
+    "an `unknown` entry that names no property does not override notApplicable",
+    { ...notApplicable, ...unknownAll },
+    undefined,
+  ],
+  [
+    "a violation overrides evidence, notApplicable and an `unknown` entry",
+    { ...held, ...notApplicable, ...unknownOrder, ...violation },
+    "violated",
+  ],
 ])("%s", (_, result, state) => {
   expect(orderOf(result)?.state).toBe(state);
 });
 
-test("a violation or a gap does not affect the other property", () => {
-  expect(outcome({ ...held, ...violation, ...doubt }).properties[1]).toMatchObject({ name: "size", state: "held" });
+test("a violation or an `unknown` entry for one property does not affect another property", () => {
+  expect(outcome({ ...held, ...violation, ...unknownOrder }).properties[1]).toMatchObject({
+    name: "size",
+    state: "held",
+  });
 });
 
 describe("an objective", () => {
-  test("allows a violation within its bound, and the property is still not held", () => {
+  test("marks a violation within its bound as allowed, and the property remains violated", () => {
     expect(orderOf({ ...held, ...violation }, { objectives: atMost(2) })).toMatchObject({
       state: "violated",
       allowed: true,
@@ -72,21 +87,21 @@ describe("an objective", () => {
     expect(orderOf({ ...held, ...violation }, { objectives: atMost(1) })).not.toHaveProperty("allowed");
   });
 
-  test("needs complete evidence, because more violations may be hidden", () => {
-    expect(orderOf({ ...violation, ...doubt }, { objectives: atMost(2) })?.state).toBe("unknown");
+  test("leaves the property unknown if the evidence is incomplete, because there may be more violations", () => {
+    expect(orderOf({ ...violation, ...unknownOrder }, { objectives: atMost(2) })?.state).toBe("unknown");
   });
 
   test.each([
     ["is strict", { description: "", metric: "swaps", max: 0, strict: true }],
     ["has no metric", { description: "" }],
-  ] as const)("cannot allow a kind that %s", (_, swap) => {
+  ] as const)("cannot allow a violation kind that %s", (_, swap) => {
     const { violations } = outcome(violation, { objectives: atMost(2) }, { ...checker, violations: { swap } });
     expect(violations).toMatchObject([{ property: "order", isAllowed: false }]);
   });
 });
 
 describe("a waiver", () => {
-  test("allows a violation, and the result still mentions it", () => {
+  test("allows a violation, which is still mentioned in the result", () => {
     const { properties, violations } = outcome({ ...held, ...violation }, { waive: ["order"] });
     expect(properties[0]).toMatchObject({
       state: "not-checked",
@@ -96,39 +111,39 @@ describe("a waiver", () => {
     expect(violations).toMatchObject([{ isAllowed: true }]);
   });
 
-  test("removes the doubts about its property only", () => {
-    expect(outcome({ ...held, ...doubt }, { waive: ["order"] }).judgement.unknown).toEqual([]);
-    expect(outcome({ ...held, ...doubt }, { waive: ["size"] }).judgement.unknown).toEqual(doubt.unknown);
-    expect(outcome(generalGap, { waive: ["order"] }).judgement.unknown).toEqual(generalGap.unknown);
+  test("removes only the `unknown` entries of the waived property", () => {
+    expect(outcome({ ...held, ...unknownOrder }, { waive: ["order"] }).judgement.unknown).toEqual([]);
+    expect(outcome({ ...held, ...unknownOrder }, { waive: ["size"] }).judgement.unknown).toEqual(unknownOrder.unknown);
+    expect(outcome(unknownAll, { waive: ["order"] }).judgement.unknown).toEqual(unknownAll.unknown);
   });
 
-  test("of all properties removes every doubt, unless an objective uses a metric of the checker", () => {
+  test("of all properties removes every `unknown` entry, unless an objective uses a metric of the checker", () => {
     const waive = ["order", "size"];
-    expect(outcome(generalGap, { waive }).judgement.unknown).toEqual([]);
-    expect(outcome(generalGap, { waive, objectives: atMost(9, "bytes") }).judgement.unknown).toHaveLength(1);
+    expect(outcome(unknownAll, { waive }).judgement.unknown).toEqual([]);
+    expect(outcome(unknownAll, { waive, objectives: atMost(9, "bytes") }).judgement.unknown).toHaveLength(1);
   });
 });
 
-describe("undeclared names", () => {
+describe("undeclared property names", () => {
   test.each<Partial<BuiltInJudgement>>([
     { held: { ordre: "9 blocks" } },
     { notChecked: { ordre: "one block" } },
     { notApplicable: ["ordre"] },
     { unknown: [{ property: "ordre", text: "", fix: "" }] },
-  ])("are refused in %j", (result) => {
+  ])("are rejected in %j", (result) => {
     expect(() => outcome(result)).toThrow(/property ordre/);
   });
 
-  test("are refused as the property of a violation, which would otherwise have no row", () => {
+  test("are rejected in a violation kind, because the violation would not appear under any property", () => {
     const violations = { swap: { description: "", property: "ordre" } };
     expect(() => outcome(violation, {}, { ...checker, violations })).toThrow(/kind swap violates none/);
   });
 });
 
-test("a checker with metrics only has no row, and keeps its doubts", () => {
-  const { properties, judgement } = outcome(generalGap, {}, { ...checker, properties: {} });
+test("a checker that declares only metrics reports no properties and keeps its `unknown` entries", () => {
+  const { properties, judgement } = outcome(unknownAll, {}, { ...checker, properties: {} });
   expect(properties).toEqual([]);
-  expect(judgement.unknown).toEqual(generalGap.unknown);
+  expect(judgement.unknown).toEqual(unknownAll.unknown);
 });
 
 test.each<[Partial<BuiltInJudgement>, string, string]>([
@@ -136,8 +151,8 @@ test.each<[Partial<BuiltInJudgement>, string, string]>([
   [{ coverage: "" }, "held", "the checker reported no violation"],
   [{ held: { blocks: "9 blocks were read" } }, "held", "9 blocks were read"],
   [{ notChecked: { blocks: "there is one block" } }, "not-checked", "there is one block"],
-  [generalGap, "unknown", "no block was read"],
-])("a checker without `properties` that returns %j", (result, state, text) => {
+  [unknownAll, "unknown", "no block was read"],
+])("a checker without `properties` gets a default property when it returns %j", (result, state, text) => {
   const { properties } = outcome(result, {}, { name: "blocks", title: "Blocks", metrics: {} });
   expect(properties).toEqual([{ name: "blocks", checker: "blocks", title: "Blocks", state, text }]);
 });

@@ -17,17 +17,17 @@ import { analysed, failedChecks, fastClock, shortRun } from "../run.ts";
 
 const quantiles = { p50: 0.5, p90: 0.9, p95: 0.95, p99: 0.99, p999: 0.999, max: 1 } as const;
 
-/** Nearest rank, computed the plain way. */
-function exact(values: readonly number[], quantile: number): number {
+/** Returns the nearest-rank quantile by sorting. It serves as the reference implementation. */
+function exactQuantile(values: readonly number[], quantile: number): number {
   const sorted = [...values].sort((a, b) => a - b);
   return sorted[Math.max(1, Math.ceil(values.length * quantile)) - 1] ?? Number.NaN;
 }
 
-/** Delays that are the same for the same write and member, whoever asks. */
+/** Returns a deterministic delay function: the same write and member always produce the same delay. */
 const delayOf = (medianMs: number) => (write: number, member: number) =>
   member === 0 ? -1 : logNormal(uniformRandom(write * 3 + member), medianMs * member, 0.6);
 
-const spread = (changes: Partial<SimulatedReplication> = {}): SimulatedReplication => ({
+const simulatedReplication = (changes: Partial<SimulatedReplication> = {}): SimulatedReplication => ({
   deadlineMs: 1_000,
   delayMs: delayOf(20),
   ...changes,
@@ -36,7 +36,7 @@ const spread = (changes: Partial<SimulatedReplication> = {}): SimulatedReplicati
 const nodeOf = (summary: Summary, ordinal: number) => summary.nodes?.find((node) => node.ordinal === ordinal);
 
 describe("time to replicate", () => {
-  test("is measured only at honest members", async () => {
+  test("is not measured at Byzantine twins", async () => {
     const withTwins = (document: object) => {
       const spec = document as RunSpec;
       const copies = [3, 4].map((ordinal) => ({
@@ -47,31 +47,38 @@ describe("time to replicate", () => {
       }));
       return { ...spec, endpoints: [...spec.endpoints, ...copies] };
     };
-    const { summary } = await analysed({ replication: spread() }, (folder) => editJson(folder, "spec.json", withTwins));
+    const { summary } = await analysed({ replication: simulatedReplication() }, (folder) =>
+      editJson(folder, "spec.json", withTwins),
+    );
     expect(summary.nodes?.map(({ ordinal }) => ordinal)).toEqual([0, 1, 2]);
     expect(summary.metrics).toMatchObject({ replicated_ratio: 1 });
   });
 
-  test("percentiles to each member, to a majority and to all are those of the injected delays", async () => {
-    const { summary } = await analysed({ replication: spread() });
+  test("percentiles for each member, a majority and all members match the injected delays", async () => {
+    const { summary } = await analysed({ replication: simulatedReplication() });
     expect(summary.reasons).toEqual([]);
-    const truth = [0, 1].flatMap((worker) =>
+    const expectedDelays = [0, 1].flatMap((worker) =>
       followedWrites(simulate(shortRun).filter((operation) => operation.worker === worker)).flatMap(
         (operation, write) =>
           operation.phase === "measure" ? [[0, 1, 2].map((member) => Math.max(0, delayOf(20)(write, member)))] : [],
       ),
     );
-    const found = {
-      "replication.0": truth.map((row) => row[0] ?? Number.NaN),
-      "replication.1": truth.map((row) => row[1] ?? Number.NaN),
-      "replication.2": truth.map((row) => row[2] ?? Number.NaN),
-      "replication.majority": truth.map((row) => [...row].sort((a, b) => a - b)[1] ?? Number.NaN),
-      replication: truth.map((row) => Math.max(...row)),
+    const expectedByMetric = {
+      "replication.0": expectedDelays.map((row) => row[0] ?? Number.NaN),
+      "replication.1": expectedDelays.map((row) => row[1] ?? Number.NaN),
+      "replication.2": expectedDelays.map((row) => row[2] ?? Number.NaN),
+      "replication.majority": expectedDelays.map((row) => [...row].sort((a, b) => a - b)[1] ?? Number.NaN),
+      replication: expectedDelays.map((row) => Math.max(...row)),
     };
-    expect(summary.replication).toMatchObject({ events: truth.length, unknown: 0, majority: 2, deadline_ms: 1_000 });
-    for (const [metric, values] of Object.entries(found)) {
+    expect(summary.replication).toMatchObject({
+      events: expectedDelays.length,
+      unknown: 0,
+      majority: 2,
+      deadline_ms: 1_000,
+    });
+    for (const [metric, values] of Object.entries(expectedByMetric)) {
       for (const [name, quantile] of Object.entries(quantiles)) {
-        const trueMs = exact(values, quantile);
+        const trueMs = exactQuantile(values, quantile);
         const error = Math.abs((summary.metrics[`${metric}.${name}`] ?? Number.NaN) - trueMs);
         expect(error, `${metric}.${name}`).toBeLessThanOrEqual(0.001);
       }
@@ -79,20 +86,26 @@ describe("time to replicate", () => {
     expect(summary.metrics).toMatchObject({ persisted_ratio: 1, replicated_ratio: 1 });
     const bounds = [0, 1].flatMap((worker) =>
       [0, 1, 2].map((member) => {
-        const exchanges = simulate(shortRun).filter((one) => one.worker === worker && one.endpoint === member);
+        const exchanges = simulate(shortRun).filter(
+          (operation) => operation.worker === worker && operation.endpoint === member,
+        );
         return (
-          Math.min(0.7, ...exchanges.filter((one) => one.attempts === 1).map((one) => one.completedMs - one.sentMs)) +
-          0.3
+          Math.min(
+            0.7,
+            ...exchanges
+              .filter((operation) => operation.attempts === 1)
+              .map((operation) => operation.completedMs - operation.sentMs),
+          ) + 0.3
         );
       }),
     );
-    // The shortest exchange with a member, or the opening of its feed, and what reports waited beyond that.
+    // The error is the shortest round trip to a member (a request, or opening its feed) plus the lag of its reports.
     expect(summary.replication?.error_ms).toBeCloseTo(Math.max(...bounds), 2);
   });
 
-  test("what is over the deadline stays in, behind the rest: its percentiles have no value, the others are right", async () => {
+  test("ranks writes that miss the deadline last, so only the percentiles that include them have no value", async () => {
     const { summary } = await analysed({
-      replication: spread({ delayMs: (write, member) => (member === 2 && write % 10 === 0 ? 5_000 : 3) }),
+      replication: simulatedReplication({ delayMs: (write, member) => (member === 2 && write % 10 === 0 ? 5_000 : 3) }),
       objectives: [
         { metric: "replication.p50", max: "10ms" },
         { metric: "replication.p95", max: "2s" },
@@ -106,15 +119,15 @@ describe("time to replicate", () => {
     expect(
       Math.abs((1 - (summary.metrics.replicated_ratio ?? 0)) * (summary.replication?.events ?? 0) - late),
     ).toBeLessThan(3);
-    expect(summary.metrics.persisted_ratio).toBe(1); // late is not lost
+    expect(summary.metrics.persisted_ratio).toBe(1); // A late write is not a lost write.
     expect(summary.objectives.map(({ met }) => met)).toEqual([true, false, false]);
     expect(summary.objectives[1]).toMatchObject({ value: null, reason: "it is over the deadline of 1 s" });
     expect(summary.verdict).toBe("fail");
   });
 
-  test("a member that never shows anything is seen in every number it belongs in", async () => {
+  test("lowers the ratios, but not the majority time, if one member never receives any write", async () => {
     const { summary } = await analysed({
-      replication: spread({ delayMs: (_, member) => (member === 1 ? Number.POSITIVE_INFINITY : 2) }),
+      replication: simulatedReplication({ delayMs: (_, member) => (member === 1 ? Number.POSITIVE_INFINITY : 2) }),
       objectives: [
         { metric: "replicated_ratio", min: 0.999 },
         { metric: "replication.majority.p99", max: "5ms" },
@@ -123,43 +136,43 @@ describe("time to replicate", () => {
     expect(summary.metrics.replicated_ratio).toBe(0);
     expect(nodeOf(summary, 1)).toMatchObject({ replicated_ratio: 0, persisted_ratio: 0 });
     expect(nodeOf(summary, 0)).toMatchObject({ replicated_ratio: 1, persisted_ratio: 1 });
-    // Its own third of the writes is not at the member that acknowledged it.
+    // Member 1 acknowledged a third of the writes, which therefore do not count as persisted.
     expect(summary.metrics.persisted_ratio).toBeGreaterThan(0.6);
     expect(summary.metrics.persisted_ratio).toBeLessThan(0.72);
     expect(summary.objectives.map(({ met }) => met)).toEqual([false, true]);
   });
 
-  test("what a killed member missed while it was away is told as that, and counts", async () => {
-    const killedAtMs = 2_000 + 4_000; // of shortRun: kv-0, ready again after 3.2 s
-    const away = (atMs: number): boolean => atMs > killedAtMs && atMs < killedAtMs + 3_200;
+  test("counts the writes that a killed member missed while it was down, and attributes them to the kill", async () => {
+    const killedAtMs = 2_000 + 4_000; // In shortRun, kv-0 is killed at this time and is ready 3.2 s later.
+    const isDown = (atMs: number): boolean => atMs > killedAtMs && atMs < killedAtMs + 3_200;
     let missed = 0;
     const delayMs: SimulatedReplication["delayMs"] = (_, member, { completedMs, phase }) => {
-      if (member !== 0 || !away(completedMs)) return 2;
+      if (member !== 0 || !isDown(completedMs)) return 2;
       missed += phase === "measure" ? 1 : 0;
       return Number.POSITIVE_INFINITY;
     };
-    const { summary } = await analysed({ replication: spread({ delayMs }), editWorker: fastClock });
+    const { summary } = await analysed({ replication: simulatedReplication({ delayMs }), editWorker: fastClock });
     expect(missed).toBeGreaterThan(20);
     const events = summary.replication?.events ?? 0;
     expect(nodeOf(summary, 0)?.replicated_ratio).toBeCloseTo(1 - missed / events, 9);
     expect(nodeOf(summary, 1)?.replicated_ratio).toBe(1);
     expect(summary.valid).toBe(true);
-    const told = summary.warnings.filter(({ check }) => check === "replication").map(({ text }) => text);
-    expect(told).toEqual([
+    const warnings = summary.warnings.filter(({ check }) => check === "replication").map(({ text }) => text);
+    expect(warnings).toEqual([
       `${missed} writes of ${events} did not appear at kv-0 within 1 s. It was killed 4 s into the measure phase, ready again 3.2 s later; ${missed} of them were acknowledged during that time.`,
     ]);
   });
 
-  test("a member that nothing took away is given no such excuse", async () => {
+  test("does not attribute missed writes to a fault if the member was never down", async () => {
     const { summary } = await analysed({
-      replication: spread({ delayMs: (_, member) => (member === 1 ? Number.POSITIVE_INFINITY : 2) }),
+      replication: simulatedReplication({ delayMs: (_, member) => (member === 1 ? Number.POSITIVE_INFINITY : 2) }),
     });
     expect(summary.warnings.filter(({ check }) => check === "replication")).toEqual([]);
   });
 
-  test("a time between two instants is the later one, and unknown only when the deadline lies between them", async () => {
+  test("uses the upper bound of an uncertain arrival time, and is unknown if the deadline lies within the bounds", async () => {
     const { summary } = await analysed({
-      replication: spread({
+      replication: simulatedReplication({
         delayMs: (write, member) => (member === 2 ? (write % 3 === 0 ? 1_100 : 900) : 0),
         vagueMs: (_, member) => (member === 2 ? 500 : undefined),
       }),
@@ -170,9 +183,9 @@ describe("time to replicate", () => {
   });
 });
 
-describe("can it be believed", () => {
-  test("a write that was not followed is missed, whoever miscounted", async () => {
-    const analysis = await analysed({ replication: spread() }, (folder) =>
+describe("validity of replication results", () => {
+  test("the run is invalid if the worker's count of tracked writes does not match the other results", async () => {
+    const analysis = await analysed({ replication: simulatedReplication() }, (folder) =>
       editJson(folder, "workers/1/worker.json", (worker) => ({
         ...worker,
         replication: { ...(worker.replication as object), events: 1 },
@@ -183,26 +196,26 @@ describe("can it be believed", () => {
 
   test.each([
     ["is missing", (folder: string) => rm(join(folder, "workers/0/replication.parquet")), "results-missing"],
-    ["is cut", (folder: string) => cutFile(folder, "workers/0/replication.parquet"), "results-damaged"],
+    ["is truncated", (folder: string) => cutFile(folder, "workers/0/replication.parquet"), "results-damaged"],
     [
-      "is not spoken of in worker.json",
+      "is not listed in worker.json",
       (folder: string) => editJson(folder, "workers/0/worker.json", ({ replication: _, ...worker }) => worker),
       "results-damaged",
     ],
-  ])("a table that %s leaves no numbers", async (_, change, check) => {
-    const analysis = await analysed({ replication: spread() }, change);
+  ])("the run is invalid and has no replication metrics if replication.parquet %s", async (_, change, check) => {
+    const analysis = await analysed({ replication: simulatedReplication() }, change);
     expect(failedChecks(analysis)).toEqual([check]);
     expect(analysis.summary.replication).toBeUndefined();
   });
 
-  test("a run that did not observe it says nothing of it, and an objective on it has no value", async () => {
+  test("a run that does not observe replication has no replication results and skips the check", async () => {
     const { summary } = await analysed();
     expect([summary.replication, summary.nodes]).toEqual([undefined, undefined]);
     expect(summary.checks.find(({ check }) => check === "replication")?.outcome).toBe("skipped");
   });
 });
 
-test("more unknown, later or fewer sightings never make a number better, and the better reading is never worse", () => {
+test("missing or unknown observations never improve a metric, and the best-case value is never worse", () => {
   const time = fc.oneof(
     fc.integer({ min: 0, max: 2_000 }),
     fc.constant(Number.POSITIVE_INFINITY),
@@ -211,7 +224,7 @@ test("more unknown, later or fewer sightings never make a number better, and the
   const rows = fc.array(fc.tuple(time, time, time), { minLength: 1, maxLength: 60 });
   const metricsOf = (times: readonly (readonly number[])[], atBest = false): Record<string, number> =>
     replicationMetrics(replicationOf({ spec: specOf(), ...workerOf(times) }, 1_000), null, atBest);
-  const notBetter = (worse: Record<string, number>, better: Record<string, number>): void => {
+  const expectNotBetter = (worse: Record<string, number>, better: Record<string, number>): void => {
     for (const [metric, value] of Object.entries(worse)) {
       const other = better[metric] ?? Number.POSITIVE_INFINITY;
       if (metric.endsWith("_ratio")) {
@@ -222,14 +235,16 @@ test("more unknown, later or fewer sightings never make a number better, and the
     }
   };
   fc.assert(
-    fc.property(rows, fc.nat(), fc.nat(2), (times, at, member) => {
-      const found = metricsOf(times);
-      notBetter(found, metricsOf(times, true));
-      for (const instead of [Number.POSITIVE_INFINITY, Number.NaN]) {
+    fc.property(rows, fc.nat(), fc.nat(2), (times, position, member) => {
+      const metrics = metricsOf(times);
+      expectNotBetter(metrics, metricsOf(times, true));
+      for (const replacement of [Number.POSITIVE_INFINITY, Number.NaN]) {
         const worse = times.map((row, index) =>
-          index === at % times.length ? row.map((value, place) => (place === member ? instead : value)) : row,
+          index === position % times.length
+            ? row.map((value, column) => (column === member ? replacement : value))
+            : row,
         );
-        notBetter(metricsOf(worse), found);
+        expectNotBetter(metricsOf(worse), metrics);
       }
     }),
   );
@@ -240,7 +255,10 @@ function specOf(): RunSpec {
   return { endpoints, replication: { deadlineMs: 1_000 } } as unknown as RunSpec;
 }
 
-/** A worker that saw events which one member acknowledged at 0; ms, infinity for never and NaN for unknown. */
+/**
+ * Returns the data of a worker whose writes were all acknowledged by member 0 at time 0. Each row holds the arrival
+ * times at the members in milliseconds, where Infinity means never and NaN means unknown.
+ */
 function workerOf(times: readonly (readonly number[])[]) {
   const writes = times.map((row) => ({
     atMs: 0,
@@ -255,10 +273,10 @@ function workerOf(times: readonly (readonly number[])[]) {
   return { workers: [worker], observations: [{ followed: times.length, writes }] };
 }
 
-describe("removing sightings from a run in which member 2 missed some writes of worker 0", () => {
+describe("a run in which member 2 missed some writes of worker 0", () => {
   type Row = Record<string, unknown>;
   const isMissed = ({ event }: Row) => /^0-(5\d)$/.test(String(event));
-  const replication = spread({
+  const replication = simulatedReplication({
     delayMs: (write, member, { worker }) =>
       worker === 0 && member === 2 && write >= 50 && write < 60 ? Number.POSITIVE_INFINITY : 5,
   });
@@ -272,16 +290,20 @@ describe("removing sightings from a run in which member 2 missed some writes of 
   };
 
   test.each<[string, (rows: Row[]) => Row[], string]>([
-    ["nothing", (rows) => rows, "fail"],
-    ["the member", (rows) => rows.filter(({ member }) => member !== 2), "invalid"],
-    ["the time span", (rows) => rows.filter((row) => !isMissed(row)), "invalid"],
+    ["fails if all observations are present", (rows) => rows, "fail"],
+    ["is invalid without the observations of member 2", (rows) => rows.filter(({ member }) => member !== 2), "invalid"],
     [
-      "the states",
+      "is invalid without the observations of the missed writes",
+      (rows) => rows.filter((row) => !isMissed(row)),
+      "invalid",
+    ],
+    [
+      "is invalid if the missed writes are marked as unknown",
       (rows) => rows.map((row) => (row.state === "missing" ? { ...row, state: "unknown" } : row)),
       "invalid",
     ],
-    ["everything", () => [], "invalid"],
-  ])("removing %s", async (_, edit, verdict) => {
+    ["is invalid without any observations", () => [], "invalid"],
+  ])("%s", async (_, edit, verdict) => {
     expect(await verdictAfter(edit)).toBe(verdict);
   });
 });

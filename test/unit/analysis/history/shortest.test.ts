@@ -4,22 +4,24 @@ import { shortestProof } from "../../../../checkers/linearizability/minimal-proo
 import { initialValue, isLinearizable, type KeyAccess } from "../../../../checkers/linearizability/search.ts";
 import { type Served, simulateRegister } from "../../../support/results/register.ts";
 
-const plenty = () => ({ steps: 1e8 });
+const largeBudget = () => ({ steps: 1e8 });
 
-test("a stale read among thousands of accesses is shown with the two writes that make it one", () => {
+test("the proof of a stale read among 5,000 accesses consists of the read and two writes", () => {
   const served = simulateRegister({ seed: 5, accesses: 5_000, clients: 8, values: "unique", deletes: 0 });
   const reads = served.filter(({ kind, value }) => kind === "read" && value !== null);
   const late = reads.at(-20);
   const early = reads[1_000];
-  const accesses: Served[] = served.map((one) => (one === late ? { ...one, value: early?.value ?? null } : one));
-  expect(isLinearizable(accesses, null, plenty())).toBe(false);
-  const proof = shortestProof(accesses, null, plenty());
+  const accesses: Served[] = served.map((access) =>
+    access === late ? { ...access, value: early?.value ?? null } : access,
+  );
+  expect(isLinearizable(accesses, null, largeBudget())).toBe(false);
+  const proof = shortestProof(accesses, null, largeBudget());
   expect(proof.map(({ kind }) => kind).sort()).toEqual(["read", "write", "write"]);
   expect(proof.at(-1)).toMatchObject({ startUs: late?.startUs, value: early?.value });
 });
 
-test("every access of a proof is needed, and the proof holds by itself", () => {
-  let found = 0;
+test("the proof of a violation has fewer than 12 accesses and is itself not linearizable", () => {
+  let violations = 0;
   fc.assert(
     fc.property(fc.integer(), fc.integer({ min: 1, max: 5 }), (seed, stale) => {
       const accesses: KeyAccess[] = simulateRegister({
@@ -31,13 +33,13 @@ test("every access of a proof is needed, and the proof holds by itself", () => {
         stale: stale / 20,
       });
       const initial = initialValue(accesses);
-      if (isLinearizable(accesses, initial, plenty()) !== false) return;
-      found += 1;
-      const proof = shortestProof(accesses, initial, plenty());
-      expect(isLinearizable(proof, initial, plenty())).toBe(false);
+      if (isLinearizable(accesses, initial, largeBudget()) !== false) return;
+      violations += 1;
+      const proof = shortestProof(accesses, initial, largeBudget());
+      expect(isLinearizable(proof, initial, largeBudget())).toBe(false);
       expect(proof.length).toBeLessThan(12);
     }),
     { numRuns: 300 },
   );
-  expect(found).toBeGreaterThan(50);
+  expect(violations).toBeGreaterThan(50);
 });

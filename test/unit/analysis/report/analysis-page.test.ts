@@ -4,7 +4,7 @@ import { renderAnalysis } from "../../../../analysis/report/html/analysis-page.t
 import { cutFile } from "../../../support/results/results.ts";
 import { analysed } from "../run.ts";
 
-test("the analysis page shows requests, and durations by percentile", async () => {
+test("the analysis page shows request counts and latency percentiles", async () => {
   const { completeRun } = await analysed({ outage: { fromMs: 4_002, forMs: 900, manner: "refused" } });
   if (completeRun === null) {
     throw new Error("the run is not whole");
@@ -15,14 +15,16 @@ test("the analysis page shows requests, and durations by percentile", async () =
   for (const [operation, { succeeded, failed, latency, serviceTime }] of completeRun.totals) {
     const counts = [succeeded + failed, succeeded, failed].map((count) => `>${formatCount(count)}<.*`);
     expect(page).toMatch(new RegExp(`${operation}</th>.*${counts.join("")}`));
-    const [late, service] = [latency, serviceTime].map((times) => formatMs(times.getValueAtPercentile(75) / 1000));
+    const [latencyText, serviceText] = [latency, serviceTime].map((times) =>
+      formatMs(times.getValueAtPercentile(75) / 1000),
+    );
     const shown = page.replaceAll("\u00a0", " ");
-    expect(shown).toMatch(new RegExp(`p75</th>[^\n]*>${late}</td>[^\n]*>${service}<`));
+    expect(shown).toMatch(new RegExp(`p75</th>[^\n]*>${latencyText}</td>[^\n]*>${serviceText}<`));
   }
   expect(page).not.toMatch(/<script|https?:/);
 });
 
-test("the analysis page of a damaged run has no numbers", async () => {
+test("the analysis page of a damaged run shows no metrics", async () => {
   const { completeRun } = await analysed({}, (folder) => cutFile(folder, "workers/0/worker.json"));
   expect(completeRun).toBeNull();
   const page = renderAnalysis("kv/run-1", completeRun);

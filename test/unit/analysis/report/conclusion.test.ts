@@ -73,8 +73,8 @@ const implied: ObjectiveResult = {
 };
 const unmeasured: ObjectiveResult = { ...late, metric: "failover", value: null, reason: "no fault was injected" };
 
-describe("a pass", () => {
-  test("counts what held and what was met", () => {
+describe("the conclusion of a passing run", () => {
+  test("counts the properties that held and the objectives that were met", () => {
     expect(conclusion(passed)).toBe("1 property held and 2 objectives were met.");
     expect(conclusion(older)).toBe("2 objectives were met.");
     expect(conclusion({ ...older, objectives: [] })).toBe("98.3 % of 1,000 operations succeeded.");
@@ -88,30 +88,30 @@ describe("a pass", () => {
     );
   });
 
-  test("that is stored does not present a violation of a later analysis as its evidence", () => {
+  test("does not show a violation from a later analysis as evidence for a stored verdict", () => {
     const text = renderSummary({ ...older, checkers: [chain] }, { color: false, width: 100 });
     expect(text.slice(text.indexOf("PASS:"))).not.toMatch(/branches|machine/);
   });
 });
 
-describe("a failure", () => {
+describe("the conclusion of a failed run", () => {
   const failed: Summary = { ...passed, verdict: "fail", objectives: [late] };
 
-  test("names the first violation, although no objective was missed", () => {
+  test("names the first violation even if no objective was missed", () => {
     expect(conclusion(forked)).toBe("the run failed because the chain forked at height 5.");
     expect(failureNamesOf(forked)).toEqual(["agreement"]);
     expect(failuresOf({ objectives: [], violations: ["fork"] })).toEqual(["fork"]);
     expect(failureAdvice({ ...forked, warnings: [busy] })).toBe("A busy machine cannot cause this.");
   });
 
-  test("of an older run takes the cause from the objective, or else from the description", () => {
-    const { cause, ...plain } = violation;
-    const stored: Summary = { ...older, verdict: "fail", checkers: [{ ...chain, violations: [plain] }] };
+  test("takes the cause from the objective, or else from the violation's description, in results of older releases", () => {
+    const { cause, ...withoutCause } = violation;
+    const stored: Summary = { ...older, verdict: "fail", checkers: [{ ...chain, violations: [withoutCause] }] };
     expect(conclusion({ ...stored, objectives: [unmeasured, { ...implied, cause }] })).toBe(conclusion(forked));
     expect(conclusion(stored)).toBe("the run failed because members finalized different blocks.");
   });
 
-  test("names one objective, preferably a measured one", () => {
+  test("names one missed objective, and prefers one that was measured", () => {
     expect(conclusion({ ...failed, objectives: [unmeasured, late] })).toBe(
       "the run failed because gap was 9 ms (wanted: at most 5 ms); 1 other objective was not met.",
     );
@@ -120,14 +120,14 @@ describe("a failure", () => {
     );
   });
 
-  test("of a timed objective says whether the machine may be the cause", () => {
+  test("states whether a busy machine may have caused a missed timing objective", () => {
     expect(failureAdvice(failed)).toContain("The machine was not the cause");
     expect(failureAdvice({ ...failed, warnings: [busy] })).toContain(
       "The machine may be the cause: worker 0 was held up 2 s. Run it again",
     );
   });
 
-  test("of a log or PromQL objective does not blame a busy machine", () => {
+  test("does not blame a busy machine for a missed log or PromQL objective", () => {
     const adviceFor = (objective: ObjectiveResult) =>
       failureAdvice({ ...failed, objectives: [late, objective], warnings: [busy] });
     expect(adviceFor({ ...forks, metric: logMetric("panic") })).toMatch(
@@ -137,7 +137,7 @@ describe("a failure", () => {
   });
 });
 
-describe("an invalid run", () => {
+describe("the conclusion of an invalid run", () => {
   const broken: Reason = { check: "results", text: "Worker 1 has no results.", fix: "Look at its log." };
   const invalid: Summary = { ...passed, verdict: "invalid", valid: false, reasons: [broken] };
 
@@ -156,7 +156,7 @@ describe("an invalid run", () => {
     expect(orderedReasons({ ...invalid, reasons: [busy, broken] })).toEqual([broken, busy]);
   });
 
-  test("starts with a deleted member or a failed upgrade, which cause the other reasons", () => {
+  test("lists a deleted member or a failed upgrade first, because it causes the other reasons", () => {
     const deleted: Reason = { check: "members", text: "Pod kv-1: deleted.", fix: "Delete no pods." };
     expect(orderedReasons({ ...invalid, reasons: [broken, deleted] })).toEqual([deleted, broken]);
     const stopped: Reason = { check: "faults", text: "Fault 1 was not applied.", fix: "Look." };
@@ -165,11 +165,11 @@ describe("an invalid run", () => {
   });
 });
 
-describe("the rows", () => {
+describe("the table of properties and objectives", () => {
   const rowsOf = (summary: Summary) =>
     requirementsOf(summary).map(({ name, result, evidence }) => `${result.text} | ${name} | ${evidence}`);
 
-  test("omit an implied objective only if a property says the same", () => {
+  test("omits an implied objective only if a property reports the same violation", () => {
     expect(rowsOf({ ...forked, objectives: [implied] })).toEqual([
       "violated | Members agree | two blocks at height 5",
       "held | Final blocks stay | 37 blocks were read again",
@@ -179,7 +179,7 @@ describe("the rows", () => {
     expect(rowsOf({ ...older, objectives: [implied] })).toEqual([`missed | forks | ${implied.reason}`]);
   });
 
-  test("say why an objective was not measured, and show no value for it", () => {
+  test("explains why an objective was not measured, and shows no value for it", () => {
     const empty = { ...forks, value: 0, reason: "no block was read" };
     expect(rowsOf({ ...older, objectives: [unmeasured, empty] })).toEqual([
       "not measured | failover | no fault was injected (wanted: at most 5 ms)",
@@ -188,10 +188,10 @@ describe("the rows", () => {
   });
 });
 
-describe("the sentence, the rows and the first evidence are together and in this order", () => {
+describe("the conclusion, the requirements table and the first proof appear together and in order", () => {
   const order = /because the chain forked at height 5.*Members agree.*success.{1,2}ratio.*The branches.*aa and bb/s;
 
-  test("at the end of the terminal", () => {
+  test("at the end of the terminal output", () => {
     const text = renderSummary(forked, { color: false, width: 80 });
     const end = text.slice(text.indexOf("FAIL:"));
     expect(end).toMatch(order);
@@ -199,7 +199,7 @@ describe("the sentence, the rows and the first evidence are together and in this
     expect(text.split("aa and bb")).toHaveLength(2);
   });
 
-  test("at the start of Markdown and HTML", async () => {
+  test("at the start of the Markdown and HTML reports", async () => {
     for (const text of [renderMarkdown(forked), renderReport({ ...(await analysed()), summary: forked })]) {
       expect(text.slice(0, text.indexOf("achieved rate"))).toMatch(order);
       expect(text.split("aa and bb")).toHaveLength(2);
@@ -207,14 +207,14 @@ describe("the sentence, the rows and the first evidence are together and in this
   });
 });
 
-test("key figures omit a count without evidence, and a failover that did not occur", () => {
+test("key figures omit lost writes if durability is unknown, and failover if none occurred", () => {
   const namesOf = (changes: Partial<Summary>) => keyFigures({ ...passed, ...changes }).map(({ name }) => name);
   expect(namesOf({})).toEqual(expect.arrayContaining(["writes lost", "longest failover"]));
   expect(namesOf({ properties: [{ ...unknown, checker: "durability" }] })).not.toContain("writes lost");
   expect(namesOf({ metrics: { failover: 0 } })).not.toContain("longest failover");
 });
 
-test("JUnit has a case for each property, and no such suite for an older run", () => {
+test("the JUnit report has a test case for each property, and no property suite for results of older releases", () => {
   const allowed: PropertyResult = { ...violated, name: "inclusion", allowed: true };
   const xml = renderJunit({ ...forked, properties: [violated, unknown, unchecked, held, allowed] });
   const cases = [...xml.matchAll(/name="([\w-]+): [^"]*" classname="kv properties" time="0"><([\w-]+)/g)];

@@ -9,7 +9,7 @@ import { EventLog } from "../../../../workloads/core/event-log.ts";
 import { OperationStats } from "../../../../workloads/core/operation-stats.ts";
 import { analysed } from "../run.ts";
 
-/** Returns the groups that a worker records for these failures. */
+/** Returns the failure groups that a worker records for these failed operations. */
 function recorded(failures: readonly Partial<Outcome>[], secrets: readonly string[] = []) {
   const recorder = new OperationStats(["put"], 0, 0, new EventLog(0, "run"), secrets);
   for (const failure of failures) {
@@ -19,7 +19,7 @@ function recorded(failures: readonly Partial<Outcome>[], secrets: readonly strin
   return recorder.finish(3).put?.failures ?? [];
 }
 
-test("messages that differ only in ids count as one, and the most common comes first", () => {
+test("error messages that differ only in IDs are grouped, and the most common group comes first", () => {
   const answer = (hash: string) => `{"error":{"message":"tx ${hash} is in cache"}}`;
   expect(recorded([{ code: "timeout" }, { answer: answer("0xA1") }, { answer: answer("0xB2") }])).toEqual([
     { code: "http_500", message: "tx 0xA1 is in cache", count: 2, example: answer("0xA1") },
@@ -27,7 +27,7 @@ test("messages that differ only in ids count as one, and the most common comes f
   ]);
 });
 
-test("the message of an error page is its text", () => {
+test("the message of an HTML error page is its text without tags", () => {
   expect(recorded([{ answer: "<html>\n<h1>Bad Gateway</h1><hr>nginx</html>" }])[0]?.message).toBe("Bad Gateway nginx");
 });
 
@@ -54,12 +54,15 @@ test.each([
   expect(text).not.toMatch(/sesame|Hunter2/);
 });
 
-test("terminal and report show the failures of all workers, and answers cannot inject anything", async () => {
+test("the terminal and HTML reports merge the failures of all workers and sanitize response bodies", async () => {
   const answer = "<script>alert()</script>\u001b[2J\u202e\nfull";
   const analysis = await analysed(
     {
       killAtMs: null,
-      editOperations: (all) => all.map((one) => (one.operation === "put" ? { ...one, outcome: "http_500" } : one)),
+      editOperations: (operations) =>
+        operations.map((operation) =>
+          operation.operation === "put" ? { ...operation, outcome: "http_500" } : operation,
+        ),
     },
     async (folder) => {
       for (const worker of ["0", "1"]) {

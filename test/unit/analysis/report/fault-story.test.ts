@@ -10,66 +10,68 @@ if (!fault?.meanwhile) throw new Error("the run has no fault that ended");
 const { meanwhile } = fault;
 const undisturbed = { failover: { ...fault.failover, state: "none", failed: 0 }, failover_ms: null } as const;
 
-const changed = (changes: Partial<typeof fault>) => ({ ...summary, faults: [{ ...fault, ...changes }] });
-const storyOf = (changes: Partial<typeof fault>) => describeFaults(changed(changes))[0];
+const summaryWith = (changes: Partial<typeof fault>) => ({ ...summary, faults: [{ ...fault, ...changes }] });
+const descriptionOf = (changes: Partial<typeof fault>) => describeFaults(summaryWith(changes))[0];
 
-describe("the story of a fault", () => {
-  test("has the action, the new leader and the effect on writes", () => {
-    expect(storyOf({})).toBe(
+describe("the description of a fault", () => {
+  test("includes the action, the new leader and the effect on writes", () => {
+    expect(descriptionOf({})).toBe(
       "Fault 1: the leader was killed after 4 s; kv-2 became the leader; writes were back to normal after 955 ms (17 failed, longest gap 927 ms).",
     );
   });
 
-  test("claims only acknowledgements if no write was disturbed", () => {
-    expect(storyOf({ ...undisturbed, meanwhile: { ...meanwhile, failed: 0 } })).toMatch(
+  test("states that writes were still acknowledged if none was disturbed, and mentions other failed operations", () => {
+    expect(descriptionOf({ ...undisturbed, meanwhile: { ...meanwhile, failed: 0 } })).toMatch(
       /; writes were still acknowledged\.$/,
     );
-    expect(storyOf({ ...undisturbed, meanwhile: { ...meanwhile, operations: 300, failed: 12 } })).toContain(
+    expect(descriptionOf({ ...undisturbed, meanwhile: { ...meanwhile, operations: 300, failed: 12 } })).toContain(
       "but 12 of 300 operations failed during the fault",
     );
-    expect(storyOf({ ...undisturbed, meanwhile: { ...meanwhile, operations: 0, failed: 0 } })).not.toContain("writes");
+    expect(descriptionOf({ ...undisturbed, meanwhile: { ...meanwhile, operations: 0, failed: 0 } })).not.toContain(
+      "writes",
+    );
   });
 
   test("does not describe slow writes as an outage", () => {
     const failover = { ...fault.failover, failed: 0, delayed: 3 };
-    expect(storyOf({ failover, failover_ms: 387, meanwhile: { ...meanwhile, gap_ms: 300 } })).toContain(
+    expect(descriptionOf({ failover, failover_ms: 387, meanwhile: { ...meanwhile, gap_ms: 300 } })).toContain(
       "writes were slow for 387 ms (3 late, longest gap 300 ms).",
     );
   });
 
-  test("does not claim an action without evidence", () => {
-    expect(storyOf({ applied: false })).toBe("Fault 1: there is no evidence that it took effect (kill).");
+  test("does not claim that the fault took effect without evidence", () => {
+    expect(descriptionOf({ applied: false })).toBe("Fault 1: there is no evidence that it took effect (kill).");
   });
 
-  test("names several members by their role, and one by its pod", () => {
+  test("names several members by their role, and a single member by its pod", () => {
     const target = { role: "follower", count: 2 };
-    expect(storyOf({ kind: "pause", target, members: [...fault.members, ...fault.members] })).toContain(
+    expect(descriptionOf({ kind: "pause", target, members: [...fault.members, ...fault.members] })).toContain(
       "2 followers were paused after 4 s;",
     );
     const peers = fault.members.map((member) => ({ ...member, role: "peer" }));
-    expect(storyOf({ kind: "slow", members: peers, leaderBefore: null })).toContain("peer kv-0 was slowed down");
+    expect(descriptionOf({ kind: "slow", members: peers, leaderBefore: null })).toContain("peer kv-0 was slowed down");
     const unknown = fault.members.map((member) => ({ ...member, role: "unknown" }));
-    expect(storyOf({ members: unknown, leaderBefore: null })).toMatch(/^Fault 1: kv-0 was killed/);
+    expect(descriptionOf({ members: unknown, leaderBefore: null })).toMatch(/^Fault 1: kv-0 was killed/);
   });
 });
 
-test("an unknown failover has no counts of writes", () => {
+test("a fault with an unknown failover is reported without write counts", () => {
   const unknown = {
     failover: { state: "unknown", threshold_ms: null, failed: 0, delayed: 0 },
     failover_ms: null,
   } as const;
-  expect(faultsTable(changed(unknown)).rows[0]?.at(-1)).toBe("unknown");
-  expect(storyOf(unknown)).not.toContain("writes");
+  expect(faultsTable(summaryWith(unknown)).rows[0]?.at(-1)).toBe("unknown");
+  expect(descriptionOf(unknown)).not.toContain("writes");
 });
 
 test.each([
   ["changed", {}, true],
-  ["stayed", { leaderAfter: fault.leaderBefore }, false],
+  ["stayed the same", { leaderAfter: fault.leaderBefore }, false],
   ["was not known before", { leaderBefore: null }, false],
-])("a new leader is shown only after a change: the leader %s", (_, changes, isShown) => {
-  const course = { measureFromMs: 0, spec: { phases: { warmupMs: 0, measureMs: 1, cooldownMs: 0 } } };
-  const { keys = [] } = timeAnnotations(changed(changes), course, 1);
+])("a new leader is shown only if the leader changed (case: the leader %s)", (_, changes, isShown) => {
+  const timeline = { measureFromMs: 0, spec: { phases: { warmupMs: 0, measureMs: 1, cooldownMs: 0 } } };
+  const { keys = [] } = timeAnnotations(summaryWith(changes), timeline, 1);
   expect(keys.some(({ name }) => name === "new leader")).toBe(isShown);
-  expect(faultsTable(changed(changes)).heads.includes("new leader:")).toBe(isShown);
-  expect(storyOf(changes)?.includes("became the leader")).toBe(isShown);
+  expect(faultsTable(summaryWith(changes)).heads.includes("new leader:")).toBe(isShown);
+  expect(descriptionOf(changes)?.includes("became the leader")).toBe(isShown);
 });

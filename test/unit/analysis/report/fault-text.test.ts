@@ -7,6 +7,6 @@ test.each([
   ["disk, syncs fail", { kind: "disk", disk: { sync: "fails" } }],
   ["disk, syncs take 100 ms longer, writes find no space", { kind: "disk", disk: { sync: 100, writes: "full" } }],
   ["disk, hangs", { kind: "disk", disk: { hangs: true } }],
-] as const)("a report tells of a fault: %s", (text, fault) => {
+] as const)("faultText describes a fault as: %s", (text, fault) => {
   expect(faultText(fault)).toBe(text);
 });

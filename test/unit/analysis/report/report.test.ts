@@ -12,7 +12,7 @@ import { tracesOf } from "../../../support/results/traces.ts";
 import { analysed, shortRun, temporaryFolder } from "../run.ts";
 
 const outage: RunOptions = { outage: { fromMs: 4_002, forMs: 900, manner: "refused" } };
-const changedLinks: NonNullable<RunOptions["links"]> = {
+const linkFaults: NonNullable<RunOptions["links"]> = {
   profile: "world",
   faults: [
     { at: "2s", for: "3s", kind: "partition", links: { isolate: { role: "leader" } } },
@@ -22,7 +22,7 @@ const changedLinks: NonNullable<RunOptions["links"]> = {
 const withoutNetwork: RunOptions["editConductor"] = ({ network: _, ...rest }) => rest;
 const voidElements = new Set(["meta", "br", "hr", "img", "input", "link"]);
 
-/** Finds mistakes in the nesting of a document's tags; empty when there are none. */
+/** Returns the tag nesting errors in an HTML document. */
 function nestingErrors(document: string): string[] {
   const open: string[] = [];
   const errors: string[] = [];
@@ -38,41 +38,42 @@ function nestingErrors(document: string): string[] {
     }
   }
   const stray = body.replaceAll(/<\/?[a-zA-Z][\w:-]*(?:[^<>"']|"[^"]*"|'[^']*')*>/g, "").match(/[<>]/g);
-  return [...errors, ...open.map((name) => `<${name}> is never closed`), ...(stray ?? []).map((one) => `stray ${one}`)];
+  return [
+    ...errors,
+    ...open.map((name) => `<${name}> is never closed`),
+    ...(stray ?? []).map((bracket) => `stray ${bracket}`),
+  ];
 }
 
-test("the nesting check sees what it should", () => {
+test("the nestingErrors helper detects misnested tags and stray angle brackets", () => {
   expect(nestingErrors("<p>a</p><br><svg><path d='M0 0'/></svg>")).toEqual([]);
   expect(nestingErrors("<p><b>a</p></b>")).toHaveLength(2);
   expect(nestingErrors("<p>a < b</p>")).toHaveLength(1);
 });
 
-describe("the report", () => {
+describe("the HTML report", () => {
   test.each([
     ["of a passing run", outage],
     ["without faults", { killAtMs: null }],
     ["of an invalid run", { latenessMs: (random) => random() * 40 }],
     ["of damaged results", { editWorker: () => ({}) }],
     ["of a run without any operation", { editOperations: () => [] }],
-    ["of a run with changed links", { members: 12, links: changedLinks }],
-    ["of a run whose links nobody measured", { links: changedLinks, editConductor: withoutNetwork }],
-  ] satisfies [string, RunOptions][])(
-    "%s is one well-formed document that asks nothing of the network",
-    async (_, options) => {
-      const report = renderReport(await analysed(options));
-      expect(nestingErrors(report)).toEqual([]);
-      expect(report).not.toMatch(
-        /https?:|\/\/[a-z]|\ssrc=|\shref="(?!#)|url\((?!#)|@import|<script|<link|<iframe|\son[a-z]+=/i,
-      );
-      expect(Buffer.byteLength(report)).toBeLessThan(2 * 1024 * 1024);
-      const ids = [...report.matchAll(/\sid="([^"]*)"/g)].map(([, id]) => id);
-      expect(new Set(ids).size).toBe(ids.length);
-      const references = [...report.matchAll(/aria-labelledby="([^"]*)"|url\(#([^)]*)\)/g)].flatMap(([, label, url]) =>
-        (label ?? url ?? "").split(" "),
-      );
-      expect(references.filter((reference) => !ids.includes(reference))).toEqual([]);
-    },
-  );
+    ["of a run with link faults", { members: 12, links: linkFaults }],
+    ["of a run whose links were not measured", { links: linkFaults, editConductor: withoutNetwork }],
+  ] satisfies [string, RunOptions][])("%s is well-formed and loads no external resources", async (_, options) => {
+    const report = renderReport(await analysed(options));
+    expect(nestingErrors(report)).toEqual([]);
+    expect(report).not.toMatch(
+      /https?:|\/\/[a-z]|\ssrc=|\shref="(?!#)|url\((?!#)|@import|<script|<link|<iframe|\son[a-z]+=/i,
+    );
+    expect(Buffer.byteLength(report)).toBeLessThan(2 * 1024 * 1024);
+    const ids = [...report.matchAll(/\sid="([^"]*)"/g)].map(([, id]) => id);
+    expect(new Set(ids).size).toBe(ids.length);
+    const references = [...report.matchAll(/aria-labelledby="([^"]*)"|url\(#([^)]*)\)/g)].flatMap(([, label, url]) =>
+      (label ?? url ?? "").split(" "),
+    );
+    expect(references.filter((reference) => !ids.includes(reference))).toEqual([]);
+  });
 
   test("stays small for a long run", async () => {
     const report = renderReport(
@@ -81,7 +82,7 @@ describe("the report", () => {
     expect(Buffer.byteLength(report)).toBeLessThan(1024 * 1024);
   });
 
-  test("shows each member's part: who was killed, who led at the end, what each answered", async () => {
+  test("shows which member was killed, which was the final leader, and how many operations each served", async () => {
     const report = renderReport(await analysed(outage));
     const picture = report.slice(report.indexOf('aria-labelledby="topology')).split("</svg>")[0] ?? "";
     expect(picture).toMatch(
@@ -90,9 +91,9 @@ describe("the report", () => {
     const map = report.slice(report.indexOf('aria-labelledby="memberlatency')).split("</svg>")[0] ?? "";
     expect(map).toContain('stroke="var(--bad)"');
     expect(map.match(/<title>kv-\d: \d+ operations answered/g)).toHaveLength(3);
-    const calm = renderReport(await analysed({ killAtMs: null }));
-    expect(calm).toContain("No leader was observed. No member was hit by a fault.");
-    expect(calm).not.toContain("hit, until back");
+    const withoutFaults = renderReport(await analysed({ killAtMs: null }));
+    expect(withoutFaults).toContain("No leader was observed. No member was hit by a fault.");
+    expect(withoutFaults).not.toContain("hit, until back");
   });
 
   test("stays small and labelled with a hundred members", async () => {
@@ -102,7 +103,8 @@ describe("the report", () => {
         killAtMs: null,
         measureMs: 120_000,
         ratePerSecond: 200,
-        editOperations: (all) => all.map((one, index) => ({ ...one, endpoint: index % members })),
+        editOperations: (operations) =>
+          operations.map((operation, index) => ({ ...operation, endpoint: index % members })),
         editSpec: (spec) => ({
           ...spec,
           endpoints: Array.from({ length: members }, (_, ordinal) => ({
@@ -119,8 +121,8 @@ describe("the report", () => {
     expect(report).toContain("kv-99: ");
   });
 
-  test("shows each fault on links: where it was, what was asked and measured, and when it ended", async () => {
-    const report = renderReport(await analysed({ killAtMs: null, links: changedLinks }));
+  test("shows the affected links, the duration, and the requested and measured values of each link fault", async () => {
+    const report = renderReport(await analysed({ killAtMs: null, links: linkFaults }));
     const links = report.slice(report.indexOf('<section id="links"')).split("</section>")[0] ?? "";
     expect(links).toMatch(/<desc[^>]*>partition on links of each leader; fault 1: 2 s to 5 s\. 4 links/);
     const cells = links.replaceAll(/ data-head="[^"]*"/g, "");
@@ -130,24 +132,24 @@ describe("the report", () => {
     expect(links.match(/✓ as asked/g)).toHaveLength(3);
     expect(links.match(/<td class="shade-5">86<\/td>/g)?.length).toBe(4);
     const map = report.slice(report.indexOf('aria-labelledby="memberlatency')).split("</svg>")[0] ?? "";
-    expect(map.match(/stroke="var\(--bad\)"/g)).toHaveLength(1); // kv-0 was cut off
+    expect(map.match(/stroke="var\(--bad\)"/g)).toHaveLength(1); // Only kv-0 was partitioned.
     expect(renderReport(await analysed({}))).not.toContain("Links between members");
   });
 
-  test("says plainly that nobody measured the links", async () => {
-    const report = renderReport(await analysed({ links: changedLinks, editConductor: withoutNetwork }));
+  test("states that the links were not measured if there is no network evidence", async () => {
+    const report = renderReport(await analysed({ links: linkFaults, editConductor: withoutNetwork }));
     expect(report).toContain("Nobody measured these links.");
     expect(report).not.toContain("✓ as asked");
     expect(report).toContain("not measured</span>");
   });
 
-  test("stays small with all links between a hundred members changed", async () => {
-    const all = { at: "2s", for: "3s", kind: "delay", delay: "50ms" };
-    const report = renderReport(await analysed({ killAtMs: null, members: 100, links: { faults: [all] } }));
+  test("stays small when a fault affects all links between 100 members", async () => {
+    const delayFault = { at: "2s", for: "3s", kind: "delay", delay: "50ms" };
+    const report = renderReport(await analysed({ killAtMs: null, members: 100, links: { faults: [delayFault] } }));
     expect(Buffer.byteLength(report)).toBeLessThan(1024 * 1024);
   });
 
-  test("says the verdict first, and why", async () => {
+  test("starts with the verdict and its reason", async () => {
     const pass = renderReport(await analysed(outage));
     expect(pass).toMatch(
       /<header class="verdict pass">[\s\S]*?<\/span> Pass<\/h1>\s*<p class="lead">\d properties held and 2 objectives were met\.<\/p>/,
@@ -162,7 +164,7 @@ describe("the report", () => {
     );
   });
 
-  test("marks the fault, its failover and the pod's return in both drawings over time", async () => {
+  test("marks the fault, the failover and the pod's recovery in the throughput and latency charts", async () => {
     const report = renderReport(await analysed(outage));
     for (const id of ["throughput-wide", "throughput-narrow", "latency-wide", "latency-narrow"]) {
       const drawing = report.slice(report.indexOf(`aria-labelledby="${id}-title`)).split("</svg>")[0] ?? "";
@@ -178,14 +180,14 @@ describe("the report", () => {
     expect(without).not.toContain('fill="var(--failover)"');
   });
 
-  test("shows nothing measured when results are damaged", async () => {
+  test("shows no charts if the results are damaged", async () => {
     const report = renderReport(await analysed({ editWorker: () => ({}) }));
     expect(report).not.toContain("<svg");
     expect(report).toContain("This run says nothing about the network");
   });
 
-  test("escapes everything that comes from outside", async () => {
-    const evil = `<script>alert("x")</script><img src=x onerror='y'>&amp;\u001b[31m`;
+  test("escapes all untrusted strings", async () => {
+    const malicious = `<script>alert("x")</script><img src=x onerror='y'>&amp;\u001b[31m`;
     const { data, completeRun, summary } = await analysed(outage);
     const [fault] = summary.faults;
     const [member] = fault?.members ?? [];
@@ -201,37 +203,37 @@ describe("the report", () => {
       throw new Error("the made run has a fault, an operation and an environment");
     }
     const report = renderReport({
-      data: { ...data, experimentSource: evil },
+      data: { ...data, experimentSource: malicious },
       completeRun,
       summary: {
         ...summary,
-        run: evil,
-        experiment: evil,
-        system: evil,
-        target: evil,
+        run: malicious,
+        experiment: malicious,
+        system: malicious,
+        target: malicious,
         verdict: "invalid",
-        reasons: [{ check: evil, text: evil, fix: evil }],
-        warnings: [{ check: evil, text: evil, fix: evil }],
-        checks: [{ check: evil, title: evil, outcome: "failed", text: evil }],
-        objectives: [{ metric: evil, kind: "ratio", value: null, met: false, reason: evil }],
-        operations: { [evil]: { ...operation, errors_by_code: { [evil]: 1 } } },
+        reasons: [{ check: malicious, text: malicious, fix: malicious }],
+        warnings: [{ check: malicious, text: malicious, fix: malicious }],
+        checks: [{ check: malicious, title: malicious, outcome: "failed", text: malicious }],
+        objectives: [{ metric: malicious, kind: "ratio", value: null, met: false, reason: malicious }],
+        operations: { [malicious]: { ...operation, errors_by_code: { [malicious]: 1 } } },
         faults: [
           {
             ...fault,
-            target: { role: evil, count: 1 },
-            leaderBefore: evil,
-            leaderAfter: evil,
-            members: [{ ...member, pod: evil }],
-            observations: [{ atMs: 0, what: evil }],
+            target: { role: malicious, count: 1 },
+            leaderBefore: malicious,
+            leaderAfter: malicious,
+            members: [{ ...member, pod: malicious }],
+            observations: [{ atMs: 0, what: malicious }],
           },
         ],
         environment: {
           ...summary.environment,
-          context: evil,
-          kubernetes: evil,
-          nodes: [{ ...node, name: evil, kernel: evil }],
-          images: [{ name: evil, image: evil, digest: evil }],
-          versions: { [evil]: evil },
+          context: malicious,
+          kubernetes: malicious,
+          nodes: [{ ...node, name: malicious, kernel: malicious }],
+          images: [{ name: malicious, image: malicious, digest: malicious }],
+          versions: { [malicious]: malicious },
         },
       },
     });
@@ -242,7 +244,7 @@ describe("the report", () => {
     expect(nestingErrors(report)).toEqual([]);
   });
 
-  test("names every figure and table for those who do not see them", async () => {
+  test("labels every figure and table for screen readers", async () => {
     const report = renderReport(await analysed(outage));
     const drawings = report.match(/<svg[^>]*>/g) ?? [];
     expect(drawings).toHaveLength(9);
@@ -251,11 +253,13 @@ describe("the report", () => {
     const tables = report.match(/<table>[\s\S]*?<\/table>/g) ?? [];
     expect(tables.length).toBeGreaterThan(6);
     expect(
-      tables.every((one) => one.includes("<caption>") && one.includes('scope="col"') && one.includes('scope="row"')),
+      tables.every(
+        (table) => table.includes("<caption>") && table.includes('scope="col"') && table.includes('scope="row"'),
+      ),
     ).toBe(true);
   });
 
-  test("draws how writes spread where that was observed, and what is over the deadline as over it", async () => {
+  test("plots replication times if they were observed, and marks percentiles that exceed the deadline", async () => {
     const slow = (write: number, member: number): number =>
       member === 2 && write % 10 === 0 ? Number.POSITIVE_INFINITY : 20 * (member + 1);
     const report = renderReport(await analysed({ replication: { deadlineMs: 5_000, delayMs: slow } }));
@@ -268,7 +272,7 @@ describe("the report", () => {
     expect(renderReport(await analysed())).not.toContain('aria-labelledby="replication');
   });
 
-  test("draws another run behind this one where one is named", async () => {
+  test("overlays another run on the charts if one is specified", async () => {
     const folder = await temporaryFolder();
     await makeRunFolder(folder, { ...shortRun, run: "run-1" });
     const overlay = await overlayOfRuns("run-1", [folder]);
@@ -282,7 +286,7 @@ describe("the report", () => {
     await expect(overlayOfRuns("run-1", [folder])).rejects.toThrow(InputError);
   });
 
-  test("shows sampled operations where there are any, and says when they cannot be read", async () => {
+  test("shows sampled traces if there are any, and reports a damaged traces.json", async () => {
     const folder = await temporaryFolder();
     await makeRunFolder(folder, shortRun);
     const page = async (): Promise<string> =>
@@ -294,7 +298,7 @@ describe("the report", () => {
     expect(await page()).toContain("traces.json is damaged");
   });
 
-  test("shows the pictures in the run's folder", async () => {
+  test("embeds the images from the run folder", async () => {
     const folder = await temporaryFolder();
     await makeRunFolder(folder, shortRun);
     await writeFile(join(folder, "racecourse.png"), "picture");
@@ -303,7 +307,7 @@ describe("the report", () => {
     expect(await readFile(file, "utf8")).toContain(picture);
   });
 
-  test("is written beside the results, the same bytes each time", async () => {
+  test("is byte-identical each time it is written", async () => {
     const folder = await temporaryFolder();
     await makeRunFolder(folder, { ...shortRun, ...outage });
     const first = await readFile((await writeReports(folder, await analyseRun(folder))).html, "utf8");
@@ -311,7 +315,7 @@ describe("the report", () => {
   });
 });
 
-test("markup escapes values, nests, and joins lists", () => {
+test("the html template tag escapes values, nests templates and joins arrays", () => {
   expect(html`<p title="${`"'`}">${"<"}${[html`<b>${1}</b>`, "&"]}</p>`.text).toBe(
     '<p title="&quot;&#39;">&lt;<b>1</b>&amp;</p>',
   );

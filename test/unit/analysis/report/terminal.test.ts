@@ -5,13 +5,13 @@ import { analysed } from "../run.ts";
 
 const plain = { color: false, width: 80 };
 
-describe("the summary on a terminal", () => {
-  test("of a passing run", async () => {
+describe("the terminal summary", () => {
+  test("matches the golden file for a passing run", async () => {
     const { summary } = await analysed({ outage: { fromMs: 4_002, forMs: 900, manner: "refused" } });
     await expect(renderSummary(summary, plain)).toMatchFileSnapshot("terminal-pass.golden.txt");
   });
 
-  test("of a failing run", async () => {
+  test("matches the golden file for a failed run", async () => {
     const { summary } = await analysed({
       outage: { fromMs: 4_002, forMs: 20_000, manner: "refused" },
       objectives: [
@@ -23,7 +23,7 @@ describe("the summary on a terminal", () => {
     await expect(renderSummary(summary, plain)).toMatchFileSnapshot("terminal-fail.golden.txt");
   });
 
-  test("of an invalid run", async () => {
+  test("matches the golden file for an invalid run", async () => {
     const { summary } = await analysed(
       { editConductor: (conductor) => ({ ...conductor, faults: [] }), latenessMs: (random) => random() * 60 },
       async () => {},
@@ -31,38 +31,38 @@ describe("the summary on a terminal", () => {
     await expect(renderSummary(summary, plain)).toMatchFileSnapshot("terminal-invalid.golden.txt");
   });
 
-  test("has the same characters with colour and without", async () => {
+  test("has the same text with and without colour", async () => {
     const { summary } = await analysed({ objectives: [{ metric: "get.latency.p50", max: "2ms" }] });
     const colored = renderSummary(summary, { color: true, width: 80 });
     expect(colored).toContain("\u001b[");
     expect(stripVTControlCharacters(colored)).toBe(renderSummary(summary, plain));
   });
 
-  test("lets nothing from outside steer the terminal", async () => {
+  test("removes control characters from untrusted strings", async () => {
     const { summary } = await analysed();
-    const evil = "x\u001b[2J\u001b]0;title\u0007\r\nPASS";
+    const malicious = "x\u001b[2J\u001b]0;title\u0007\r\nPASS";
     const text = renderSummary(
       {
         ...summary,
-        run: evil,
-        experiment: evil,
-        target: evil,
-        properties: [{ name: evil, checker: evil, title: evil, state: "held", text: evil }],
-        reasons: [{ check: evil, text: evil, fix: evil }],
-        operations: Object.fromEntries(Object.values(summary.operations).map((one) => [evil, one])),
+        run: malicious,
+        experiment: malicious,
+        target: malicious,
+        properties: [{ name: malicious, checker: malicious, title: malicious, state: "held", text: malicious }],
+        reasons: [{ check: malicious, text: malicious, fix: malicious }],
+        operations: Object.fromEntries(Object.values(summary.operations).map((operation) => [malicious, operation])),
         faults: summary.faults.map((fault) => ({
           ...fault,
-          members: fault.members.map((one) => ({ ...one, pod: evil })),
+          members: fault.members.map((member) => ({ ...member, pod: malicious })),
         })),
       },
       plain,
     );
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what must not be there
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: The test checks that control characters are absent.
     expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f]/);
     expect(text).not.toMatch(/^PASS$/m);
   });
 
-  test("leaves a percentile out where the table would be wider than the terminal", async () => {
+  test("omits a percentile column if the table would be wider than the terminal", async () => {
     const { summary } = await analysed({ outage: { fromMs: 4_002, forMs: 20_000, manner: "refused" } });
     const tableAt = (width: number): string[] =>
       renderSummary(summary, { color: false, width })
@@ -73,7 +73,7 @@ describe("the summary on a terminal", () => {
     expect(Math.max(...tableAt(80).map((line) => line.length))).toBeLessThanOrEqual(80);
   });
 
-  test("wraps sentences at the width", async () => {
+  test("wraps sentences at the terminal width", async () => {
     const { summary } = await analysed({ latenessMs: (random) => random() * 60 });
     const sentences = renderSummary(summary, { color: false, width: 60 })
       .split("\n\n")

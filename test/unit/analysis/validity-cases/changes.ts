@@ -4,14 +4,14 @@ import type { SimulatedOperation } from "../../../support/results/operation-resu
 import type { SimulatedReplication } from "../../../support/results/replication-results.ts";
 import type { RunOptions } from "../../../support/results/results.ts";
 
-/** Changes to a good run that several families of checks are tested with. */
+/** Edits to a passing run that are shared by the test cases of several validity checks. */
 
 type Runs = readonly (readonly [string, RunOptions])[];
 
-/** By check: runs that make it fail or warn, and runs that look alike and must pass. */
+/** The test cases of each check: runs that make it fail or warn, and similar runs that must pass. */
 export type Cases = Readonly<Record<string, { readonly fails?: Runs; readonly warns?: Runs; readonly passes: Runs }>>;
 
-/** One worker changed, the other as it was. */
+/** Applies an edit to worker 0 only. */
 export const firstWorker =
   (edit: (worker: WorkerResult) => WorkerResult) =>
   (worker: WorkerResult): WorkerResult =>
@@ -34,34 +34,34 @@ export const closed = (spec: RunSpec): RunSpec => ({ ...spec, arrival: { kind: "
 export function late(operation: SimulatedOperation, byMs: number): SimulatedOperation {
   return { ...operation, sentMs: operation.sentMs + byMs, completedMs: operation.completedMs + byMs };
 }
-/** Changes the operations that a condition picks. */
+/** Applies a change to the operations that match a predicate. */
 export const changed =
-  (isPicked: (operation: SimulatedOperation, index: number) => boolean, change: Partial<SimulatedOperation>) =>
+  (matches: (operation: SimulatedOperation, index: number) => boolean, change: Partial<SimulatedOperation>) =>
   (operations: SimulatedOperation[]): SimulatedOperation[] =>
-    operations.map((one, index) => (isPicked(one, index) ? { ...one, ...change } : one));
+    operations.map((operation, index) => (matches(operation, index) ? { ...operation, ...change } : operation));
 
-/** Judges a run by this bound alone. */
+/** Returns options whose only objective is this upper bound. */
 export const judged = (metric: string, max: string): RunOptions => ({ objectives: [{ metric, max }] });
-/** Writes show everywhere after 60 ms unless the test changes that; judges the run by this objective alone. */
+/** Returns options with a single objective, in which writes reach all members after 60 ms by default. */
 export const replication = (
   changes: Partial<SimulatedReplication>,
   objective: Readonly<Record<string, string | number>>,
 ): RunOptions => ({ replication: { deadlineMs: 1_000, delayMs: () => 60, ...changes }, objectives: [objective] });
-/** Writes have metrics of their own where replication is observed. */
+/** Returns options with an upper bound on a `writes.*` metric. These metrics require replication to be observed. */
 export const judgedWrites = (metric: string, max: string): RunOptions => replication({}, { metric, max });
 export const shareOf = (min: number) => ({ metric: "replicated_ratio", min });
-/** Writes are refused from a kill on; failover may take 5 s of the 10 s measured. */
+/** Returns options in which writes are rejected for `forMs` after a kill, with a failover objective of 5 s. */
 export const outageAt = (killAtMs: number, forMs: number): RunOptions => ({
   killAtMs,
   outage: { fromMs: killAtMs + 2, forMs, manner: "refused" },
   ...judged("failover", "5s"),
 });
-/** An outage of 6 s, one more than allowed, that begins 6 s after the start. */
+/** An outage of 6 s, which exceeds the failover objective by 1 s. It begins 6 s after the start of the run. */
 export const longOutage = outageAt(4_000, 6_000);
-type Second = NonNullable<WorkerResult["health"]["supply"]>[number];
-/** The CPU that drivers and node had in the seconds from one to another, after the shared start. */
+type CpuSample = NonNullable<WorkerResult["health"]["supply"]>[number];
+/** Overrides a worker's per-second CPU samples between two times, which are relative to the start of the run. */
 export const supply =
-  (change: Partial<Second>, fromMs = 0, toMs = 60_000): NonNullable<RunOptions["editWorker"]> =>
+  (change: Partial<CpuSample>, fromMs = 0, toMs = 60_000): NonNullable<RunOptions["editWorker"]> =>
   (worker) => {
     const seconds = worker.health.supply?.map((second) =>
       second.fromMs >= fromMs && second.toMs <= toMs ? { ...second, ...change } : second,

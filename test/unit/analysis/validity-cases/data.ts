@@ -14,25 +14,25 @@ import {
   shareOf,
 } from "./changes.ts";
 
-/** The first write hung for ever, so that nobody knows what it wrote. */
+/** Makes the first write time out without a record of its key and value. */
 const withoutAccess: NonNullable<RunOptions["editOperations"]> = (operations) => {
   const first = operations.findIndex(({ operation }) => operation === "put");
-  return operations.map((one, index) => (index === first ? { ...one, outcome: "timeout", access: null } : one));
+  return operations.map((entry, index) => (index === first ? { ...entry, outcome: "timeout", access: null } : entry));
 };
-/** Gives one in so many writes this fate at one member. */
+/** Returns a delay function that applies `delayMs` to every nth write at member 2, and 60 ms otherwise. */
 const oneIn =
-  (share: number, delayMs: number) =>
+  (interval: number, delayMs: number) =>
   (write: number, member: number): number =>
-    member === 2 && write % share === 0 ? delayMs : 60;
+    member === 2 && write % interval === 0 ? delayMs : 60;
 const slowReports = { members: { lagMs: { p50: 10, p99: 50, max: 80 } } };
-/** Transfers, judged by the time until a block has them; some 1,000. */
+/** Returns a run of about 1,000 transfers with an objective on the time until they are included in a block. */
 const inclusion = (percentile: string): RunOptions => ({
   operations: { transfer: 1 },
   killAtMs: null,
   editExperiment: asSystem("quorum", "transfer", {}),
   ...judged(`transfer.inclusion.${percentile}`, "5s"),
 });
-/** A write every two seconds for 30 s. */
+/** Returns a run with one write every 2 s and a measure phase of 30 s. */
 const rareWrites = (forMs: number, bound: string, killAtMs = 16_000): RunOptions => ({
   ratePerSecond: 0.5,
   operations: { put: 1 },
@@ -43,53 +43,53 @@ const rareWrites = (forMs: number, bound: string, killAtMs = 16_000): RunOptions
   ...judged("failover", bound),
 });
 
-/** None of these operations was drawn, though the load has them. */
+/** Returns a run whose workload includes the named operation but never generated it. */
 const without = (name: string, objective: Readonly<Record<string, string | number>>): RunOptions => ({
   killAtMs: null,
   editOperations: (operations) => operations.filter(({ operation }) => operation !== name),
   editSpec: closed,
   objectives: [objective],
 });
-const refusing = (objective: Readonly<Record<string, string | number>>): RunOptions => ({
+const withRejectedWrites = (objective: Readonly<Record<string, string | number>>): RunOptions => ({
   killAtMs: null,
   editOperations: changed(({ operation }) => operation === "put", { outcome: "no_leader" }),
   objectives: [objective],
 });
-/** Reads of keys that nobody ever wrote: a member with old data would answer the same. */
-const foundNothing: RunOptions = {
+/** A run that reads only keys that were never written, so a stale member would return the same results. */
+const onlyEmptyReads: RunOptions = {
   ...without("put", { metric: "linearizable", min: 1 }),
   editOperations: (operations) =>
-    operations.flatMap((one) =>
-      one.access && one.operation === "get" ? { ...one, access: { ...one.access, value: null } } : [],
+    operations.flatMap((entry) =>
+      entry.access && entry.operation === "get" ? { ...entry, access: { ...entry.access, value: null } } : [],
     ),
 };
-/** Writes go to so many keys in turn, and reads may find old values. */
+/** Returns a run whose writes cycle through this number of keys. Its reads record no key or value. */
 const writesTo = (keys: number): RunOptions => ({
   objectives: [{ metric: "lost_writes", max: 0 }],
   editOperations: (operations) => {
     let writes = 0;
-    return operations.map((one) => {
-      if (one.operation === "get") return { ...one, access: null };
+    return operations.map((entry) => {
+      if (entry.operation === "get") return { ...entry, access: null };
       writes += 1;
-      return { ...one, access: { key: `k${writes % keys}`, value: writes, effect: "once" } };
+      return { ...entry, access: { key: `k${writes % keys}`, value: writes, effect: "once" } };
     });
   },
 });
-/** An operation every ten seconds; the leader is away for three in between. */
+/** A run with one read every 10 s, in which the leader is down for 3 s between two reads. */
 const rareReads: RunOptions = { ratePerSecond: 0.1, operations: { get: 1 }, measureMs: 40_000, killAtMs: 11_000 };
 
 export const dataCases: Cases = {
   "events-disagree": {
     fails: [
       ["events are missing", { editEvents: (operations) => operations.slice(0, -1) }],
-      ["an event is there twice", { editEvents: (operations) => [...operations, ...operations.slice(-1)] }],
+      ["an event is duplicated", { editEvents: (operations) => [...operations, ...operations.slice(-1)] }],
       ["a failure is counted as success", { editEvents: changed((_, index) => index === 300, { outcome: "timeout" }) }],
       [
-        "latencies differ",
-        { editEvents: (operations) => operations.map((one) => ({ ...one, completedMs: one.completedMs + 2 })) },
+        "the latencies of the events differ from the histograms",
+        { editEvents: (operations) => operations.map((entry) => ({ ...entry, completedMs: entry.completedMs + 2 })) },
       ],
       [
-        "an operation was never answered",
+        "an operation was sent but never completed",
         { editWorker: counters((get) => ({ offered: get.offered + 1, sent: get.sent + 1 })) },
       ],
       ["an operation has no counters", { editEvents: changed((_, index) => index === 300, { operation: "delete" }) }],
@@ -97,28 +97,31 @@ export const dataCases: Cases = {
     passes: [
       ["operations failed", { outage: { fromMs: 4_002, forMs: 900, manner: "refused" } }],
       [
-        "an operation took no time",
+        "an operation has a latency of 0",
         { latenessMs: () => 0, serviceMs: (_, __, intendedMs) => (intendedMs % 3 < 1 ? 0 : 2) },
       ],
     ],
   },
   "nothing-judged": {
     fails: [
-      ["no write was to be lost", without("put", { metric: "lost_writes", max: 0 })],
-      ["no write was due", without("put", { metric: "put.rate", max: "10/s" })],
-      ["no write could have been halted", without("put", { metric: "halt", max: "10s" })],
-      ["nothing was there to be read", foundNothing],
-      ["nothing was read", without("get", { metric: "linearizable", min: 1 })],
-      ["nobody asked anything during the fault", { ...rareReads, ...judged("gap", "30s") }],
-      ["every key was written again after the fault", writesTo(5)],
+      ["there is an objective on lost_writes but no write", without("put", { metric: "lost_writes", max: 0 })],
+      ["there is an objective on put.rate but no write", without("put", { metric: "put.rate", max: "10/s" })],
+      ["there is an objective on halt but no write", without("put", { metric: "halt", max: "10s" })],
+      ["there is an objective on linearizability but no read returned a value", onlyEmptyReads],
+      ["there is an objective on linearizability but no read", without("get", { metric: "linearizable", min: 1 })],
+      ["there is an objective on gap but no operation during the fault", { ...rareReads, ...judged("gap", "30s") }],
+      ["every key was overwritten after the fault", writesTo(5)],
     ],
-    warns: [["few keys keep what was written before the fault", writesTo(50)]],
+    warns: [["few keys retain a value that was written before the fault", writesTo(50)]],
     passes: [
-      ["all writes were refused, which is a result", refusing({ metric: "lost_writes", max: 0 })],
-      ["users waited for answers", { ...rareReads, ...judged("gap", "1s") }],
-      ["enough keys keep what was written before the fault", writesTo(400)],
+      ["all writes were rejected, which is a valid result", withRejectedWrites({ metric: "lost_writes", max: 0 })],
       [
-        "everything was sent",
+        "there is no operation during the fault, but the objective on gap is missed",
+        { ...rareReads, ...judged("gap", "1s") },
+      ],
+      ["enough keys retain a value that was written before the fault", writesTo(400)],
+      [
+        "both reads and writes were sent",
         {
           objectives: [
             { metric: "linearizable", min: 1 },
@@ -130,27 +133,30 @@ export const dataCases: Cases = {
   },
   "too-few-operations": {
     fails: [
-      ["p99 of some 250", judged("put.latency.p99", "5s")],
-      ["p999 of some 750", judged("get.latency.p999", "5s")],
-      ["p95 of some 80 writes of one member", judgedWrites("writes.0.latency.p95", "5s")],
-      ["p999 of the time to be in a block, of some 1,000", inclusion("p999")],
-      ["nothing was answered", { editOperations: () => [], editSpec: closed }],
+      ["an objective on p99 has about 250 samples", judged("put.latency.p99", "5s")],
+      ["an objective on p999 has about 750 samples", judged("get.latency.p999", "5s")],
+      ["an objective on p95 of one member's writes has about 80 samples", judgedWrites("writes.0.latency.p95", "5s")],
+      ["an objective on p999 of block inclusion time has about 1,000 samples", inclusion("p999")],
+      ["no operation completed", { editOperations: () => [], editSpec: closed }],
     ],
     passes: [
-      ["p90 of some 250", judged("put.latency.p90", "5s")],
-      ["the slowest of some 250", judged("put.latency.max", "5s")],
-      ["p95 of the time to be in a block, of some 1,000", inclusion("p95")],
-      ["p95 of some 250 writes", judgedWrites("writes.latency.p95", "5s")],
-      ["p999 that nobody judges", { objectives: [{ metric: "success_ratio", min: 0.5 }] }],
+      ["an objective on p90 has about 250 samples", judged("put.latency.p90", "5s")],
+      ["an objective on the maximum has about 250 samples", judged("put.latency.max", "5s")],
+      ["an objective on p95 of block inclusion time has about 1,000 samples", inclusion("p95")],
+      ["an objective on p95 of writes has about 250 samples", judgedWrites("writes.latency.p95", "5s")],
+      [
+        "there are too few samples for p999, but no objective uses it",
+        { objectives: [{ metric: "success_ratio", min: 0.5 }] },
+      ],
     ],
   },
   "history-unchecked": {
     fails: [
       [
-        "nobody knows what a write wrote",
+        "the key and value of a write are unknown",
         { editOperations: withoutAccess, objectives: [{ metric: "linearizable", min: 1 }] },
       ],
-      ["the same without an objective", { editOperations: withoutAccess }],
+      ["the key and value of a write are unknown, without an objective", { editOperations: withoutAccess }],
     ],
     passes: [["every key was checked", { objectives: [{ metric: "linearizable", min: 1 }] }]],
   },
@@ -158,16 +164,25 @@ export const dataCases: Cases = {
     fails: [
       ["a key could not be read back", { editWorker: durability({ keysUnread: 1 }) }],
       ["no key was read back", { editWorker: durability({ keysChecked: 0 }) }],
-      ["a tenth of the writes could be lost unseen", { editWorker: durability({ sample: { writes: 5, deletes: 0 } }) }],
-      ["all deletes could be lost unseen", { editWorker: durability({ acknowledgedDeletes: 40 }) }],
-      ["one worker did not look", { editWorker: firstWorker((worker) => ({ ...worker, durability: null })) }],
-      ["no worker looked", { editWorker: (worker) => ({ ...worker, durability: null }) }],
+      [
+        "a loss of a tenth of the writes could go undetected",
+        { editWorker: durability({ sample: { writes: 5, deletes: 0 } }) },
+      ],
+      ["a loss of all deletes could go undetected", { editWorker: durability({ acknowledgedDeletes: 40 }) }],
+      [
+        "one worker did not read back its writes",
+        { editWorker: firstWorker((worker) => ({ ...worker, durability: null })) },
+      ],
+      ["no worker read back its writes", { editWorker: (worker) => ({ ...worker, durability: null }) }],
       ["a key could not be read, without an objective", { editWorker: durability({ keysUnread: 1 }), objectives: [] }],
       [
-        "no worker read back, without an objective",
+        "no worker read back its writes, without an objective",
         { editWorker: (worker) => ({ ...worker, durability: null }), objectives: [] },
       ],
-      ["the event log has more acknowledged writes", { editWorker: durability({ acknowledged: 3 }) }],
+      [
+        "the event log has more acknowledged writes than the read-back reports",
+        { editWorker: durability({ acknowledged: 3 }) },
+      ],
     ],
     warns: [
       [
@@ -177,52 +192,78 @@ export const dataCases: Cases = {
     ],
     passes: [
       [
-        "too few were read back, which nobody judges",
+        "too few writes were read back, but there is no objective on lost_writes",
         {
           editWorker: durability({ sample: { writes: 0, deletes: 0 } }),
           objectives: [{ metric: "success_ratio", min: 0.5 }],
         },
       ],
-      ["a few writes, all of them read back", { operations: { put: 1, get: 200 } }],
+      ["there are few writes, and all of them were read back", { operations: { put: 1, get: 200 } }],
       ["nothing was written", { operations: { get: 1 }, objectives: [] }],
-      ["lost writes are a result, not a doubt", { editWorker: durability({ lost: 3 }) }],
+      ["writes were lost, which is a valid result", { editWorker: durability({ lost: 3 }) }],
     ],
   },
   "failover-unclear": {
     fails: [
       ["too few writes came before the fault", { killAtMs: 200, warmupMs: 0, ...judged("failover", "5s") }],
-      ["noise hides what is judged", { serviceMs: (random) => 100 + random() * 300, ...judged("failover", "500ms") }],
-      ["an outage fits between two writes", rareWrites(1_500, "1s")],
-      ["the end came before the next write", rareWrites(600, "1s", 27_500)],
-      ["the end came before the bound, writes still disturbed", outageAt(8_000, 60_000)],
-      ["the end came before anything could set in", { killAtMs: 9_900, ...judged("failover", "5s") }],
+      [
+        "normal latency is too close to the failover bound",
+        { serviceMs: (random) => 100 + random() * 300, ...judged("failover", "500ms") },
+      ],
+      ["an outage longer than the bound could fit between two writes", rareWrites(1_500, "1s")],
+      ["the run ended before the first write after the fault", rareWrites(600, "1s", 27_500)],
+      ["the run ended before the failover bound, while writes were still failing", outageAt(8_000, 60_000)],
+      [
+        "the run ended too soon after the fault for an outage to start",
+        { killAtMs: 9_900, ...judged("failover", "5s") },
+      ],
     ],
-    warns: [["too few writes, which nobody judges", { killAtMs: 200, warmupMs: 0 }]],
+    warns: [
+      ["too few writes came before the fault, but there is no objective on failover", { killAtMs: 200, warmupMs: 0 }],
+    ],
     passes: [
       [
-        "noise is far below what is judged",
+        "normal latency is far below the failover bound",
         { serviceMs: (random) => 100 + random() * 300, ...judged("failover", "5s") },
       ],
-      ["writes are rare, and the outage is longer than the bound for certain", rareWrites(8_000, "1s")],
-      ["writes are rare, and the bound is longer than their gap", rareWrites(1_500, "5s")],
+      ["writes are rare, but the outage clearly exceeds the bound", rareWrites(8_000, "1s")],
+      ["writes are rare, but the bound is longer than the interval between them", rareWrites(1_500, "5s")],
       ["writes were disturbed for longer than the bound", outageAt(4_000, 60_000)],
-      ["writes were served again before the end", outageAt(8_000, 600)],
-      ["the warm-up makes up for an early fault", { killAtMs: 200, ...judged("failover", "5s") }],
+      ["writes recovered before the end of the run", outageAt(8_000, 600)],
+      ["the warm-up provides enough writes before an early fault", { killAtMs: 200, ...judged("failover", "5s") }],
     ],
   },
   replication: {
     fails: [
-      ["what may have been missed decides", replication({ delayMs: oneIn(50, Number.NaN) }, shareOf(0.999))],
-      ["reports waited, and a bound is missed", replication(slowReports, { metric: "replication.p50", max: "30ms" })],
-      ["too few writes are judged", replication({}, { metric: "replication.1.p999", max: "10s" })],
+      [
+        "unknown observations determine whether the objective is met",
+        replication({ delayMs: oneIn(50, Number.NaN) }, shareOf(0.999)),
+      ],
+      [
+        "the members' reports lagged, and the objective is missed",
+        replication(slowReports, { metric: "replication.p50", max: "30ms" }),
+      ],
+      [
+        "there are too few writes for the objective's percentile",
+        replication({}, { metric: "replication.1.p999", max: "10s" }),
+      ],
     ],
     warns: [
-      ["some may have been missed", replication({ delayMs: oneIn(50, Number.NaN) }, shareOf(0.9))],
-      ["reports waited", replication(slowReports, { metric: "replication.p50", max: "1s" })],
+      [
+        "some observations are unknown, but the objective is met regardless",
+        replication({ delayMs: oneIn(50, Number.NaN) }, shareOf(0.9)),
+      ],
+      [
+        "the members' reports lagged, but the objective is met",
+        replication(slowReports, { metric: "replication.p50", max: "1s" }),
+      ],
     ],
     passes: [
-      ["some never showed", replication({ delayMs: oneIn(5, Number.POSITIVE_INFINITY) }, shareOf(0.999))],
-      ["some showed too late", replication({ delayMs: oneIn(5, 9_000) }, shareOf(0.999))],
+      [
+        "some writes never reached a member",
+        replication({ delayMs: oneIn(5, Number.POSITIVE_INFINITY) }, shareOf(0.999)),
+      ],
+      ["some writes reached a member after the deadline", replication({ delayMs: oneIn(5, 9_000) }, shareOf(0.999))],
     ],
   },
 };
