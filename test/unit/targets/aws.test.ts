@@ -12,12 +12,12 @@ import { OrreryHome } from "../../../toolchain/home.ts";
 import { silentProgress } from "../../../toolchain/progress.ts";
 import { type Answer, fakeTool } from "../../support/stubs/fake-tool.ts";
 
-/** The contract with the AWS command line, on answers written from its documentation. */
+/** Responses of the AWS CLI, written from its documentation. */
 const answers = JSON.parse(await readFile("test/fixtures/aws/answers.json", "utf8")) as Record<string, Answer>;
 const { experiment } = await loadExperiment("examples/kv.yaml");
 const images = { kv: "123456789012.dkr.ecr.eu-west-1.amazonaws.com/orrery/kv@sha256:0", driver: "x@sha256:1" };
 const settings: TargetSettings = { images, options: { region: "eu-west-1" } };
-const preparing = { progress: silentProgress, signal: new AbortController().signal };
+const prepareOptions = { progress: silentProgress, signal: new AbortController().signal };
 const deployment = { experiment, images: ["kv", "driver"], hasPages: false };
 
 let folder: string;
@@ -46,49 +46,52 @@ async function fakeAws(identity: string, cluster: string, vcpus = "quota-enough"
   ]);
 }
 
-describe("one clear error before anything", () => {
+describe("the eks target fails early with a clear error", () => {
   test.each<[string, string, string, RegExp]>([
     ["expired credentials", "identity-expired", "cluster-active", /AWS credentials have expired.*aws sso login/s],
-    ["an expired login", "identity-sso-expired", "cluster-active", /AWS credentials have expired/],
-    ["no login yet", "identity-sso-none", "cluster-active", /No AWS login was found.*aws sso login/s],
-    ["no credentials", "identity-none", "cluster-active", /There are no AWS credentials.*AWS_PROFILE/s],
+    ["an expired SSO login", "identity-sso-expired", "cluster-active", /AWS credentials have expired/],
+    ["a missing SSO login", "identity-sso-none", "cluster-active", /No AWS login was found.*aws sso login/s],
+    ["missing credentials", "identity-none", "cluster-active", /There are no AWS credentials.*AWS_PROFILE/s],
     [
-      "refused credentials",
+      "rejected credentials",
       "identity-invalid",
       "cluster-active",
       /AWS rejected the credentials: .*InvalidClientTokenId/,
     ],
-    ["no cluster", "identity", "cluster-none", /no EKS cluster orrery in eu-west-1.*pulumi -C eks preview/s],
+    ["a missing cluster", "identity", "cluster-none", /no EKS cluster orrery in eu-west-1.*pulumi -C eks preview/s],
     ["a cluster that is not ready", "identity", "cluster-creating", /is CREATING.*ACTIVE/s],
-  ])("%s", async (_, identity, cluster, message) => {
+  ])("reports %s", async (_, identity, cluster, message) => {
     const calls = await fakeAws(identity, cluster);
-    const attempt = eksModule.prepare(settings, deployment, preparing);
+    const attempt = eksModule.prepare(settings, deployment, prepareOptions);
     await expect(attempt).rejects.toThrow(message);
     await expect(attempt).rejects.toBeInstanceOf(EnvironmentError);
     expect((await calls()).filter((call) => call.includes("update-kubeconfig"))).toEqual([]);
   });
 
-  test("images of this machine", async () => {
+  test("rejects images that exist only on this machine, without calling AWS", async () => {
     const calls = await fakeAws("identity", "cluster-active");
-    const attempt = eksModule.prepare({ ...settings, images: {} }, deployment, preparing);
+    const attempt = eksModule.prepare({ ...settings, images: {} }, deployment, prepareOptions);
     await expect(attempt).rejects.toThrow(/images of this machine: kv, driver.*--image kv=<reference>/s);
     const pulled = { experiment, images: ["goquorum", "tessera", "driver"], hasPages: false };
-    const named = eksModule.prepare({ ...settings, images: {} }, pulled, preparing);
-    await expect(named).rejects.toThrow(/images of this machine: driver\.$/m);
+    const secondAttempt = eksModule.prepare({ ...settings, images: {} }, pulled, prepareOptions);
+    await expect(secondAttempt).rejects.toThrow(/images of this machine: driver\.$/m);
     expect(await calls()).toEqual([]);
   });
 
-  test("images that would have to be loaded", async () => {
+  test("refuses to load images into the cluster and suggests pushing them to a registry", async () => {
     const calls = await fakeAws("identity", "cluster-active");
-    await expect(eksModule.load(settings, ["kv"], preparing)).rejects.toThrow(
+    await expect(eksModule.load(settings, ["kv"], prepareOptions)).rejects.toThrow(
       /pulls its images.*orrery images push <registry> kv\).*--image kv=<reference>/s,
     );
     expect(await calls()).toEqual([]);
   });
 
-  test("options that are missing or unknown", () => {
-    const given = { context: "other", images: {}, options: { zone: "a" } };
-    const problems = [...settingsProblems("eks", eksModule, given), ...(eksModule.missing?.(given) ?? [])];
+  test("reports missing and unknown options", () => {
+    const invalidSettings = { context: "other", images: {}, options: { zone: "a" } };
+    const problems = [
+      ...settingsProblems("eks", eksModule, invalidSettings),
+      ...(eksModule.missing?.(invalidSettings) ?? []),
+    ];
     expect(problems.map(({ rule }) => rule)).toEqual([
       "target eks uses its own context.",
       "target eks has no option zone.",
@@ -97,7 +100,7 @@ describe("one clear error before anything", () => {
   });
 });
 
-test("a cluster is found only when it is ACTIVE, and then with a kubeconfig of its own", async () => {
+test("finds a cluster only if it is ACTIVE, and writes a separate kubeconfig for it", async () => {
   const calls = await fakeAws("identity", "cluster-active");
   const found = await eksModule.find(settings);
   const kubeconfig = join(OrreryHome.fromEnvironment().root, "eks/eu-west-1/orrery/kubeconfig");
@@ -109,21 +112,21 @@ test("a cluster is found only when it is ACTIVE, and then with a kubeconfig of i
   expect(await eksModule.find(settings)).toBeUndefined();
 });
 
-test("a cluster with volumes of experiments is not taken down", async () => {
-  const described = (ids: readonly string[]) => ({
+test("refuses to delete a cluster that still has volumes of experiments", async () => {
+  const describeVolumes = (ids: readonly string[]) => ({
     pattern: "ec2 describe-volumes --region eu-west-1 --filters Name=tag:orrery.dev/cluster,Values=orrery *",
     answers: [{ code: 0, stdout: JSON.stringify(ids), stderr: "" }],
   });
-  await fakeTool(folder, "aws", [described(["vol-1", "vol-2"])]);
+  await fakeTool(folder, "aws", [describeVolumes(["vol-1", "vol-2"])]);
   await expect(requireNoVolumes("orrery", "eu-west-1")).rejects.toThrow(/volumes.*vol-1, vol-2.*orrery destroy/s);
-  await fakeTool(folder, "aws", [described([])]);
+  await fakeTool(folder, "aws", [describeVolumes([])]);
   await requireNoVolumes("orrery", "eu-west-1");
 });
 
-describe("before a cluster is made, doctor looks at the quotas of the account", () => {
+describe("the doctor's check of AWS account quotas before a cluster is created", () => {
   const quotas = async () => (await eksModule.preflight(settings)).filter(({ name }) => name.startsWith("quota"));
 
-  test("one that is too small fails, with the command that raises it", async () => {
+  test("fails if a quota is too small, and prints the command that raises the quota", async () => {
     await fakeAws("identity", "cluster-none", "quota-small");
     const checks = await quotas();
     expect(checks.map(({ name, status }) => `${name}: ${status}`)).toEqual([
@@ -137,12 +140,12 @@ describe("before a cluster is made, doctor looks at the quotas of the account", 
     });
   });
 
-  test("one that may not be read only warns", async () => {
+  test("only warns if access to a quota is denied", async () => {
     await fakeAws("identity", "cluster-none", "quota-denied");
     expect(await quotas()).toMatchObject([{ status: "warn" }, { status: "ok" }, { status: "ok" }]);
   });
 
-  test("of a cluster that is there they are not asked", async () => {
+  test("does not query quotas if the cluster already exists", async () => {
     const calls = await fakeAws("identity", "cluster-active", "quota-small");
     expect(await quotas()).toEqual([]);
     expect((await calls()).filter((call) => call.startsWith("service-quotas"))).toEqual([]);

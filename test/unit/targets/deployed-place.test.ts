@@ -5,10 +5,10 @@ import { expect, onTestFinished, test } from "vitest";
 import { requireSameCluster } from "../../../targets/stack-location.ts";
 import { stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
-/** Updates that `pulumi up` itself refuses, without the command line. */
+/** The namespace of the deployed stack. The guard under test also runs in a plain `pulumi up`, without Orrery's CLI. */
 const namespace = { name: "orrery-kv", uid: "1b6a" };
 
-test("an update that Pulumi would begin by deleting what is deployed is refused", async () => {
+test("rejects an update in which Pulumi would treat the cluster as a new one and delete the deployed resources", async () => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-place-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const access = async (file: string, server: string) => ({

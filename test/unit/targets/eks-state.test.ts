@@ -14,7 +14,7 @@ import { stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.t
 const namespace = { name: "orrery-kv", uid: "1b6a" };
 const settings = { images: {}, options: { region: "eu-west-1" } };
 
-/** The kubeconfig that a home keeps of the cluster. */
+/** Creates an Orrery home folder with a kubeconfig for the cluster, and returns the connection. */
 async function homeWith(server: string) {
   await fakeHome();
   const { connection } = eksLocationOf(settings);
@@ -23,10 +23,10 @@ async function homeWith(server: string) {
   return connection;
 }
 
-test("a stack on EKS can be used and destroyed from another home folder than that which deployed it", async () => {
+test("a stack on EKS can be used and destroyed from a home folder that did not deploy it", async () => {
   const server = await stubCluster({ namespaces: { [namespace.name]: namespace.uid } });
   await homeWith(server);
-  vi.spyOn(pulumi.runtime, "invoke").mockReturnValue({ outputs: {} } as never); // nothing is deployed yet
+  vi.spyOn(pulumi.runtime, "invoke").mockReturnValue({ outputs: {} } as never); // Nothing is deployed yet.
   onTestFinished(() => void vi.restoreAllMocks());
   const [provider] = await render(async () => void (await eksProgram.create(settings, [])));
   const access = provider?.inputs as { kubeconfig: string; context: string };
@@ -37,7 +37,7 @@ test("a stack on EKS can be used and destroyed from another home folder than tha
   expect(await requireDeletable({ stack: "kv-eks", namespace, access })).toBe(true);
 });
 
-test("whoever uses the state's kubeconfig has a token by their own AWS profile", () => {
+test("removes AWS_PROFILE from the kubeconfig in the state, so that each user's own profile applies", () => {
   const exec = { command: "aws", args: ["eks", "get-token"], env: [{ name: "AWS_PROFILE", value: "mine" }] };
   const text = withoutProfile(JSON.stringify({ users: [{ name: "a", user: { exec } }] }));
   expect(parse(text)).toEqual({ users: [{ name: "a", user: { exec: { command: "aws", args: exec.args } } }] });

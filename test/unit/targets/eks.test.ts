@@ -14,16 +14,16 @@ import { render } from "../../../stacks/render.ts";
 const minimal = { region: "eu-west-1", owner: "networks", ttl: "8h", private: true };
 const settings = clusterSettingsSchema.parse(minimal);
 
-/** The program's resources with the SDK's own types, against mocks. Does not prove that AWS accepts them. */
+/** Renders the program's resources with Pulumi mocks. This does not prove that AWS accepts them. */
 const graphOf = (changes: Partial<ClusterSettings> = {}) => clusterGraph({ ...settings, ...changes });
 const graph = await graphOf();
-const of = (type: string, resources = graph) => resources.filter((resource) => resource.type === type);
-const inputs = (type: string, resources = graph) => of(type, resources).map((resource) => resource.inputs);
+const resourcesOf = (type: string, resources = graph) => resources.filter((resource) => resource.type === type);
+const inputs = (type: string, resources = graph) => resourcesOf(type, resources).map((resource) => resource.inputs);
 
-describe("what is made", () => {
-  test("is a private network per zone, one control plane, one node group, and the parts around", () => {
+describe("the EKS cluster program", () => {
+  test("creates one VPC with its subnets, one control plane, one node group and the supporting resources", () => {
     const counts = Object.fromEntries(
-      Object.entries(Object.groupBy(graph, ({ type }) => type)).map(([type, all]) => [type, all?.length]),
+      Object.entries(Object.groupBy(graph, ({ type }) => type)).map(([type, resources]) => [type, resources?.length]),
     );
     expect(counts).toMatchObject({
       "aws:ec2/vpc:Vpc": 1,
@@ -38,7 +38,7 @@ describe("what is made", () => {
     });
   });
 
-  test("Graviton types get the image of their architecture", async () => {
+  test("selects the arm64 AMI for Graviton instance types", async () => {
     const arm = await graphOf({ instanceTypes: ["m7g.xlarge", "c7g.xlarge"] });
     expect(inputs("aws:eks/nodeGroup:NodeGroup", arm)).toMatchObject([{ amiType: "AL2023_ARM_64_STANDARD" }]);
     expect(inputs("aws:eks/nodeGroup:NodeGroup")).toMatchObject([{ amiType: "AL2023_x86_64_STANDARD" }]);
@@ -51,8 +51,8 @@ describe("what is made", () => {
     ]);
   });
 
-  test("only the volume controller's ServiceAccount may take its role", () => {
-    const role = of("aws:iam/role:Role").find(({ name }) => name === "cluster-volumes-role");
+  test("allows only the volume controller's ServiceAccount to assume the volume role", () => {
+    const role = resourcesOf("aws:iam/role:Role").find(({ name }) => name === "cluster-volumes-role");
     expect(role).toBeDefined();
     const trust = JSON.parse(String(role?.inputs.assumeRolePolicy));
     expect(Object.values(trust.Statement[0].Condition.StringEquals)).toEqual([
@@ -83,15 +83,15 @@ async function publishedGraph(list: ContextList = contexts) {
 }
 
 describe("published images", () => {
-  test("of an experiment get a repository, like the built-in ones", () => {
-    const own = { name: "packages__etcd-server", tag: "d", arch: "amd64" } as const;
-    expect(repositoryNames([...contexts, own])).toEqual([...repositoryNames([]), own.name]);
+  test("get an ECR repository each, whether they are built in or defined by an experiment", () => {
+    const customImage = { name: "packages__etcd-server", tag: "d", arch: "amd64" } as const;
+    expect(repositoryNames([...contexts, customImage])).toEqual([...repositoryNames([]), customImage.name]);
     expect(repositoryNames([])).toEqual(expect.arrayContaining(["base", "kv", "driver"]));
   });
 
-  test("are pushed under the hash of their content, for the nodes' processors, on top of the base that was pushed", async () => {
-    const published = of("docker-build:index:Image", await publishedGraph());
-    const images = published.map((one) => one.inputs);
+  test("are tagged with their content hash, built for the nodes' architecture, and based on the pushed base image", async () => {
+    const published = resourcesOf("docker-build:index:Image", await publishedGraph());
+    const images = published.map((image) => image.inputs);
     expect(images.map(({ tags, platforms, push }) => ({ tags, platforms, push }))).toEqual([
       { tags: ["1.dkr.ecr.example/orrery/base:b"], platforms: ["linux/amd64"], push: true },
       { tags: ["1.dkr.ecr.example/orrery/kv:c"], platforms: ["linux/amd64"], push: true },
@@ -104,12 +104,14 @@ describe("published images", () => {
     for (const { secrets } of published) expect(secrets).toEqual(["registries"]);
   });
 
-  test("that compile in the build fit nodes of any processor, whoever wrote their contexts", async () => {
-    const written = await publishedGraph([{ name: "kv", tag: "c", arch: "arm64", compiles: true }]);
-    expect(of("docker-build:index:Image", written)).toMatchObject([{ inputs: { platforms: ["linux/amd64"] } }]);
+  test("are built for the nodes' architecture if they compile from source, whichever machine wrote the context", async () => {
+    const resources = await publishedGraph([{ name: "kv", tag: "c", arch: "arm64", compiles: true }]);
+    expect(resourcesOf("docker-build:index:Image", resources)).toMatchObject([
+      { inputs: { platforms: ["linux/amd64"] } },
+    ]);
   });
 
-  test("one for other processors, without a repository, or before its base is refused", async () => {
+  test("are rejected if they have no repository, have the wrong architecture, or are listed before their base", async () => {
     await expect(publishedGraph([{ name: "warp", tag: "d", arch: "amd64" }])).rejects.toThrow(
       "no repository for the image warp",
     );
@@ -123,16 +125,16 @@ describe("published images", () => {
 describe("the ingress controller", async () => {
   const open = await graphOf({ ingressAccess: ["203.0.113.0/24"] });
 
-  test("is there only when somebody may reach it, and costs a load balancer", () => {
-    expect(of("kubernetes:apps/v1:Deployment")).toEqual([]);
-    expect(of("kubernetes:apps/v1:Deployment", open)).toHaveLength(1);
+  test("is deployed only if ingressAccess is set, and adds a load balancer to the cost estimate", () => {
+    expect(resourcesOf("kubernetes:apps/v1:Deployment")).toEqual([]);
+    expect(resourcesOf("kubernetes:apps/v1:Deployment", open)).toHaveLength(1);
     const cost = (ingressAccess: string[]) =>
       estimateHourlyCost({ ...settings, ingressAccess }).map(({ what }) => what);
     expect(cost(["203.0.113.0/24"])).toContain("load balancer");
     expect(cost([])).not.toContain("load balancer");
   });
 
-  test("lets in the ranges that were named, and its load balancer is tagged", () => {
+  test("admits only the configured address ranges, rejects 0.0.0.0/0, and tags its load balancer", () => {
     const [service] = inputs("kubernetes:core/v1:Service", open);
     expect(service).toMatchObject({
       spec: { type: "LoadBalancer", loadBalancerSourceRanges: ["203.0.113.0/24"] },
@@ -146,7 +148,7 @@ describe("the ingress controller", async () => {
     expect(clusterSettingsSchema.safeParse({ ...minimal, ingressAccess: ["0.0.0.0/0"] }).success).toBe(false);
   });
 
-  test("serves the class it makes, and may change nothing but the status of Ingress objects", () => {
+  test("serves its IngressClass, and has write access only to the status of Ingress objects", () => {
     expect(inputs("kubernetes:networking.k8s.io/v1:IngressClass", open)).toMatchObject([
       { metadata: { name: ingressClass } },
     ]);
@@ -157,22 +159,24 @@ describe("the ingress controller", async () => {
     const [role] = inputs("kubernetes:rbac.authorization.k8s.io/v1:ClusterRole", open) as {
       rules: { resources: string[]; verbs: string[] }[];
     }[];
-    const writing = role?.rules.filter(({ verbs }) => verbs.some((verb) => !["get", "list", "watch"].includes(verb)));
-    expect(writing?.flatMap(({ resources }) => resources)).toEqual(["ingresses/status"]);
+    const writeRules = role?.rules.filter(({ verbs }) =>
+      verbs.some((verb) => !["get", "list", "watch"].includes(verb)),
+    );
+    expect(writeRules?.flatMap(({ resources }) => resources)).toEqual(["ingresses/status"]);
   });
 });
 
-describe("policies", () => {
+describe("security and tagging policies", () => {
   test("no node and no subnet gets a public address, and nodes are in private subnets", () => {
     for (const subnet of inputs("aws:ec2/subnet:Subnet")) expect(subnet.mapPublicIpOnLaunch).toBe(false);
-    const privateIds = of("aws:ec2/subnet:Subnet")
+    const privateIds = resourcesOf("aws:ec2/subnet:Subnet")
       .filter(({ name }) => name.includes("private"))
       .map(({ name }) => `${name}-id`);
     for (const group of inputs("aws:eks/nodeGroup:NodeGroup")) expect(group.subnetIds).toEqual(privateIds);
-    expect(of("aws:ec2/securityGroup:SecurityGroup")).toEqual([]);
+    expect(resourcesOf("aws:ec2/securityGroup:SecurityGroup")).toEqual([]);
   });
 
-  test("the API server answers inside the VPC only, or to named ranges", async () => {
+  test("the API server is reachable only inside the VPC or from configured address ranges", async () => {
     expect(inputs("aws:eks/cluster:Cluster")).toMatchObject([
       { vpcConfig: { endpointPrivateAccess: true, endpointPublicAccess: false } },
     ]);
@@ -180,22 +184,24 @@ describe("policies", () => {
     expect(inputs("aws:eks/cluster:Cluster", open)).toMatchObject([
       { vpcConfig: { endpointPublicAccess: true, publicAccessCidrs: ["203.0.113.0/24"] } },
     ]);
-    const reached = (range: string) =>
+    const acceptsRange = (range: string) =>
       clusterSettingsSchema.safeParse({ ...minimal, private: false, apiAccess: [range] }).success;
-    expect([reached("203.0.113.0/24"), reached("0.0.0.0/0")]).toEqual([true, false]);
+    expect([acceptsRange("203.0.113.0/24"), acceptsRange("0.0.0.0/0")]).toEqual([true, false]);
   });
 
-  test("no statement of IAM has a wildcard", () => {
-    const written = graph.flatMap((resource) => Object.values(resource.inputs).map((input) => JSON.stringify(input)));
-    const documents = written.filter((input) => input?.includes("Statement"));
+  test("no IAM statement has a wildcard, and no role has a broad managed policy", () => {
+    const serializedInputs = graph.flatMap((resource) =>
+      Object.values(resource.inputs).map((input) => JSON.stringify(input)),
+    );
+    const documents = serializedInputs.filter((input) => input?.includes("Statement"));
     expect(documents.length).toBe(3);
     expect(documents.join()).not.toContain("*");
     const attached = inputs("aws:iam/rolePolicyAttachment:RolePolicyAttachment").map(({ policyArn }) => policyArn);
     expect(attached.filter((arn) => /Admin|FullAccess|PowerUser/.test(String(arn)))).toEqual([]);
-    expect(of("aws:iam/rolePolicy:RolePolicy")).toEqual([]);
+    expect(resourcesOf("aws:iam/rolePolicy:RolePolicy")).toEqual([]);
   });
 
-  test("every disk is encrypted and goes with its owner", () => {
+  test("every disk is encrypted and is deleted with its node or claim", () => {
     for (const template of inputs("aws:ec2/launchTemplate:LaunchTemplate")) {
       expect(template.blockDeviceMappings).toMatchObject([{ ebs: { encrypted: "true", deleteOnTermination: "true" } }]);
       expect(template.metadataOptions).toMatchObject({ httpTokens: "required", httpPutResponseHopLimit: 1 });
@@ -208,7 +214,7 @@ describe("policies", () => {
     }
   });
 
-  test("owner and time to live are on everything AWS and the volume driver make", () => {
+  test("AWS resources and provisioned volumes are tagged with the owner and the time to live", () => {
     const [provider] = inputs("pulumi:providers:aws");
     const tags = { "orrery.dev/owner": "networks", "orrery.dev/ttl": "8h" };
     expect(JSON.parse(String(provider?.defaultTags))).toMatchObject({ tags });
@@ -219,7 +225,7 @@ describe("policies", () => {
         "volume",
         "network-interface",
       ]);
-      for (const one of specifications) expect(one.tags).toMatchObject(tags);
+      for (const specification of specifications) expect(specification.tags).toMatchObject(tags);
     }
     const [storage] = inputs("kubernetes:storage.k8s.io/v1:StorageClass");
     expect(Object.values(storage?.parameters as object)).toEqual(
@@ -230,28 +236,28 @@ describe("policies", () => {
 
 describe("the control plane", () => {
   const idsOf = (kind: string) =>
-    of("aws:ec2/subnet:Subnet")
+    resourcesOf("aws:ec2/subnet:Subnet")
       .filter(({ name }) => name.includes(kind))
       .map(({ name }) => `${name}-id`);
 
-  test("of new clusters has subnets of its own, whose addresses are the API server's for policies", () => {
+  test("of a new cluster has dedicated subnets, which NetworkPolicies use as the API server's address range", () => {
     expect(inputs("aws:eks/cluster:Cluster")).toMatchObject([{ vpcConfig: { subnetIds: idsOf("control") } }]);
-    const ranges = of("aws:ec2/subnet:Subnet").filter(({ name }) => name.includes("control"));
+    const ranges = resourcesOf("aws:ec2/subnet:Subnet").filter(({ name }) => name.includes("control"));
     expect(ranges.map(({ inputs: { cidrBlock } }) => cidrBlock)).toEqual(["10.0.16.0/28", "10.0.16.16/28"]);
     expect(apiServerRange(["10.0.16.4", "10.0.16.20"])).toBe(controlPlaneCidr);
   });
 
-  // Shows what the engine is told to leave alone. That the AWS plugin replaces nothing for another reason is not proved.
-  test("of clusters that exist stays in the subnets of the nodes, and policies know it by the whole VPC", () => {
-    expect(of("aws:eks/cluster:Cluster")).toMatchObject([{ kept: ["vpcConfig.subnetIds"] }]);
+  // This checks only which changes Pulumi ignores. The AWS plugin could still replace the cluster for another reason.
+  test("of an existing cluster keeps its subnets, and NetworkPolicies use the VPC's address range for it", () => {
+    expect(resourcesOf("aws:eks/cluster:Cluster")).toMatchObject([{ kept: ["vpcConfig.subnetIds"] }]);
     expect(apiServerRange(["10.0.70.4", "10.0.16.20"])).toBe(vpcCidr);
     expect(apiServerRange([])).toBe(vpcCidr);
   });
 });
 
-describe("the account", () => {
-  /** Answers as AWS does for an account whose zone `a` is one that EKS refuses. */
-  function answering(partition: string) {
+describe("fetchAccountInfo", () => {
+  /** Mocks the AWS responses for an account in which EKS does not support zone `a`. */
+  function mockAccount(partition: string) {
     const answers = [{ names: ["us-east-1c", "us-east-1b", "us-east-1d"] }, { partition }];
     const invoke = vi.spyOn(pulumi.runtime, "invoke");
     for (const answer of answers) invoke.mockReturnValueOnce(Promise.resolve(answer) as never);
@@ -259,38 +265,38 @@ describe("the account", () => {
     return invoke;
   }
 
-  test("names its zones, without those that EKS refuses, and its partition", async () => {
-    const invoke = answering("aws-us-gov");
-    const facts = await fetchAccountInfo({ region: "us-east-1" }, {});
-    expect(facts).toEqual({ zones: ["b", "c"], partition: "aws-us-gov" });
-    const refused = ["use1-az3", "usw1-az2", "cac1-az3"];
-    expect(invoke.mock.calls[0]?.[1]).toMatchObject({ excludeZoneIds: refused });
+  test("returns the partition and the zones that EKS supports", async () => {
+    const invoke = mockAccount("aws-us-gov");
+    const account = await fetchAccountInfo({ region: "us-east-1" }, {});
+    expect(account).toEqual({ zones: ["b", "c"], partition: "aws-us-gov" });
+    const unsupportedZones = ["use1-az3", "usw1-az2", "cac1-az3"];
+    expect(invoke.mock.calls[0]?.[1]).toMatchObject({ excludeZoneIds: unsupportedZones });
   });
 
-  test("refuses zones that it does not have", async () => {
-    answering("aws");
+  test("rejects a zone that the account cannot use for EKS", async () => {
+    mockAccount("aws");
     await expect(fetchAccountInfo({ region: "us-east-1", zones: ["a", "b"] }, {})).rejects.toThrow(
       "orrery-eks:cluster.zones: this account cannot use zone a for EKS in us-east-1; available zones: b, c, d.",
     );
   });
 });
 
-describe("settings", () => {
+describe("the cluster settings schema", () => {
   test.each([
-    ["no owner", { owner: undefined }],
-    ["no time to live", { ttl: undefined }],
-    ["one zone", { zones: ["a"] }],
+    ["a missing owner", { owner: undefined }],
+    ["a missing time to live", { ttl: undefined }],
+    ["a single zone", { zones: ["a"] }],
     ["mixed architectures", { instanceTypes: ["m7i.large", "m7g.large"] }],
     ["an unknown key", { nodeCount: 3 }],
-    ["an API server that this machine may not reach, unless that is said", { private: undefined }],
-    ["one that is private and is not", { apiAccess: ["203.0.113.7/32"] }],
-  ])("%s is refused", (_, changes) => {
+    ["a cluster with neither apiAccess nor private set", { private: undefined }],
+    ["a private cluster with apiAccess ranges", { apiAccess: ["203.0.113.7/32"] }],
+  ])("rejects %s", (_, changes) => {
     expect(clusterSettingsSchema.safeParse({ ...minimal, ...changes }).success).toBe(false);
   });
 });
 
-describe("the estimate", () => {
-  test("is the sum of its lines by the table", () => {
+describe("the cost estimate", () => {
+  test("is the sum of its line items, priced from the price table", () => {
     const lines = estimateHourlyCost({ ...settings, instanceTypes: ["m7i.xlarge"], nodes: 3, disk: 73 });
     expect(lines.map((line) => line.perHour)).toEqual([
       0.1,
@@ -304,30 +310,32 @@ describe("the estimate", () => {
     );
   });
 
-  test("tells the price of extended support, which a cluster enters only when its version is there already", async () => {
-    const control = (kubernetes: string) => estimateHourlyCost({ ...settings, kubernetes })[0]?.perHour;
-    expect([control("1.34"), control("1.35"), control(settings.kubernetes)]).toEqual([0.6, 0.1, 0.1]);
-    const policies = [graph, await graphOf({ kubernetes: "1.34" })].flatMap((one) =>
-      inputs("aws:eks/cluster:Cluster", one),
+  test("includes extended support, which is enabled only if the Kubernetes version already requires it", async () => {
+    const controlPlanePrice = (kubernetes: string) => estimateHourlyCost({ ...settings, kubernetes })[0]?.perHour;
+    expect([controlPlanePrice("1.34"), controlPlanePrice("1.35"), controlPlanePrice(settings.kubernetes)]).toEqual([
+      0.6, 0.1, 0.1,
+    ]);
+    const policies = [graph, await graphOf({ kubernetes: "1.34" })].flatMap((resources) =>
+      inputs("aws:eks/cluster:Cluster", resources),
     );
     expect(policies).toMatchObject([
       { upgradePolicy: { supportType: "STANDARD" } },
-      { upgradePolicy: { supportType: "EXTENDED" } }, // AWS refuses another one
+      { upgradePolicy: { supportType: "EXTENDED" } }, // AWS rejects any other policy for this version.
     ]);
   });
 
-  test("for one stack has as many nodes as its pods need, and its volumes", () => {
-    const asked = { objects: 0, pods: 0, cpu: 0, memory: 0, storage: 0 };
+  test("of a stack covers its volumes and as many nodes as its pods need", () => {
+    const requested = { objects: 0, pods: 0, cpu: 0, memory: 0, storage: 0 };
     const perHour = (nodes: number) =>
       estimateHourlyCost({ ...settings, instanceTypes: ["m7i.xlarge"], nodes, disk: 50 });
-    const sum = (nodes: number) => perHour(nodes).reduce((all, line) => all + (line.perHour ?? 0), 0);
-    expect(stackCost(asked)).toBeCloseTo(sum(3), 9);
-    expect(stackCost({ ...asked, cpu: 16 })).toBeCloseTo(sum(5), 9); // of 3.7 free cores each
-    expect(stackCost({ ...asked, memory: 90 * 2 ** 30 })).toBeCloseTo(sum(7), 9);
-    expect(stackCost({ ...asked, storage: 730 * 2 ** 30 }) - sum(3)).toBeCloseTo(0.08, 9);
+    const sum = (nodes: number) => perHour(nodes).reduce((total, line) => total + (line.perHour ?? 0), 0);
+    expect(stackCost(requested)).toBeCloseTo(sum(3), 9);
+    expect(stackCost({ ...requested, cpu: 16 })).toBeCloseTo(sum(5), 9); // Each node has 3.7 free cores.
+    expect(stackCost({ ...requested, memory: 90 * 2 ** 30 })).toBeCloseTo(sum(7), 9);
+    expect(stackCost({ ...requested, storage: 730 * 2 ** 30 }) - sum(3)).toBeCloseTo(0.08, 9);
   });
 
-  test("says which price it does not know", () => {
+  test("names an instance type whose price is unknown", () => {
     expect(describeCost({ ...settings, instanceTypes: ["x2idn.16xlarge"] })).toMatch(/without 3 nodes x2idn\.16xlarge/);
   });
 });

@@ -6,7 +6,7 @@ import { EnvironmentError } from "../../../schema/errors.ts";
 import { capacityChecks } from "../../../targets/preflight/capacity-checks.ts";
 import { freeCapacityOf } from "../../../targets/preflight/free-capacity.ts";
 
-/** Reads a cluster from an API server that answers as Kubernetes does. Proves nothing about a real one. */
+/** A stub API server that imitates Kubernetes. These tests prove nothing about a real cluster. */
 let server: Server;
 afterEach(() => new Promise<void>((done) => server.close(() => done())));
 
@@ -24,15 +24,15 @@ const pod = (namespace: string, labels: object = {}) => ({
   spec: { nodeName: "one", containers: [{ resources: { requests: { cpu: "1", memory: "1Gi" } } }] },
 });
 const labels = { "app.kubernetes.io/part-of": "orrery", "app.kubernetes.io/instance": "ceramic" };
-const answers: Readonly<Record<string, object>> = {
+const responses: Readonly<Record<string, object>> = {
   "/api/v1/pods": { items: [pod("other"), pod("orrery-ceramic", labels), pod("mine"), pod("mine-faults")] },
   "/version": { gitVersion: "v1.34.4" },
   "/api/v1/nodes": { items: [node("one"), node("two", { unschedulable: true })] },
 };
 
-async function clusterThat(answer: (path: string) => { readonly code: number; readonly body: object }) {
+async function startStubCluster(respond: (path: string) => { readonly code: number; readonly body: object }) {
   server = createServer((request, response) => {
-    const { code, body } = answer(new URL(request.url ?? "", "http://here").pathname);
+    const { code, body } = respond(new URL(request.url ?? "", "http://here").pathname);
     response.writeHead(code, { "content-type": "application/json" });
     response.end(JSON.stringify(body));
   });
@@ -45,13 +45,13 @@ async function clusterThat(answer: (path: string) => { readonly code: number; re
   return config;
 }
 
-test("volume attachments that a driver's limit leaves are counted over the nodes that take pods", async () => {
+test("counts the volume attachments that remain under a CSI driver's limit, on schedulable nodes only", async () => {
   const attached = [{ name: "kubernetes.io/csi/ebs^vol-1" }, { name: "kubernetes.io/csi/other^vol-2" }];
   const limited = (name: string) => ({
     metadata: { name },
     spec: { drivers: [{ name: "ebs", allocatable: { count: 31 } }] },
   });
-  const more: Readonly<Record<string, object>> = {
+  const overrides: Readonly<Record<string, object>> = {
     "/api/v1/nodes": {
       items: [
         { ...node("one"), status: { ...node("one").status, volumesAttached: attached } },
@@ -63,7 +63,10 @@ test("volume attachments that a driver's limit leaves are counted over the nodes
       items: ["ebs", "nfs"].map((name) => ({ metadata: { name }, provisioner: name })),
     },
   };
-  const config = await clusterThat((path) => ({ code: 200, body: more[path] ?? answers[path] ?? { items: [] } }));
+  const config = await startStubCluster((path) => ({
+    code: 200,
+    body: overrides[path] ?? responses[path] ?? { items: [] },
+  }));
   const free = await freeCapacityOf(config, []);
   expect(free.storageClasses.map(({ attachments }) => attachments)).toEqual([30, undefined]);
   const statusOf = (volumes: number, name: string, autoscales = false) =>
@@ -81,8 +84,8 @@ test("volume attachments that a driver's limit leaves are counted over the nodes
   ]);
 });
 
-test("the room of nodes that take pods is what others leave, and experiments among them are named", async () => {
-  const config = await clusterThat((path) => ({ code: 200, body: answers[path] ?? { items: [] } }));
+test("subtracts the requests of other pods from schedulable nodes, and lists the experiments that use capacity", async () => {
+  const config = await startStubCluster((path) => ({ code: 200, body: responses[path] ?? { items: [] } }));
   expect(await freeCapacityOf(config, ["mine", "mine-faults"])).toMatchObject({
     version: "v1.34.4",
     nodes: 1,
@@ -94,16 +97,16 @@ test("the room of nodes that take pods is what others leave, and experiments amo
   });
 });
 
-/** `/version` answers everybody, so what has expired shows with the first request that takes rights. */
+/** `/version` needs no authentication, so bad credentials fail only on the first request that needs permissions. */
 test.each([
   [401, "Unauthorized", /rejected the kubeconfig's credentials[\s\S]*may have expired: log in again/],
   [403, 'nodes is forbidden: User "me" cannot list', /denied a request: nodes is forbidden: User "me" cannot list/],
-])("credentials that are refused with %i are one clear error", async (code, message, expected) => {
+])("reports an HTTP %i from the API server as a clear EnvironmentError", async (code, message, expected) => {
   const status = { kind: "Status", apiVersion: "v1", status: "Failure", message, code };
-  const config = await clusterThat((path) =>
+  const config = await startStubCluster((path) =>
     path === "/version" ? { code: 200, body: { gitVersion: "v1.34.4" } } : { code, body: status },
   );
-  const refusal = freeCapacityOf(config, ["mine", "mine-faults"]);
-  await expect(refusal).rejects.toThrow(expected);
-  await expect(refusal).rejects.toBeInstanceOf(EnvironmentError);
+  const attempt = freeCapacityOf(config, ["mine", "mine-faults"]);
+  await expect(attempt).rejects.toThrow(expected);
+  await expect(attempt).rejects.toBeInstanceOf(EnvironmentError);
 });

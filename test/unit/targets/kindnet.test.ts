@@ -34,7 +34,7 @@ async function removeFrom(...states: object[]) {
   return { patches, unread: states };
 }
 
-test("the limits are removed, the requests stay, and the rollout is awaited", async () => {
+test("removes kindnet's resource limits, keeps its requests, and waits for the rollout", async () => {
   const rollout = [{ observedGeneration: 1 }, { updatedNumberScheduled: 1 }, { numberUnavailable: 1 }, {}];
   const states = rollout.map((status) => daemonSet({ requests }, status));
   const patch = [{ op: "replace", path: "/spec/template/spec/containers/0/resources", value: { requests } }];
@@ -44,12 +44,12 @@ test("the limits are removed, the requests stay, and the rollout is awaited", as
   });
 });
 
-test("the rollout of an interrupted command is awaited", async () => {
+test("waits for a rollout that an interrupted command started", async () => {
   const states = [{ updatedNumberScheduled: 1 }, {}].map((status) => daemonSet({ requests }, status));
   expect(await removeFrom(...states)).toEqual({ patches: [], unread: [] });
 });
 
-test("a kindnet without limits and other plugins are not changed", async () => {
+test("does not patch a kindnet without limits or another network plugin", async () => {
   expect((await removeFrom(daemonSet({ requests }, {}))).patches).toEqual([]);
   expect((await removeFrom(daemonSet({ limits: requests }, {}, "calico-node"))).patches).toEqual([]);
 });

@@ -24,14 +24,14 @@ async function write(name: string, content: unknown): Promise<string> {
   return path;
 }
 
-/** The kubeconfig that is in use with these files in KUBECONFIG. */
-const inUse = (...files: readonly string[]): string =>
+/** Returns the path of the kubeconfig that Orrery uses when KUBECONFIG lists these files. */
+const effectiveKubeconfig = (...files: readonly string[]): string =>
   defaultKubeconfig({ KUBECONFIG: files.join(":"), ORRERY_HOME: join(folder, "home") });
 
 const cluster = (name: string, server: string, more = {}) => ({ name, cluster: { server, ...more } });
 
-test("context, cluster and user may each be in another file", async () => {
-  const kubeconfig = inUse(
+test("merges a context, a cluster and a user from separate files", async () => {
+  const kubeconfig = effectiveKubeconfig(
     await write("contexts", { contexts: [{ name: "lab", context: { cluster: "lab", user: "me" } }] }),
     join(folder, "missing"),
     await write("clusters", { clusters: [cluster("lab", "https://lab:6443")] }),
@@ -43,8 +43,8 @@ test("context, cluster and user may each be in another file", async () => {
   expect((await stat(kubeconfig)).mode & 0o777).toBe(0o600);
 });
 
-test("the first file that has an entry or a current context wins, and nothing is mixed into it", async () => {
-  const kubeconfig = inUse(
+test("uses the first file that defines an entry or a current context, without merging fields from later files", async () => {
+  const kubeconfig = effectiveKubeconfig(
     await write("a", { "current-context": "", clusters: [cluster("lab", "https://first")] }),
     await write("b", {
       "current-context": "second",
@@ -58,20 +58,20 @@ test("the first file that has an entry or a current context wins, and nothing is
   expect(text).not.toContain("tls-server-name");
 });
 
-test("paths in a file are relative to its folder", async () => {
+test("resolves relative paths against the folder of the file that contains them", async () => {
   const user = {
     "client-certificate": "../me.crt",
     "client-key": "/etc/me.key",
     exec: { command: "./login", apiVersion: "client.authentication.k8s.io/v1" },
   };
-  const own = await write("work/config", {
+  const file = await write("work/config", {
     clusters: [cluster("lab", "https://lab", { "certificate-authority": "ca.crt" })],
     users: [
       { name: "me", user },
       { name: "aws", user: { exec: { command: "aws" } } },
     ],
   });
-  const text = await readFile(inUse(own), "utf8");
+  const text = await readFile(effectiveKubeconfig(file), "utf8");
   expect(text).toContain(`certificate-authority: ${folder}/work/ca.crt`);
   expect(text).toContain(`client-certificate: ${folder}/me.crt`);
   expect(text).toContain("client-key: /etc/me.key");
@@ -79,18 +79,18 @@ test("paths in a file are relative to its folder", async () => {
   expect(text).toContain("command: aws\n");
 });
 
-test("one file that needs nothing is used as it is; so is the place of one that is not there", async () => {
-  const own = await write("config", {
+test("returns the original path of a single file that needs no rewriting or does not exist", async () => {
+  const file = await write("config", {
     clusters: [cluster("lab", "https://lab", { "certificate-authority": "/ca.crt" })],
   });
-  expect(inUse(own)).toBe(own);
-  expect(inUse("", own, join(folder, "missing"))).toBe(own);
-  expect(inUse(join(folder, "missing"))).toBe(join(folder, "missing"));
+  expect(effectiveKubeconfig(file)).toBe(file);
+  expect(effectiveKubeconfig("", file, join(folder, "missing"))).toBe(file);
+  expect(effectiveKubeconfig(join(folder, "missing"))).toBe(join(folder, "missing"));
 });
 
-test("a file that is no kubeconfig is named", async () => {
+test("names an invalid kubeconfig file in the error", async () => {
   const good = await write("good", { clusters: [] });
   const bad = await write("bad", "clusters: {lab: 1}");
-  expect(() => inUse(good, bad)).toThrow(EnvironmentError);
-  expect(() => inUse(good, bad)).toThrow(`The kubeconfig ${bad} cannot be read`);
+  expect(() => effectiveKubeconfig(good, bad)).toThrow(EnvironmentError);
+  expect(() => effectiveKubeconfig(good, bad)).toThrow(`The kubeconfig ${bad} cannot be read`);
 });

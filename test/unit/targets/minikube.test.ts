@@ -15,27 +15,27 @@ import { settingsProblems } from "../../../targets/options.ts";
 import { silentProgress } from "../../../toolchain/progress.ts";
 import { type Answer, fakeTool, type Script } from "../../support/stubs/fake-tool.ts";
 
-/** The contract with minikube's command line. Does not prove that the fixtures are what minikube says; see their source. */
+/** Reads the fixtures of a tool's responses. These tests do not prove that the real tool responds the same way. */
 const read = async (tool: string) =>
   JSON.parse(await readFile(`test/fixtures/${tool}/answers.json`, "utf8")) as Record<string, Answer>;
 const recorded = { minikube: await read("minikube"), docker: await read("docker") };
 const { experiment } = await loadExperiment("examples/kv.yaml");
-const named: TargetSettings = { context: "orrery", images: { kv: "a/kv:1", driver: "a/driver:1" }, options: {} };
+const baseSettings: TargetSettings = { context: "orrery", images: { kv: "a/kv:1", driver: "a/driver:1" }, options: {} };
 const deployment = { experiment, images: ["kv", "driver"], hasPages: false };
-const preparing = { progress: silentProgress, signal: new AbortController().signal };
+const prepareOptions = { progress: silentProgress, signal: new AbortController().signal };
 
-const answer = (tool: "minikube" | "docker", name: string): Answer => {
+const fixture = (tool: "minikube" | "docker", name: string): Answer => {
   const found = recorded[tool][name];
   if (found === undefined) throw new Error(`no fixture ${tool}/${name}`);
   return found;
 };
-const says = (pattern: string, ...names: string[]): Script => ({
+const respondTo = (pattern: string, ...names: string[]): Script => ({
   pattern,
-  answers: names.map((name) => answer("minikube", name)),
+  answers: names.map((name) => fixture("minikube", name)),
 });
 
 let folder: string;
-/** Image of the cluster's network plugin. */
+/** The image of the cluster's network plugin. */
 let plugin: string;
 let server: ReturnType<typeof createServer>;
 const saved = { PATH: process.env.PATH, KUBECONFIG: process.env.KUBECONFIG };
@@ -73,13 +73,13 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-async function fakes(scripts: readonly Script[], docker = "info"): Promise<() => Promise<string[]>> {
-  await fakeTool(folder, "docker", [{ pattern: "info *", answers: [answer("docker", docker)] }]);
-  return await fakeTool(folder, "minikube", [says("version *", "version"), ...scripts]);
+async function stubTools(scripts: readonly Script[], docker = "info"): Promise<() => Promise<string[]>> {
+  await fakeTool(folder, "docker", [{ pattern: "info *", answers: [fixture("docker", docker)] }]);
+  return await fakeTool(folder, "minikube", [respondTo("version *", "version"), ...scripts]);
 }
 
-async function refusal(settings: TargetSettings = named): Promise<EnvironmentError> {
-  const error = await minikubeModule.prepare(settings, deployment, preparing).then(
+async function prepareError(settings: TargetSettings = baseSettings): Promise<EnvironmentError> {
+  const error = await minikubeModule.prepare(settings, deployment, prepareOptions).then(
     () => undefined,
     (thrown: unknown) => thrown,
   );
@@ -87,14 +87,14 @@ async function refusal(settings: TargetSettings = named): Promise<EnvironmentErr
   return error as EnvironmentError;
 }
 
-describe("a cluster", () => {
-  test("is made where there is none, with kaleido's sizes and our addons", async () => {
-    const calls = await fakes([
-      says("profile list *", "profiles-none"),
-      says("start *", "start"),
-      says("addons list *", "addons"),
+describe("a minikube cluster", () => {
+  test("is created with the default sizes and addons if it does not exist", async () => {
+    const calls = await stubTools([
+      respondTo("profile list *", "profiles-none"),
+      respondTo("start *", "start"),
+      respondTo("addons list *", "addons"),
     ]);
-    const ready = await minikubeModule.prepare(named, deployment, preparing);
+    const ready = await minikubeModule.prepare(baseSettings, deployment, prepareOptions);
     expect(ready.connection).toMatchObject({ name: "minikube", context: "orrery" });
     expect(ready.versions).toEqual({ minikube: "v1.38.1", docker: "28.5.1" });
     expect(await calls()).toEqual([
@@ -108,32 +108,38 @@ describe("a cluster", () => {
     ]);
   });
 
-  test.each(["profiles-running", "profiles-running-older"])("that runs is taken as it is (%s)", async (profiles) => {
-    const calls = await fakes([
-      says("profile list *", profiles),
-      says("addons list *", "addons-without-ingress"),
-      says("addons enable ingress *", "addons-enable"),
-    ]);
-    await minikubeModule.prepare(named, deployment, preparing);
-    expect((await calls()).filter((call) => call.startsWith("start"))).toEqual([]);
-    expect(await calls()).toContain("addons enable ingress --profile=orrery");
-  });
+  test.each(["profiles-running", "profiles-running-older"])(
+    "is reused if it is running, and gets its missing addons (%s)",
+    async (profiles) => {
+      const calls = await stubTools([
+        respondTo("profile list *", profiles),
+        respondTo("addons list *", "addons-without-ingress"),
+        respondTo("addons enable ingress *", "addons-enable"),
+      ]);
+      await minikubeModule.prepare(baseSettings, deployment, prepareOptions);
+      expect((await calls()).filter((call) => call.startsWith("start"))).toEqual([]);
+      expect(await calls()).toContain("addons enable ingress --profile=orrery");
+    },
+  );
 
-  test("that is stopped is started, and kept when that fails", async () => {
-    const calls = await fakes([says("profile list *", "profiles-stopped"), says("start *", "start-disk-full")]);
-    expect(await minikubeModule.find(named)).toBeUndefined();
-    expect((await refusal()).message).toMatch(/could not start .*out of disk space.*docker system prune/s);
+  test("is started if it is stopped, and is not deleted if the start fails", async () => {
+    const calls = await stubTools([
+      respondTo("profile list *", "profiles-stopped"),
+      respondTo("start *", "start-disk-full"),
+    ]);
+    expect(await minikubeModule.find(baseSettings)).toBeUndefined();
+    expect((await prepareError()).message).toMatch(/could not start .*out of disk space.*docker system prune/s);
     expect((await calls()).filter((call) => call.startsWith("delete"))).toEqual([]);
   });
 
-  test("that is not there has no addons", async () => {
-    await fakes([says("addons list *", "addons-no-profile")]);
+  test("has no enabled addons if its profile does not exist", async () => {
+    await stubTools([respondTo("addons list *", "addons-no-profile")]);
     expect(await enabledAddons("orrery")).toEqual([]);
   });
 
-  test("is found only while it runs", async () => {
-    await fakes([says("profile list *", "profiles-running")]);
-    expect(await minikubeModule.find(named)).toMatchObject({ context: "orrery" });
+  test("is found if it is running", async () => {
+    await stubTools([respondTo("profile list *", "profiles-running")]);
+    expect(await minikubeModule.find(baseSettings)).toMatchObject({ context: "orrery" });
   });
 
   test.each([
@@ -141,15 +147,15 @@ describe("a cluster", () => {
     ["docker.io/kindest/kindnetd:v20240202-8f1494ea", false],
     ["docker.io/calico/node:v3.31.2", true],
     ["docker.io/flannel/flannel:v0.27.4", false],
-  ])("enforces NetworkPolicies with %s: %s", async (image, isEnforced) => {
+  ])("with the network plugin %s reports NetworkPolicy enforcement as %s", async (image, isEnforced) => {
     plugin = image;
-    await fakes([says("profile list *", "profiles-running"), says("addons list *", "addons")]);
-    expect(await minikubeModule.prepare(named, deployment, preparing)).toMatchObject({
+    await stubTools([respondTo("profile list *", "profiles-running"), respondTo("addons list *", "addons")]);
+    expect(await minikubeModule.prepare(baseSettings, deployment, prepareOptions)).toMatchObject({
       networkPolicyEnforced: isEnforced,
     });
   });
 
-  test("options reach the command line", () => {
+  test("passes its target options to `minikube start`", () => {
     const options = { nodes: "3", cni: "calico", kubernetes: "v1.33.1", mount: "/here:/there", memory: "8g" };
     expect(startArgs(minikubeOptionsOf({ images: {}, options }), true)).toEqual(
       expect.arrayContaining([
@@ -161,7 +167,7 @@ describe("a cluster", () => {
     expect(startArgs(minikubeOptionsOf({ images: {}, options }), false).join()).not.toContain("--container-runtime");
   });
 
-  test("wrong options are all told at once", () => {
+  test("reports all invalid target options at once", () => {
     const problems = settingsProblems("minikube", minikubeModule, {
       images: {},
       options: { cpus: "many", disc: "1g", memory: "4" },
@@ -174,14 +180,14 @@ describe("a cluster", () => {
   });
 });
 
-describe("one clear error, and nothing half-made", () => {
-  test("minikube neither here nor to be had", async () => {
+describe("the minikube target fails with a clear error and leaves no partial cluster", () => {
+  test("if minikube is not installed and cannot be downloaded", async () => {
     vi.stubEnv("ORRERY_HOME", folder);
     vi.stubEnv("ORRERY_CACHE", "");
     vi.stubEnv("ORRERY_OFFLINE", "1");
-    expect((await refusal()).message).toMatch(/minikube is unavailable: .*ORRERY_OFFLINE=1 is set/);
-    expect(await minikubeModule.find(named)).toBeUndefined();
-    const checks = await minikubeModule.preflight(named);
+    expect((await prepareError()).message).toMatch(/minikube is unavailable: .*ORRERY_OFFLINE=1 is set/);
+    expect(await minikubeModule.find(baseSettings)).toBeUndefined();
+    const checks = await minikubeModule.preflight(baseSettings);
     expect(checks.find(({ name }) => name === "minikube")).toMatchObject({
       status: "ok",
       found: "not installed yet: official release",
@@ -189,40 +195,42 @@ describe("one clear error, and nothing half-made", () => {
     vi.unstubAllEnvs();
   });
 
-  test("docker missing", async () => {
-    await fakeTool(folder, "minikube", [says("version *", "version")]);
-    process.env.PATH = folder; // the machine may have a docker of its own
+  test("if Docker is not installed", async () => {
+    await fakeTool(folder, "minikube", [respondTo("version *", "version")]);
+    process.env.PATH = folder; // This hides a Docker installation on the test machine.
     await writeFile(join(folder, "cat"), '#!/bin/sh\nexec /bin/cat "$@"\n', { mode: 0o755 });
     await writeFile(join(folder, "wc"), '#!/bin/sh\nexec /usr/bin/wc "$@"\n', { mode: 0o755 });
-    expect((await refusal()).message).toMatch(/there is no docker on PATH/);
+    expect((await prepareError()).message).toMatch(/there is no docker on PATH/);
   });
 
-  test("docker not running", async () => {
-    const calls = await fakes([], "info-not-running");
-    expect((await refusal()).message).toMatch(/Docker is not responding: Cannot connect to the Docker daemon/);
+  test("if Docker is not running", async () => {
+    const calls = await stubTools([], "info-not-running");
+    expect((await prepareError()).message).toMatch(/Docker is not responding: Cannot connect to the Docker daemon/);
     expect(await calls()).toEqual(["version --output=json"]);
   });
 
   test.each([
     ["profiles-other-driver", /uses the driver kvm2, not docker/],
     ["profiles-damaged", /profile orrery is damaged.*minikube delete -p orrery/s],
-  ])("a profile that cannot be used: %s", async (profiles, message) => {
-    const calls = await fakes([says("profile list *", profiles)]);
-    expect((await refusal()).message).toMatch(message);
+  ])("if the existing profile is unusable: %s", async (profiles, message) => {
+    const calls = await stubTools([respondTo("profile list *", profiles)]);
+    expect((await prepareError()).message).toMatch(message);
     expect((await calls()).filter((call) => /^(start|delete)/.test(call))).toEqual([]);
   });
 
-  test("not enough memory is found before minikube is asked", async () => {
-    const calls = await fakes([says("profile list *", "profiles-none")], "info-small");
-    expect((await refusal()).message).toMatch(/A minikube node of 4096mb does not fit into the 2048 MB/);
+  test("if Docker has too little memory, without running `minikube start`", async () => {
+    const calls = await stubTools([respondTo("profile list *", "profiles-none")], "info-small");
+    expect((await prepareError()).message).toMatch(/A minikube node of 4096mb does not fit into the 2048 MB/);
     expect((await calls()).filter((call) => call.startsWith("start"))).toEqual([]);
   });
 
-  test("several nodes, where members could not write to their volumes", async () => {
-    const calls = await fakes([says("profile list *", "profiles-none")]);
-    expect((await refusal({ ...named, options: { nodes: "2" } })).message).toMatch(/could not write.*--target kind/s);
+  test("if several nodes are requested, because members could not write to their volumes", async () => {
+    const calls = await stubTools([respondTo("profile list *", "profiles-none")]);
+    expect((await prepareError({ ...baseSettings, options: { nodes: "2" } })).message).toMatch(
+      /could not write.*--target kind/s,
+    );
     expect((await calls()).filter((call) => call.startsWith("start"))).toEqual([]);
-    const checks = await minikubeModule.preflight({ ...named, options: { nodes: "2" } });
+    const checks = await minikubeModule.preflight({ ...baseSettings, options: { nodes: "2" } });
     expect(checks.find(({ name }) => name === "profile")).toMatchObject({ status: "fail" });
   });
 
@@ -234,44 +242,48 @@ describe("one clear error, and nothing half-made", () => {
     ["start-failed", /: error provisioning guest: .*Unable to find image.*start .*--alsologtostderr -p orrery/s],
     ["start-disk-full", /out of disk space.*docker system prune/s],
     ["start-memory", /Docker has only 24105MB memory.*memory=<size>/s],
-  ])("what a failed start has made is deleted: %s", async (started, message) => {
-    const calls = await fakes([
-      says("profile list *", "profiles-none"),
-      says("start *", started),
-      says("delete *", "delete"),
+  ])("if `minikube start` fails, and deletes the new profile: %s", async (startFixture, message) => {
+    const calls = await stubTools([
+      respondTo("profile list *", "profiles-none"),
+      respondTo("start *", startFixture),
+      respondTo("delete *", "delete"),
     ]);
-    expect((await refusal()).message).toMatch(message);
+    expect((await prepareError()).message).toMatch(message);
     expect((await calls()).at(-1)).toBe("delete --profile=orrery");
   });
 });
 
-test("a failed start stays the reason when what it has made cannot be deleted", async () => {
-  await fakes([says("profile list *", "profiles-none"), says("start *", "start-disk-full")]); // delete: nobody expected
-  expect((await refusal()).message).toMatch(/out of disk space/);
+test("reports the error of a failed start even if deleting the new profile also fails", async () => {
+  // The stub has no response for `minikube delete`, so that command fails.
+  await stubTools([respondTo("profile list *", "profiles-none"), respondTo("start *", "start-disk-full")]);
+  expect((await prepareError()).message).toMatch(/out of disk space/);
 });
 
-test("a profile is not taken for one of another size", async () => {
-  const calls = await fakes([says("profile list *", "profiles-running"), says("addons list *", "addons")]);
+test("rejects an existing profile whose size differs from the requested size", async () => {
+  const calls = await stubTools([
+    respondTo("profile list *", "profiles-running"),
+    respondTo("addons list *", "addons"),
+  ]);
   const same = { cpus: "2", memory: "6000mb" };
-  expect((await refusal({ ...named, options: { ...same, nodes: "2" } })).message).toMatch(
+  expect((await prepareError({ ...baseSettings, options: { ...same, nodes: "2" } })).message).toMatch(
     /profile orrery was created with nodes=1, but you requested nodes=2\..*minikube delete -p orrery/s,
   );
-  await minikubeModule.prepare({ ...named, options: same }, deployment, preparing);
+  await minikubeModule.prepare({ ...baseSettings, options: same }, deployment, prepareOptions);
   expect((await calls()).filter((call) => /^(start|delete)/.test(call))).toEqual([]);
 });
 
 describe("images", () => {
   const built = [{ name: "kv", reference: "orrery.dev/kv:0123456789ab", archive: "/archives/kv.tar" }] as const;
   const listed = (tags: readonly string[]) => ({
-    ...answer("minikube", "images-none"),
+    ...fixture("minikube", "images-none"),
     stdout: JSON.stringify([{ id: "sha256:00", repoDigests: [], repoTags: tags, size: "1" }]),
   });
 
-  test("are loaded when they are not there, and looked for afterwards", async () => {
+  test("are loaded only if minikube does not have them yet", async () => {
     const list = { pattern: "image ls *", answers: [listed([]), listed([built[0].reference])] };
-    const calls = await fakes([list, says("image load *", "image-load")]);
-    await loadImages("orrery", built, preparing);
-    await loadImages("orrery", built, preparing);
+    const calls = await stubTools([list, respondTo("image load *", "image-load")]);
+    await loadImages("orrery", built, prepareOptions);
+    await loadImages("orrery", built, prepareOptions);
     expect((await calls()).filter((call) => call.startsWith("image load"))).toEqual([
       "image load /archives/kv.tar --profile=orrery",
     ]);
@@ -280,17 +292,17 @@ describe("images", () => {
   test.each([
     ["profiles-none", /The minikube cluster orrery does not exist.*orrery up <experiment> --target minikube/s],
     ["profiles-stopped", /The minikube cluster orrery is not running/],
-  ])("are not built for a cluster that does not run: %s", async (profiles, message) => {
-    const calls = await fakes([says("profile list *", profiles)]);
-    await expect(minikubeModule.load(named, ["kv"], preparing)).rejects.toThrow(message);
+  ])("are not built if the cluster is not running: %s", async (profiles, message) => {
+    const calls = await stubTools([respondTo("profile list *", profiles)]);
+    await expect(minikubeModule.load(baseSettings, ["kv"], prepareOptions)).rejects.toThrow(message);
     expect(await calls()).toEqual(["profile list --output=json"]);
   });
 
   test.each([
     ["image-load-full", /orrery\.dev\/kv:0123456789ab could not be loaded.*no space left on device.*df -h/s],
     ["image-load", /is not in minikube although it was loaded.*minikube image load/s],
-  ])("that do not arrive are one error: %s", async (load, message) => {
-    await fakes([says("image ls *", "images-none"), says("image load *", load)]);
-    await expect(loadImages("orrery", built, preparing)).rejects.toThrow(message);
+  ])("cause a clear error if they fail to load: %s", async (load, message) => {
+    await stubTools([respondTo("image ls *", "images-none"), respondTo("image load *", load)]);
+    await expect(loadImages("orrery", built, prepareOptions)).rejects.toThrow(message);
   });
 });

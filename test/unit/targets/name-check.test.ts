@@ -8,8 +8,8 @@ import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { nameCheck } from "../../../targets/preflight/name-check.ts";
 import { type StubCluster, stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
-/** The check of an example, with other values, on a cluster that has these objects of other experiments. */
-async function checked(file: string, changes: Readonly<Record<string, string>>, items: StubCluster["items"] = {}) {
+/** Runs the name check for an example with overrides, on a cluster that has these objects of other experiments. */
+async function runNameCheck(file: string, changes: Readonly<Record<string, string>>, items: StubCluster["items"] = {}) {
   const folder = await mkdtemp(join(tmpdir(), "orrery-names-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const kubeconfig = await writeKubeconfig(join(folder, "config"), "it", await stubCluster({ items }));
@@ -17,29 +17,32 @@ async function checked(file: string, changes: Readonly<Record<string, string>>, 
   const graph = await sampleGraph(experiment, { run: "sample" });
   return await nameCheck(kubeConfigOf({ name: "context", kubeconfig, context: "it" }), graph, experiment.name);
 }
-const of = (instance: string, name: string) => ({
+const ownedBy = (instance: string, name: string) => ({
   metadata: { name, labels: { "app.kubernetes.io/instance": instance } },
 });
 
-test("names that nobody has are free, whatever else is on the cluster", async () => {
-  const items = { namespaces: [of("kv-partition-2", "orrery-kv-partition-2")], clusterroles: [of("mesh", "mesh")] };
-  expect(await checked("kv-partition.yaml", {}, items)).toMatchObject({ status: "ok", found: "free" });
+test("passes if no other experiment uses the same resource names", async () => {
+  const items = {
+    namespaces: [ownedBy("kv-partition-2", "orrery-kv-partition-2")],
+    clusterroles: [ownedBy("mesh", "mesh")],
+  };
+  expect(await runNameCheck("kv-partition.yaml", {}, items)).toMatchObject({ status: "ok", found: "free" });
 });
 
 test.each([
   ["kv-partition.yaml", "namespaces", "Namespace", "orrery-x-faults", "x-faults"],
   ["kv-observed.yaml", "clusterroles", "ClusterRole", "orrery-x-metrics-reader", "y"],
   ["kv-observed.yaml", "clusterrolebindings", "ClusterRoleBinding", "orrery-x-node-lister", "y"],
-])("%s is refused when another experiment has one of its %s", async (file, plural, kind, name, owner) => {
-  expect(await checked(file, { name: "x" }, { [plural]: [of(owner, name)] })).toMatchObject({
+])("rejects %s if another experiment owns one of its %s", async (file, plural, kind, name, owner) => {
+  expect(await runNameCheck(file, { name: "x" }, { [plural]: [ownedBy(owner, name)] })).toMatchObject({
     status: "fail",
     found: `${kind} ${name} belongs to experiment ${owner}`,
     fix: expect.stringContaining("another `name:`"),
   });
 });
 
-test("a group of peers that is called as another part of the experiment is refused", async () => {
-  expect(await checked("ceramic.yaml", { "network.groups": "[{name: conductor}]" })).toMatchObject({
+test("rejects a peer group that has the same name as another component of the experiment", async () => {
+  expect(await runNameCheck("ceramic.yaml", { "network.groups": "[{name: conductor}]" })).toMatchObject({
     status: "fail",
     found: "Service orrery-ceramic/conductor would be created twice",
   });

@@ -22,7 +22,7 @@ interface Case {
 }
 
 /** Returns the names of the checks that fail for an experiment with one fault. */
-function failed(fault: object, { nodes = [node()], version = "v1.34.1", placement = {} }: Case): string[] {
+function failedChecks(fault: object, { nodes = [node()], version = "v1.34.1", placement = {} }: Case): string[] {
   const written: object = {
     schema: "orrery/v1",
     name: "x",
@@ -42,38 +42,63 @@ const arm = node({ architecture: "arm64" });
 const tainted = node({}, { taints: [{ key: "pool", value: "test", effect: "NoSchedule" }] });
 
 test.each<[string, object, Case, string[]]>([
-  ["a kill on 1.29", kill, { version: "v1.29.9" }, ["version for kill"]],
-  ["a kill on 1.30", kill, { version: "v1.30.0-eks-1" }, []],
-  ["a clock fault on 1.29", clock, { version: "v1.29.9" }, []],
-  ["slow on 1.32", slow, { version: "v1.32.4" }, ["version for slow"]],
-  ["slow on 1.33", slow, { version: "v1.33.0" }, []],
+  ["rejects a kill fault on Kubernetes 1.29", kill, { version: "v1.29.9" }, ["version for kill"]],
+  ["accepts a kill fault on Kubernetes 1.30", kill, { version: "v1.30.0-eks-1" }, []],
+  ["accepts a clock fault on Kubernetes 1.29", clock, { version: "v1.29.9" }, []],
+  ["rejects a slow fault on Kubernetes 1.32", slow, { version: "v1.32.4" }, ["version for slow"]],
+  ["accepts a slow fault on Kubernetes 1.33", slow, { version: "v1.33.0" }, []],
   [
-    "slow on Docker Engine",
+    "rejects a slow fault on Docker Engine",
     slow,
     { nodes: [node({ containerRuntimeVersion: "docker://28.1.1" })] },
     ["container runtime"],
   ],
-  ["a kill on Docker Engine", kill, { nodes: [node({ containerRuntimeVersion: "docker://28.1.1" })] }, []],
-  ["a clock fault on mixed nodes", clock, { nodes: [arm, node()] }, []],
   [
-    "a clock fault with the amd64 node cordoned",
+    "accepts a kill fault on Docker Engine",
+    kill,
+    { nodes: [node({ containerRuntimeVersion: "docker://28.1.1" })] },
+    [],
+  ],
+  ["accepts a clock fault on a mix of arm64 and amd64 nodes", clock, { nodes: [arm, node()] }, []],
+  [
+    "rejects a clock fault if the only amd64 node is cordoned",
     clock,
     { nodes: [arm, node({}, { unschedulable: true })] },
     ["clocks and disks"],
   ],
-  ["a clock fault with the amd64 node tainted", clock, { nodes: [arm, tainted] }, ["clocks and disks"]],
-  ["a tolerated taint", clock, { nodes: [arm, tainted], placement: { tolerations: [{ key: "pool" }] } }, []],
+  ["rejects a clock fault if the only amd64 node is tainted", clock, { nodes: [arm, tainted] }, ["clocks and disks"]],
   [
-    "a toleration of another value",
+    "accepts a clock fault if the amd64 node's taint is tolerated",
+    clock,
+    { nodes: [arm, tainted], placement: { tolerations: [{ key: "pool" }] } },
+    [],
+  ],
+  [
+    "rejects a clock fault if the toleration does not match the taint's value",
     clock,
     { nodes: [arm, tainted], placement: { tolerations: [{ key: "pool", value: "x" }] } },
     ["clocks and disks"],
   ],
-  ["a zone that no node has", { ...kill, target: { zone: "b" } }, { nodes: [node({}, {}, "a")] }, ["faults[0].target"]],
-  ["a zone of a node", { ...kill, target: { zone: "a" } }, { nodes: [node({}, {}, "a")] }, []],
-  ["a member's zone without labels", { ...kill, target: { zone: { of: 0 } } }, {}, ["faults[0].target"]],
-  ["a declared zone", { ...kill, target: { zone: "b" } }, { placement: { zones: ["a", "b"] } }, []],
-  ["an unknown node", { ...kill, target: { node: "two" } }, {}, ["faults[0].target"]],
+  [
+    "rejects a target zone that has no nodes",
+    { ...kill, target: { zone: "b" } },
+    { nodes: [node({}, {}, "a")] },
+    ["faults[0].target"],
+  ],
+  ["accepts a target zone that has a node", { ...kill, target: { zone: "a" } }, { nodes: [node({}, {}, "a")] }, []],
+  [
+    "rejects a member's zone as a target if nodes have no zone labels",
+    { ...kill, target: { zone: { of: 0 } } },
+    {},
+    ["faults[0].target"],
+  ],
+  [
+    "accepts a target zone that the placement declares",
+    { ...kill, target: { zone: "b" } },
+    { placement: { zones: ["a", "b"] } },
+    [],
+  ],
+  ["rejects an unknown target node", { ...kill, target: { node: "two" } }, {}, ["faults[0].target"]],
 ])("%s", (_, fault, cluster, expected) => {
-  expect(failed(fault, cluster)).toEqual(expected);
+  expect(failedChecks(fault, cluster)).toEqual(expected);
 });

@@ -37,25 +37,25 @@ test.each([
   ["ceramic-one", { named: {}, built: [] }, { reference: upstreamImage("ceramic-one") }],
   ["own-node", { named: {}, built: [] }, undefined],
 ] as const satisfies readonly [string, ImageSourceOptions, unknown][])(
-  "the image %s with %o",
-  (name, facts, source) => {
-    expect(imageSource(name, facts)).toEqual(source);
+  "selects the source of the image %s given %o",
+  (name, options, source) => {
+    expect(imageSource(name, options)).toEqual(source);
   },
 );
 
-test("upstream's image of a processor that it does not run on is built", () => {
+test("builds an image locally if the upstream image does not support the machine's architecture", () => {
   vi.spyOn(process, "arch", "get").mockReturnValue("arm64");
   onTestFinished(() => void vi.restoreAllMocks());
   expect(imageSource("ganache", { named: {}, built: [] })).toEqual({ build: "ganache" });
   expect(imageSource("geth", { named: {}, built: [] })).toEqual({ reference: upstreamImage("geth") });
 });
 
-test("an image that only its user can have is asked for", async () => {
+test("requires --image for a custom image that Orrery can neither pull nor build", async () => {
   const planned = planImages({ images: {}, options: {} }, ["own-node"], silentProgress);
   await expect(planned).rejects.toThrow(/--image own-node=<reference>/);
 });
 
-test("references are completed as container engines do", () => {
+test("expands short image references the same way as container engines", () => {
   const hub = { registry: "https://registry-1.docker.io", isLocal: false };
   expect(parseReference("busybox")).toEqual({ ...hub, name: "docker.io/library/busybox:latest" });
   expect(parseReference("prom/prometheus:v2")).toEqual({ ...hub, name: "docker.io/prom/prometheus:v2" });
@@ -70,7 +70,7 @@ test("references are completed as container engines do", () => {
   });
 });
 
-describe("a registry", () => {
+describe("planImages", () => {
   /** Listens on loopback until the test ends. */
   const listen = async (onConnection: (socket: Socket) => void): Promise<string> => {
     const sockets = new Set<Socket>();
@@ -85,7 +85,7 @@ describe("a registry", () => {
     });
     return `127.0.0.1:${(server.address() as AddressInfo).port}`;
   };
-  /** Plans two images of a registry, in an empty home. */
+  /** Plans two images from a registry, using an empty Orrery home folder. */
   const plan = async (registry: string) => {
     const home = new OrreryHome({ root: await mkdtemp(join(tmpdir(), "orrery-plan-")) });
     onTestFinished(() => rm(home.root, { recursive: true }));
@@ -99,13 +99,13 @@ describe("a registry", () => {
       references,
     };
   };
-  const answer = (socket: Socket) =>
+  const respond = (socket: Socket) =>
     socket.once("data", () => socket.end("HTTP/1.1 401 Unauthorized\r\ncontent-length: 0\r\n\r\n"));
 
   test.each([
-    ["answers", answer],
-    ["answers slowly", (socket: Socket) => void setTimeout(() => answer(socket), 1_000)],
-  ])("that %s is pulled from", async (_, onConnection) => {
+    ["responds", respond],
+    ["responds slowly", (socket: Socket) => void setTimeout(() => respond(socket), 1_000)],
+  ])("pulls images from a registry that %s", async (_, onConnection) => {
     const { build, pull, notes, references } = await plan(await listen(onConnection));
     expect(build).toEqual([]);
     expect(pull).toEqual([
@@ -115,13 +115,13 @@ describe("a registry", () => {
     expect(notes).toEqual([]);
   });
 
-  test("that hangs up or says nothing is asked once, and the images are built", async () => {
+  test("builds the images after a single probe if the registry closes the connection or never responds", async () => {
     let connections = 0;
-    for (const treat of [(socket: Socket) => void socket.destroy(), () => {}]) {
+    for (const handleSocket of [(socket: Socket) => void socket.destroy(), () => {}]) {
       connections = 0;
       const registry = await listen((socket) => {
         connections += 1;
-        treat(socket);
+        handleSocket(socket);
       });
       const { build, pull, notes } = await plan(registry);
       expect([build, pull]).toEqual([["kv", "shell"], []]);
@@ -133,7 +133,7 @@ describe("a registry", () => {
     }
   });
 
-  test("of an image that the user has named is not asked", async () => {
+  test("does not probe the registry of an image that the user specified", async () => {
     const images = { kv: "127.0.0.1:1/kv:1" };
     expect(await planImages({ images, options: {} }, ["kv"], silentProgress)).toEqual({
       build: [],
@@ -149,7 +149,7 @@ test.each([
   [{ privacy: "tessera", manager: "tessera" }, false, "tessera"],
   [{ privacy: "constellation" }, true, "ptm"],
 ] as const satisfies readonly [Partial<QuorumSection>, boolean, string][])(
-  "an experiment with %o, images pulled: %s, needs %s",
+  "a Quorum experiment with %o and pullsImages=%s uses the image %s",
   async (changes, pulls, manager) => {
     const experiment = await loadExample("quorum", "quorum.yaml");
     const images = imagesOf({ ...experiment, network: { ...experiment.network, ...changes } }, pulls);
@@ -164,7 +164,7 @@ test.each([
   ["stand-in", true, ["cas"]],
   ["ceramic-anchor-service", false, upstreamAnchors],
 ] as const satisfies readonly [CeramicSection["cas"]["service"], boolean, readonly string[]][])(
-  "with cas.service: %s, images pulled: %s, anchors need %j",
+  "a Ceramic experiment with cas.service=%s and pullsImages=%s uses the anchor images %j",
   async (service, pulls, expected) => {
     const experiment = await loadExample("ceramic", "ceramic-anchoring.yaml");
     const { network } = experiment;

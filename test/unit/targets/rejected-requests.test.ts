@@ -9,7 +9,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { coreApi, readKubeconfig, withClusterErrors } from "../../../targets/kube-client.ts";
 import { Kubernetes } from "../../../workloads/conductor/kubernetes.ts";
 
-/** A stub API server. `statusOf` decides by the bearer token and the number of earlier requests. */
+/** Starts a stub API server. `statusOf` chooses the status from the bearer token and the number of earlier requests. */
 async function apiServer(statusOf: (token: string, earlier: number) => number) {
   const tokens: string[] = [];
   const server = createServer(({ headers, url = "" }, response) => {
@@ -33,7 +33,7 @@ async function apiServer(statusOf: (token: string, earlier: number) => number) {
   };
 }
 
-describe("the conductor", () => {
+describe("the conductor's Kubernetes client", () => {
   const connect = async (access: { url: string; tokenFile: string }) => {
     await writeFile(access.tokenFile, "first");
     const kubernetes = new Kubernetes(access);
@@ -41,13 +41,13 @@ describe("the conductor", () => {
     return kubernetes;
   };
 
-  test("repeats a change that was throttled", async () => {
+  test("retries a throttled write request", async () => {
     const api = await apiServer((_, earlier) => (earlier === 0 ? 429 : 200));
     await (await connect(api)).deleteClaim("test", "data");
     expect(api.tokens).toHaveLength(2);
   });
 
-  test("repeats a request with the new token if the kubelet has replaced it, and only then", async () => {
+  test("retries an unauthorized request only if the kubelet has rotated the token", async () => {
     const api = await apiServer((token, earlier) => {
       writeFileSync(api.tokenFile, "second");
       return token === "second" && earlier === 1 ? 200 : 401;
@@ -60,17 +60,17 @@ describe("the conductor", () => {
 
   test("can still send requests while it watches many killed pods", async () => {
     const kubernetes = await connect(await apiServer(() => 200));
-    const over = new AbortController();
-    const watches = Array.from({ length: 20 }, () => kubernetes.podChanges("hanging", "1", over.signal).next());
+    const controller = new AbortController();
+    const watches = Array.from({ length: 20 }, () => kubernetes.podChanges("hanging", "1", controller.signal).next());
     await new Promise(setImmediate);
     expect(await kubernetes.zones()).toEqual(new Map());
-    over.abort();
+    controller.abort();
     await Promise.allSettled(watches);
   });
 });
 
-describe("the command", () => {
-  /** A credential plugin, like `aws eks get-token`, whose numbered tokens expire at a given time. */
+describe("the CLI's Kubernetes client", () => {
+  /** Returns a config with a credential plugin, like `aws eks get-token`, whose numbered tokens expire at this time. */
   const configOf = async ({ url, tokenFile }: { url: string; tokenFile: string }, expirationTimestamp: string) => {
     await writeFile(tokenFile, "");
     const status = `{token: "t" + fs.readFileSync(file).length, expirationTimestamp: "${expirationTimestamp}"}`;
@@ -92,13 +92,13 @@ describe("the command", () => {
     return readKubeconfig(`${tokenFile}.kubeconfig`);
   };
 
-  test("repeats a throttled request, with a token that is still valid", async () => {
+  test("retries a throttled request with the same token if the token is still valid", async () => {
     const api = await apiServer((_, earlier) => (earlier === 0 ? 429 : 200));
     expect((await coreApi(await configOf(api, "2999-01-01T00:00:00Z")).listNode()).items).toEqual([]);
     expect([api.tokens, await readFile(api.tokenFile, "utf8")]).toEqual([["t1", "t1"], "x"]);
   });
 
-  test("gets a new token for a client that outlives its token, also if the token expires on its way", async () => {
+  test("refreshes an expired token, including a token that expires while the request is in flight", async () => {
     const api = await apiServer((token) => (token === "t2" ? 401 : 200));
     const client = coreApi(await configOf(api, "2001-01-01T00:00:00Z"));
     await client.listNode();
@@ -106,7 +106,7 @@ describe("the command", () => {
     expect(api.tokens).toEqual(["t1", "t2", "t3"]);
   });
 
-  test("reports credentials that stay rejected", async () => {
+  test("reports an error if a refreshed token is rejected too", async () => {
     const api = await apiServer(() => 401);
     const config = await configOf(api, "2001-01-01T00:00:00Z");
     await expect(withClusterErrors(config, () => coreApi(config).listNode())).rejects.toThrow(

@@ -7,9 +7,9 @@ import { powerFaultCheck } from "../../../targets/preflight/volume-file-systems.
 import { type StubCluster, stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
 const ownFileSystem = "orrery.dev/own-file-system";
-const ours = "orrery.dev/volume-provisioner";
+const orreryProvisioner = "orrery.dev/volume-provisioner";
 
-async function checked(items: NonNullable<StubCluster["items"]>) {
+async function runPowerFaultCheck(items: NonNullable<StubCluster["items"]>) {
   const folder = await mkdtemp(join(tmpdir(), "orrery-power-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const kubeconfig = await writeKubeconfig(join(folder, "config"), "it", await stubCluster({ items }));
@@ -17,7 +17,7 @@ async function checked(items: NonNullable<StubCluster["items"]>) {
   return await powerFaultCheck(config, { namespace: "orrery-kv", storageClass: undefined });
 }
 
-const usualClass = (provisioner: string, annotations: object = {}) => ({
+const defaultClass = (provisioner: string, annotations: object = {}) => ({
   storageclasses: [
     {
       metadata: { name: "a", annotations: { "storageclass.kubernetes.io/is-default-class": "true", ...annotations } },
@@ -27,29 +27,47 @@ const usualClass = (provisioner: string, annotations: object = {}) => ({
 });
 
 test.each([
-  ["a cloud's disks", usualClass("ebs.csi.aws.com"), "ok", "file systems"],
-  ["disks of the embedded cluster", usualClass(ours, { [ownFileSystem]: "true" }), "ok", "file systems"],
-  ["kind's folders", usualClass("rancher.io/local-path"), "fail", "rancher.io/local-path are folders"],
-  ["minikube's folders", usualClass("k8s.io/minikube-hostpath"), "fail", "are folders"],
-  ["a machine without mkfs.ext4", usualClass(ours, { [ownFileSystem]: "no mkfs.ext4" }), "fail", "no mkfs.ext4"],
-  ["a cluster of an earlier version", usualClass(ours), "fail", "earlier version"],
-])("a power failure on %s", async (_, items, status, found) => {
-  expect(await checked(items)).toMatchObject({ status, found: expect.stringContaining(found) });
+  ["accepts cloud disks", defaultClass("ebs.csi.aws.com"), "ok", "file systems"],
+  [
+    "accepts the disks of the embedded cluster",
+    defaultClass(orreryProvisioner, { [ownFileSystem]: "true" }),
+    "ok",
+    "file systems",
+  ],
+  [
+    "rejects kind's folder-backed volumes",
+    defaultClass("rancher.io/local-path"),
+    "fail",
+    "rancher.io/local-path are folders",
+  ],
+  ["rejects minikube's folder-backed volumes", defaultClass("k8s.io/minikube-hostpath"), "fail", "are folders"],
+  [
+    "rejects a machine without mkfs.ext4",
+    defaultClass(orreryProvisioner, { [ownFileSystem]: "no mkfs.ext4" }),
+    "fail",
+    "no mkfs.ext4",
+  ],
+  ["rejects an embedded cluster from an earlier release", defaultClass(orreryProvisioner), "fail", "earlier version"],
+])("the power fault check %s", async (_, items, status, found) => {
+  expect(await runPowerFaultCheck(items)).toMatchObject({ status, found: expect.stringContaining(found) });
 });
 
-test("volumes that members have already keep their data, and have to be file systems", async () => {
+test("the power fault check rejects existing member volumes that are folders rather than file systems", async () => {
   const volume = (annotations: object) => ({
-    ...usualClass(ours, { [ownFileSystem]: "true" }),
+    ...defaultClass(orreryProvisioner, { [ownFileSystem]: "true" }),
     persistentvolumeclaims: [{ spec: { volumeName: "pvc-1" } }],
     persistentvolumes: [
       {
-        metadata: { name: "pvc-1", annotations: { "pv.kubernetes.io/provisioned-by": ours, ...annotations } },
+        metadata: {
+          name: "pvc-1",
+          annotations: { "pv.kubernetes.io/provisioned-by": orreryProvisioner, ...annotations },
+        },
         spec: { local: { path: "/volumes/pvc-1" } },
       },
     ],
   });
-  expect(await checked(volume({ [ownFileSystem]: "true" }))).toMatchObject({ status: "ok" });
-  expect(await checked(volume({}))).toMatchObject({
+  expect(await runPowerFaultCheck(volume({ [ownFileSystem]: "true" }))).toMatchObject({ status: "ok" });
+  expect(await runPowerFaultCheck(volume({}))).toMatchObject({
     status: "fail",
     found: "1 existing member volumes are folders and cannot be converted",
     fix: expect.stringContaining("destroy it first"),

@@ -10,8 +10,8 @@ import { goModule, hasGo, releaseServer, script, systemPath, widget } from "./wi
 
 beforeEach(() => forgetReachability());
 
-describe("the cache", () => {
-  async function cached() {
+describe("the tool cache", () => {
+  async function installWidget() {
     const server = await releaseServer();
     const home = await temporaryHome();
     const options = { table: { widget: widget(server.origin) }, environment: { PATH: systemPath } };
@@ -19,8 +19,8 @@ describe("the cache", () => {
     return { server, home, options, path: tools.path("widget") };
   }
 
-  test("a changed file is noticed, reported and made again", async () => {
-    const { home, options, path } = await cached();
+  test("detects and reports a modified file, and reinstalls the tool", async () => {
+    const { home, options, path } = await installWidget();
     await appendFile(path, "# changed\n");
     const { progress, events } = recordProgress();
     const tools = await resolveFrom(home, ["widget"], { ...options, progress });
@@ -29,8 +29,8 @@ describe("the cache", () => {
     expect(await readFile(path, "utf8")).toBe(script);
   });
 
-  test("a missing file and a manifest that cannot be read are made good", async () => {
-    const { home, options, path } = await cached();
+  test("reinstalls a tool whose file is missing or whose manifest is unreadable", async () => {
+    const { home, options, path } = await installWidget();
     await rm(path);
     expect((await resolveFrom(home, ["widget"], options)).entries).toMatchObject([{ source: "release" }]);
     await writeFile(join(dirname(dirname(path)), "orrery-tool.json"), '{"name":');
@@ -38,20 +38,20 @@ describe("the cache", () => {
     expect((await resolveFrom(home, ["widget"], options)).entries).toMatchObject([{ source: "cache" }]);
   });
 
-  test("other times on an unchanged file, as after a restored backup, are no corruption", async () => {
-    const { home, options, path } = await cached();
+  test("accepts an unchanged file with different timestamps, such as one restored from a backup", async () => {
+    const { home, options, path } = await installWidget();
     await utimes(path, new Date(0), new Date(0));
     expect((await resolveFrom(home, ["widget"], options)).entries).toMatchObject([{ source: "cache" }]);
   });
 
-  test("a folder without a manifest, left by a killed process, does not count", async () => {
-    const { home, options, path } = await cached();
+  test("ignores a folder without a manifest, such as one left by a killed process", async () => {
+    const { home, options, path } = await installWidget();
     await rm(join(dirname(dirname(path)), "orrery-tool.json"));
     expect(await locateTool(home, "widget", options)).toBeUndefined();
     expect((await resolveFrom(home, ["widget"], options)).entries).toMatchObject([{ source: "release" }]);
   });
 
-  test("a release that is not what upstream announces leaves nothing behind", async () => {
+  test("stores nothing if a release does not match its published checksum", async () => {
     const { origin } = await releaseServer(script, "0".repeat(64));
     const home = await temporaryHome();
     const options = { table: { widget: widget(origin) }, environment: { PATH: systemPath } };
@@ -60,26 +60,26 @@ describe("the cache", () => {
   });
 
   test.skipIf(!hasGo)(
-    "a build is made again when its own sources change, and only that one",
+    "rebuilds only the tool whose sources changed",
     async () => {
       const { sources, build } = await goModule();
       await mkdir(join(sources, "gadget"));
       await writeFile(join(sources, "gadget/main.go"), 'package main\n\nfunc main() { println("widget 1.2.3") }\n');
-      const gadget = build.map((one) => ({ ...one, package: "./gadget" }));
+      const gadget = build.map((step) => ({ ...step, package: "./gadget" }));
       const table = { widget: widget(undefined, { build }), gadget: widget(undefined, { build: gadget }) };
       const options = { table, sources, environment: { ...process.env, PATH: systemPath } };
       const home = await temporaryHome();
       await resolveFrom(home, ["widget", "gadget"], options);
       await appendFile(join(sources, "gadget/main.go"), "// changed\n");
       await writeFile(join(sources, "widget/main_test.go"), "package main\n");
-      const again = await resolveFrom(home, ["widget", "gadget"], options);
-      expect(again.entries.map((entry) => entry.source)).toEqual(["cache", "build"]);
+      const secondResult = await resolveFrom(home, ["widget", "gadget"], options);
+      expect(secondResult.entries.map((entry) => entry.source)).toEqual(["cache", "build"]);
     },
     180_000,
   );
 
   test.skipIf(!hasGo)(
-    "two homes that share a cache build once, also at the same moment",
+    "builds a tool once if two callers request it concurrently",
     async () => {
       const { sources, build } = await goModule();
       const home = await temporaryHome();
@@ -95,7 +95,7 @@ describe("the cache", () => {
   );
 });
 
-test("time and room on the disk are told by what has to be compiled", async () => {
+test("derives the required disk space and the build notice from the amount of code to compile", async () => {
   const { sources, build } = await goModule();
   const { statfs } = files;
   onTestFinished(() => {
@@ -106,7 +106,7 @@ test("time and room on the disk are told by what has to be compiled", async () =
   syncBuiltinESMExports();
   const { progress, events } = recordProgress();
   const resolve = async (cpuSecondsAlone: number) => {
-    const table = { widget: widget(undefined, { build: build.map((one) => ({ ...one, cpuSecondsAlone })) }) };
+    const table = { widget: widget(undefined, { build: build.map((step) => ({ ...step, cpuSecondsAlone })) }) };
     await resolveFrom(await temporaryHome(), ["widget"], { table, sources, progress, environment: { PATH: "" } });
   };
   await expect(resolve(600)).rejects.toThrow(/3\.0 GiB free; 5\.9 GiB are needed/);
@@ -114,7 +114,7 @@ test("time and room on the disk are told by what has to be compiled", async () =
   expect(events).toEqual([expect.stringMatching(/^note building from source, once/)]);
 });
 
-test("on a full disk what is there is found, and only what has to be made is refused", async () => {
+test("on a full disk, uses cached tools and refuses only to install new ones", async () => {
   const { origin } = await releaseServer();
   const home = await temporaryHome();
   const environment = { PATH: systemPath };

@@ -5,7 +5,7 @@ import { doctor } from "../../../toolchain/doctor.ts";
 import { clusterTools } from "../../../toolchain/toolchain.ts";
 import { temporaryFolder, temporaryHome } from "./support.ts";
 
-test("every check says what was found and needed, and what fails says what to do", async () => {
+test("every check reports the found and required values, and every check that is not ok suggests a fix", async () => {
   const home = await temporaryHome();
   const checks = await doctor(home, { target: "local" });
   for (const check of checks) {
@@ -20,7 +20,7 @@ test("every check says what was found and needed, and what fails says what to do
   expect(existsSync(home.root)).toBe(false);
 });
 
-test("without compilers and packages on PATH the missing tools fail and are named", async () => {
+test("with an empty PATH, fails for a tool that must be built and warns that Go is missing", async () => {
   const empty = join(await temporaryFolder(), "empty");
   const checks = await doctor(await temporaryHome(), { target: "local", environment: { PATH: empty, HOME: empty } });
   const status = (name: string) => checks.find((check) => check.name === name)?.status;
@@ -36,15 +36,15 @@ test("an existing cluster needs neither kernel features nor a container runtime"
   expect(names).not.toContain("cgroups");
 });
 
-test("where images cannot be built, the remedy is another machine or cluster, not a package", async () => {
+test("suggests a Debian or Ubuntu machine instead of a package if images cannot be built on this system", async () => {
   const path = process.env.PATH;
   process.env.PATH = join(await temporaryFolder(), "empty");
   try {
     const checks = await doctor(await temporaryHome(), { target: "local", environment: {} });
-    const found = (name: string) => checks.find((check) => check.name === name);
+    const findCheck = (name: string) => checks.find((check) => check.name === name);
     for (const name of ["apt", "busybox"]) {
-      expect(found(name)).toMatchObject({ status: "fail", fix: expect.stringContaining("Debian or Ubuntu") });
-      expect(found(name)?.fix).not.toContain("dnf install");
+      expect(findCheck(name)).toMatchObject({ status: "fail", fix: expect.stringContaining("Debian or Ubuntu") });
+      expect(findCheck(name)?.fix).not.toContain("dnf install");
     }
   } finally {
     process.env.PATH = path;

@@ -6,7 +6,7 @@ import { EnvironmentError } from "../../../schema/errors.ts";
 import { OrreryHome, requireDiskSpace } from "../../../toolchain/home.ts";
 import { temporaryFolder, temporaryHome } from "./support.ts";
 
-test("the environment names home and cache, and nothing is made before it is needed", async () => {
+test("reads the home and cache folders from environment variables, and does not create them yet", async () => {
   const folder = await temporaryFolder();
   const plain = OrreryHome.fromEnvironment({ ORRERY_HOME: join(folder, "a") });
   expect(plain.cache).toBe(join(folder, "a", "cache"));
@@ -16,7 +16,7 @@ test("the environment names home and cache, and nothing is made before it is nee
   expect(existsSync(plain.root)).toBe(false);
 });
 
-test("of many that make the passphrase at once one wins, readable by its owner alone", async () => {
+test("concurrent callers get the same passphrase, in a file that only its owner can read", async () => {
   const home = await temporaryHome();
   const paths = await Promise.all(Array.from({ length: 20 }, () => home.ensurePassphrase()));
   const texts = await Promise.all(paths.map((path) => readFile(path, "utf8")));
@@ -25,24 +25,24 @@ test("of many that make the passphrase at once one wins, readable by its owner a
   expect((await stat(home.passphrase)).mode & 0o777).toBe(0o600);
 });
 
-test("an empty passphrase file is an error, not a new passphrase", async () => {
+test("rejects an empty passphrase file instead of generating a new passphrase", async () => {
   const home = await temporaryHome();
   await home.prepare();
   await writeFile(home.passphrase, "");
   await expect(home.ensurePassphrase()).rejects.toThrow(/is empty/);
 });
 
-test("a home that cannot be written is named together with the variable to set", async () => {
+test("suggests setting ORRERY_HOME if the home folder is not writable", async () => {
   const folder = await temporaryFolder();
   await writeFile(join(folder, "file"), "");
   const home = new OrreryHome({ root: join(folder, "file", "home") });
   await expect(home.prepare()).rejects.toThrow(/ORRERY_HOME/);
 });
 
-test("too little disk space is an error of the environment with both amounts", async () => {
+test("reports insufficient disk space as an EnvironmentError with the free and required amounts", async () => {
   const folder = await temporaryFolder();
   await expect(requireDiskSpace(join(folder, "not", "there"), 1)).resolves.toBeUndefined();
-  const absurd = requireDiskSpace(folder, 2 ** 60);
-  await expect(absurd).rejects.toBeInstanceOf(EnvironmentError);
-  await expect(absurd).rejects.toThrow(/GiB free; 1073741824\.0 GiB are needed/);
+  const attempt = requireDiskSpace(folder, 2 ** 60);
+  await expect(attempt).rejects.toBeInstanceOf(EnvironmentError);
+  await expect(attempt).rejects.toThrow(/GiB free; 1073741824\.0 GiB are needed/);
 });

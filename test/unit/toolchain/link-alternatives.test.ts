@@ -6,7 +6,7 @@ import { run } from "../../../toolchain/exec.ts";
 import { hasApt } from "../../../toolchain/install/apt.ts";
 import { alternativesScript } from "../../../toolchain/install/packages.ts";
 
-describe.skipIf(!(await hasApt()))("the alternatives of unpacked packages", () => {
+describe.skipIf(!(await hasApt()))("link-alternatives.sh", () => {
   let folder: string;
   let root: string;
   beforeEach(async () => {
@@ -40,7 +40,7 @@ describe.skipIf(!(await hasApt()))("the alternatives of unpacked packages", () =
     return links;
   }
 
-  test("the highest priority wins, for dependent links too", async () => {
+  test("links the alternative with the highest priority, including its slave links", async () => {
     const install = (program: string, priority: number) =>
       `update-alternatives --quiet --install /usr/bin/awk awk /usr/bin/${program} ${priority} \\
          --slave /usr/bin/nawk nawk /usr/bin/${program}`;
@@ -50,7 +50,7 @@ describe.skipIf(!(await hasApt()))("the alternatives of unpacked packages", () =
     });
   });
 
-  test("variables and loops are expanded", async () => {
+  test("expands variables and loops in installation scripts", async () => {
     const script = `
       base=/opt/jvm
       basedir="\${base}/17"
@@ -65,7 +65,7 @@ describe.skipIf(!(await hasApt()))("the alternatives of unpacked packages", () =
     });
   });
 
-  test("no script runs, no file is replaced, and nothing is written outside the root", async () => {
+  test("runs no installation script, replaces no file, and writes nothing outside the root", async () => {
     const outside = join(folder, "outside");
     await mkdir(outside);
     await symlink(outside, join(root, "run"));

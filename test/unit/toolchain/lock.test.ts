@@ -11,7 +11,7 @@ import { temporaryFolder } from "./support.ts";
 
 const lockModule = fileURLToPath(new URL("../../../toolchain/lock.ts", import.meta.url));
 
-/** A program that adds one to the number in a file `times` times, each in a way that loses counts without a lock. */
+/** Returns a program that increments the number in a file `times` times. Without the lock, updates would be lost. */
 const counter = (lock: string, file: string, times: number) => `
 import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -24,7 +24,7 @@ for (let i = 0; i < ${times}; i++) {
   });
 }`;
 
-test("processes exclude each other", async () => {
+test("provides mutual exclusion between processes", async () => {
   const folder = await temporaryFolder();
   const lock = join(folder, "locks", "tool");
   const file = join(folder, "count");
@@ -38,7 +38,7 @@ test("processes exclude each other", async () => {
   expect(await readdir(join(folder, "locks"))).toEqual([]);
 }, 30_000);
 
-test("the lock of a process that was killed is taken over by exactly one at a time", async () => {
+test("takes over the lock of a killed process, and still admits only one holder at a time", async () => {
   const folder = await temporaryFolder();
   const lock = join(folder, "tool");
   const code = `
@@ -50,49 +50,49 @@ test("the lock of a process that was killed is taken over by exactly one at a ti
   child.kill("SIGKILL");
   await exited;
   expect(existsSync(lock)).toBe(true);
-  let inside = 0;
-  let most = 0;
+  let holders = 0;
+  let maxHolders = 0;
   const enter = () =>
     withLock(lock, async () => {
-      most = Math.max(most, ++inside);
+      maxHolders = Math.max(maxHolders, ++holders);
       await sleep(5);
-      inside--;
+      holders--;
     });
   await Promise.all(Array.from({ length: 8 }, enter));
-  expect(most).toBe(1);
+  expect(maxHolders).toBe(1);
   expect(existsSync(lock)).toBe(false);
 }, 30_000);
 
-test("waiting for work of the same process ends with the signal, and nobody is told", async () => {
+test("stops waiting when the signal aborts, and does not call onWait if the holder is in the same process", async () => {
   const lock = join(await temporaryFolder(), "tool");
-  const waited: string[] = [];
+  const reportedHolders: string[] = [];
   await withLock(lock, async () => {
     const signal = AbortSignal.timeout(250);
-    const second = withLock(lock, async () => {}, { signal, onWait: (holder) => waited.push(holder) });
+    const second = withLock(lock, async () => {}, { signal, onWait: (holder) => reportedHolders.push(holder) });
     await expect(second).rejects.toThrow();
   });
-  expect(waited).toEqual([]);
+  expect(reportedHolders).toEqual([]);
 });
 
-test("an error of the body frees the lock", async () => {
+test("releases the lock if the callback throws", async () => {
   const lock = join(await temporaryFolder(), "tool");
   const failing = withLock(lock, () => Promise.reject(new Error("body")));
   await expect(failing).rejects.toThrow("body");
   await expect(withLock(lock, async () => "free")).resolves.toBe("free");
 });
 
-test("the lock of another host is taken over once its holder has not touched it for minutes", async () => {
+test("takes over a lock from another host after its holder has not refreshed it for minutes", async () => {
   const lock = join(await temporaryFolder(), "tool");
   const owner = join(lock, "owner.json");
   await mkdir(lock);
   await writeFile(owner, JSON.stringify({ token: "theirs", pid: 1, started: "boot/1", host: "killed-container" }));
-  const waited: string[] = [];
+  const reportedHolders: string[] = [];
   const early = withLock(lock, async () => {}, {
     signal: AbortSignal.timeout(250),
-    onWait: (holder) => waited.push(holder),
+    onWait: (holder) => reportedHolders.push(holder),
   });
   await expect(early).rejects.toThrow();
-  expect(waited).toEqual([`process 1 on killed-container (lock ${lock})`]);
+  expect(reportedHolders).toEqual([`process 1 on killed-container (lock ${lock})`]);
   const longAgo = new Date(Date.now() - 600_000);
   await utimes(owner, longAgo, longAgo);
   await expect(withLock(lock, async () => "taken over", { signal: AbortSignal.timeout(60_000) })).resolves.toBe(
@@ -101,7 +101,7 @@ test("the lock of another host is taken over once its holder has not touched it 
   expect(existsSync(lock)).toBe(false);
 });
 
-test("a holder touches its lock", async () => {
+test("refreshes the modification time of a held lock", async () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   onTestFinished(() => void vi.useRealTimers());
   const lock = join(await temporaryFolder(), "tool");
@@ -113,21 +113,22 @@ test("a holder touches its lock", async () => {
   });
 });
 
-test("a lock is fresh when it was waited for", async () => {
+test("gives the lock a current modification time after a long wait", async () => {
   const lock = join(await temporaryFolder(), "tool");
   let second = Promise.resolve(0);
   await withLock(lock, async () => {
     second = withLock(lock, async () => (await stat(join(lock, "owner.json"))).mtimeMs);
-    const made = async () => (await readdir(dirname(lock))).find((name) => name.includes(".new-"));
-    await vi.waitUntil(made, { timeout: 60_000 });
-    await utimes(join(dirname(lock), (await made()) ?? "", "owner.json"), 0, 0).catch(() => {}); // it began long ago
+    const findPendingLock = async () => (await readdir(dirname(lock))).find((name) => name.includes(".new-"));
+    await vi.waitUntil(findPendingLock, { timeout: 60_000 });
+    // Simulate a wait that started long ago.
+    await utimes(join(dirname(lock), (await findPendingLock()) ?? "", "owner.json"), 0, 0).catch(() => {});
   });
   expect(await second).toBeGreaterThan(0);
 });
 
-test("whoever lost its lock does not release that of another", async () => {
+test("does not release a lock that another host has taken over", async () => {
   const lock = join(await temporaryFolder(), "tool");
-  const theirs = JSON.stringify({ token: "theirs", pid: 1, started: "boot/1", host: "another" });
-  await withLock(lock, () => writeFile(join(lock, "owner.json"), theirs));
-  expect(await readFile(join(lock, "owner.json"), "utf8")).toBe(theirs);
+  const otherOwner = JSON.stringify({ token: "theirs", pid: 1, started: "boot/1", host: "another" });
+  await withLock(lock, () => writeFile(join(lock, "owner.json"), otherOwner));
+  expect(await readFile(join(lock, "owner.json"), "utf8")).toBe(otherOwner);
 });

@@ -13,7 +13,7 @@ import { resolveFrom, temporaryFolder, temporaryHome, writeProgram } from "./sup
 const isAvailable = (await hasApt()) && process.env.ORRERY_OFFLINE !== "1";
 const systemFolders = ["/var/lib/apt", "/var/cache/apt", "/var/lib/dpkg"];
 
-/** Every file of the package manager with size and time, so that any write shows. */
+/** Lists the package manager's files with their sizes and modification times, so that any write is detected. */
 async function systemState(): Promise<string[]> {
   const lines: string[] = [];
   for (const folder of systemFolders) {
@@ -26,7 +26,7 @@ async function systemState(): Promise<string[]> {
   return lines.sort();
 }
 
-test("every folder apt writes to is ours, and no hook of the system runs", () => {
+test("the apt configuration writes only to Orrery's folder and disables the system's hooks", () => {
   const text = aptConfiguration("/home/ours", ["DEP-11"]);
   for (const option of ["Dir::State", "Dir::State::status", "Dir::State::extended_states", "Dir::Cache", "Dir::Log"]) {
     expect(text).toMatch(new RegExp(`^${option} "/home/ours/`, "m"));
@@ -36,7 +36,7 @@ test("every folder apt writes to is ours, and no hook of the system runs", () =>
   expect(text).toContain('Acquire::IndexTargets::deb::DEP-11::DefaultEnabled "false";');
 });
 
-/** Has this shell script in the place of apt-get until the test is over; a context for downloads. */
+/** Replaces apt-get with this shell script until the test ends, and returns a context for downloads. */
 async function withAptGet(script: string) {
   const bin = await temporaryFolder();
   await writeProgram(join(bin, "apt-get"), script);
@@ -45,14 +45,14 @@ async function withAptGet(script: string) {
   return { home: await temporaryHome(), progress: silentProgress };
 }
 
-describe.skipIf(!(await hasApt()))("a package source that fails", () => {
-  /** Runs a download where `apt-get update` answers as apt 2.6 does about a source that is gone. */
+describe.skipIf(!(await hasApt()))("a failing apt source", () => {
+  /** Runs a download in which `apt-get update` fails as apt 2.6 does for a source that no longer exists. */
   async function downloadFrom(archive: string): Promise<readonly string[]> {
-    const said = "E: Failed to fetch http://ppa.example/dists/stale/main/binary-amd64/Packages  404  Not Found";
+    const fetchError = "E: Failed to fetch http://ppa.example/dists/stale/main/binary-amd64/Packages  404  Not Found";
     const ignored = "E: Some index files failed to download. They have been ignored, or old ones used instead.";
     const context = await withAptGet(
       `case "$*" in
-        *\\ update) echo "${said}" >&2; echo "${ignored}" >&2; exit 100 ;;
+        *\\ update) echo "${fetchError}" >&2; echo "${ignored}" >&2; exit 100 ;;
         *) [ ${archive} = widget_1_all.deb ] && touch ${archive} || { echo "E: Unable to locate package widget" >&2; exit 100; } ;;
       esac`,
     );
@@ -61,28 +61,33 @@ describe.skipIf(!(await hasApt()))("a package source that fails", () => {
     );
   }
 
-  test("does not matter when the others have the packages", async () => {
+  test("is ignored if other sources have the packages", async () => {
     expect(await downloadFrom("widget_1_all.deb")).toEqual(["widget_1_all.deb"]);
   });
 
-  test("is named when a package is missing", async () => {
+  test("is named in the error if a package is missing", async () => {
     await expect(downloadFrom("widget_2_all.deb")).rejects.toThrow(
       /widget cannot be downloaded.*Unable to locate package.*ppa\.example.*404.*`apt-get update` works/s,
     );
   });
 });
 
-test.skipIf(!(await hasApt()))("what came of a download that broke off is not taken for the whole", async () => {
-  const context = await withAptGet(
-    `case "$*" in
+test.skipIf(!(await hasApt()))(
+  "rejects an interrupted download instead of using the partial set of packages",
+  async () => {
+    const context = await withAptGet(
+      `case "$*" in
       *install*) touch widget_1_all.deb; echo "Get:1 widget"; echo "Err:2 library"; echo "E: Failed to fetch" >&2; exit 100 ;;
       *download*) touch widget_1_all.deb ;;
     esac`,
-  );
-  await expect(downloadPackages(context, ["widget"], "missing", async () => "used")).rejects.toThrow(/Failed to fetch/);
-});
+    );
+    await expect(downloadPackages(context, ["widget"], "missing", async () => "used")).rejects.toThrow(
+      /Failed to fetch/,
+    );
+  },
+);
 
-test("a system without apt is told the packages of Debian and Fedora", async () => {
+test("on a system without apt, the error names the Debian and Fedora packages to install", async () => {
   const spec: ToolSpec = {
     version: "distribution",
     programs: ["widget"],
@@ -100,7 +105,7 @@ test("a system without apt is told the packages of Debian and Fedora", async () 
   }
 });
 
-test("a system without apt is told at once that images cannot be built there, before it is told to install a tool", async () => {
+test("on a system without apt, reports that images cannot be built before suggesting a package to install", async () => {
   const packaged = (name: string): ToolSpec => ({
     version: "distribution",
     programs: [name],
@@ -119,20 +124,20 @@ test("a system without apt is told at once that images cannot be built there, be
 });
 
 describe.skipIf(!isAvailable)("with a real apt", () => {
-  test("a tool is unpacked and runs, and the system's package state is as before", async () => {
+  test("unpacks a working tool without changing the system's package state", async () => {
     const before = await systemState();
     const home = await temporaryHome();
-    // An empty PATH makes sure that the copy of the system, if there is one, is not what is found.
+    // The empty PATH hides any copy of these tools that is installed on the system.
     const tools = await resolveTools(home, ["conntrack", "busybox"], { environment: { PATH: "" } });
     expect(tools.entries.map((entry) => entry.source)).toEqual(["package", "package"]);
     expect((await exec(tools.path("conntrack"), ["--version"])).stdout).toMatch(/conntrack v1\./);
     expect((await exec(tools.path("busybox"), ["echo", "runs"])).stdout).toBe("runs\n");
-    const again = await resolveTools(home, ["conntrack", "busybox"], { environment: { PATH: "" } });
-    expect(again.entries.map((entry) => entry.source)).toEqual(["cache", "cache"]);
+    const secondResult = await resolveTools(home, ["conntrack", "busybox"], { environment: { PATH: "" } });
+    expect(secondResult.entries.map((entry) => entry.source)).toEqual(["cache", "cache"]);
     expect(await systemState()).toEqual(before);
   }, 120_000);
 
-  test("the root of an image holds exactly the named packages, the C library included", async () => {
+  test("unpacks exactly the requested packages into an image root, even the C library", async () => {
     const home = await temporaryHome();
     const root = await unpackPackages(home, ["libc6"]);
     expect(existsSync(join(root, "usr/share/doc/libc6/copyright"))).toBe(true);
@@ -140,7 +145,7 @@ describe.skipIf(!isAvailable)("with a real apt", () => {
     expect(await unpackPackages(home, ["libc6"])).toBe(root);
   }, 120_000);
 
-  test("a package that does not exist is an error that names it", async () => {
+  test("names a nonexistent package in the error", async () => {
     const failed = unpackPackages(await temporaryHome(), ["orrery-no-such-package"]);
     await expect(failed).rejects.toThrow(/orrery-no-such-package cannot be downloaded/);
   }, 120_000);

@@ -4,8 +4,8 @@ import { localNodesCidr, noProxyEnv } from "../../../toolchain/proxy.ts";
 import { execute } from "../../support/cli.ts";
 import { deadEndProxy } from "../../support/stubs/proxy.ts";
 
-/** Connects to a gRPC server of its own, as Pulumi's language host and the engine do. */
-const connects = `
+/** A script that starts a gRPC server and connects to it, as Pulumi's engine and language host do. */
+const connectScript = `
 const grpc = require(process.argv[1]);
 const server = new grpc.Server();
 server.bindAsync("127.0.0.1:0", grpc.ServerCredentials.createInsecure(), (_, port) => {
@@ -21,19 +21,26 @@ const variables = ["http_proxy", "https_proxy", "all_proxy", "grpc_proxy"].flatM
 ]);
 const exceptions = [{}, { no_proxy: "corp.test" }, { NO_PROXY: "*" }, { no_proxy: "*", no_grpc_proxy: "corp.test" }];
 
-test.each(exceptions)("Pulumi's processes talk to each other without the proxy, with %j of the user's", async (own) => {
-  const proxy = await deadEndProxy();
-  const none = { no_proxy: "", NO_PROXY: "", no_grpc_proxy: "" };
-  const users = { ...none, ...Object.fromEntries(variables.map((name) => [name, proxy.url])), ...own };
-  const connect = async (env: NodeJS.ProcessEnv) =>
-    (await execute(process.execPath, ["-e", connects, grpc], { env })).code;
-  expect(await connect(users)).toBe(1); // the proxy was in the way
-  proxy.asked.length = 0;
-  expect(await connect({ ...users, ...noProxyEnv(users) })).toBe(0);
-  expect(proxy.asked).toEqual([]);
-});
+test.each(exceptions)(
+  "Pulumi's local gRPC connections bypass the proxy if the user has set %j",
+  async (userExceptions) => {
+    const proxy = await deadEndProxy();
+    const noExceptions = { no_proxy: "", NO_PROXY: "", no_grpc_proxy: "" };
+    const userEnv = {
+      ...noExceptions,
+      ...Object.fromEntries(variables.map((name) => [name, proxy.url])),
+      ...userExceptions,
+    };
+    const connect = async (env: NodeJS.ProcessEnv) =>
+      (await execute(process.execPath, ["-e", connectScript, grpc], { env })).code;
+    expect(await connect(userEnv)).toBe(1); // Without noProxyEnv, the proxy blocks the connection.
+    proxy.asked.length = 0;
+    expect(await connect({ ...userEnv, ...noProxyEnv(userEnv) })).toBe(0);
+    expect(proxy.asked).toEqual([]);
+  },
+);
 
-test("local clusters are reached without the proxy, and what the user excepts stays excepted", () => {
+test("adds local clusters to NO_PROXY and keeps the user's entries", () => {
   const { NO_PROXY = "", no_proxy = "", ...others } = noProxyEnv({ no_proxy: "corp.test, 10.1.0.0/16" });
   expect(NO_PROXY).toBe(no_proxy);
   expect(NO_PROXY.split(",")).toEqual(
@@ -43,9 +50,9 @@ test("local clusters are reached without the proxy, and what the user excepts st
   expect(noProxyEnv({ NO_PROXY, no_proxy })).toEqual({ NO_PROXY, no_proxy });
 });
 
-test("requests of the command itself go directly where Node heeds the proxy", async () => {
+test("disableGlobalProxy makes the CLI's requests bypass the proxy even if NODE_USE_ENV_PROXY is set", async () => {
   const proxy = await deadEndProxy();
-  const script = (first: string) => `${first}
+  const script = (preamble: string) => `${preamble}
     import { createServer } from "node:http";
     const server = createServer((_, response) => response.end("direct")).listen(0, "127.0.0.1", async () => {
       const { port } = server.address();
@@ -53,10 +60,10 @@ test("requests of the command itself go directly where Node heeds the proxy", as
       process.stdout.write(answer, () => process.exit());
     });`;
   const env = { NODE_USE_ENV_PROXY: "1", http_proxy: proxy.url, no_proxy: "", NO_PROXY: "" };
-  const answer = async (first: string) =>
-    (await execute(process.execPath, ["--input-type=module", "-e", script(first)], { env })).stdout;
-  expect(await answer("")).toBe("none");
-  expect(await answer('import { disableGlobalProxy } from "./toolchain/proxy.ts"; disableGlobalProxy();')).toBe(
+  const responseWith = async (preamble: string) =>
+    (await execute(process.execPath, ["--input-type=module", "-e", script(preamble)], { env })).stdout;
+  expect(await responseWith("")).toBe("none");
+  expect(await responseWith('import { disableGlobalProxy } from "./toolchain/proxy.ts"; disableGlobalProxy();')).toBe(
     "direct",
   );
 });

@@ -18,8 +18,8 @@ beforeEach(() => {
 });
 afterEach(() => vi.unstubAllEnvs());
 
-/** A home with pulumi resolved, a user's home, and a table in which the plugin is one small Go program. */
-async function world() {
+/** Creates an Orrery home, a user home with a stub pulumi, and a tool table whose plugin is a small Go program. */
+async function createFixture() {
   const home = await temporaryHome();
   const user = await temporaryFolder();
   const bin = join(user, "bin");
@@ -42,11 +42,11 @@ async function world() {
   return { home, user, tools, options: { environment, table, sources } };
 }
 
-async function pluginIn(folder: string, version = "4.34.2"): Promise<string> {
+async function installPlugin(folder: string, version = "4.34.2"): Promise<string> {
   return await writeProgram(join(folder, "plugins", `resource-kubernetes-v${version}`, program), "");
 }
 
-/** The program pulumi would take from PATH. */
+/** Returns the plugin executable that pulumi would find on this PATH. */
 function firstOnPath(path: string | undefined): string | undefined {
   return path
     ?.split(delimiter)
@@ -55,19 +55,19 @@ function firstOnPath(path: string | undefined): string | undefined {
 }
 
 describe("the Kubernetes plugin", () => {
-  test("comes from a folder of Pulumi's, the newest of the versions that fit, and goes on PATH", async () => {
-    const { home, user, tools, options } = await world();
-    for (const version of ["3.30.2", "4.9.1", "4.30.0", "5.0.0"]) await pluginIn(join(user, ".pulumi"), version);
-    const path = await pluginIn(join(user, ".pulumi"), "4.31.0");
+  test("is the newest compatible version in Pulumi's plugin folder, and is added to PATH", async () => {
+    const { home, user, tools, options } = await createFixture();
+    for (const version of ["3.30.2", "4.9.1", "4.30.0", "5.0.0"]) await installPlugin(join(user, ".pulumi"), version);
+    const path = await installPlugin(join(user, ".pulumi"), "4.31.0");
     const result = await pulumiEnvironment(home, tools, options);
     expect(result).toMatchObject({ pluginPath: path, pluginText: "4.31.0" });
     expect(firstOnPath(result.env.PATH)).toBe(path);
     expect(existsSync(home.tools)).toBe(false);
   });
 
-  test("comes from the user's PATH before any folder", async () => {
-    const { home, user, tools, options } = await world();
-    await pluginIn(home.pulumi);
+  test("on the user's PATH takes precedence over plugin folders", async () => {
+    const { home, user, tools, options } = await createFixture();
+    await installPlugin(home.pulumi);
     const path = await writeProgram(join(user, "elsewhere", program), "");
     const PATH = `${dirname(path)}${delimiter}${options.environment.PATH}`;
     const result = await pulumiEnvironment(home, tools, { ...options, environment: { ...options.environment, PATH } });
@@ -75,17 +75,17 @@ describe("the Kubernetes plugin", () => {
     expect(firstOnPath(result.env.PATH)).toBe(path);
   });
 
-  test("is not taken from a download that has not ended", async () => {
-    const { home, user, options } = await world();
-    const path = await pluginIn(join(user, ".pulumi"));
+  test("is ignored if its download is incomplete", async () => {
+    const { home, user, options } = await createFixture();
+    const path = await installPlugin(join(user, ".pulumi"));
     await writeFile(`${dirname(path)}.partial`, "");
     expect(await installedKubernetesPlugin(home, options.environment)).toBeUndefined();
   });
 
   test.skipIf(!hasGo)(
-    "is built where none is there and none can be downloaded, and again where a shell has an earlier build on PATH",
+    "is built from source if it is not installed and cannot be downloaded, even with an older build on PATH",
     async () => {
-      const { home, tools, options } = await world();
+      const { home, tools, options } = await createFixture();
       const earlier = await writeProgram(join(home.tools, "kubernetes-plugin-build-1", "bin", program), "");
       const PATH = `${dirname(earlier)}${delimiter}${options.environment.PATH}`;
       const environment = { ...options.environment, PATH };
@@ -98,9 +98,9 @@ describe("the Kubernetes plugin", () => {
   );
 });
 
-test("backend, passphrase and plugins lie in the home, unless a shared backend is named", async () => {
-  const { home, tools, options } = await world();
-  await pluginIn(home.pulumi);
+test("stores the state, passphrase and plugins in the Orrery home, and uses ORRERY_BACKEND_URL if it is set", async () => {
+  const { home, tools, options } = await createFixture();
+  await installPlugin(home.pulumi);
   const { env } = await pulumiEnvironment(home, tools, options);
   expect(env).toMatchObject({
     PULUMI_HOME: home.pulumi,
@@ -115,13 +115,13 @@ test("backend, passphrase and plugins lie in the home, unless a shared backend i
   expect((await pulumiEnvironment(home, tools, shared)).env.PULUMI_BACKEND_URL).toBe(backend);
 });
 
-test("a passphrase in the user's environment does not reach pulumi, which would take it for the home's", async () => {
-  const { home, tools, options } = await world();
-  await pluginIn(home.pulumi);
+test("does not pass the user's PULUMI_CONFIG_PASSPHRASE to pulumi, because it would override Orrery's passphrase", async () => {
+  const { home, tools, options } = await createFixture();
+  await installPlugin(home.pulumi);
   vi.stubEnv("PULUMI_CONFIG_PASSPHRASE", "");
   const { environment: _none, ...withProcess } = options;
   const { env } = await pulumiEnvironment(home, tools, withProcess);
-  const seen = await exec("env", [], { env: { ...process.env, ...env } });
-  expect(seen.stdout).toMatch(/^PULUMI_CONFIG_PASSPHRASE_FILE=/m);
-  expect(seen.stdout).not.toMatch(/^PULUMI_CONFIG_PASSPHRASE=/m);
+  const childEnv = await exec("env", [], { env: { ...process.env, ...env } });
+  expect(childEnv.stdout).toMatch(/^PULUMI_CONFIG_PASSPHRASE_FILE=/m);
+  expect(childEnv.stdout).not.toMatch(/^PULUMI_CONFIG_PASSPHRASE=/m);
 });

@@ -3,13 +3,13 @@ import { expect, test } from "vitest";
 import { runTaskGroup } from "../../../toolchain/parallel.ts";
 import { lineProgress, runTask } from "../../../toolchain/progress.ts";
 
-test("each piece of a plan waits for those that it needs, and all have ended when the plan has", async () => {
-  const seen: string[] = [];
-  const work = (name: string, ms: number, needs?: Promise<unknown>) => async () => {
-    await needs;
-    seen.push(`${name} begins`);
+test("runs tasks concurrently, respects their dependencies, and resolves after all tasks have finished", async () => {
+  const events: string[] = [];
+  const work = (name: string, ms: number, dependency?: Promise<unknown>) => async () => {
+    await dependency;
+    events.push(`${name} begins`);
     await delay(ms);
-    seen.push(`${name} ends`);
+    events.push(`${name} ends`);
     return name;
   };
   const result = await runTaskGroup(undefined, async (start) => {
@@ -18,7 +18,7 @@ test("each piece of a plan waits for those that it needs, and all have ended whe
     return await start(work("cluster", 5, tools));
   });
   expect(result).toBe("cluster");
-  expect(seen).toEqual([
+  expect(events).toEqual([
     "tools begins",
     "program begins",
     "tools ends",
@@ -28,7 +28,7 @@ test("each piece of a plan waits for those that it needs, and all have ended whe
   ]);
 });
 
-test("a failure ends the others, whose end is waited for, and is the error", async () => {
+test("cancels the other tasks if one fails, waits for them to finish, and throws the original error", async () => {
   let ended = false;
   const failed = runTaskGroup(undefined, async (start) => {
     const failing = start(async () => {
@@ -46,13 +46,13 @@ test("a failure ends the others, whose end is waited for, and is the error", asy
   expect(ended).toBe(true);
 });
 
-test("whoever ends the plan ends its pieces", async () => {
+test("cancels all tasks when the caller's signal aborts", async () => {
   const interrupted = new AbortController();
-  const ended = runTaskGroup(interrupted.signal, async (start) => {
+  const group = runTaskGroup(interrupted.signal, async (start) => {
     await start((signal) => delay(60_000, undefined, { signal }));
   });
   interrupted.abort(new Error("enough"));
-  await expect(ended).rejects.toThrow("enough");
+  await expect(group).rejects.toThrow("enough");
 });
 
 test("a task that is canceled does not report the failure of another task as its own", async () => {

@@ -16,7 +16,7 @@ async function write(folder: string, files: Readonly<Record<string, string>>): P
 }
 
 test.skipIf(!hasGo)(
-  "a stand-in takes the place of its package alone, and the module it came from stays as it is",
+  "a Go substitute replaces only its own package and leaves the original module unchanged",
   async () => {
     const folder = await temporaryFolder();
     await write(folder, {
@@ -36,14 +36,14 @@ test.skipIf(!hasGo)(
       "stand-ins/example.test/library/heavy/heavy.go": "package heavy\n",
     });
     const options = { cwd: join(folder, "main"), env: goEnvironment(await temporaryHome(), process.env) };
-    const listed = async (...flags: string[]) =>
+    const listDependencies = async (...flags: string[]) =>
       (await run("go", ["list", "-deps", ...flags, "."], options)).trim().split("\n");
-    expect(await listed()).toEqual(expect.arrayContaining(["net/http", "sort"]));
+    expect(await listDependencies()).toEqual(expect.arrayContaining(["net/http", "sort"]));
 
     const folders = { from: join(folder, "stand-ins"), to: join(folder, "copies") };
     const flag = await applySubstitutes(["example.test/library"], folders, options);
 
-    const packages = await listed(flag);
+    const packages = await listDependencies(flag);
     expect(packages).toEqual(expect.arrayContaining(["example.test/library/heavy", "sort"]));
     expect(packages).not.toContain("net/http");
     expect(await readFile(join(folder, "library/heavy/heavy.go"), "utf8")).toContain("net/http");
@@ -51,7 +51,7 @@ test.skipIf(!hasGo)(
   120_000,
 );
 
-test("Kubernetes' client loses the API groups that nobody asks for", async () => {
+test("removes unused API groups from client-go", async () => {
   const client = await temporaryFolder();
   const clientset = (groups: readonly string[]) =>
     [

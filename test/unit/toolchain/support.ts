@@ -9,26 +9,26 @@ import type { Progress, ProgressStep } from "../../../toolchain/progress.ts";
 import { type ResolveOptions, resolveTools, type Tools } from "../../../toolchain/toolchain.ts";
 import type { ToolName } from "../../../toolchain/versions.ts";
 
-/** A folder that goes when the test ends. */
+/** Creates a folder that is deleted when the test ends. */
 export async function temporaryFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "orrery-toolchain-"));
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   return folder;
 }
 
-/** A home that goes when the test ends. */
+/** Returns an Orrery home that is deleted when the test ends. */
 export async function temporaryHome(): Promise<OrreryHome> {
   return new OrreryHome({ root: join(await temporaryFolder(), "home") });
 }
 
-/** {@link resolveTools} for tools of a test's own table. */
+/** Calls {@link resolveTools} with tool names from a table that the test defines. */
 export const resolveFrom = async (
   home: OrreryHome,
   names: readonly string[],
   options: ResolveOptions,
 ): Promise<Tools> => await resolveTools(home, names as ToolName[], options);
 
-/** Writes a shell script that can be executed. */
+/** Writes an executable shell script and returns its path. */
 export async function writeProgram(path: string, body: string): Promise<string> {
   await mkdir(dirname(path), { recursive: true });
   await writeFile(path, `#!/bin/sh\n${body}\n`);
@@ -36,9 +36,9 @@ export async function writeProgram(path: string, body: string): Promise<string> 
   return path;
 }
 
-/** A server on the loopback address that goes when the test ends. */
-export async function serve(answer: (request: IncomingMessage, response: ServerResponse) => void): Promise<string> {
-  const server: Server = createServer(answer);
+/** Starts an HTTP server on the loopback address and returns its origin. The server stops when the test ends. */
+export async function serve(handler: (request: IncomingMessage, response: ServerResponse) => void): Promise<string> {
+  const server: Server = createServer(handler);
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   onTestFinished(() => {
     server.closeAllConnections();
@@ -47,7 +47,7 @@ export async function serve(answer: (request: IncomingMessage, response: ServerR
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** A port on which nothing listens. */
+/** Returns the origin of a loopback port on which nothing listens. */
 export async function closedOrigin(): Promise<string> {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -56,7 +56,7 @@ export async function closedOrigin(): Promise<string> {
   return `http://127.0.0.1:${port}`;
 }
 
-/** Records what was reported. */
+/** A progress reporter together with the events and steps that it has recorded. */
 export interface Recorded {
   readonly progress: Progress;
   readonly events: string[];

@@ -21,9 +21,9 @@ import { digest, goModule, hasGo, releaseServer, script, systemPath, widget } fr
 
 beforeEach(() => forgetReachability());
 
-describe("the order of sources", () => {
-  test("a copy on PATH comes before the release when its version is accepted", async () => {
-    const { origin, asked } = await releaseServer();
+describe("tool resolution", () => {
+  test("prefers a copy on PATH to the release if its version is supported", async () => {
+    const { origin, requests } = await releaseServer();
     const bin = join(await temporaryFolder(), "bin");
     await writeProgram(join(bin, "widget"), "echo widget 1.9.0");
     const environment = { PATH: `${bin}${delimiter}${systemPath}` };
@@ -33,34 +33,31 @@ describe("the order of sources", () => {
     });
     expect(tools.entries).toMatchObject([{ source: "path", version: "1.9.0" }]);
     expect(tools.path("widget")).toBe(join(bin, "widget"));
-    expect(asked).toEqual([]);
+    expect(requests).toEqual([]);
   });
 
   test.each([
-    ["too old", "echo widget 1.1.9"],
-    ["too new", "echo widget 2.0.0"],
-    ["silent", "exit 0"],
-  ])(
-    "a copy on PATH that is %s is passed over for the release, and the second time it is the cache",
-    async (_, body) => {
-      const { origin, asked } = await releaseServer();
-      const bin = join(await temporaryFolder(), "bin");
-      await writeProgram(join(bin, "widget"), body);
-      const options = { table: { widget: widget(origin) }, environment: { PATH: `${bin}${delimiter}${systemPath}` } };
-      const home = await temporaryHome();
-      const first = await resolveFrom(home, ["widget"], options);
-      expect(first.entries).toMatchObject([{ source: "release", origin: "release", version: "1.2.3" }]);
-      expect(first.env.PATH.split(delimiter)[0]).toBe(dirname(first.path("widget")));
-      expect((await exec(first.path("widget"), [])).stdout).toBe("widget 1.2.3\n");
-      const requests = asked.length;
-      const second = await resolveFrom(home, ["widget"], options);
-      expect(second.entries).toMatchObject([{ source: "cache", origin: "release" }]);
-      expect(asked.length).toBe(requests);
-      expect(await readdir(home.downloads)).toEqual([]);
-    },
-  );
+    ["is too old", "echo widget 1.1.9"],
+    ["is too new", "echo widget 2.0.0"],
+    ["reports no version", "exit 0"],
+  ])("downloads and caches the release if the copy on PATH %s", async (_, body) => {
+    const { origin, requests } = await releaseServer();
+    const bin = join(await temporaryFolder(), "bin");
+    await writeProgram(join(bin, "widget"), body);
+    const options = { table: { widget: widget(origin) }, environment: { PATH: `${bin}${delimiter}${systemPath}` } };
+    const home = await temporaryHome();
+    const first = await resolveFrom(home, ["widget"], options);
+    expect(first.entries).toMatchObject([{ source: "release", origin: "release", version: "1.2.3" }]);
+    expect(first.env.PATH.split(delimiter)[0]).toBe(dirname(first.path("widget")));
+    expect((await exec(first.path("widget"), [])).stdout).toBe("widget 1.2.3\n");
+    const requestCount = requests.length;
+    const second = await resolveFrom(home, ["widget"], options);
+    expect(second.entries).toMatchObject([{ source: "cache", origin: "release" }]);
+    expect(requests.length).toBe(requestCount);
+    expect(await readdir(home.downloads)).toEqual([]);
+  });
 
-  test("a host that answers and refuses is told to the user, with the token that GitHub asks for", async () => {
+  test("reports a rate-limited download and suggests setting GITHUB_TOKEN", async () => {
     const origin = await serve((_, response) =>
       response.writeHead(403, "rate limit exceeded", { "x-ratelimit-remaining": "0" }).end(),
     );
@@ -75,11 +72,11 @@ describe("the order of sources", () => {
   test.each([
     ["is not used while the checksum file lists the digest", "/widget.sha256", ["/widget.sha256", "/widget"]],
     ["supplies the digest if the checksum file is missing", "/api", ["/widget.sha256", "/api", "/widget"]],
-  ])("the fallback for checksums %s", async (_, working, expected) => {
-    const files: Record<string, string> = { "/widget": script, [working]: `${digest(script)}  widget\n` };
-    const asked: string[] = [];
+  ])("the fallback for checksums %s", async (_, availablePath, expected) => {
+    const files: Record<string, string> = { "/widget": script, [availablePath]: `${digest(script)}  widget\n` };
+    const requests: string[] = [];
     const origin = await serve(({ url = "" }, response) => {
-      if (url !== "/") asked.push(url);
+      if (url !== "/") requests.push(url);
       response.writeHead(url in files ? 200 : 404).end(files[url]);
     });
     const release = widget(origin).release?.map((file) => ({ ...file, fallbackChecksums: `${origin}/api` })) ?? [];
@@ -87,7 +84,7 @@ describe("the order of sources", () => {
     expect((await resolveFrom(await temporaryHome(), ["widget"], options)).entries).toMatchObject([
       { source: "release" },
     ]);
-    expect(asked).toEqual(expected);
+    expect(requests).toEqual(expected);
   });
 
   test("only Kubo, which can be built instead, depends on the quota of GitHub's API", () => {
@@ -97,9 +94,9 @@ describe("the order of sources", () => {
     expect(dependent.map(([name]) => name)).toEqual(["kubo"]);
   });
 
-  describe("where upstream's release cannot be reached", () => {
-    /** A client of conda-forge that leaves this archive and the program that would be in it. */
-    async function conda(archive: string) {
+  describe("if the upstream release is unreachable", () => {
+    /** Installs a stub micromamba that writes this archive and its program. Returns the options that use the stub. */
+    async function stubConda(archive: string) {
       const bin = join(await temporaryFolder(), "bin");
       const unpacked = "$CONDA_PKGS_DIRS/widget-1.2.0-h1_0";
       const lines = [
@@ -113,9 +110,9 @@ describe("the order of sources", () => {
       return { table, platform: "linux-x64", environment: { PATH: `${bin}${delimiter}${systemPath}` } } as const;
     }
 
-    test("a client of conda-forge fetches its build", async () => {
+    test("downloads the conda-forge build with micromamba and caches it", async () => {
       const home = await temporaryHome();
-      const options = await conda("the package");
+      const options = await stubConda("the package");
       const first = await resolveFrom(home, ["widget"], options);
       expect(first.entries).toMatchObject([{ source: "conda-forge", version: "1.2.0" }]);
       expect((await exec(first.path("widget"), [])).stdout).toBe("widget 1.2.0\n");
@@ -124,23 +121,23 @@ describe("the order of sources", () => {
       expect(second.entries).toMatchObject([{ source: "cache", origin: "conda-forge", version: "1.2.0" }]);
     });
 
-    test("a package of conda-forge that is not the pinned one is refused and removed", async () => {
+    test("rejects and removes a conda-forge package that does not match the pinned digest", async () => {
       const home = await temporaryHome();
-      const options = await conda("another package");
+      const options = await stubConda("another package");
       await expect(resolveFrom(home, ["widget"], options)).rejects.toThrow(/widget-1\.2\.0-h1_0\.conda .* expected /);
       expect(await locateTool(home, "widget", options)).toBeUndefined();
     });
   });
 
-  test("a token goes to GitHub alone", () => {
+  test("sends GITHUB_TOKEN only to GitHub", () => {
     const token = { GITHUB_TOKEN: "secret" };
     expect(headersFor("https://api.github.com/repos", token)).toMatchObject({ authorization: "Bearer secret" });
     expect(headersFor("https://api.github.com/repos", {})).not.toHaveProperty("authorization");
     expect(headersFor("https://api.github.com.example/repos", token)).not.toHaveProperty("authorization");
   });
 
-  test("a release with a pinned digest is not asked for another", async () => {
-    const { origin, asked } = await releaseServer();
+  test("does not download the checksum file of a release with a pinned digest", async () => {
+    const { origin, requests } = await releaseServer();
     const pinned = widget(origin);
     const release = (pinned.release ?? []).map((file) => ({
       ...file,
@@ -148,15 +145,15 @@ describe("the order of sources", () => {
     }));
     const options = { table: { widget: { ...pinned, release } }, environment: { PATH: systemPath } };
     await resolveFrom(await temporaryHome(), ["widget"], options);
-    expect(asked.filter((request) => request.startsWith("GET"))).toEqual(["GET /widget"]);
+    expect(requests.filter((request) => request.startsWith("GET"))).toEqual(["GET /widget"]);
   });
 
   test.skipIf(!hasGo)(
-    "without a network the Go build comes next, and the manifest says so",
+    "builds the tool with Go if the release is unreachable, and records the source in the manifest",
     async () => {
       const { sources, build } = await goModule();
-      const long = build.map((one) => ({ ...one, cpuSeconds: 60 }));
-      const table = { widget: widget(await closedOrigin(), { build: long }) };
+      const slowBuild = build.map((step) => ({ ...step, cpuSeconds: 60 }));
+      const table = { widget: widget(await closedOrigin(), { build: slowBuild }) };
       const { progress, steps, events } = recordProgress();
       const options = { table, sources, progress, environment: { ...process.env, PATH: systemPath } };
       const home = await temporaryHome();
@@ -174,9 +171,9 @@ describe("the order of sources", () => {
     120_000,
   );
 
-  test("a tool with C code asks for a C compiler, by name, before anything is compiled", async () => {
+  test("reports a missing C compiler by name before it builds a tool that uses cgo", async () => {
     const { sources, build } = await goModule();
-    const table = { widget: widget(await closedOrigin(), { build: build.map((one) => ({ ...one, cgo: true })) }) };
+    const table = { widget: widget(await closedOrigin(), { build: build.map((step) => ({ ...step, cgo: true })) }) };
     const bin = join(await temporaryFolder(), "bin");
     await writeProgram(join(bin, "go"), "echo go version go1.99.0 linux/amd64");
     const environment = { PATH: bin, CC: "orrery-no-such-compiler" };
@@ -185,7 +182,7 @@ describe("the order of sources", () => {
     await expect(failed).rejects.toThrow(/orrery-no-such-compiler is not on PATH.*Install a C compiler.*libc6-dev/s);
   });
 
-  test("a tool nobody can provide is an error that says what was tried and what to install", async () => {
+  test("lists the attempted sources and the software to install if no source provides a tool", async () => {
     const { sources, build } = await goModule();
     const table = { widget: widget(await closedOrigin(), { build }) };
     const environment = { PATH: join(await temporaryFolder(), "empty") };
@@ -196,7 +193,7 @@ describe("the order of sources", () => {
     );
   });
 
-  test("what is unavailable ends what is being compiled", async () => {
+  test("cancels running builds if another tool is unavailable", async () => {
     const { sources, build } = await goModule();
     const table = { widget: widget(undefined, { build }), gadget: widget(undefined, { programs: ["gadget"] }) };
     const options = { table, sources, environment: { PATH: systemPath } };
@@ -205,7 +202,7 @@ describe("the order of sources", () => {
     expect(await locateTool(home, "widget", options)).toBeUndefined();
   });
 
-  test("ten tools of an unreachable host cost one question", async () => {
+  test("probes an unreachable host only once for ten tools", async () => {
     let connections = 0;
     const origin = await serve((request) => {
       connections++;
@@ -223,12 +220,12 @@ describe("the order of sources", () => {
   });
 });
 
-test("tools of the local cluster are refused outside of Linux, with the way around", async () => {
+test("rejects the local cluster's tools on systems other than Linux, and suggests an alternative", async () => {
   const failed = resolveTools(await temporaryHome(), ["kubernetes"], { platform: "darwin-arm64" });
   await expect(failed).rejects.toThrow(/runs on Linux \(x64, arm64\); this is darwin-arm64.*orrery:context/s);
 });
 
-test("asking for a program that was not resolved names those that were", async () => {
+test("lists the resolved programs in the error for a program that was not resolved", async () => {
   const { origin } = await releaseServer();
   const options = { table: { widget: widget(origin) }, environment: { PATH: systemPath } };
   const tools = await resolveFrom(await temporaryHome(), ["widget"], options);

@@ -5,14 +5,18 @@ import { doctor } from "../../../toolchain/doctor.ts";
 import { fakeTool } from "../../support/stubs/fake-tool.ts";
 import { temporaryFolder, temporaryHome } from "./support.ts";
 
-/** As Ubuntu 24.04 answers a program without an AppArmor profile. */
-const refused = { code: 1, stdout: "", stderr: "unshare: write failed /proc/self/uid_map: Operation not permitted\n" };
+/** The output of `unshare` on Ubuntu 24.04 for a program without an AppArmor profile. */
+const permissionDenied = {
+  code: 1,
+  stdout: "",
+  stderr: "unshare: write failed /proc/self/uid_map: Operation not permitted\n",
+};
 
 test.skipIf(process.platform !== "linux")(
-  "a user who may not make user namespaces is told before a build",
+  "the doctor warns and an image build fails with a fix if the user cannot create user namespaces",
   async () => {
     const folder = await temporaryFolder();
-    await fakeTool(folder, "unshare", [{ pattern: "*", answers: [refused] }]);
+    await fakeTool(folder, "unshare", [{ pattern: "*", answers: [permissionDenied] }]);
     vi.stubEnv("PATH", `${folder}:${process.env.PATH}`);
     vi.spyOn(process, "getuid").mockReturnValue(1000);
     onTestFinished(() => {

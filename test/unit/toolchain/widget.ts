@@ -10,8 +10,8 @@ export const digest = (text: string) => createHash("sha256").update(text).digest
 export const systemPath = ["/usr/local/go/bin", "/usr/local/bin", "/usr/bin", "/bin"].join(delimiter);
 export const hasGo = (await exec("sh", ["-c", "command -v go"])).code === 0;
 
-/** A tool with a release at `origin` and a Go module in `sources`. */
-export function widget(origin: string | undefined, more: Partial<ToolSpec> = {}): ToolSpec {
+/** Returns the spec of a sample tool, with a release at `origin` if one is given. */
+export function widget(origin: string | undefined, overrides: Partial<ToolSpec> = {}): ToolSpec {
   return {
     version: "1.2.3",
     programs: ["widget"],
@@ -28,26 +28,26 @@ export function widget(origin: string | undefined, more: Partial<ToolSpec> = {})
             },
           ],
         }),
-    ...more,
+    ...overrides,
   };
 }
 
-export async function releaseServer(body = script, announced = digest(body)) {
-  const asked: string[] = [];
+export async function releaseServer(body = script, checksum = digest(body)) {
+  const requests: string[] = [];
   const origin = await serve((request, response) => {
-    asked.push(`${request.method} ${request.url}`);
-    response.end(request.url === "/widget.sha256" ? announced : request.url === "/widget" ? body : "");
+    requests.push(`${request.method} ${request.url}`);
+    response.end(request.url === "/widget.sha256" ? checksum : request.url === "/widget" ? body : "");
   });
-  return { origin, asked };
+  return { origin, requests };
 }
 
-/** A Go module without dependencies whose program answers like the release. */
+/** Creates a Go module without dependencies whose program prints the same version as the release. */
 export async function goModule(): Promise<{ sources: string; build: NonNullable<ToolSpec["build"]> }> {
   const sources = await temporaryFolder();
   await mkdir(join(sources, "widget"));
   await writeFile(join(sources, "go.mod"), "module example.test/widget\n\ngo 1.21\n");
   await writeFile(join(sources, "go.sum"), "");
-  // Never the same twice, so that Go has something to compile.
+  // The random comment defeats Go's build cache, so that there is always something to compile.
   const main = `package main\n\nfunc main() { println("widget 1.2.3") } // ${randomUUID()}\n`;
   await writeFile(join(sources, "widget/main.go"), main);
   return {

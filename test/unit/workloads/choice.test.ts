@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 import { uniformChoice, weightedChoice, zipfianChoice } from "../../../workloads/core/key-distributions.ts";
 import { seededRandom } from "../../../workloads/core/random.ts";
 
-describe("choices", () => {
-  test("uniform and zipfian keys come as often as they should", () => {
+describe("random choices", () => {
+  test("uniform and zipfian keys follow their distributions", () => {
     const draws = 200_000;
     const random = seededRandom(1);
     const count = (choose: ReturnType<typeof uniformChoice>, keys: number): number[] => {
@@ -28,16 +28,16 @@ describe("choices", () => {
     expect(new Set(count(zipfianChoice(1), 1))).toEqual(new Set([draws]));
   });
 
-  test("operations come by weight", () => {
+  test("operations are chosen in proportion to their weights", () => {
     const random = seededRandom(2);
     const choose = weightedChoice({ put: 1, get: 9 });
     const puts = Array.from({ length: 100_000 }, () => choose(random)).filter((name) => name === "put").length;
     expect(Math.abs(puts - 10_000)).toBeLessThan(500);
   });
 
-  test("every bit of every seed counts", () => {
+  test("seeds that differ in value, order, count or high bits produce different numbers", () => {
     const first = (...seeds: number[]): number => seededRandom(...seeds).next();
-    const all = [first(1), first(2), first(1, 0), first(0, 1), first(2 ** 32 + 1), first(2 ** 40 + 1)];
-    expect(new Set(all).size).toBe(all.length);
+    const values = [first(1), first(2), first(1, 0), first(0, 1), first(2 ** 32 + 1), first(2 ** 40 + 1)];
+    expect(new Set(values).size).toBe(values.length);
   });
 });

@@ -4,12 +4,12 @@ import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
 import { ConductorClient } from "../../../workloads/core/conductor-client.ts";
 
-test("clocks are compared although the conductor is away for a moment", async () => {
-  let asked = 0;
+test("measures the clock offset even if one request to the conductor fails", async () => {
+  let requestCount = 0;
   const server = createServer((request, response) => {
-    asked += 1;
+    requestCount += 1;
     const now = Date.now();
-    if (asked === 3) request.socket.destroy();
+    if (requestCount === 3) request.socket.destroy();
     else response.end(JSON.stringify({ receivedAtMs: now, sentAtMs: now }));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -18,7 +18,7 @@ test("clocks are compared although the conductor is away for a moment", async ()
   try {
     const { roundTripMs } = await client.clockOffset(AbortSignal.timeout(30_000));
     expect(roundTripMs).toBeGreaterThanOrEqual(0);
-    expect(asked).toBe(13);
+    expect(requestCount).toBe(13);
   } finally {
     await client.close();
     server.close();

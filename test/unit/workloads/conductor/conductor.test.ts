@@ -34,47 +34,50 @@ const done = (run: string, worker: number): Promise<Response> =>
 
 const kill: PlannedFault = { index: 0, kind: "kill", atMs: 4_000, target: { ordinals: [2] } };
 
-describe("barrier", () => {
-  test("three workers get one start instant, none before the last has come", async () => {
+describe("the start barrier", () => {
+  test("gives all workers the same start time, only after the last worker has joined", async () => {
     const { run } = stage.publish({ workers: 3 });
     await stage.startConductor();
     const early = [join(run, 0), join(run, 1)];
-    let answered = 0;
-    for (const answer of early) {
-      void answer.then(() => {
-        answered += 1;
+    let responseCount = 0;
+    for (const response of early) {
+      void response.then(() => {
+        responseCount += 1;
       });
     }
     await sleep(500);
-    expect(answered).toBe(0);
+    expect(responseCount).toBe(0);
     expect((await stage.status(run)).state).toBe("waiting");
     const lastMs = (await stage.status(run)).nowMs;
-    const answers = await Promise.all([...early, join(run, 2)]);
-    const starts = await Promise.all(answers.map(async (answer) => (await answer.json()) as { startAtMs: number }));
+    const responses = await Promise.all([...early, join(run, 2)]);
+    const starts = await Promise.all(
+      responses.map(async (response) => (await response.json()) as { startAtMs: number }),
+    );
     expect(new Set(starts.map(({ startAtMs }) => startAtMs)).size).toBe(1);
     expect(starts[0]?.startAtMs).toBeGreaterThan(lastMs + 1000);
-    expect((await (await join(run, 1)).json()) as unknown).toEqual(starts[0]); // asked again after a lost answer
+    // A worker may repeat the request if the response was lost.
+    expect((await (await join(run, 1)).json()) as unknown).toEqual(starts[0]);
     expect((await join(run, 1, "another-pod")).status).toBe(409);
     expect((await join(run, 3)).status).toBe(404);
   });
 
-  test("drivers that come at the same moment begin the run once", async () => {
+  test("starts the run once if workers join concurrently", async () => {
     const { run } = stage.publish({ workers: 8, phases: { warmupMs: 0, measureMs: 5_000, cooldownMs: 0 } });
     const conductor = await stage.startConductor();
-    const answers = await Promise.all(Array.from({ length: 8 }, (_, worker) => join(run, worker)));
-    expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]));
+    const responses = await Promise.all(Array.from({ length: 8 }, (_, worker) => join(run, worker)));
+    expect(new Set(responses.map(({ status }) => status))).toEqual(new Set([200]));
     expect(conductor.output.match(/all workers have joined/g)).toHaveLength(1);
   });
 
-  test("the clock is told with the time of arrival and of answering", async () => {
+  test("serves the conductor's clock as the times at which it received and answered the request", async () => {
     await stage.startConductor();
     const reply = timeReplySchema.parse(await (await fetch(`${stage.url}/v1/time`)).json());
-    expect(Math.abs(reply.receivedAtMs - Date.now())).toBeLessThan(60_000); // ms since 1970, and no other unit
+    expect(Math.abs(reply.receivedAtMs - Date.now())).toBeLessThan(60_000); // The unit is ms since the Unix epoch.
     expect(reply.sentAtMs).toBeGreaterThanOrEqual(reply.receivedAtMs);
   });
 });
 
-test("the kubelets are listed as Prometheus's HTTP discovery wants them, nodes without an address are not", async () => {
+test("lists kubelets in Prometheus's HTTP service discovery format, and omits nodes without an IP address", async () => {
   stage.kubernetes.nodes.set("a", { Hostname: "a", InternalIP: "198.18.0.1" });
   stage.kubernetes.nodes.set("b", { InternalIP: "fd00::1" });
   stage.kubernetes.nodes.set("c", { Hostname: "c" });
@@ -85,8 +88,8 @@ test("the kubelets are listed as Prometheus's HTTP discovery wants them, nodes w
   ]);
 });
 
-describe("access", () => {
-  test("without the run's own token nothing is told and nothing is taken", async () => {
+describe("access to a run", () => {
+  test("is denied with 401 for reads and writes without the run's token", async () => {
     const { run } = stage.publish();
     await stage.startConductor();
     const tokens = [undefined, "", tokenOf("other"), tokenOf(run).slice(1), `${tokenOf(run)}0`];
@@ -97,14 +100,14 @@ describe("access", () => {
         ["GET", "files"],
         ["POST", "workers/0/done"],
       ] as const) {
-        const answer = await fetch(`${stage.url}/v1/runs/${run}/${path}`, { method, headers });
-        expect(answer.status, `${method} ${path} ${token}`).toBe(401);
+        const response = await fetch(`${stage.url}/v1/runs/${run}/${path}`, { method, headers });
+        expect(response.status, `${method} ${path} ${token}`).toBe(401);
       }
     }
     expect((await stage.ask(run, "status")).status).toBe(200);
   });
 
-  test("a run without a ConfigMap is unknown, and known once it has one", async () => {
+  test("returns 404 until the run's ConfigMap exists", async () => {
     await stage.startConductor();
     expect((await stage.ask("later", "status")).status).toBe(404);
     stage.publish({ run: "later" });
@@ -112,23 +115,23 @@ describe("access", () => {
   });
 });
 
-describe("files", () => {
-  test("what arrives damaged is refused and not kept", async () => {
+describe("result file uploads", () => {
+  test("are rejected and not stored if the checksum does not match", async () => {
     const { run } = stage.publish();
     await stage.startConductor();
-    const refused = await put(run, "events.parquet", "abc", digestOf("abd"));
-    expect(refused.status).toBe(400);
-    expect(await refused.text()).toContain(digestOf("abc"));
+    const response = await put(run, "events.parquet", "abc", digestOf("abd"));
+    expect(response.status).toBe(400);
+    expect(await response.text()).toContain(digestOf("abc"));
     expect((await stage.ask(run, "files/workers/0/events.parquet")).status).toBe(404);
     expect((await put(run, "events.parquet", "abc")).status).toBe(201);
     expect((await stage.file(run, "workers/0/events.parquet")).toString()).toBe("abc");
   });
 
-  test("a kept file is never replaced, and a complete run takes no more", async () => {
+  test("never overwrite a stored file, and cannot add files to a completed run", async () => {
     const { run } = stage.publish();
     const conductor = await stage.startConductor();
     await join(run, 0);
-    expect((await done(run, 0)).status).toBe(409); // nothing is delivered yet
+    expect((await done(run, 0)).status).toBe(409); // The worker has not uploaded its results yet.
     expect((await put(run, "worker.json", "one")).status).toBe(201);
     expect((await put(run, "worker.json", "one")).status).toBe(201);
     expect((await put(run, "worker.json", "two")).status).toBe(409);
@@ -140,7 +143,7 @@ describe("files", () => {
     expect((await stage.file(run, "workers/0/worker.json")).toString()).toBe("one");
   });
 
-  test("paths stay inside the run", async () => {
+  test("reject invalid file names, and downloads cannot leave the run's folder", async () => {
     const { run } = stage.publish();
     await stage.startConductor();
     for (const name of ["..%2fspec.json", "a%00b", "x.part", "A"]) {
@@ -152,8 +155,8 @@ describe("files", () => {
   });
 });
 
-describe.skipIf(process.platform !== "linux")("a volume that fills up", () => {
-  // Whatever is written to these paths gets the kernel's own "no space left on device". Only Linux has /dev/full.
+describe.skipIf(process.platform !== "linux")("a full results volume", () => {
+  // Writes to these paths fail with a real ENOSPC from the kernel. Only Linux has /dev/full.
   const fill = async (run: string, name: string): Promise<void> => {
     const folder = path.join(stage.folder, "data/runs", run, "files/workers/0");
     await mkdir(folder, { recursive: true });
@@ -162,19 +165,19 @@ describe.skipIf(process.platform !== "linux")("a volume that fills up", () => {
     }
   };
 
-  test("a file it has no room for is refused with 507, kept in no part, and the run says why", async () => {
+  test("rejects an upload with 507, keeps no partial file, and reports the cause in the run's status", async () => {
     const { run } = stage.publish();
     await stage.startConductor();
     await fill(run, "events.parquet");
-    const refused = await put(run, "events.parquet", "abc");
-    expect(refused.status).toBe(507);
-    expect(await refused.text()).toMatch(/volume is full.*ENOSPC.*then run again/);
+    const response = await put(run, "events.parquet", "abc");
+    expect(response.status).toBe(507);
+    expect(await response.text()).toMatch(/volume is full.*ENOSPC.*then run again/);
     expect((await stage.ask(run, "files/workers/0/events.parquet")).status).toBe(404);
     expect((await stage.status(run)).problem).toMatch(/volume is full/);
     expect((await put(run, "worker.json", "{}")).status).toBe(201);
   });
 
-  test("evidence it has no room for is a problem of the run, and no end of the conductor", async () => {
+  test("is reported in the run's status without crashing the conductor if fault evidence cannot be saved", async () => {
     const phases = { warmupMs: 0, measureMs: 60_000, cooldownMs: 0 };
     const { run } = stage.publish({ phases, faults: [{ ...kill, atMs: 0 }] });
     const conductor = await stage.startConductor();
@@ -186,7 +189,7 @@ describe.skipIf(process.platform !== "linux")("a volume that fills up", () => {
     );
   });
 
-  test("a driver whose results find no room ends with exit 4 and the reason, at once", async () => {
+  test("makes the driver exit with code 4 and print the cause, without retrying", async () => {
     const spec = stage.publish();
     await stage.startConductor();
     await fill(spec.run, "events.parquet");
@@ -196,8 +199,8 @@ describe.skipIf(process.platform !== "linux")("a volume that fills up", () => {
     expect(driver.output).not.toContain("retrying");
   });
 
-  test("a new run takes the place of the oldest complete ones, never of one under way", async () => {
-    const keptRun = async (name: string, startAtMs: number, complete: boolean): Promise<void> => {
+  test("is prevented by deleting the oldest completed runs, but never a run in progress", async () => {
+    const storeRun = async (name: string, startAtMs: number, complete: boolean): Promise<void> => {
       const folder = path.join(stage.folder, "data/runs", name);
       await mkdir(path.join(folder, "files"), { recursive: true });
       await writeFile(path.join(folder, "files/spec.json"), JSON.stringify(stage.publish({ run: name })));
@@ -206,12 +209,12 @@ describe.skipIf(process.platform !== "linux")("a volume that fills up", () => {
       await writeFile(path.join(folder, "state.json"), JSON.stringify(state));
     };
     for (let age = 0; age < 13; age += 1) {
-      await keptRun(`old-${age}`, Date.now() - age * 60_000, true);
+      await storeRun(`old-${age}`, Date.now() - age * 60_000, true);
     }
-    await keptRun("under-way", Date.now() - 30_000, false);
+    await storeRun("under-way", Date.now() - 30_000, false);
     await mkdir(path.join(stage.folder, "data/runs/foreign"), { recursive: true });
     const data = path.join(stage.folder, "data");
-    // No volume has less than nothing free, and every one has less than twice its size.
+    // Free space is never scarce at a share of 0, and always scarce at a share of 2.
     const retentionOf = (scarceShare: number) => ({ keep: 11, keepWhenScarce: 12, scarceShare });
     expect(await RunStore.findExpired(data, retentionOf(0), "new")).toEqual(["old-12", "old-11"]);
     expect(await RunStore.findExpired(data, retentionOf(2), "new")).toEqual(["old-12"]);
@@ -219,23 +222,23 @@ describe.skipIf(process.platform !== "linux")("a volume that fills up", () => {
     const { run } = stage.publish({ run: "new" });
     await stage.startConductor();
     expect((await stage.ask(run, "status")).status).toBe(200);
-    const left = await readdir(path.join(stage.folder, "data/runs"));
-    const old = left.filter((name) => name.startsWith("old-")).map((name) => Number(name.slice(4)));
-    expect([2, 10]).toContain(old.length); // by the room on the machine's own disk
+    const remaining = await readdir(path.join(stage.folder, "data/runs"));
+    const old = remaining.filter((name) => name.startsWith("old-")).map((name) => Number(name.slice(4)));
+    expect([2, 10]).toContain(old.length); // The count depends on the free space on the test machine.
     expect(old.sort((a, b) => a - b)).toEqual(old.map((_, age) => age));
-    expect(left).toEqual(expect.arrayContaining(["new", "under-way", "foreign"]));
+    expect(remaining).toEqual(expect.arrayContaining(["new", "under-way", "foreign"]));
   });
 });
 
-describe("a run that is broken off", () => {
-  const minutes = { warmupMs: 0, measureMs: 120_000, cooldownMs: 0 };
-  const hasLoad = (run: string) => until(async () => (await progressOf(run)) > 50);
+describe("an interrupted run", () => {
+  const longPhases = { warmupMs: 0, measureMs: 120_000, cooldownMs: 0 };
+  const waitForLoad = (run: string) => until(async () => (await progressOf(run)) > 50);
 
-  test("ends its drivers, and is complete with what there is", async () => {
-    const spec = stage.publish({ phases: minutes, faults: [{ ...kill, atMs: 60_000 }] });
+  test("stops its drivers and completes with partial results", async () => {
+    const spec = stage.publish({ phases: longPhases, faults: [{ ...kill, atMs: 60_000 }] });
     const conductor = await stage.startConductor();
     const driver = await stage.startDriver(spec);
-    await hasLoad(spec.run);
+    await waitForLoad(spec.run);
     expect((await stage.ask(spec.run, "stop", { method: "POST" })).status).toBe(204);
     const { faults, workers } = await stage.untilComplete(spec.run, conductor);
     expect(faults).toMatchObject([{ applied: false }]);
@@ -243,8 +246,8 @@ describe("a run that is broken off", () => {
     expect(await driver.exitCode(), driver.output).toBe(4);
   });
 
-  test("is not taken up by a conductor that is started again", async () => {
-    const spec = stage.publish({ phases: minutes, faults: [kill] });
+  test("is not resumed by a restarted conductor", async () => {
+    const spec = stage.publish({ phases: longPhases, faults: [kill] });
     const first = await stage.startConductor();
     await join(spec.run, 0);
     await stage.ask(spec.run, "stop", { method: "POST" });
@@ -254,7 +257,7 @@ describe("a run that is broken off", () => {
     expect(stage.kubernetes.deletions).toEqual([]);
   });
 
-  test("never started when not every driver had come", async () => {
+  test("is recorded as never started if some workers had not joined", async () => {
     const { run } = stage.publish({ workers: 2, faults: [kill] });
     const conductor = await stage.startConductor();
     const waiting = join(run, 0);
@@ -265,12 +268,12 @@ describe("a run that is broken off", () => {
     expect([startAtMs, faults[0]?.reason]).toEqual([null, "the run never started"]);
   });
 
-  test("can be one that nobody stopped: the next run's first driver ends it", async () => {
-    const old = stage.publish({ run: "old", phases: minutes, faults: [kill] });
+  test("is stopped when the first worker of the next run joins, if it is still running", async () => {
+    const old = stage.publish({ run: "old", phases: longPhases, faults: [kill] });
     const conductor = await stage.startConductor();
     const driver = await stage.startDriver(old);
-    await hasLoad(old.run);
-    const { run } = stage.publish({ run: "new", phases: minutes });
+    await waitForLoad(old.run);
+    const { run } = stage.publish({ run: "new", phases: longPhases });
     expect((await stage.ask(run, "status")).status).toBe(200);
     expect((await stage.status(old.run)).state).toBe("running");
     expect((await join(run, 0)).status).toBe(200);
@@ -281,8 +284,8 @@ describe("a run that is broken off", () => {
   });
 });
 
-describe("restart", () => {
-  test("a conductor killed in mid-run goes on: same start, same faults, driver none the wiser", async () => {
+describe("a conductor restart", () => {
+  test("resumes a run with the same start time and faults, without affecting the driver", async () => {
     const spec = stage.publish({
       phases: { warmupMs: 0, measureMs: 12_000, cooldownMs: 500 },
       faults: [{ index: 0, kind: "kill", atMs: 10_000, target: { ordinals: [2] } }],
@@ -306,7 +309,7 @@ describe("restart", () => {
     expect((operations.put?.succeeded ?? 0) + (operations.get?.succeeded ?? 0)).toBe(2400);
   });
 
-  test("a conductor killed after the act does not kill again", async () => {
+  test("does not repeat a kill fault that was already injected", async () => {
     const spec = stage.publish({
       phases: { warmupMs: 0, measureMs: 4000, cooldownMs: 0 },
       faults: [{ index: 0, kind: "kill", atMs: 500, target: { ordinals: [2] } }],
@@ -323,7 +326,7 @@ describe("restart", () => {
     expect(stage.kubernetes.deletions).toHaveLength(1);
   });
 
-  test("a complete run is still there, unchanged", async () => {
+  test("preserves the results of a completed run", async () => {
     const { run } = stage.publish();
     const first = await stage.startConductor();
     await join(run, 0);
@@ -331,7 +334,7 @@ describe("restart", () => {
     await done(run, 0);
     const result = await stage.untilComplete(run, first);
     await first.end("SIGTERM");
-    stage.kubernetes.configMaps.clear(); // the run's objects were replaced meanwhile
+    stage.kubernetes.configMaps.clear(); // The run's ConfigMap is deleted while the conductor is down.
     const second = await stage.startConductor();
     expect(await stage.untilComplete(run, second)).toEqual(result);
   });
@@ -341,13 +344,13 @@ async function progressOf(run: string): Promise<number> {
   return (await stage.status(run)).workers[0]?.progress?.completed ?? 0;
 }
 
-test("metrics tell states and progress in the text format", async () => {
+test("serves worker progress in the Prometheus text format", async () => {
   const { run } = stage.publish();
   await stage.startConductor();
   await join(run, 0);
   const body = { phase: "measure", offered: 9, completed: 8, failed: 1, inFlight: 1, ratePerSecond: 4, p99Ms: 250 };
-  const answer = await stage.ask(run, "workers/0/progress", { method: "POST", body: JSON.stringify(body) });
-  expect(answer.status).toBe(204);
+  const response = await stage.ask(run, "workers/0/progress", { method: "POST", body: JSON.stringify(body) });
+  expect(response.status).toBe(204);
   const text = await (await fetch(`${stage.url}/metrics`)).text();
   expect(text).toContain('orrery_worker_completed_total{run="test-1",worker="0"} 8\n');
   expect(text).toContain('orrery_worker_latency_p99_seconds{run="test-1",worker="0"} 0.25\n');

@@ -7,13 +7,16 @@ import { handlerOf } from "../../../../workloads/conductor/faults/handlers.ts";
 import { podOf } from "../../../../workloads/conductor/pod.ts";
 
 const image = "store:1";
-const planned = (kind: PlannedMemberFault["kind"], more: Partial<PlannedMemberFault> = {}): PlannedMemberFault => ({
+const planned = (
+  kind: PlannedMemberFault["kind"],
+  overrides: Partial<PlannedMemberFault> = {},
+): PlannedMemberFault => ({
   index: 0,
   atMs: 0,
   kind,
   target: { ordinals: [0] },
   container: "store",
-  ...more,
+  ...overrides,
 });
 
 /** A pod with the containers `front` and `store`, and its kubelet. The member responds as long as `front` runs. */
@@ -37,16 +40,19 @@ class Cluster {
       Object.assign(store, { isRunning: true, restartCount: store.restartCount + 1 });
       this.events.push("restarted");
     }
-    const all = [this.front, store].map((one) => ({ ...one, resources: { limits: { cpu: `${one.cpu}` } } }));
-    const containerStatuses = all.map((one) => ({
-      ...one,
-      state: one.isRunning ? { running: {} } : { waiting: { reason: "InvalidImageName" } },
-      lastState: one.isRunning && one.restartCount === 0 ? {} : { terminated: this.exit },
+    const containers = [this.front, store].map((container) => ({
+      ...container,
+      resources: { limits: { cpu: `${container.cpu}` } },
+    }));
+    const containerStatuses = containers.map((container) => ({
+      ...container,
+      state: container.isRunning ? { running: {} } : { waiting: { reason: "InvalidImageName" } },
+      lastState: container.isRunning && container.restartCount === 0 ? {} : { terminated: this.exit },
     }));
     const conditions = [{ type: "Ready", status: store.isRunning ? "True" : "False" }];
     return podOf({
       metadata: { name: "a-0", uid: "uid" },
-      spec: { containers: all },
+      spec: { containers },
       status: { conditions, containerStatuses },
     });
   }
@@ -111,7 +117,7 @@ const clusterWith = (changes: Partial<Cluster>): Cluster => Object.assign(new Cl
 describe("a kill of one container", () => {
   const withDowntime = planned("kill", { forMs: 300 });
 
-  test("restarts it in the same pod", async () => {
+  test("restarts the container in the same pod", async () => {
     const cluster = new Cluster();
     expect(await cluster.execute(planned("kill"))).toMatchObject({
       applied: true,
@@ -121,7 +127,7 @@ describe("a kill of one container", () => {
     expect(cluster.events).toEqual(["stopped", "killed", "restarted"]);
   });
 
-  test("holds it from before its exit until the downtime is over", async () => {
+  test("blocks the container's restart from before the kill until the downtime ends", async () => {
     const cluster = new Cluster();
     const { applied, members } = await cluster.execute(withDowntime);
     const { down, restartedAtMs } = members[0] ?? expect.fail();
@@ -132,11 +138,11 @@ describe("a kill of one container", () => {
   });
 
   test.each<[string, Partial<Cluster>, string]>([
-    ["it restarts early", { obeysHolds: false }, "was not observed to stay down"],
-    ["it cannot be held", { rejectedChanges: [1] }, "could not be killed as requested: denied"],
+    ["the container restarts early", { obeysHolds: false }, "was not observed to stay down"],
+    ["the container's restart cannot be blocked", { rejectedChanges: [1] }, "could not be killed as requested: denied"],
     ["another container was stopped too", { stoppedInFront: 1 }, "front has 1 running and 1 stopped"],
-    ["it exits in another way", { exit: { exitCode: 0, reason: "Completed" } }, "exited with SIGKILL"],
-  ])("is not proved if %s", async (_, changes, reason) => {
+    ["the container exits without SIGKILL", { exit: { exitCode: 0, reason: "Completed" } }, "exited with SIGKILL"],
+  ])("is not counted as applied if %s", async (_, changes, reason) => {
     const cluster = clusterWith(changes);
     expect(await cluster.execute(withDowntime)).toMatchObject({
       applied: false,
@@ -153,11 +159,11 @@ describe("a kill of one container", () => {
     expect(cluster.events).toEqual([]);
   });
 
-  test("retries a release that fails", async () => {
+  test("retries if unblocking the restart fails", async () => {
     expect((await clusterWith({ rejectedChanges: [2] }).execute(withDowntime)).applied).toBe(true);
   });
 
-  test("releases it when the run ends, and is then not proved", async () => {
+  test("unblocks the restart if the run ends early, and is then not counted as applied", async () => {
     const cluster = new Cluster();
     const done = cluster.execute(planned("kill", { forMs: 3_600_000 }));
     await expect.poll(() => cluster.events, { timeout: 20_000 }).toContain("killed");
@@ -165,20 +171,20 @@ describe("a kill of one container", () => {
     expect([(await done).applied, cluster.store.image]).toEqual([false, image]);
   });
 
-  test("is released by a restarted conductor, unless the hold belongs to a later fault", async () => {
+  test("is completed by a restarted conductor, which leaves a container blocked by a later fault alone", async () => {
     const first = new Cluster();
     const finished = await first.execute(withDowntime);
     const second = clusterWith({ events: ["killed"] });
     Object.assign(second.store, { isRunning: false, image: `orrery-hold!${image}` });
     await second.execute(withDowntime, finished);
     expect(second.events).toEqual(["killed"]);
-    const underWay = first.saved.find(({ members }) => members[0]?.crashed);
-    expect((await second.execute(withDowntime, underWay)).applied).toBe(true);
+    const inProgress = first.saved.find(({ members }) => members[0]?.crashed);
+    expect((await second.execute(withDowntime, inProgress)).applied).toBe(true);
     expect(second.events).toEqual(["killed", "released", "restarted"]);
   });
 });
 
-test("a pause of one container is proved by its processes, although the member keeps responding", async () => {
+test("a pause of one container is verified by its process states, although the member keeps responding", async () => {
   const fault = planned("pause", { forMs: 50 });
   expect(await new Cluster().execute(fault)).toMatchObject({ applied: true, members: [{ paused: true }] });
   const cluster = clusterWith({ stoppedInFront: 1 });
@@ -188,13 +194,13 @@ test("a pause of one container is proved by its processes, although the member k
   expect(await done).toMatchObject({ applied: false, reason: expect.stringContaining("only stopped container") });
 });
 
-test("a slowdown limits one container, and stays proved if another one restarts", async () => {
+test("a slow fault limits one container's CPU, and still counts as applied if another container restarts", async () => {
   const cluster = new Cluster();
   expect((await cluster.execute(planned("slow", { forMs: 1_000, cpu: 0.05 }))).applied).toBe(true);
   expect(cluster.events).toEqual(["store resized to 0.05", "store resized to 1"]);
 });
 
-test("an OOM kill is proved by the exit of the chosen container", async () => {
+test("an OOM kill is verified by the exit status of the selected container", async () => {
   const cluster = clusterWith({ exit: { exitCode: 137, reason: "OOMKilled" } });
   cluster.front.restartCount = 2;
   expect(await cluster.execute(planned("memory"))).toMatchObject({

@@ -22,7 +22,7 @@ const names = ["node", "node-2"];
 const pod = podOf({ metadata: { name: "a-0", uid: "uid" }, spec: { containers: names.map((name) => ({ name })) } });
 
 /**
- * Runs a script next to two containers with two processes each, which have the mount that the kubelet gives them.
+ * Runs a script next to two simulated containers. Each has two processes and the mount that the kubelet would add.
  *
  * @param after A script that runs afterwards. `$first` and `$second` are the main processes of the containers.
  */

@@ -11,29 +11,32 @@ import type { RunState } from "../../../../workloads/conductor/result-store.ts";
 import { prepareFaults, type RunDependencies } from "../../../../workloads/conductor/scheduled-faults.ts";
 
 const target = { ordinals: [0] };
-const planned = (kind: PlannedMemberFault["kind"], more: Partial<PlannedMemberFault> = {}): PlannedMemberFault => ({
+const planned = (
+  kind: PlannedMemberFault["kind"],
+  overrides: Partial<PlannedMemberFault> = {},
+): PlannedMemberFault => ({
   index: 0,
   atMs: 0,
   kind,
   target,
-  ...more,
+  ...overrides,
 });
 
-/** One member with its StatefulSet, kubelet and fault agent. */
+/** Simulates one member with its StatefulSet, kubelet and fault agent. */
 class Cluster {
   generation = 1;
   claim = 1;
   state: "runs" | "stopped" | "killed" | "held" = "runs";
   cpu = 1;
   holds: Record<string, string | null> = {};
-  /** What happened to the member, in order. */
+  /** The member's events, in order. */
   readonly events: string[] = [];
   readonly saved: FaultEvidence[] = [];
   readonly over = new AbortController();
   obeysHolds = true;
   hasHoldContainer = true;
   deletesClaims = true;
-  /** The number of calls that a disk fault hits. */
+  /** The number of system calls that a disk fault affects. */
   calls = 3;
   #isWiped = false;
 
@@ -114,13 +117,13 @@ class Cluster {
     if (fault === "power") this.#enter("stopped");
     const clocks = () =>
       this.state === "runs" ? [{ process: "kv", beforeMs: 0, aheadMs: 5_000 }] : expect.fail("gone");
-    const seen = () => (typeof fault === "object" && "clock" in fault ? clocks() : { calls: this.calls });
+    const observation = () => (typeof fault === "object" && "clock" in fault ? clocks() : { calls: this.calls });
     return {
-      seen: async (schema) => schema.parse(seen()),
+      seen: async (schema) => schema.parse(observation()),
       release: async (schema) => {
         if (fault !== "power") {
           this.events.push("released by the agent");
-          return schema.parse(seen());
+          return schema.parse(observation());
         }
         await this.#kill();
         return schema.parse({ volumes: [{ name: "data", isCut: true }] });
@@ -147,18 +150,18 @@ class Cluster {
     save: async (evidence) => void this.saved.push(structuredClone(evidence)),
   };
 
-  async carryOut(fault: PlannedMemberFault, earlier?: FaultEvidence): Promise<FaultEvidence> {
+  async execute(fault: PlannedMemberFault, earlier?: FaultEvidence): Promise<FaultEvidence> {
     const times = { plannedAtMs: Date.now(), latestAtMs: Date.now() + 60_000 };
     await executeFault(faultHandlers[fault.kind], fault, times, this.context, earlier);
     return this.saved.findLast(({ index }) => index === fault.index) ?? expect.fail("no evidence was saved");
   }
 
-  /** Does what the conductor does before the load. */
+  /** Prepares a fault as the conductor does before the load starts. */
   async prepare(fault: PlannedMemberFault) {
     const state = { faults: [initialEvidence(fault, 0)] } as RunState;
     const dependencies = { kubernetes: this.kubernetes, runKey: "00".repeat(32), now: Date.now } as RunDependencies;
-    const course = { over: this.over.signal, save: async () => undefined };
-    const refusal = await prepareFaults({ ...this.context.spec, faults: [fault] }, state, dependencies, course);
+    const runControl = { over: this.over.signal, save: async () => undefined };
+    const refusal = await prepareFaults({ ...this.context.spec, faults: [fault] }, state, dependencies, runControl);
     return { refusal, evidence: state.faults[0] };
   }
 
@@ -169,49 +172,52 @@ class Cluster {
 
 const released = { state: "runs", holds: { "kv-0": null } };
 
-describe("a downtime", () => {
-  test.each(["kill", "power", "wipe"] as const)("of a %s is proved by the release of the held pod", async (kind) => {
-    const cluster = new Cluster();
-    const { applied, members } = await cluster.carryOut(planned(kind, { forMs: 300 }));
-    const { down, readyAtMs } = members[0] ?? expect.fail();
-    expect(applied).toBe(true);
-    expect(Number(down?.untilMs) - Number(down?.fromMs)).toBeGreaterThanOrEqual(300);
-    expect(readyAtMs).toBeGreaterThanOrEqual(Number(down?.untilMs));
-    expect(cluster).toMatchObject({ ...released, events: ["stopped", "killed", "held", "runs"] });
-  });
+describe("a fault with a downtime", () => {
+  test.each(["kill", "power", "wipe"] as const)(
+    "keeps the new pod down after a %s, and is verified when the pod is released",
+    async (kind) => {
+      const cluster = new Cluster();
+      const { applied, members } = await cluster.execute(planned(kind, { forMs: 300 }));
+      const { down, readyAtMs } = members[0] ?? expect.fail();
+      expect(applied).toBe(true);
+      expect(Number(down?.untilMs) - Number(down?.fromMs)).toBeGreaterThanOrEqual(300);
+      expect(readyAtMs).toBeGreaterThanOrEqual(Number(down?.untilMs));
+      expect(cluster).toMatchObject({ ...released, events: ["stopped", "killed", "held", "runs"] });
+    },
+  );
 
-  test("is not proved if the member restarts early", async () => {
+  test("is not counted as applied if the member restarts early", async () => {
     const cluster = Object.assign(new Cluster(), { obeysHolds: false });
-    expect(await cluster.carryOut(planned("kill", { forMs: 60_000 }))).toMatchObject({
+    expect(await cluster.execute(planned("kill", { forMs: 60_000 }))).toMatchObject({
       applied: false,
       reason: "kv-0 was not observed to stay down for 60000 ms",
     });
     expect(cluster).toMatchObject(released);
   });
 
-  test("leaves a pod alone that cannot be held", async () => {
+  test("is not injected if the pod lacks the init container that delays its start", async () => {
     const cluster = Object.assign(new Cluster(), { hasHoldContainer: false });
-    const { applied, reason } = await cluster.carryOut(planned("kill", { forMs: 300 }));
+    const { applied, reason } = await cluster.execute(planned("kill", { forMs: 300 }));
     expect([applied, reason, cluster.events]).toEqual([false, expect.stringContaining("has no init container"), []]);
   });
 
-  test("ends with the run, and is then not proved", async () => {
+  test("releases the member if the run ends early, and is then not counted as applied", async () => {
     const cluster = new Cluster();
-    const done = cluster.carryOut(planned("kill", { forMs: 3_600_000 }));
+    const done = cluster.execute(planned("kill", { forMs: 3_600_000 }));
     await cluster.until(() => cluster.state === "held");
     cluster.over.abort();
     expect((await done).applied).toBe(false);
     expect(cluster).toMatchObject(released);
   });
 
-  test("is ended and proved by a conductor that has restarted", async () => {
+  test("is completed and verified by a restarted conductor", async () => {
     const first = new Cluster();
     const fault = planned("kill", { forMs: 300 });
-    await first.carryOut(fault);
+    await first.execute(fault);
     const earlier = first.saved.find(({ members }) => members[0]?.replacementUid != null);
     expect(earlier?.members[0]?.down?.untilMs).toBeNull();
     const second = Object.assign(new Cluster(), { generation: 2, state: "held" });
-    expect((await second.carryOut(fault, earlier)).applied).toBe(true);
+    expect((await second.execute(fault, earlier)).applied).toBe(true);
     expect(second).toMatchObject({ ...released, events: ["runs"] });
   });
 });
@@ -219,29 +225,29 @@ describe("a downtime", () => {
 describe("a late start", () => {
   const fault = planned("start", { atMs: 20_000 });
 
-  test("has the member wait on an empty volume from before the load", async () => {
+  test("keeps the member down with an empty volume from before the load until its start time", async () => {
     const cluster = new Cluster();
     const { refusal, evidence } = await cluster.prepare(fault);
     expect([refusal, cluster.state, evidence?.actedAtMs]).toEqual([undefined, "held", null]);
-    const { applied, actedAtMs, plannedAtMs, members } = await cluster.carryOut(fault, evidence);
+    const { applied, actedAtMs, plannedAtMs, members } = await cluster.execute(fault, evidence);
     expect([applied, members[0]?.claims]).toEqual([true, [{ name: "data-kv-0", uid: "claim-1", newUid: "claim-2" }]]);
     expect(plannedAtMs).toBeGreaterThan(0);
     expect(members[0]?.goneAtMs).toBeLessThanOrEqual(Number(actedAtMs));
     expect(cluster).toMatchObject(released);
   });
 
-  test("abandons the run and releases the member if its data survives", async () => {
+  test("aborts the run and releases the member if its volume could not be wiped", async () => {
     const cluster = Object.assign(new Cluster(), { deletesClaims: false });
     expect((await cluster.prepare(fault)).refusal).toContain("kv-0 did not get empty volumes");
     expect(cluster).toMatchObject(released);
   });
 
-  test("is not proved if the member started before its time", async () => {
+  test("is not counted as applied if the member started early", async () => {
     const cluster = new Cluster();
     const { evidence } = await cluster.prepare(fault);
     cluster.state = "runs";
     const reason = "kv-0 was not observed to stay down until its start";
-    expect(await cluster.carryOut(fault, evidence)).toMatchObject({ applied: false, reason });
+    expect(await cluster.execute(fault, evidence)).toMatchObject({ applied: false, reason });
   });
 
   test("releases the member if the run is stopped before the load", async () => {
@@ -260,30 +266,30 @@ describe.each(["kill", "power"] as const)("a %s during another fault", (kind) =>
   const disk = planned("disk", { ...long, disk: { sync: 100 } });
   const clock = planned("clock", { ...long, clock: { offsetMs: 5_000, drift: 0 } });
 
-  async function composed(first: PlannedMemberFault, cluster = new Cluster()) {
-    const lasting = cluster.carryOut(first);
-    const isSeen = () =>
+  async function crashDuring(first: PlannedMemberFault, cluster = new Cluster()) {
+    const firstFault = cluster.execute(first);
+    const isObserved = () =>
       first.kind === "clock" || cluster.calls === 0 || cluster.saved.some(({ members }) => members[0]?.goneAtMs);
-    await cluster.until(() => cluster.context.lasting?.size === 1 && isSeen());
-    expect((await cluster.carryOut(planned(kind))).applied).toBe(true);
+    await cluster.until(() => cluster.context.lasting?.size === 1 && isObserved());
+    expect((await cluster.execute(planned(kind))).applied).toBe(true);
     cluster.over.abort();
-    return { evidence: await lasting, events: cluster.events };
+    return { evidence: await firstFault, events: cluster.events };
   }
 
   test.each([disk, clock, planned("slow", { ...long, cpu: 0.05 }), planned("pause", long)])(
-    "ends a $kind fault, which is proved up to the crash",
+    "ends the $kind fault, which still counts as applied up to the crash",
     async (first) => {
-      const { evidence, events } = await composed(first);
+      const { evidence, events } = await crashDuring(first);
       expect(evidence).toMatchObject({ applied: true, members: [{ endedByCrash: true }] });
       expect(events).not.toContain("resized to 1");
     },
   );
 
-  test.each([disk, clock])("keeps a $kind fault in force until the member is dead", async (first) => {
-    expect((await composed(first)).events.slice(0, 3)).toEqual(["stopped", "killed", "released by the agent"]);
+  test.each([disk, clock])("keeps the $kind fault active until the member is dead", async (first) => {
+    expect((await crashDuring(first)).events.slice(0, 3)).toEqual(["stopped", "killed", "released by the agent"]);
   });
 
-  test("does not prove a disk fault that has hit no call", async () => {
-    expect((await composed(disk, Object.assign(new Cluster(), { calls: 0 }))).evidence.applied).toBe(false);
+  test("does not count a disk fault as applied if the fault affected no system call", async () => {
+    expect((await crashDuring(disk, Object.assign(new Cluster(), { calls: 0 }))).evidence.applied).toBe(false);
   });
 });

@@ -27,7 +27,7 @@ function killed(goneAtMs: number | null, readyAtMs: number | null, ordinal = 0):
 
 interface Network {
   readonly leader?: string;
-  /** An undefined head is a member that is down. */
+  /** The block height of each member, or undefined if the member is down. */
   readonly heads?: readonly (number | undefined)[];
 }
 
@@ -57,17 +57,17 @@ test.each<[PlannedFaultEvent["event"], boolean, string, FaultEvidence, Network?]
   ["caught-up", false, "the member is behind", killed(1, 2), { heads: [5, 9, 9] }],
   ["caught-up", false, "no member responds", killed(1, 2)],
   ["caught-up", true, "only other members are behind or down", killed(1, 2), { heads: [9, 5, undefined] }],
-])("the event %s is %s if %s", async (event, isObserved, _, evidence, network) => {
+])("observing the event %s yields %s if %s", async (event, isObserved, _, evidence, network) => {
   const missing = await contextOf([evidence], network).sequence.awaitEvent({ after: 0, event, delayMs: 0 }, 8_000);
   expect(missing).toEqual(isObserved ? undefined : expect.stringContaining("fault 1 was not observed"));
 });
 
-test("a delay counts toward the deadline", async () => {
+test("the delay after an event counts toward the deadline", async () => {
   const { sequence } = contextOf([killed(1, 2)]);
   expect(await sequence.awaitEvent({ after: 0, event: "ended", delayMs: 9_000 }, 8_000)).toContain("too late");
 });
 
-test("run roles ignore members that are down, and faults that restart nothing", async () => {
+test("the roles last-restarted and furthest-behind ignore members that are down and faults without a restart", async () => {
   const evidence = [
     killed(1, 5, 1),
     killed(1, 3, 2),
@@ -84,7 +84,7 @@ test.each([
   [2, []],
   [null, [expect.stringContaining("was to last until the event ended of fault 1, which did not occur within 20 s")]],
 ])(
-  "a downtime with `until` is valid only if its event occurs: the other member is ready at %s",
+  "a downtime with `until` is valid only if its event occurs (other member's readyAtMs: %s)",
   async (readyAtMs, failures) => {
     const timing = { index: 1, forMs: 20_000, until: { after: 0, event: "ended", delayMs: 0 } } as const;
     const evidence = { ...killed(1, 30_000), ...timing, forMs: 20_000, applied: true };
@@ -92,11 +92,11 @@ test.each([
     expect(evidence.forMs < timing.forMs).toBe(readyAtMs !== null);
     const members = evidence.members.map((member) => ({ ...member, down: { fromMs: 0, untilMs: evidence.forMs } }));
     const spec = { faults: [{ ...kill, ...timing }], phases: { warmupMs: 0, measureMs: 60_000 } };
-    const found = new CheckFindings();
+    const findings = new CheckFindings();
     faultsCheck(
       { spec, conductor: { startAtMs: 0, faults: [{ ...evidence, members }] } } as unknown as RunExecution,
-      found,
+      findings,
     );
-    expect(found.all.map(({ text }) => text)).toEqual(failures);
+    expect(findings.all.map(({ text }) => text)).toEqual(failures);
   },
 );

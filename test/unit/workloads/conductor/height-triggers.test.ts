@@ -12,9 +12,12 @@ const endpoints = [0, 1, 2].map((ordinal) => ({ group: "node", ordinal, pod: `no
 const measureAtMs = 10_000;
 const deadlineMs = 60_000;
 
-/** A chain whose clock and heads the test sets. An undefined head is a member that is down; node-2 never responds. */
+/**
+ * Simulates a chain whose clock and block heights the test controls. An undefined height means that the member is down.
+ * The member node-2 never responds.
+ */
 function chain(nowMs: number, ...heads: (number | undefined)[]) {
-  const state = { nowMs, heads, polls: 0, roleQuestions: 0 };
+  const state = { nowMs, heads, polls: 0, roleQueries: 0 };
   const over = new AbortController();
   onTestFinished(() => over.abort());
   const clock = { now: () => state.nowMs, over: over.signal };
@@ -29,11 +32,11 @@ function chain(nowMs: number, ...heads: (number | undefined)[]) {
     Object.assign(state, { nowMs: toMs, heads: next, polls: 0 });
     await vi.waitUntil(() => state.polls >= 4, { timeout: 30_000 });
   };
-  const start = (when: BlockEvent, kept?: FaultEvidence, beforeAct = async () => {}) => {
+  const start = (when: BlockEvent, savedEvidence?: FaultEvidence, beforeInjection = async () => {}) => {
     const fault: PlannedMemberFault = { index: 0, kind: "kill", atMs: 50_000, when, target: { ordinals: [0] } };
     const saved: FaultEvidence[] = [];
-    const keep = async (evidence: FaultEvidence) => void saved.push(structuredClone(evidence));
-    const { event, save } = watch.trigger(when, deadlineMs, kept ?? initialEvidence(fault, 0), keep);
+    const storeEvidence = async (evidence: FaultEvidence) => void saved.push(structuredClone(evidence));
+    const { event, save } = watch.trigger(when, deadlineMs, savedEvidence ?? initialEvidence(fault, 0), storeEvidence);
     const context = {
       ...clock,
       save,
@@ -42,13 +45,13 @@ function chain(nowMs: number, ...heads: (number | undefined)[]) {
       hit: new Set<string>(),
       byAgent: createAgentFaultInjector({}, ""),
       role: async () => {
-        state.roleQuestions += 1;
+        state.roleQueries += 1;
         return undefined;
       },
     };
     const times = { plannedAtMs: deadlineMs, latestAtMs: deadlineMs, event };
     const done = runAndRecordEvidence(fault, times, context, undefined, async (evidence) => {
-      await beforeAct();
+      await beforeInjection();
       Object.assign(evidence, { actedAtMs: state.nowMs, applied: true });
     });
     return { saved, result: done.then(() => saved.at(-1)) };
@@ -62,15 +65,15 @@ test("a fault starts when the first member reaches the height, although others a
   await advance(9_000, 13, 13);
   await advance(10_000, 13, 13);
   await advance(20_000, 14, undefined);
-  expect(state.roleQuestions).toBe(0);
+  expect(state.roleQueries).toBe(0);
   await advance(30_000, 19, undefined);
-  await vi.waitUntil(() => state.roleQuestions > 0); // roles are known before the block
+  await vi.waitUntil(() => state.roleQueries > 0); // Roles are queried before the target block arrives.
   expect(saved.at(-1)).toMatchObject({ actedAtMs: null });
   await advance(31_000, 19, 20);
   expect(await result).toMatchObject({ applied: true, plannedAtMs: 31_000, height: { wanted: 20, seen: 20 } });
 });
 
-test("blocks count from the first block of a chain that begins at a large height", async () => {
+test("a `blocks` trigger counts from the first block if the chain starts at a large height", async () => {
   const { advance, start } = chain(9_000, 0, 0);
   const { result } = start({ blocks: 5 });
   await advance(10_000, 0, 0);
@@ -79,7 +82,7 @@ test("blocks count from the first block of a chain that begins at a large height
   expect(await result).toMatchObject({ actedAtMs: 20_000, height: { wanted: 5_000_004 } });
 });
 
-test("blocks count from the start of the measure phase, and the evidence has the height at the act", async () => {
+test("a `blocks` trigger counts from the start of the measure phase, and records the height at injection", async () => {
   const { advance, start } = chain(9_000, 98, 90);
   const { result } = start({ blocks: 5 }, undefined, () => advance(22_000, 108, 108));
   await advance(9_000, 98, 90);
@@ -90,7 +93,7 @@ test("blocks count from the start of the measure phase, and the evidence has the
 });
 
 test.each([20, 500])(
-  "a chain that is at height %i when the measure phase begins does not start the fault",
+  "a fault for height 20 is not injected if the chain is already at height %i when the measure phase starts",
   async (height) => {
     const evidence = await chain(10_000, height, height).start({ height: 20 }).result;
     expect(evidence).toMatchObject({ applied: false, actedAtMs: null });
@@ -116,7 +119,7 @@ test("a height that is not reached by the deadline is reported with the last hei
   expect(await result).toMatchObject({ applied: false, reason, height: { wanted: 20, seen: null } });
 });
 
-test("blocks are not counted from a height that was first read long after the start", async () => {
+test("a `blocks` trigger fails if the first height was read long after the measure phase started", async () => {
   const { advance, start } = chain(10_000, undefined, undefined);
   const { result } = start({ blocks: 5 });
   await advance(10_000, undefined, undefined);
@@ -143,7 +146,7 @@ test("polling stops when the watch ends", async () => {
   expect(state.polls).toBe(polls);
 });
 
-test("a conductor that restarts after the act follows the fault at once, not at the deadline of its block", async () => {
+test("a restarted conductor resumes an injected fault immediately instead of waiting for the trigger's deadline", async () => {
   const hourMs = 3_600_000;
   const fault = {
     index: 0,
@@ -166,13 +169,18 @@ test("a conductor that restarts after the act follows the fault at once, not at 
   const kubernetes = { pods: () => new Promise(() => undefined) } as never;
   const blocks = () => ({ head: async () => 25, block: () => expect.fail("no block is read") });
   const connector = async () => ({ role: async () => undefined, blocks });
-  const course = { over: new AbortController().signal, events: {} as never, save: async () => {}, fail: expect.fail };
+  const runControl = {
+    over: new AbortController().signal,
+    events: {} as never,
+    save: async () => {},
+    fail: expect.fail,
+  };
   await new ScheduledFaults(
     spec,
     state,
     0,
     { runKey: "00".repeat(32), kubernetes, connector, now: () => 9_000 },
-    course,
+    runControl,
   ).done;
   expect(state.faults).toMatchObject([{ height, observations: [{ what: expect.stringContaining("started again") }] }]);
 });

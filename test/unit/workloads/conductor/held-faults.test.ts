@@ -15,8 +15,8 @@ const planned = { index: 0, atMs: 0, forMs: 500, target: { ordinals: [0] } };
 const wrongClock: PlannedMemberFault = { ...planned, kind: "clock", clock: { offsetMs: -300_000, drift: 0 } };
 const badDisk: PlannedMemberFault = { ...planned, kind: "disk", disk: { sync: "fails" } };
 
-/** Carries a fault out with an agent that sees these things, the last of them after the fault. */
-async function carriedOut(fault: PlannedMemberFault, agent: AgentFaultInjector): Promise<FaultEvidence | undefined> {
+/** Executes a fault with this agent and returns the last saved evidence. */
+async function execute(fault: PlannedMemberFault, agent: AgentFaultInjector): Promise<FaultEvidence | undefined> {
   let last: FaultEvidence | undefined;
   const context = {
     spec: { run: "r", seed: 1, endpoints, faults: [], pods: { namespace: "n", selector: {} } } as unknown as RunSpec,
@@ -31,36 +31,38 @@ async function carriedOut(fault: PlannedMemberFault, agent: AgentFaultInjector):
     over: AbortSignal.timeout(20_000),
   } as unknown as FaultContext;
   const plannedAtMs = Date.now();
-  const program = fault.kind === "clock" ? clockFault : diskFault;
-  await executeFault(program, fault, { plannedAtMs, latestAtMs: plannedAtMs + 10_000 }, context, undefined);
+  const handler = fault.kind === "clock" ? clockFault : diskFault;
+  await executeFault(handler, fault, { plannedAtMs, latestAtMs: plannedAtMs + 10_000 }, context, undefined);
   return last;
 }
 
-/** An agent that answers by what it is asked, and counts the faults that it has not been told to end. */
-function agentThat(sees: (when: "during" | "after", lastedMs: number) => unknown) {
+/** Returns a stub agent that reports the results of `observe` and counts the faults that have not been released. */
+function stubAgent(observe: (when: "during" | "after", elapsedMs: number) => unknown) {
   const agent = { held: 0, faults: [] as AgentFault[] };
-  const hit: AgentFaultInjector = async (_, fault) => {
+  const injector: AgentFaultInjector = async (_, fault) => {
     agent.held += 1;
     agent.faults.push(fault);
     const fromMs = Date.now();
     return {
-      seen: async (schema) => schema.parse(sees("during", Date.now() - fromMs)),
+      seen: async (schema) => schema.parse(observe("during", Date.now() - fromMs)),
       release: async (schema) => {
         agent.held -= 1;
-        return schema.parse(sees("after", Date.now() - fromMs));
+        return schema.parse(observe("after", Date.now() - fromMs));
       },
     };
   };
-  return { agent, hit };
+  return { agent, injector };
 }
 
 const reading = (aheadMs: number, beforeMs: number | null = 0) => [{ process: "orrery-kv", beforeMs, aheadMs }];
 
-describe("a wrong clock", () => {
-  test("is proved by the time that processes read before, during and after the fault", async () => {
+describe("a clock fault", () => {
+  test("is verified by the time that the processes read before, during and after the fault", async () => {
     const drifting = { ...wrongClock, clock: { offsetMs: -300_000, drift: 0.5 } };
-    const { agent, hit } = agentThat((when, lastedMs) => reading(when === "during" ? -300_000 + 0.5 * lastedMs : 0.01));
-    const evidence = await carriedOut(drifting, hit);
+    const { agent, injector } = stubAgent((when, elapsedMs) =>
+      reading(when === "during" ? -300_000 + 0.5 * elapsedMs : 0.01),
+    );
+    const evidence = await execute(drifting, injector);
     expect(evidence).toMatchObject({ applied: true, clock: drifting.clock });
     expect(evidence?.reason).toBeUndefined();
     const { clocks = [] } = evidence?.members[0] ?? {};
@@ -71,61 +73,65 @@ describe("a wrong clock", () => {
   test.each([
     ["the agent does nothing", () => reading(0), "its clock is not as was asked for"],
     [
-      "one of several processes keeps the right time",
+      "one of several processes keeps the correct time",
       () => [...reading(-300_000), ...reading(0)],
       "not as was asked for",
     ],
-    ["no process can be asked", () => [], "is not as was asked for"],
-    ["it was wrong before", () => reading(-300_000, 50), "its clock was wrong before the fault"],
-    ["it stays wrong", () => reading(-300_000), "its clock is still wrong"],
-    ["the agent finds a problem", () => expect.fail("it has no vDSO"), "it has no vDSO"],
-  ])("does not count when %s", async (_, sees, reason) => {
-    const { agent, hit } = agentThat(sees);
-    const evidence = await carriedOut(wrongClock, hit);
+    ["no process can be queried", () => [], "is not as was asked for"],
+    [
+      "the clock was already wrong before the fault",
+      () => reading(-300_000, 50),
+      "its clock was wrong before the fault",
+    ],
+    ["the clock stays wrong after the fault", () => reading(-300_000), "its clock is still wrong"],
+    ["the agent reports an error", () => expect.fail("it has no vDSO"), "it has no vDSO"],
+  ])("is not counted as applied if %s", async (_, observe, reason) => {
+    const { agent, injector } = stubAgent(observe);
+    const evidence = await execute(wrongClock, injector);
     expect(evidence).toMatchObject({ applied: false, reason: expect.stringContaining(reason) });
     expect(agent.held).toBe(0);
   });
 
-  test("does not count when it was right again before the end", async () => {
-    let looks = 0;
-    const { hit } = agentThat(() => reading(looks++ === 0 ? -300_000 : 0));
-    expect((await carriedOut(wrongClock, hit))?.applied).toBe(false);
+  test("is not counted as applied if the clock is corrected before the fault ends", async () => {
+    let observationCount = 0;
+    const { injector } = stubAgent(() => reading(observationCount++ === 0 ? -300_000 : 0));
+    expect((await execute(wrongClock, injector))?.applied).toBe(false);
   });
 
-  test("does not count without an agent", async () => {
-    expect(await carriedOut(wrongClock, createAgentFaultInjector({}, ""))).toMatchObject({
+  test("is not counted as applied if no agent is available", async () => {
+    expect(await execute(wrongClock, createAgentFaultInjector({}, ""))).toMatchObject({
       applied: false,
       reason: "kv-0: no agent of this run can reach it",
     });
-    const refused = await carriedOut(wrongClock, async () => expect.fail("there is no agent on n1"));
-    expect(refused).toMatchObject({ applied: false, reason: expect.stringContaining("there is no agent on n1") });
+    const evidence = await execute(wrongClock, async () => expect.fail("there is no agent on n1"));
+    expect(evidence).toMatchObject({ applied: false, reason: expect.stringContaining("there is no agent on n1") });
   });
 });
 
-describe("a bad disk", () => {
-  test("is proved by the calls that it hit", async () => {
-    const { agent, hit } = agentThat((when) => ({ calls: when === "during" ? 3 : 7 }));
-    expect(await carriedOut(badDisk, hit)).toMatchObject({ applied: true, members: [{ calls: 7 }] });
+describe("a disk fault", () => {
+  test("is verified by the number of system calls that it affected", async () => {
+    const { agent, injector } = stubAgent((when) => ({ calls: when === "during" ? 3 : 7 }));
+    expect(await execute(badDisk, injector)).toMatchObject({ applied: true, members: [{ calls: 7 }] });
     expect(agent).toEqual({ held: 0, faults: [{ disk: { sync: "fails" } }] });
   });
 
-  test("does not count when no call was hit", async () => {
-    const { hit } = agentThat(() => ({ calls: 0 }));
-    expect(await carriedOut(badDisk, hit)).toMatchObject({ applied: false, reason: diskFault.unverifiedReason });
+  test("is not counted as applied if it affected no system call", async () => {
+    const { injector } = stubAgent(() => ({ calls: 0 }));
+    expect(await execute(badDisk, injector)).toMatchObject({ applied: false, reason: diskFault.unverifiedReason });
   });
 
-  test("does not count when the agent has given it up in the middle", async () => {
-    let looks = 0;
-    const { hit } = agentThat(() => (looks++ === 1 ? expect.fail("a thread is traced") : { calls: 3 }));
-    expect(await carriedOut(badDisk, hit)).toMatchObject({
+  test("is not counted as applied if the agent reports an error during the fault", async () => {
+    let observationCount = 0;
+    const { injector } = stubAgent(() => (observationCount++ === 1 ? expect.fail("a thread is traced") : { calls: 3 }));
+    expect(await execute(badDisk, injector)).toMatchObject({
       applied: false,
       reason: expect.stringContaining("a thread is traced"),
     });
   });
 
-  test("does not count when the agent is gone before the end", async () => {
-    const { hit } = agentThat((when) => (when === "during" ? { calls: 3 } : expect.fail("the connection ended")));
-    expect(await carriedOut(badDisk, hit)).toMatchObject({
+  test("is not counted as applied if the connection to the agent is lost before the fault ends", async () => {
+    const { injector } = stubAgent((when) => (when === "during" ? { calls: 3 } : expect.fail("the connection ended")));
+    expect(await execute(badDisk, injector)).toMatchObject({
       applied: false,
       reason: expect.stringContaining("the connection ended"),
     });

@@ -21,16 +21,16 @@ const kill = (index: number, atMs: number, target: PlannedMemberFault["target"])
   target,
 });
 
-/** Plays the kubelet and a replicated store after a kill: the pod dies, others elect a leader, it comes back. */
-function comeBack(electMs: number, readyMs: number): void {
+/** Simulates recovery from a kill: the pod dies, the other members elect a leader, and the member restarts. */
+function simulateRecovery(electMs: number, readyMs: number): void {
   stage.kubernetes.onDeleted = (name) => {
     const victim = stage.members.find(({ endpoint }) => endpoint.pod === name);
     void (async () => {
-      await sleep(50); // the process outlives its pod object a little, and goes on claiming its role
-      const led = victim?.role === "leader";
+      await sleep(50); // The process briefly outlives its pod object and keeps reporting its role.
+      const wasLeader = victim?.role === "leader";
       await victim?.stop();
       await sleep(electMs);
-      if (led) {
+      if (wasLeader) {
         const next = stage.members.find((member) => member !== victim);
         for (const member of stage.members) {
           member.role = member === next ? "leader" : "follower";
@@ -54,22 +54,22 @@ async function runWith(faults: PlannedFault[], changes: Partial<RunSpec> = {}): 
   return await stage.untilComplete(spec.run, conductor);
 }
 
-test("the leader is killed on time, its end, its replacement and the new leader are seen, no write is lost", async () => {
-  comeBack(300, 600);
-  const before = stage.kubernetes.pods.get("kv-0")?.uid;
+test("kills the leader on schedule, records its replacement and the new leader, and loses no write", async () => {
+  simulateRecovery(300, 600);
+  const originalUid = stage.kubernetes.pods.get("kv-0")?.uid;
   const { faults, startAtMs } = await runWith([kill(0, 800, { role: "leader", count: 1 })]);
   const evidence = faults[0] as FaultEvidence;
   expect(evidence).toMatchObject({ applied: true, leaderBefore: "kv-0", leaderAfter: "kv-1" });
   expect(evidence.reason).toBeUndefined();
   expect(evidence.plannedAtMs).toBe((startAtMs ?? 0) + 1000);
-  const acted = evidence.actedAtMs ?? 0;
-  expect(acted - evidence.plannedAtMs).toBeGreaterThanOrEqual(0);
+  const injectedAtMs = evidence.actedAtMs ?? 0;
+  expect(injectedAtMs - evidence.plannedAtMs).toBeGreaterThanOrEqual(0);
   const [member] = evidence.members;
-  expect(member).toMatchObject({ pod: "kv-0", ordinal: 0, role: "leader", uid: before });
-  expect(member?.replacementUid).not.toBe(before);
-  // The old leader's own claim in its last 50 ms is no election.
-  expect((evidence.leaderAfterAtMs ?? 0) - acted).toBeGreaterThan(300);
-  expect((member?.readyAtMs ?? 0) - acted).toBeGreaterThan(600);
+  expect(member).toMatchObject({ pod: "kv-0", ordinal: 0, role: "leader", uid: originalUid });
+  expect(member?.replacementUid).not.toBe(originalUid);
+  // The old leader still reports its role for 50 ms, which must not count as an election.
+  expect((evidence.leaderAfterAtMs ?? 0) - injectedAtMs).toBeGreaterThan(300);
+  expect((member?.readyAtMs ?? 0) - injectedAtMs).toBeGreaterThan(600);
   expect(stage.kubernetes.deletions).toEqual([
     {
       name: "kv-0",
@@ -77,7 +77,7 @@ test("the leader is killed on time, its end, its replacement and the new leader 
         kind: "DeleteOptions",
         apiVersion: "v1",
         gracePeriodSeconds: 1,
-        preconditions: { uid: before },
+        preconditions: { uid: originalUid },
       },
     },
   ]);
@@ -86,7 +86,7 @@ test("the leader is killed on time, its end, its replacement and the new leader 
   expect(durability).toMatchObject({ lost: 0, keysUnread: 0 });
 });
 
-test("a new leader is seen though nobody told of one when the killed member was back", async () => {
+test("records a new leader that is elected only after the killed member has restarted", async () => {
   stage.kubernetes.onDeleted = async (name) => {
     await Promise.all(stage.members.map((member) => member.stop()));
     stage.kubernetes.create(name, true);
@@ -99,16 +99,16 @@ test("a new leader is seen though nobody told of one when the killed member was 
   expect(faults[0]).toMatchObject({ leaderBefore: "kv-0", leaderAfter: "kv-2" });
 });
 
-test("followers are chosen by the seed, as many as asked for", async () => {
-  comeBack(50, 200);
+test("kills the requested number of followers", async () => {
+  simulateRecovery(50, 200);
   const { faults } = await runWith([kill(0, 500, { role: "follower", count: 2 })]);
   expect(faults[0]?.applied).toBe(true);
   expect(faults[0]?.members.map(({ pod }) => pod).sort()).toEqual(["kv-1", "kv-2"]);
   expect(faults[0]?.members.map(({ role }) => role)).toEqual(["follower", "follower"]);
 });
 
-test("a fault that cannot be applied says why and does not stop the next one", async () => {
-  comeBack(50, 200);
+test("reports why a fault cannot be applied, and still injects later faults", async () => {
+  simulateRecovery(50, 200);
   stage.kubernetes.pods.delete("kv-1");
   const { faults } = await runWith([
     kill(0, 300, { ordinals: [9] }),
@@ -123,13 +123,13 @@ test("a fault that cannot be applied says why and does not stop the next one", a
   expect(faults[2]?.actedAtMs).toBeNull();
 });
 
-test("a deletion that the API server accepts but that changes nothing is not called applied", async () => {
+test("does not count a kill as applied if the API server accepts the deletion but the pod remains", async () => {
   stage.kubernetes.ignoreDeletions = true;
   const { faults } = await runWith([kill(0, 300, { ordinals: [2] })]);
   expect(faults[0]).toMatchObject({ applied: false, reason: "the pods were not seen gone and replaced" });
 });
 
-test("a deletion that is refused is told with the server's answer", async () => {
+test("reports the API server's status if a deletion is rejected", async () => {
   stage.kubernetes.refuseDeletions = 403;
   const { faults } = await runWith([kill(0, 300, { ordinals: [2] })]);
   expect(faults[0]?.applied).toBe(false);

@@ -10,16 +10,16 @@ import { AgentConnection, type DesiredPodLinks } from "../../../../workloads/con
 import { LinkControl } from "../../../../workloads/conductor/network/control.ts";
 import { expandGroups } from "../support/agent-requests.ts";
 
-/** Plays the agent of a node: takes states and says that they hold. */
+/** A stub of a node's agent. It accepts the desired link state and confirms that the state was applied. */
 class Agent {
   node = "n1";
   state: readonly DesiredPodLinks[] = [];
   beats = 0;
-  /** Told in the next report. */
+  /** The problems to include in the next report, by pod name. */
   problems: Readonly<Record<string, string>> = {};
-  /** What it says of pods when it is told of them. */
-  refusals: Readonly<Record<string, string>> = {};
-  /** The connections for links. */
+  /** The problems to return in response to a new link state, by pod name. */
+  stateProblems: Readonly<Record<string, string>> = {};
+  /** The connections that control links. */
   readonly sockets = new Set<Socket>();
   readonly server: Server = createServer((socket) => this.#serve(socket));
 
@@ -30,7 +30,7 @@ class Agent {
   }
 
   #serve(socket: Socket): void {
-    socket.on("error", () => undefined); // the test ends it
+    socket.on("error", () => undefined); // The test destroys connections on purpose.
     socket.on("close", () => {
       if (this.sockets.delete(socket)) this.state = [];
     });
@@ -39,14 +39,14 @@ class Agent {
       if (request.set !== undefined) this.state = expandGroups(request.set);
       if (request.hello !== undefined && !request.hello.member) this.sockets.add(socket);
       if (request.beat === true) this.beats += 1;
-      const answer =
+      const response =
         request.hello !== undefined
           ? { node: this.node, problem: request.hello.token === "secret" ? null : "wrong token" }
           : request.set !== undefined
-            ? { problems: this.refusals }
+            ? { problems: this.stateProblems }
             : { cpuMs: 1, pods: {}, problems: this.problems };
       if (request.report === true) this.problems = {};
-      socket.write(`${JSON.stringify({ id, ...answer })}\n`);
+      socket.write(`${JSON.stringify({ id, ...response })}\n`);
     });
   }
 }
@@ -54,11 +54,11 @@ class Agent {
 let agent: Agent;
 let control: LinkControl;
 let pods: PlacedPod[] | Promise<PlacedPod[]>;
-/** Times that pods were asked for. */
-let listed = 0;
+/** The number of times that the pods were listed. */
+let listCount = 0;
 
 const placedPods = async (): Promise<PlacedPod[]> => {
-  listed += 1;
+  listCount += 1;
   return await pods;
 };
 const dependencies = { token: "secret", now: () => performance.now() };
@@ -74,8 +74,8 @@ const pod = (ordinal: number, uid = `${ordinal}`): PlacedPod => ({
   isLeaving: false,
 });
 
-/** Changes to links now, by sender and receiver. */
-const changed = () =>
+/** Returns the links that the agent currently shapes, with their senders and receivers. */
+const shapedLinks = () =>
   agent.state.flatMap(({ pod: to, links }) => links.map(({ from, delayMs, cut }) => ({ from, to, delayMs, cut })));
 const until = (check: () => void) => expect.poll(() => check(), { timeout: 10_000 });
 
@@ -95,7 +95,7 @@ afterEach(async () => {
 const delay = linkShapeSchema.parse({ delayMs: 50 });
 const cut = linkShapeSchema.parse({ cut: true });
 
-test("faults on one link add up, and end one by one", async () => {
+test("delays on the same link add up and can be removed independently", async () => {
   await control.put(0, new LinkSet([{ from: "kv-0", to: "kv-1" }]), delay);
   await control.put(
     1,
@@ -105,14 +105,14 @@ test("faults on one link add up, and end one by one", async () => {
     ]),
     delay,
   );
-  expect(changed()).toEqual([
+  expect(shapedLinks()).toEqual([
     { from: "198.18.0.0", to: "kv-1", delayMs: 100, cut: false },
     { from: "198.18.0.2", to: "kv-1", delayMs: 50, cut: false },
   ]);
   await control.lift(1);
-  expect(changed()).toEqual([{ from: "198.18.0.0", to: "kv-1", delayMs: 50, cut: false }]);
+  expect(shapedLinks()).toEqual([{ from: "198.18.0.0", to: "kv-1", delayMs: 50, cut: false }]);
   await control.lift(0);
-  expect(changed()).toEqual([]);
+  expect(shapedLinks()).toEqual([]);
   const { periods, undisturbed } = await control.end();
   expect(periods.map(({ faults }) => faults)).toEqual([[], [0], [0, 1], [0], []]);
   const measured = periods.map(({ links }) => links.find(({ from, to }) => from === "kv-0" && to === "kv-1"));
@@ -120,7 +120,7 @@ test("faults on one link add up, and end one by one", async () => {
   expect(undisturbed).toBe(true);
 });
 
-test("the pod that takes a member's place has its links, at both ends", async () => {
+test("applies a member's link faults to its replacement pod in both directions", async () => {
   await control.put(
     0,
     new LinkSet([
@@ -131,24 +131,25 @@ test("the pod that takes a member's place has its links, at both ends", async ()
   );
   expect([control.connects("kv-1", "kv-0"), control.connects("kv-1", "kv-2")]).toEqual([false, true]);
   pods = [pod(0), pod(1, "9"), pod(2)];
-  await until(changed).toEqual([
+  await until(shapedLinks).toEqual([
     { from: "198.18.0.9", to: "kv-0", delayMs: 0, cut: true },
     { from: "198.18.0.0", to: "kv-1", delayMs: 0, cut: true },
   ]);
 });
 
-test("a member's pod and the one that takes its place are measured apart, each only while its links are as asked", async () => {
+test("measures a pod and its replacement in separate periods, each only while its link state is applied", async () => {
   await control.put(0, new LinkSet([{ from: "kv-0", to: "kv-1" }]), delay);
   pods = [pod(0), { ...pod(1), isLeaving: true }, pod(2)];
   const probed = () => agent.state.flatMap(({ probes }) => probes?.to.map(({ address }) => address) ?? []);
   await until(probed).not.toContain("198.18.0.1");
-  expect(changed()).toHaveLength(1); // it can still talk
-  agent.refusals = { "kv-1": "this node has no sandbox of it" };
+  expect(shapedLinks()).toHaveLength(1); // The terminating pod can still send and receive, so the fault remains.
+  agent.stateProblems = { "kv-1": "this node has no sandbox of it" };
   pods = [pod(0), pod(1, "9"), pod(2)];
-  await until(changed).toEqual([{ from: "198.18.0.0", to: "kv-1", delayMs: 50, cut: false }]);
-  expect((await control.put(1, new LinkSet([{ from: "kv-2", to: "kv-1" }]), delay)).problems).toEqual([]); // it is being made
+  await until(shapedLinks).toEqual([{ from: "198.18.0.0", to: "kv-1", delayMs: 50, cut: false }]);
+  // The agent's error is not a problem, because the replacement pod is still being created.
+  expect((await control.put(1, new LinkSet([{ from: "kv-2", to: "kv-1" }]), delay)).problems).toEqual([]);
   expect(probed()).not.toContain("198.18.0.9");
-  agent.refusals = {};
+  agent.stateProblems = {};
   await until(probed).toContain("198.18.0.9");
   const { periods, problems } = await control.end();
   expect(periods.map(({ faults, pods: measured }) => [faults, measured?.["kv-1"]])).toEqual([
@@ -161,17 +162,17 @@ test("a member's pod and the one that takes its place are measured apart, each o
   expect(problems).toEqual([]);
 });
 
-test("an agent that is lost is noted, and the links are changed again once it is back", async () => {
+test("reports a lost agent, and reapplies the link faults after reconnecting", async () => {
   await control.put(0, new LinkSet([{ from: "kv-0", to: "kv-1" }]), cut);
   const [first] = agent.sockets;
   first?.destroy();
   await until(() => first === undefined || agent.sockets.has(first)).toBe(false);
-  await until(changed).toHaveLength(1);
+  await until(shapedLinks).toHaveLength(1);
   const { problems } = await control.end();
   expect(problems.map(({ what }) => what)).toEqual([expect.stringMatching(/the agent on n1 was lost/)]);
 });
 
-test("an agent that is lost again while links are changed is noted again", async () => {
+test("reports each loss of an agent separately", async () => {
   for (const fault of [0, 1]) {
     const [socket] = agent.sockets;
     socket?.destroy();
@@ -186,7 +187,7 @@ test("an agent that is lost again while links are changed is noted again", async
   ]);
 });
 
-test("pods that an agent has given up are noted, and it is told of them again", async () => {
+test("reports pods that an agent failed to configure, and resends their link state", async () => {
   agent.problems = { "kv-1": "its thread did not answer in time" };
   agent.state = [];
   await until(() => agent.state.length).toBe(3);
@@ -196,36 +197,36 @@ test("pods that an agent has given up are noted, and it is told of them again", 
   ]);
 });
 
-test("pods that cannot be listed are a problem only when that lasts", async () => {
+test("does not report a brief failure to list pods", async () => {
   const before = pods;
   pods = Promise.reject(new Error("no answer"));
-  pods.catch(() => undefined); // it is asked for later
-  listed = 0;
-  await until(() => listed).toBeGreaterThan(1);
+  pods.catch(() => undefined); // The promise is awaited later, so this prevents an unhandled rejection.
+  listCount = 0;
+  await until(() => listCount).toBeGreaterThan(1);
   pods = before;
   expect((await control.end()).problems).toEqual([]);
 });
 
-test("members without an agent are named together", async () => {
+test("lists all members on a node without an agent in one message", async () => {
   pods = [0, 1, 2].map((ordinal) => ({ ...pod(ordinal, `1${ordinal}`), node: "n2" }));
   await until(async () => (await control.put(0, new LinkSet([]), cut)).problems).toEqual([
     "kv-0, kv-1, kv-2: there is no agent on n2",
   ]);
 });
 
-test("an agent hears that the conductor lives while the API server lets that wait", async () => {
-  const answer = Promise.withResolvers<PlacedPod[]>();
+test("keeps sending heartbeats to agents while a request to the API server hangs", async () => {
+  const pendingPods = Promise.withResolvers<PlacedPod[]>();
   const before = pods;
-  pods = answer.promise;
+  pods = pendingPods.promise;
   const { beats } = agent;
   await until(() => agent.beats).toBeGreaterThan(beats + 1);
-  answer.resolve(before);
+  pendingPods.resolve(before);
 });
 
-test("where Chaos Mesh changes links, agents only measure, and rest while it does so", async () => {
+test("with Chaos Mesh, agents only probe links, and stop probing while a change is in progress", async () => {
   const { port } = agent.server.address() as { port: number };
   await control.end();
-  agent.node = "kv-0"; // it is in the member's pod
+  agent.node = "kv-0"; // With Chaos Mesh, the agent runs in the member's pod.
   const settled = Promise.withResolvers<void>();
   const lift = async () => {
     throw new Error("it has not restored all links");
@@ -241,7 +242,7 @@ test("where Chaos Mesh changes links, agents only measure, and rest while it doe
   settled.resolve();
   await putting;
   expect(probes()).toEqual([["kv-0", 1]]);
-  expect(changed()).toEqual([]);
+  expect(shapedLinks()).toEqual([]);
 
   await expect(control.lift(0)).rejects.toThrow("not restored");
   expect(probes()).toEqual([["kv-0", 2]]);
@@ -250,7 +251,7 @@ test("where Chaos Mesh changes links, agents only measure, and rest while it doe
   expect(periods.map(({ faults }) => faults)).toEqual([[], [0], [0]]);
 });
 
-test("an agent that cannot be reached is an error, and no end of the conductor", async () => {
+test("rejects with an error instead of crashing the conductor if an agent is unreachable", async () => {
   const closed = createServer().listen(0, "127.0.0.1");
   await once(closed, "listening");
   const { port } = closed.address() as { port: number };
@@ -260,12 +261,15 @@ test("an agent that cannot be reached is an error, and no end of the conductor",
 
 test("a fault covers a sender's stable address, and probes are sent to that address", async () => {
   await control.end();
-  const endpoints = spec.endpoints.map((one) => ({ ...one, attributes: { stableAddress: `198.19.0.${one.ordinal}` } }));
+  const endpoints = spec.endpoints.map((endpoint) => ({
+    ...endpoint,
+    attributes: { stableAddress: `198.19.0.${endpoint.ordinal}` },
+  }));
   const agents = { host: "127.0.0.1", port: (agent.server.address() as { port: number }).port };
   control = new LinkControl({ spec: { ...spec, endpoints }, agents, placedPods, ...dependencies });
   await until(() => agent.state.length).toBe(3);
   await control.put(0, new LinkSet([{ from: "kv-1", to: "kv-0" }]), cut);
-  const cutLinks = changed().filter((link) => link.cut);
+  const cutLinks = shapedLinks().filter((link) => link.cut);
   expect(cutLinks.map(({ from, to }) => `${from} ${to}`).toSorted()).toEqual(["198.18.0.1 kv-0", "198.19.0.1 kv-0"]);
   const probed = agent.state.flatMap(({ probes }) => probes?.to.map(({ address }) => address) ?? []);
   expect(new Set(probed)).toEqual(new Set(["198.19.0.0", "198.19.0.1", "198.19.0.2"]));

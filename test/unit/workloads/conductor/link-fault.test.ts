@@ -12,7 +12,7 @@ import { loadConnector } from "../../../../workloads/core/connector.ts";
 const pods = ["kv-0", "kv-1", "kv-2"];
 const endpoints = pods.map((pod, ordinal) => ({ group: "replica", ordinal, pod, url: `http://${pod}` }));
 const forMs = 60_000;
-const cutOff: PlannedLinkFault = {
+const isolateLeader: PlannedLinkFault = {
   index: 0,
   kind: "partition",
   atMs: 0,
@@ -22,24 +22,24 @@ const cutOff: PlannedLinkFault = {
 };
 
 /**
- * Cuts kv-0 off, which leads. The others have these leaders one after the other, each as soon as the one before was noted;
- * then the clock jumps to the end of the fault.
+ * Isolates the leader kv-0 and returns the evidence. The members report each of `leaders` in turn, as soon as the
+ * previous one has been recorded. The clock then jumps to the end of the fault.
  */
 async function evidenceWith(
   leaders: readonly string[],
-  come?: () => Promise<string | undefined>,
+  awaitEvent?: () => Promise<string | undefined>,
 ): Promise<FaultEvidence> {
   let saved: FaultEvidence | undefined;
-  let asked = 0;
-  const noted = () => saved?.observations.filter(({ what }) => what.includes("for the leader")).length ?? 0;
-  const now = () => Date.now() + (noted() >= leaders.length && asked > 10 ? forMs : 0);
-  const scene = {
+  let roleQueries = 0;
+  const recordedLeaders = () => saved?.observations.filter(({ what }) => what.includes("for the leader")).length ?? 0;
+  const now = () => Date.now() + (recordedLeaders() >= leaders.length && roleQueries > 10 ? forMs : 0);
+  const context = {
     spec: { seed: 1, endpoints } as unknown as RunSpec,
     kubernetes: {} as never,
     role: async ({ pod, ordinal }: Endpoint) => {
-      const acted = saved?.actedAtMs != null;
-      if (acted) asked += 1;
-      const leader = (acted ? leaders[Math.min(noted(), leaders.length - 1)] : undefined) ?? "kv-0";
+      const isInjected = saved?.actedAtMs != null;
+      if (isInjected) roleQueries += 1;
+      const leader = (isInjected ? leaders[Math.min(recordedLeaders(), leaders.length - 1)] : undefined) ?? "kv-0";
       return { pod, ordinal, role: pod === leader ? "leader" : "follower", leader };
     },
     hit: new Set<string>(),
@@ -54,29 +54,34 @@ async function evidenceWith(
       lift: async () => ({ atMs: now(), problems: [] }),
     } as unknown as LinkControl,
   };
-  const event = come && { fromMs: now(), come };
+  const event = awaitEvent && { fromMs: now(), come: awaitEvent };
   const latestAtMs = now() + forMs;
-  await executeLinkFault(cutOff, { plannedAtMs: event ? latestAtMs : now(), latestAtMs, event }, scene, undefined);
+  await executeLinkFault(
+    isolateLeader,
+    { plannedAtMs: event ? latestAtMs : now(), latestAtMs, event },
+    context,
+    undefined,
+  );
   return saved ?? expect.fail("nothing was saved");
 }
 
-test("the first new leader is kept with its time when that one is replaced, too", async () => {
+test("records the first new leader and its election time, even if the leader changes again", async () => {
   const { leaderBefore, leaderAfter, leaderAfterAtMs, observations } = await evidenceWith(["kv-1", "kv-2"]);
   expect({ leaderBefore, leaderAfter }).toEqual({ leaderBefore: "kv-0", leaderAfter: "kv-1" });
-  const noted = observations.filter(({ what }) => what.includes("for the leader"));
-  expect(noted.map(({ what }) => /kv-\d/.exec(what)?.[0])).toEqual(["kv-1", "kv-2"]);
-  expect(leaderAfterAtMs).toBeLessThanOrEqual(noted[0]?.atMs ?? 0);
+  const leaderChanges = observations.filter(({ what }) => what.includes("for the leader"));
+  expect(leaderChanges.map(({ what }) => /kv-\d/.exec(what)?.[0])).toEqual(["kv-1", "kv-2"]);
+  expect(leaderAfterAtMs).toBeLessThanOrEqual(leaderChanges[0]?.atMs ?? 0);
 });
 
-test("a leader that comes back after another is no new one", async () => {
+test("keeps the first new leader in the evidence if the original leader is reelected", async () => {
   expect(await evidenceWith(["kv-1", "kv-0"])).toMatchObject({ leaderBefore: "kv-0", leaderAfter: "kv-1" });
 });
 
-test("there is no new leader while the old one stays", async () => {
+test("records no new leader if the leader does not change", async () => {
   expect(await evidenceWith([])).toMatchObject({ leaderBefore: "kv-0", leaderAfter: null, leaderAfterAtMs: null });
 });
 
-test("a fault that waits for an event acts when it comes, and does not without it", async () => {
+test("injects a triggered fault only if its event occurs", async () => {
   const { applied, actedAtMs, plannedAtMs } = await evidenceWith([], async () => undefined);
   expect(applied).toBe(true);
   expect(plannedAtMs).toBeLessThanOrEqual(actedAtMs ?? 0);
@@ -84,7 +89,7 @@ test("a fault that waits for an event acts when it comes, and does not without i
   expect(await evidenceWith([], async () => reason)).toMatchObject({ applied: false, actedAtMs: null, reason });
 });
 
-test("the new leader is the one that the others have, while the old one goes on saying that it leads", async () => {
+test("records the leader of the majority even if the isolated leader still claims to lead", async () => {
   let isCut = false;
   const leading = [true, false, false];
   const members = await Promise.all(
@@ -113,7 +118,7 @@ test("the new leader is the one that the others have, while the old one goes on 
   } as unknown as LinkControl;
   let saved: FaultEvidence | undefined;
   const { role } = await loadConnector("custom");
-  const scene = {
+  const context = {
     spec: { seed: 1, endpoints: members } as unknown as RunSpec,
     kubernetes: {} as never,
     role: createRoleQuery(role, parameters, links),
@@ -127,6 +132,6 @@ test("the new leader is the one that the others have, while the old one goes on 
     links,
   };
   const nowMs = Date.now();
-  await executeLinkFault(cutOff, { plannedAtMs: nowMs, latestAtMs: nowMs + forMs }, scene, undefined);
+  await executeLinkFault(isolateLeader, { plannedAtMs: nowMs, latestAtMs: nowMs + forMs }, context, undefined);
   expect(saved).toMatchObject({ leaderBefore: "kv-0", leaderAfter: "kv-1" });
 });

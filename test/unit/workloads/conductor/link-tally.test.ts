@@ -15,7 +15,7 @@ const names = new Map([
 ]);
 const report = { received: [], sent: {}, trains: [], queueFull: 0, bufferFull: 0 };
 
-test("packets that were held back are counted, also where none was near enough to overtake them", () => {
+test("counts packets that a reorder fault delayed, even if no other packet overtook them", () => {
   const tally = new LinkTally(link, { ...unshapedLink, jitterMs: 2, reorder: 0.1, reorderMs: 20 });
   tally.received(
     numbers,
@@ -24,7 +24,7 @@ test("packets that were held back are counted, also where none was near enough t
   expect(tally.result()).toMatchObject({ received: 100, late: 0, heldBack: 0.1 });
 });
 
-test("without any held back, none is counted", () => {
+test("reports no delayed packets if none were delayed, and omits the figure without a reorder fault", () => {
   const reordering = new LinkTally(link, { ...unshapedLink, reorder: 0.1, reorderMs: 20 });
   reordering.received(
     numbers,
@@ -34,41 +34,53 @@ test("without any held back, none is counted", () => {
   expect(new LinkTally(link, undefined).result()).not.toHaveProperty("heldBack");
 });
 
-test("a link takes no more memory for more probes, and knows duplicates and late ones all the same", () => {
+test("uses bounded memory for millions of probes, and still counts duplicate and late probes", () => {
   const usedMiB = () => {
-    queryObjects(LinkTally); // it collects what is garbage first
+    queryObjects(LinkTally); // This forces a garbage collection.
     return process.memoryUsage().heapUsed / 2 ** 20;
   };
   const tally = new LinkTally(link, undefined);
   const beforeMiB = usedMiB();
   for (let first = 0; first < 2_000_000; first += 100) {
-    const some = numbers.map((number) => first + number);
-    tally.received([...some.slice(0, 98), first + 99, first + 98, first], some);
+    const batch = numbers.map((number) => first + number);
+    tally.received([...batch.slice(0, 98), first + 99, first + 98, first], batch);
   }
   expect(usedMiB() - beforeMiB).toBeLessThan(10);
   expect(tally.result()).toMatchObject({ received: 2_000_000, late: 20_000, duplicates: 20_000 });
 });
 
-test("a period keeps its result alone once its last probes must have come", () => {
+test("a probe period ignores reports that arrive after the time limit for late probes", () => {
   const period = new ProbePeriod({ number: 0, fromAtMs: 0, faults: [], pods, links: [{ link, shape: unshapedLink }] });
-  const take = (sequence: number) => {
+  const receive = (sequence: number) => {
     const received = [{ from: "198.18.0.1", period: 0, sequence: [sequence], us: [100] }];
     period.addReport(receiver, { ...report, received }, names);
     return period.result().links[0]?.received;
   };
-  expect(take(0)).toBe(1);
+  expect(receive(0)).toBe(1);
   period.end(1_000, pods);
   period.finish(20_000);
-  expect(take(1)).toBe(2);
+  expect(receive(1)).toBe(2);
   period.finish(120_000);
-  expect(take(2)).toBe(2);
+  expect(receive(2)).toBe(2);
 });
 
 test.each([
-  ["a pod that stays", unshapedLink, pods, 0, 130],
-  ["a pod that was replaced, without those after the last that came", unshapedLink, { ...pods, "kv-1": "c" }, 0, 100],
-  ["a pod that was replaced, and that none was to reach", { ...unshapedLink, cut: true }, { "kv-0": "a" }, 100, 130],
-])("probes count to %s", (_, shape, after, firstLost, sent) => {
+  ["counts all probes to a pod that was not replaced", unshapedLink, pods, 0, 130],
+  [
+    "excludes the probes after the last received one if the pod was replaced",
+    unshapedLink,
+    { ...pods, "kv-1": "c" },
+    0,
+    100,
+  ],
+  [
+    "counts all probes on a cut link even if the pod was replaced",
+    { ...unshapedLink, cut: true },
+    { "kv-0": "a" },
+    100,
+    130,
+  ],
+])("a probe period %s", (_, shape, after, firstLost, sent) => {
   const period = new ProbePeriod({ number: 0, fromAtMs: 0, faults: [], pods, links: [{ link, shape }] });
   const sequence = numbers.slice(firstLost);
   period.addReport(sender, { ...report, sent: { "198.18.0.2": { 0: 130 } } }, names);
@@ -82,16 +94,16 @@ test.each([
 });
 
 test.each([
-  ["count as lost where its agent has told of them since", [receiver], 130],
-  ["do not count where it died before its agent was asked again", [], 100],
-  ["do not count where only its replacement was heard of", [{ ...receiver, uid: "c" }], 100],
-])("the last probes to a pod %s", (_, heard, sent) => {
+  ["count as lost if its agent reported on the pod after the period ended", [receiver], 130],
+  ["are excluded if the pod died before its agent's next report", [], 100],
+  ["are excluded if the agent reported only on the replacement pod", [{ ...receiver, uid: "c" }], 100],
+])("the last unreceived probes to a pod %s", (_, reportedPods, sent) => {
   const period = new ProbePeriod({ number: 0, fromAtMs: 0, faults: [], pods, links: [{ link, shape: unshapedLink }] });
   const received = [{ from: "198.18.0.1", period: 0, sequence: numbers, us: numbers }];
   period.addReport(receiver, { ...report, received }, names);
   period.end(3_000, pods);
   period.addReport(sender, { ...report, sent: { "198.18.0.2": { 0: 130 } } }, names);
-  for (const pod of heard) period.addReport(pod, report, names);
+  for (const pod of reportedPods) period.addReport(pod, report, names);
   period.finish(120_000);
   expect(period.result().links).toEqual([expect.objectContaining({ sent, received: 100 })]);
 });

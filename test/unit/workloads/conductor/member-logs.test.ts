@@ -19,24 +19,27 @@ const end = { container: "member", atMs: fromMs, exitCode: 2, reason: "Error" };
 const record = (changes: Partial<PodRecord> = {}) =>
   podRecord("member-0", { containers: [{ name: "member", image: "", digest: "sha", endedBefore: 0 }], ...changes });
 
-/** The state of a container's log files at one request, and what happens to that request. */
+/** The state of a container's log files at the time of one request, and the outcome of that request. */
 interface Step {
   readonly log?: string;
   readonly previous?: string;
-  /** The UID of the pod, if it is not the first one. */
+  /** The UID of the pod, if the original pod has been replaced. */
   readonly uid?: string;
   readonly stream?: "breaks" | "ends" | "stays open";
 }
 
-/** Follows one member. Each attempt sees the next step. The run ends at a stream that stays open, or at the last step. */
-async function collected(steps: readonly Step[], settings: Partial<MemberLogsDependencies> = {}, earlier?: string) {
+/**
+ * Collects the log of one member. Each request gets the next step. The run ends at a stream that stays open, or at the
+ * last step.
+ */
+async function collect(steps: readonly Step[], settings: Partial<MemberLogsDependencies> = {}, earlier?: string) {
   const folder = await mkdtemp(join(tmpdir(), "orrery-logs-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const file = join(folder, "logs.jsonl");
   if (earlier !== undefined) await writeFile(file, earlier);
   const isOver = Promise.withResolvers<void>();
-  let turn = 0;
-  const step = () => steps[Math.min(turn, steps.length - 1)] ?? {};
+  let stepIndex = 0;
+  const step = () => steps[Math.min(stepIndex, steps.length - 1)] ?? {};
   const logs = new MemberLogs(fromMs, {
     file,
     limitBytes: 10_000,
@@ -44,12 +47,12 @@ async function collected(steps: readonly Step[], settings: Partial<MemberLogsDep
     pauseMs: 1,
     notice: () => undefined,
     async uidOf() {
-      if (turn >= steps.length - 1) isOver.resolve();
+      if (stepIndex >= steps.length - 1) isOver.resolve();
       return step().uid ?? record().uid;
     },
     async *lines({ part, fromMs: sinceMs }, signal) {
       const { log, previous, stream = "stays open" } = step();
-      if (part !== "previous") turn += 1;
+      if (part !== "previous") stepIndex += 1;
       const text = part === "previous" ? previous : log;
       if (text === undefined) throw new Error("the API server answers 500");
       const since = text.split(/(?<=\n)/).filter((entry) => !(Date.parse(`${entry.slice(0, 19)}Z`) < sinceMs - 999));
@@ -69,26 +72,26 @@ async function collected(steps: readonly Step[], settings: Partial<MemberLogsDep
 }
 
 const restarted = (times: number) => ({ pods: [record({ ends: Array(times).fill(end) })] });
-const all = { problem: undefined, texts: ["one", "two", "three"] };
+const completeLog = { problem: undefined, texts: ["one", "two", "three"] };
 
-describe("every line is kept exactly once", () => {
+describe("every log line is collected exactly once", () => {
   const late = [line("12.000", "one"), line("11.900", "two"), line("11.950", "three")];
   const burst = ["one", "two", "three"].map((text) => line("12.000", text));
   const interleaved = [line("12.000", "one"), line("12.001", "two"), line("12.000", "three")];
   describe.each([
     ["stdout and stderr are out of order", late],
-    ["a buffer has one timestamp", burst],
+    ["several lines have the same timestamp", burst],
     ["a timestamp recurs", interleaved],
   ])("when %s", (_, lines) => {
     test.each([0, 1, 2, 3])("and the stream breaks after %i lines", async (count) => {
       const steps = [{ log: lines.slice(0, count).join(""), stream: "breaks" }, { log: lines.join("") }] as const;
-      expect(await collected(steps)).toEqual(all);
+      expect(await collect(steps)).toEqual(completeLog);
     });
   });
 
   test.each<[string, Step[], Partial<MemberLogsDependencies>?]>([
-    ["but none from before the run", [{ log: line("10.100", "before") + one + two + three }]],
-    ["when the last one has no newline", [{ log: one + two + three.trimEnd(), stream: "ends" }]],
+    ["except lines from before the run", [{ log: line("10.100", "before") + one + two + three }]],
+    ["when the last line has no newline", [{ log: one + two + three.trimEnd(), stream: "ends" }]],
     [
       "when a proxy ends the response within a line",
       [{ log: one + two.slice(0, -2), stream: "ends" }, { log: one + two + three }],
@@ -96,43 +99,47 @@ describe("every line is kept exactly once", () => {
     ["when the stream stalls", [{ log: one }, { log: one + two + three }]],
     ["when the log is rotated after its last line", [{ log: one + two + three }, { log: "" }]],
     [
-      "across a restart",
+      "across a container restart",
       [
         { log: one + two, stream: "ends" },
         { log: three, previous: one + two },
       ],
       restarted(1),
     ],
-    ["across a restart without the old log", [{ log: one + two, stream: "ends" }, { log: three }], restarted(1)],
     [
-      "across a restart while disconnected",
+      "across a container restart that loses the previous log",
+      [{ log: one + two, stream: "ends" }, { log: three }],
+      restarted(1),
+    ],
+    [
+      "across a container restart while the stream is disconnected",
       [
         { log: one, stream: "breaks" },
         { log: three, previous: one + two },
       ],
       restarted(1),
     ],
-    ["of a container that restarted before the first request", [{ log: three, previous: one + two }], restarted(1)],
+    ["when the container restarted before the first request", [{ log: three, previous: one + two }], restarted(1)],
     [
-      "of a container in a crash loop",
+      "when the container is in a crash loop",
       [{ log: one + two + three, previous: one + two + three, stream: "ends" }],
       restarted(1),
     ],
     [
-      "of a pod that is killed",
+      "when the pod is killed",
       [{ log: `${one}${two}${three}rpc error: code = NotFound desc = no container`, stream: "ends" }],
       { pods: [record({ goneAtMs: fromMs })] },
     ],
   ])("%s", async (_, steps, settings) => {
-    expect(await collected(steps, settings)).toEqual(all);
+    expect(await collect(steps, settings)).toEqual(completeLog);
   });
 
-  test("of a replacement pod, which has the name of the old one", async () => {
+  test("when a replacement pod has the same name as the old pod", async () => {
     const pods = [
       record({ readyAtMs: null, containers: [{ name: "member", image: "", digest: null, endedBefore: 0 }] }),
       record({ uid: "next" }),
     ];
-    expect(await collected([{ log: one + two + three, uid: "next" }], { pods })).toEqual(all);
+    expect(await collect([{ log: one + two + three, uid: "next" }], { pods })).toEqual(completeLog);
   });
 });
 
@@ -142,7 +149,7 @@ test.each<[string, Step[], string, Partial<MemberLogsDependencies>?]>([
     [{}],
     "container member of member-0 could not be read to its end: the API server answers 500",
   ],
-  ["the stream fails for good after a line", [{ log: one, stream: "breaks" }, {}], "could not be read to its end"],
+  ["the stream fails permanently after a line", [{ log: one, stream: "breaks" }, {}], "could not be read to its end"],
   ["the stream stalls, and no later request succeeds", [{ log: one }, {}], "could not be read to its end"],
   [
     "the kubelet sends an error as the log",
@@ -173,11 +180,11 @@ test.each<[string, Step[], string, Partial<MemberLogsDependencies>?]>([
     "replaced",
     restarted(2),
   ],
-  ["members write too much", [{ log: one + line("12.000", "a".repeat(10_000)) }], "wrote more than"],
-])("lines may be missing when %s", async (_, steps, problem, settings) => {
-  expect((await collected(steps, settings)).problem).toContain(problem);
+  ["members exceed the log size limit", [{ log: one + line("12.000", "a".repeat(10_000)) }], "wrote more than"],
+])("reports that lines may be missing if %s", async (_, steps, problem, settings) => {
+  expect((await collect(steps, settings)).problem).toContain(problem);
 });
 
-test("lines may be missing after a restart of the conductor, even if it had none before", async () => {
-  expect((await collected([{ log: one }], {}, "")).problem).toBe("the conductor restarted during the run");
+test("reports that lines may be missing after a conductor restart, even if the earlier log file is empty", async () => {
+  expect((await collect([{ log: one }], {}, "")).problem).toBe("the conductor restarted during the run");
 });

@@ -24,7 +24,7 @@ const fault: PlannedMemberFault = {
   target: { role: "leader", count: 1 },
 };
 
-/** Three members of which some are frozen, and a pod whose processes a command freezes for as long as it says. */
+/** Simulates three members. The pause command freezes a member for the requested time. */
 class Network {
   readonly frozen = new Set<string>();
   restarts = 0;
@@ -87,7 +87,7 @@ class Network {
   }
 }
 
-async function paused(network: Network, over?: AbortSignal): Promise<FaultEvidence> {
+async function executePause(network: Network, over?: AbortSignal): Promise<FaultEvidence> {
   const context = network.context(over);
   const plannedAtMs = context.now() + 50;
   await executeFault(pauseFault, fault, { plannedAtMs, latestAtMs: plannedAtMs + 10_000 }, context, undefined);
@@ -95,10 +95,10 @@ async function paused(network: Network, over?: AbortSignal): Promise<FaultEviden
   return last ?? expect.fail("no evidence was saved");
 }
 
-describe("a pause", () => {
-  test("is proved by silence and answers in the same container; the new leader is seen meanwhile", async () => {
+describe("a pause fault", () => {
+  test("is verified when the member stops responding and then resumes, and records the new leader", async () => {
     const network = new Network();
-    const evidence = await paused(network);
+    const evidence = await executePause(network);
     expect(evidence).toMatchObject({ kind: "pause", forMs: 300, applied: true, leaderBefore: "kv-0" });
     expect(evidence).toMatchObject({ leaderAfter: "kv-1" });
     expect(evidence.reason).toBeUndefined();
@@ -109,23 +109,23 @@ describe("a pause", () => {
     expect((member?.readyAtMs ?? 0) - actedAtMs).toBeGreaterThanOrEqual(300);
   });
 
-  test("that changes nothing is not called applied", async () => {
+  test("is not counted as applied if the pause command fails", async () => {
     const network = new Network();
     network.exec = async () => ({ output: "", failure: "exit code 1" });
-    const evidence = await paused(network, AbortSignal.timeout(1_500));
+    const evidence = await executePause(network, AbortSignal.timeout(1_500));
     expect(evidence).toMatchObject({ applied: false, reason: "the members were not seen silent and answering again" });
     expect(evidence.observations.map(({ what }) => what).join()).toContain("exit code 1");
   });
 
-  test("in which the kubelet started the container again is not called applied", async () => {
+  test("is not counted as applied if the kubelet restarts the container during the pause", async () => {
     const network = new Network();
     const freeze = network.exec;
     network.exec = async (pod, ms) => {
-      const end = await freeze(pod, ms);
+      const result = await freeze(pod, ms);
       network.restarts += 1;
-      return end;
+      return result;
     };
-    const evidence = await paused(network);
+    const evidence = await executePause(network);
     expect(evidence.applied).toBe(false);
     expect(evidence.reason).toContain("kv-0 was started again while it was paused");
   });

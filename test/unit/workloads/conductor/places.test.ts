@@ -12,7 +12,7 @@ import { podRecord } from "../../../support/results/conductor-results.ts";
 
 const endpoints = [0, 1, 2].map((ordinal) => ({ group: "g", ordinal, pod: `kv-${ordinal}`, url: "http://kv" }));
 
-describe("nodes and zones as targets", () => {
+describe("node and zone targets", () => {
   const pods = [
     ...["n1", "n2", "n1"].map((node, ordinal) => podRecord(`kv-${ordinal}`, { node })),
     podRecord("bootnode-0", { node: "n1" }),
@@ -22,32 +22,32 @@ describe("nodes and zones as targets", () => {
   const zones = new Map(Object.entries({ n1: "a", n2: "b", n3: "a", n4: "c" }));
   const locate = createPlacementResolver(endpoints, pods, { zones: async () => zones });
 
-  test("select the members that are there now", async () => {
+  test("select the members that currently run on the node or in the zone", async () => {
     expect(await locate({ target: { node: { of: 0 } } })).toEqual({ target: { ordinals: [0], place: "node n1" } });
     expect(await locate({ choice: { between: [{ zone: "a" }, "others"] } })).toEqual({
       choice: { between: [{ ordinals: [0, 2], place: "zone a" }, "others"] },
     });
   });
 
-  test("fail if no member is there, so that the fault is not counted as applied", async () => {
+  test("fail if the zone has no members, so that the fault is not counted as applied", async () => {
     await expect(locate({ target: { zone: "c" } })).rejects.toThrow(
       "no member is in zone c: the zones of the members are a, b",
     );
   });
 });
 
-describe("agents", () => {
-  /** Starts the agent of n1, and one of another node that accepts connections and never answers. */
-  async function agents() {
-    const good = createServer((socket) => {
-      const answer = (line: string) =>
+describe("fault agents", () => {
+  /** Starts a stub agent for node n1, and an agent for another node that accepts connections but never responds. */
+  async function startAgents() {
+    const responsive = createServer((socket) => {
+      const respond = (line: string) =>
         socket.write(`${JSON.stringify({ id: JSON.parse(line).id, node: "n1", problem: null })}\n`);
       createInterface({ input: socket })
-        .on("line", answer)
+        .on("line", respond)
         .on("error", () => socket.destroy());
     }).listen(0, "127.0.0.1");
-    await once(good, "listening");
-    const { port } = good.address() as AddressInfo;
+    await once(responsive, "listening");
+    const { port } = responsive.address() as AddressInfo;
     const held: { destroy(): void }[] = [];
     const frozen = createServer((socket) => held.push(socket)).listen(port, "127.0.0.2");
     await once(frozen, "listening");
@@ -61,16 +61,16 @@ describe("agents", () => {
     onTestFinished(() => {
       lookup.mockRestore();
       syncBuiltinESMExports();
-      good.close();
+      responsive.close();
       thaw();
     });
     return { service: { host: "agents", port }, held, thaw };
   }
 
   test.skipIf(process.platform !== "linux")(
-    "are found while the agent of another node still has not answered",
+    "can be reached while the agent of another node is unresponsive",
     async () => {
-      const { service, held } = await agents();
+      const { service, held } = await startAgents();
       const directory = new AgentDirectory(service, "token");
       for (const isForMember of [true, false, true]) (await directory.connect("n1", isForMember)).close();
       await expect.poll(() => held).toMatchObject([{ destroyed: false, readableEnded: false }]);
@@ -78,15 +78,15 @@ describe("agents", () => {
   );
 
   test.skipIf(process.platform !== "linux")(
-    "must run on the nodes of the members that faults need, before the load",
+    "are required on the nodes of all targeted members before the load starts",
     async () => {
-      const { service, thaw } = await agents();
+      const { service, thaw } = await startAgents();
       thaw();
       const pods = ["n1", "n2"].map((nodeName, ordinal) => ({
         metadata: { name: `kv-${ordinal}`, uid: "" },
         spec: { nodeName, containers: [] },
       }));
-      const refusal = (ordinal: number) => {
+      const checkAgents = (ordinal: number) => {
         const faults = [{ kind: "clock", target: { ordinals: [ordinal] } }];
         const spec = {
           endpoints,
@@ -105,8 +105,8 @@ describe("agents", () => {
           limitMs: 0,
         });
       };
-      expect(await refusal(0)).toBeUndefined();
-      expect(await refusal(1)).toMatch(/there is no agent on n2.*\(node of kv-1\).*orrery-kv-faults/);
+      expect(await checkAgents(0)).toBeUndefined();
+      expect(await checkAgents(1)).toMatch(/there is no agent on n2.*\(node of kv-1\).*orrery-kv-faults/);
     },
   );
 });

@@ -28,29 +28,29 @@ const container = (changes: Partial<Container>): Status => ({
   ],
 });
 
-/** Shows the watch one state of all pods after the other, each by a look at all of them. */
-async function watched(states: readonly (readonly PodObject[])[], records: PodRecord[] = []): Promise<WatchedPods> {
-  let turn = 0;
-  const seen = Promise.withResolvers<void>();
+/** Feeds the watch a sequence of pod lists, one for each list request, and returns its records. */
+async function watchPods(states: readonly (readonly PodObject[])[], records: PodRecord[] = []): Promise<WatchedPods> {
+  let listCount = 0;
+  const allListed = Promise.withResolvers<void>();
   const kubernetes = {
-    pods: async () => ({ pods: states[Math.min(turn++, states.length - 1)] ?? [], version: "1" }),
+    pods: async () => ({ pods: states[Math.min(listCount++, states.length - 1)] ?? [], version: "1" }),
     podChanges: async function* () {
-      if (turn >= states.length) seen.resolve();
-      yield* []; // the server ends the connection at once
+      if (listCount >= states.length) allListed.resolve();
+      yield* []; // The server closes the watch immediately, which forces a new list request.
     },
   };
   const watch = new PodWatch({ namespace: "test", selector: { app: "kv" } }, records, {
     kubernetes,
-    now: () => turn * 1000,
+    now: () => listCount * 1000,
     save: async () => undefined,
   });
-  await seen.promise;
+  await allListed.promise;
   return await watch.end();
 }
 
-test("a pod that another took the place of has a record of its own, with its version", async () => {
+test("keeps separate records for a pod and its replacement, each with its revision", async () => {
   const other = podOf("kv-0", { uid: "second", revision: "two" });
-  const { pods } = await watched([
+  const { pods } = await watchPods([
     [podOf("kv-0"), podOf("kv-1")],
     [podOf("kv-0", { gone: true }), podOf("kv-1")],
     [other, podOf("kv-1")],
@@ -77,22 +77,26 @@ test.each<[string, Status, string]>([
     },
     "EvictionByEvictionAPI: evicting",
   ],
-  ["a full node", { phase: "Failed", reason: "Evicted", message: "low on memory" }, "Evicted: low on memory"],
-])("the reason of Kubernetes is kept: %s", async (_what, status, goneBecause) => {
-  const { pods } = await watched([[podOf("kv-0")], [podOf("kv-0", { gone: true, status })], []]);
+  [
+    "a node under memory pressure",
+    { phase: "Failed", reason: "Evicted", message: "low on memory" },
+    "Evicted: low on memory",
+  ],
+])("records Kubernetes' reason for an eviction from %s", async (_label, status, goneBecause) => {
+  const { pods } = await watchPods([[podOf("kv-0")], [podOf("kv-0", { gone: true, status })], []]);
   expect(pods).toMatchObject([{ goneAtMs: 2000, goneBecause }]);
 });
 
-test("each end of a container is kept once, those before the watch and those of the shell are not", async () => {
+test("records each container exit once, and ignores earlier exits and the shell container", async () => {
   const oom = { exitCode: 137, reason: "OOMKilled" };
   const failed = { exitCode: 3, reason: "Error" };
-  const { pods } = await watched(
+  const { pods } = await watchPods(
     [
       container({ restartCount: 2, lastState: { terminated: failed } }),
       container({ restartCount: 2, state: { terminated: oom } }),
-      container({ restartCount: 2, state: {}, lastState: { terminated: oom } }), // waits to be started again
+      container({ restartCount: 2, state: {}, lastState: { terminated: oom } }), // The restart is pending.
       container({ restartCount: 3, lastState: { terminated: oom } }),
-      container({ restartCount: 5, lastState: { terminated: failed } }), // one was missed
+      container({ restartCount: 5, lastState: { terminated: failed } }), // The watch missed one restart.
     ].map((status) => [podOf("kv-0", { status })]),
   );
   expect(pods[0]?.containers).toEqual([{ name: "kv", image: "kv:one", digest, endedBefore: 2 }]);
@@ -103,29 +107,29 @@ test("each end of a container is kept once, those before the watch and those of 
   ]);
 });
 
-test("a member that is down when the watch begins has ended", async () => {
+test("records an exit for a container that is already down when the watch starts", async () => {
   const status = container({ restartCount: 4, state: {}, lastState: { terminated: { exitCode: 1, reason: "Error" } } });
-  const { pods } = await watched([[podOf("kv-0", { status })]]);
+  const { pods } = await watchPods([[podOf("kv-0", { status })]]);
   expect(pods).toMatchObject([{ ends: [{ exitCode: 1 }] }]);
 });
 
-test("pods of Jobs and of other programs are no members", async () => {
+test("ignores pods of Jobs and pods that do not belong to the network", async () => {
   const job = podOf("setup");
   const driver = podOf("driver");
   Object.assign(job.metadata, { ownerReferences: [{ kind: "Job" }] });
   Object.assign(driver.metadata, { labels: { "app.kubernetes.io/component": "workload" } });
-  const own = podOf("own");
-  Object.assign(own.metadata, { labels: { app: "kv" } });
-  expect((await watched([[job, driver, own]])).pods.map(({ pod }) => pod)).toEqual(["own"]);
+  const memberPod = podOf("own");
+  Object.assign(memberPod.metadata, { labels: { app: "kv" } });
+  expect((await watchPods([[job, driver, memberPod]])).pods.map(({ pod }) => pod)).toEqual(["own"]);
 });
 
-test("a conductor that is started again goes on with the records", async () => {
-  const { pods } = await watched([[podOf("kv-0"), podOf("kv-1")]]);
-  const later = await watched([[podOf("kv-0", { uid: "second" }), podOf("kv-1")]], pods);
+test("continues the existing records after a conductor restart", async () => {
+  const { pods } = await watchPods([[podOf("kv-0"), podOf("kv-1")]]);
+  const later = await watchPods([[podOf("kv-0", { uid: "second" }), podOf("kv-1")]], pods);
   expect(later.pods).toMatchObject([{ goneAtMs: 1000 }, { goneAtMs: null }, { uid: "second", goneAtMs: null }]);
 });
 
-test("sidecars are recorded with their crashes, and init containers that are meant to end are not", async () => {
+test("records sidecars and their crashes, but not ordinary init containers", async () => {
   const withSidecar = (ipfs: Partial<Container>): PodObject => {
     const prepare = { name: "prepare", state: { terminated: { exitCode: 0 } } };
     const pod = podOf("kv-0", {
@@ -135,7 +139,7 @@ test("sidecars are recorded with their crashes, and init containers that are mea
     return podSchema.parse({ ...pod, spec: { ...pod.spec, initContainers } });
   };
   const panic = { exitCode: 2, reason: "Error" };
-  const { pods } = await watched([
+  const { pods } = await watchPods([
     [withSidecar({})],
     [withSidecar({ restartCount: 1, lastState: { terminated: panic } })],
   ]);
@@ -144,23 +148,23 @@ test("sidecars are recorded with their crashes, and init containers that are mea
   ]);
 });
 
-test("a pod for which the scheduler finds no node is recorded with the reason, but not at once", async () => {
+test("reports an unschedulable pod with the scheduler's reason, but only after a grace period", async () => {
   const message = "0/3 nodes are available: 1 node(s) were unschedulable. preemption: 0/3 nodes are available.";
   const { spec, ...pod } = podOf("kv-0", {
     status: { conditions: [{ type: "PodScheduled", status: "False", message }] },
   });
   const pending = [{ ...pod, spec: { containers: spec.containers } }];
-  expect((await watched([pending])).pods[0]?.unschedulable).toBeUndefined();
-  const { pods } = await watched(Array.from({ length: 7 }, () => pending));
+  expect((await watchPods([pending])).pods[0]?.unschedulable).toBeUndefined();
+  const { pods } = await watchPods(Array.from({ length: 7 }, () => pending));
   expect(podNoticesOf({ pods })).toEqual([
     "pod kv-0: cannot be scheduled (0/3 nodes are available: 1 node(s) were unschedulable)",
   ]);
-  expect(podNoticesOf(await watched([[podOf("kv-0")]], [...pods]))).toEqual([]);
+  expect(podNoticesOf(await watchPods([[podOf("kv-0")]], [...pods]))).toEqual([]);
 });
 
-test("records since when a container has not been ready, until it recovers", async () => {
+test("records when a container became unready, and clears the time when it recovers", async () => {
   const states = [true, false, false, true].map((ready) => [podOf("kv-0", { status: container({ ready }) })]);
   const sinceAfter = async (count: number) =>
-    (await watched(states.slice(0, count))).pods[0]?.containers[0]?.unreadySinceMs;
+    (await watchPods(states.slice(0, count))).pods[0]?.containers[0]?.unreadySinceMs;
   expect([await sinceAfter(3), await sinceAfter(4)]).toEqual([2000, undefined]);
 });

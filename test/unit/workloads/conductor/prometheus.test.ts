@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { checkPrometheus } from "../../../../workloads/conductor/prometheus.ts";
 import { Stage } from "../support/processes.ts";
 
-/** Starts a stub of Prometheus 2.42 that has scraped one more member each time it is asked, up to a limit. */
+/** Starts a stub of Prometheus 2.42 that reports one more scraped member on each query, up to a limit. */
 async function prometheus(limit: number) {
   const state = { scraped: 0, url: "" };
   const server = createServer(({ url = "" }, response) => {
@@ -25,15 +25,15 @@ async function prometheus(limit: number) {
 const spec = { run: "r", system: "kv", endpoints: [], members: 3, expressions: ["a"] };
 const { signal } = new AbortController();
 
-test("the load waits until every member has been scraped, but not forever", async () => {
-  const all = await prometheus(9);
-  expect(await checkPrometheus({ ...spec, prometheusUrl: all.url }, signal)).toBeUndefined();
-  expect(all.scraped).toBe(3);
-  const one = await prometheus(1);
-  expect(await checkPrometheus({ ...spec, prometheusUrl: one.url }, signal, 10)).toBeUndefined();
+test("waits until Prometheus has scraped every member, up to a time limit", async () => {
+  const complete = await prometheus(9);
+  expect(await checkPrometheus({ ...spec, prometheusUrl: complete.url }, signal)).toBeUndefined();
+  expect(complete.scraped).toBe(3);
+  const incomplete = await prometheus(1);
+  expect(await checkPrometheus({ ...spec, prometheusUrl: incomplete.url }, signal, 10)).toBeUndefined();
 });
 
-test("a run whose expression the server rejects never starts", async () => {
+test("does not start a run if Prometheus rejects one of its expressions", async () => {
   const stage = await Stage.set();
   onTestFinished(() => stage.clear());
   const { url } = await prometheus(9);

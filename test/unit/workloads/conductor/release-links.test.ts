@@ -9,32 +9,32 @@ const partition = { kind: "partition", links: [], shape: { ...unshapedLink, cut:
 const kill = { kind: "kill" };
 const specOf = (faults: readonly object[], profile?: object) =>
   ({ faults, linkAgents: { host: "agents", port: 1, profile } }) as unknown as RunSpec;
-const notOver = new AbortController().signal;
+const activeSignal = new AbortController().signal;
 
-test("probing can stop 10 s after the delayed packets of the last link fault have arrived, even if a kill still lasts", async () => {
+test("allows probing to stop 10 s after the last link fault's delayed packets arrive, even during a kill fault", async () => {
   let endDelay = (): void => undefined;
   const delaying = new Promise<void>((resolve) => {
     endDelay = resolve;
   });
   const running = [new Promise<void>(() => undefined), delaying, Promise.resolve()];
   const wait = vi.fn(async (_ms: number) => undefined);
-  const answer = canReleaseLinks(specOf([kill, delay, partition]), running, notOver, wait);
+  const canRelease = canReleaseLinks(specOf([kill, delay, partition]), running, activeSignal, wait);
   await nextTurn();
   expect(wait).not.toHaveBeenCalled();
   endDelay();
-  expect(await answer).toBe(true);
+  expect(await canRelease).toBe(true);
   expect(wait.mock.calls).toEqual([[13_000]]);
 });
 
-test("probing lasts until the run ends with a network profile, or without a link fault", async () => {
-  expect(await canReleaseLinks(specOf([partition], {}), [Promise.resolve()], notOver)).toBe(false);
-  expect(await canReleaseLinks(specOf([kill]), [Promise.resolve()], notOver)).toBe(false);
+test("keeps probing until the run ends if there is a network profile or no link fault", async () => {
+  expect(await canReleaseLinks(specOf([partition], {}), [Promise.resolve()], activeSignal)).toBe(false);
+  expect(await canReleaseLinks(specOf([kill]), [Promise.resolve()], activeSignal)).toBe(false);
 });
 
-test("the end of the run ends the wait, and the run then restores the links itself", async () => {
+test("stops waiting and returns false if the run ends first", async () => {
   const over = new AbortController();
-  const answer = canReleaseLinks(specOf([partition]), [Promise.resolve()], over.signal);
+  const canRelease = canReleaseLinks(specOf([partition]), [Promise.resolve()], over.signal);
   await nextTurn();
   over.abort();
-  expect(await answer).toBe(false);
+  expect(await canRelease).toBe(false);
 });

@@ -9,15 +9,15 @@ import { createAgentFaultInjector } from "../../../../workloads/conductor/faults
 import { sendRequest } from "../../../../workloads/conductor/faults/request.ts";
 
 type Respond = (response: ServerResponse, ordinal: number) => void;
-const answer =
+const respondWith =
   (body: unknown, status = 200): Respond =>
   (response) =>
     response.writeHead(status).end(JSON.stringify(body));
-const accepted = answer({ jsonrpc: "2.0", id: 1, result: { code: 0 } });
+const accepted = respondWith({ jsonrpc: "2.0", id: 1, result: { code: 0 } });
 const vote = "post: /, json: {jsonrpc: '2.0', id: 1, method: vote, params: [10000000000000000001]}";
 
-/** Three members on loopback, of which the last one leads, and an experiment with one request action. */
-async function scene(request: string, respond: Respond, network = (_port: number) => "{system: kv}") {
+/** Starts three stub members, of which the last is the leader, and plans an experiment with one request action. */
+async function setUp(request: string, respond: Respond, network = (_port: number) => "{system: kv}") {
   const received: { ordinal: number; path: string | undefined; body: string }[] = [];
   const listen = async (ordinal: number) => {
     const server = createServer(async (message, response) => {
@@ -61,15 +61,15 @@ actions: [{at: 5s, request: {${request}}}]`,
   return { send, received, saved, context };
 }
 
-test("a request is not sent without the ports of a custom network", async () => {
-  const { send, received, context } = await scene(`target: {ordinals: [0]}, ${vote}`, accepted);
+test("fails without sending a request if a custom network defines no ports", async () => {
+  const { send, received, context } = await setUp(`target: {ordinals: [0]}, ${vote}`, accepted);
   context.spec.system = "custom";
   await expect(send()).rejects.toThrow("ports");
   expect(received).toEqual([]);
 });
 
-test("each target member receives the request once, and its response is the proof", async () => {
-  const { send, received, context } = await scene(
+test("sends the request once to each target member, and records the responses as evidence", async () => {
+  const { send, received, context } = await setUp(
     `target: {ordinals: [0, 2]}, ${vote}, ok: json.result.code == 0`,
     accepted,
   );
@@ -92,42 +92,50 @@ test("each target member receives the request once, and its response is the proo
 test.each([
   ["{role: leader}", [2]],
   ["{share: 1}", [0, 1, 2]],
-])("the target %s selects its members", async (target, ordinals) => {
-  const { send, received } = await scene(`target: ${target}, ${vote}`, accepted);
+])("sends the request to the members that the target %s selects", async (target, ordinals) => {
+  const { send, received } = await setUp(`target: ${target}, ${vote}`, accepted);
   expect((await send()).applied).toBe(true);
   expect(received.map(({ ordinal }) => ordinal).sort()).toEqual(ordinals);
 });
 
-const rpcError = answer({ jsonrpc: "2.0", id: 1, error: { code: -32000, message: "not a validator" } });
+const rpcError = respondWith({ jsonrpc: "2.0", id: 1, error: { code: -32000, message: "not a validator" } });
 
 test.each<[string, string, Respond, string]>([
-  ["a false ok", ", ok: json.result.code == 1", accepted, '(json.result.code == 1 is false): status 200, {"jsonrpc"'],
+  [
+    "a false `ok` condition",
+    ", ok: json.result.code == 1",
+    accepted,
+    '(json.result.code == 1 is false): status 200, {"jsonrpc"',
+  ],
   ["an RPC error", "", rpcError, "not a validator"],
-  ["an RPC error that ok overlooks", ", ok: status == 200", rpcError, "not a validator"],
-  ["a response that is not JSON-RPC", "", answer("welcome"), "0 of 1 JSON-RPC responses"],
-  ["an error status", "", answer("busy", 503), 'status 503, "busy"'],
+  ["an RPC error despite a true `ok` condition", ", ok: status == 200", rpcError, "not a validator"],
+  ["a response that is not JSON-RPC", "", respondWith("welcome"), "0 of 1 JSON-RPC responses"],
+  ["an error status", "", respondWith("busy", 503), 'status 503, "busy"'],
   ["a closed connection", "", (response) => response.destroy(), "did not respond: "],
-])("%s at one member means not applied, and nothing is resent", async (_, fields, respond, reason) => {
-  const { send, received } = await scene(`target: {ordinals: [1]}, ${vote}${fields}`, respond);
-  const evidence = await send();
-  expect(evidence).toMatchObject({ applied: false, reason: expect.stringContaining(reason) });
-  expect(received).toHaveLength(1);
-});
+])(
+  "after %s, does not count the action as applied and does not resend the request",
+  async (_, fields, respond, reason) => {
+    const { send, received } = await setUp(`target: {ordinals: [1]}, ${vote}${fields}`, respond);
+    const evidence = await send();
+    expect(evidence).toMatchObject({ applied: false, reason: expect.stringContaining(reason) });
+    expect(received).toHaveLength(1);
+  },
+);
 
-test("one failure among successes means not applied", async () => {
+test("does not count the action as applied if one of several members fails", async () => {
   const respond: Respond = (response, ordinal) => (ordinal === 1 ? rpcError : accepted)(response, ordinal);
-  const evidence = await (await scene(`target: {share: 1}, ${vote}`, respond)).send();
+  const evidence = await (await setUp(`target: {share: 1}, ${vote}`, respond)).send();
   expect(evidence).toMatchObject({ applied: false, reason: expect.stringMatching(/^member-1 responded with a fail/) });
   expect(evidence.answers?.map(({ ok }) => ok)).toEqual([true, false, true]);
 });
 
-test("a timeout means not applied", async () => {
-  const { send } = await scene(`target: {ordinals: [1]}, ${vote}, timeout: 20ms`, () => undefined);
+test("does not count the action as applied if the request times out", async () => {
+  const { send } = await setUp(`target: {ordinals: [1]}, ${vote}, timeout: 20ms`, () => undefined);
   expect(await send()).toMatchObject({ applied: false, reason: "member-1 did not respond within 20 ms" });
 });
 
 test("a conductor that restarts before the response does not send the request again", async () => {
-  const { send, received, saved } = await scene(`target: {ordinals: [1]}, ${vote}`, accepted);
+  const { send, received, saved } = await setUp(`target: {ordinals: [1]}, ${vote}`, accepted);
   await send();
   const [before] = saved.splice(0);
   expect(before).toMatchObject({ received: 0, evidence: { applied: false, actedAtMs: expect.any(Number) } });
@@ -136,10 +144,10 @@ test("a conductor that restarts before the response does not send the request ag
   expect(received).toHaveLength(1);
 });
 
-test("the evidence has neither header values nor a long response", async () => {
-  const { send } = await scene(
+test("redacts header values and truncates long responses in the evidence", async () => {
+  const { send } = await setUp(
     "target: {ordinals: [0]}, get: /, headers: {X-Admin: opensesame}",
-    answer({ error: "opensesame is wrong", padding: "a".repeat(100_000) }, 403),
+    respondWith({ error: "opensesame is wrong", padding: "a".repeat(100_000) }, 403),
   );
   const stored = JSON.stringify(await send());
   expect(stored).toContain("[redacted] is wrong");
@@ -150,17 +158,17 @@ test("the evidence has neither header values nor a long response", async () => {
 const custom = (fields: string) =>
   `{system: custom, image: "example.org/a:1", operations: {get: {get: "/{key}", reads: body}}, ${fields}}`;
 
-test("a custom network is reached at the named port", async () => {
+test("sends the request to the named port of a custom network", async () => {
   const network = (port: number) => custom(`ports: {http: 8080, admin: ${port}}`);
-  const { send, received } = await scene("target: {ordinals: [0]}, post: /vote, port: admin", accepted, network);
+  const { send, received } = await setUp("target: {ordinals: [0]}, post: /vote, port: admin", accepted, network);
   expect((await send()).applied).toBe(true);
-  expect(received).toEqual([{ ordinal: 1, path: "/vote", body: "" }]); // the server that listens on that port
+  expect(received).toEqual([{ ordinal: 1, path: "/vote", body: "" }]); // Stub member 1 listens on the admin port.
 });
 
-test("a custom network is called through its connector", async () => {
+test("calls a function of a custom network's connector", async () => {
   const connector = "export const connect = ({ ordinal }) => ({ vote: () => ({ voter: ordinal }) });";
   const network = (port: number) => custom(`ports: {rpc: ${port}}, connector: "${connector}"`);
-  const { send } = await scene("target: {ordinals: [1, 2]}, call: vote, ok: json.voter == 1", accepted, network);
+  const { send } = await setUp("target: {ordinals: [1, 2]}, call: vote, ok: json.voter == 1", accepted, network);
   expect((await send()).answers).toMatchObject([
     { ok: true, text: expect.stringContaining('{"voter":1}') },
     { ok: false },

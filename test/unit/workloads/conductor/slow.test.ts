@@ -11,7 +11,7 @@ import { FakeKubernetes } from "../support/fake-kubernetes.ts";
 
 const endpoints: Endpoint[] = [{ group: "peer", ordinal: 0, pod: "peer-0", url: "http://peer-0:8080" }];
 const fault: PlannedMemberFault = { index: 0, kind: "slow", atMs: 0, forMs: 600, cpu: 0.05, target: { ordinals: [0] } };
-const usual = { requests: { cpu: "100m" }, limits: { cpu: "1" } };
+const defaultCpu = { requests: { cpu: "100m" }, limits: { cpu: "1" } };
 
 let server: FakeKubernetes;
 
@@ -23,8 +23,8 @@ beforeEach(async () => {
 
 afterEach(() => server.stop());
 
-/** Carries the fault out, or goes on with it as a conductor that was started again does. */
-async function slowed(cpu: typeof usual | undefined, earlier?: FaultEvidence): Promise<FaultEvidence[]> {
+/** Executes the fault, or resumes it from `earlier` as a restarted conductor does. Returns all saved evidence. */
+async function executeSlowFault(cpu: typeof defaultCpu | undefined, earlier?: FaultEvidence): Promise<FaultEvidence[]> {
   const pod = server.pods.get("peer-0");
   if (cpu !== undefined && pod !== undefined) pod.cpu = cpu;
   const folder = await mkdtemp(join(tmpdir(), "orrery-slow-"));
@@ -36,7 +36,7 @@ async function slowed(cpu: typeof usual | undefined, earlier?: FaultEvidence): P
     await rm(folder, { recursive: true });
   });
   const saved: FaultEvidence[] = [];
-  const scene = {
+  const context = {
     spec: { run: "r", seed: 1, endpoints, pods: { namespace: "test", selector: {} } } as unknown as RunSpec,
     kubernetes,
     role: async () => ({ pod: "peer-0", ordinal: 0, role: "peer" }),
@@ -49,13 +49,13 @@ async function slowed(cpu: typeof usual | undefined, earlier?: FaultEvidence): P
     over: AbortSignal.timeout(20_000),
   };
   const plannedAtMs = Date.now();
-  await executeFault(slowFault, fault, { plannedAtMs, latestAtMs: plannedAtMs + 10_000 }, scene, earlier);
+  await executeFault(slowFault, fault, { plannedAtMs, latestAtMs: plannedAtMs + 10_000 }, context, earlier);
   return saved;
 }
 
-describe("a slowed member", () => {
-  test("has the limit that was asked for in its pod's status, and afterwards what it had", async () => {
-    const evidence = (await slowed(usual)).at(-1);
+describe("a slow fault", () => {
+  test("applies the requested CPU limit to the pod, and restores the original limit afterward", async () => {
+    const evidence = (await executeSlowFault(defaultCpu)).at(-1);
     expect(evidence).toMatchObject({
       applied: true,
       cpu: 0.05,
@@ -73,32 +73,32 @@ describe("a slowed member", () => {
     );
   });
 
-  test("of a pod that requests all it may use goes on doing so: its quality of service must not change", async () => {
-    await slowed({ requests: { cpu: "1" }, limits: { cpu: "1" } });
+  test("keeps the CPU request equal to the limit in a Guaranteed pod, because the QoS class must not change", async () => {
+    await executeSlowFault({ requests: { cpu: "1" }, limits: { cpu: "1" } });
     expect(JSON.stringify(server.resizes[0])).toContain('{"requests":{"cpu":"50m"},"limits":{"cpu":"50m"}}');
   });
 
-  test("gets its CPU back from a conductor that was started again meanwhile", async () => {
-    const saved = await slowed(usual);
-    const middle = saved.find(({ members }) => members[0]?.goneAtMs != null);
-    const last = (await slowed({ requests: { cpu: "25m" }, limits: { cpu: "50m" } }, middle)).at(-1);
+  test("restores the CPU limit if the conductor restarts during the fault", async () => {
+    const saved = await executeSlowFault(defaultCpu);
+    const inProgress = saved.find(({ members }) => members[0]?.goneAtMs != null);
+    const last = (await executeSlowFault({ requests: { cpu: "25m" }, limits: { cpu: "50m" } }, inProgress)).at(-1);
     expect(last?.applied).toBe(true);
     expect(server.pods.get("peer-0")?.cpu).toMatchObject({ limits: { cpu: "1000m" } });
   });
 
-  test("is left alone by that conductor if its fault was over: it may be another's by now", async () => {
-    const over = (await slowed(usual)).at(-1);
+  test("does not resize the pod again after a conductor restart if the fault had already ended", async () => {
+    const finished = (await executeSlowFault(defaultCpu)).at(-1);
     server.resizes.length = 0;
-    const last = (await slowed({ requests: { cpu: "25m" }, limits: { cpu: "50m" } }, over)).at(-1);
+    const last = (await executeSlowFault({ requests: { cpu: "25m" }, limits: { cpu: "50m" } }, finished)).at(-1);
     expect(last?.applied).toBe(true);
     expect(server.resizes).toEqual([]);
   });
 
-  test("was not slow for all of the time when another pod took its place", async () => {
-    const evidence = slowed(usual);
+  test("is not counted as applied if the pod is replaced during the fault", async () => {
+    const evidence = executeSlowFault(defaultCpu);
     await expect.poll(() => server.resizes.length).toBe(1);
     server.create("peer-0", true);
-    Object.assign(server.pods.get("peer-0") ?? {}, { cpu: usual });
+    Object.assign(server.pods.get("peer-0") ?? {}, { cpu: defaultCpu });
     expect((await evidence).at(-1)).toMatchObject({
       applied: false,
       reason: "peer-0 was started again while it was slow",
@@ -106,10 +106,10 @@ describe("a slowed member", () => {
   });
 
   test.each([
-    ["a limit below it already", { requests: { cpu: "10m" }, limits: { cpu: "20m" } }],
-    ["no limit, which could not be given back", undefined],
-  ])("is none with %s", async (_, cpu) => {
-    const evidence = (await slowed(cpu)).at(-1);
+    ["a lower CPU limit already", { requests: { cpu: "10m" }, limits: { cpu: "20m" } }],
+    ["no CPU limit to restore", undefined],
+  ])("is not injected if the pod has %s", async (_, cpu) => {
+    const evidence = (await executeSlowFault(cpu)).at(-1);
     expect(evidence).toMatchObject({
       applied: false,
       reason: "no container of peer-0 has a CPU limit above 0.05 cores",
@@ -117,9 +117,9 @@ describe("a slowed member", () => {
     expect(server.resizes).toEqual([]);
   });
 
-  test("is not called applied where no kubelet does it", async () => {
+  test("is not counted as applied if the kubelet ignores the resize", async () => {
     server.ignoreResizes = true;
-    const evidence = (await slowed(usual)).at(-1);
+    const evidence = (await executeSlowFault(defaultCpu)).at(-1);
     expect(evidence).toMatchObject({ applied: false, reason: slowFault.unverifiedReason });
   });
 });

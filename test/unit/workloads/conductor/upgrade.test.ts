@@ -30,8 +30,8 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-/** Upgrades members as a run does, and tells what was seen of it. */
-async function upgraded(image: string, changes: Partial<PlannedUpgrade> = {}): Promise<FaultEvidence | undefined> {
+/** Upgrades the members as a run does, and returns the last saved evidence. */
+async function upgradeTo(image: string, changes: Partial<PlannedUpgrade> = {}): Promise<FaultEvidence | undefined> {
   const fault: PlannedUpgrade = {
     index: 0,
     kind: "upgrade",
@@ -43,7 +43,7 @@ async function upgraded(image: string, changes: Partial<PlannedUpgrade> = {}): P
     oneWay: false,
     ...changes,
   };
-  const endpoints = names.map((pod, place) => ({ group: "", ordinal: 2 - place, pod, url: "http://unused" }));
+  const endpoints = names.map((pod, position) => ({ group: "", ordinal: 2 - position, pod, url: "http://unused" }));
   const spec = { run: "r", endpoints, pods: { namespace: "test", selector: {} } } as unknown as RunSpec;
   let last: FaultEvidence | undefined;
   const context: UpgradeContext = {
@@ -63,8 +63,8 @@ async function upgraded(image: string, changes: Partial<PlannedUpgrade> = {}): P
   return last;
 }
 
-test("members get the new version one after the other, the last one first, in the name of Pulumi's plugin", async () => {
-  const evidence = await upgraded("node:two");
+test("upgrades members one at a time in reverse order, using Pulumi's field manager", async () => {
+  const evidence = await upgradeTo("node:two");
   expect(evidence).toMatchObject({ applied: true, image: "node:two" });
   expect(evidence?.reason).toBeUndefined();
   expect(evidence?.members.map(({ pod, replacementUid }) => [pod, replacementUid])).toEqual(
@@ -78,37 +78,37 @@ test("members get the new version one after the other, the last one first, in th
   expect(cluster.configMaps.get("stored-data")).toEqual({ name: "kv" });
 });
 
-test("the patch names the upgraded container, and has the init containers in their own list", async () => {
+test("patches the upgraded container by name, and lists init containers separately", async () => {
   const initContainers = [{ name: "init-0", image: "node:two" }];
-  await upgraded("node:two", { members: 1, program: { name: "side", image: "node:two", initContainers } });
+  await upgradeTo("node:two", { members: 1, program: { name: "side", image: "node:two", initContainers } });
   expect(cluster.statefulSet.changes[0]?.body.spec?.template).toEqual({
     spec: { containers: [{ name: "side", image: "node:two" }], initContainers },
   });
 });
 
-test("it stops half-way, and goes back", async () => {
-  expect(await upgraded("node:two", { members: 1 })).toMatchObject({ applied: true, members: [{ pod: "kv-2" }] });
-  expect(await upgraded("node:one")).toMatchObject({ applied: true, members: [{ pod: "kv-2" }] });
+test("upgrades only the requested number of members, and can roll them back", async () => {
+  expect(await upgradeTo("node:two", { members: 1 })).toMatchObject({ applied: true, members: [{ pod: "kv-2" }] });
+  expect(await upgradeTo("node:one")).toMatchObject({ applied: true, members: [{ pod: "kv-2" }] });
   expect(cluster.statefulSet.replaced).toEqual(["kv-2", "kv-2"]);
 });
 
-test("a version that does not start stops it after the first member, and the way back is open", async () => {
+test("stops after the first member if the new version does not start, and still allows a rollback", async () => {
   cluster.statefulSet.broken.set("node:broken", "CrashLoopBackOff");
   const reason = "kv-2 does not serve with node:broken: container node does not start: CrashLoopBackOff";
-  const broken = await upgraded("node:broken", { oneWay: true });
+  const broken = await upgradeTo("node:broken", { oneWay: true });
   expect(broken).toMatchObject({ applied: false, reason, members: [{ pod: "kv-2", readyAtMs: null }] });
   expect(cluster.configMaps.get("stored-data")).toEqual({ name: "kv" });
-  expect(await upgraded("node:one")).toMatchObject({ applied: true, members: [{ pod: "kv-2" }] });
+  expect(await upgradeTo("node:one")).toMatchObject({ applied: true, members: [{ pod: "kv-2" }] });
   expect(cluster.statefulSet.replaced).toEqual(["kv-2", "kv-2"]);
 });
 
-test("versions that cannot use the data any more are recorded", async () => {
-  await upgraded("node:two", { oneWay: true, members: 1 });
+test("records the versions that can no longer read the data after a one-way upgrade", async () => {
+  await upgradeTo("node:two", { oneWay: true, members: 1 });
   const { outgrown = "" } = cluster.configMaps.get("stored-data") ?? {};
   expect(JSON.parse(outgrown)).toEqual({ "node:one": "node:two" });
 });
 
-test("an upgrade that changes no member did not happen", async () => {
+test("does not count an upgrade as applied if every member already has the version", async () => {
   const reason = "every member had this version already";
-  expect(await upgraded("node:one")).toMatchObject({ applied: false, reason, members: [] });
+  expect(await upgradeTo("node:one")).toMatchObject({ applied: false, reason, members: [] });
 });

@@ -21,8 +21,8 @@ const slow = (index: number, target: PlannedMemberFault["target"]): PlannedMembe
   target,
 });
 
-/** Pods that each of these faults hits, one begun after the other. */
-async function hitBy(seed: number, faults: readonly PlannedMemberFault[]): Promise<string[][]> {
+/** Starts these faults in order, and returns the pods that each fault selects. */
+async function selectedPods(seed: number, faults: readonly PlannedMemberFault[]): Promise<string[][]> {
   const context = {
     spec: { seed, endpoints, faults } as unknown as RunSpec,
     hit: new Set<string>(),
@@ -37,23 +37,27 @@ async function hitBy(seed: number, faults: readonly PlannedMemberFault[]): Promi
   return found;
 }
 
-test("faults that last at the same time hit different members, whatever the seed", async () => {
-  const one = { role: "follower", count: 1 };
+test("overlapping faults select different members for every seed", async () => {
+  const oneFollower = { role: "follower", count: 1 };
   for (let seed = 0; seed < 50; seed += 1) {
-    const hit = (await hitBy(seed, [slow(0, one), slow(1, one), slow(2, { ordinals: [3] })])).flat();
+    const hit = (
+      await selectedPods(seed, [slow(0, oneFollower), slow(1, oneFollower), slow(2, { ordinals: [3] })])
+    ).flat();
     expect(new Set(hit).size, `seed ${seed}: ${hit.join()}`).toBe(3);
   }
 });
 
-test("members are hit twice where there are no others", async () => {
-  const all = { role: "follower", count: 3 };
-  expect((await hitBy(1, [slow(0, all), slow(1, all)])).map((pods) => [...pods].sort())).toEqual([
+test("overlapping faults select the same members if no others match", async () => {
+  const allFollowers = { role: "follower", count: 3 };
+  expect(
+    (await selectedPods(1, [slow(0, allFollowers), slow(1, allFollowers)])).map((pods) => [...pods].sort()),
+  ).toEqual([
     ["m-1", "m-2", "m-3"],
     ["m-1", "m-2", "m-3"],
   ]);
 });
 
-test("a victim that did not report its role in time is recorded as a member", async () => {
+test("a target that did not report its role in time gets the generic role `member`", async () => {
   const context = { spec: { seed: 1, endpoints }, hit: new Set(), now: () => 0, over: new AbortController().signal };
   const silent = { members: () => [], complete: true } as unknown as RoleWatch;
   const times = { plannedAtMs: 0, latestAtMs: 1 };

@@ -14,16 +14,16 @@ import type { Connector, Outcome } from "../../../../workloads/core/connector.ts
 import { seededRandom } from "../../../../workloads/core/random.ts";
 
 /**
- * Peers with one block store: kubo's block/put and dag/get, and of ceramic-one what Keramik's runner calls, POST
- * /ceramic/interests/model/<id> and /ceramic/events, both answered 204. Facts of systems.md and @ceramic-sdk 0.12;
- * ceramic-one itself was never asked.
+ * Stub peers that share one block store. They serve Kubo's block/put and dag/get, and the two ceramic-one endpoints
+ * that Keramik's runner calls: POST /ceramic/interests/model/<id> and POST /ceramic/events, which both return 204.
+ * The stub is based on @ceramic-sdk 0.12 and has not been compared with a real ceramic-one.
  */
 class StubIpfs {
   readonly blocks = new Map<string, Uint8Array>();
   readonly interests = new Set<string>();
   readonly events: Uint8Array[] = [];
-  /** Names every block the same, as a peer with another codec would. */
-  confused = false;
+  /** If true, every block gets the same wrong CID, which simulates a peer that uses another codec. */
+  returnsWrongCids = false;
   readonly servers: Server[] = [];
 
   async listen(count: number): Promise<this> {
@@ -55,7 +55,7 @@ class StubIpfs {
     const body = Buffer.concat(chunks);
     if (pathname === "/api/v0/block/put" && searchParams.get("cid-codec") === "dag-cbor") {
       const block = await fileOf(body, request.headers["content-type"] ?? "");
-      const cid = cborCid(this.confused ? new Uint8Array(1) : block).toString();
+      const cid = cborCid(this.returnsWrongCids ? new Uint8Array(1) : block).toString();
       this.blocks.set(cid, block);
       response.end(JSON.stringify({ Key: cid, Size: block.length }));
     } else if (pathname === "/api/v0/dag/get") {
@@ -75,7 +75,7 @@ class StubIpfs {
   }
 }
 
-/** The one file of a multipart body, as another implementation than the sender's reads it. */
+/** Returns the only file in a multipart body. The parser is independent of the connector's encoder. */
 async function fileOf(body: Buffer, type: string): Promise<Uint8Array> {
   const form = await new Response(new Uint8Array(body), { headers: { "content-type": type } }).formData();
   return new Uint8Array(await (form.get("file") as File).arrayBuffer());
@@ -89,7 +89,7 @@ beforeEach(async () => {
 
 afterEach(() => ipfs.stop());
 
-async function connected(operations: RunSpec["operations"], worker = 0): Promise<Connector> {
+async function createConnector(operations: RunSpec["operations"], worker = 0): Promise<Connector> {
   const credentials = await mkdtemp(join(tmpdir(), "orrery-ceramic-"));
   onTestFinished(() => rm(credentials, { recursive: true }));
   await writeFile(join(credentials, "admin-seed"), "07".repeat(32));
@@ -111,11 +111,11 @@ async function perform(connector: Connector, name: string, sequence: number): Pr
   return await connector.operations[name]?.(context);
 }
 
-describe("blocks", () => {
-  test("are stored under the name they should have, and got by every worker from where the first stored them", async () => {
-    const first = await connected({ ipfs_put: 1, ipfs_get: 1 });
-    expect(ipfs.blocks.size).toBe(3); // one of each author
-    const second = await connected({ ipfs_get: 1 }, 1);
+describe("IPFS blocks", () => {
+  test("are stored under their CIDs, and every worker can read the blocks that the first worker stored", async () => {
+    const first = await createConnector({ ipfs_put: 1, ipfs_get: 1 });
+    expect(ipfs.blocks.size).toBe(3); // Setup stores one block for each author.
+    const second = await createConnector({ ipfs_get: 1 }, 1);
     for (let sequence = 0; sequence < 6; sequence += 1) {
       expect(await perform(first, "ipfs_put", sequence)).toMatchObject({ ok: true, attempts: 1 });
       expect(await perform(first, "ipfs_get", sequence)).toMatchObject({ ok: true });
@@ -124,8 +124,8 @@ describe("blocks", () => {
     expect(ipfs.blocks.size).toBe(9);
   });
 
-  test("that were stored are read back where they were", async () => {
-    const connector = await connected({ ipfs_put: 1 });
+  test("are read back after a write, and changed or missing blocks are detected", async () => {
+    const connector = await createConnector({ ipfs_put: 1 });
     const outcome = await perform(connector, "ipfs_put", 1);
     const { key = "", value } = outcome?.write ?? {};
     expect(await connector.readBack?.(key)).toBe(value);
@@ -135,34 +135,34 @@ describe("blocks", () => {
     await expect(connector.readBack?.(key)).rejects.toThrow("http_500");
   });
 
-  test("of another name or content are failures", async () => {
-    const connector = await connected({ ipfs_put: 1, ipfs_get: 1 });
+  test("fail the operation if they have the wrong CID, have the wrong content or are missing", async () => {
+    const connector = await createConnector({ ipfs_put: 1, ipfs_get: 1 });
     for (const cid of ipfs.blocks.keys()) {
       ipfs.blocks.set(cid, dagCbor.encode({ nonce: "other", user: 0 }));
     }
     expect(await perform(connector, "ipfs_get", 1)).toMatchObject({ ok: false, code: "malformed" });
-    ipfs.confused = true;
+    ipfs.returnsWrongCids = true;
     expect(await perform(connector, "ipfs_put", 2)).toMatchObject({ ok: false, code: "other_block" });
     ipfs.blocks.clear();
     expect(await perform(connector, "ipfs_get", 3)).toMatchObject({ ok: false, code: "http_500" });
   });
 });
 
-describe("events for ceramic-one (never tried against it)", () => {
-  test("every peer is told of the run's model before the load", async () => {
-    await connected({ recon_event: 1 });
+describe("events for ceramic-one (tested only against a stub)", () => {
+  test("are preceded by registering an interest in the run's model on every peer", async () => {
+    await createConnector({ recon_event: 1 });
     const interests = [...ipfs.interests].map((interest) => interest.split(" "));
     expect(interests.map(([ordinal]) => ordinal).sort()).toEqual(["0", "1"]);
     expect(new Set(interests.map(([, model]) => model)).size).toBe(1);
   });
 
-  test("are signed documents of that model, as CAR files with the signature for their root", async () => {
-    const connector = await connected({ recon_event: 1 });
+  test("are signed documents of the run's model, encoded as CAR files whose root is the signature", async () => {
+    const connector = await createConnector({ recon_event: 1 });
     expect(await perform(connector, "recon_event", 1)).toMatchObject({ ok: true });
-    const { roots, blocks } = carOf(ipfs.events[0] ?? new Uint8Array());
+    const { roots, blocks } = parseCar(ipfs.events[0] ?? new Uint8Array());
     const [envelope, payload] = blocks;
     expect(roots.map(String)).toEqual([envelope?.cid.toString()]);
-    expect(envelope?.cid.code).toBe(0x85); // dag-jose
+    expect(envelope?.cid.code).toBe(0x85); // This is the dag-jose codec.
     const { payload: link } = dagCbor.decode<{ payload: Uint8Array }>(envelope?.bytes ?? new Uint8Array());
     expect(CID.decode(link).toString()).toBe(payload?.cid.toString());
     expect(cborCid(payload?.bytes ?? new Uint8Array()).toString()).toBe(payload?.cid.toString());
@@ -173,9 +173,9 @@ describe("events for ceramic-one (never tried against it)", () => {
     expect(header).toMatchObject({ sep: "model", controllers: [expect.stringMatching(/^did:key:z6Mk/)] });
   });
 
-  test("differ from one to the next, and are the same for the same seed and run", async () => {
-    const first = await connected({ recon_event: 1 });
-    const second = await connected({ recon_event: 1 });
+  test("differ between operations, and are identical for the same seed and run", async () => {
+    const first = await createConnector({ recon_event: 1 });
+    const second = await createConnector({ recon_event: 1 });
     for (const connector of [first, second]) {
       await perform(connector, "recon_event", 1);
       await perform(connector, "recon_event", 2);
@@ -185,13 +185,13 @@ describe("events for ceramic-one (never tried against it)", () => {
   });
 });
 
-/** A CAR file, version 1, taken apart. */
-function carOf(bytes: Uint8Array): { roots: CID[]; blocks: { cid: CID; bytes: Uint8Array }[] } {
+/** Parses a CARv1 file into its roots and blocks. */
+function parseCar(bytes: Uint8Array): { roots: CID[]; blocks: { cid: CID; bytes: Uint8Array }[] } {
   const sections: Uint8Array[] = [];
-  for (let at = 0; at < bytes.length; ) {
-    const [length, size] = varint.decode(bytes.subarray(at));
-    sections.push(bytes.subarray(at + size, at + size + length));
-    at += size + length;
+  for (let offset = 0; offset < bytes.length; ) {
+    const [length, size] = varint.decode(bytes.subarray(offset));
+    sections.push(bytes.subarray(offset + size, offset + size + length));
+    offset += size + length;
   }
   const [head = new Uint8Array(), ...rest] = sections;
   const { roots, version } = dagCbor.decode<{ roots: CID[]; version: number }>(head);

@@ -20,7 +20,7 @@ beforeEach(async () => {
 
 afterEach(() => network.stop());
 
-async function connected(operations: RunSpec["operations"], parameters: object, worker = 0): Promise<Connector> {
+async function createConnector(operations: RunSpec["operations"], parameters: object, worker = 0): Promise<Connector> {
   const credentials = await mkdtemp(join(tmpdir(), "orrery-ceramic-"));
   onTestFinished(() => rm(credentials, { recursive: true }));
   await writeFile(join(credentials, "admin-seed"), "07".repeat(32));
@@ -36,7 +36,7 @@ async function connected(operations: RunSpec["operations"], parameters: object, 
   return connector;
 }
 
-/** Does an operation; the same sequence draws the same. */
+/** Performs an operation. The same sequence number produces the same random choices. */
 async function perform(connector: Connector, name: string, sequence: number, limitMs = 20_000): Promise<Outcome> {
   const operation = connector.operations[name];
   if (operation === undefined) {
@@ -52,11 +52,11 @@ async function perform(connector: Connector, name: string, sequence: number, lim
 }
 
 describe("keys and streams", () => {
-  test("a did:key is that of its specification's test vector", () => {
+  test("a did:key matches the test vector of the specification", () => {
     expect(new Signer(new Uint8Array(32)).did).toBe("did:key:z6MkiTBz1ymuepAQ4HEHYSF1H8quG5GLVVQR3djdX3mDooWp");
   });
 
-  test("a model has the id js-ceramic 6.11.0 gave it", () => {
+  test("a model gets the same stream ID as in js-ceramic 6.11.0", () => {
     const genesis = modelGenesis(new Signer(Buffer.alloc(32, 7)), modelDefinition("m1795283953614", "large"));
     expect(streamId(streamTypes.model, genesis.cid)).toBe(
       "kjzl6hvfrbw6c8rs0rf5az00kf1l2olpctk078ghg621e7b2k8ybzt460xnfo52",
@@ -64,39 +64,41 @@ describe("keys and streams", () => {
   });
 });
 
-describe("before the load", () => {
-  test("models are made and every peer indexes them; authors have documents of each shape", async () => {
-    await connected({ update: 1 }, { authors: 3, documents: 2 });
+describe("setup before the load", () => {
+  test("creates the models, indexes them on every peer, and creates documents of each shape for every author", async () => {
+    await createConnector({ update: 1 }, { authors: 3, documents: 2 });
     const types = [...network.streams.values()].map(({ type }) => type);
     expect(types.filter((type) => type === streamTypes.model)).toHaveLength(2);
     expect(types.filter((type) => type === streamTypes.document)).toHaveLength(12);
     expect(network.indexed.size).toBe(4);
   });
 
-  test("workers share models, and authors may have their own", async () => {
-    await connected({ create: 1 }, { authors: 2, documents: 0 });
-    await connected({ create: 1 }, { authors: 2, documents: 0 }, 1);
+  test("shares models between workers, or creates models for each author with `model: author`", async () => {
+    await createConnector({ create: 1 }, { authors: 2, documents: 0 });
+    await createConnector({ create: 1 }, { authors: 2, documents: 0 }, 1);
     expect(network.streams.size).toBe(2);
-    await connected({ create: 1 }, { authors: 2, documents: 0, model: "author" });
+    await createConnector({ create: 1 }, { authors: 2, documents: 0, model: "author" });
     expect(network.streams.size).toBe(6);
   });
 
-  test.each([["ipfs without its RPC", { ipfs_get: 1 }, {}, /exposes no IPFS RPC endpoint for ceramic-0/]])(
-    "%s are refused",
-    async (_, operations, parameters, message) => {
-      await expect(connected(operations, parameters)).rejects.toThrow(message);
-    },
-  );
+  test.each([
+    ["IPFS operations without an RPC endpoint", { ipfs_get: 1 }, {}, /exposes no IPFS RPC endpoint for ceramic-0/],
+  ])("rejects %s", async (_, operations, parameters, message) => {
+    await expect(createConnector(operations, parameters)).rejects.toThrow(message);
+  });
 
-  test("credentials are needed", async () => {
+  test("fails without credentials", async () => {
     const spec = { run: "r", seed: 1, operations: { create: 1 }, parameters: {}, endpoints: [] } as unknown as RunSpec;
     await expect(connect(spec, { worker: 0 })).rejects.toThrow(/provides no credentials/);
   });
 });
 
 describe("operations", () => {
-  test("create, update, read and query succeed at the author's peer, and say what they wrote", async () => {
-    const connector = await connected({ create: 1, update: 1, read: 1, query: 1 }, { authors: 2, shapes: ["large"] });
+  test("create, update, read and query succeed, and each reported write can be read back", async () => {
+    const connector = await createConnector(
+      { create: 1, update: 1, read: 1, query: 1 },
+      { authors: 2, shapes: ["large"] },
+    );
     for (let sequence = 0; sequence < 12; sequence += 1) {
       for (const name of ["create", "update", "read", "query"]) {
         const outcome = await perform(connector, name, sequence);
@@ -110,15 +112,15 @@ describe("operations", () => {
     }
   });
 
-  test("each worker keeps to the peer of its number, or all to the first", async () => {
-    const own = await connected({ create: 1 }, { documents: 0, peers: "worker" }, 1);
-    const first = await connected({ create: 1 }, { documents: 0, peers: "first" }, 1);
-    expect((await perform(own, "create", 1)).endpoint).toBe(1);
+  test("go to the peer with the worker's index, or to the first peer with `peers: first`", async () => {
+    const perWorker = await createConnector({ create: 1 }, { documents: 0, peers: "worker" }, 1);
+    const first = await createConnector({ create: 1 }, { documents: 0, peers: "first" }, 1);
+    expect((await perform(perWorker, "create", 1)).endpoint).toBe(1);
     expect((await perform(first, "create", 2)).endpoint).toBe(0);
   });
 
-  test("operations of one author never overlap, and one that finds none in time says so", async () => {
-    const connector = await connected({ update: 1 }, { authors: 1, documents: 1 });
+  test("of one author never overlap, and fail with no_author if no author becomes free in time", async () => {
+    const connector = await createConnector({ update: 1 }, { authors: 1, documents: 1 });
     const outcomes = await Promise.all([1, 2, 3, 4, 5].map((sequence) => perform(connector, "update", sequence)));
     expect(outcomes.map(({ ok }) => ok)).toEqual([true, true, true, true, true]);
     const first = perform(connector, "update", 6);
@@ -128,16 +130,16 @@ describe("operations", () => {
     expect(await first).toMatchObject({ ok: true });
   });
 
-  test("a newest commit that is another than the known one is looked up once", async () => {
-    const connector = await connected({ update: 1 }, { authors: 1, shapes: ["small"], documents: 1 });
+  test("an update retries once with the latest commit if the stream changed unexpectedly", async () => {
+    const connector = await createConnector({ update: 1 }, { authors: 1, shapes: ["small"], documents: 1 });
     const [stream] = [...network.streams.values()].filter(({ type }) => type === streamTypes.document);
     const other = (await perform(connector, "update", 1)).ok && stream?.log.at(-2);
-    stream?.log.push(other || stream.genesis); // as if somebody else had added to it
+    stream?.log.push(other || stream.genesis); // Simulate a commit from another writer.
     expect(await perform(connector, "update", 2)).toMatchObject({ ok: true, attempts: 2, write: { lingering: true } });
   });
 
-  test("a peer that refuses fails the operation with its status; afterwards it works again", async () => {
-    const connector = await connected({ update: 1, read: 1 }, { authors: 1, shapes: ["small"] });
+  test("fail with the HTTP status if the peer rejects them, and succeed after the peer recovers", async () => {
+    const connector = await createConnector({ update: 1, read: 1 }, { authors: 1, shapes: ["small"] });
     network.peer(0).refusing = true;
     expect(await perform(connector, "update", 1)).toMatchObject({
       ok: false,
@@ -149,16 +151,16 @@ describe("operations", () => {
     expect(await perform(connector, "update", 2)).toMatchObject({ ok: true });
   });
 
-  test("content that a peer lost is told as stale", async () => {
-    const connector = await connected({ read: 1 }, { authors: 1, shapes: ["small"] });
+  test("a read fails as stale if the peer returns content other than the last write", async () => {
+    const connector = await createConnector({ read: 1 }, { authors: 1, shapes: ["small"] });
     for (const stream of network.streams.values()) {
       stream.content = { ...stream.content, red: 300 };
     }
     expect(await perform(connector, "read", 1)).toMatchObject({ ok: false, code: "stale" });
   });
 
-  test("a change whose place an anchor took is told as overruled, and not as lost", async () => {
-    const connector = await connected({ update: 1 }, { authors: 1, shapes: ["small"] });
+  test("an update that an anchor commit displaced is reported as overruled, not as lost", async () => {
+    const connector = await createConnector({ update: 1 }, { authors: 1, shapes: ["small"] });
     const { write: { key, value } = { key: "", value: "" } } = await perform(connector, "update", 1);
     network.peer(0).refusing = true;
     expect(await perform(connector, "update", 2)).toMatchObject({ ok: false });
@@ -166,24 +168,24 @@ describe("operations", () => {
     const anchor = cborCid(Buffer.from("an anchor"));
     network.anchors.add(anchor.toString());
     stream?.log.push(anchor);
-    expect(await connector.readBack?.(key)).toBe(value); // what was refused had no place
+    expect(await connector.readBack?.(key)).toBe(value); // The rejected update never entered the log.
     stream?.log.splice(-2, 1);
     expect(await connector.readBack?.(key)).toBe(overruled);
   });
 
-  test("an index that lacks the author's document is told, though others have the same number", async () => {
-    const connector = await connected({ query: 1 }, { authors: 2, shapes: ["large"] });
+  test("a query fails if the index lacks the author's document, even if other documents match", async () => {
+    const connector = await createConnector({ query: 1 }, { authors: 2, shapes: ["large"] });
     expect(await perform(connector, "query", 1)).toMatchObject({ ok: true });
     const { endpoint } = await perform(connector, "query", 1);
     const documents = [...network.streams].filter(([, { type }]) => type === streamTypes.document);
-    const own = documents[endpoint]?.[0] ?? "";
-    network.peer(endpoint).missing.add(own);
+    const authorDocument = documents[endpoint]?.[0] ?? "";
+    network.peer(endpoint).missing.add(authorDocument);
     expect(await perform(connector, "query", 1)).toMatchObject({ ok: false, code: "wrong_answer" });
   });
 
-  test("the same seed and run write the same", async () => {
+  test("produce the same write for the same seed and run", async () => {
     const write = async (): Promise<Outcome> => {
-      const connector = await connected({ create: 1 }, { documents: 0 });
+      const connector = await createConnector({ create: 1 }, { documents: 0 });
       return await perform(connector, "create", 5);
     };
     const first = await write();
@@ -191,17 +193,17 @@ describe("operations", () => {
     expect(await write()).toEqual(first);
   });
 
-  test("peers that answer have the role peer", async () => {
+  test("a peer has the role `peer` if it responds, and no role if it is down", async () => {
     const endpoints = network.peers.map(({ endpoint }) => endpoint);
-    const all = endpoints.map(({ pod, ordinal }) => ({ pod, ordinal, role: "peer" }));
-    expect(await Promise.all(endpoints.map(role))).toEqual(all);
+    const expected = endpoints.map(({ pod, ordinal }) => ({ pod, ordinal, role: "peer" }));
+    expect(await Promise.all(endpoints.map(role))).toEqual(expected);
     await network.peer(1).stop();
-    expect(await Promise.all(endpoints.map(role))).toEqual([all[0], undefined]);
+    expect(await Promise.all(endpoints.map(role))).toEqual([expected[0], undefined]);
     await network.peer(1).listen();
   });
 });
 
-test("what came before a stream's newest state shows with it, once; what others wrote is left out", () => {
+test("WriteOrder reports an event and all earlier writes to its stream once, and ignores other writers' events", () => {
   const order = new WriteOrder();
   for (const [stream, event] of [
     ["s", "s1"],
