@@ -58,7 +58,7 @@ describe("a latency objective in a run with failed operations", () => {
     const healthy = await analysed(withoutFaults);
     const degraded = await analysed({ ...withoutFaults, editOperations: failing("get", 40) });
     const p50 = (run: typeof healthy) => run.summary.metrics["get.latency.p50"] ?? Number.NaN;
-    expect(p50(degraded)).toBeGreaterThan(1.3 * p50(healthy)); // The overall median is the p83 of the successful operations.
+    expect(p50(degraded)).toBeGreaterThan(1.3 * p50(healthy)); // The median becomes the p83 of the successes.
   });
 });
 
