@@ -35,6 +35,7 @@ const manifestSchema = z.object({
 /**
  * Returns the installed packages that the TypeScript files in the given folders import, with their transitive
  * dependencies. These are exactly the versions that npm installed, so the image runs the versions that were tested.
+ * Decision 0036 explains why this does not use a file tracer.
  *
  * @param root The source root. The packages may be in an ancestor folder, as they are if the project itself is
  * installed from npm.

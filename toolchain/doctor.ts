@@ -12,7 +12,7 @@ import { rustUser } from "./rust-user.ts";
 import { currentPlatform, type ToolSpec } from "./tool-spec.ts";
 import { clusterTools, imageTools, locateTool, pulumiTools } from "./toolchain.ts";
 import { userNamespaceFix, userNamespaceProblem } from "./user-namespaces.ts";
-import { compareVersions } from "./version-range.ts";
+import { isVersionInRange } from "./version-range.ts";
 import { type ToolName, tools } from "./versions.ts";
 
 /** The result of one preflight check. */
@@ -73,7 +73,7 @@ async function machineChecks(home: OrreryHome): Promise<Check[]> {
   const forMemory = "Expect nodes to be killed for lack of memory; use a smaller network or another machine.";
   const forCpu = "Expect invalid runs: the drivers will compete with the network.";
   return [
-    check("node", compareVersions(node, minimumNode) >= 0, node, `${minimumNode} or later`, forNode),
+    check("node", isVersionInRange(node, { min: minimumNode }), node, `${minimumNode} or later`, forNode),
     check("disk", free >= minimumFreeBytes, `${gib(free)} free for ${home.cache}`, gib(minimumFreeBytes), forDisk),
     advisoryCheck("memory", memory >= 4 * 1024 ** 3, gib(memory), "4 GiB", forMemory),
     advisoryCheck("cpu", cores >= 2, `${cores} cores`, "2 cores", forCpu),

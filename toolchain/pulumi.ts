@@ -1,11 +1,12 @@
 import { mkdir, readdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
+import semver from "semver";
 import { isExecutable } from "./find-program.ts";
 import type { OrreryHome } from "./home.ts";
 import { noProxyEnv } from "./proxy.ts";
 import { pruneGoCachesIfDone, type ResolveOptions, resolveTools, type Tools } from "./toolchain.ts";
-import { compareVersions, isVersionInRange, type VersionRange } from "./version-range.ts";
+import { isVersionInRange, type VersionRange } from "./version-range.ts";
 
 /** The environment that `pulumi` needs to manage the stacks of an Orrery home. */
 export interface PulumiEnvironment {
@@ -88,7 +89,7 @@ export async function installedKubernetesPlugin(
   const standard = join(environment.HOME ?? homedir(), ".pulumi");
   const homes = [home.pulumi, environment.PULUMI_HOME || standard, standard];
   const found = (await Promise.all(homes.map((folder) => pluginsIn(join(folder, "plugins"))))).flat();
-  const [newest] = found.sort((left, right) => compareVersions(right.version, left.version));
+  const [newest] = found.sort((left, right) => semver.rcompare(left.version, right.version));
   return newest && { pluginPath: newest.path, pluginText: newest.version };
 }
 

@@ -1,24 +1,15 @@
+import semver from "semver";
+
 /** A half-open version range that includes `min` and excludes `below`. An omitted bound is unlimited. */
 export interface VersionRange {
   readonly min?: string;
   readonly below?: string;
 }
 
-/** Compares two versions of dot-separated numbers. Missing parts count as zero. */
-export function compareVersions(left: string, right: string): number {
-  const a = left.split(".").map(Number);
-  const b = right.split(".").map(Number);
-  for (let index = 0; index < Math.max(a.length, b.length); index++) {
-    const difference = (a[index] ?? 0) - (b[index] ?? 0);
-    if (difference !== 0) return difference;
-  }
-  return 0;
-}
-
-/** Returns true if a version is in the range. */
-export function isVersionInRange(version: string, { min, below }: VersionRange): boolean {
-  if (min !== undefined && compareVersions(version, min) < 0) return false;
-  return below === undefined || compareVersions(version, below) < 0;
+/** Returns true if a version is in the range. Missing parts count as zero, because some tools print only two. */
+export function isVersionInRange(version: string, { min = "0", below }: VersionRange): boolean {
+  const range = below === undefined ? `>=${min}` : `>=${min} <${below}`;
+  return semver.satisfies(semver.coerce(version, { loose: true }) ?? "", range);
 }
 
 /** Formats a range for messages, for example `1.34.0 to below 1.35.0`. */
