@@ -74,7 +74,8 @@ function resultOf({ status }: V1Pod): LinkTrial | undefined {
   return status?.phase === "Failed" ? unknownResult(`the pod failed: ${status.message ?? status.reason}`) : undefined;
 }
 
-const setResponseSchema = z.object({ problems: z.record(z.string(), z.string()).optional() });
+const byPod = z.record(z.string(), z.string());
+const setResponseSchema = z.object({ problems: byPod.optional(), codes: byPod.default({}) });
 const responsesSchema = z.tuple([z.object({ problem: z.string().nullable() }), setResponseSchema, setResponseSchema]);
 
 /**
@@ -95,5 +96,6 @@ function interpretResponses(text: string): LinkTrial {
   if (Object.keys(cut.problems).length > 0) return unexpected;
   const [reason] = Object.values(duplication.problems);
   if (reason === undefined) return { outcome: "supported" };
-  return reason.includes("cannot duplicate packets") ? { outcome: "no-duplication", reason } : unexpected;
+  const [code] = Object.values(duplication.codes);
+  return code === "no-duplication" ? { outcome: code, reason } : unexpected;
 }

@@ -7,7 +7,7 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
-use crate::disturber::{Options, PodSettings, Report};
+use crate::disturber::{Options, PodSettings, Report, SetError};
 use crate::namespace::{self, Namespace};
 use crate::nftables::{Handover, Table};
 use crate::pod::Pod;
@@ -22,6 +22,13 @@ const PATIENCE: Duration = Duration::from_secs(3);
 
 /// Texts by the name of the pod that they are about.
 pub type Problems = BTreeMap<String, String>;
+
+/// The result of a `set` request.
+pub struct SetOutcome {
+    pub problems: Problems,
+    /// The codes of the problems that have one, by pod name.
+    pub codes: BTreeMap<String, &'static str>,
+}
 
 /// Counts of the pods since they were taken on.
 #[derive(Default)]
@@ -43,7 +50,7 @@ pub struct Agent {
     pods: BTreeMap<String, Pod>,
 }
 
-type Answer = Receiver<Result<(), String>>;
+type Answer = Receiver<Result<(), SetError>>;
 
 impl Agent {
     pub fn new(settings: &Settings, session: Session) -> Self {
@@ -61,8 +68,9 @@ impl Agent {
     }
 
     /// Makes the links of this node as wanted. Pods that are not named are released.
-    pub fn set(&mut self, wanted: Vec<PodSettings>, pulses: &Pulses, pulse: &Pulse) -> Result<Problems, String> {
+    pub fn set(&mut self, wanted: Vec<PodSettings>, pulses: &Pulses, pulse: &Pulse) -> Result<SetOutcome, String> {
         let mut problems = Problems::new();
+        let mut codes = BTreeMap::new();
         let namespaces = self.locate(&wanted)?;
         let stays = |uid: &String, pod: &Pod| namespaces.get(uid).is_some_and(|found| found.is_same(&pod.namespace));
         let (pods, gone) = std::mem::take(&mut self.pods)
@@ -86,14 +94,19 @@ impl Agent {
         for (uid, answer) in answers {
             match wait_for(&answer, pulse) {
                 Some(Ok(())) => (),
-                Some(Err(problem)) => problems.extend(self.pods.get(&uid).map(|pod| (pod.name.clone(), problem))),
+                Some(Err(SetError { code, message })) => {
+                    if let Some(pod) = self.pods.get(&uid) {
+                        problems.insert(pod.name.clone(), message);
+                        codes.insert(pod.name.clone(), code);
+                    }
+                }
                 None => problems.extend(self.give_up(&uid, pulse)),
             }
         }
         for (name, thread) in released {
             problems.extend(finish(thread, pulse).err().map(|problem| (name, problem)));
         }
-        Ok(problems)
+        Ok(SetOutcome { problems, codes })
     }
 
     pub fn report(&mut self, pulse: &Pulse) -> Reports {

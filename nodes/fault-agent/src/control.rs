@@ -116,7 +116,8 @@ impl Control {
         log::info("a conductor is connected", json!({}));
         let result = self.answer_all(connection, hello, &mut agent, &pulse);
         self.taken.store(false, SeqCst);
-        match agent.set(Vec::new(), &self.pulses, &pulse) {
+        let released = agent.set(Vec::new(), &self.pulses, &pulse);
+        match released.map(|outcome| outcome.problems) {
             Ok(problems) if problems.is_empty() => {
                 log::info("the conductor is gone; all links are released", json!({}))
             }
@@ -210,7 +211,7 @@ impl Control {
         match request {
             Request { set: Some(wanted), .. } => {
                 match wanted.pods().and_then(|pods| agent.set(pods, &self.pulses, pulse)) {
-                    Ok(problems) => json!({ "id": id, "problems": problems }),
+                    Ok(outcome) => json!({ "id": id, "problems": outcome.problems, "codes": outcome.codes }),
                     Err(error) => json!({ "id": id, "error": error }),
                 }
             }

@@ -36,6 +36,19 @@ pub struct PodSettings {
     pub probes: Option<ProbeSettings>,
 }
 
+/// The reason why the settings of a pod were not applied.
+pub struct SetError {
+    /// A stable identifier for programs. The README lists the codes.
+    pub code: &'static str,
+    pub message: String,
+}
+
+impl SetError {
+    fn new(code: &'static str, message: String) -> Self {
+        Self { code, message }
+    }
+}
+
 /// Options that are the same for all pods.
 #[derive(Clone, Copy)]
 pub struct Options {
@@ -117,20 +130,24 @@ impl Disturber {
     }
 
     /// Makes the pod's links and probes as wanted; returns when they are.
-    pub fn set(&mut self, wanted: PodSettings) -> Result<(), String> {
+    pub fn set(&mut self, wanted: PodSettings) -> Result<(), SetError> {
         if self.settings.as_ref() == Some(&wanted) {
             return Ok(());
         }
         if let Some(problem) = wanted.links.iter().find_map(|link| link.problem()) {
-            return Err(problem);
+            return Err(SetError::new("invalid-link", problem));
         }
         match &mut self.rules {
             None if !wanted.links.is_empty() => {
-                return Err("it was started to measure links, not to change them".into());
+                let message = "it was started to measure links, not to change them";
+                return Err(SetError::new("probes-only", message.into()));
             }
             Some(rules) if wanted.links.iter().any(|link| link.duplicate > 0.0) => {
                 let allowed = rules.table.allow_doubles(wanted.address);
-                allowed.map_err(|error| format!("the kernel cannot duplicate packets (nftables' \"dup\"): {error}"))?;
+                allowed.map_err(|error| {
+                    let message = format!("the kernel cannot duplicate packets (nftables' \"dup\"): {error}");
+                    SetError::new("no-duplication", message)
+                })?;
             }
             _ => (),
         }
@@ -151,7 +168,7 @@ impl Disturber {
         self.unread = (least_hold.unwrap_or(Time::MAX) / 2).min(MOST_UNREAD);
         if let Some(rules) = &mut self.rules {
             let changed = rules.table.set_sources(self.links.keys().copied().collect());
-            changed.map_err(|error| format!("cannot change nftables rules: {error}"))?;
+            changed.map_err(|error| SetError::new("nftables", format!("cannot change nftables rules: {error}")))?;
         }
         if self
             .settings

@@ -5,13 +5,13 @@ use std::sync::mpsc::{Receiver, Sender, TryRecvError, channel};
 use std::thread::JoinHandle;
 use std::{io, thread};
 
-use crate::disturber::{Disturber, Options, PodSettings, Report};
+use crate::disturber::{Disturber, Options, PodSettings, Report, SetError};
 use crate::namespace::Namespace;
 use crate::pulse::Pulse;
 use crate::sys;
 
 enum Command {
-    Set(PodSettings, Sender<Result<(), String>>),
+    Set(PodSettings, Sender<Result<(), SetError>>),
     Report(Sender<io::Result<Report>>),
 }
 
@@ -50,7 +50,7 @@ impl Pod {
     }
 
     /// Asks for a state. The answer comes once it holds; without one the thread has ended, and `end` knows why.
-    pub fn set(&mut self, wanted: PodSettings) -> Receiver<Result<(), String>> {
+    pub fn set(&mut self, wanted: PodSettings) -> Receiver<Result<(), SetError>> {
         self.ask(|answer| Command::Set(wanted, answer))
     }
 

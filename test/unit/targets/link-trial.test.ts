@@ -21,16 +21,17 @@ const withFault = async (fault: string) =>
 const partition = await withFault("kind: partition");
 const duplicate = await withFault("kind: duplicate, share: 0.1");
 
-const answered = (...answers: object[]) => {
+const respondedWith = (...answers: object[]) => {
   const message = answers.map((answer) => `${JSON.stringify(answer)}\n`).join("");
   return { containerStatuses: [{ name: "client", state: { terminated: { exitCode: 0, message } } }] };
 };
 const hello = { problem: null };
 const done = { problems: {} };
 const queueProblem = "cannot make a packet queue (nfnetlink_queue): Invalid argument";
-const works = answered(hello, done, done);
-const noQueue = answered({ problem: `${queueProblem}. Give the agent user 0.` }, { error: "x" }, { error: "x" });
-const noDuplication = answered(hello, done, { problems: { trial: "the kernel cannot duplicate packets: ENOENT" } });
+const works = respondedWith(hello, done, done);
+const noQueue = respondedWith({ problem: `${queueProblem}. Give the agent user 0.` }, { error: "x" }, { error: "x" });
+const refusal = (code: string) => ({ problems: { trial: "ENOENT" }, codes: { trial: code } });
+const noDuplication = respondedWith(hello, done, refusal("no-duplication"));
 
 const node = (name: string, info: object = {}) =>
   ({
@@ -97,9 +98,10 @@ test.each([
   ["is unavailable", { a: { containerStatuses: [{ name: "x", state: { waiting: { reason: "ErrImagePull" } } }] } }],
   ["exited with code 3", { a: { containerStatuses: [{ name: "x", state: { terminated: { exitCode: 3 } } }] } }],
   ["OutOfpods", { a: { phase: "Failed", reason: "OutOfpods" } }],
-  ["answered nothing", { a: answered() }],
-  ["no sandbox", { a: answered(hello, { problems: { trial: "no sandbox" } }, done) }],
-  ["not understood", { a: answered(hello, done, { error: "not understood" }) }],
+  ["answered nothing", { a: respondedWith() }],
+  ["no sandbox", { a: respondedWith(hello, { problems: { trial: "no sandbox" } }, done) }],
+  ["nftables", { a: respondedWith(hello, done, refusal("nftables")) }],
+  ["not understood", { a: respondedWith(hello, done, { error: "not understood" }) }],
 ])("a trial without a clear result is a warning, and is repeated: %s", async (reason, statuses) => {
   const { connection, tried } = await cluster(statuses);
   await linkFaultChecks(chosen, connection, partition);
@@ -118,7 +120,7 @@ test("one node of each kernel is tried, and a failure on only some nodes is a wa
   expect(tried.sort()).toEqual(["b", "c"]);
 });
 
-test("a run remembers a success until the node reboots, and doctor always tries", async () => {
+test("a run caches a successful trial until the node reboots, and doctor ignores the cache", async () => {
   const nodes = [node("a")];
   const { connection, tried } = await cluster({ a: works }, nodes);
   await linkFaultChecks(chosen, connection, partition);
@@ -135,8 +137,11 @@ test.each([
   ["arm64", works, ["clock", "disk"]],
   ["amd64", noDuplication, ["duplicate"]],
   ["amd64", noQueue, ["partition", "duplicate"]],
-])("a search learns which faults a node does not support (%s, %#)", async (architecture, status, expected) => {
-  const { connection } = await cluster({ a: status }, [node("a", { architecture })]);
-  const kinds = ["kill", "slow", "clock", "disk", "partition", "duplicate"] as const;
-  expect([...(await unsupportedFaults(chosen, connection, partition, kinds)).keys()]).toEqual(expected);
-});
+])(
+  "reports the fault kinds that a node does not support to the fault search (%s, %#)",
+  async (architecture, status, expected) => {
+    const { connection } = await cluster({ a: status }, [node("a", { architecture })]);
+    const kinds = ["kill", "slow", "clock", "disk", "partition", "duplicate"] as const;
+    expect([...(await unsupportedFaults(chosen, connection, partition, kinds)).keys()]).toEqual(expected);
+  },
+);

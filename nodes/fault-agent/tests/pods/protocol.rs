@@ -94,7 +94,9 @@ fn a_program_without_rights_measures_its_own_pod() {
         json!({ "pod": format!("kv-{pod}"), "uid": uid(pod), "address": address(pod), "links": links, "probes": probes })
     };
     let cut = state(0, vec![link(1, json!({ "cut": true }))]);
-    let problems = agents[0].ask(json!({ "set": { "pods": [cut] } }))["problems"].clone();
+    let answer = agents[0].ask(json!({ "set": { "pods": [cut] } }));
+    assert_eq!(answer["codes"], json!({ "kv-0": "probes-only" }));
+    let problems = &answer["problems"];
     assert!(
         problems["kv-0"].as_str().unwrap().contains("not to change them"),
         "{problems}"
