@@ -148,6 +148,10 @@ export function statusMessageOf(body: unknown): string {
   return message === "" ? "forbidden" : String(JSON.parse(message));
 }
 
+/** Returns the API server's message for a failed request, without the headers that the client's error includes. */
+export const apiErrorText = (error: unknown): string =>
+  error instanceof ApiException ? `${statusMessageOf(error.body)} (HTTP ${error.code})` : messageOf(error);
+
 export const coreApi = (config: KubeConfig): CoreV1Api => config.makeApiClient(CoreV1Api);
 
 /**

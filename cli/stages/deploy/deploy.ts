@@ -4,17 +4,19 @@ import type { TargetConnection } from "../../../components/cluster-target.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import { RunFailure } from "../../../schema/errors.ts";
 import type { LoadedExperiment } from "../../../schema/load.ts";
-import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
+import { apiErrorText, coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { runInPod } from "../../cluster/pod-command.ts";
 import type { ExperimentStack } from "../../pulumi/stack.ts";
 import type { Session } from "../../terminal/session.ts";
 import { createDeploymentPoller } from "./deployment-watch.ts";
 import { failedSetupText } from "./failed-setup.ts";
 import { failingProgramText, type ProgramAccess } from "./failing-program.ts";
-import { replaceOutdated } from "./outdated-members.ts";
+import { createMemberReplacer } from "./outdated-members.ts";
 import { refusedImageText } from "./refused-image.ts";
 
 const pollMs = 2_000;
+/** A single failed poll is normal, for example if a pod disappears between two requests. */
+const errorsBeforeWarning = 2;
 
 /** Inputs of {@link deploy}. */
 export interface Deployment extends Session {
@@ -39,7 +41,7 @@ export async function deploy(
   const images = new Set<string>(); // Filled with the images being deployed as the update progresses.
   const ended = new AbortController();
   const startupFailure = new AbortController();
-  const watching = findFailure(deployment, images, AbortSignal.any([started, ended.signal])).then((failure) => {
+  const watching = superviseStartup(deployment, images, AbortSignal.any([started, ended.signal])).then((failure) => {
     // A second interrupt would end pulumi before it has written its state.
     if (failure !== undefined && !signals.command.aborted) startupFailure.abort(new RunFailure(failure));
   });
@@ -73,26 +75,42 @@ function clusterOf({ connection, loaded }: Deployment) {
   return { core, apps, namespace, access };
 }
 
-/** Reports pod progress until `stop` is aborted. Returns the reason if a pod can never start. */
-async function findFailure(
+/**
+ * Reports pod progress and replaces stuck members of an earlier revision, until `stop` is aborted.
+ *
+ * @returns the reason if a pod can never start
+ */
+async function superviseStartup(
   deployment: Deployment,
   images: ReadonlySet<string>,
   stop: AbortSignal,
 ): Promise<string | undefined> {
+  const { console, connection } = deployment;
   const { core, apps, namespace, access } = clusterOf(deployment);
-  const poll = createDeploymentPoller(core, namespace, deployment.console, access);
-  const failureNow = async () => {
+  const poll = createDeploymentPoller(core, namespace, console, access);
+  const replaceOutdated = createMemberReplacer({ core, apps }, namespace, console);
+  const supervise = async () => {
     const snapshot = await poll();
-    const pods = await replaceOutdated(core, apps, namespace, snapshot.pods, snapshot.warnings);
+    const pods = await replaceOutdated(snapshot);
     return (
-      refusedImageText(pods, snapshot.warnings, images, deployment.connection.name) ??
+      refusedImageText(pods, snapshot.warnings, images, connection.name) ??
       (await failingProgramText(access, { ...snapshot, pods }, images))
     );
   };
+  let consecutiveErrors = 0;
   while (!stop.aborted) {
     const pollStartMs = performance.now();
-    const failure = await failureNow().catch(() => undefined); // Pulumi reports an unreachable cluster
-    if (failure !== undefined) return failure;
+    try {
+      const failure = await supervise();
+      if (failure !== undefined) return failure;
+      consecutiveErrors = 0;
+    } catch (error) {
+      // The deployment does not depend on this loop, and Pulumi fails by itself if the cluster stays unreachable.
+      consecutiveErrors += 1;
+      if (consecutiveErrors === errorsBeforeWarning) {
+        console.warn(`cannot check the pods in namespace ${namespace}; still trying: ${apiErrorText(error)}`);
+      }
+    }
     // Back off after slow responses, because listing a large network is expensive.
     const pauseMs = Math.max(pollMs, Math.min(10_000, 5 * (performance.now() - pollStartMs)));
     await delay(pauseMs, undefined, { signal: stop }).catch(() => undefined); // an abort ends the loop

@@ -1,38 +1,64 @@
-import type { AppsV1Api, CoreV1Api, CoreV1Event, V1Pod } from "@kubernetes/client-node";
-import { programFailures } from "./failing-program.ts";
+import { ApiException, type AppsV1Api, type CoreV1Api, type CoreV1Event, type V1Pod } from "@kubernetes/client-node";
+import { apiErrorText } from "../../../targets/kube-client.ts";
+import type { Console } from "../../terminal/console.ts";
+import { type DeploymentSnapshot, programFailures } from "./failing-program.ts";
 import { waitingContainer } from "./refused-image.ts";
 
-/**
- * Deletes stuck member pods from an earlier revision, so that they restart with the new settings. A rolling update
- * would deadlock: it waits for each pod to be ready, but a member cannot become ready without the others.
- *
- * @param warnings The warning events since the deployment started
- * @returns the remaining pods, excluding those that are being deleted
- */
-export async function replaceOutdated(
-  core: Pick<CoreV1Api, "deleteNamespacedPod">,
-  apps: Pick<AppsV1Api, "readNamespacedStatefulSet">,
-  namespace: string,
-  pods: readonly V1Pod[],
-  warnings: readonly CoreV1Event[],
-): Promise<V1Pod[]> {
-  const others: V1Pod[] = [];
-  for (const pod of pods) {
-    const { metadata: { name, uid = "", labels, ownerReferences, deletionTimestamp } = {} } = pod;
-    if (deletionTimestamp !== undefined) continue;
-    const owner = ownerReferences?.find(({ kind }) => kind === "StatefulSet");
-    const isStuck =
-      waitingContainer(pod) !== undefined || programFailures(pod, warnings, 0).some(({ isFinal }) => isFinal);
-    const set = owner && isStuck ? await apps.readNamespacedStatefulSet({ namespace, name: owner.name }) : undefined;
-    if (
-      name === undefined ||
-      set === undefined ||
-      set.status?.updateRevision === labels?.["controller-revision-hash"]
-    ) {
-      others.push(pod);
-    } else {
-      await core.deleteNamespacedPod({ namespace, name, body: { preconditions: { uid } } });
-    }
-  }
-  return others;
+interface Apis {
+  readonly core: Pick<CoreV1Api, "deleteNamespacedPod">;
+  readonly apps: Pick<AppsV1Api, "readNamespacedStatefulSet">;
 }
+
+/** These statuses mean that the pod or its StatefulSet was deleted or replaced after the pods were listed. */
+const goneStatuses = [404, 409];
+
+/**
+ * Returns a function that deletes stuck member pods from an earlier revision, so that they restart with the new
+ * settings. A rolling update would deadlock: it waits for each pod to be ready, but a member cannot become ready
+ * without the others.
+ *
+ * The function reports each deletion, and warns once per pod if a request fails. It returns the remaining pods,
+ * excluding those that are being deleted.
+ */
+export function createMemberReplacer(
+  { core, apps }: Apis,
+  namespace: string,
+  console: Pick<Console, "info" | "warn">,
+): (snapshot: Pick<DeploymentSnapshot, "pods" | "warnings">) => Promise<V1Pod[]> {
+  const warnedUids = new Set<string>();
+
+  const deleteIfOutdated = async ({ metadata }: V1Pod): Promise<boolean> => {
+    const { name = "", uid = "", labels, ownerReferences } = metadata ?? {};
+    const owner = ownerReferences?.find(({ kind }) => kind === "StatefulSet");
+    if (owner === undefined) return false;
+    try {
+      const { status } = await apps.readNamespacedStatefulSet({ namespace, name: owner.name });
+      if (status?.updateRevision === labels?.["controller-revision-hash"]) return false;
+      await core.deleteNamespacedPod({ namespace, name, body: { preconditions: { uid } } });
+      console.info(`replacing pod ${name}, which has the previous settings and does not start`);
+      return true;
+    } catch (error) {
+      if (error instanceof ApiException && goneStatuses.includes(error.code)) return true;
+      if (!warnedUids.has(uid)) {
+        console.warn(
+          `pod ${name} does not start, and Orrery cannot replace it: ${apiErrorText(error)}. ` +
+            `If it has the previous settings, run \`kubectl delete pod -n ${namespace} ${name}\`.`,
+        );
+      }
+      warnedUids.add(uid);
+      return false;
+    }
+  };
+
+  return async ({ pods, warnings }) => {
+    const remaining: V1Pod[] = [];
+    for (const pod of pods.filter(({ metadata }) => metadata?.deletionTimestamp === undefined)) {
+      const isDeleted = isStuck(pod, warnings) && (await deleteIfOutdated(pod));
+      if (!isDeleted) remaining.push(pod);
+    }
+    return remaining;
+  };
+}
+
+const isStuck = (pod: V1Pod, warnings: readonly CoreV1Event[]): boolean =>
+  waitingContainer(pod) !== undefined || programFailures(pod, warnings, 0).some(({ isFinal }) => isFinal);

@@ -1,6 +1,6 @@
-import type { V1ContainerStatus, V1Pod } from "@kubernetes/client-node";
-import { expect, test } from "vitest";
-import { replaceOutdated } from "../../../../cli/stages/deploy/outdated-members.ts";
+import { ApiException, type V1ContainerStatus, type V1Pod } from "@kubernetes/client-node";
+import { expect, test, vi } from "vitest";
+import { createMemberReplacer } from "../../../../cli/stages/deploy/outdated-members.ts";
 
 const image = "registry.test/kv:1";
 
@@ -21,7 +21,18 @@ const crashing = {
   lastState: { terminated: { exitCode: 2, finishedAt: new Date(0) } },
 };
 
-test("members of an earlier deployment that do not start are replaced at once, and nothing more is said of them", async () => {
+function replacerWith(deleteNamespacedPod: (request: { name: string }) => Promise<unknown>) {
+  const apps = { readNamespacedStatefulSet: async () => ({ status: { updateRevision: "new" } }) };
+  const console = { info: vi.fn(), warn: vi.fn() };
+  const replacer = createMemberReplacer({ core: { deleteNamespacedPod }, apps } as never, "orrery-kv", console);
+  const replace = async (pods: V1Pod[]) =>
+    (await replacer({ pods, warnings: [] })).map(({ metadata }) => metadata?.name);
+  return { replace, console };
+}
+
+const refusing = (code: number) => () => Promise.reject(new ApiException(code, "", { message: "not allowed" }, {}));
+
+test("deletes the stuck pods of an earlier revision, reports each deletion, and returns the other pods", async () => {
   const leaving = member("kv-5", "old", crashing);
   const pods = [
     member("kv-0", "old", pulling),
@@ -32,9 +43,24 @@ test("members of an earlier deployment that do not start are replaced at once, a
     { ...leaving, metadata: { ...leaving.metadata, deletionTimestamp: new Date(0) } },
   ];
   const deleted: string[] = [];
-  const core = { deleteNamespacedPod: async ({ name }: { name: string }) => void deleted.push(name) };
-  const apps = { readNamespacedStatefulSet: async () => ({ status: { updateRevision: "new" } }) };
-  const others = await replaceOutdated(core as never, apps as never, "orrery-kv", pods, []);
+  const { replace, console } = replacerWith(async ({ name }) => deleted.push(name));
+  expect(await replace(pods)).toEqual(["kv-1", "kv-3", "kv-4"]);
   expect(deleted).toEqual(["kv-0", "kv-2"]);
-  expect(others.map(({ metadata }) => metadata?.name)).toEqual(["kv-1", "kv-3", "kv-4"]);
+  expect(console.info.mock.calls).toEqual([[expect.stringContaining("kv-0")], [expect.stringContaining("kv-2")]]);
+});
+
+test("warns once if a pod cannot be deleted, and keeps checking that pod", async () => {
+  const pods = [member("kv-0", "old", pulling), member("kv-1", "new", pulling)];
+  const { replace, console } = replacerWith(refusing(403));
+  expect(await replace(pods)).toEqual(["kv-0", "kv-1"]);
+  expect(await replace(pods)).toEqual(["kv-0", "kv-1"]);
+  expect(console.warn).toHaveBeenCalledExactlyOnceWith(
+    expect.stringMatching(/not allowed \(HTTP 403\).*`kubectl delete pod -n orrery-kv kv-0`/),
+  );
+});
+
+test.each([404, 409])("does not warn if the pod was already deleted or replaced (HTTP %i)", async (code) => {
+  const { replace, console } = replacerWith(refusing(code));
+  expect(await replace([member("kv-0", "old", pulling)])).toEqual([]);
+  expect(console.warn).not.toHaveBeenCalled();
 });
