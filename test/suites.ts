@@ -6,8 +6,10 @@ export interface Suite {
   readonly level: Level;
   /** Glob patterns of the test files. A file belongs to exactly one suite. */
   readonly include: readonly string[];
-  /** The suite needs the shared cluster, a browser, or both; see test/support/*-setup.ts. */
-  readonly setup?: readonly ("cluster" | "browser")[];
+  /** The suite needs the shared cluster, a browser or Docker; see test/support/*-setup.ts. */
+  readonly setup?: readonly ("cluster" | "browser" | "docker")[];
+  /** The suite's files run on all processors, and `npm run test:changed` selects them individually by their imports. */
+  readonly isIndependent?: true;
   /** Number of files that run concurrently; default 1. Only for tests that judge no run. */
   readonly concurrency?: number;
   /** The suite runs a short slice with a daily seed, and its full length with `--full-length`. */
@@ -21,13 +23,22 @@ const integration = (...names: string[]): string[] => names.map((name) => `test/
 /** The folders of a system. */
 const system = (name: string): string[] => [`components/${name}`, `workloads/${name}`, `schema/systems/${name}*`];
 
+/** A suite that runs a cluster in Docker. The fixed set runs only the part of its setup that needs no Docker. */
+const docker = (name: string, covers: readonly string[]): Suite => ({
+  level: "ci",
+  include: [`test/docker/${name}.test.ts`],
+  setup: ["docker"],
+  covers: [...covers, "targets", "images", "test/docker/{images,as-user.sh,runc-capabilities.ts}"],
+});
+
 /** All suites, in the order in which they run. */
 export const suites = {
-  /** Pure functions, components against mocks, programs over loopback, golden graphs. */
+  /** Tests that start no process and wait for no real timer. */
   unit: {
     level: "quick",
+    isIndependent: true,
     include: ["test/unit/**/*.test.ts", "test/golden/**/*.test.ts"],
-    covers: ["schema", "analysis", "ci", "eks", "kind", "minikube", "scripts", "examples", "docs", "**/*.md"],
+    covers: ["schema", "analysis", "ci", "eks", "scripts", "examples", "docs", "**/*.md"],
   },
   /** One complete run on the cluster. It compiles nothing that `npm start` has not built. */
   first: {
@@ -49,6 +60,13 @@ export const suites = {
     ],
   },
 
+  /** Tests that start processes or wait for real timers, but need no cluster. */
+  process: {
+    level: "ci",
+    isIndependent: true,
+    include: ["test/process/**/*.test.ts"],
+    covers: [],
+  },
   /** Every kind of link fault in one run, and every kind of member fault in two others. */
   faults: {
     level: "ci",
@@ -347,7 +365,7 @@ export const suites = {
     setup: ["cluster"],
     covers: ["local/cluster", "nodes/fault-agent"],
   },
-  /** SIGKILL to each component in turn. It runs last because it also kills the shared cluster's control plane. */
+  /** SIGKILL to each component in turn. It is the last suite on the shared cluster, because it kills the control plane. */
   crashes: {
     level: "all",
     isEndurance: true,
@@ -355,6 +373,11 @@ export const suites = {
     setup: ["cluster"],
     covers: ["local/cluster", "cli/{stages,pulumi,journal,studies}"],
   },
+
+  kind: docker("kind", ["kind"]),
+  minikube: docker("minikube", ["minikube"]),
+  /** `npm start` as a user without root or compilers, whose target is kind. */
+  user: docker("ordinary-user", ["kind"]),
 } as const satisfies Readonly<Record<string, Suite>>;
 
 /** Name of a suite and of its vitest project. */

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Runs a command in a copy of the project as a user who has no rights and no compilers, and whom only this mount namespace
-# knows. In a mount namespace of its own: as-user.sh <id> <home> <project> <command>...
+# Runs a command in a copy of the project, as an unprivileged user without compilers. The account exists only in the
+# current mount namespace, which must be a new one. Usage: as-user.sh <id> <home> <project> <command>...
 set -euo pipefail
 id="$1" home="$2" project="$3"
 shift 3

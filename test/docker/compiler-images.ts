@@ -4,23 +4,22 @@ import { nodePackage } from "../../images/parts.ts";
 import { compilerImages, images } from "../../images/table.ts";
 import { run } from "../../toolchain/exec.ts";
 import { unpackPackages } from "../../toolchain/install/packages.ts";
-import { importRoot, makeRoot, type Workshop } from "./root-image.ts";
+import { type BuildContext, createRoot, importRoot } from "./root-image.ts";
 
 const libraries = ["libc6", "libgcc-s1", "libstdc++6"];
 const shell = ["bash", "coreutils", "findutils", "grep"];
 
 /**
- * Gives an engine what the images of a key-value experiment are built from: stand-ins for the official images `rust`, `node`
- * and `busybox`, of the distribution's packages and this machine's Rust and Node.js. Crates come along, since builds reach
- * no registry.
+ * Builds substitutes for the official `rust`, `node` and `busybox` images, from the distribution's packages and this
+ * machine's Rust and Node.js. The crates of the key-value node are vendored, because builds cannot reach a registry.
  *
- * @returns the names of the official ones by which build files ask for them
+ * @returns the tag of the substitute for each official reference
  */
-export async function makeCompilerImages(workshop: Workshop): Promise<Record<string, string>> {
-  await nodeJsImage(workshop);
-  await rustImage(workshop);
-  const busybox = await makeRoot(workshop, "busybox", ["busybox-static"]);
-  await importRoot(workshop, busybox, "orrery.dev/busybox:test", ['CMD ["sh"]']);
+export async function buildCompilerImages(context: BuildContext): Promise<Record<string, string>> {
+  await nodeJsImage(context);
+  await rustImage(context);
+  const busybox = await createRoot(context, "busybox", ["busybox-static"]);
+  await importRoot(context, busybox, "orrery.dev/busybox:test", ['CMD ["sh"]']);
   return {
     [compilerImages.NODE]: "orrery.dev/node-js:test",
     [compilerImages.RUST]: "orrery.dev/rust:test",
@@ -28,18 +27,18 @@ export async function makeCompilerImages(workshop: Workshop): Promise<Record<str
   };
 }
 
-async function nodeJsImage(workshop: Workshop): Promise<void> {
-  const root = await makeRoot(workshop, "node-js", [...shell, ...libraries]);
-  const unpacked = await unpackPackages(workshop.home, libraries);
+async function nodeJsImage(context: BuildContext): Promise<void> {
+  const root = await createRoot(context, "node-js", [...shell, ...libraries]);
+  const unpacked = await unpackPackages(context.home, libraries);
   const files = await run("find", [".", "-mindepth", "1"], { cwd: unpacked });
   await writeFile(join(root, "usr/share/libraries"), files.replaceAll(/^\./gm, ""));
   await mkdir(join(root, "usr/local/bin"), { recursive: true });
   await cp(join(nodePackage(), "bin/node"), join(root, "usr/local/bin/node"));
-  await importRoot(workshop, root, "orrery.dev/node-js:test", []);
+  await importRoot(context, root, "orrery.dev/node-js:test", []);
 }
 
-async function rustImage(workshop: Workshop): Promise<void> {
-  const root = await makeRoot(workshop, "rust", [...shell, "gcc", "libc6-dev"]);
+async function rustImage(context: BuildContext): Promise<void> {
+  const root = await createRoot(context, "rust", [...shell, "gcc", "libc6-dev"]);
   const sysroot = (await run("rustc", ["--print", "sysroot"])).trim();
   const cargo = join(root, "usr/local/cargo");
   await mkdir(cargo, { recursive: true });
@@ -47,5 +46,5 @@ async function rustImage(workshop: Workshop): Promise<void> {
   const crates = ["--manifest-path", "nodes/kv/Cargo.toml", join(cargo, "vendor")];
   const settings = await run("cargo", ["vendor", "--locked", "--versioned-dirs", ...crates]);
   await writeFile(join(cargo, "config.toml"), settings.replace(root, ""));
-  await importRoot(workshop, root, "orrery.dev/rust:test", ["ENV CARGO_HOME=/usr/local/cargo"]);
+  await importRoot(context, root, "orrery.dev/rust:test", ["ENV CARGO_HOME=/usr/local/cargo"]);
 }

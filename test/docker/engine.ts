@@ -10,60 +10,71 @@ import { resolveTools } from "../../toolchain/toolchain.ts";
 
 /** A Docker Engine to test with. */
 export interface DockerEngine {
-  /** False for the machine's own: that one reaches registries. */
+  /** False for the machine's Docker engine, which can pull from registries. */
   readonly isPrivate: boolean;
-  /** Environment of programs that talk to it. */
+  /** The environment variables for clients of the engine. */
   readonly env: Readonly<Record<string, string>>;
-  /** Prefix for commands that use the ports the engine publishes; empty for the machine's own. */
+  /** The prefix for commands that connect to published ports. It is empty for the machine's engine. */
   readonly enter: readonly string[];
-  /** Ends it; of one of ours nothing is left. */
+  /** Stops a private engine with all its containers. Does nothing for the machine's engine. */
   readonly stop: () => Promise<void>;
 }
 
-/** The images that a private engine has from the start, since it reaches no registry. */
-export interface EngineContent {
-  /** Group that may talk to it besides root. */
+/** The settings of a private engine, which cannot reach a registry. */
+export interface EngineOptions {
+  /** The ID of a group that may use the engine, in addition to root. */
   readonly group?: number;
   /**
-   * Gives the engine images.
+   * Loads images into the engine.
    *
-   * @param env Environment of `docker`
-   * @returns names of registries for them, by digest: `docker.io/library/node:24@sha256:…` to `made:here`
+   * @param env The environment for the `docker` command
+   * @returns the local tag for each official reference, such as `docker.io/library/node:24@sha256:…`
    */
-  readonly fill: (env: NodeJS.ProcessEnv) => Promise<Readonly<Record<string, string>>>;
+  readonly loadImages: (env: NodeJS.ProcessEnv) => Promise<Readonly<Record<string, string>>>;
 }
 
-const answerDeadlineMs = 180_000;
+const startTimeoutMs = 180_000;
 
-/** The engine of this machine or, where none answers, a private one of the distribution's packages (Linux, root). */
-export async function dockerEngine(folder: string, content: EngineContent): Promise<DockerEngine> {
-  const own = await exec("docker", ["info", "--format", "{{.ServerVersion}}"]).catch(() => undefined);
-  if (own?.code === 0) return { isPrivate: false, env: {}, enter: [], stop: async () => {} };
-  const first = await privateEngine(folder, content);
+/** Returns true if a Docker engine is running on this machine. */
+export async function hasDocker(): Promise<boolean> {
+  // The command fails to start if Docker is not installed.
+  const info = await exec("docker", ["info", "--format", "{{.ServerVersion}}"]).catch(() => undefined);
+  return info?.code === 0;
+}
+
+/** Returns the machine's engine if it is running, and otherwise starts a private one. */
+export async function dockerEngine(folder: string, options: EngineOptions): Promise<DockerEngine> {
+  if (await hasDocker()) return { isPrivate: false, env: {}, enter: [], stop: async () => {} };
+  return await privateEngine(folder, options);
+}
+
+/** Starts a private engine from the distribution's packages. This needs root on Linux. */
+export async function privateEngine(folder: string, options: EngineOptions): Promise<DockerEngine> {
+  const first = await startDaemon(folder, options);
   let names: Readonly<Record<string, string>>;
   try {
-    names = await content.fill({ ...process.env, ...first.env });
+    names = await options.loadImages({ ...process.env, ...first.env });
   } catch (error) {
     await first.stop();
     throw error;
   }
   await first.stop("SIGTERM");
   await nameImages(join(folder, "data"), names);
-  return await privateEngine(folder, content);
+  return await startDaemon(folder, options);
 }
 
 interface StoredNames {
   readonly Repositories: Record<string, Record<string, string>>;
 }
 
-/** Writes names into the list of an engine that does not run: Docker gives a digest only to what it has pulled. */
+/** Adds references to the image index of a stopped engine, because Docker assigns digests only to pulled images. */
 async function nameImages(data: string, names: Readonly<Record<string, string>>): Promise<void> {
   const [driver = ""] = await readdir(join(data, "image"));
   const file = join(data, "image", driver, "repositories.json");
   const stored: StoredNames = JSON.parse(await readFile(file, "utf8"));
-  for (const [reference, made] of Object.entries(names)) {
-    const id = stored.Repositories[made.replace(/:[^:/]+$/, "")]?.[made];
-    if (id === undefined) throw new Error(`the engine has no image ${made}`);
+  for (const [reference, tag] of Object.entries(names)) {
+    const id = stored.Repositories[tag.replace(/:[^:/]+$/, "")]?.[tag];
+    if (id === undefined) throw new Error(`the engine has no image ${tag}`);
     const [, name = "", digest = ""] =
       /^(?:docker\.io\/(?:library\/)?)?(.+?)(?::[^:@/]+)?(@sha256:.+)$/.exec(reference) ?? [];
     stored.Repositories[name] = { ...stored.Repositories[name], [name + digest]: id };
@@ -71,8 +82,8 @@ async function nameImages(data: string, names: Readonly<Record<string, string>>)
   await writeFile(file, JSON.stringify(stored));
 }
 
-/** dockerd in namespaces of its own: no network but its own, and its end takes all it started along. */
-async function privateEngine(folder: string, { group = 0 }: EngineContent): Promise<PrivateEngine> {
+/** Starts dockerd in new namespaces, so that it has no network access and its containers exit with it. */
+async function startDaemon(folder: string, { group = 0 }: EngineOptions): Promise<PrivateEngine> {
   const { path, unshare } = await enginePrograms(folder);
   const socket = `unix://${join(folder, "docker.sock")}`;
   const cgroup = `orrery-docker-${process.pid}`;
@@ -85,16 +96,16 @@ async function privateEngine(folder: string, { group = 0 }: EngineContent): Prom
   await log.close();
   const stop = async (signal: "SIGTERM" | "SIGKILL" = "SIGKILL") => {
     if (server.exitCode === null && server.signalCode === null) {
-      const ended = once(server, "exit");
+      const exited = once(server, "exit");
       if (signal === "SIGTERM") process.kill(Number(await childOf(server)), signal);
       else server.kill(signal);
-      await ended;
+      await exited;
     }
     await removeCgroups(cgroup);
   };
   const env = { PATH: path, DOCKER_HOST: socket };
   try {
-    await answering(server, env, join(folder, "dockerd.log"));
+    await waitUntilReady(server, env, join(folder, "dockerd.log"));
     return { isPrivate: true, env, enter: ["nsenter", "--net", "--target", await childOf(server)], stop };
   } catch (error) {
     await stop();
@@ -102,7 +113,7 @@ async function privateEngine(folder: string, { group = 0 }: EngineContent): Prom
   }
 }
 
-/** Addresses of a range for benchmarks (RFC 2544), which no network has in use. */
+/** The addresses are in the range for benchmarks (RFC 2544), so they conflict with no real network. */
 const script = `set -e
 mount --make-rprivate /
 mount -t tmpfs tmpfs /run
@@ -111,7 +122,7 @@ exec dockerd --data-root "$1" --exec-root /run/docker -H "$2" --cgroup-parent "/
   --default-address-pool base=198.18.128.0/18,size=24`;
 
 interface PrivateEngine extends DockerEngine {
-  /** With SIGTERM it writes down what it has, for another start. */
+  /** With SIGTERM, the engine saves its state for a later start. */
   readonly stop: (signal?: "SIGTERM") => Promise<void>;
 }
 
@@ -121,7 +132,7 @@ async function enginePrograms(folder: string): Promise<{ readonly path: string; 
   const tools = await resolveTools(OrreryHome.fromEnvironment(), wanted, { progress });
   const programs = ["dockerd", "containerd", "runc", "iptables", "ip", "unshare"];
   const folders = programs.map((program) => dirname(tools.path(program)));
-  const before = (await lacksResourceCapability()) ? [await weakerRunc(folder, tools.path("runc"))] : [];
+  const before = (await lacksResourceCapability()) ? [await writeRuncWrapper(folder, tools.path("runc"))] : [];
   const path = [...new Set([...before, ...folders, process.env.PATH ?? ""])].join(delimiter);
   return { path, unshare: tools.path("unshare") };
 }
@@ -131,8 +142,8 @@ async function lacksResourceCapability(): Promise<boolean> {
   return (BigInt(`0x${bounding}`) & (1n << 24n)) === 0n;
 }
 
-/** @returns a folder with a runc that leaves out what this machine's root does not have */
-async function weakerRunc(folder: string, runc: string): Promise<string> {
+/** Writes a runc wrapper that drops CAP_SYS_RESOURCE from containers, and returns its folder. */
+async function writeRuncWrapper(folder: string, runc: string): Promise<string> {
   const bin = join(folder, "bin");
   await mkdir(bin, { recursive: true });
   const edit = `"${process.execPath}" "${join(import.meta.dirname, "runc-capabilities.ts")}"`;
@@ -152,11 +163,11 @@ async function weakerRunc(folder: string, runc: string): Promise<string> {
   return bin;
 }
 
-async function answering(server: ChildProcess, env: Record<string, string>, log: string): Promise<void> {
-  const deadline = Date.now() + answerDeadlineMs;
+async function waitUntilReady(server: ChildProcess, env: Record<string, string>, log: string): Promise<void> {
+  const deadline = Date.now() + startTimeoutMs;
   for (;;) {
-    const asked = await exec("docker", ["info"], { env: { ...process.env, ...env } });
-    if (asked.code === 0) return;
+    const info = await exec("docker", ["info"], { env: { ...process.env, ...env } });
+    if (info.code === 0) return;
     if (server.exitCode !== null || Date.now() > deadline) {
       throw new Error(`dockerd does not answer:\n${(await readFile(log, "utf8")).split("\n").slice(-20).join("\n")}`);
     }
@@ -170,7 +181,7 @@ async function childOf({ pid = 0 }: ChildProcess): Promise<string> {
   return child;
 }
 
-/** The cgroups of containers outlive them where the engine had no time to remove them. */
+/** Removes the cgroups that a killed engine leaves behind. */
 async function removeCgroups(name: string): Promise<void> {
   const mounts = await readdir("/sys/fs/cgroup");
   const roots = ["/sys/fs/cgroup", ...mounts.map((mount) => join("/sys/fs/cgroup", mount))];
@@ -186,7 +197,7 @@ async function removeCgroup(folder: string): Promise<void> {
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === "ENOENT" || code === "ENOTDIR") return;
-      if (code !== "EBUSY") throw error; // a process in it is still ending
+      if (code !== "EBUSY") throw error; // EBUSY means that a process is still exiting.
       await delay(500);
     }
   }

@@ -4,14 +4,23 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { connectionOf } from "../../kind/paths.ts";
 import { memberFaultKinds } from "../../schema/faults/faults.ts";
 import { linkFaultKinds } from "../../schema/faults/link-faults.ts";
+import { parseExperiment } from "../../schema/load.ts";
 import { zoneLabel } from "../../schema/placement/zones.ts";
-import { OrreryHome } from "../../toolchain/home.ts";
 import { parseRun } from "../support/run-experiment.ts";
 import { expectVerdict, measure } from "../support/verdict.ts";
+import {
+  type DockerFixture,
+  describeWithDocker,
+  domain,
+  expectKilledLeader,
+  expectSetupWithoutDocker,
+  home,
+  pageStatus,
+  startFixture,
+} from "./fixture.ts";
 import { allFaults, kv, rewiredMesh } from "./kind-experiments.ts";
-import { domain, expectKilledLeader, makeWorkplace, pageStatus, type Workplace } from "./workplace.ts";
 
-/** A cluster of three nodes in three zones, made by kind. The last test stops one of them for good. */
+/** The cluster has three nodes in three zones. The last test stops one node permanently. */
 const cluster = `trial-${process.pid}`;
 const options = ["--target", "kind", "-T", `cluster=${cluster}`, "nodes=3"];
 const controlPlane = `${cluster}-control-plane`;
@@ -19,67 +28,77 @@ const worker = `${cluster}-worker`;
 const worker2 = `${cluster}-worker2`;
 const zones = { [controlPlane]: "a", [worker]: "b", [worker2]: "c" };
 const cometbft = resolve("examples/cometbft.yaml");
-const loadBegins = "drivers have joined";
+const loadStartText = "drivers have joined";
 
-describe("kind", () => {
-  let place: Workplace;
+const fixtureOptions = {
+  name: "kind-trial",
+  tools: ["kind", "kubectl"],
+  images: ["fault-agent", "mesh"],
+  files: [cometbft],
+} as const;
+
+test("the suite's setup works up to the point where it needs Docker", async () => {
+  await expectSetupWithoutDocker(fixtureOptions, options);
+  const experiments = [allFaults, rewiredMesh].map((text) => parseExperiment(text, "experiment.yaml").experiment);
+  expect(experiments.map(({ network }) => network.system)).toEqual(["kv", "mesh"]);
+});
+
+describeWithDocker("kind", () => {
+  let fixture: DockerFixture;
 
   const succeed = async (args: readonly string[], program?: string): Promise<string> => {
-    const { code, stdout, stderr } = await place.inside(args, program);
+    const { code, stdout, stderr } = await fixture.run(args, program);
     expect(code, stderr).toBe(0);
     return stdout;
   };
   const kubectl = (...args: string[]) => {
-    const { kubeconfig } = connectionOf(OrreryHome.fromEnvironment(), cluster);
-    return succeed(["--kubeconfig", kubeconfig, ...args], place.tools.path("kubectl"));
+    const { kubeconfig } = connectionOf(home, cluster);
+    return succeed(["--kubeconfig", kubeconfig, ...args], fixture.tools.path("kubectl"));
   };
   const write = async (name: string, text: string): Promise<string> => {
-    await writeFile(join(place.folder, `${name}.yaml`), text);
-    return join(place.folder, `${name}.yaml`);
+    await writeFile(join(fixture.folder, `${name}.yaml`), text);
+    return join(fixture.folder, `${name}.yaml`);
   };
   const destroy = (file: string) => succeed(["destroy", file, "--target", "kind", "--remove"]);
   const destroyAfterTest = (file: string) => onTestFinished(async () => void (await destroy(file)), 600_000);
 
-  /** Runs a command, and does something as soon as the command prints a text. */
+  /** Runs a command, and calls `act` as soon as the command prints `text`. */
   const reactingTo = async (args: readonly string[], text: string, act?: () => Promise<unknown>) => {
     let acted: Promise<unknown> | undefined;
-    const outcome = await place.inside(args, undefined, (line) => {
+    const outcome = await fixture.run(args, undefined, (line) => {
       if (line.includes(text)) acted ??= act?.();
     });
     await acted;
     return outcome;
   };
   const run = async (file: string, onLoad?: () => Promise<unknown>, ...more: string[]) => {
-    const args = ["run", file, "--results", join(place.folder, "results"), "--json", ...more, ...options];
-    return parseRun(await reactingTo(args, loadBegins, onLoad));
+    const args = ["run", file, "--results", join(fixture.folder, "results"), "--json", ...more, ...options];
+    return parseRun(await reactingTo(args, loadStartText, onLoad));
   };
   const membersOf = async (file: string): Promise<{ ordinal: number; node: string; zone: string }[]> =>
     JSON.parse(await succeed(["status", file, "--target", "kind", "--json"])).members;
 
   beforeAll(async () => {
-    place = await makeWorkplace("kind-trial", ["kind", "kubectl"], {
-      images: ["fault-agent", "mesh"],
-      files: [cometbft],
-    });
-    await succeed(["up", place.file, ...options]);
+    fixture = await startFixture(fixtureOptions);
+    await succeed(["up", fixture.file, ...options]);
     for (const [node, zone] of Object.entries(zones)) await kubectl("label", "node", node, `${zoneLabel}=${zone}`);
   });
 
   afterAll(async () => {
-    if (place === undefined) return;
-    const down = await place.inside(["kind", "down", "--name", cluster]);
-    await place.leave();
+    if (fixture === undefined) return;
+    const down = await fixture.run(["kind", "down", "--name", cluster]);
+    await fixture.stop();
     expect(down.code, down.stderr).toBe(0);
   });
 
-  test("a run loses no write when the leader is killed, and its page is reached through the Ingress", async () => {
-    destroyAfterTest(place.file);
-    await expectKilledLeader(place, "kind", options);
-    expect(await pageStatus(place, controlPlane, `prometheus.${domain}`)).toBe("200");
-    expect(await pageStatus(place, controlPlane, `nobody.${domain}`)).toBe("404");
+  test("a run loses no write when the leader is killed, and Prometheus is reachable through the Ingress", async () => {
+    destroyAfterTest(fixture.file);
+    await expectKilledLeader(fixture, "kind", options);
+    expect(await pageStatus(fixture, controlPlane, `prometheus.${domain}`)).toBe("200");
+    expect(await pageStatus(fixture, controlPlane, `unknown.${domain}`)).toBe("404");
   });
 
-  test("every kind of fault is proved, on members that are selected by their zone and node", async () => {
+  test("every fault kind except power is applied, and members can be selected by zone and node", async () => {
     const file = await write("all", allFaults);
     const mesh = await write("mesh", rewiredMesh);
     destroyAfterTest(mesh);
@@ -157,7 +176,7 @@ describe("kind", () => {
         expect.fail("no such worker");
     });
 
-    test("a pod that is deleted during the warm-up ends the run there", async () => {
+    test("deleting a pod during the warm-up ends the run early as invalid", async () => {
       const file = await write("nodes", kv("nodes", { warmup: "1h", measure: "10s" }));
       const { summary } = await run(file, () => inNamespace("delete", "pod", "kv-0"));
       await untilReady();
@@ -167,7 +186,7 @@ describe("kind", () => {
       ]);
     });
 
-    test("a replacement that cannot be scheduled is named with the scheduler's reason", async () => {
+    test("a replacement pod that cannot be scheduled is reported with the scheduler's reason", async () => {
       const faults = `[{at: 5s, kind: kill, target: {ordinals: [${victim.ordinal}]}}]`;
       await kubectl("cordon", victim.node);
       const { summary, stderr } = await run(await write("nodes", kv("nodes", { measure: "20s", faults })));
@@ -177,7 +196,7 @@ describe("kind", () => {
       expect(summary.reasons[0]?.text).toMatch(/could not be scheduled .*unschedulable/);
     });
 
-    test("a node that stops in mid-run is named at once and in the verdict, and destroy names the pods on it", async () => {
+    test("a node that stops during a run is reported immediately and in the verdict, and destroy lists its pods", async () => {
       const file = await write("nodes", kv("nodes", { warmup: "1s", measure: "70s" }));
       await kubectl("cordon", victim.node);
       const { summary, stderr } = await run(file, () => succeed(["kill", victim.node], "docker"));

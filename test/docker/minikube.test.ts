@@ -1,72 +1,90 @@
 import { cp, mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Tools } from "../../toolchain/toolchain.ts";
+import {
+  type DockerFixture,
+  describeWithDocker,
+  domain,
+  expectKilledLeader,
+  expectSetupWithoutDocker,
+  type FixtureOptions,
+  pageStatus,
+  startFixture,
+} from "./fixture.ts";
 import { nodeImage } from "./node-image.ts";
-import { domain, expectKilledLeader, makeWorkplace, pageStatus, type Workplace } from "./workplace.ts";
 
-/** A real minikube: a profile is made, runs an experiment, shows its page, is stopped and started, and goes again. */
+/** The tests share one minikube profile, and depend on their order. */
 const profile = `trial-${process.pid}`;
 const options = ["--target", "minikube", "-T", `profile=${profile}`, "cpus=2", "memory=4g"];
 const startDeadlineMs = 300_000;
 
-describe("minikube", () => {
-  let place: Workplace;
-  const minikube = (...args: string[]) => place.inside([...args, `--profile=${profile}`], place.tools.path("minikube"));
+const fixtureOptions: FixtureOptions = {
+  name: "minikube-trial",
+  tools: ["minikube", "kubernetes", "kubectl"],
+  variables: ({ engine, folder, tools }) => ({
+    MINIKUBE_HOME: folder,
+    KUBECONFIG: join(folder, "kubeconfig"),
+    ...(engine.isPrivate ? withoutRegistry(tools) : {}),
+  }),
+};
+
+test("the suite's setup works up to the point where it needs Docker", async () => {
+  await expectSetupWithoutDocker(fixtureOptions, options);
+});
+
+describeWithDocker("minikube", () => {
+  let fixture: DockerFixture;
+  const minikube = (...args: string[]) =>
+    fixture.run([...args, `--profile=${profile}`], fixture.tools.path("minikube"));
 
   beforeAll(async () => {
-    place = await makeWorkplace("minikube-trial", ["minikube", "kubernetes", "kubectl"], {
-      variables: (made) => ({
-        MINIKUBE_HOME: made.folder,
-        KUBECONFIG: join(made.folder, "kubeconfig"),
-        ...(made.engine.isPrivate ? withoutRegistry(made.tools) : {}),
-      }),
-    });
-    if (place.engine.isPrivate) await placeKubernetes(place);
+    fixture = await startFixture(fixtureOptions);
+    if (fixture.engine.isPrivate) await fillDownloadCache(fixture);
   });
 
   afterAll(async () => {
-    if (place === undefined) return;
+    if (fixture === undefined) return;
     await minikube("delete");
-    await place.leave();
+    await fixture.stop();
   });
 
   test("a run loses no write when the leader is killed", async () => {
-    await expectKilledLeader(place, "minikube", options);
+    await expectKilledLeader(fixture, "minikube", options);
   });
 
-  test("its page is reached through the Ingress", async () => {
-    expect(await pageStatus(place, profile, `prometheus.${domain}`)).toBe("200");
-    expect(await pageStatus(place, profile, `nobody.${domain}`)).toBe("404");
+  test("Prometheus is reachable through the Ingress", async () => {
+    expect(await pageStatus(fixture, profile, `prometheus.${domain}`)).toBe("200");
+    expect(await pageStatus(fixture, profile, `unknown.${domain}`)).toBe("404");
   });
 
-  test("a stopped profile is started again, with what was deployed", async () => {
+  test("up restarts a stopped profile, and the deployment serves requests again", async () => {
     expect((await minikube("stop")).code).toBe(0);
-    const again = await place.inside(["up", place.file, ...options]);
+    const again = await fixture.run(["up", fixture.file, ...options]);
     expect(again.code, again.stderr).toBe(0);
     const endMs = Date.now() + startDeadlineMs;
-    while ((await pageStatus(place, profile, `prometheus.${domain}`)) !== "200" && Date.now() < endMs)
+    while ((await pageStatus(fixture, profile, `prometheus.${domain}`)) !== "200" && Date.now() < endMs)
       await sleep(2_000);
-    expect(await pageStatus(place, profile, `prometheus.${domain}`)).toBe("200");
-    // With the addon comes a check of Ingress objects, which the controller here does not offer: none could be deleted.
+    expect(await pageStatus(fixture, profile, `prometheus.${domain}`)).toBe("200");
+    // The add-on's admission webhook would block deleting the Ingress, because the test controller does not serve it.
     const check = ["delete", "validatingwebhookconfiguration", "ingress-nginx-admission"];
-    if (place.engine.isPrivate)
-      expect(await place.inside(check, place.tools.path("kubectl"))).toMatchObject({ code: 0 });
+    if (fixture.engine.isPrivate)
+      expect(await fixture.run(check, fixture.tools.path("kubectl"))).toMatchObject({ code: 0 });
   });
 
-  test("destroy leaves nothing in the cluster, and minikube nothing in Docker", async () => {
-    const destroyed = await place.inside(["destroy", place.file, ...options, "--remove"]);
+  test("destroy succeeds, and deleting the profile leaves no container, volume or network in Docker", async () => {
+    const destroyed = await fixture.run(["destroy", fixture.file, ...options, "--remove"]);
     expect(destroyed.code, destroyed.stderr).toBe(0);
     expect((await minikube("delete")).code).toBe(0);
     for (const kind of ["container", "volume", "network"]) {
-      const left = await place.inside([kind, "ls", "--quiet", "--filter", `name=${profile}`], "docker");
+      const left = await fixture.run([kind, "ls", "--quiet", "--filter", `name=${profile}`], "docker");
       expect(left).toMatchObject({ code: 0, stdout: "" });
     }
   });
 });
 
-/** Settings of minikube for an engine that reaches no registry: our node, and Kubernetes from {@link placeKubernetes}. */
+/** Returns minikube's settings for an engine without registry access. See also {@link fillDownloadCache}. */
 const withoutRegistry = (tools: Tools) => ({
   MINIKUBE_KUBERNETES_VERSION: versionOf(tools),
   MINIKUBE_BASE_IMAGE: nodeImage,
@@ -77,8 +95,8 @@ const withoutRegistry = (tools: Tools) => ({
 
 const versionOf = ({ entries }: Tools) => `v${entries.find(({ name }) => name === "kubernetes")?.version}`;
 
-/** Puts Kubernetes' programs where minikube looks before it downloads them. */
-async function placeKubernetes({ tools, folder }: Workplace): Promise<void> {
+/** Copies the Kubernetes binaries into minikube's cache, so that minikube does not download them. */
+async function fillDownloadCache({ tools, folder }: DockerFixture): Promise<void> {
   const arch = process.arch === "arm64" ? "arm64" : "amd64";
   const cache = join(folder, ".minikube/cache/linux", arch, versionOf(tools));
   await mkdir(cache, { recursive: true });

@@ -1,49 +1,42 @@
 import { chmod, cp, mkdir, mkdtemp, realpath, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { run } from "../../toolchain/exec.ts";
-import { OrreryHome } from "../../toolchain/home.ts";
 import { lineProgress } from "../../toolchain/progress.ts";
 import { resolveTools } from "../../toolchain/toolchain.ts";
 import { kindNodeImage } from "../../toolchain/versions.ts";
 import { type CommandOutcome, execute } from "../support/cli.ts";
 import { parseRun } from "../support/run-experiment.ts";
 import { expectVerdict, measure } from "../support/verdict.ts";
-import { makeCompilerImages } from "./compiler-images.ts";
-import { type DockerEngine, dockerEngine } from "./engine.ts";
-import { makeNodeImage, nodeImage } from "./node-image.ts";
+import { buildCompilerImages } from "./compiler-images.ts";
+import { type DockerEngine, privateEngine } from "./engine.ts";
+import { describeWithDocker, home } from "./fixture.ts";
+import { buildNodeImage, nodeImage } from "./node-image.ts";
 
 /**
- * docs/installation.md, second row: a user who is not root, with Node.js, Docker and no compiler. It does not prove that
- * official images of compilers build ours, nor that the tools can be downloaded: both come from this machine.
+ * These tests cover the second row of docs/installation.md: an unprivileged user with Node.js and Docker, but no compiler.
+ * They do not cover the official compiler images or the download of tools, because both come from this machine.
  */
-describe("a user with Node.js and Docker", () => {
+describe.runIf(inject("docker").isRoot)("an unprivileged user without compilers", () => {
   const id = 61_234;
   let folder: string;
-  let home: string;
-  let engine: DockerEngine;
+  let userHome: string;
+  let engine: DockerEngine | undefined;
   const asUser = (...command: string[]): Promise<CommandOutcome> => {
-    const user = [join(import.meta.dirname, "as-user.sh"), String(id), home, process.cwd()];
-    const [first = "", ...rest] = [...engine.enter, "unshare", "--mount", ...user, ...command];
-    return execute(first, rest, { env: engine.env, onStderr: (text) => void process.stderr.write(text) });
+    const user = [join(import.meta.dirname, "as-user.sh"), String(id), userHome, process.cwd()];
+    const [first = "", ...rest] = [...(engine?.enter ?? []), "unshare", "--mount", ...user, ...command];
+    const env = engine?.env ?? { DOCKER_HOST: `unix://${join(folder, "missing.sock")}` };
+    return execute(first, rest, { env, onStderr: (text) => void process.stderr.write(text) });
   };
+  const giveHomeToUser = () => run("chown", ["-R", `${id}:${id}`, userHome]);
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-user-"));
-    home = join(folder, "home");
-    await chmod(folder, 0o711); // the engine's socket is there
-    engine = await dockerEngine(folder, {
-      group: id,
-      fill: async (env) => {
-        const workshop = { home: OrreryHome.fromEnvironment(), folder, env };
-        await makeNodeImage(workshop);
-        return { [kindNodeImage]: nodeImage, ...(await makeCompilerImages(workshop)) };
-      },
-    });
-    if (!engine.isPrivate) throw new Error("this test needs a Docker of its own, and the machine's answers");
-    await furnish(home);
-    await run("chown", ["-R", `${id}:${id}`, home]);
+    userHome = join(folder, "home");
+    await chmod(folder, 0o711); // The user must be able to reach the engine's socket in this folder.
+    await copyProject(userHome);
+    await giveHomeToUser();
   });
 
   afterAll(async () => {
@@ -51,40 +44,62 @@ describe("a user with Node.js and Docker", () => {
     await rm(folder, { recursive: true, force: true });
   });
 
-  test("npm start makes a cluster with kind and passes", async () => {
-    const started = await measure(async () => parseRun(await asUser("npm", "--silent", "start", "--", "--json")));
-    expect(started.stderr).toContain("kind on your Docker");
-    expectVerdict(started, "pass");
+  test("npm start exits with code 3 and asks for Docker if no engine is running", async () => {
+    expect(await asUser("npm", "--silent", "start")).toMatchObject({
+      code: 3,
+      stderr: expect.stringContaining("Docker"),
+    });
   });
 
-  test("another run takes the cluster and the images that are there, and nothing is left in the end", async () => {
-    const args = ["cli/orrery.js", "run", "examples/kv.yaml", "--target", "kind", "--destroy", "--json"];
-    const again = await measure(async () => {
-      const outcome = await asUser("node", ...args);
-      expect(outcome.stderr).not.toContain("build image");
-      return parseRun(outcome);
+  describeWithDocker("with Docker", () => {
+    beforeAll(async () => {
+      engine = await privateEngine(folder, {
+        group: id,
+        loadImages: async (env) => {
+          const context = { home, folder, env };
+          await buildNodeImage(context);
+          return { [kindNodeImage]: nodeImage, ...(await buildCompilerImages(context)) };
+        },
+      });
+      await copyTools(userHome);
+      await giveHomeToUser();
     });
-    expect(await asUser("node", "cli/orrery.js", "kind", "down")).toMatchObject({ code: 0 });
-    expect(await asUser("docker", "ps", "--all", "--quiet")).toMatchObject({ code: 0, stdout: "" });
-    expectVerdict(again, "pass");
+
+    test("npm start creates a kind cluster and passes", async () => {
+      const started = await measure(async () => parseRun(await asUser("npm", "--silent", "start", "--", "--json")));
+      expect(started.stderr).toContain("kind on your Docker");
+      expectVerdict(started, "pass");
+    });
+
+    test("a second run builds no image, and `kind down` removes all containers", async () => {
+      const args = ["cli/orrery.js", "run", "examples/kv.yaml", "--target", "kind", "--destroy", "--json"];
+      const again = await measure(async () => {
+        const outcome = await asUser("node", ...args);
+        expect(outcome.stderr).not.toContain("build image");
+        return parseRun(outcome);
+      });
+      expect(await asUser("node", "cli/orrery.js", "kind", "down")).toMatchObject({ code: 0 });
+      expect(await asUser("docker", "ps", "--all", "--quiet")).toMatchObject({ code: 0, stdout: "" });
+      expectVerdict(again, "pass");
+    });
   });
 });
 
-/** Gives a home folder the project, the docker command, and the tools that releases of others would bring. */
-async function furnish(home: string): Promise<void> {
-  const cache = join(home, ".orrery/cache/tools");
-  for (const path of [cache, join(home, "bin"), join(home, "orrery/node_modules")])
-    await mkdir(path, { recursive: true });
-  await run("sh", ["-c", 'git ls-files -z | tar --null --files-from=- -c | tar -C "$0" -x', join(home, "orrery")]);
+/** Copies the project into the user's home folder. as-user.sh mounts `node_modules` into the copy. */
+async function copyProject(userHome: string): Promise<void> {
+  await mkdir(join(userHome, "orrery/node_modules"), { recursive: true });
+  await run("sh", ["-c", 'git ls-files -z | tar --null --files-from=- -c | tar -C "$0" -x', join(userHome, "orrery")]);
+}
+
+/** Copies the `docker` command, and the tools that a user with internet access would download, into the home folder. */
+async function copyTools(userHome: string): Promise<void> {
+  const cache = join(userHome, ".orrery/cache/tools");
+  for (const path of [cache, join(userHome, "bin")]) await mkdir(path, { recursive: true });
   const progress = lineProgress((line) => process.stderr.write(`${line}\n`));
-  const tools = await resolveTools(
-    OrreryHome.fromEnvironment(),
-    ["docker-engine", "kind", "pulumi", "kubernetes-plugin"],
-    { progress },
-  );
-  await cp(await realpath(tools.path("docker")), join(home, "bin/docker"));
+  const tools = await resolveTools(home, ["docker-engine", "kind", "pulumi", "kubernetes-plugin"], { progress });
+  await cp(await realpath(tools.path("docker")), join(userHome, "bin/docker"));
   for (const { name, path, source } of tools.entries) {
-    if (name === "docker-engine" || source === "path") continue; // this user has what is on PATH
+    if (name === "docker-engine" || source === "path") continue; // The user finds these tools on PATH.
     await run("cp", ["-a", dirname(path), join(cache, basename(dirname(path)))]);
   }
 }

@@ -4,39 +4,43 @@ import { run } from "../../toolchain/exec.ts";
 import type { OrreryHome } from "../../toolchain/home.ts";
 import { createMergedUsrLayout, unpackPackages } from "../../toolchain/install/packages.ts";
 
-/** The folders and settings for making images of a private engine. */
-export interface Workshop {
+/** The folders and settings for building the images of a private engine. */
+export interface BuildContext {
   readonly home: OrreryHome;
-  /** For everything that is made on the way. */
+  /** The folder for intermediate files. */
   readonly folder: string;
-  /** Environment of `docker`. */
+  /** The environment for the `docker` command. */
   readonly env: NodeJS.ProcessEnv;
 }
 
 /**
- * Makes a root file system: files of packages, whose scripts are not run, and over them our own of `images/<name>`.
+ * Creates a root file system from packages, without running their scripts, and copies `images/<name>` over it.
  *
- * @returns its folder
+ * @returns the folder of the file system
  */
-export async function makeRoot({ home, folder }: Workshop, name: string, packages: readonly string[]): Promise<string> {
+export async function createRoot(
+  { home, folder }: BuildContext,
+  name: string,
+  packages: readonly string[],
+): Promise<string> {
   const to = join(folder, name);
   const unpacked = await unpackPackages(home, packages, { complete: true });
   await run("cp", ["-a", unpacked, to]);
   if (!(await lstat(join(to, "bin"))).isSymbolicLink()) await createMergedUsrLayout(to);
-  const own = `${join(import.meta.dirname, "images", name)}/.`;
-  await run("cp", ["-dR", "--preserve=mode", "--remove-destination", own, to]);
+  const overlay = `${join(import.meta.dirname, "images", name)}/.`;
+  await run("cp", ["-dR", "--preserve=mode", "--remove-destination", overlay, to]);
   await mkdir(join(to, "tmp"), { recursive: true });
   await chmod(join(to, "tmp"), 0o1777);
   return to;
 }
 
 /**
- * Gives an engine the image that a folder is the root of, and removes the folder.
+ * Imports a folder into the engine as an image, and deletes the folder.
  *
- * @param changes Lines of a build file
+ * @param changes Dockerfile instructions to apply
  */
 export async function importRoot(
-  { env }: Workshop,
+  { env }: BuildContext,
   from: string,
   reference: string,
   changes: readonly string[],

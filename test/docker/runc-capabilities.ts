@@ -1,6 +1,6 @@
 /**
- * Strikes CAP_SYS_RESOURCE from the container (`config.json`) or process description given as argument: where root lacks
- * it, runc refuses to start what asks for it; docs/decisions/0011.
+ * Removes CAP_SYS_RESOURCE from the container (`config.json`) or process specification that the argument names. If root
+ * lacks this capability, runc refuses to start a process that requests it. See decision 0011.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 
