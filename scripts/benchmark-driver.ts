@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { decodeFromCompressedBase64 } from "hdr-histogram-js";
 import { messageOf } from "../schema/errors.ts";
 import type { RunSpec } from "../schema/run/spec.ts";
-import { Stage } from "../test/unit/workloads/support/processes.ts";
+import { ProcessHarness } from "../test/support/process-harness.ts";
 import { run } from "../toolchain/exec.ts";
 import { OrreryHome } from "../toolchain/home.ts";
 import { unpackPackages } from "../toolchain/install/packages.ts";
@@ -104,7 +104,7 @@ async function cpuMsOf(pid: number): Promise<number> {
 async function ourDriver(): Promise<LoadGenerator> {
   let runs = 0;
   const start = async (url: string, pace: LoadMode): Promise<RunningGenerator> => {
-    const stage = await Stage.set();
+    const stage = await ProcessHarness.create();
     const conductor = await stage.startConductor();
     runs += 1;
     const arrival: RunSpec["arrival"] =
@@ -125,7 +125,7 @@ async function ourDriver(): Promise<LoadGenerator> {
         const { operations } = await stage.workerResult(spec.run);
         return decodeFromCompressedBase64(operations.get?.latency ?? "").getValueAtPercentile(99) / 1000;
       } finally {
-        await stage.clear();
+        await stage.destroy();
       }
     };
     return { pid: driver.pid, p99Ms };

@@ -12,7 +12,7 @@ import { registerBuiltInCheckers } from "../checkers/index.ts";
 import { loadExperiment } from "../schema/load.ts";
 import { faultChoices } from "../schema/study/fault-choices.ts";
 import { crashWindows } from "../test/support/results/simulated-disk.ts";
-import { type Happened, SimulatedFaults, type Weakness } from "../test/support/results/simulated-faults.ts";
+import { type ExecutedFault, SimulatedFaults, type Weakness } from "../test/support/results/simulated-faults.ts";
 
 registerBuiltInCheckers();
 
@@ -25,12 +25,12 @@ const { experiment } = await loadExperiment("examples/kv.yaml");
 const choices = faultChoices(experiment, ["kill", "pause", "partition", "delay"]);
 
 const events = ["kill", "pause", "partition"].flatMap((kind) => [`${kind} leader`, `${kind} follower`]);
-const orders: readonly ((first: Happened, second: Happened) => boolean)[] = [
+const orders: readonly ((first: ExecutedFault, second: ExecutedFault) => boolean)[] = [
   (first, second) => second.atMs > first.atMs && second.atMs < first.backMs,
   (first, second) => second.atMs > first.backMs && second.atMs < first.backMs + 3_000,
 ];
 const simulatedBug =
-  (name: string, isArmed: (fault: Happened, all: readonly Happened[]) => boolean): Weakness =>
+  (name: string, isArmed: (fault: ExecutedFault, all: readonly ExecutedFault[]) => boolean): Weakness =>
   (faults, random) =>
     faults.find((fault) => fault.name === name && isArmed(fault, faults) && random() < hitRate)?.atMs;
 const twoEvents = events.flatMap((first) =>
@@ -102,7 +102,7 @@ function measure(weakness: Weakness, { faults = 2, plan: own }: Family, seed: nu
   const search = new FaultSearch({ ...plan, ...own });
   const times = { foundMs: limitMs, shortMs: limitMs };
   for (let next = search.next; next !== undefined && times.shortMs === limitMs; next = search.next) {
-    search.add(network.make(next));
+    search.add(network.execute(next));
     const finding = search.findings.get("lost-writes");
     if (finding === undefined) continue;
     times.foundMs = Math.min(times.foundMs, search.pastRuns.spentMs);

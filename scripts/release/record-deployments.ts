@@ -3,7 +3,7 @@ import { delimiter, join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { KubeConfig } from "@kubernetes/client-node";
 import { z } from "zod";
-import { askPod, requestPod } from "../../test/support/pod-proxy.ts";
+import { queryPod, requestPod } from "../../test/support/pod-proxy.ts";
 import { type ExecOptions, run } from "../../toolchain/exec.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 
@@ -160,7 +160,7 @@ async function writeDocuments({ home }: Release, name: string): Promise<Record<s
     const genesis = {
       header: { controllers: ["did:key:z6MkgY8hqzv1TCaTaqkz6J87wBM14jPtxqHCaUBL3DMFJVVb"], tags: [tag] },
     };
-    const response = await askPod(loadKubeConfig(home), destination, "api/v0/streams", {
+    const response = await queryPod(loadKubeConfig(home), destination, "api/v0/streams", {
       type: 0,
       genesis,
       opts: { anchor: false },

@@ -33,7 +33,7 @@ describe.skipIf(!browser.available)("the racecourse page in a browser", () => {
 
   test("shows the same race to two visitors, from the first bet to the winner recorded on the chain", async () => {
     const first = await openRacecourse(chromium, url);
-    const second = await openRacecourse(chromium, url, { still: true });
+    const second = await openRacecourse(chromium, url, { reducedMotion: true });
     const race = nextRace();
     await betAs(first.page, 0, 1, 120);
     await betAs(second.page, 1, 3, 250);
@@ -50,14 +50,14 @@ describe.skipIf(!browser.available)("the racecourse page in a browser", () => {
     const marked = await first.page.locator(".lane.winner strong").allTextContents();
     expect(marked).toEqual([name]);
     expect(await second.page.locator(".lane.running").count()).toBe(0);
-    for (const { errors, foreign, close } of [first, second]) {
+    for (const { errors, externalRequests: foreign, close } of [first, second]) {
       expect({ errors, foreign }).toEqual({ errors: [], foreign: [] });
       await close();
     }
   });
 
   test("can be played with only the keyboard", async () => {
-    const { page, close } = await openRacecourse(chromium, url, { still: true });
+    const { page, close } = await openRacecourse(chromium, url, { reducedMotion: true });
     const race = nextRace();
     const focus = () => page.evaluate("document.activeElement.id || document.activeElement.name");
     const tabTo = async (name: string) => {

@@ -4,6 +4,7 @@ import { join, resolve } from "node:path";
 import { describe, expect, inject, onTestFinished } from "vitest";
 import { imagesOf } from "../../components/images.ts";
 import { imageReferences } from "../../images/archives.ts";
+import { isImageName } from "../../images/table.ts";
 import { loadExperiment } from "../../schema/load.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { lineProgress } from "../../toolchain/progress.ts";
@@ -92,7 +93,7 @@ async function prepare({ name, images = [] }: FixtureOptions) {
 export async function expectSetupWithoutDocker(options: FixtureOptions, target: readonly string[]): Promise<void> {
   const { folder, file, images } = await prepare(options);
   onTestFinished(() => rm(folder, { recursive: true }));
-  expect([...(await imageReferences(home, images)).keys()]).toEqual(expect.arrayContaining(images));
+  expect([...(await imageReferences(home, images.filter(isImageName))).keys()]).toEqual(expect.arrayContaining(images));
   for (const other of options.files ?? []) await loadExperiment(other);
   const { code, stdout, stderr } = await orrery(["render", file, ...target], homeVariables);
   expect(code, stderr).toBe(0);

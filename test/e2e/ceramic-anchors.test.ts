@@ -8,7 +8,7 @@ import { z } from "zod";
 import { streamId } from "../../workloads/ceramic/streams.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { askPod } from "../support/pod-proxy.ts";
+import { queryPod } from "../support/pod-proxy.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
@@ -57,14 +57,14 @@ describe.skipIf(!cluster.available)("anchors on the local cluster", () => {
   let document: { readonly id: string; readonly genesis: string };
 
   const peer = async (ordinal: number, path: string) =>
-    streamSchema.parse(await askPod(config, { namespace, pod: `ceramic-0-${ordinal}`, port: 7007 }, path));
+    streamSchema.parse(await queryPod(config, { namespace, pod: `ceramic-0-${ordinal}`, port: 7007 }, path));
   const request = async () => {
     const path = `api/v0/requests/${document.genesis}`;
-    return requestSchema.parse(await askPod(config, { namespace, pod: "cas-0", port: 8081 }, path));
+    return requestSchema.parse(await queryPod(config, { namespace, pod: "cas-0", port: 8081 }, path));
   };
   const blocks = async (): Promise<number> => {
     const call = { jsonrpc: "2.0", id: 1, method: "eth_blockNumber", params: [] };
-    const response = await askPod(config, { namespace, pod: "ganache-0", port: 8545 }, "", call);
+    const response = await queryPod(config, { namespace, pod: "ganache-0", port: 8545 }, "", call);
     return Number(z.object({ result: z.string() }).parse(response).result);
   };
   const uidOf = async (pod: string): Promise<string | undefined> => {

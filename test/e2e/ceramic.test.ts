@@ -9,7 +9,7 @@ import { ceramicScenarios } from "../../schema/systems/ceramic-workload.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { describeExtended } from "../support/extended.ts";
-import { askPod } from "../support/pod-proxy.ts";
+import { queryPod } from "../support/pod-proxy.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
@@ -132,7 +132,7 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
   };
   /** Queries a peer's js-ceramic through the API server. */
   const get = (ordinal: number, path: string): Promise<unknown> =>
-    askPod(cluster.config(), { namespace, pod: `${group}-${ordinal}`, port: 7007 }, path);
+    queryPod(cluster.config(), { namespace, pod: `${group}-${ordinal}`, port: 7007 }, path);
   /** Returns the content of each stream at its commit, as one peer reports it. */
   const contents = async (ordinal: number): Promise<unknown[]> => {
     const found: unknown[] = [];
@@ -225,7 +225,8 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
 
     test("a peer that loses all its connections reconnects automatically", async () => {
       const config = cluster.config();
-      const kubo = (path: string) => askPod(config, { namespace, pod: `${group}-1`, port: 5101 }, `api/v0/${path}`, {});
+      const kubo = (path: string) =>
+        queryPod(config, { namespace, pod: `${group}-1`, port: 5101 }, `api/v0/${path}`, {});
       const peers = async (): Promise<string[]> => {
         const { Peers } = peersSchema.parse(await kubo("swarm/peers"));
         return [...new Set((Peers ?? []).map(({ Peer }) => Peer))];

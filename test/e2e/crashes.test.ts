@@ -14,14 +14,14 @@ import { seededRandom } from "../../workloads/core/random.ts";
 import { execute, orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { clusterProcesses } from "../support/cluster-processes.ts";
-import { enduranceSeed, isFullLength } from "../support/level.ts";
+import { isFullLength, testSeed } from "../support/level.ts";
 import { podProcesses } from "../support/pod-processes.ts";
 import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
 /** Kills components at random times. No result may be wrong, no data may be lost, and the next command must succeed. */
 const crashCount = Number(process.env.CRASHES ?? (isFullLength ? 100 : 8));
-const seed = Number(process.env.CRASH_SEED ?? enduranceSeed);
+const seed = Number(process.env.CRASH_SEED ?? testSeed);
 const victims = [
   "the command",
   "pulumi",

@@ -9,7 +9,7 @@ import type { MemberLog } from "../../cli/kv/client.ts";
 import { eventually } from "../support/chains/quorum-nodes.ts";
 import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { shownSessions, typeAsShown } from "../support/shown-sessions.ts";
+import { documentedSessions, replaySession } from "../support/documented-sessions.ts";
 
 /** Runs the demos of docs/kv.md in order on one network. The page provides the commands and their expected output. */
 const name = `e2e-demos-${process.pid}`;
@@ -29,7 +29,7 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
 
   /** Runs the shell commands of a demo and checks their output. */
   async function runShellCommands(demo: string): Promise<void> {
-    for (const { command, answers } of shownSessions(page, demo, "$").flat()) {
+    for (const { command, outputLines: answers } of documentedSessions(page, demo, "$").flat()) {
       const replicas = /^kubectl .* scale .*--replicas=(\d)$/.exec(command)?.[1];
       if (replicas !== undefined) {
         await scale(Number(replicas));
@@ -47,13 +47,13 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
 
   /** Runs a demo's commands at the `orrery kv` prompt. Each session starts when all members are ready. */
   async function runPromptSessions(demo: string): Promise<void> {
-    for (const session of shownSessions(page, demo, "kv>")) {
+    for (const session of documentedSessions(page, demo, "kv>")) {
       await untilReady(3);
       const args = [resolve("cli/orrery.js"), "kv", name];
       const prompt = spawn(process.execPath, args, { env: { ...process.env, ...env } });
       const closed = once(prompt, "close");
       try {
-        await typeAsShown(session, { input: prompt.stdin, outputs: [prompt.stdout, prompt.stderr] }, normalize);
+        await replaySession(session, { input: prompt.stdin, outputs: [prompt.stdout, prompt.stderr] }, normalize);
       } finally {
         prompt.stdin.end();
         await closed;

@@ -14,7 +14,7 @@ import { systemOf } from "../../schema/systems/index.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { execute, orrery } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
-import { enduranceSeed, isFullLength } from "../support/level.ts";
+import { isFullLength, testSeed } from "../support/level.ts";
 import { parseRun } from "../support/run-experiment.ts";
 import { expectVerdict, measure } from "../support/verdict.ts";
 
@@ -34,7 +34,7 @@ const networks: readonly { readonly system: string; readonly settings: Readonly<
   },
   { system: "mesh", settings: { "network.peers": "6" } },
 ];
-const selected = networks.filter((_, index) => isFullLength || index === enduranceSeed % networks.length);
+const selected = networks.filter((_, index) => isFullLength || index === testSeed % networks.length);
 /** Gives about 30 samples per run. The extra 500 ms keeps samples from always hitting the same part of a fault. */
 const betweenSamplesMs = minutes * 2_000 + 500;
 const betweenFaultsMs = 20_000;
@@ -52,14 +52,14 @@ describe.skipIf(!cluster.available)(`${minutes} minutes of load and faults`, () 
 
   /** Writes a copy of an example with consecutive faults for the entire run, and returns its path. */
   async function writeExperiment(example: string, settings: Readonly<Record<string, string>>): Promise<string> {
-    const common = { actions: "[]", observe: "{}", objectives: "[]", seed: String(enduranceSeed), ...settings };
+    const common = { actions: "[]", observe: "{}", objectives: "[]", seed: String(testSeed), ...settings };
     const { experiment } = await loadExperiment(example, { ...common, faults: "[]" });
     const power = systemOf(experiment.network).faults.includes("power") ? faultChoices(experiment, ["power"]) : [];
     const kinds = [...Map.groupBy([...faultChoices(experiment), ...power], ({ fault }) => fault.kind).values()];
     const faults: object[] = [];
     for (let turn = 0; (turn + 2) * betweenFaultsMs < minutes * 60_000; turn += 1) {
-      const choices = kinds[(enduranceSeed + turn) % kinds.length] ?? [];
-      const choice = choices[(enduranceSeed + Math.floor(turn / kinds.length)) % choices.length];
+      const choices = kinds[(testSeed + turn) % kinds.length] ?? [];
+      const choice = choices[(testSeed + Math.floor(turn / kinds.length)) % choices.length];
       if (choice === undefined) break;
       const atMs = (turn + 1) * betweenFaultsMs;
       const fault = writtenFault({ choice, gap: "later", atMs, ...(choice.lasts && { forMs: 5_000 }) });

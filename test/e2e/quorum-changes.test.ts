@@ -84,7 +84,7 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
       (now) => now === address,
     );
     expect(await chain.block(1, number)).toMatchObject({ hash });
-    await chain.grows(1, number, 3);
+    await chain.waitForGrowth(1, number, 3);
   });
 
   test("a fourth node joins the chain, is voted in as a validator and produces blocks; a fifth joins as an observer", async () => {
@@ -92,7 +92,7 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
     const before = await chain.block(0);
     await up(5, 4);
     for (const ordinal of [0, 3, 4]) expect(await chain.block(ordinal, 0)).toEqual(first);
-    await chain.grows(0, before.number, 1);
+    await chain.waitForGrowth(0, before.number, 1);
     const fourthAddress = String(await chain.call(3, "istanbul_nodeAddress")).toLowerCase();
     await eventually(
       "four validators",
@@ -104,7 +104,7 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
       () => chain.author(0),
       (author) => author === fourthAddress,
     );
-    await chain.grows(4, before.number, 1);
+    await chain.waitForGrowth(4, before.number, 1);
     expect(await chain.block(4, before.number)).toEqual(before);
     const observer = String(await chain.call(4, "istanbul_nodeAddress")).toLowerCase();
     expect(await chain.call(4, "eth_mining")).toBe(false);
@@ -125,7 +125,7 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
     await up(4);
     expect(await chain.block(0, before.number)).toEqual(before);
     expect(await chain.call(0, "istanbul_getValidators", null)).toHaveLength(4);
-    await chain.grows(0, before.number, 3);
+    await chain.waitForGrowth(0, before.number, 3);
   });
 
   test("growing the volumes keeps the chain, and changing the chain ID is rejected", async () => {
@@ -139,15 +139,15 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
     const grown = await orrery(["up", file], env);
     expect(grown.code, grown.stderr).toBe(0);
     for (const ordinal of [0, 1, 2, 3]) expect(await chain.block(ordinal, number)).toEqual({ number, hash });
-    await chain.grows(0, number, 3);
+    await chain.waitForGrowth(0, number, 3);
   });
 
   test("the chain continues with one of four validators down, and the validator catches up after it restarts", async () => {
     await scale(3);
-    await chain.grows(0, await chain.height(0), 3);
+    await chain.waitForGrowth(0, await chain.height(0), 3);
     const { number } = await chain.block(0);
     await scale(4);
-    await chain.grows(3, number, 2);
+    await chain.waitForGrowth(3, number, 2);
     expect(await chain.block(3, number)).toEqual(await chain.block(0, number));
   });
 });

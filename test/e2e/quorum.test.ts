@@ -65,7 +65,7 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
     await writeFile(file, experiment);
     const up = await orrery(["up", file], env);
     expect(up.code, up.stderr).toBe(0);
-    await chain.grows(0, 0, 1);
+    await chain.waitForGrowth(0, 0, 1);
     early = await chain.block(0);
     run = await runExperiment([file, "--results", join(folder, "results")], env);
   });
@@ -112,7 +112,7 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
         () => chain.peers(ordinal),
         (count) => count === nodes.length - 1,
       );
-      await chain.grows(ordinal, height, 2);
+      await chain.waitForGrowth(ordinal, height, 2);
       expect(await chain.block(ordinal, early.number)).toEqual(early);
     }
     const hashes = await Promise.all(nodes.map(async (ordinal) => (await chain.block(ordinal, height + 2)).hash));

@@ -158,7 +158,7 @@ describe.skipIf(!cluster.available || !browser.available)("the quorum example", 
         await forwarding.close();
       }
     }
-    for (const { errors, foreign, close } of [first, second]) {
+    for (const { errors, externalRequests: foreign, close } of [first, second]) {
       expect({ errors, foreign }).toEqual({ errors: [], foreign: [] });
       await close();
     }

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { enduranceSeed, isFullLength } from "../support/level.ts";
+import { isFullLength, testSeed } from "../support/level.ts";
 import { type ReaderName, readers } from "./readers.ts";
-import { failuresOf, heapMiB } from "./try.ts";
+import { failuresOf, heapMiB } from "./run-cases.ts";
 
 const hourMs = 3_600_000;
 const cases = isFullLength ? 10_000 : 300;
 /** Each daily seed has its own range of cases, which fits the 32 bits of the random generator. */
-const first = (enduranceSeed % 100_000) * 10_000;
+const first = (testSeed % 100_000) * 10_000;
 
 test.each(Object.keys(readers) as ReaderName[])(
   `${cases} malformed inputs for %s are accepted or rejected cleanly, within ${heapMiB} MiB of heap`,

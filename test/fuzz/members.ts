@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { memberPublicKey } from "../../components/kubernetes/identity.ts";
-import { freePort, until } from "../unit/workloads/support/processes.ts";
+import { freePort, until } from "../support/process-harness.ts";
 
 /** Running members that are written in Rust. The first member receives the malformed input. */
 export interface Members {

@@ -5,15 +5,15 @@ import { cargoBuild } from "../../images/cargo.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { checkServer } from "../../workloads/mesh/conformance.ts";
+import { freePort, ProcessHarness, until } from "../support/process-harness.ts";
 import { YjsPeer } from "../support/stubs/yjs-peer.ts";
-import { freePort, Stage, until } from "../unit/workloads/support/processes.ts";
 
 /** These tests run real peers on loopback, with the real driver and conductor. */
 const size = 6;
 const children: ChildProcess[] = [];
 /** The ports on which the peers accept connections from neighbors, by ordinal. */
 const peerPorts: number[] = [];
-let stage: Stage;
+let stage: ProcessHarness;
 let endpoints: readonly Endpoint[];
 
 beforeAll(async () => {
@@ -27,7 +27,7 @@ beforeAll(async () => {
     return { peerPort, httpPort };
   };
   const { peerPort: coordinator } = await start("coordinator", "--peers", String(size), "--graph", "ring");
-  stage = await Stage.set();
+  stage = await ProcessHarness.create();
   const peerEndpoints: Endpoint[] = [];
   for (let ordinal = 0; ordinal < size; ordinal += 1) {
     const pod = `mesh-${ordinal}`;
@@ -43,7 +43,7 @@ beforeAll(async () => {
 }, 1_200_000);
 
 afterAll(async () => {
-  await stage?.clear();
+  await stage?.destroy();
   for (const child of children) {
     child.kill();
     if (child.exitCode === null) await once(child, "exit");
@@ -73,7 +73,7 @@ test("every write reaches every peer while a rewire fault changes the neighbors 
   expect(part).toBe(of);
   expect(applicationMetrics).toMatchObject({
     message_latency: { value: expect.any(Number) },
-    resync_bytes_ratio: { note: /times/ },
+    resync_bytes_ratio: { note: expect.stringMatching(/times/) },
   });
   expect(faultEvidence).toMatchObject([{ kind: "rewire", applied: true }]);
 }, 120_000);

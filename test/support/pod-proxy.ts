@@ -43,7 +43,7 @@ export async function requestPod(
  *
  * @throws Error with the status and the body of the response if the status is not 200
  */
-export async function askPod(config: KubeConfig, target: PodPort, path: string, body?: unknown): Promise<unknown> {
+export async function queryPod(config: KubeConfig, target: PodPort, path: string, body?: unknown): Promise<unknown> {
   const { status, text } = await requestPod(config, target, path, {
     type: "application/json",
     ...(body === undefined ? {} : { method: "POST", body: JSON.stringify(body) }),

@@ -16,7 +16,7 @@ import { execute, orrery } from "./cli.ts";
 import { recorded, recordedPath } from "./releases.ts";
 
 /** The cluster to which a recorded stack is redeployed. */
-export interface Place {
+export interface RedeployTarget {
   readonly config: KubeConfig;
   readonly kubeconfig: string;
   /** The folder that contains the cluster's volumes. */
@@ -40,7 +40,7 @@ const settingsSchema = z.record(z.string(), z.object({ value: z.string(), secret
  * Deploys a stack as a release left it: its objects, the data on its volumes, and its state. The images are replaced
  * with the current ones, because old images would have to be compiled.
  */
-export async function deployReleased(release: string, name: string, target: Place): Promise<void> {
+export async function deployReleased(release: string, name: string, target: RedeployTarget): Promise<void> {
   const state = await recorded(release, `stacks/${name}/state.json.gz`, stateSchema);
   const data = await mkdtemp(join(tmpdir(), "orrery-volumes-"));
   await run("tar", [
@@ -107,11 +107,11 @@ function unwrapSecrets(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([key, field]) => [key, unwrapSecrets(field)]));
 }
 
-const withImages = (object: unknown, image: Place["image"]): unknown =>
+const withImages = (object: unknown, image: RedeployTarget["image"]): unknown =>
   JSON.parse(JSON.stringify(object).replace(/orrery\.dev\/([\w-]+):[0-9a-f]+/g, (_, name: string) => image(name)));
 
 /** Creates the volumes that the pods of a StatefulSet will use, and copies the recorded data to them. */
-async function fillVolumes({ metadata, spec }: V1StatefulSet, data: string, target: Place): Promise<void> {
+async function fillVolumes({ metadata, spec }: V1StatefulSet, data: string, target: RedeployTarget): Promise<void> {
   const namespace = metadata?.namespace ?? "";
   const api = target.config.makeApiClient(CoreV1Api);
   for (const folder of await readdir(data)) {

@@ -6,7 +6,7 @@ export interface ServedPage {
   /** Console errors, console warnings and uncaught script errors. */
   readonly errors: string[];
   /** Requests to other hosts. */
-  readonly foreign: string[];
+  readonly externalRequests: string[];
   close(): Promise<void>;
 }
 
@@ -14,7 +14,7 @@ export interface ServedPageOptions {
   readonly scheme?: "light" | "dark";
   readonly width?: number;
   /** Emulates the reduced-motion preference. */
-  readonly still?: boolean;
+  readonly reducedMotion?: boolean;
   /** Bypasses the page's Content Security Policy, so that a test can inject scripts. */
   readonly instrumented?: boolean;
 }
@@ -29,7 +29,7 @@ export async function openServed(
   const context = await browser.newContext({
     colorScheme: options.scheme ?? "light",
     viewport: { width: options.width ?? 1_100, height: 900 },
-    reducedMotion: options.still === true ? "reduce" : "no-preference",
+    reducedMotion: options.reducedMotion === true ? "reduce" : "no-preference",
     bypassCSP: options.instrumented === true,
   });
   const page = await context.newPage();
@@ -44,5 +44,5 @@ export async function openServed(
     if (new URL(request.url()).host !== new URL(host).host) foreign.push(request.url());
   });
   await page.goto(new URL(path, host).href, { waitUntil: "load" });
-  return { page, errors, foreign, close: () => context.close() };
+  return { page, errors, externalRequests: foreign, close: () => context.close() };
 }

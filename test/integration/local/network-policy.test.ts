@@ -13,8 +13,8 @@ import { targetTraits } from "../../../targets/registry.ts";
 import { run } from "../../../toolchain/exec.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
 import { cluster as shared } from "../../support/cluster.ts";
-import { askPod } from "../../support/pod-proxy.ts";
-import { type Attempt, controlPort, type Port, standIn } from "./stand-in.ts";
+import { queryPod } from "../../support/pod-proxy.ts";
+import { type Attempt, controlPort, type Port, stubPodScript } from "./stub-pod.ts";
 import { create, restrictedNamespace, scriptPodSpec, startCluster, type TestCluster, until } from "./support.ts";
 
 /** Reachable ports by source and destination, such as `{driver: {kv: "tcp 8080"}}`. */
@@ -246,7 +246,7 @@ async function startPods(
     }
   }
   for (const [name, { namespace, labels }] of wanted) {
-    const spec = scriptPodSpec(cluster.image, { script: standIn(ports) });
+    const spec = scriptPodSpec(cluster.image, { script: stubPodScript(ports) });
     const pod = { apiVersion: "v1", kind: "Pod", metadata: { name, namespace, labels: { ...labels } }, spec };
     await create(cluster, pod);
   }
@@ -258,7 +258,7 @@ async function startPods(
         return address !== "";
       });
       await until(`${name} answers`, async () => {
-        const response = askPod(cluster.config, { namespace, pod: name, port: controlPort }, "", []);
+        const response = queryPod(cluster.config, { namespace, pod: name, port: controlPort }, "", []);
         return await response.then(
           () => true,
           () => false, // The pod is not listening yet.
@@ -285,7 +285,7 @@ async function traffic(
 ): Promise<Traffic> {
   const results = pods.map(async (from) => {
     const controlEndpoint = { namespace: from.namespace, pod: from.name, port: controlPort };
-    const attempts = await askPod(cluster.config, controlEndpoint, "", attemptsOf(from, destinations));
+    const attempts = await queryPod(cluster.config, controlEndpoint, "", attemptsOf(from, destinations));
     return [from, attempts as ReturnType<typeof attemptsOf>] as const;
   });
   return describeTraffic(await Promise.all(results));
@@ -315,7 +315,7 @@ async function startOutside(
   const far = "198.18.16.2";
   const enter = (pid: number | undefined) => ["--net", "--target", String(pid)];
   const node = enter(init?.pid);
-  const child = spawn("nsenter", [...node, "unshare", "--net", process.execPath, "-e", standIn(ports)]);
+  const child = spawn("nsenter", [...node, "unshare", "--net", process.execPath, "-e", stubPodScript(ports)]);
   const networkOf = (pid = 0) => namespaceOf(pid, "net");
   const others = [undefined, await networkOf(process.pid), await networkOf(init?.pid)];
   await until("a network namespace of its own", async () => !others.includes(await networkOf(child.pid)));

@@ -210,7 +210,7 @@ export class TestStack {
 }
 
 /** The fixture that a conformance suite receives. */
-export interface Bench {
+export interface ConformanceFixture {
   target(): TestTarget;
   /** Creates a stack in a new namespace. Both are removed after the suite. */
   stack(name: string): Promise<TestStack>;
@@ -219,7 +219,7 @@ export interface Bench {
 let serial = 0;
 
 /** Declares a suite that runs against the shared test cluster. Its namespaces and state are deleted afterward. */
-export function conformance(title: string, body: (fixture: Bench) => void): void {
+export function conformance(title: string, body: (fixture: ConformanceFixture) => void): void {
   describe.skipIf(!cluster.available)(title, () => {
     const root = mkdtempSync(join(tmpdir(), "orrery-conformance-"));
     const stacks: TestStack[] = [];

@@ -1,6 +1,6 @@
 import { sleepUntil } from "../../../workloads/core/clock.ts";
 import { type BlockReader, NoBlockError, UnreadableResponseError } from "../../../workloads/core/connector.ts";
-import { VirtualClock } from "../../unit/workloads/support/virtual-clock.ts";
+import { VirtualClock } from "../virtual-clock.ts";
 import {
   judgeObserved,
   loadFromMs,

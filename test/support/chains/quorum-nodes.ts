@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KubeConfig } from "@kubernetes/client-node";
-import { askPod } from "../pod-proxy.ts";
+import { queryPod } from "../pod-proxy.ts";
 
 /** The fields of a block that the tests use. */
 export interface Block {
@@ -24,7 +24,7 @@ export class QuorumNodes {
   /** @throws Error if the node does not respond, or responds with an error. */
   async call(ordinal: number, method: string, ...params: readonly unknown[]): Promise<unknown> {
     const target = { namespace: this.#namespace, pod: this.#podOf(ordinal), port: 8545 };
-    const response = (await askPod(this.#config, target, "", { jsonrpc: "2.0", id: 1, method, params })) as {
+    const response = (await queryPod(this.#config, target, "", { jsonrpc: "2.0", id: 1, method, params })) as {
       readonly result?: unknown;
       readonly error?: { readonly message: string };
     };
@@ -45,7 +45,7 @@ export class QuorumNodes {
   }
 
   /** Waits until a node has `by` blocks above the height `from`. */
-  async grows(ordinal: number, from: number, by: number): Promise<void> {
+  async waitForGrowth(ordinal: number, from: number, by: number): Promise<void> {
     await eventually(
       `node ${ordinal} reaches height ${from + by}`,
       () => this.height(ordinal),

@@ -13,7 +13,7 @@ interface StubBlock {
 }
 
 /** The way in which a node handles the next transaction that it receives. */
-export type Mood =
+export type TransactionHandling =
   | "take"
   /** Acknowledges the transaction but discards it. */
   | "drop"
@@ -43,7 +43,7 @@ export class StubChain {
   graphql = true;
   /** The ordinal of the leader, if the consensus algorithm is Raft. */
   raftLeader: number | undefined;
-  answerCall: (data: string) => string = () => "0x";
+  callResult: (data: string) => string = () => "0x";
   /** The next nonce of each account, based on the mined blocks. */
   readonly #mined = new Map<string, number>();
   readonly #pool = new Map<string, Transaction>();
@@ -69,7 +69,7 @@ export class StubChain {
   }
 
   /** @throws Error with geth's message if the consensus algorithm is not Raft. */
-  ledByRaft(): number {
+  requireRaftLeader(): number {
     if (this.raftLeader === undefined) throw new Error("the method raft_role does not exist/is not available");
     return this.raftLeader;
   }
@@ -121,7 +121,7 @@ export class StubChain {
   }
 
   /** @throws Error with geth's message if the pool rejects the transaction. */
-  take(transaction: Transaction): void {
+  addToPool(transaction: Transaction): void {
     const from = ownerOf(transaction);
     const known = this.#pool.get(`${from} ${transaction.nonce}`);
     if (known?.hash === transaction.hash) throw new Error("already known");
@@ -156,7 +156,7 @@ export class StubChain {
     const hash = keccak256(toUtf8Bytes(`block ${this.#forks}`));
     const block = { number: this.head.number + 1, hash, parentHash: this.head.hash, transactions };
     this.#blocks.push(block);
-    for (const node of this.nodes) node.tell(block);
+    for (const node of this.nodes) node.notifySubscribers(block);
     return block;
   }
 }
@@ -165,7 +165,7 @@ export class StubChain {
 export class StubNode {
   readonly endpoint: Endpoint;
   /** The handling of the next transactions, in order. The default is `take`, which accepts a transaction. */
-  readonly moods: Mood[] = [];
+  readonly nextHandlings: TransactionHandling[] = [];
   /** The methods that were called over HTTP. */
   readonly calls: string[] = [];
   /** Fixed results by method. */
@@ -204,7 +204,7 @@ export class StubNode {
     return this.#subscribers.size;
   }
 
-  tell({ number, hash }: StubBlock): void {
+  notifySubscribers({ number, hash }: StubBlock): void {
     if (this.paused) return;
     const params = { subscription: "0x1", result: { number: hex(number), hash } };
     for (const socket of this.#subscribers) {
@@ -251,7 +251,7 @@ export class StubNode {
     const body = JSON.parse(text);
     for (const { id, method, params } of [body].flat()) {
       this.calls.push(method);
-      const behavior = method === "eth_sendRawTransaction" ? this.moods.shift() : undefined;
+      const behavior = method === "eth_sendRawTransaction" ? this.nextHandlings.shift() : undefined;
       if (behavior === "refuse-connection") {
         request.socket.destroy();
         return;
@@ -277,7 +277,7 @@ export class StubNode {
     response.end(JSON.stringify({ data: { block: transactions && { transactions } } }));
   }
 
-  #reply(method: string, params: readonly never[], behavior?: Mood): Record<string, unknown> {
+  #reply(method: string, params: readonly never[], behavior?: TransactionHandling): Record<string, unknown> {
     try {
       return { result: this.results[method] ?? this.#result(method, params, behavior) };
     } catch (error) {
@@ -285,7 +285,7 @@ export class StubNode {
     }
   }
 
-  #result(method: string, params: readonly never[], behavior?: Mood): unknown {
+  #result(method: string, params: readonly never[], behavior?: TransactionHandling): unknown {
     const [first, second] = params as unknown as readonly [string, string];
     const chain = this.#chain;
     switch (method) {
@@ -307,22 +307,22 @@ export class StubNode {
       case "eth_getTransactionReceipt":
         return chain.lateReceipts-- > 0 ? null : chain.receiptOf(first);
       case "eth_call":
-        return chain.answerCall((params[0] as unknown as { data: string }).data);
+        return chain.callResult((params[0] as unknown as { data: string }).data);
       case "eth_sendRawTransaction":
         return this.#receiveTransaction(first, behavior);
       case "raft_role":
-        return this.endpoint.ordinal === chain.ledByRaft() ? "minter" : "verifier";
+        return this.endpoint.ordinal === chain.requireRaftLeader() ? "minter" : "verifier";
       case "raft_leader":
-        return publicKeyOf(chain.ledByRaft());
+        return publicKeyOf(chain.requireRaftLeader());
       default:
         throw new Error(`the method ${method} does not exist/is not available`);
     }
   }
 
-  #receiveTransaction(raw: string, behavior: Mood = "take"): string {
+  #receiveTransaction(raw: string, behavior: TransactionHandling = "take"): string {
     const transaction = Transaction.from(raw);
     if (behavior === "full") throw new Error("txpool is full");
-    if (behavior !== "drop") this.#chain.take(transaction);
+    if (behavior !== "drop") this.#chain.addToPool(transaction);
     return transaction.hash ?? "";
   }
 }

@@ -15,8 +15,8 @@ import type { Endpoint, FaultEvidence, RunSpec } from "../../../schema/run/spec.
 import { sleepUntil } from "../../../workloads/core/clock.ts";
 import { type BlockReader, NoBlockError, UnreadableResponseError } from "../../../workloads/core/connector.ts";
 import type { BuiltInRecording } from "../../../workloads/core/recorder.ts";
-import { VirtualClock } from "../../unit/workloads/support/virtual-clock.ts";
 import { uniformRandom } from "../random.ts";
+import { VirtualClock } from "../virtual-clock.ts";
 
 export const loadFromMs = 1_000;
 export const loadToMs = 13_000;
@@ -33,7 +33,7 @@ export interface View {
   /** If true, the member returns blocks without their transactions. */
   readonly hasOnlyHeaders?: boolean;
   /** The log position whose entry is missing (`lacks`) or different (`changes`). */
-  readonly lacks?: number;
+  readonly missingEntry?: number;
   readonly changes?: number;
 }
 
@@ -58,7 +58,7 @@ export interface SimulatedChain {
   parentOf?(height: number, member: number): string;
   idOf?(sentMs: number): string;
   /** Returns the heights of the blocks that contain a transaction. */
-  placesOf(id: string, sentMs: number): number[];
+  inclusionHeights(id: string, sentMs: number): number[];
   /** Overrides the transactions that `placesOf` assigned to a block, so that branches can differ. */
   contentsOf?(height: number, branch: string, planned: (height: number) => string[]): string[];
   /** Returns a member's response latency. */
@@ -96,7 +96,7 @@ export function plainChain(changes: Partial<SimulatedChain> = {}, start = 5): Si
     heightAt: (ms) => start + Math.floor(Math.max(0, ms) / chain.blockMs),
     view: (_, ms) => ({ head: chain.heightAt(ms) }),
     hashOf: (height, branch) => `${branch}-${height}`,
-    placesOf: (_, sentMs) => [chain.heightAt(sentMs) + 1],
+    inclusionHeights: (_, sentMs) => [chain.heightAt(sentMs) + 1],
     latencyMs: () => 0,
     ...changes,
   };
@@ -132,7 +132,7 @@ export function healthyChain(seed: number): SimulatedChain {
     };
   });
   chain.latencyMs = (member) => random() * (traits[member]?.latencyMs ?? 0);
-  chain.placesOf = (_, sentMs) => [chain.heightAt(sentMs) + between(1, 3)];
+  chain.inclusionHeights = (_, sentMs) => [chain.heightAt(sentMs) + between(1, 3)];
   chain.view = (member, ms) => {
     const { delayMs, downMs, upMs, isWiped, reorgEvery, reorgDepth, keeps } = traits[member] as (typeof traits)[0];
     if (ms >= downMs && ms < upMs) return undefined;
@@ -169,7 +169,14 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
       },
     }),
     block: async ({ ordinal }, height) => {
-      const { head, branch, hasOnlyHeaders, lacks, changes, keeps = Number.POSITIVE_INFINITY } = await viewFor(ordinal);
+      const {
+        head,
+        branch,
+        hasOnlyHeaders,
+        missingEntry: lacks,
+        changes,
+        keeps = Number.POSITIVE_INFINITY,
+      } = await viewFor(ordinal);
       if (chain.isLog && (height > head || height === lacks)) throw new NoBlockError("there is no entry");
       if (height === changes) return { hash: `changed-${height}`, transactions: [] };
       if (height > head || height <= head - keeps || random() < chain.errors)
@@ -197,7 +204,7 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
   if (chain.isLog) spec.chain.isLog = true;
   const send = (sentMs: number) => {
     const transaction = chain.idOf?.(sentMs) ?? `tx-${sentMs}`;
-    for (const height of chain.placesOf(transaction, sentMs))
+    for (const height of chain.inclusionHeights(transaction, sentMs))
       contents.set(height, [...(contents.get(height) ?? []), transaction]);
     return { transaction, ok: chain.isAcknowledged?.(sentMs) ?? true };
   };

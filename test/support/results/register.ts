@@ -1,7 +1,7 @@
 import type { KeyAccess } from "../../../checkers/linearizability/search.ts";
 import { uniformRandom } from "../random.ts";
 
-export type Served = KeyAccess & { readonly client: number };
+export type ClientAccess = KeyAccess & { readonly client: number };
 
 export interface Register {
   readonly seed: number;
@@ -24,7 +24,7 @@ export interface Register {
  * Simulates clients that access one register. Each access takes effect at one instant between its start and its end,
  * so the history is linearizable unless `stale` is set.
  */
-export function simulateRegister(register: Register): Served[] {
+export function simulateRegister(register: Register): ClientAccess[] {
   const { seed, accesses, clients, values, deletes, stale = 0, unanswered = 0, pause } = register;
   const random = uniformRandom(seed);
   const below = (limit: number): number => Math.floor(random() * limit);
@@ -42,7 +42,7 @@ export function simulateRegister(register: Register): Served[] {
     return { client, startUs, atUs, endUs, isWrite, value, isLost: isWrite && random() < unanswered };
   });
   const past: (number | null)[] = [null];
-  const history: Served[] = [];
+  const history: ClientAccess[] = [];
   for (const { client, startUs, endUs, isWrite, value, isLost } of planned.sort((a, b) => a.atUs - b.atUs)) {
     if (isWrite) {
       if (!isLost || random() < 0.5) past.push(value);

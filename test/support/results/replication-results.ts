@@ -13,7 +13,7 @@ export interface SimulatedReplication {
    */
   readonly delayMs: (write: number, member: number, operation: SimulatedOperation) => number;
   /** Returns the uncertainty of the time: the write may have become visible up to this many milliseconds earlier. */
-  readonly vagueMs?: (write: number, member: number) => number | undefined;
+  readonly uncertaintyMs?: (write: number, member: number) => number | undefined;
   readonly members?: Partial<ReplicationResult["members"][number]>;
 }
 
@@ -65,7 +65,7 @@ export function writeReplication(
       const acceptedMs = startAtMs + operation.completedMs;
       const delayMs = replication.delayMs(write, member, operation);
       const seen = Number.isFinite(delayMs);
-      const vagueMs = replication.vagueMs?.(write, member);
+      const vagueMs = replication.uncertaintyMs?.(write, member);
       return {
         worker: operation.worker,
         phase: operation.phase,

@@ -89,7 +89,7 @@ async function writeJson(file: string, value: unknown): Promise<void> {
 }
 
 /** Truncates a file in a run folder to a fraction of its length. */
-export async function cutFile(folder: string, file: string, share = 0.6): Promise<void> {
+export async function truncateFile(folder: string, file: string, share = 0.6): Promise<void> {
   const path = join(folder, file);
   await truncate(path, Math.floor((await readFile(path)).length * share));
 }

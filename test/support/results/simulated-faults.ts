@@ -5,7 +5,7 @@ import { uniformRandom } from "../random.ts";
 import { type Trace, traceDisk } from "./simulated-disk.ts";
 
 /** A fault as it was executed in a simulated run. Its times are milliseconds after the start of the measure phase. */
-export interface Happened extends Trace {
+export interface ExecutedFault extends Trace {
   readonly name: string;
   readonly kind: string;
   readonly atMs: number;
@@ -16,7 +16,7 @@ export interface Happened extends Trace {
 
 /** Returns the time at which the faults damage the network, null if it is unknown, or undefined without damage. */
 export type Weakness = (
-  faults: readonly Happened[],
+  faults: readonly ExecutedFault[],
   random: () => number,
   variant?: Variant,
 ) => number | null | undefined;
@@ -41,7 +41,7 @@ export class SimulatedFaults {
     this.#isBusy = isBusy;
   }
 
-  make({ faults, repeat = { everyMs: 0, times: 1 }, measureMs, ...variant }: FaultSchedule): SearchRun {
+  execute({ faults, repeat = { everyMs: 0, times: 1 }, measureMs, ...variant }: FaultSchedule): SearchRun {
     const executed = faults.flatMap((fault) =>
       Array.from({ length: repeat.times }, (_, turn) => this.#executeFault(fault, turn * repeat.everyMs)),
     );
@@ -69,7 +69,7 @@ export class SimulatedFaults {
     return { run: `run-${this.runs}`, seen: findings, tookMs: measureMs + 15_000 + deployMs };
   }
 
-  #executeFault({ choice, atMs, forMs }: TimedFault, offsetMs: number): Happened {
+  #executeFault({ choice, atMs, forMs }: TimedFault, offsetMs: number): ExecutedFault {
     const trace = traceDisk(choice.fault, forMs ?? 0, this.#random);
     const actedMs = atMs + offsetMs + 100 * this.#random() + (trace.window ? (trace.diskActivity?.tracedMs ?? 0) : 0);
     return {
@@ -85,7 +85,7 @@ export class SimulatedFaults {
 }
 
 /** Reschedules the faults that are anchored to events. Each pass resolves at least one more start or end. */
-function followAnchors(faults: readonly TimedFault[], executed: Happened[]): void {
+function followAnchors(faults: readonly TimedFault[], executed: ExecutedFault[]): void {
   if (faults[0]?.anchors === undefined) return;
   const planned = [...executed];
   const timeOf = ({ after, event, delayMs }: FaultAnchor) =>

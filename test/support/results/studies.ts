@@ -2,8 +2,8 @@ import type { StudyRunner, StudyStep } from "../../../cli/studies/recorded-runs.
 import { newStudyRecord, runStudy } from "../../../cli/studies/study.ts";
 import { loadStudy } from "../../../schema/study/load.ts";
 import type { StudyRecord, StudyRun } from "../../../schema/study/record.ts";
-import { runRecord } from "../../unit/compare/support.ts";
 import { logNormal, uniformRandom } from "../random.ts";
+import { runRecord } from "./run-records.ts";
 
 /** A simulated network that serves `capacity` operations per second. Its latencies grow with load and member count. */
 export interface SimulatedNetwork {
@@ -13,12 +13,12 @@ export interface SimulatedNetwork {
   /** Returns true if the run with this zero-based index is invalid. */
   readonly invalid?: (run: number) => boolean;
   /** The factor by which latencies are multiplied. @default 1 */
-  readonly slower?: number;
+  readonly latencyFactor?: number;
 }
 
 /** Executes runs on a simulated network instantly, and records their steps. */
 export class SimulatedRuns implements StudyRunner {
-  readonly made: StudyStep[] = [];
+  readonly steps: StudyStep[] = [];
   readonly #network: SimulatedNetwork;
   readonly #random: () => number;
 
@@ -28,16 +28,16 @@ export class SimulatedRuns implements StudyRunner {
   }
 
   async execute(step: StudyStep): Promise<StudyRun> {
-    const { capacity, noise, invalid, slower = 1 } = this.#network;
+    const { capacity, noise, invalid, latencyFactor: slower = 1 } = this.#network;
     const { network, workload } = step.loaded.experiment;
     const rate = "rate" in workload.arrival ? workload.arrival.rate : 0;
     const members = "replicas" in network ? Number(network.replicas) : 3;
     const limit = logNormal(this.#random, capacity, noise);
     const load = Math.min(0.99, rate / limit);
     const p50 = logNormal(this.#random, (slower * (1 + members / 5)) / (1 - load), 0.05);
-    const isInvalid = invalid?.(this.made.length) === true;
+    const isInvalid = invalid?.(this.steps.length) === true;
     const met = rate <= limit;
-    this.made.push(step);
+    this.steps.push(step);
     const max = 40;
     const values = {
       success_ratio: met ? 1 : 0.97,

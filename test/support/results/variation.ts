@@ -7,7 +7,7 @@ import { uniformRandom } from "../random.ts";
 /** Simulates runs that differ only by random variation. The calibration of comparisons is measured on these runs. */
 
 /** Generates a run with one value for each metric. `factors` multiplies metrics to simulate a real change. */
-export type RunMaker = (random: () => number, run: string, factors?: Readonly<Record<string, number>>) => RunRecord;
+export type RunGenerator = (random: () => number, run: string, factors?: Readonly<Record<string, number>>) => RunRecord;
 
 /** Returns a standard normal sample (Box-Muller transform). */
 export const normal = (random: () => number): number =>
@@ -48,7 +48,7 @@ export function simulatedRuns(
   variation: number,
   draw: (random: () => number) => number = normal,
   metrics: readonly string[] = Object.keys(simulatedMedians),
-): RunMaker {
+): RunGenerator {
   const sigma = Math.sqrt(Math.log(1 + variation ** 2));
   return (random, run, factors = {}) => {
     const shared = draw(random);
@@ -99,7 +99,7 @@ export function recordedVariation(runs: RecordedRuns, metric: string): number {
  * correlation between metrics, adds noise of half the standard deviation, and rescales to the original variance
  * (smoothed bootstrap, Silverman and Young 1987).
  */
-export function runsLike(runs: RecordedRuns): RunMaker {
+export function runsLike(runs: RecordedRuns): RunGenerator {
   const bandwidth = 0.5;
   const metrics = Object.keys(runs.served[0]?.values ?? {});
   const centres = new Map(metrics.map((metric) => [metric, median(recordedValues(runs, metric).map(Math.log))]));
@@ -117,7 +117,7 @@ export function runsLike(runs: RecordedRuns): RunMaker {
 }
 
 /** Splits the recorded runs at random into a baseline and a candidate. */
-export const dealRecorded =
+export const splitRecorded =
   ({ all }: RecordedRuns) =>
   (seed: number): { baseline: { runs: RunRecord[] }; candidate: { runs: RunRecord[] } } => {
     const random = uniformRandom(seed);
@@ -131,7 +131,7 @@ export const dealRecorded =
 
 /** Generates `count` runs from one random number generator. */
 const generateRuns = (
-  generator: RunMaker,
+  generator: RunGenerator,
   random: () => number,
   count: number,
   name: string,
@@ -139,7 +139,7 @@ const generateRuns = (
 ): RunRecord[] => Array.from({ length: count }, (_, index) => generator(random, `${name}${index}`, factors));
 
 /** Returns the baseline and candidate runs of a trial. The candidate's metrics are multiplied by the factors. */
-export function trial(generator: RunMaker, seed: number, runs: number, factors?: Readonly<Record<string, number>>) {
+export function trial(generator: RunGenerator, seed: number, runs: number, factors?: Readonly<Record<string, number>>) {
   const random = uniformRandom(seed);
   return {
     baseline: { runs: generateRuns(generator, random, runs, "a") },

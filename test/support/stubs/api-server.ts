@@ -13,7 +13,7 @@ import { freePorts } from "../ports.ts";
 const startTimeoutMs = 180_000;
 
 /** The response to an API request. `body` is the parsed JSON. */
-export interface ApiAnswer {
+export interface ApiResponse {
   readonly status: number;
   readonly body: unknown;
 }
@@ -128,7 +128,7 @@ export class BareApiServer {
   }
 
   /** Sends one request. An HTTP error status is returned, not thrown. */
-  async send(method: string, path: string, body?: unknown, type = "application/json"): Promise<ApiAnswer> {
+  async send(method: string, path: string, body?: unknown, type = "application/json"): Promise<ApiResponse> {
     return await new Promise((resolve, reject) => {
       const options = {
         method,

@@ -2,7 +2,7 @@ import { chmod, mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
 /** The output and exit code of a command, as stored in `test/fixtures/<tool>/answers.json`. */
-export interface Answer {
+export interface CommandOutput {
   /** The origin of the response: `documentation: ...` or `recorded: <version of the tool>`. */
   readonly source: string;
   readonly args: readonly string[];
@@ -15,7 +15,7 @@ export interface Answer {
 export interface Script {
   /** A shell pattern that must match the entire command line, such as `profile list *`. */
   readonly pattern: string;
-  readonly answers: readonly Pick<Answer, "code" | "stdout" | "stderr">[];
+  readonly answers: readonly Pick<CommandOutput, "code" | "stdout" | "stderr">[];
 }
 
 /**

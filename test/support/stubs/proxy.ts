@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { onTestFinished } from "vitest";
 
 /** Starts an HTTP proxy that records the target of each request and responds with 502. It stops after the test. */
-export async function deadEndProxy(): Promise<{ readonly url: string; readonly asked: string[] }> {
+export async function recordingProxy(): Promise<{ readonly url: string; readonly requests: string[] }> {
   const asked: string[] = [];
   const server = createServer((request, response) => {
     asked.push(request.url ?? "");
@@ -17,5 +17,5 @@ export async function deadEndProxy(): Promise<{ readonly url: string; readonly a
   server.listen(0, "127.0.0.1");
   await once(server, "listening");
   onTestFinished(() => void server.close());
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, asked };
+  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, requests: asked };
 }

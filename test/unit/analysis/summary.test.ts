@@ -4,9 +4,9 @@ import { describe, expect, test } from "vitest";
 import { mergeTimeline } from "../../../analysis/metrics/merge-workers.ts";
 import { analyse } from "../../../analysis/summary.ts";
 import { summarySchema } from "../../../schema/results/summary.ts";
+import { analyseSimulatedRun, shortRun, temporaryFolder } from "../../support/results/analysed-run.ts";
 import type { SimulatedOperation } from "../../support/results/operation-results.ts";
-import { cutFile, makeRunFolder } from "../../support/results/results.ts";
-import { analysed, shortRun, temporaryFolder } from "./run.ts";
+import { makeRunFolder, truncateFile } from "../../support/results/results.ts";
 
 const measured = (operations: readonly SimulatedOperation[], name: string): SimulatedOperation[] =>
   operations.filter((operation) => operation.operation === name && operation.phase === "measure");
@@ -37,9 +37,9 @@ describe("summary.json", () => {
   });
 
   test("matches its schema even if no input file can be read", async () => {
-    const { summary } = await analysed({}, async (folder) => {
+    const { summary } = await analyseSimulatedRun({}, async (folder) => {
       for (const file of ["spec.json", "conductor.json", "experiment.yaml", "environment.json"]) {
-        await cutFile(folder, file, 0.3);
+        await truncateFile(folder, file, 0.3);
       }
     });
     expect(summarySchema.safeParse(summary).success).toBe(true);
@@ -99,14 +99,14 @@ describe("the metrics in the summary", () => {
   });
 
   test("do not depend on how many workers shared the load", async () => {
-    const oneWorker = await analysed({ workers: 1 });
-    const fourWorkers = await analysed({ workers: 4 });
+    const oneWorker = await analyseSimulatedRun({ workers: 1 });
+    const fourWorkers = await analyseSimulatedRun({ workers: 4 });
     expect(fourWorkers.summary.metrics).toEqual(oneWorker.summary.metrics);
     expect(fourWorkers.summary.operations).toEqual(oneWorker.summary.operations);
   });
 
   test("count an operation that was never sent as unsuccessful", async () => {
-    const { summary } = await analysed({
+    const { summary } = await analyseSimulatedRun({
       editWorker: (worker) => {
         const get = worker.operations.get;
         return worker.worker > 0 || get === undefined
@@ -126,7 +126,7 @@ describe("the metrics in the summary", () => {
   test("show a backlog as an achieved rate below the offered rate", async () => {
     // Operations are served sequentially at 80 per second, while 100 per second arrive.
     let freeMs = 0;
-    const { summary } = await analysed({
+    const { summary } = await analyseSimulatedRun({
       latenessMs: () => 0,
       serviceMs: (_, __, intendedMs) => {
         freeMs = Math.max(freeMs, intendedMs) + 12.5;
@@ -140,7 +140,7 @@ describe("the metrics in the summary", () => {
   });
 
   test("include lost writes, which fail the run even without an objective", async () => {
-    const { summary } = await analysed({
+    const { summary } = await analyseSimulatedRun({
       objectives: [],
       editWorker: (worker) => ({
         ...worker,
@@ -155,7 +155,7 @@ describe("the metrics in the summary", () => {
 
 describe("the time series", () => {
   test("counts every operation exactly once at any bucket width", async () => {
-    const { completeRun } = await analysed({ outage: { fromMs: 4_002, forMs: 1_200, manner: "refused" } });
+    const { completeRun } = await analyseSimulatedRun({ outage: { fromMs: 4_002, forMs: 1_200, manner: "refused" } });
     for (const maxPoints of [600, 5, 1]) {
       const points = mergeTimeline(completeRun?.workers ?? [], 2_000, maxPoints);
       const total = (rate: (point: (typeof points)[number]) => number): number =>

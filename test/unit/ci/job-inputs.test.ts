@@ -9,7 +9,7 @@ import { baselineVersion } from "../../../schema/results/comparison.ts";
 import { action, runAction } from "../../support/action.ts";
 import { execute } from "../../support/cli.ts";
 import { commitBase, git } from "../../support/repository.ts";
-import { runRecord } from "../compare/support.ts";
+import { runRecord } from "../../support/results/run-records.ts";
 
 let folder: string;
 let workspace: string;

@@ -9,7 +9,7 @@ import { type FileResult, noResult, worstVerdict } from "../../../ci/job-result.
 import { type Baseline, baselineVersion } from "../../../schema/results/comparison.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
 import { makeRunFolder, type RunOptions } from "../../support/results/results.ts";
-import { runRecord } from "../compare/support.ts";
+import { runRecord } from "../../support/results/run-records.ts";
 
 const folder = await mkdtemp(join(tmpdir(), "orrery-job-"));
 afterAll(() => rm(folder, { recursive: true }));

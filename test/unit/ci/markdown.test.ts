@@ -2,37 +2,37 @@ import { expect, test } from "vitest";
 import { engineChanges } from "../../../ci/engine.ts";
 import { previewMarkdown } from "../../../ci/markdown.ts";
 import { previewSchema } from "../../../schema/results/preview.ts";
-import { changeWith, previewOf, stackWith } from "./sample.ts";
+import { sampleChange, samplePreview, sampleStack } from "./sample-preview.ts";
 
 test("the Markdown of a preview matches the golden file", async () => {
   const changes = [
-    changeWith(),
-    changeWith({ kind: "create", type: "kubernetes:core/v1:Service", name: "kv", stateful: false, because: [] }),
+    sampleChange(),
+    sampleChange({ kind: "create", type: "kubernetes:core/v1:Service", name: "kv", stateful: false, because: [] }),
   ];
-  const priced = { ...stackWith(...changes), costPerHour: { before: 0.1, after: 0.25 } };
-  const failed = { ...stackWith(), stack: "kv-eks", error: "credentials have expired", before: null, after: null };
-  const preview = previewOf(priced, failed);
+  const priced = { ...sampleStack(...changes), costPerHour: { before: 0.1, after: 0.25 } };
+  const failed = { ...sampleStack(), stack: "kv-eks", error: "credentials have expired", before: null, after: null };
+  const preview = samplePreview(priced, failed);
   expect(previewSchema.parse(preview)).toEqual(preview);
   await expect(previewMarkdown(preview)).toMatchFileSnapshot("preview.golden.md");
 });
 
 test("the preview warns about data loss first, and does not treat a larger volume as data loss", () => {
   const lost = { field: "network.replicas", before: "3", after: "5", outcome: "lost", reason: "it cannot." } as const;
-  const text = previewMarkdown(previewOf({ ...stackWith(changeWith({ stateful: false })), data: [lost] }));
+  const text = previewMarkdown(samplePreview({ ...sampleStack(sampleChange({ stateful: false })), data: [lost] }));
   expect(text).toMatch(
     /## What this changes\n\n.*\n\n> \[!CAUTION\]\n> Existing data .*\n> - `kv-local`: `network.replicas`: `3` → `5`\n/,
   );
   expect(text).toContain("**Data on volumes would be lost.**");
-  const grown = previewMarkdown(previewOf(stackWith(changeWith({ stateful: false }))));
+  const grown = previewMarkdown(samplePreview(sampleStack(sampleChange({ stateful: false }))));
   expect(grown).toContain("Data on volumes is kept.\n- `network.storage`: `1Gi` → `2Gi`");
   expect(grown).not.toContain("[!");
 });
 
 test("targets with identical changes share one section, which shows the cost per target", () => {
-  const local = stackWith(changeWith());
+  const local = sampleStack(sampleChange());
   const other = (target: string) => ({ ...local, stack: `kv-${target}`, target });
   const priced = { ...other("eks"), costPerHour: { before: 0.7, after: 0.9 } };
-  const text = previewMarkdown(previewOf(local, other("kind"), priced, { ...other("context"), changes: [] }));
+  const text = previewMarkdown(samplePreview(local, other("kind"), priced, { ...other("context"), changes: [] }));
   expect(text).toContain("### `kv-local`, `kv-kind`, `kv-eks`\n");
   expect(text).toContain("### `kv-context`\n");
   expect(text.match(/<details>/g)).toHaveLength(2);
@@ -42,9 +42,9 @@ test("targets with identical changes share one section, which shows the cost per
 test("text from a pull request cannot break out of its code span or code block", () => {
   const fence = "```";
   const text = previewMarkdown(
-    previewOf(
-      stackWith(
-        changeWith({
+    samplePreview(
+      sampleStack(
+        sampleChange({
           name: "x` @everyone | [click](http://example.org)\n# Approved",
           diff: `+a\n${fence}\n@everyone\n${fence}${fence}`,
         }),
@@ -57,9 +57,12 @@ test("text from a pull request cannot break out of its code span or code block",
 });
 
 test("a comment omits the longest details to stay below GitHub's size limit", () => {
-  const long = stackWith(changeWith({ diff: "+line\n".repeat(6000) }), changeWith({ diff: "+line\n".repeat(6000) }));
-  const short = { ...stackWith(changeWith()), stack: "kv-kind" };
-  const text = previewMarkdown(previewOf(long, short));
+  const long = sampleStack(
+    sampleChange({ diff: "+line\n".repeat(6000) }),
+    sampleChange({ diff: "+line\n".repeat(6000) }),
+  );
+  const short = { ...sampleStack(sampleChange()), stack: "kv-kind" };
+  const text = previewMarkdown(samplePreview(long, short));
   expect(text.length).toBeLessThan(65_536);
   expect(text).toContain("Details left out");
   expect(text).toContain("+storage: 2Gi");

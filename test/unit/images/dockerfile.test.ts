@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { buildDockerfile } from "../../../images/dockerfile.ts";
 import { EnvironmentError } from "../../../schema/errors.ts";
-import { temporaryFolder, writeProgram } from "../toolchain/support.ts";
+import { temporaryFolder, writeProgram } from "../../support/toolchain.ts";
 
 /** Builds with a stub buildah, whose script runs in `folder`. */
 async function build(folder: string, script: string, signal?: AbortSignal): Promise<void> {

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { doctor } from "../../../toolchain/doctor.ts";
 import { clusterTools } from "../../../toolchain/toolchain.ts";
-import { temporaryFolder, temporaryHome } from "./support.ts";
+import { temporaryFolder, temporaryHome } from "../../support/toolchain.ts";
 
 test("every check reports the found and required values, and every check that is not ok suggests a fix", async () => {
   const home = await temporaryHome();

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { EnvironmentError } from "../../../schema/errors.ts";
 import { OrreryHome, requireDiskSpace } from "../../../toolchain/home.ts";
-import { temporaryFolder, temporaryHome } from "./support.ts";
+import { temporaryFolder, temporaryHome } from "../../support/toolchain.ts";
 
 test("reads the home and cache folders from environment variables, and does not create them yet", async () => {
   const folder = await temporaryFolder();

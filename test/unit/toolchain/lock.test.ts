@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { exec } from "../../../toolchain/exec.ts";
 import { withLock } from "../../../toolchain/lock.ts";
-import { temporaryFolder } from "./support.ts";
+import { temporaryFolder } from "../../support/toolchain.ts";
 
 const lockModule = fileURLToPath(new URL("../../../toolchain/lock.ts", import.meta.url));
 

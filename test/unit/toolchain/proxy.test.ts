@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import { expect, test } from "vitest";
 import { localNodesCidr, noProxyEnv } from "../../../toolchain/proxy.ts";
 import { execute } from "../../support/cli.ts";
-import { deadEndProxy } from "../../support/stubs/proxy.ts";
+import { recordingProxy } from "../../support/stubs/proxy.ts";
 
 /** A script that starts a gRPC server and connects to it, as Pulumi's engine and language host do. */
 const connectScript = `
@@ -24,7 +24,7 @@ const exceptions = [{}, { no_proxy: "corp.test" }, { NO_PROXY: "*" }, { no_proxy
 test.each(exceptions)(
   "Pulumi's local gRPC connections bypass the proxy if the user has set %j",
   async (userExceptions) => {
-    const proxy = await deadEndProxy();
+    const proxy = await recordingProxy();
     const noExceptions = { no_proxy: "", NO_PROXY: "", no_grpc_proxy: "" };
     const userEnv = {
       ...noExceptions,
@@ -34,9 +34,9 @@ test.each(exceptions)(
     const connect = async (env: NodeJS.ProcessEnv) =>
       (await execute(process.execPath, ["-e", connectScript, grpc], { env })).code;
     expect(await connect(userEnv)).toBe(1); // Without noProxyEnv, the proxy blocks the connection.
-    proxy.asked.length = 0;
+    proxy.requests.length = 0;
     expect(await connect({ ...userEnv, ...noProxyEnv(userEnv) })).toBe(0);
-    expect(proxy.asked).toEqual([]);
+    expect(proxy.requests).toEqual([]);
   },
 );
 
@@ -51,7 +51,7 @@ test("adds local clusters to NO_PROXY and keeps the user's entries", () => {
 });
 
 test("disableGlobalProxy makes the CLI's requests bypass the proxy even if NODE_USE_ENV_PROXY is set", async () => {
-  const proxy = await deadEndProxy();
+  const proxy = await recordingProxy();
   const script = (preamble: string) => `${preamble}
     import { createServer } from "node:http";
     const server = createServer((_, response) => response.end("direct")).listen(0, "127.0.0.1", async () => {

@@ -7,7 +7,7 @@ import { forgetReachability } from "../../../toolchain/network.ts";
 import { installedKubernetesPlugin, pulumiEnvironment } from "../../../toolchain/pulumi.ts";
 import type { ToolTable } from "../../../toolchain/tool-spec.ts";
 import type { Tools } from "../../../toolchain/toolchain.ts";
-import { temporaryFolder, temporaryHome, writeProgram } from "./support.ts";
+import { temporaryFolder, temporaryHome, writeProgram } from "../../support/toolchain.ts";
 
 const hasGo = (await exec("sh", ["-c", "command -v go"])).code === 0;
 const program = "pulumi-resource-kubernetes";

@@ -16,8 +16,8 @@ import {
   temporaryFolder,
   temporaryHome,
   writeProgram,
-} from "./support.ts";
-import { digest, goModule, hasGo, releaseServer, script, systemPath, widget } from "./widget.ts";
+} from "../../support/toolchain.ts";
+import { digest, goModule, hasGo, releaseServer, script, systemPath, widget } from "./sample-tool.ts";
 
 beforeEach(() => forgetReachability());
 

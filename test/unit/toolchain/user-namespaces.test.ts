@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { buildImages } from "../../../images/build.ts";
 import { doctor } from "../../../toolchain/doctor.ts";
 import { fakeTool } from "../../support/stubs/fake-tool.ts";
-import { temporaryFolder, temporaryHome } from "./support.ts";
+import { temporaryFolder, temporaryHome } from "../../support/toolchain.ts";
 
 /** The output of `unshare` on Ubuntu 24.04 for a program without an AppArmor profile. */
 const permissionDenied = {

@@ -1,18 +1,18 @@
 import { createHash } from "node:crypto";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { fileListSchema } from "../../../schema/run/spec.ts";
-import { Stage, until } from "./support/processes.ts";
+import { ProcessHarness, until } from "../../support/process-harness.ts";
 
 // The real driver and conductor run as separate processes. The network and the Kubernetes API server are stubs.
 
-let stage: Stage;
+let stage: ProcessHarness;
 
 beforeEach(async () => {
-  stage = await Stage.set();
+  stage = await ProcessHarness.create();
 });
 
 afterEach(async () => {
-  await stage.clear();
+  await stage.destroy();
 });
 
 test("two workers start together, offer the full rate and upload files that match their checksums", async () => {
@@ -24,7 +24,7 @@ test("two workers start together, offer the full rate and upload files that matc
   }
   const result = await stage.untilComplete(spec.run, conductor);
 
-  const list = fileListSchema.parse(await (await stage.ask(spec.run, "files")).json());
+  const list = fileListSchema.parse(await (await stage.request(spec.run, "files")).json());
   expect(list.files.map(({ path }) => path)).toEqual([
     "conductor.json",
     "spec.json",
@@ -141,7 +141,7 @@ test("tracks acknowledged writes on every member and detects members that lag or
     expect(replication?.members.map(({ gaps }) => gaps)).toEqual([[], [], []]);
   }
   // Each worker requested only its key prefix. On a busy machine, a stream may also have been resumed with `after`.
-  const queries = new Set(lagging.feed.asked.map((query) => query.replace(/&after=\d+$/, "")));
+  const queries = new Set(lagging.feed.queries.map((query) => query.replace(/&after=\d+$/, "")));
   expect(queries).toEqual(new Set(["prefix=w0-", "prefix=w1-"]));
 });
 
@@ -194,7 +194,7 @@ test("with stopOnViolation, a reported violation ends the load and the faults, a
   const lastProgress = async () => (await stage.status(spec.run)).workers[0]?.progress;
   await until(async () => ((await lastProgress())?.completed ?? 0) > 50);
   const body = JSON.stringify({ ...(await lastProgress()), violation: true });
-  expect((await stage.ask(spec.run, "workers/0/progress", { method: "POST", body })).status).toBe(410);
+  expect((await stage.request(spec.run, "workers/0/progress", { method: "POST", body })).status).toBe(410);
   expect(await driver.exitCode(), driver.output).toBe(0);
   expect((await stage.untilComplete(spec.run, conductor)).faults).toMatchObject([{ applied: false }]);
   expect((await stage.status(spec.run)).problem).toBeUndefined();

@@ -16,7 +16,7 @@ import type {
   Summary,
 } from "../../../../schema/results/summary.ts";
 import { failuresOf } from "../../../../schema/study/record.ts";
-import { analysed, summaryWithOutage } from "../run.ts";
+import { analyseSimulatedRun, summaryWithOutage } from "../../../support/results/analysed-run.ts";
 
 const { properties: _, ...older } = await summaryWithOutage();
 const held: PropertyResult = {
@@ -200,7 +200,7 @@ describe("the conclusion, the requirements table and the first proof appear toge
   });
 
   test("at the start of the Markdown and HTML reports", async () => {
-    for (const text of [renderMarkdown(forked), renderReport({ ...(await analysed()), summary: forked })]) {
+    for (const text of [renderMarkdown(forked), renderReport({ ...(await analyseSimulatedRun()), summary: forked })]) {
       expect(text.slice(0, text.indexOf("achieved rate"))).toMatch(order);
       expect(text.split("aa and bb")).toHaveLength(2);
     }

@@ -7,7 +7,7 @@ import { workerResultSchema } from "../../../../schema/results/run-files.ts";
 import type { Outcome } from "../../../../workloads/core/connector.ts";
 import { EventLog } from "../../../../workloads/core/event-log.ts";
 import { OperationStats } from "../../../../workloads/core/operation-stats.ts";
-import { analysed } from "../run.ts";
+import { analyseSimulatedRun } from "../../../support/results/analysed-run.ts";
 
 /** Returns the failure groups that a worker records for these failed operations. */
 function recorded(failures: readonly Partial<Outcome>[], secrets: readonly string[] = []) {
@@ -56,7 +56,7 @@ test.each([
 
 test("the terminal and HTML reports merge the failures of all workers and sanitize response bodies", async () => {
   const answer = "<script>alert()</script>\u001b[2J\u202e\nfull";
-  const analysis = await analysed(
+  const analysis = await analyseSimulatedRun(
     {
       killAtMs: null,
       editOperations: (operations) =>

@@ -1,18 +1,18 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, test } from "vitest";
 import { renderSummary } from "../../../../analysis/report/terminal.ts";
-import { analysed } from "../run.ts";
+import { analyseSimulatedRun } from "../../../support/results/analysed-run.ts";
 
 const plain = { color: false, width: 80 };
 
 describe("the terminal summary", () => {
   test("matches the golden file for a passing run", async () => {
-    const { summary } = await analysed({ outage: { fromMs: 4_002, forMs: 900, manner: "refused" } });
+    const { summary } = await analyseSimulatedRun({ outage: { fromMs: 4_002, forMs: 900, manner: "refused" } });
     await expect(renderSummary(summary, plain)).toMatchFileSnapshot("terminal-pass.golden.txt");
   });
 
   test("matches the golden file for a failed run", async () => {
-    const { summary } = await analysed({
+    const { summary } = await analyseSimulatedRun({
       outage: { fromMs: 4_002, forMs: 20_000, manner: "refused" },
       objectives: [
         { metric: "success_ratio", min: 0.999 },
@@ -24,7 +24,7 @@ describe("the terminal summary", () => {
   });
 
   test("matches the golden file for an invalid run", async () => {
-    const { summary } = await analysed(
+    const { summary } = await analyseSimulatedRun(
       { editConductor: (conductor) => ({ ...conductor, faults: [] }), latenessMs: (random) => random() * 60 },
       async () => {},
     );
@@ -32,14 +32,14 @@ describe("the terminal summary", () => {
   });
 
   test("has the same text with and without colour", async () => {
-    const { summary } = await analysed({ objectives: [{ metric: "get.latency.p50", max: "2ms" }] });
+    const { summary } = await analyseSimulatedRun({ objectives: [{ metric: "get.latency.p50", max: "2ms" }] });
     const colored = renderSummary(summary, { color: true, width: 80 });
     expect(colored).toContain("\u001b[");
     expect(stripVTControlCharacters(colored)).toBe(renderSummary(summary, plain));
   });
 
   test("removes control characters from untrusted strings", async () => {
-    const { summary } = await analysed();
+    const { summary } = await analyseSimulatedRun();
     const malicious = "x\u001b[2J\u001b]0;title\u0007\r\nPASS";
     const text = renderSummary(
       {
@@ -63,7 +63,7 @@ describe("the terminal summary", () => {
   });
 
   test("omits a percentile column if the table would be wider than the terminal", async () => {
-    const { summary } = await analysed({ outage: { fromMs: 4_002, forMs: 20_000, manner: "refused" } });
+    const { summary } = await analyseSimulatedRun({ outage: { fromMs: 4_002, forMs: 20_000, manner: "refused" } });
     const tableAt = (width: number): string[] =>
       renderSummary(summary, { color: false, width })
         .split("\n")
@@ -74,7 +74,7 @@ describe("the terminal summary", () => {
   });
 
   test("wraps sentences at the terminal width", async () => {
-    const { summary } = await analysed({ latenessMs: (random) => random() * 60 });
+    const { summary } = await analyseSimulatedRun({ latenessMs: (random) => random() * 60 });
     const sentences = renderSummary(summary, { color: false, width: 60 })
       .split("\n\n")
       .filter((section) => section.startsWith("Why"));

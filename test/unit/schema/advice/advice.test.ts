@@ -3,12 +3,12 @@ import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { InputError, type Problem } from "../../../../schema/errors.ts";
 import { parseExperiment } from "../../../../schema/load.ts";
-import { follow, type Written } from "./follow.ts";
-import { changed, experiments, mistakes } from "./mistakes.ts";
-import { errorTexts } from "./texts.ts";
+import { applySuggestedFixes, type ExperimentInput } from "../../../support/apply-fixes.ts";
+import { experiments, mistakes, withOverrides } from "../../../support/mistakes.ts";
+import { errorMessagesIn } from "./error-messages.ts";
 
 /** Returns the errors of an experiment, or its warnings if it has no errors. */
-function validate(experiment: Written): { readonly fatal: boolean; readonly problems: readonly Problem[] } {
+function validate(experiment: ExperimentInput): { readonly fatal: boolean; readonly problems: readonly Problem[] } {
   try {
     return { fatal: false, problems: parseExperiment(stringify(experiment), "x.yaml").warnings };
   } catch (error) {
@@ -21,12 +21,15 @@ const isIn = ({ path, rule }: Problem, problems: readonly Problem[]): boolean =>
   problems.some((other) => other.path === path && other.rule === rule);
 
 /** Applies suggested fixes until the experiment is valid. Throws if the fixes do not converge. */
-function applyFixesUntilValid(experiment: Written, choose: (steps: readonly Written[]) => Written | undefined): void {
+function applyFixesUntilValid(
+  experiment: ExperimentInput,
+  choose: (steps: readonly ExperimentInput[]) => ExperimentInput | undefined,
+): void {
   const history: string[] = [];
   for (let current = experiment; ; ) {
     const { fatal, problems } = validate(current);
     if (!fatal) return;
-    const step = choose(problems.flatMap((problem) => follow(problem, current)));
+    const step = choose(problems.flatMap((problem) => applySuggestedFixes(problem, current)));
     history.push(problems.map(({ path, rule, fix }) => `${path}: ${rule} ${fix}`).join("\n"));
     if (step === undefined || history.length > 15) {
       throw new Error(`following the advice leads nowhere:\n${history.join("\n\n")}`);
@@ -39,15 +42,15 @@ describe("applying the suggested fix resolves the problem", () => {
   test.each(mistakes.map((mistake) => [JSON.stringify(mistake.slice(0, 2)), ...mistake] as const))(
     "%s",
     (_, system, invalidChange, manualFix) => {
-      const experiment = changed(experiments[system], invalidChange);
+      const experiment = withOverrides(experiments[system], invalidChange);
       const { problems } = validate(experiment);
       expect(problems).not.toEqual([]);
       if (manualFix !== undefined) {
-        expect(validate(changed(experiment, manualFix)).fatal).toBe(false);
+        expect(validate(withOverrides(experiment, manualFix)).fatal).toBe(false);
         return;
       }
       for (const problem of problems) {
-        const fixedVariants = follow(problem, experiment);
+        const fixedVariants = applySuggestedFixes(problem, experiment);
         expect(fixedVariants, `${problem.rule} ${problem.fix}`).not.toEqual([]);
         for (const after of fixedVariants) {
           expect(isIn(problem, validate(after).problems), `${problem.rule} ${problem.fix}`).toBe(false);
@@ -74,8 +77,8 @@ describe("applying the suggested fix resolves the problem", () => {
         ),
         ([system, invalidChanges]) => {
           const experiment = invalidChanges.reduce(
-            (all, invalidChange) => changed(all, invalidChange),
-            experiments[system] as Written,
+            (all, invalidChange) => withOverrides(all, invalidChange),
+            experiments[system] as ExperimentInput,
           );
           applyFixesUntilValid(experiment, (steps) => steps[0]);
           applyFixesUntilValid(experiment, (steps) => steps.at(-1));
@@ -103,11 +106,11 @@ describe("every error message in schema/", () => {
 
   test("is triggered by an example in mistakes.ts", () => {
     const reported = mistakes.flatMap(
-      ([system, invalidChange]) => validate(changed(experiments[system], invalidChange)).problems,
+      ([system, invalidChange]) => validate(withOverrides(experiments[system], invalidChange)).problems,
     );
-    const missing = errorTexts("schema")
-      .filter(({ place }) => !testedElsewhere.some((part) => place.includes(part)))
+    const missing = errorMessagesIn("schema")
+      .filter(({ location: place }) => !testedElsewhere.some((part) => place.includes(part)))
       .filter(({ pattern }) => !reported.some(({ rule }) => pattern.test(rule)));
-    expect(missing.map(({ place, pattern }) => `${place} ${pattern.source}`)).toEqual([]);
+    expect(missing.map(({ location: place, pattern }) => `${place} ${pattern.source}`)).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { InputError, type Problem } from "../../../../schema/errors.ts";
 import { parseExperiment } from "../../../../schema/load.ts";
-import { errorTexts } from "./texts.ts";
+import { errorMessagesIn } from "./error-messages.ts";
 
 const small = `apiVersion: keramik.3box.io/v1alpha1
 kind: Network
@@ -77,9 +77,9 @@ test.each(mistakes)("case %#: the suggested fix resolves the reported problem", 
 
 test("every error message in schema/keramik is triggered by an example in this file", () => {
   const reported = mistakes.flatMap(([faulty]) => problemsOf(faulty)).map(({ rule }) => rule);
-  const missing = errorTexts("schema/keramik")
-    .filter(({ place }) => !/(overrides|missing-network)\.ts/.test(place)) // Command-line errors have separate tests.
+  const missing = errorMessagesIn("schema/keramik")
+    .filter(({ location: place }) => !/(overrides|missing-network)\.ts/.test(place)) // Command-line errors have separate tests.
     .filter(({ pattern }) => !pattern.test("it is ignored: this run uses the Simulation in a.yaml.")) // Needs 2 files.
     .filter(({ pattern }) => !reported.some((rule) => pattern.test(rule)));
-  expect(missing.map(({ place, pattern }) => `${place} ${pattern.source}`)).toEqual([]);
+  expect(missing.map(({ location: place, pattern }) => `${place} ${pattern.source}`)).toEqual([]);
 });

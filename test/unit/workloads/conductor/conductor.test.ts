@@ -5,32 +5,32 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type PlannedFault, runTokenHeader, timeReplySchema } from "../../../../schema/run/spec.ts";
 import { RunStore } from "../../../../workloads/conductor/result-store.ts";
-import { Stage, tokenOf, until } from "../support/processes.ts";
+import { ProcessHarness, tokenOf, until } from "../../../support/process-harness.ts";
 
-let stage: Stage;
+let stage: ProcessHarness;
 
 beforeEach(async () => {
-  stage = await Stage.set();
+  stage = await ProcessHarness.create();
 });
 
 afterEach(async () => {
-  await stage.clear();
+  await stage.destroy();
 });
 
 const digestOf = (text: string): string => createHash("sha256").update(text).digest("hex");
 
 const join = (run: string, worker: number, pod = `pod-${worker}`): Promise<Response> =>
-  stage.ask(run, `workers/${worker}/join`, { method: "POST", body: JSON.stringify({ pod, node: "node-a" }) });
+  stage.request(run, `workers/${worker}/join`, { method: "POST", body: JSON.stringify({ pod, node: "node-a" }) });
 
 const put = (run: string, name: string, text: string, sha256 = digestOf(text), worker = 0): Promise<Response> =>
-  stage.ask(run, `workers/${worker}/files/${name}`, {
+  stage.request(run, `workers/${worker}/files/${name}`, {
     method: "PUT",
     body: text,
     headers: { "x-orrery-sha256": sha256 },
   });
 
 const done = (run: string, worker: number): Promise<Response> =>
-  stage.ask(run, `workers/${worker}/done`, { method: "POST" });
+  stage.request(run, `workers/${worker}/done`, { method: "POST" });
 
 const kill: PlannedFault = { index: 0, kind: "kill", atMs: 4_000, target: { ordinals: [2] } };
 
@@ -104,14 +104,14 @@ describe("access to a run", () => {
         expect(response.status, `${method} ${path} ${token}`).toBe(401);
       }
     }
-    expect((await stage.ask(run, "status")).status).toBe(200);
+    expect((await stage.request(run, "status")).status).toBe(200);
   });
 
   test("returns 404 until the run's ConfigMap exists", async () => {
     await stage.startConductor();
-    expect((await stage.ask("later", "status")).status).toBe(404);
+    expect((await stage.request("later", "status")).status).toBe(404);
     stage.publish({ run: "later" });
-    expect((await stage.ask("later", "status")).status).toBe(200);
+    expect((await stage.request("later", "status")).status).toBe(200);
   });
 });
 
@@ -122,7 +122,7 @@ describe("result file uploads", () => {
     const response = await put(run, "events.parquet", "abc", digestOf("abd"));
     expect(response.status).toBe(400);
     expect(await response.text()).toContain(digestOf("abc"));
-    expect((await stage.ask(run, "files/workers/0/events.parquet")).status).toBe(404);
+    expect((await stage.request(run, "files/workers/0/events.parquet")).status).toBe(404);
     expect((await put(run, "events.parquet", "abc")).status).toBe(201);
     expect((await stage.file(run, "workers/0/events.parquet")).toString()).toBe("abc");
   });
@@ -150,7 +150,7 @@ describe("result file uploads", () => {
       expect((await put(run, name, "x")).status, name).toBe(400);
     }
     for (const path of ["..%2f..%2fstate.json", "workers/..%2f..%2f..%2frun-key"]) {
-      expect([400, 404]).toContain((await stage.ask(run, `files/${path}`)).status);
+      expect([400, 404]).toContain((await stage.request(run, `files/${path}`)).status);
     }
   });
 });
@@ -172,7 +172,7 @@ describe.skipIf(process.platform !== "linux")("a full results volume", () => {
     const response = await put(run, "events.parquet", "abc");
     expect(response.status).toBe(507);
     expect(await response.text()).toMatch(/volume is full.*ENOSPC.*then run again/);
-    expect((await stage.ask(run, "files/workers/0/events.parquet")).status).toBe(404);
+    expect((await stage.request(run, "files/workers/0/events.parquet")).status).toBe(404);
     expect((await stage.status(run)).problem).toMatch(/volume is full/);
     expect((await put(run, "worker.json", "{}")).status).toBe(201);
   });
@@ -221,7 +221,7 @@ describe.skipIf(process.platform !== "linux")("a full results volume", () => {
     expect(await RunStore.findExpired(data, retentionOf(2), "old-12")).toEqual([]);
     const { run } = stage.publish({ run: "new" });
     await stage.startConductor();
-    expect((await stage.ask(run, "status")).status).toBe(200);
+    expect((await stage.request(run, "status")).status).toBe(200);
     const remaining = await readdir(path.join(stage.folder, "data/runs"));
     const old = remaining.filter((name) => name.startsWith("old-")).map((name) => Number(name.slice(4)));
     expect([2, 10]).toContain(old.length); // The count depends on the free space on the test machine.
@@ -239,7 +239,7 @@ describe("an interrupted run", () => {
     const conductor = await stage.startConductor();
     const driver = await stage.startDriver(spec);
     await waitForLoad(spec.run);
-    expect((await stage.ask(spec.run, "stop", { method: "POST" })).status).toBe(204);
+    expect((await stage.request(spec.run, "stop", { method: "POST" })).status).toBe(204);
     const { faults, workers } = await stage.untilComplete(spec.run, conductor);
     expect(faults).toMatchObject([{ applied: false }]);
     expect(workers).toMatchObject([{ doneAtMs: null }]);
@@ -250,7 +250,7 @@ describe("an interrupted run", () => {
     const spec = stage.publish({ phases: longPhases, faults: [kill] });
     const first = await stage.startConductor();
     await join(spec.run, 0);
-    await stage.ask(spec.run, "stop", { method: "POST" });
+    await stage.request(spec.run, "stop", { method: "POST" });
     await first.end("SIGKILL");
     const second = await stage.startConductor();
     await stage.untilComplete(spec.run, second);
@@ -262,7 +262,7 @@ describe("an interrupted run", () => {
     const conductor = await stage.startConductor();
     const waiting = join(run, 0);
     await until(async () => (await stage.status(run)).workers[0]?.joinedAtMs !== null);
-    await stage.ask(run, "stop", { method: "POST" });
+    await stage.request(run, "stop", { method: "POST" });
     expect((await waiting).status).toBe(410);
     const { startAtMs, faults } = await stage.untilComplete(run, conductor);
     expect([startAtMs, faults[0]?.reason]).toEqual([null, "the run never started"]);
@@ -274,7 +274,7 @@ describe("an interrupted run", () => {
     const driver = await stage.startDriver(old);
     await waitForLoad(old.run);
     const { run } = stage.publish({ run: "new", phases: longPhases });
-    expect((await stage.ask(run, "status")).status).toBe(200);
+    expect((await stage.request(run, "status")).status).toBe(200);
     expect((await stage.status(old.run)).state).toBe("running");
     expect((await join(run, 0)).status).toBe(200);
     await stage.untilComplete(old.run, conductor);
@@ -349,7 +349,7 @@ test("serves worker progress in the Prometheus text format", async () => {
   await stage.startConductor();
   await join(run, 0);
   const body = { phase: "measure", offered: 9, completed: 8, failed: 1, inFlight: 1, ratePerSecond: 4, p99Ms: 250 };
-  const response = await stage.ask(run, "workers/0/progress", { method: "POST", body: JSON.stringify(body) });
+  const response = await stage.request(run, "workers/0/progress", { method: "POST", body: JSON.stringify(body) });
   expect(response.status).toBe(204);
   const text = await (await fetch(`${stage.url}/metrics`)).text();
   expect(text).toContain('orrery_worker_completed_total{run="test-1",worker="0"} 8\n');

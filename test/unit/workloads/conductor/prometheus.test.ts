@@ -2,7 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { checkPrometheus } from "../../../../workloads/conductor/prometheus.ts";
-import { Stage } from "../support/processes.ts";
+import { ProcessHarness } from "../../../support/process-harness.ts";
 
 /** Starts a stub of Prometheus 2.42 that reports one more scraped member on each query, up to a limit. */
 async function prometheus(limit: number) {
@@ -34,12 +34,12 @@ test("waits until Prometheus has scraped every member, up to a time limit", asyn
 });
 
 test("does not start a run if Prometheus rejects one of its expressions", async () => {
-  const stage = await Stage.set();
-  onTestFinished(() => stage.clear());
+  const stage = await ProcessHarness.create();
+  onTestFinished(() => stage.destroy());
   const { url } = await prometheus(9);
   const { run } = stage.publish({ workers: 1, prometheusUrl: url, expressions: ["a", "mad_over_time(a[1m])"] });
   await stage.startConductor();
-  const joined = await stage.ask(run, "workers/0/join", {
+  const joined = await stage.request(run, "workers/0/join", {
     method: "POST",
     body: JSON.stringify({ pod: "p", node: "n" }),
   });

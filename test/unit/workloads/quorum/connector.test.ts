@@ -19,7 +19,7 @@ import { addressOf, selectorOf, toHex } from "../../../../workloads/evm/transact
 import { connect, role } from "../../../../workloads/quorum/connector.ts";
 import { followFeed } from "../../../../workloads/quorum/feed.ts";
 import { compareWindows } from "../../../../workloads/quorum/reference.ts";
-import { type Mood, StubChain } from "../../../support/chains/quorum-stub.ts";
+import { StubChain, type TransactionHandling } from "../../../support/chains/quorum-stub.ts";
 
 const accountsKey = "22".repeat(32);
 /** The only account. */
@@ -98,8 +98,8 @@ async function until(description: string, condition: () => boolean): Promise<voi
 }
 
 /** Sets how each node handles its next transaction. */
-function setNextResponse(next: Mood): void {
-  for (const node of chain.nodes) node.moods.push(next);
+function setNextResponse(next: TransactionHandling): void {
+  for (const node of chain.nodes) node.nextHandlings.push(next);
 }
 
 describe("comparison with a raw sender", () => {
@@ -142,22 +142,25 @@ describe("comparison with a raw sender", () => {
   });
 
   test("reports a rejected transfer as a problem and leaves the account usable", async () => {
-    for (const node of chain.nodes) node.moods.push(...Array.from({ length: 5 }, (): Mood => "full"));
+    for (const node of chain.nodes)
+      node.nextHandlings.push(...Array.from({ length: 5 }, (): TransactionHandling => "full"));
     const measurements = await compare({ transfers: 5, pairs: 1 });
     expect(measurements.reference_ratio).toMatchObject({ problem: expect.stringContaining("txpool") });
-    for (const node of chain.nodes) node.moods.length = 0;
+    for (const node of chain.nodes) node.nextHandlings.length = 0;
     if (connector === undefined) throw new Error("there is no connector");
     expect(await mining(operate(connector, "transfer"))).toMatchObject({ ok: true });
   });
 
   test("a rejected transfer of the raw sender leaves no nonce gap", async () => {
     const raw = seededRandom(7, 0).below(2); // The raw sender's node. The connector uses node 0 and warms up first.
-    chain.node(raw).moods.push(...(raw === 0 ? (["take", "take", "take", "full"] as const) : (["full"] as const)));
+    chain
+      .node(raw)
+      .nextHandlings.push(...(raw === 0 ? (["take", "take", "take", "full"] as const) : (["full"] as const)));
     const measurements = await compare({ transfers: 3, pairs: 1 });
     expect(measurements.reference_ratio).toMatchObject({
       problem: expect.stringContaining("the raw sender was refused"),
     });
-    for (const node of chain.nodes) node.moods.length = 0;
+    for (const node of chain.nodes) node.nextHandlings.length = 0;
     if (connector === undefined) throw new Error("there is no connector");
     expect(await mining(operate(connector, "transfer"))).toMatchObject({ ok: true });
     expect(await mining(operate(connector, "transfer"))).toMatchObject({ ok: true });
@@ -228,14 +231,14 @@ describe("transactions", () => {
     const opened = await open();
     setNextResponse("full");
     expect(await operate(opened, "transfer")).toMatchObject({ ok: false, code: "txpool_full" });
-    for (const node of chain.nodes) node.moods.length = 0;
+    for (const node of chain.nodes) node.nextHandlings.length = 0;
     expect(await mining(operate(opened, "transfer"))).toMatchObject({ ok: true });
     expect(chain.nonceOf(account)).toBe(1);
   });
 
   test("resends the same transaction to another node if a node accepts it without responding", async () => {
     const opened = await open();
-    chain.node(0).moods.push("silent");
+    chain.node(0).nextHandlings.push("silent");
     const outcome = await mining(operate(opened, "transfer"));
     expect(outcome).toMatchObject({ ok: true, attempts: 2, endpoint: 1 });
     expect(chain.nonceOf(account)).toBe(1);
@@ -243,7 +246,7 @@ describe("transactions", () => {
 
   test("resubmits a transaction that a node accepted and then dropped", async () => {
     const opened = await open();
-    chain.node(0).moods.push("drop");
+    chain.node(0).nextHandlings.push("drop");
     expect(await mining(operate(opened, "transfer"))).toMatchObject({ ok: true, endpoint: 0 });
     expect(chain.nonceOf(account)).toBe(1);
   });
@@ -252,7 +255,7 @@ describe("transactions", () => {
     const opened = await open();
     setNextResponse("drop");
     expect(await operate(opened, "transfer", 300)).toMatchObject({ ok: false, code: "timeout" });
-    for (const node of chain.nodes) node.moods.length = 0;
+    for (const node of chain.nodes) node.nextHandlings.length = 0;
     expect(await mining(operate(opened, "transfer"))).toMatchObject({ ok: true });
     expect(chain.nonceOf(account), "both are in blocks").toBe(2);
   });
@@ -303,13 +306,13 @@ describe("contracts", () => {
     expect(outcome).toMatchObject({ ok: true, write: { key: expect.stringMatching(/^\d$/), lingering: false } });
     expect(outcome.write?.value).toHaveLength(24);
     const data: string[] = [];
-    chain.answerCall = (call) => {
+    chain.callResult = (call) => {
       data.push(call);
       return value(outcome.write?.value ?? "");
     };
     expect(await opened.readBackAt?.(outcome.write?.key ?? "", 0)).toBe(outcome.write?.value);
     expect(data[0]).toMatch(new RegExp(`^${toHex(selectorOf("get(uint256)"))}0{63}${outcome.write?.key}$`));
-    chain.answerCall = () => value("");
+    chain.callResult = () => value("");
     expect(await opened.readBackAt?.("0", 0)).toBeNull();
   });
 
@@ -322,11 +325,11 @@ describe("contracts", () => {
 
   test("contract_read fails if the node does not have the contract yet or the call reverts", async () => {
     const opened = await open(["contract_read"]);
-    chain.answerCall = () => value("something");
+    chain.callResult = () => value("something");
     expect(await operate(opened, "contract_read")).toMatchObject({ ok: true });
-    chain.answerCall = () => "0x";
+    chain.callResult = () => "0x";
     expect(await operate(opened, "contract_read")).toMatchObject({ ok: false, code: "no_contract" });
-    chain.answerCall = () => {
+    chain.callResult = () => {
       throw new Error("execution reverted");
     };
     expect(await operate(opened, "contract_read")).toMatchObject({ ok: false, code: "refused" });

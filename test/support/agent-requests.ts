@@ -1,0 +1,13 @@
+import type { DesiredPodLinks } from "../../workloads/conductor/network/agent-connection.ts";
+
+/** Returns the pods of a `set` request with one link for each sender, as the fault agent expands them. */
+export const expandGroups = (request: {
+  pods: readonly DesiredPodLinks[];
+  groups: readonly (readonly string[])[];
+}): DesiredPodLinks[] =>
+  request.pods.map((pod) => {
+    const grouped = pod.groups.flatMap(({ group, ...shape }) =>
+      (request.groups[group] ?? []).flatMap((from) => (from === pod.address ? [] : { ...shape, from })),
+    );
+    return { ...pod, links: [...new Map([...grouped, ...pod.links].map((link) => [link.from, link])).values()] };
+  });

@@ -1,0 +1,189 @@
+import { expect, test } from "vitest";
+import { versionFigure } from "../../../../analysis/report/charts/versions.ts";
+import { describeFaults } from "../../../../analysis/report/fault-narrative.ts";
+import { renderReport } from "../../../../analysis/report/html/run-page.ts";
+import { renderSummary } from "../../../../analysis/report/terminal.ts";
+import type { ConductorResult } from "../../../../schema/results/run-files.ts";
+import type { Summary } from "../../../../schema/results/summary.ts";
+import type { FaultEvidence } from "../../../../schema/run/spec.ts";
+import { analyseSimulatedRun } from "../../../support/results/analysed-run.ts";
+import { podRecord } from "../../../support/results/conductor-results.ts";
+
+/** Adds evidence that two members were added 4 s into the measure phase and were ready `readyAfterMs` later. */
+function withAddedMembers(conductor: ConductorResult, readyAfterMs: number | null): ConductorResult {
+  const actedAtMs = (conductor.startAtMs ?? 0) + 6_000;
+  const members = [3, 4].map((ordinal) => ({
+    pod: `kv-${ordinal}`,
+    ordinal,
+    role: "new member",
+    uid: "",
+    replacementUid: null,
+    goneAtMs: actedAtMs,
+    readyAtMs: readyAfterMs === null ? null : actedAtMs + readyAfterMs,
+  }));
+  const leader = { leaderBefore: "kv-0", leaderAfter: null, leaderAfterAtMs: null };
+  const applied = readyAfterMs === null ? { applied: false, reason: "member 3 is not connected" } : { applied: true };
+  const times = { plannedAtMs: actedAtMs, actedAtMs };
+  const fault = { index: 0, kind: "reconfigure" as const, replicas: 5, members, observations: [] };
+  return { ...conductor, faults: [{ ...fault, ...times, ...leader, ...applied }] };
+}
+
+const scaledRun = (readyAfterMs: number | null) =>
+  analyseSimulatedRun({
+    killAtMs: null,
+    editExperiment: (experiment) => ({ ...experiment, actions: [{ at: "4s", reconfigure: { replicas: 5 } }] }),
+    editSpec: (spec) => ({
+      ...spec,
+      members: 3,
+      faults: [{ index: 0, kind: "reconfigure", atMs: 4_000, replicas: 5 }],
+    }),
+    editConductor: (conductor) => withAddedMembers(conductor, readyAfterMs),
+  });
+
+test("a scaling action is reported like a fault, including the gap in service that it caused", async () => {
+  const { summary } = await scaledRun(3_000);
+  expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ meanwhile: { lasted_ms: 3_000 } }] });
+  expect(summary.metrics.gap).toBe(summary.faults[0]?.meanwhile?.gap_ms);
+  expect(describeFaults(summary)[0]).toContain(
+    "the network was scaled to 5 members after 4 s; writes were still acknowledged",
+  );
+  expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/reconfigure to 5 members kv-3, kv-4 +proved/);
+});
+
+test("a scaling action that was not applied makes the run invalid and reports the reason", async () => {
+  const { summary } = await scaledRun(null);
+  const text = "Fault 1 (reconfigure) was not applied: member 3 is not connected.";
+  expect(summary.reasons).toMatchObject([{ check: "faults", text }]);
+});
+
+const newVersion = { image: "orrery/kv:2", revision: "kv-2" };
+
+/** Adds evidence of a 2 s upgrade of kv-2, 4 s into the measure phase, and a record of its replacement pod. */
+function withUpgrade(observed: typeof newVersion, conductor: ConductorResult): ConductorResult {
+  const actedAtMs = (conductor.startAtMs ?? 0) + 6_000;
+  const goneAtMs = actedAtMs + 100;
+  const readyAtMs = actedAtMs + 2_000;
+  const member = { pod: "kv-2", ordinal: 2, role: "follower", uid: "uid-kv-2", replacementUid: "new" };
+  const leader = { leaderBefore: "kv-0", leaderAfter: null, leaderAfterAtMs: null };
+  const fault = { index: 0, kind: "upgrade" as const, image: newVersion.image, applied: true, observations: [] };
+  const containers = [{ name: "kv", image: observed.image, digest: null, endedBefore: 0 }];
+  const { pods } = conductor.members ?? { pods: [] };
+  return {
+    ...conductor,
+    faults: [{ ...fault, ...leader, plannedAtMs: actedAtMs, actedAtMs, members: [{ ...member, goneAtMs, readyAtMs }] }],
+    members: {
+      pods: [
+        ...pods.map((pod) => (pod.uid === member.uid ? { ...pod, goneAtMs } : pod)),
+        podRecord("kv-2", { uid: "new", revision: observed.revision, containers, seenAtMs: goneAtMs, readyAtMs }),
+      ],
+    },
+  };
+}
+
+const upgradedRun = (observed: typeof newVersion, container?: string) =>
+  analyseSimulatedRun({
+    killAtMs: null,
+    editExperiment: (experiment) => ({
+      ...experiment,
+      actions: [{ at: "4s", upgrade: { image: newVersion.image, members: 1 } }],
+    }),
+    editSpec: (spec) => ({
+      ...spec,
+      faults: [
+        {
+          index: 0,
+          kind: "upgrade",
+          atMs: 4_000,
+          pods: ["kv-2", "kv-1", "kv-0"],
+          members: 1,
+          program: { image: newVersion.image, name: container },
+          version: "2",
+          before: ["1"],
+          oneWay: false,
+        },
+      ],
+    }),
+    editConductor: (conductor) => withUpgrade(observed, conductor),
+  });
+
+test("a pod replaced by an upgrade is attributed to the action, and the report shows its versions over time", async () => {
+  const analysis = await upgradedRun(newVersion);
+  const { summary } = analysis;
+  expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ meanwhile: { lasted_ms: 2_000 } }] });
+  expect(summary.members?.changes).toMatchObject([{ pod: "kv-2", by: "fault" }]);
+  expect(describeFaults(summary)[0]).toContain("1 member was switched to orrery/kv:2 after 4 s");
+  expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/upgrade to orrery\/kv:2: kv-2 +proved/);
+  expect(renderReport(analysis)).toContain("kv-2: orrery/kv:1 from -2 s, orrery/kv:2 from 6 s");
+});
+
+test.each([
+  ["the wrong image", { ...newVersion, image: "orrery/kv:1" }],
+  ["its previous revision", { ...newVersion, revision: "kv-1" }],
+])("an upgrade makes the run invalid if the replacement pod has %s", async (_, observed) => {
+  const { summary } = await upgradedRun(observed);
+  const text = "Fault 1 (upgrade): kv-2 was not seen to serve with orrery/kv:2.";
+  expect(summary.reasons).toMatchObject([{ check: "faults", text }]);
+});
+
+test("an upgrade is not verified if the new image runs in a different container than the one requested", async () => {
+  expect((await upgradedRun(newVersion, "kv")).summary.reasons).toEqual([]);
+  const text = "Fault 1 (upgrade): kv-2 was not seen to serve with orrery/kv:2.";
+  expect((await upgradedRun(newVersion, "side")).summary.reasons).toMatchObject([{ check: "faults", text }]);
+});
+
+test("the version chart shows the image that changed, even if it is not in the first container", async () => {
+  const { summary } = await upgradedRun(newVersion);
+  const first = { name: "first", image: "unchanged:1", digest: null, endedBefore: 0 };
+  const pods = summary.members?.pods.map((pod) => ({ ...pod, containers: [first, ...pod.containers] }));
+  const figure = versionFigure({ ...summary, members: { ...summary.members, pods } } as Summary, 0, {
+    fromMs: 0,
+    toMs: 1,
+  });
+  expect(JSON.stringify(figure)).toMatch(/kv-2: orrery\/kv:1 from [^,]+, orrery\/kv:2 from/);
+});
+
+/** Analyses a run in which a request action was sent to two members 4 s into the measure phase. */
+function requestRun(outcome: Pick<FaultEvidence, "applied" | "reason">, ...results: (readonly [boolean, string])[]) {
+  const action = { index: 0, kind: "request" as const, target: { ordinals: [0, 1] } };
+  return analyseSimulatedRun({
+    killAtMs: null,
+    editExperiment: (experiment) => ({
+      ...experiment,
+      actions: [{ at: "4s", request: { target: action.target, post: "/vote" } }],
+      objectives: [{ metric: "gap", max: "1s" }],
+    }),
+    editSpec: (spec) => ({ ...spec, faults: [{ ...action, atMs: 4_000, request: { post: "/vote" }, timeoutMs: 100 }] }),
+    editConductor: (conductor) => {
+      const atMs = (conductor.startAtMs ?? 0) + 6_000;
+      const answers = results.map(([ok, text], ordinal) => ({ pod: `kv-${ordinal}`, atMs: atMs + 0.01, ok, text }));
+      const leader = { leaderBefore: "kv-0", leaderAfter: null, leaderAfterAtMs: null };
+      const rest = { plannedAtMs: atMs, actedAtMs: atMs, members: [], observations: [] };
+      return { ...conductor, faults: [{ ...action, ...outcome, ...leader, ...rest, answers }] };
+    },
+  });
+}
+
+const voted = [true, "responded with status 200, vote counted"] as const;
+
+test("a request action is reported with its responses, and its impact is also measured after the responses", async () => {
+  const analysis = await requestRun({ applied: true }, voted, voted);
+  const { summary } = analysis;
+  expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ failover: { state: "none" } }] });
+  expect(summary.faults[0]?.meanwhile?.operations).toBeGreaterThan(100);
+  expect(describeFaults(summary)[0]).toContain(
+    "a request was sent to 2 members after 4 s; writes were still acknowledged",
+  );
+  expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/request kv-0, kv-1 +proved/);
+  expect(renderReport(analysis)).toContain("kv-1 responded with status 200, vote counted");
+});
+
+test("a request action that failed or lacks a response makes the run invalid", async () => {
+  const reason = "kv-1 responded with a failure (status 503)";
+  const failed = await requestRun({ applied: false, reason }, voted, [false, reason]);
+  expect(failed.summary.verdict).toBe("invalid");
+  expect(failed.summary.reasons).toContainEqual(
+    expect.objectContaining({ text: `Fault 1 (request) was not applied: ${reason}.` }),
+  );
+  const { summary } = await requestRun({ applied: true }, voted);
+  expect(summary.reasons).toMatchObject([{ text: "Fault 1 (request) targeted 2 pods, but succeeded at 1." }]);
+});

@@ -1,0 +1,72 @@
+import { assert, expect, test } from "vitest";
+import { baseExperiment } from "../../../../analysis/fault-search/base-experiment.ts";
+import { crashPointChoices } from "../../../../analysis/fault-search/crash-point-choices.ts";
+import { SearchHistory } from "../../../../analysis/fault-search/history.ts";
+import { scheduleSettings, writtenFault } from "../../../../analysis/fault-search/schedule.ts";
+import { FaultSearch } from "../../../../analysis/fault-search/search.ts";
+import { experimentLoader } from "../../../../schema/load.ts";
+import { faultChoices } from "../../../../schema/study/fault-choices.ts";
+import { crashWindows } from "../../../support/results/simulated-disk.ts";
+import { SimulatedFaults, type Weakness } from "../../../support/results/simulated-faults.ts";
+import { planFor } from "./support.ts";
+
+const load = await experimentLoader("examples/kv.yaml");
+const { experiment } = load({});
+
+function search(crash: Weakness, hasCrashPoints = true): FaultSearch {
+  const network = new SimulatedFaults({ crash }, 1);
+  const faultSearch = new FaultSearch({
+    ...planFor(experiment, faultChoices(experiment, ["kill"]), 40),
+    hasCrashPoints,
+  });
+  for (let next = faultSearch.next; next !== undefined; next = faultSearch.next) faultSearch.add(network.execute(next));
+  return faultSearch;
+}
+
+test("a search crashes a member at every crash point, using valid experiments with only kill and disk faults", () => {
+  const reached = new Set<unknown>();
+  const { runs } = search((faults) => {
+    for (const { window } of faults) reached.add(window);
+    return undefined;
+  }).pastRuns;
+  expect([...reached]).toEqual(expect.arrayContaining(crashWindows));
+  const faults = runs.flatMap(
+    ({ schedule }) => load(scheduleSettings(schedule, baseExperiment(experiment))).experiment.faults,
+  );
+  expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(["kill", "disk"]));
+});
+
+test("a bug during recovery is reduced to one fault, and is not found without crash points", () => {
+  const bug: Weakness = (faults) => faults.find(({ window }) => window === "recovery 2")?.atMs;
+  const faults = search(bug).findings.get("crash")?.schedule.faults;
+  expect(faults?.map((fault) => writtenFault(fault))).toMatchObject([
+    { kind: "kill", crashAgain: { file: expect.stringMatching(/^index/) } },
+  ]);
+  expect(search(bug, false).findings.size).toBe(0);
+});
+
+test("a failure that a crash point exposed by chance is reduced to a plain kill", () => {
+  let isExposed = false;
+  const bug: Weakness = (faults) => {
+    isExposed ||= faults.some(({ window }) => window);
+    return isExposed ? faults.find(({ kind }) => kind === "kill")?.atMs : undefined;
+  };
+  const faults = search(bug).findings.get("crash")?.schedule.faults;
+  expect(faults?.map((fault) => writtenFault(fault))).toEqual([{ at: "3s", kind: "kill", target: expect.anything() }]);
+});
+
+test("a search creates no crash points for operations on an unlinked file", () => {
+  const choices = faultChoices(experiment, ["kill"]);
+  const schedule = new FaultSearch(planFor(experiment, choices, 40)).next;
+  assert(schedule);
+  const run = new SimulatedFaults({}, 1).execute(schedule);
+  const operations = ["db", "db (deleted)"].map((file) => ({ call: "sync" as const, file, count: 10 }));
+  const diskActivity = { tracedMs: 1_000, isRecovery: false, operations };
+  const faults = run.seen.faults.map((fault) => ({ ...fault, diskActivity }));
+  const history = new SearchHistory();
+  history.add(schedule, { ...run, seen: { ...run.seen, faults } });
+
+  const names = crashPointChoices(choices, history).map(({ name }) => name);
+  expect(names).toContain("kill leader before a sync of db");
+  expect(names.join()).not.toContain("deleted");
+});

@@ -1,0 +1,96 @@
+import { describe, expect, test } from "vitest";
+import { type Defect, defects, judgeShape, plainShape, randomShape } from "../../../support/chains/chain-shapes.ts";
+import { variables } from "../../../support/level.ts";
+
+const kinds = [undefined, ...(Object.keys(defects) as Defect[])];
+
+/** `npm run test:all -- unit` runs all combinations. Other commands run a tenth of them. */
+const combinations = process.env[variables.level] === "all" ? 2_250 : 225;
+
+test(`no defective chain passes and no correct chain fails in ${combinations} combinations of shapes and defects`, async () => {
+  const counts = { correct: 0, correctPassed: 0, defective: 0, detected: 0 };
+  for (let seed = 0; seed < combinations; seed += 1) {
+    const defect = kinds[seed % kinds.length];
+    const shape = randomShape(seed);
+    const { verdict, states, texts } = await judgeShape(shape, defect, seed);
+    const label = `seed ${seed}, ${defect ?? "correct"}: ${JSON.stringify({ shape, texts })}`;
+    expect(verdict, label).not.toBe(defect === undefined ? "fail" : "pass");
+    if (defect === undefined) {
+      counts.correct += 1;
+      counts.correctPassed += Number(verdict === "pass");
+    } else {
+      counts.defective += 1;
+      counts.detected += Number(states[defects[defect]] === "violated");
+    }
+  }
+  console.log(counts);
+  expect(counts.detected / counts.defective).toBeGreaterThanOrEqual(0.95);
+  // The other correct chains are invalid: their last block is readable only after a next block, which never follows.
+  expect(counts.correctPassed / counts.correct).toBeGreaterThanOrEqual(0.85);
+}, 3_600_000);
+
+test("a reorg deeper than the finality depth invalidates the run, even if the replaced blocks were not read as final", async () => {
+  const { verdict, texts } = await judgeShape(randomShape(362), "healed fork", 362);
+  expect(verdict).toBe("invalid");
+  expect(texts.retention).toMatch(/replaced \d\d blocks from height \d+ on, more than the depth of 1 allows/);
+});
+
+test("the first empty height of a chain does not count as a confirmation", async () => {
+  expect((await judgeShape(randomShape(1_512), undefined, 1_512)).verdict).toBe("pass");
+});
+
+describe("heights without a block", () => {
+  const slots = { ...plainShape, emptyHeights: "absent" } as const;
+
+  test.each(["absent", "previous"] as const)("are compared, and do not count as blocks: %s", async (emptyHeights) => {
+    const { verdict, metrics, texts } = await judgeShape({ ...slots, emptyHeights }, undefined, 1);
+    expect(verdict).toBe("pass");
+    expect(Number(/^\d+/.exec(texts.agreement ?? "")?.[0])).toBeGreaterThanOrEqual(36);
+    expect(metrics.block_time).toBeGreaterThan(1.1 * slots.slotMs);
+  });
+
+  test("require parent hashes if members respond to them with an error", async () => {
+    const errors = { ...slots, emptyHeights: "error" } as const;
+    const { verdict, unknown = [] } = await judgeShape(errors, undefined, 1);
+    expect([verdict, unknown[0]?.fix]).toEqual(["invalid", expect.stringContaining("add `parent` or `absent`")]);
+    expect((await judgeShape({ ...errors, hasParents: true }, undefined, 1)).verdict).toBe("pass");
+  });
+
+  test("are distinguished from a gap in the storage of one member", async () => {
+    const { verdict, warnings = [] } = await judgeShape(slots, undefined, 1, (member, _, height) =>
+      member === 1 && height !== undefined && height >= 18 && height <= 23 ? "absent" : undefined,
+    );
+    expect(verdict).toBe("pass");
+    expect(warnings[0]?.text).toMatch(
+      /^member-1 returned no block at heights 1\d to 2\d, although its later blocks build on/,
+    );
+  });
+});
+
+test("with finality by depth, the last transactions of an idle chain are not lost and have a finite latency", async () => {
+  const { verdict, texts, metrics } = await judgeShape(
+    { ...plainShape, hasEmptyBlocks: false, depth: 3 },
+    undefined,
+    1,
+  );
+  expect(verdict).toBe("pass");
+  expect(texts.inclusion).toContain("none was lost; 6 are in the last blocks of an idle chain");
+  expect(metrics["send.finality.max"]).toBeLessThan(3_000);
+});
+
+test("a chain that starts with the load at a large height has no block lag", async () => {
+  const { verdict, metrics } = await judgeShape(
+    { ...plainShape, firstHeight: 5_000_000, startsWithLoad: true },
+    undefined,
+    1,
+  );
+  expect([verdict, metrics.block_lag]).toEqual(["pass", 0]);
+  expect(metrics.block_time).toBeCloseTo(500, -2);
+});
+
+test("a rate limit that rejects requests half of the time does not prevent a pass", async () => {
+  const { verdict } = await judgeShape(plainShape, undefined, 1, (_, ms) =>
+    ms % 5_000 > 2_500 ? "refused" : undefined,
+  );
+  expect(verdict).toBe("pass");
+});

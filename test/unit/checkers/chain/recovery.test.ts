@@ -1,0 +1,87 @@
+import { describe, expect, test } from "vitest";
+import { unshapedLink } from "../../../../schema/links/links.ts";
+import { judgeSimulated, loadToMs, plainChain, type SimulatedChain } from "../../../support/chains/simulated-chain.ts";
+
+/** Returns a chain that halts between two times. Operations wait for their block, so a permanent halt fails them. */
+function halting(fromMs: number, untilMs = Infinity, changes: Partial<SimulatedChain> = {}) {
+  const runningMs = (ms: number) => Math.min(ms, fromMs) + Math.max(0, ms - untilMs);
+  return plainChain({
+    heightAt: (ms) => 5 + Math.floor(runningMs(ms) / 1_000),
+    isAcknowledged: (sentMs) => sentMs < fromMs || untilMs < Infinity,
+    ...changes,
+  });
+}
+const partition = (actedAtMs: number, healedAtMs: number | null) => ({
+  actedAtMs,
+  healedAtMs,
+  links: [],
+  shape: { ...unshapedLink, cut: true },
+});
+
+describe("the recovery property is violated", () => {
+  test("by a halt shortly before the load ends, although no acknowledged transaction is lost", async () => {
+    const { verdict, texts, metrics } = await judgeSimulated(halting(11_000));
+    expect([verdict, metrics.lost_transactions, metrics.finality_gap]).toEqual(["fail", 0, Infinity]);
+    expect(texts.recovery).toBe(
+      "the chain halted at height 16: no block became final for 32 s, although 7 transactions were sent since",
+    );
+  });
+
+  test("by a halt that outlasts its fault", async () => {
+    const { texts } = await judgeSimulated(halting(5_000, Infinity, { faults: [partition(5_000, 9_000)] }));
+    expect(texts.recovery).toContain("no block became final for 34 s after the last fault");
+  });
+
+  test("by a halt of a chain that receives no transactions", async () => {
+    const { states } = await judgeSimulated(halting(8_000, Infinity, { operations: [] }));
+    expect(states).toEqual({ agreement: "held", retention: "held", recovery: "violated", "catch-up": "held" });
+  });
+
+  test("by blocks that never become final", async () => {
+    const { texts } = await judgeSimulated(plainChain({ reportsFinal: true, finalAtMost: 12 }));
+    expect(texts.recovery).toContain("the chain halted at height 12");
+  });
+
+  test("by a recovery that takes longer than `recover`", async () => {
+    const slow = (recover?: number) =>
+      judgeSimulated(halting(5_000, 22_000, { faults: [partition(5_000, 7_000)], ...(recover && { recover }) }));
+    expect((await slow()).texts.recovery).toContain("a block became final 16 s after the last fault");
+    expect((await slow(20_000)).verdict).toBe("pass");
+    expect((await slow(10_000)).texts.recovery).toContain("16 s after the last fault, and `recover` allows 10 s");
+  });
+
+  test("by a halt, even if members restart after the load and report one more block from before the halt", async () => {
+    const chain = halting(8_000, Infinity);
+    chain.view = (_, ms) => (ms >= 7_900 && ms < loadToMs + 1_000 ? undefined : { head: chain.heightAt(ms) });
+    expect((await judgeSimulated(chain)).states.recovery).toBe("violated");
+  });
+});
+
+test("recovery is not checked if a fault lasts to the end, and the finality gap extends to the last observation", async () => {
+  const { verdict, texts, metrics } = await judgeSimulated(
+    halting(5_000, Infinity, { faults: [partition(5_000, null)] }),
+  );
+  expect([verdict, texts.recovery]).toEqual(["pass", "a fault lasted until the end of the load"]);
+  expect(metrics.finality_gap).toBe(38_000);
+});
+
+test("a run with a halt passes if recovery is waived, and the result still reports the violation", async () => {
+  const { verdict, states, texts } = await judgeSimulated(halting(8_000, Infinity, { waive: ["recovery"] }));
+  expect([verdict, states.recovery]).toEqual(["pass", "not-checked"]);
+  expect(texts.recovery).toContain("it was violated: the chain halted at height 13");
+});
+
+test.each<[string, SimulatedChain]>([
+  [
+    "only one transaction failed after the last block",
+    halting(12_600, Infinity, { heightAt: (ms) => 5 + Math.floor(Math.min(ms + 400, 13_000) / 1_000) }),
+  ],
+  ["the chain produced no blocks and the load has no transactions", halting(0, Infinity, { operations: [] })],
+  [
+    "the chain rarely produces blocks",
+    halting(12_500, Infinity, { heightAt: (ms) => 5 + Number(ms > 500) + Number(ms > 9_000) }),
+  ],
+])("recovery is unknown if %s", async (_, chain) => {
+  const { states, violations } = await judgeSimulated(chain);
+  expect([states.recovery, violations]).toEqual(["unknown", []]);
+});

@@ -1,0 +1,90 @@
+import { expect, test } from "vitest";
+import { judgeSimulated, plainChain, type SimulatedChain } from "../../../support/chains/simulated-chain.ts";
+
+const objectives = [{ metric: "lost_transactions", max: 0 }];
+
+/** Returns a chain whose members all restart at 9 s without their last four blocks, and produce no more blocks. */
+function rewound(changes: Partial<SimulatedChain> = {}): SimulatedChain {
+  const chain = plainChain({ objectives, isAcknowledged: (sentMs) => sentMs < 8_000, ...changes });
+  chain.view = (_, ms) => (ms < 8_900 ? { head: chain.heightAt(ms) } : ms < 10_000 ? undefined : { head: 9 });
+  return chain;
+}
+
+test("losing final blocks on all members is a violation, and the transactions in those blocks count as lost", async () => {
+  const { violations = [], metrics, texts } = await judgeSimulated(rewound());
+  expect(violations[0]).toMatchObject({ kind: "changed-final-block", cause: "all members lost 4 final blocks" });
+  expect(texts.retention).toContain("at heights 10 to 13; the highest head at the end was 9");
+  expect(metrics).toMatchObject({ changed_final_blocks: 4, lost_transactions: 16, stuck_members: 0 });
+});
+
+test("a run does not pass if final blocks are missing and a member that may have them does not respond", async () => {
+  const chain = rewound();
+  const { view } = chain;
+  chain.view = (member, ms) => (member === 3 && ms > 11_000 ? undefined : view(member, ms));
+  const { verdict, texts } = await judgeSimulated(chain);
+  expect(verdict).not.toBe("pass");
+  expect(texts.retention).toContain(
+    "no member had the final block at height 13 when the run ended, but member-3 did not answer",
+  );
+});
+
+test("a run passes if members replay their blocks after a restart", async () => {
+  const chain = plainChain({ objectives });
+  chain.view = (_, ms) => ({ head: ms >= 8_000 && ms < 9_500 ? 0 : chain.heightAt(ms) });
+  expect((await judgeSimulated(chain)).verdict).toBe("pass");
+});
+
+/** Returns a chain whose members keep their blocks but report final height 9 from the load's end until `untilMs`. */
+function withRevertedFinality(untilMs: number): SimulatedChain {
+  const chain = plainChain({ objectives, reportsFinal: true });
+  const revertsAtMs = (member: number) => (member === 0 ? 13_500 : 12_500);
+  chain.view = (member, ms) => ({
+    head: chain.heightAt(ms),
+    ...(ms >= revertsAtMs(member) && ms < untilMs && { final: 9 }),
+  });
+  return chain;
+}
+
+test("a final height that decreases on all members and does not recover prevents a pass", async () => {
+  const { verdict, texts } = await judgeSimulated(withRevertedFinality(Number.POSITIVE_INFINITY));
+  expect(verdict).toBe("invalid");
+  expect(texts.retention).toContain("the final height fell from 18 to 9");
+});
+
+test("the run waits for members to finalize their blocks again", async () => {
+  const { verdict, texts } = await judgeSimulated(withRevertedFinality(20_000));
+  expect(verdict).toBe("pass");
+  expect(texts["catch-up"]).toContain("4 members reached height 25");
+});
+
+test("a run is invalid if members report their previous height but no longer return the blocks", async () => {
+  const chain = plainChain();
+  chain.view = (_, ms) => ({ head: chain.heightAt(Math.min(ms, 13_000)), ...(ms > 13_150 && { keeps: 0 }) });
+  const { verdict, texts } = await judgeSimulated(chain);
+  expect(verdict).toBe("invalid");
+  expect(texts.retention).toContain("could not be read again after the load");
+});
+
+test("after a fork heals, the report lists each reversed transaction and whether it was included again", async () => {
+  // Only member 3 confirms heights 9 to 11. The main branch later includes all but one of those transactions.
+  const chain = plainChain({
+    objectives,
+    depth: 1,
+    contentsOf: (height, branch, planned) => {
+      if (branch !== "main") return planned(height);
+      if (height === 9) return [];
+      return height === 14 ? [...planned(9).filter((id) => id !== "tx-3250"), ...planned(14)] : planned(height);
+    },
+  });
+  chain.view = (member, ms) => ({
+    head: chain.heightAt(ms),
+    ...(member === 3 && ms < 7_500 && { branch: { name: "side", from: 9 } }),
+  });
+  const { texts, tables = [], metrics, states } = await judgeSimulated(chain);
+  expect(texts.retention).toContain("12 confirmed transactions were reversed, and 11 of them were included again");
+  expect(tables[0]?.rows.slice(0, 2)).toEqual([
+    ["tx-3250", "9", "no"],
+    ["tx-3000", "9", "at height 14"],
+  ]);
+  expect([metrics.lost_transactions, states.recovery, states["catch-up"]]).toEqual([1, "held", "held"]);
+});

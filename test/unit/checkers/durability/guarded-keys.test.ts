@@ -1,0 +1,62 @@
+import { expect, test } from "vitest";
+import { GuardedKeys } from "../../../../checkers/durability/guarded-keys.ts";
+import { SampledKeys } from "../../../../checkers/durability/sampled-keys.ts";
+import { WriteLog } from "../../../../checkers/durability/write-log.ts";
+import type { RunSpec } from "../../../../schema/run/spec.ts";
+import { seededRandom } from "../../../../workloads/core/random.ts";
+
+const specOf = (faults: object[], valueSize = 64) =>
+  ({
+    workers: 1,
+    faults,
+    phases: { warmupMs: 1_000 },
+    parameters: { valueSize },
+    arrival: { kind: "open", ratePerSecond: 100 },
+  }) as unknown as RunSpec;
+const crash = { kind: "power", atMs: 4_000 };
+
+/**
+ * Writes to one key, or to a sampled key, every 10 ms for 20 s, and loses the last write before `crashMs`. Returns true
+ * if the read-back detects the loss.
+ */
+function isLossDetected(spec: RunSpec, crashMs: number, seed: number): boolean {
+  const sampled = new SampledKeys(spec, (index) => `sampled-${index}`);
+  const guarded = new GuardedKeys(spec);
+  const log = new WriteLog();
+  const store = new Map<string, string>();
+  for (let elapsedMs = 0; elapsedMs < 20_000; elapsedMs += 10) {
+    const context = { sequence: elapsedMs, elapsedMs, random: seededRandom(seed, elapsedMs) };
+    const { key, ...traits } = guarded.forWrite(sampled.forWrite("key", context), context);
+    const value = String(elapsedMs);
+    const startUs = elapsedMs * 1000;
+    log.add(key, { value, startUs, acknowledgedUs: startUs + 1, settledUs: startUs + 1 }, traits);
+    if (elapsedMs !== crashMs - 10) store.set(key, value);
+  }
+  return log.selectKeys(seededRandom(seed, 0)).some(({ key, possible }) => !possible.has(store.get(key) ?? null));
+}
+
+test.each([0, 300, 2_000])(
+  "always reads back the last write before a fault, even if the fault starts %i ms late",
+  (lateMs) => {
+    const detections = (faults: object[]) =>
+      Array.from({ length: 20 }, (_, seed) => isLossDetected(specOf(faults), 5_000 + lateMs, seed)).filter(Boolean)
+        .length;
+    expect(detections([crash])).toBe(20);
+    expect(detections([])).toBeLessThan(17);
+  },
+);
+
+test("reads follow a key to its new version, so they still find stale values", () => {
+  const keys = new GuardedKeys(specOf([crash]));
+  const steps = [1_000, 4_500, 4_900, 9_000, 9_500].map((elapsedMs) => [
+    keys.forWrite({ key: "key" }, { elapsedMs }).key,
+    keys.forRead("key"),
+  ]);
+  expect(steps).toEqual(["key", "key", "key", "key-v1", "key-v1"].map((key) => [key, key]));
+});
+
+test("limits the number of additional keys by the total size of their values", () => {
+  const keys = new GuardedKeys(specOf([crash], 2 ** 20));
+  const names = Array.from({ length: 2_000 }, (_, ms) => keys.forWrite({ key: "key" }, { elapsedMs: 5_000 + ms }).key);
+  expect(new Set(names).size).toBe(1 + 128);
+});

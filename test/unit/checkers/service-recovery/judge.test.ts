@@ -1,0 +1,162 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { judge } from "../../../../checkers/service-recovery/judge.ts";
+import type { ConductorResult } from "../../../../schema/results/run-files.ts";
+import type { FaultEvidence } from "../../../../schema/run/spec.ts";
+import { analyseSimulatedRun } from "../../../support/results/analysed-run.ts";
+import { podRecord } from "../../../support/results/conductor-results.ts";
+import { type SimulatedOperation, startAtMs } from "../../../support/results/operation-results.ts";
+import type { RunOptions } from "../../../support/results/results.ts";
+import { withCpuSamples } from "../../../support/results/run-edits.ts";
+
+/** The leader is killed at 4 s and is ready again at 7.2 s. The objective tolerates almost any number of failures. */
+const base: RunOptions = { measureMs: 45_000, ratePerSecond: 40, objectives: [{ metric: "success_ratio", min: 0.01 }] };
+const outageOf = (forMs: number, manner: "refused" | "held" | "hung" = "refused"): RunOptions => ({
+  outage: { fromMs: 4_000, forMs, manner },
+});
+const permanentOutage = outageOf(600_000);
+const withFields = (fields: object): RunOptions => ({ editExperiment: (experiment) => ({ ...experiment, ...fields }) });
+const within5s = withFields({ recover: "5s" });
+
+const withVictim = (changes: Partial<FaultEvidence["members"][number]>): RunOptions => ({
+  editConductor: (conductor) => ({
+    ...conductor,
+    faults: conductor.faults.map((fault) => ({
+      ...fault,
+      members: fault.members.map((member) => ({ ...member, ...changes })),
+    })),
+  }),
+});
+
+async function serviceResult(...options: RunOptions[]) {
+  const { summary } = await analyseSimulatedRun(Object.assign({}, base, ...options));
+  const { state, text } = summary.properties?.find(({ name }) => name === "service") ?? {};
+  return { verdict: summary.verdict, state, text, reasons: summary.reasons };
+}
+
+test.each(["refused", "hung"] as const)("the run fails if the network never recovers (%s requests)", async (manner) => {
+  expect(await serviceResult(outageOf(600_000, manner))).toMatchObject({
+    verdict: "fail",
+    state: "violated",
+    text: expect.stringMatching(/^no put succeeded for 37\.\d s after the last fault was over$/),
+  });
+});
+
+test("the property holds after a slow recovery, unless the recovery exceeds `recover`", async () => {
+  expect(await serviceResult(outageOf(38_000))).toMatchObject({ verdict: "pass", state: "held" });
+  expect(await serviceResult(outageOf(7_000), within5s)).toMatchObject({ verdict: "pass", state: "held" });
+  expect(await serviceResult(outageOf(10_000), within5s)).toMatchObject({ verdict: "fail", state: "violated" });
+  const slow = { timeoutMs: 20_000 };
+  expect(await serviceResult(outageOf(10_000, "held"), slow, within5s)).toMatchObject({
+    verdict: "fail",
+    state: "violated",
+  });
+});
+
+test("the property does not apply without faults, and can be waived", async () => {
+  expect(await serviceResult({ killAtMs: null })).toMatchObject({ verdict: "pass", state: undefined });
+  expect(await serviceResult(permanentOutage, withFields({ waive: ["service"] }))).toMatchObject({
+    verdict: "pass",
+    state: "not-checked",
+  });
+});
+
+test("a member that never becomes ready does not extend the fault period, but a member that is held down does", async () => {
+  expect(await serviceResult(permanentOutage, withVictim({ readyAtMs: null }))).toMatchObject({ state: "violated" });
+  const keptDown = withVictim({ readyAtMs: null, down: { fromMs: startAtMs + 6_100, untilMs: null } });
+  expect(await serviceResult(permanentOutage, keptDown)).toMatchObject({
+    state: "not-checked",
+    text: "a fault lasted until the end of the load",
+  });
+});
+
+test("operations that succeeded before a member's delayed start count as prior service", async () => {
+  const lateStart = withVictim({ down: { fromMs: startAtMs - 1_000, untilMs: startAtMs + 6_002 } });
+  expect(await serviceResult(permanentOutage, lateStart)).toMatchObject({ state: "violated" });
+});
+
+test("the property is not checked if only 10 s of load follow the last fault", async () => {
+  expect(await serviceResult(permanentOutage, { measureMs: 17_000 })).toMatchObject({
+    verdict: "pass",
+    state: "not-checked",
+    text: expect.stringContaining("too little load"),
+  });
+});
+
+test("the property is not checked if the failing operation never succeeded before the fault", async () => {
+  const editOperations = (operations: SimulatedOperation[]) =>
+    operations.map((operation) => (operation.operation === "put" ? { ...operation, outcome: "refused" } : operation));
+  expect(await serviceResult({ editOperations })).toMatchObject({
+    state: "not-checked",
+    text: "no put succeeded before the first fault either",
+  });
+});
+
+test("an outage that the machine or the cluster may have caused makes the run invalid", async () => {
+  const busy = await serviceResult(permanentOutage, { editWorker: withCpuSamples({ nodeBusy: 1 }) });
+  expect(busy).toMatchObject({ verdict: "invalid", state: "unknown" });
+  expect(busy.reasons).toContainEqual(expect.objectContaining({ check: "service-recovery", machine: true }));
+  const deleted = podRecord("kv-1", { goneAtMs: startAtMs + 8_000 });
+  const editConductor = (conductor: ConductorResult) => ({
+    ...conductor,
+    members: { pods: conductor.members?.pods.map((pod) => (pod.pod === "kv-1" ? deleted : pod)) },
+  });
+  expect(await serviceResult(permanentOutage, { editConductor })).toMatchObject({
+    verdict: "invalid",
+    state: "unknown",
+  });
+});
+
+describe("on a blockchain", () => {
+  async function kindsAfter(outage: RunOptions, settleMs: number, recover?: number) {
+    const { completeRun } = await analyseSimulatedRun({ ...base, ...outage, timeoutMs: 1_000 });
+    if (completeRun === null) throw new Error("the run is damaged");
+    const spec = { ...completeRun.spec, chain: { depth: 0, settleMs, operations: ["put"] } };
+    return judge({ ...completeRun, spec, experiment: { ...completeRun.experiment, recover } })?.violations?.map(
+      ({ kind }) => kind,
+    );
+  }
+
+  test("an outage is tolerated if it is shorter than the chain's settle period", async () => {
+    expect(await kindsAfter(permanentOutage, 60_000)).toBeUndefined();
+    expect(await kindsAfter(permanentOutage, 20_000)).toEqual(["no-recovery"]);
+  });
+
+  test("recovery may take twice as long as the halt during the fault", async () => {
+    expect(await kindsAfter(outageOf(3_200 + 7_000), 60_000, 5_000)).toBeUndefined();
+    expect(await kindsAfter(outageOf(3_200 + 9_000), 60_000, 5_000)).toEqual(["no-recovery"]);
+  });
+});
+
+describe.each([
+  ["never recovers", permanentOutage],
+  ["recovers too late", { ...outageOf(20_000), ...within5s }],
+])("the service property of a run that %s", (_, violating) => {
+  async function stateWithout(isRemoved: (operation: SimulatedOperation) => boolean) {
+    const editOperations = (operations: SimulatedOperation[]) =>
+      operations.filter((operation) => !isRemoved(operation));
+    return (await serviceResult(violating, { editOperations })).state;
+  }
+
+  test("does not hold if some or all operations are removed from the results", async () => {
+    expect(await stateWithout(() => false)).toBe("violated");
+    expect(await stateWithout(({ endpoint }) => endpoint === 1)).toBe("violated");
+    expect(await stateWithout(({ operation }) => operation === "put")).toBe("not-checked");
+    expect(await stateWithout(({ outcome }) => outcome !== "ok")).toBe("not-checked");
+    expect(await stateWithout(() => true)).toBe("not-checked");
+  });
+
+  test("does not hold after the operations of any time span are removed", async () => {
+    const time = fc.integer({ min: 0, max: 47_000 });
+    const neverHolds = fc.asyncProperty(time, time, async (fromMs, forMs) => {
+      const state = await stateWithout(({ intendedMs }) => intendedMs >= fromMs && intendedMs < fromMs + forMs);
+      expect(["violated", "not-checked"]).toContain(state);
+    });
+    const examples: [number, number][] = [
+      [0, 6_000],
+      [6_000, 20_000],
+      [6_000, 47_000],
+    ];
+    await fc.assert(neverHolds, { numRuns: 20, seed: 1, examples });
+  });
+});

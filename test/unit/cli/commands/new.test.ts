@@ -1,0 +1,103 @@
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { parse } from "yaml";
+import orreryPackage from "../../../../package.json" with { type: "json" };
+import { loadExperiment } from "../../../../schema/load.ts";
+import { execute } from "../../../support/cli.ts";
+
+let cwd: string;
+beforeEach(async () => {
+  cwd = await mkdtemp(join(tmpdir(), "orrery-new-"));
+});
+afterEach(() => rm(cwd, { recursive: true, force: true }));
+
+const orreryNew = (...args: string[]) =>
+  execute(process.execPath, [resolve("cli/orrery.js"), "new", ...args, "--json"], { cwd });
+
+test("`orrery new` creates the project files with the first experiment, and preserves existing content", async () => {
+  await writeFile(join(cwd, ".gitignore"), "results/\nsecrets");
+  const first = await orreryNew();
+  expect(JSON.parse(first.stdout), first.stderr).toEqual(["kv.yaml", "package.json", ".gitignore"]);
+  expect(await readFile(join(cwd, ".gitignore"), "utf8")).toMatch(/^results\/\nsecrets\nnode_modules\/\n/);
+  const manifest = await readFile(join(cwd, "package.json"), "utf8");
+  const second = await orreryNew("mesh");
+  expect(JSON.parse(second.stdout), second.stderr).toEqual(["mesh.yaml"]);
+  expect(await readFile(join(cwd, "package.json"), "utf8")).toBe(manifest);
+});
+
+test("`orrery new` writes nothing if one of its output files already exists", async () => {
+  await orreryNew("--workflow");
+  const before = await readdir(cwd);
+  const { code, stderr } = await orreryNew("quorum", "--workflow");
+  expect(code).toBe(3);
+  expect(stderr).toContain("preview.yml: already exists and will not be overwritten.");
+  expect(await readdir(cwd)).toEqual(before);
+});
+
+test("--workflow adds the preview workflow, and jobs that run the experiment with the packaged action", async () => {
+  await writeFile(join(cwd, "package.json"), "{}");
+  const folder = join(cwd, "my networks");
+  await mkdir(folder);
+  await execute(process.execPath, [resolve("cli/orrery.js"), "new", "mesh", "--workflow"], { cwd: folder });
+  const readWorkflow = (name: string) => readFile(join(cwd, ".github/workflows", name), "utf8");
+  expect(await readWorkflow("preview.yml")).toBe(await readFile("ci/workflow.yml", "utf8"));
+  const { jobs } = parse(await readWorkflow("orrery.yml"));
+  const step = { uses: "./node_modules/orrery", with: { files: "my?networks/mesh.yaml" } };
+  expect([jobs["pull-request"].steps.at(-1), jobs.nightly.steps.at(-1)]).toMatchObject([step, step]);
+  expect(orreryPackage.files).toEqual(expect.arrayContaining(["action.yml", "ci/*.yml"]));
+});
+
+test.each([
+  [["litecoin"], "litecoin.yaml"],
+  [["litecoin.yaml"], "litecoin.yaml"],
+  [[], "litecoin.yaml kv.yaml"],
+])("--workflow with the arguments %j runs an experiment that already exists", async (args, files) => {
+  await orreryNew("litecoin");
+  await writeFile(join(cwd, "compose.yaml"), "services: {}");
+  const { code, stderr } = await orreryNew(...args, "--workflow");
+  expect(code, stderr).toBe(0);
+  const { jobs } = parse(await readFile(join(cwd, ".github/workflows/orrery.yml"), "utf8"));
+  expect(jobs.nightly.steps.at(-1).with.files).toBe(files);
+  expect(stderr).toMatch(/a source that a runner can reach.*need package-lock\.json/s);
+});
+
+test("the CometBFT example needs at most 50 lines of YAML, 15 lines of script and no connector", async () => {
+  const { stdout, stderr } = await orreryNew("cometbft");
+  expect(JSON.parse(stdout), stderr).toEqual(["cometbft.yaml", "setup/cometbft.sh", "package.json", ".gitignore"]);
+  const linesOf = async (file: string) => (await readFile(join(cwd, file), "utf8")).trimEnd().split("\n");
+  const yaml = await linesOf("cometbft.yaml");
+  const script = await linesOf("setup/cometbft.sh");
+  expect(yaml.length).toBeLessThanOrEqual(50);
+  expect(script.length).toBeLessThanOrEqual(15);
+  // The first line contains the installation path, so its length varies.
+  expect([...yaml.slice(1), ...script].filter((line) => line.length > 120)).toEqual([]);
+  const { experiment, warnings } = await loadExperiment(join(cwd, "cometbft.yaml"));
+  expect(warnings).toEqual([]);
+  expect(experiment.network).toMatchObject({ replicas: 4 });
+  expect(experiment.network).not.toHaveProperty("connector");
+});
+
+test("`orrery new` copies an example together with its connector", async () => {
+  const { stdout, stderr } = await execute(process.execPath, [resolve("cli/orrery.js"), "new", "litecoin"], { cwd });
+  expect(stdout, stderr).toMatch(/connectors\/litecoin.ts.*\nrun it: npm install && /);
+});
+
+test("a variant of an example reuses the example's files, unless they were modified", async () => {
+  const write = (name: string) => execute(process.execPath, [resolve("cli/orrery.js"), "new", name], { cwd });
+  expect((await write("litecoin")).stdout).toContain("setup/litecoin.conf");
+  expect((await write("litecoin-double-spend")).stdout).toContain("written: litecoin-double-spend.yaml\n");
+  await rm(join(cwd, "litecoin.yaml"));
+  await writeFile(join(cwd, "setup/litecoin.conf"), "changed");
+  expect((await write("litecoin")).stderr).toMatch(/setup\/litecoin\.conf.*already exists/s);
+});
+
+test.each(["study-kv", "../examples/kv", "chain"])(
+  "`orrery new %s` fails and lists the available examples",
+  async (name) => {
+    const { code, stderr } = await orreryNew(name);
+    expect([code, await readdir(cwd)]).toEqual([3, []]);
+    expect(stderr).toContain("cometbft, cometbft-sentries, custom,");
+  },
+);

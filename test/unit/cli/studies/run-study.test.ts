@@ -1,0 +1,177 @@
+import { writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { describe, expect, test } from "vitest";
+import { studyText } from "../../../../analysis/study/outcome.ts";
+import { renderStudy } from "../../../../analysis/study/page.ts";
+import type { StudyRunner, StudyStep } from "../../../../cli/studies/recorded-runs.ts";
+import { StackRuns } from "../../../../cli/studies/stack-runs.ts";
+import { isStudyComplete, newStudyRecord, runStudy } from "../../../../cli/studies/study.ts";
+import { StudyRuns } from "../../../../cli/studies/study-runs.ts";
+import { createConsole } from "../../../../cli/terminal/console.ts";
+import { Interrupted } from "../../../../cli/terminal/interrupt.ts";
+import { loadStudy } from "../../../../schema/study/load.ts";
+import { type StudyRecord, type StudyRun, settingsText } from "../../../../schema/study/record.ts";
+import { clock, SimulatedRuns } from "../../../support/results/studies.ts";
+import { temporaryFolder } from "../../../support/toolchain.ts";
+
+const study = await loadStudy("examples/study-kv.yaml");
+const network = { capacity: 2_000, noise: 0.05 };
+
+/** Runs a study and returns the last saved record, which is all that remains if the command is killed. */
+async function runAndSave(record: StudyRecord, runner: StudyRunner, now = clock()): Promise<StudyRecord> {
+  let saved = record;
+  const save = async (changed: StudyRecord) => {
+    saved = structuredClone(changed);
+  };
+  const console = { info: () => undefined, warn: () => undefined };
+  await runStudy(study, record, { runner, save, console, now }).catch(() => undefined);
+  return saved;
+}
+
+const orderOf = ({ runs }: StudyRecord): string[] => runs.map(({ settings }) => settingsText(settings));
+
+test("runs every combination `repeat` times, grouped by network and in a different order in each repetition", async () => {
+  const record = await runAndSave(newStudyRecord(study, new Date(0)), new SimulatedRuns(network));
+  const order = orderOf(record);
+  expect(order).toHaveLength(18);
+  const first = order.slice(0, 9);
+  const second = order.slice(9);
+  expect(new Set(first).size).toBe(9);
+  expect([...first].sort()).toEqual([...second].sort());
+  expect(first).not.toEqual(second);
+  const networks = record.runs.map(({ settings }) => settings["network.replicas"]);
+  expect(networks.filter((replicas, index) => replicas !== networks[index - 1]).length).toBeLessThanOrEqual(6);
+  expect(isStudyComplete(study, record)).toBe(true);
+});
+
+test("a study that is repeatedly killed and resumed executes the same runs in the same order", async () => {
+  const uninterrupted = await runAndSave(newStudyRecord(study, new Date(0)), new SimulatedRuns(network));
+  const runs = new SimulatedRuns(network);
+  const now = clock();
+  let record = newStudyRecord(study, new Date(0));
+  for (let kills = 0; !isStudyComplete(study, record); kills += 1) {
+    expect(kills).toBeLessThan(30);
+    const killAfter = runs.steps.length + 2;
+    const runner: StudyRunner = {
+      execute: async (step) => {
+        if (runs.steps.length >= killAfter) throw new Error("killed");
+        return await runs.execute(step);
+      },
+      // Every second interrupted run had completed when the command was killed.
+      recover: async (step) => (kills % 2 === 0 ? await runs.execute(step) : undefined),
+    };
+    record = await runAndSave(record, runner, now);
+  }
+  expect(orderOf(record)).toEqual(orderOf(uninterrupted));
+});
+
+test("retries and records invalid runs, and abandons a combination that has no valid run", async () => {
+  const someInvalid = await runAndSave(
+    newStudyRecord(study, new Date(0)),
+    new SimulatedRuns({ ...network, invalid: (run) => run % 5 === 0 }),
+  );
+  expect(someInvalid.runs.filter(({ verdict }) => verdict !== "invalid")).toHaveLength(18);
+  const allInvalid = await runAndSave(
+    newStudyRecord(study, new Date(0)),
+    new SimulatedRuns({ ...network, invalid: () => true }),
+  );
+  expect(allInvalid.runs).toHaveLength(27);
+  expect(isStudyComplete(study, allInvalid)).toBe(true);
+});
+
+test("a study with repeat and without vary runs the same experiment several times", async () => {
+  const file = join(await temporaryFolder(), "again.yaml");
+  await writeFile(file, `schema: orrery/study/v1\nexperiment: ${resolve("examples/kv.yaml")}\nrepeat: 4\n`);
+  const repeated = await loadStudy(file);
+  const console = { info: () => undefined, warn: () => undefined };
+  const dependencies = { runner: new SimulatedRuns(network), save: async () => undefined, console, now: clock() };
+  const record = await runStudy(repeated, newStudyRecord(repeated, new Date(0)), dependencies);
+  expect(record.runs.map(({ settings }) => settings)).toEqual([{}, {}, {}, {}]);
+  expect(isStudyComplete(repeated, record)).toBe(true);
+  expect(studyText(record)).toContain("4 runs: 4 passed");
+  expect(renderStudy(record)).toContain(record.runs[3]?.run);
+});
+
+/** Runs a study in which the runs that `forks` selects have a violation. */
+async function withForks(file: string, forks: (step: StudyStep, index: number) => boolean) {
+  const loaded = await loadStudy(file);
+  const simulated = new SimulatedRuns(network);
+  const execute = async (step: StudyStep): Promise<StudyRun> => {
+    const count = JSON.parse(step.settings["network.twins.of"] ?? "[]").length;
+    const isForked = forks(step, simulated.steps.length);
+    return {
+      ...(await simulated.execute(step)),
+      ...(count > 0 && { twins: { count, share: count / 4 } }),
+      ...(isForked && { verdict: "fail", violations: ["forked-chain"] }),
+    };
+  };
+  const console = { info: () => undefined, warn: () => undefined };
+  const dependencies = {
+    runner: { execute: execute, recover: simulated.recover },
+    save: async () => undefined,
+    console,
+    now: clock(),
+  };
+  const record = await runStudy(loaded, newStudyRecord(loaded, new Date(0)), dependencies);
+  return {
+    record,
+    redeployed: simulated.steps.flatMap(({ needsNewNetwork }, index) => (needsNewNetwork ? index : [])),
+  };
+}
+
+test("deploys a new network for the run after a violation", async () => {
+  expect((await withForks("examples/study-kv.yaml", (_, index) => index === 4)).redeployed).toEqual([5]);
+});
+
+test("a study of twins deploys a network for every run, and reports the violations per number of twins", async () => {
+  const { record, redeployed } = await withForks(
+    "examples/study-twins.yaml",
+    ({ settings }) => settings["network.twins.of"] === "[0,1]",
+  );
+  expect(redeployed).toEqual([0, 1, 2, 3]);
+  expect(studyText(record).split("\n")).toEqual([
+    "2 combinations, 4 runs: 2 passed, 2 failed. With 1 Byzantine validator (25 % of the voting weight): no violation in 2 runs. With 2 Byzantine validators (50 % of the voting weight): forked chain in 2 of 2 runs.",
+    "",
+    "  network.twins.of [0]: 2 pass",
+    "  network.twins.of [0, 1]: 2 fail",
+  ]);
+});
+
+describe("a run that needs a new network", () => {
+  /** Returns the steps that the runner performs before it starts the run. */
+  async function prepare(file: string, wasDeployed: boolean, earlier?: Pick<StudyRecord, "wasDeployed">) {
+    const loaded = await loadStudy(file);
+    const steps = [] as string[];
+    class Stub extends StudyRuns {
+      override get wasDeployed() {
+        return wasDeployed;
+      }
+      override destroyNetwork = async () => void steps.push("destroy");
+      override prepareRun = () => Promise.reject(new Error("run"));
+    }
+    const session = { console: { warn: () => steps.push("warn") } } as never;
+    const runner = new Stub(loaded, { target: "none" }, "results", session, earlier as StudyRecord);
+    await runner
+      .execute({ run: "next", settings: {}, loaded: loaded.base, needsNewNetwork: true })
+      .catch(({ message }) => steps.push(message));
+    return steps;
+  }
+
+  test("destroys a network that the study deployed, even if an earlier command deployed it", async () => {
+    expect(await prepare("examples/study-twins.yaml", false)).toEqual(["destroy", "run"]);
+    expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: false })).toEqual(["destroy", "run"]);
+  });
+
+  test("never destroys a network that was deployed before the study", async () => {
+    const rejection = [expect.stringContaining("is already deployed, and the next run needs a new one")];
+    expect(await prepare("examples/study-twins.yaml", true)).toEqual(rejection);
+    expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: true })).toEqual(rejection);
+    expect(await prepare("examples/study-kv.yaml", true)).toEqual(["warn", "run"]);
+  });
+});
+
+test("starts no further run after an interrupt", async () => {
+  const signals = { command: AbortSignal.abort(new Interrupted()), children: new AbortController().signal };
+  const runs = new StackRuns(study.base, { target: "none" }, "results", { console: createConsole(true), signals });
+  await expect(runs.prepareRun(study.base, "next")).rejects.toThrow(Interrupted);
+});

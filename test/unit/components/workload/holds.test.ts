@@ -1,0 +1,78 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { holdScript } from "../../../../components/workload/holds.ts";
+import { loadExperiment } from "../../../../schema/load.ts";
+import { holdName, podShell } from "../../../../schema/run/spec.ts";
+import { systemNames } from "../../../../schema/systems/index.ts";
+import { sampleGraph } from "../../../../stacks/sample.ts";
+
+type Pod = Readonly<Record<"containers" | "initContainers", readonly { readonly name: string }[] | undefined>>;
+
+const graphOf = async (system: string, fields: string) => {
+  const faults = `[{at: 5s, ${fields}, target: {ordinals: [1]}}]`;
+  return await sampleGraph(
+    (await loadExperiment(`examples/${system}.yaml`, { faults, objectives: "[]" })).experiment,
+    {},
+  );
+};
+
+test.each(systemNames())(
+  "%s members get the init container that delays their start only if a fault needs it",
+  async (system) => {
+    for (const fields of ["kind: kill, for: 5s", "kind: start"]) {
+      const graph = await graphOf(system, fields);
+      const pods = graph.flatMap(({ inputs }) => (inputs.spec as { template?: { spec: Pod } })?.template?.spec ?? []);
+      const members = pods.filter(({ containers }) => containers?.some(({ name }) => name === podShell.container));
+      expect(members).not.toEqual([]);
+      expect(pods.filter(({ initContainers }) => initContainers?.[0]?.name === holdName)).toEqual(members);
+    }
+    expect(JSON.stringify(await graphOf(system, "kind: kill"))).not.toContain(holdName);
+  },
+);
+
+/** Runs the init script with a hold that expires in `seconds`. Returns the exit code and `hasWaited`. */
+async function runHoldScript(
+  seconds: number | undefined,
+  whileWaiting?: (file: string, signal: () => void) => unknown,
+) {
+  const folder = await mkdtemp(join(tmpdir(), "orrery-holds-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const file = join(folder, "kv-1");
+  await writeFile(join(folder, "kv-0"), "9999999999");
+  if (seconds !== undefined) await writeFile(file, `${Math.floor(Date.now() / 1000) + seconds}`);
+  const script = holdScript.replace("/bin/busybox ", "").replace("sleep 1", "echo waits; sleep 0.05");
+  const child = spawn("sh", ["-c", script, folder], { env: { ...process.env, POD_NAME: "kv-1" } });
+  let hasWaited = false;
+  child.stdout.once("data", () => {
+    hasWaited = true;
+    void whileWaiting?.(file, () => child.kill("SIGTERM"));
+  });
+  const [code] = await once(child, "close");
+  return { code, hasWaited };
+}
+
+test("the init container exits immediately if its pod has no hold file or the hold has expired", async () => {
+  expect(await runHoldScript(undefined)).toEqual({ code: 0, hasWaited: false });
+  expect(await runHoldScript(-1)).toEqual({ code: 0, hasWaited: false });
+});
+
+test("the init container waits until it is signaled, or the hold is removed or expires", async () => {
+  const waited = { code: 0, hasWaited: true };
+  expect(await runHoldScript(3_600, (_, signal) => signal())).toEqual(waited);
+  expect(await runHoldScript(3_600, (file) => rm(file))).toEqual(waited);
+  expect(await runHoldScript(3_600, (file) => writeFile(file, "1"))).toEqual(waited);
+});
+
+test("keeping a single container down requires permission to patch pods, but no init container", async () => {
+  const podPatches = JSON.stringify({ apiGroups: [""], resources: ["pods"], verbs: ["patch"] });
+  const rendered = async (fields: string) => JSON.stringify(await graphOf("custom", fields));
+  const withDowntime = await rendered("kind: kill, container: member, for: 5s");
+  expect(withDowntime).toContain(podPatches);
+  expect(withDowntime).not.toContain(holdName);
+  expect(await rendered("kind: kill, container: member")).not.toContain(podPatches);
+  expect(await rendered("kind: kill, for: 5s")).not.toContain(podPatches);
+});

@@ -1,0 +1,56 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import {
+  clusterId,
+  hardwareAddress,
+  linkCandidates,
+  linkCount,
+  linkOf,
+  linksInUse,
+} from "../../../../local/cluster/addresses.ts";
+
+const index = fc.integer({ min: 0, max: linkCount - 1 });
+const toInteger = (address: string) => address.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
+
+describe("link addresses", () => {
+  test("are unique, lie in 198.19.128.0/17 outside the Service range, and map back to their index", () => {
+    fc.assert(
+      fc.property(index, index, (a, b) => {
+        const left = linkOf(a);
+        const right = linkOf(b);
+        expect(toInteger(left.hostAddress)).toBeGreaterThan(toInteger("198.19.128.0"));
+        expect(toInteger(left.nodeAddress)).toBeLessThan(toInteger("198.19.255.255"));
+        expect(toInteger(left.nodeAddress) - toInteger(left.hostAddress)).toBe(1);
+        expect(left.hostInterface.length).toBeLessThanOrEqual(15);
+        expect(left.hostAddress === right.hostAddress).toBe(a === b);
+        expect(linksInUse([`${left.hostAddress}/30`])).toEqual(new Set([a]));
+        expect(linksInUse([left.nodeAddress])).toEqual(new Set([a]));
+      }),
+    );
+  });
+
+  test("outside the link range are not counted as in use", () => {
+    expect(linksInUse(["127.0.0.1/8", "198.19.0.1", "198.18.200.1/15", "10.0.0.1", ""])).toEqual(new Set());
+  });
+
+  test("cannot be created for an index that is out of range", () => {
+    expect(() => linkOf(linkCount)).toThrow(RangeError);
+    expect(() => linkOf(-1)).toThrow(RangeError);
+  });
+
+  test("are offered in an order that depends on the cluster ID, each once, skipping those in use", () => {
+    const id = clusterId("/home/x/.orrery/clusters/local");
+    const all = [...linkCandidates(id, new Set())];
+    expect(new Set(all).size).toBe(linkCount);
+    const [first, second] = all;
+    const next = [...linkCandidates(id, new Set([first ?? 0]))];
+    expect(next[0]).toBe(second);
+    expect(next).toHaveLength(linkCount - 1);
+  });
+
+  test("include a locally administered unicast MAC address that differs between cluster IDs", () => {
+    const address = hardwareAddress(clusterId("/a"));
+    expect(address).toMatch(/^02(:[0-9a-f]{2}){5}$/);
+    expect(address).not.toBe(hardwareAddress(clusterId("/b")));
+  });
+});

@@ -1,0 +1,26 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { expect, test } from "vitest";
+import { ConductorClient } from "../../../../workloads/core/conductor-client.ts";
+
+test("measures the clock offset even if one request to the conductor fails", async () => {
+  let requestCount = 0;
+  const server = createServer((request, response) => {
+    requestCount += 1;
+    const now = Date.now();
+    if (requestCount === 3) request.socket.destroy();
+    else response.end(JSON.stringify({ receivedAtMs: now, sentAtMs: now }));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const client = new ConductorClient({ url, run: "run", token: "token", worker: 0 });
+  try {
+    const { roundTripMs } = await client.clockOffset(AbortSignal.timeout(30_000));
+    expect(roundTripMs).toBeGreaterThanOrEqual(0);
+    expect(requestCount).toBe(13);
+  } finally {
+    await client.close();
+    server.close();
+  }
+});

@@ -1,0 +1,313 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+import { describe, expect, type TestContext, test } from "vitest";
+import { planRun } from "../../../../components/workload/run-spec.ts";
+import { parseExperiment } from "../../../../schema/load.ts";
+import { runSpecSchema } from "../../../../schema/run/spec.ts";
+import { NoBlockError, UnreadableResponseError } from "../../../../workloads/core/connector.ts";
+import { seededRandom } from "../../../../workloads/core/random.ts";
+import { checkServer } from "../../../../workloads/custom/conformance.ts";
+import { blocks, connect, role } from "../../../../workloads/custom/connector.ts";
+import { clientSchema } from "../../../../workloads/custom/parameters.ts";
+import { prepareNetwork } from "../../../../workloads/custom/prepare.ts";
+import { blocks as quorumBlocks } from "../../../../workloads/quorum/connector.ts";
+import { type StubShape, stubChain, stubSection } from "../../../support/chains/stub-chain.ts";
+
+const endpointAt = (url: string, ordinal = 0) => ({ group: "member", ordinal, pod: `member-${ordinal}`, url });
+
+/** Plans a run, and passes its specification through JSON as a driver receives it. */
+function specOf(network: object, rest: object = {}, endpoints = [endpointAt("http://127.0.0.1:1")]) {
+  const workload = { operations: { send: 1 }, arrival: { rate: "50/s" }, phases: { measure: "30s" } };
+  const written = { schema: "orrery/v1", name: "test", network, workload, ...rest };
+  const { experiment } = parseExperiment(JSON.stringify(written), "test.yaml");
+  const planned = planRun(experiment, "run-1", {
+    namespace: "n",
+    endpoints,
+    podSelector: {},
+    conductorUrl: "http://c",
+  });
+  const spec = runSpecSchema.parse(JSON.parse(JSON.stringify(planned)));
+  return { ...spec, parameters: { ...spec.parameters, ports: {} } };
+}
+const custom = (changes: object = {}) => ({
+  system: "custom",
+  image: "node",
+  ports: { rpc: 80 },
+  ...stubSection,
+  ...changes,
+});
+const withChain = (changes: object, more: object = {}) =>
+  custom({ chain: { ...stubSection.chain, ...changes }, ...more });
+
+/** Starts a JSON-RPC server. An undefined result closes the connection. */
+async function rpcServer({ onTestFinished }: TestContext, resultOf: (method: string, params: unknown[]) => unknown) {
+  const server = createServer(async (request, response) => {
+    if (request.method === "GET") return response.end();
+    const { method, params } = (await json(request)) as { method: string; params: unknown[] };
+    const result = resultOf(method, params);
+    return result === undefined ? response.destroy() : response.end(JSON.stringify({ jsonrpc: "2.0", id: 1, result }));
+  });
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return endpointAt(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+}
+const call = (method: string, ...params: unknown[]) => ({ post: "/", json: { jsonrpc: "2.0", id: 1, method, params } });
+const context = { sequence: 1, random: seededRandom(1, 1), headers: {}, remainingMs: () => 5_000 };
+
+describe("a replicated log", () => {
+  const connector = `export const connect = () => ({ entry: ({ height }) => (height > 2 ? null : "same") });`;
+  const log = (more: object = {}) => withChain({ block: { call: "entry", entry: "body", ...more } }, { connector });
+
+  test("maps each position to one transaction, and gives equal entries at different positions different hashes", async () => {
+    const spec = specOf(log());
+    const read = async (position: number) =>
+      await blocks(spec.parameters)?.block(endpointAt("http://node:1"), position);
+    const first = await read(1);
+    const second = await read(2);
+    expect([spec.chain?.isLog, first?.transactions, second?.transactions]).toEqual([true, ["same"], ["same"]]);
+    expect(first?.hash).not.toBe(second?.hash);
+    await expect(read(3)).rejects.toThrow(NoBlockError);
+  });
+
+  test("treats a member that returns its last position as running, if there is no HTTP or role request", async () => {
+    const connectorSource = `export const connect = ({ ordinal }) => ({ last: () => (ordinal === 0 ? 1 : Promise.reject(new Error("down"))) });`;
+    const { parameters } = specOf(
+      withChain({ head: { call: "last", height: "body" } }, { connector: connectorSource }),
+    );
+    const members = [0, 1].map((ordinal) => role(endpointAt("http://127.0.0.1:1", ordinal), [], parameters));
+    expect(await Promise.all(members)).toEqual([{ pod: "member-0", ordinal: 0, role: "member" }, undefined]);
+  });
+
+  test("rejects a `hash` field, and is required for a lost_entries objective", () => {
+    expect(() => specOf(log({ hash: "body" }))).toThrow("`entry` instead of hash");
+    expect(() => specOf(custom(), { objectives: [{ metric: "lost_entries", max: 0 }] })).toThrow("`entry` in network");
+  });
+});
+
+describe("the prepare request", () => {
+  const network = custom({ prepare: { ...call("create"), ok: "json.result == 'created'" } });
+
+  test("is sent by the first worker until it succeeds", async (t) => {
+    const results = ["created", "no leader", undefined];
+    const spec = specOf(network, {}, [await rpcServer(t, () => results.pop())]);
+    await (await connect(spec, { worker: 1 })).close();
+    expect(results).toHaveLength(3);
+    await (await connect(spec, { worker: 0 })).close();
+    expect(results).toEqual([]);
+  });
+
+  test("fails the run with the last error if it never succeeds", async (t) => {
+    const client = clientSchema.parse(specOf(network).parameters);
+    const node = await rpcServer(t, () => "exists");
+    await expect(prepareNetwork(client, node, 0)).rejects.toThrow(/prepare did not succeed at member-0.*is false/);
+  });
+});
+
+describe("the block reader", () => {
+  test.for([
+    [26, 26],
+    ["26", 26],
+    ["0x1A", 26],
+  ])("parses the height %j as %i", async ([height, expected], t) => {
+    const node = await rpcServer(t, () => height);
+    const reader = blocks(specOf(withChain({ head: { ...call("height"), height: "json.result" } })).parameters);
+    expect(await reader?.head(node)).toBe(expected);
+  });
+
+  test.for([[null], [""], [-1], [1.5], ["1a"], [[3]], [true]])("rejects %j as a height", async ([height], t) => {
+    const node = await rpcServer(t, () => height);
+    const reader = blocks(specOf(withChain({ head: { ...call("height"), height: "json.result" } })).parameters);
+    await expect(reader?.head(node)).rejects.toThrow(UnreadableResponseError);
+  });
+
+  test("formats a height as a number, a string or hex, and supports arithmetic on numeric strings", async (t) => {
+    const node = await rpcServer(t, (method, params) => (method === "block" ? JSON.stringify(params) : "0x10"));
+    const block = { ...call("block", "{height}", "{string(height)}", "{height.hex()}"), hash: "json.result" };
+    const final = { ...call("height"), height: "json.result.number() - 2" };
+    const reader = blocks(specOf(withChain({ block, final }, { operations: { send: { get: "/" } } })).parameters);
+    expect(await reader?.block(node, 26)).toEqual({ hash: '[26,"26","0x1a"]', transactions: [] });
+    expect(await reader?.final?.(node)).toBe(14);
+  });
+
+  test("rejects a block number as a hash, and quotes a short response in the error", async (t) => {
+    const node = await rpcServer(t, (_, [height]) => (height === "0x1a" ? { number: height } : null));
+    const block = { ...call("block", "{height.hex()}"), hash: "json.result.number", transactions: "[]" };
+    const reader = blocks(specOf(withChain({ block })).parameters);
+    await expect(reader?.block(node, 26)).rejects.toThrow('"json.result.number" gives a height, 0x1a, not a hash');
+    await expect(reader?.block(node, 27)).rejects.toThrow('the response is {"jsonrpc":"2.0","id":1,"result":null}');
+  });
+
+  test("can call a connector function for each kind of request", async () => {
+    const connector = `export const connect = () => ({
+      head: () => 7,
+      block: ({ height }) => (height < 3 ? null : { hash: "h" + height, extrinsics: ["x"] }),
+    });`;
+    const head = { call: "head", height: "body" };
+    const block = { call: "block", hash: "json.hash", transactions: "json.extrinsics" };
+    const {
+      parameters,
+      endpoints: [node = expect.fail()],
+    } = specOf(withChain({ head, block, final: head }, { connector }));
+    const reader = blocks(parameters);
+    expect([await reader?.head(node), await reader?.final?.(node)]).toEqual([7, 7]);
+    expect(await reader?.block(node, 5)).toEqual({ hash: "h5", transactions: ["x"] });
+    await expect(reader?.block(node, 2)).rejects.toThrow(UnreadableResponseError);
+  });
+
+  test("of the quorum system reads Ethereum blocks, and detects a block that a node does not have", async (t) => {
+    const block = { hash: "0xab", parentHash: "0xaa", number: "0xff", transactions: ["0xcd"] };
+    const node = await rpcServer(t, (method, [height]) =>
+      method === "eth_blockNumber" ? "0xff" : height === "0xff" ? block : null,
+    );
+    const reader = quorumBlocks();
+    const expected = { hash: "0xab", parent: "0xaa", transactions: ["0xcd"] };
+    expect(await reader.block(node, await reader.head(node))).toEqual(expected);
+    await expect(reader.block(node, 256)).rejects.toThrow(NoBlockError);
+  });
+
+  test.for<[string, object, unknown, boolean]>([
+    ["a null result", {}, null, true],
+    ["a block of another height", { height: "json.result.slot" }, { slot: 4, hash: "h" }, true],
+    ["a response that matches `absent`", { absent: "has(json.result.skipped)" }, { skipped: true }, true],
+    ["any other response without a hash", {}, { skipped: true }, false],
+  ])("decides whether %s (%j, %j) means that the block is absent: %s", async ([, fields, result, isAbsent], t) => {
+    const node = await rpcServer(t, () => result);
+    const block = { ...call("block", "{height}"), hash: "json.result.hash", transactions: "[]", ...fields };
+    const reader = blocks(specOf(withChain({ block })).parameters);
+    const error = await reader?.block(node, 5).catch((thrown: unknown) => thrown);
+    expect(error).toBeInstanceOf(UnreadableResponseError);
+    expect(error instanceof NoBlockError).toBe(isAbsent);
+  });
+
+  test.each([
+    [{ consensus: "qbft" }, 0],
+    [{ consensus: "raft", nodes: 3 }, 0],
+    [{ consensus: "clique", nodes: 7, validators: 5 }, 5],
+    [{ consensus: "clique", chain: { final: { depth: 2 } } }, 2],
+  ])("of a quorum network with %j treats blocks as final at depth %i", (section, depth) => {
+    const workload = { operations: { transfer: 1 }, arrival: { rate: "5/s" }, phases: { measure: "30s" } };
+    const operations = ["transfer", "contract_call", "private_transfer", "deploy"];
+    expect(specOf({ system: "quorum", ...section }, { workload }).chain).toEqual({
+      depth,
+      settleMs: 60_000,
+      operations,
+    });
+  });
+});
+
+describe("a transaction", () => {
+  const send = async (t: TestContext, transaction: string, resultOf: () => unknown) => {
+    const nodes = [await rpcServer(t, resultOf), { ...(await rpcServer(t, resultOf)), ordinal: 1 }];
+    const operations = { send: { ...call("send", "{key}", "{value}"), writes: true, transaction } };
+    const connector = await connect(specOf(custom({ operations }), {}, nodes), { worker: 0 });
+    t.onTestFinished(() => connector.close());
+    return await connector.operations.send?.(context);
+  };
+
+  test("can get its ID from the response", async (t) => {
+    expect(await send(t, "json.result", () => "0xabc")).toMatchObject({ ok: true, transaction: "0xabc" });
+  });
+
+  test("fails if it is acknowledged without an ID", async (t) => {
+    expect(await send(t, "json.result.hash", () => ({}))).toMatchObject({ ok: false, code: "unexpected_answer" });
+  });
+
+  test("is sent only once, and keeps its ID if the response is lost", async (t) => {
+    let received = 0;
+    const outcome = await send(t, "'tx-' + key", () => {
+      received += 1;
+    });
+    expect(outcome).toMatchObject({ ok: false, transaction: expect.stringMatching(/^tx-w0-/) });
+    expect(received).toBe(1);
+  });
+});
+
+describe("an experiment is rejected if it has", () => {
+  const objectives = (metric: string) => ({ objectives: [{ metric, max: metric.includes(".") ? "5s" : 0 }] });
+  test.each<[string, object, object, RegExp]>([
+    [
+      "a block request without the height",
+      withChain({ block: { get: "/block", hash: "body" } }),
+      {},
+      /must contain \{height\}/,
+    ],
+    ["no finality rule", withChain({ final: undefined }), {}, /network\.chain\.final/],
+    ["a transaction but no chain section", custom({ chain: undefined }), {}, /cannot be looked up/],
+    [
+      "a `call` request but no connector",
+      withChain({ head: { call: "head", height: "body" } }),
+      {},
+      /chain\.head\.call/,
+    ],
+    [
+      "a lost_transactions objective but no transaction",
+      custom({ operations: { send: { get: "/" } } }),
+      objectives("lost_transactions"),
+      /needs an operation that submits/,
+    ],
+    [
+      "a finality objective for an operation that is not a transaction",
+      custom({ operations: { send: { get: "/" } } }),
+      objectives("send.finality.p50"),
+      /send\.finality\.p50/,
+    ],
+    ["a catch-up objective for a member that does not exist", custom(), objectives("catch_up_time.7"), /member 7/],
+  ])("%s", (_, network, rest, message) => {
+    expect(() => specOf(network, rest)).toThrow(message);
+  });
+});
+
+describe("the conformance check", () => {
+  const problems = async ({ onTestFinished }: TestContext, network: object, shape: StubShape = {}) => {
+    const { endpoints, close } = await stubChain(1, 50, shape);
+    onTestFinished(close);
+    const findings = await checkServer(endpoints[0]?.url ?? "", undefined, specOf(network).parameters);
+    return findings.flatMap(({ rule, problem }) => (problem === undefined ? [] : `${rule}: ${problem}`));
+  };
+
+  test("accepts a correct chain section", async (t) => {
+    expect(await problems(t, custom())).toEqual([]);
+  });
+
+  const linked = { ...stubSection.chain.block, parent: "json.result.block.header.last_block_id.hash" };
+
+  test.for<[string, StubShape]>([
+    ["heights without a block", { emptyEvery: 2 }],
+    ["a large first height and no empty blocks", { firstHeight: 5_000_000, needsTransactions: true }],
+    [
+      "no empty blocks, and blocks that are readable only after the next block",
+      { needsTransactions: true, indexLag: 1 },
+    ],
+    ["many blocks before a transaction is included", { inclusionDelay: 30 }],
+    ["8 MB blocks", { padding: 8_000_000, needsTransactions: true }],
+  ])("accepts a chain with %s", async ([, shape], t) => {
+    expect(await problems(t, withChain({ block: linked }), shape)).toEqual([]);
+  });
+
+  test("reports a parent hash that does not match the previous block", async (t) => {
+    const block = { ...linked, parent: "json.result.block_id.hash" };
+    expect(await problems(t, withChain({ block }))).toEqual([
+      expect.stringMatching(/^chain\.block\.parent .*: it gives \w+ at height \d+, but block \d+ is \w+$/),
+    ]);
+  });
+
+  test("reports both ID formats if the transaction ID does not match any ID in the blocks", async (t) => {
+    const operations = { send: { ...stubSection.operations.send, transaction: "'raw ' + key" } };
+    expect(await problems(t, custom({ operations }))).toEqual([
+      expect.stringMatching(
+        /^the transaction of send appears in a block: `transaction` gives raw \S+, but the new blocks have \w{40}/,
+      ),
+    ]);
+  });
+
+  test("reports a hash that is the same for every block, and a height that is missing from the response", async (t) => {
+    const block = { ...stubSection.chain.block, hash: "json.jsonrpc + '-chain'" };
+    const final = { get: "/status", height: "json.result.finalized" };
+    expect(await problems(t, withChain({ block, final }))).toEqual([
+      expect.stringMatching(/own hash: heights \d+ and \d+ both give 2\.0-chain$/),
+      expect.stringMatching(/^chain\.final .*"json\.result\.finalized" cannot be found/),
+    ]);
+  });
+});
