@@ -38,11 +38,18 @@ export function podChanges({ spec, conductor }: ConductorRecord): PodChange[] {
   const { pods } = members;
   const late = faults.flatMap(({ kind, members: held }) => (faultTraits[kind].startsLate ? held : []));
   const isHeld = ({ uid }: PodRecord): boolean => late.some(({ replacementUid }) => replacementUid === uid);
+  // If a pod was deleted just before the start, the deletion explains why its replacement was not ready.
+  const deletedBeforeStart = new Set(
+    pods
+      .flatMap((record) => podDeletionChanges(record, pods, faults))
+      .filter(({ by, atMs }) => by === "others" && atMs <= startAtMs)
+      .map(({ pod }) => pod),
+  );
   const changes = pods.flatMap((record) => [
     ...containerExitChanges(record, faults),
     ...podDeletionChanges(record, pods, faults),
     ...unscheduledChanges(record),
-    ...(isHeld(record) ? [] : unreadyAtStart(record, startAtMs)),
+    ...(isHeld(record) || deletedBeforeStart.has(record.pod) ? [] : unreadyAtStart(record, startAtMs)),
   ]);
   const missing = missingAtStart({ spec, conductor }, pods).map((pod): PodChange => {
     return { pod, atMs: startAtMs, by: "others", what: "absent when the load began" };
