@@ -1,5 +1,5 @@
-# Each container logs what happens to it, and `front` also logs how `store` responds. The log objectives therefore confirm
-# the conductor's evidence from inside the pods.
+# Each container logs the fault effects that it observes, and `front` also logs how `store` responds. The log objectives
+# therefore confirm the conductor's evidence from inside the pods.
 schema: orrery/v1
 name: container-faults
 network:
@@ -17,21 +17,21 @@ network:
     /node.py: |
       import os, socket, sys, threading, time
       name, port, ordinal = sys.argv[1:]
-      def say(text): print(f"{name}-{ordinal} {text}")
+      def log(text): print(f"{name}-{ordinal} {text}")
       with open(f"/data/{name}-starts", "a") as starts:
           starts.write("x")
-          say(f"start {starts.tell()}")
+          log(f"start {starts.tell()}")
       def serve(connection):
           with connection:
               try:
                   while connection.recv(4096): connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
-              except OSError: pass # the client has left
+              except OSError: pass # The client disconnected.
       def watch(check):
           last = "ok"
           while True:
               time.sleep(0.2)
               state = check()
-              if state not in (last, "ok"): say(state)
+              if state not in (last, "ok"): log(state)
               last = state
       def sync():
           with open(f"/data/{name}-data", "w") as file:
@@ -49,10 +49,10 @@ network:
                   connection.recv(100)
               has_answered = True
           except ConnectionRefusedError:
-              if has_answered and ordinal == "2": os._exit(3) # this member crashes without its store
+              if has_answered and ordinal == "2": os._exit(3) # This member crashes if its store is down.
               if has_answered: return "is refused"
           except TimeoutError: return "times out"
-          except ConnectionResetError: pass # the store was killed during this request
+          except ConnectionResetError: pass # The store was killed during this request.
           return "ok"
       for check in [sync, clock] + ([store] if name == "front" else []):
           threading.Thread(target=watch, args=[check], daemon=True).start()
@@ -81,7 +81,7 @@ faults:
   - { at: 16s, kind: disk, for: 3s, sync: fails, container: store, target: { ordinals: [1] } }
   - { at: 22s, kind: slow, for: 5s, cpu: 100m, container: store, target: { ordinals: [1] } }
   - { at: 34s, kind: memory, container: store, target: { ordinals: [1] } }
-  - { at: 12s, kind: kill, for: 2s, container: store, target: { ordinals: [0] } } # a second restart, which Kubernetes delays
+  - { at: 12s, kind: kill, for: 2s, container: store, target: { ordinals: [0] } } # Kubernetes delays this second restart.
   - { at: 38s, kind: kill, container: front, target: { ordinals: [0] } }
   - { at: 22s, kind: kill, target: { ordinals: [2] } }
 objectives:

@@ -1,4 +1,4 @@
-"""A program for containers.yaml. It reports what its container sees, and can be made unready."""
+"""The node for containers.yaml. GET /state reports its IP, version and files, and GET /toggle toggles readiness."""
 import glob, http.server, json, os, signal, sys
 
 port, ip = int(sys.argv[1]), sys.argv[2]
@@ -21,8 +21,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         global is_ready
         if self.path == "/toggle":
             is_ready = not is_ready
-        texts = {"/role": role, "/metrics": f"node_port {port}\n"}
-        body = (state() if self.path == "/state" else texts.get(self.path, "")).encode()
+        bodies = {"/role": role, "/metrics": f"node_port {port}\n"}
+        body = (state() if self.path == "/state" else bodies.get(self.path, "")).encode()
         self.send_response(503 if self.path == "/ready" and not is_ready else 200)
         self.send_header("Content-Type", "text/plain; version=0.0.4")
         self.send_header("Content-Length", len(body))

@@ -24,13 +24,13 @@ network:
     /node.py: |
       import glob, hashlib, http.server, json, os, socket, sys, threading, time
       hosts = sys.argv[1].split(",")
-      for host in hosts: socket.gethostbyname(host) # exits if a name does not resolve
+      for host in hosts: socket.gethostbyname(host) # Exit if a name does not resolve.
       other = hosts[1 - int(os.environ["PEER"])]
       udp = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
       udp.bind(("", 8080))
-      heard = []
+      received = []
       def listen():
-          while True: heard.append(int(udp.recv(100)))
+          while True: received.append(int(udp.recv(100)))
       def gossip():
           for number in range(10**9):
               try: udp.sendto(b"%d" % number, (other, 8080))
@@ -45,7 +45,7 @@ network:
           def do_GET(self):
               paths = [path for top in ["/setup", "/data", "/run", "/var/run"] for path in glob.glob(top + "/**", recursive=True)] if self.path == "/state" else []
               files = {path: describe(path) for path in paths if os.path.isfile(path)}
-              body = json.dumps({"files": files, "heard": heard if paths else []}).encode()
+              body = json.dumps({"files": files, "heard": received if paths else []}).encode()
               self.send_response(200); self.send_header("Content-Length", len(body)); self.end_headers(); self.wfile.write(body)
       for task in [listen, gossip]: threading.Thread(target=task, daemon=True).start()
       http.server.ThreadingHTTPServer(("", 8080), Handler).serve_forever()

@@ -1,9 +1,9 @@
-"""A member that streams numbers to every stable address that has contacted it, as replies to that contact."""
+"""A member that sends sequence numbers over UDP, as replies, to every stable address that has contacted it."""
 import glob, http.server, json, os, socket, sys, threading, time
 
-own = sys.argv[1]
-peers = [peer for peer in "".join(sys.argv[2:]).split(",") if peer not in ("", own)]
-state = {"address": own, "startTime": os.environ["ORRERY_START_TIME"], "deployed": 0, "sources": [], "heard": []}
+own_address = sys.argv[1]
+peers = [peer for peer in "".join(sys.argv[2:]).split(",") if peer not in ("", own_address)]
+state = {"address": own_address, "startTime": os.environ["ORRERY_START_TIME"], "deployed": 0, "sources": [], "heard": []}
 server, client = (socket.socket(socket.AF_INET, socket.SOCK_DGRAM) for _ in range(2))
 server.bind(("", 8080))
 client.bind(("", 0))
@@ -19,7 +19,7 @@ def listen():
 
 def send():
     for number in range(10**9):
-        packets = [(client, (peer, 8080)) for peer in peers] + [(server, one) for one in list(subscribers)]
+        packets = [(client, (peer, 8080)) for peer in peers] + [(server, subscriber) for subscriber in list(subscribers)]
         for sender, receiver in packets:
             try: sender.sendto(b"%d" % number, receiver)
             except OSError: pass
@@ -31,7 +31,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         state["deployed"] += self.path == "/deploy"
         body = b""
         if self.path == "/state":
-            socket.create_connection((own, 8080), timeout=5).close()  # A pod can reach its own address.
+            socket.create_connection((own_address, 8080), timeout=5).close()  # A pod can reach its own address.
             paths = [path for top in ["/setup", "/data"] for path in glob.glob(top + "/**", recursive=True)]
             body = json.dumps({**state, "files": {path: open(path).read() for path in paths if os.path.isfile(path)}}).encode()
         self.send_response(200 if state["deployed"] or self.path == "/state" else 503)

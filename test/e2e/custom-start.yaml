@@ -43,7 +43,7 @@ network:
       start, boot = open("/setup/shared/genesis").read().split()
       assert time.time() >= int(start) and not os.path.exists("/setup/member")
       for host in [boot, *os.environ["ORRERY_MEMBERS"].split()]: urllib.request.urlopen(f"http://{host}:8080/deploy")
-  operations: { ping: { get: /ping } } # fails until afterStart has run
+  operations: { ping: { get: /ping } } # This operation fails until afterStart has run.
 workload: { operations: { ping: 1 }, arrival: { rate: 10/s }, phases: { warmup: 2s, measure: 12s } }
 faults:
   - { at: 3s, kind: partition, for: 5s, links: { isolate: { ordinals: [0] } } }

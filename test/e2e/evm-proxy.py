@@ -32,8 +32,8 @@ def forward(body):
     for call in calls.values():
         change_call(call)
     request = Request("http://127.0.0.1:8545", json.dumps(body).encode(), {"content-type": "application/json"})
-    with urlopen(request) as answer:
-        responses = json.load(answer)
+    with urlopen(request) as http_response:
+        responses = json.load(http_response)
     for response in as_list(responses):
         change_response(calls[response["id"]], response)
     return responses

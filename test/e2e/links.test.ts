@@ -75,7 +75,8 @@ describe.skipIf(!cluster.available)("links between members on the local cluster"
     expectVerdict(run, "pass");
     expect(run.summary.faults.map(({ kind }) => kind).sort()).toEqual([...linkFaultKinds].sort());
     const conductor = await readFile(join(folder, "results", name, run.summary.run, "conductor.json"), "utf8");
-    const network = conductorResultSchema.parse(JSON.parse(conductor)).network ?? expect.fail("no evidence of links");
+    const network =
+      conductorResultSchema.parse(JSON.parse(conductor)).network ?? expect.fail("no link evidence was recorded");
     expect(network.undisturbed).toBe(true);
     const changesByFault = network.periods.flatMap(({ faults: [fault], links }) =>
       fault === undefined ? [] : [{ fault, changed: links.filter(({ shape }) => shape !== undefined) }],

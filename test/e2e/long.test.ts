@@ -153,7 +153,7 @@ async function footprint(): Promise<Footprint> {
   const paths = clusterPaths(home);
   const found = await leftoversOf(paths);
   const { init } = await findInit(paths);
-  if (init === undefined) throw new Error("the cluster does not run");
+  if (init === undefined) throw new Error("the cluster is not running");
   const [enter = "", ...args] = enterCommand("nsenter", init);
   const rules = await execute(enter, [...args, "iptables-save"], {
     env: { PATH: await readClusterPathVariable(init) },

@@ -171,5 +171,5 @@ async function firstDocument(child: ChildProcess): Promise<string> {
     text += String(chunk);
     if (text.trimEnd().endsWith("}")) return text;
   }
-  throw new Error(`it ended before it had said anything: ${text}`);
+  throw new Error(`the command exited before it printed the expected output: ${text}`);
 }

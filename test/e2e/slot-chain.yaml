@@ -1,4 +1,5 @@
-# A longest-chain protocol with one leader in each slot of 500 ms. Slots whose leader is down, and every seventh slot, have no block.
+# A longest-chain protocol with one leader per 500 ms slot. Every seventh slot is empty, as is any slot whose leader is
+# down.
 schema: orrery/v1
 name: slot-chain
 network:
@@ -12,7 +13,7 @@ network:
       import hashlib, json, sys, threading, time, urllib.request
       from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-      me, hosts = int(sys.argv[1]), sys.argv[2].split(",")
+      ordinal, hosts = int(sys.argv[1]), sys.argv[2].split(",")
       chain, lock = [], threading.Lock()
 
       def follow(host):
@@ -30,7 +31,7 @@ network:
           while True:
               time.sleep(0.501 - time.time() % 0.5)
               slot = int(time.time() * 2)
-              if slot % len(hosts) == me and slot % 7 != 0:
+              if slot % len(hosts) == ordinal and slot % 7 != 0:
                   with lock:
                       parent = chain[-1]["hash"] if chain else "genesis"
                       digest = hashlib.sha256(f"{parent} {slot}".encode()).hexdigest()
@@ -42,15 +43,15 @@ network:
 
           def do_GET(self):
               with lock:
-                  answers = {f"/slot/{block['slot']}": block for block in chain}
-                  answers.update({"/chain": chain, "/head": chain[-1] if chain else {"slot": 0}})
-                  body = json.dumps(answers.get(self.path)).encode()
-              self.send_response(200 if self.path in answers else 404)
+                  responses = {f"/slot/{block['slot']}": block for block in chain}
+                  responses.update({"/chain": chain, "/head": chain[-1] if chain else {"slot": 0}})
+                  body = json.dumps(responses.get(self.path)).encode()
+              self.send_response(200 if self.path in responses else 404)
               self.send_header("Content-Length", str(len(body)))
               self.end_headers()
               self.wfile.write(body)
 
-      for host in hosts[:me] + hosts[me + 1:]:
+      for host in hosts[:ordinal] + hosts[ordinal + 1:]:
           threading.Thread(target=follow, args=(host,), daemon=True).start()
       threading.Thread(target=propose, daemon=True).start()
       ThreadingHTTPServer.request_queue_size = 64

@@ -36,7 +36,9 @@ export async function failuresOf(reader: ReaderName, cases: number, first = 0): 
       if ("startedSeed" in message) current = message.startedSeed;
       else failures.push(`seed ${message.failedSeed}: ${message.error}`);
     });
-    worker.once("error", (error) => reject(new Error(`${reader}: seed ${current} ends the program`, { cause: error })));
+    worker.once("error", (error) =>
+      reject(new Error(`${reader}: seed ${current} crashes the worker`, { cause: error })),
+    );
     worker.once("exit", () => {
       clearTimeout(timer);
       resolve();

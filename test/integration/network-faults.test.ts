@@ -98,7 +98,7 @@ describe("Chaos Mesh resources", () => {
   ];
   const faults = faultInputs.map((fault, index) => {
     const parsed = faultSchema(["leader"], ["kill"]).parse({ at: "1s", for: "10s", ...fault });
-    if (!("links" in parsed)) throw new Error("not a fault on links");
+    if (!("links" in parsed)) throw new Error("not a link fault");
     return {
       index,
       kind: parsed.kind,

@@ -19,7 +19,7 @@ const kinds: readonly Omit<Register, "seed">[] = [
 test("the linearizability checker agrees with Porcupine on random valid and invalid histories", async () => {
   const histories = Array.from({ length: 600 }, (_, seed) => {
     const kind = kinds[seed % kinds.length];
-    if (kind === undefined) throw new Error("there are kinds");
+    if (kind === undefined) throw new Error("no history kind was selected");
     return simulateRegister({ ...kind, seed });
   });
   const lines = histories.map((accesses) =>

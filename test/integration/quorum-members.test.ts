@@ -107,7 +107,7 @@ async function call(ordinal: number, method: string, ...params: readonly unknown
     if (error !== undefined) throw new Error(`${method}: ${JSON.stringify(error)}`);
     return result;
   }
-  throw new Error(`${method}: the connection ended`);
+  throw new Error(`${method}: the connection was closed`);
 }
 
 const height = async (ordinal: number): Promise<number> => Number(await call(ordinal, "eth_blockNumber"));

@@ -61,7 +61,7 @@ async function operate(target: Connector, name: string, limitMs = 60_000): Promi
 async function until(description: string, condition: () => Promise<boolean> | boolean): Promise<void> {
   const endMs = Date.now() + 120_000;
   while (!(await condition())) {
-    if (Date.now() > endMs) throw new Error(`not within two minutes: ${description}`);
+    if (Date.now() > endMs) throw new Error(`timed out after two minutes: ${description}`);
     await sleep(200);
   }
 }

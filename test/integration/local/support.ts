@@ -117,7 +117,7 @@ export async function until(
 ): Promise<void> {
   const deadlineMs = Date.now() + timeoutMs;
   while (!(await condition())) {
-    if (Date.now() > deadlineMs) throw new Error(`not within ${timeoutMs / 1000} s: ${description}`);
+    if (Date.now() > deadlineMs) throw new Error(`timed out after ${timeoutMs / 1000} s: ${description}`);
     await sleep(100);
   }
 }

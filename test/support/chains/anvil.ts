@@ -55,5 +55,5 @@ async function addressOf(child: ChildProcess): Promise<string> {
     stdout.resume(); // Discard the log lines that Anvil prints for every block.
     return address;
   }
-  throw new Error("the chain ended before it listened");
+  throw new Error("the chain exited before it started listening");
 }

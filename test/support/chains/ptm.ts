@@ -111,7 +111,7 @@ export class PtmProcess {
     });
     this.#process = child;
     await new Promise<void>((started, failed) => {
-      child.once("exit", (code, signal) => failed(new Error(`it ended with ${code ?? signal}: ${this.log}`)));
+      child.once("exit", (code, signal) => failed(new Error(`the process exited with ${code ?? signal}: ${this.log}`)));
       child.once("error", failed);
       createInterface({ input: child.stderr }).on("line", (line) => {
         this.log += `${line}\n`;

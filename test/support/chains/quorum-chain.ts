@@ -183,7 +183,7 @@ export class QuorumChain {
     for (;;) {
       const height = await this.call<string>(ordinal, "eth_blockNumber").catch(() => "0x0");
       if (Number(height) > 0) return;
-      if (Date.now() > endMs) throw new Error(`node ${ordinal} has seen no block`);
+      if (Date.now() > endMs) throw new Error(`node ${ordinal} has not received a block`);
       await sleep(250);
     }
   }

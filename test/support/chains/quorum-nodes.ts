@@ -86,6 +86,6 @@ export async function eventually<T>(
     }
   }
   throw new Error(
-    `${description}: not within five minutes; last: ${last instanceof Error ? last.message : JSON.stringify(last)}`,
+    `${description}: timed out after five minutes; last: ${last instanceof Error ? last.message : JSON.stringify(last)}`,
   );
 }

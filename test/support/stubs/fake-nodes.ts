@@ -128,5 +128,5 @@ async function untilReady(server: BareApiServer, size: number): Promise<void> {
     if (items.filter(({ spec }) => spec?.taints === undefined).length === size) return;
     await delay(250);
   }
-  throw new Error("kwok did not make its nodes ready within a minute");
+  throw new Error("the kwok nodes did not become ready within a minute");
 }

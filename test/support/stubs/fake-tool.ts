@@ -61,6 +61,6 @@ echo "$*" >> "${data}/calls"
 case "$*" in
 ${cases.join("\n")}
 esac
-echo "${program}: nobody expected: $*" >&2
+echo "${program}: unexpected arguments: $*" >&2
 exit 64
 `;

@@ -71,7 +71,7 @@ export async function runAgainstStore(store: Store, settings: StoreRun): Promise
   const at = (): number => (clock.nowUs() / 1000 - startAtMs) / (endMs - startAtMs);
   const respond = async <Result>(member: number, work: () => Result): Promise<Result> => {
     if (at() < 1) await sleepUntil(clock, clock.nowUs() + 1_000 + random.below(8_000));
-    if (store.isDown?.(member, at())) throw new Error("away");
+    if (store.isDown?.(member, at())) throw new Error("member unavailable");
     return work();
   };
   const client = (member: number) => {
@@ -181,7 +181,7 @@ async function drive(
   };
   await new Load({ spec, worker, startUs, endUs: endMs * 1000 }, connector, clock, observer).run();
   const reader = createKeyReader(connector, endpointsOf(spec.endpoints.length));
-  if (reader === undefined) throw new Error("nothing can be read back");
+  if (reader === undefined) throw new Error("the connector does not support read-back");
   const readBackStartUs = clock.nowUs();
   const { result } = await checkDurability(writes, reader, {
     run: spec.run,

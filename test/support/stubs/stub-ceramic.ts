@@ -163,7 +163,7 @@ export class StubCeramic {
         this.#network.countRequests += 1;
         return { count: this.#documentsOf(body?.model).length };
       default:
-        throw new Error(`the stub does not know ${route}`);
+        throw new Error(`the stub does not implement ${route}`);
     }
   }
 

@@ -41,7 +41,7 @@ export class StubPeer {
   interrupt(fromUs: number, toUs: number): void {
     this.#clock.schedule(fromUs, () => {
       this.reachable = false;
-      this.#stream?.fail(new Error("cut by the test"));
+      this.#stream?.fail(new Error("disconnected by the test"));
       this.#stream = undefined;
     });
     this.#clock.schedule(toUs, () => {

@@ -36,7 +36,7 @@ export async function checkoutWithWriteLossBug(folder: string): Promise<string> 
   const file = join(folder, "nodes/kv/src/replica/leadership.rs");
   const source = await readFile(file, "utf8");
   if (source.split(insertionPoint).length !== 2)
-    throw new Error(`${file} has no single place for the defect: ${insertionPoint}`);
+    throw new Error(`${file} must contain the insertion point exactly once: ${insertionPoint}`);
   await writeFile(file, source.replace(insertionPoint, `${insertionPoint}${defect}`));
   return folder;
 }

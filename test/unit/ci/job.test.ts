@@ -44,7 +44,7 @@ async function check(script: readonly (Summary | Error)[], job: Partial<Experime
     {
       async run() {
         calls.push("run");
-        const summary = pending.shift() ?? new Error("one run too many");
+        const summary = pending.shift() ?? new Error("unexpected extra run");
         if (summary instanceof Error) throw summary;
         return { summary, record: latencyRecord(`now-${calls.length}`, latencyMs + calls.length / 1_000) };
       },

@@ -29,7 +29,7 @@ test("the tag of an image built from a folder changes when a file changes, unles
   await writeFile(join(folder, "mine.yaml"), experiment);
   const loaded = await loadExperiment(join(folder, "mine.yaml"));
   const [name] = systemOf(loaded.experiment.network).images(loaded.experiment.network, false);
-  if (!name?.startsWith("folder__node-")) throw new Error(`${name} is no image of the folder`);
+  if (!name?.startsWith("folder__node-")) throw new Error(`${name} is not an image built from the folder`);
   const image = name as `folder__${string}`;
   expect(loaded.source, "the stored source must contain the absolute path").toContain(join(folder, "node"));
   expect(() => recipeOf(image)).toThrow(/no Dockerfile in .*node/);

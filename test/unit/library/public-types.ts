@@ -23,7 +23,7 @@ function typesOf(file: string, program: ts.Program): string[] {
   const checker = program.getTypeChecker();
   const source = program.getSourceFile(file);
   const module = source && checker.getSymbolAtLocation(source);
-  if (source === undefined || module === undefined) throw new Error(`${file} is no module`);
+  if (source === undefined || module === undefined) throw new Error(`${file} is not a module`);
 
   const textOf = (symbol: ts.Symbol): string =>
     checker.typeToString(checker.getTypeOfSymbolAtLocation(symbol, source), source, format).replaceAll(/\s+/g, " ");

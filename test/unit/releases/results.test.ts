@@ -69,7 +69,7 @@ describe.each(runs)("run $name/$run recorded with release $release", ({ release,
     const { record, against } = await readRunRecord(folder); // This reads the run in the same way as a new run.
     expect(against).toEqual([]);
     expect(others).toEqual([]);
-    if (earlier === undefined) throw new Error(`no baseline was made of ${run}`);
+    if (earlier === undefined) throw new Error(`no baseline was created from ${run}`);
     expect(() => requireComparable([earlier, { ...record, run: "new" }])).not.toThrow();
   });
 });

@@ -51,8 +51,8 @@ test("cancels all tasks when the caller's signal aborts", async () => {
   const group = runTaskGroup(interrupted.signal, async (start) => {
     await start((signal) => delay(60_000, undefined, { signal }));
   });
-  interrupted.abort(new Error("enough"));
-  await expect(group).rejects.toThrow("enough");
+  interrupted.abort(new Error("stopped by the test"));
+  await expect(group).rejects.toThrow("stopped by the test");
 });
 
 test("a task that is canceled does not report the failure of another task as its own", async () => {

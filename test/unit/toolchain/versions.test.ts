@@ -3,21 +3,21 @@ import { expect, test } from "vitest";
 import { kindNodeImage, tools } from "../../../toolchain/versions.ts";
 
 const manifest: unknown = JSON.parse(await readFile("package.json", "utf8"));
-const modules = await readFile("toolchain/go.mod", "utf8");
+const mainGoMod = await readFile("toolchain/go.mod", "utf8");
 
-test("the tools are of the versions the npm packages and the Go module name", () => {
+test("the tool versions match package.json and toolchain/go.mod", () => {
   expect(manifest).toMatchObject({
     dependencies: {
       "@pulumi/pulumi": tools.pulumi.version,
       "@pulumi/kubernetes": tools["kubernetes-plugin"].version,
     },
   });
-  expect(modules).toContain(`github.com/pulumi/pulumi/pkg/v3 v${tools.pulumi.version}`);
-  expect(modules).toContain(`k8s.io/kubernetes v${tools.kubernetes.version}`);
-  expect(modules).toContain(`github.com/coredns/coredns v${tools.coredns.version}`);
+  expect(mainGoMod).toContain(`github.com/pulumi/pulumi/pkg/v3 v${tools.pulumi.version}`);
+  expect(mainGoMod).toContain(`k8s.io/kubernetes v${tools.kubernetes.version}`);
+  expect(mainGoMod).toContain(`github.com/coredns/coredns v${tools.coredns.version}`);
 });
 
-test("Kubernetes has one minor version: of its release, of conda-forge, of the node images, and of the client in programs", async () => {
+test("the Kubernetes release, conda-forge package, version probe, node image and client-go share a minor version", async () => {
   const minor = tools.kubernetes.version.replace(/\.\d+$/, ".");
   expect(tools.kubernetes.condaForge.version).toContain(minor);
   expect(tools.kubernetes.probe.min).toContain(minor);
@@ -29,8 +29,8 @@ test("Kubernetes has one minor version: of its release, of conda-forge, of the n
   }
 });
 
-/** The version that a go.mod file gives each module in the end. */
-function versionsIn(goMod: string): Map<string, string> {
+/** Returns the version of each module in a go.mod file after applying its replace directives. */
+function moduleVersions(goMod: string): Map<string, string> {
   const required = goMod.matchAll(/^\t(\S+) (v\S+)/gm);
   const replaced = goMod.matchAll(/^(?:\t|replace )(\S+) => \S+ (v\S+)/gm);
   return new Map([...required, ...replaced].map(([, module = "", version = ""]) => [module, version]));
@@ -39,11 +39,11 @@ function versionsIn(goMod: string): Map<string, string> {
 test.each([
   ["pulumi-kubernetes", 200],
   ["language-host", 40],
-])("%s is built from the versions that Kubernetes and Pulumi are built from", async (folder, least) => {
-  const main = versionsIn(modules);
-  main.delete("github.com/pulumi/pulumi/sdk/v3"); // the language host is of an older one
-  const others = versionsIn(await readFile(`toolchain/${folder}/go.mod`, "utf8"));
-  const shared = [...others].filter(([module]) => main.has(module));
-  expect(shared.length).toBeGreaterThan(least);
-  expect(shared).toEqual(shared.map(([module]) => [module, main.get(module)]));
+])("%s uses the same versions of shared Go modules as toolchain/go.mod", async (folder, sharedCountThreshold) => {
+  const mainVersions = moduleVersions(mainGoMod);
+  mainVersions.delete("github.com/pulumi/pulumi/sdk/v3"); // The language host uses an older SDK version.
+  const folderVersions = moduleVersions(await readFile(`toolchain/${folder}/go.mod`, "utf8"));
+  const shared = [...folderVersions].filter(([module]) => mainVersions.has(module));
+  expect(shared.length).toBeGreaterThan(sharedCountThreshold);
+  expect(shared).toEqual(shared.map(([module]) => [module, mainVersions.get(module)]));
 });

@@ -109,7 +109,7 @@ test("each user of a closed workload has at most one operation in flight", async
 test("tracks acknowledged writes on every member and detects members that lag or never report them", async () => {
   const [, lagging, silent] = stage.members;
   if (lagging === undefined || silent === undefined) {
-    throw new Error("three members are set");
+    throw new Error("expected three members");
   }
   lagging.feed.delayMs = 150;
   silent.feed.delayMs = Number.POSITIVE_INFINITY;

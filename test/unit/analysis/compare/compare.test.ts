@@ -228,7 +228,7 @@ describe("invalid comparison input", () => {
       expect(error).toBeInstanceOf(InputError);
       return (error as InputError).message;
     }
-    throw new Error("it was not refused");
+    throw new Error("the comparison was not rejected");
   };
 
   test("rejects runs with different replica counts unless the difference is explicitly allowed", () => {

@@ -11,7 +11,7 @@ const partitioned: RunOptions = { killAtMs: null, links: { faults: [partition] }
 async function effectOf(options: RunOptions): Promise<NonNullable<Summary["faults"][number]["meanwhile"]>> {
   const { summary } = await analyseSimulatedRun(options);
   const effect = summary.faults[0]?.meanwhile;
-  if (effect == null) throw new Error("the fault has no end");
+  if (effect == null) throw new Error("the fault did not end");
   return effect;
 }
 

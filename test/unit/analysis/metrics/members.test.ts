@@ -11,7 +11,7 @@ async function createRun(options: RunOptions = {}): Promise<{ run: CompleteRun; 
   const operations = await makeRunFolder(folder, { ...shortRun, ...options });
   const { completeRun } = await analyseRun(folder);
   if (completeRun === null) {
-    throw new Error("the made run is whole");
+    throw new Error("the generated run is incomplete");
   }
   return { run: completeRun, operations };
 }

@@ -9,7 +9,7 @@ import type { RunOptions } from "../../../support/results/results.ts";
 async function completeRunOf(options: RunOptions): Promise<CompleteRun> {
   const { completeRun } = await analyseSimulatedRun({ measureMs: 20_000, killAtMs: null, ...options });
   if (completeRun === null) {
-    throw new Error("the run is not whole");
+    throw new Error("the run is incomplete");
   }
   return completeRun;
 }

@@ -154,7 +154,7 @@ describe("the named queries that reproduce Keramik's analysis notebook", () => {
     const { folder } = await createRun(withOutage);
     const { completeRun } = await analyseRun(folder);
     if (completeRun === null) {
-      throw new Error("the run is not whole");
+      throw new Error("the run is incomplete");
     }
     const seconds = completeRun.spec.phases.measureMs / 1000;
     const database = await openDatabase(folder);

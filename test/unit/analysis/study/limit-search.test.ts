@@ -11,7 +11,7 @@ import { searchRange } from "../../../../schema/study/search-range.ts";
 import { logNormal, uniformRandom } from "../../../support/random.ts";
 
 const range = searchRange({ most: "workload.arrival.rate", from: "100/s", to: "20000/s", precision: 0.4, runs: 60 });
-if (range === null) throw new Error("the range of this test is none");
+if (range === null) throw new Error("the test's range is invalid");
 
 interface Network {
   readonly limit: number;

@@ -127,7 +127,7 @@ describe("when members are unavailable, a command", () => {
     const interrupt = new AbortController();
     const waiting = execute("get a 8001", { signal: interrupt.signal });
     await vi.waitFor(() => expect(members[0]?.requests).toHaveLength(1));
-    interrupt.abort(new Error("enough"));
-    await expect(waiting).rejects.toThrow("enough");
+    interrupt.abort(new Error("stopped by the test"));
+    await expect(waiting).rejects.toThrow("stopped by the test");
   });
 });

@@ -30,7 +30,7 @@ async function studyOf(fields: object, control?: Changes) {
 /** Runs a simulated search. For each run with faults, `outcomeOf` returns a failure kind, "inconclusive" or false. */
 async function search(fields: object, outcomeOf: (experiment: Experiment) => string | false, control?: Changes) {
   const { folder, study } = await studyOf(fields, control);
-  if (!isFaultStudy(study)) throw new Error("the study is no fault search");
+  if (!isFaultStudy(study)) throw new Error("the study is not a fault search");
   const steps: StudyStep[] = [];
   const execute = async (step: StudyStep): Promise<StudyRun> => {
     steps.push(step);

@@ -50,7 +50,7 @@ function simulateRun({ run, settings, loaded }: StudyStep, failureKind = "lost-w
 
 /** Runs the search and returns the last saved record, which is what remains if the command is killed. */
 async function executeSearch(record: StudyRecord, runner: StudyRunner, now: () => Date): Promise<StudyRecord> {
-  if (!isFaultStudy(study)) throw new Error("this study searches for no faults");
+  if (!isFaultStudy(study)) throw new Error("the study is not a fault search");
   let saved = record;
   const save = async (changed: StudyRecord) => {
     saved = structuredClone(changed);

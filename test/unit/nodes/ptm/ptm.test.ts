@@ -59,7 +59,8 @@ test("derives the same public key as the deployment plan", () => {
 
 test("only the sender and the recipients can decrypt a payload, and tampering is detected", () => {
   const [sender, recipient, outsider] = [0, 1, 2].map((ordinal) => memberKeys(groupKey, ordinal));
-  if (sender === undefined || recipient === undefined || outsider === undefined) throw new Error("three members");
+  if (sender === undefined || recipient === undefined || outsider === undefined)
+    throw new Error("expected three members");
   const sealed = seal(Buffer.from("secret"), sender, [keyOf(1)]);
   const copy = payloadFor(sealed, keyOf(1));
   expect(Buffer.from(decryptPayload(copy, recipient)).toString()).toBe("secret");
@@ -76,7 +77,7 @@ test("only the sender and the recipients can decrypt a payload, and tampering is
 test("in constellation mode, the two parties can read a payload and a third member cannot", async () => {
   network = await PtmNetwork.create(3, "constellation");
   const [first, second, third] = [0, 1, 2].map((ordinal) => (network as PtmNetwork).member(ordinal));
-  if (first === undefined || second === undefined || third === undefined) throw new Error("three members");
+  if (first === undefined || second === undefined || third === undefined) throw new Error("expected three members");
   expect((await call(first, "GET", "/upcheck")).body.toString()).toBe("I'm up!");
   expect((await call(first, "GET", "/version")).status).toBe(404); // GoQuorum detects Constellation by this 404.
 
@@ -108,7 +109,7 @@ test("in constellation mode, the two parties can read a payload and a third memb
 test("in tessera mode, serves the endpoints that GoQuorum's client calls", async () => {
   network = await PtmNetwork.create(2, "tessera");
   const [first, second] = network.members;
-  if (first === undefined || second === undefined) throw new Error("two members");
+  if (first === undefined || second === undefined) throw new Error("expected two members");
   expect((await call(first, "GET", "/version")).body.toString()).toContain("stand-in");
   expect(JSON.parse((await call(first, "GET", "/version/api")).body.toString())).toEqual(["1.0"]);
 
@@ -168,7 +169,7 @@ test("reports unknown keys, malformed keys and unreachable members", async () =>
 test("discovers a member that joins later, and waits for a member that is not running yet", async () => {
   network = await PtmNetwork.create(2, "constellation", false);
   const [first, second] = network.members;
-  if (first === undefined || second === undefined) throw new Error("two members");
+  if (first === undefined || second === undefined) throw new Error("expected two members");
   await network.writePeers(1);
   await first.start({ PTM_PUSH_LIMIT_MS: "60000" });
   expect((await send(first, Buffer.from("payload"), 1)).status).toBe(400);
@@ -183,7 +184,7 @@ test("discovers a member that joins later, and waits for a member that is not ru
 test("acknowledged payloads survive SIGKILL of all members, and SIGTERM exits with code 0", async () => {
   network = await PtmNetwork.create(2, "constellation");
   const [first, second] = network.members;
-  if (first === undefined || second === undefined) throw new Error("two members");
+  if (first === undefined || second === undefined) throw new Error("expected two members");
   const acknowledged = new Map<string, Buffer>();
   const senders = Array.from({ length: 8 }, async () => {
     for (;;) {

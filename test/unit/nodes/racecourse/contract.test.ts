@@ -59,7 +59,7 @@ describe("the racecourse contract on a real EVM", () => {
       if (predicate(await nextWinner(race))) return;
       await chain.call("anvil_mine", "0x1");
     }
-    throw new Error("no block suits");
+    throw new Error("no suitable block was found");
   }
 
   test("keeps the address derived from its deployer if it is deployed again", async () => {

@@ -32,7 +32,7 @@ function applyFixesUntilValid(
     const step = choose(problems.flatMap((problem) => applySuggestedFixes(problem, current)));
     history.push(problems.map(({ path, rule, fix }) => `${path}: ${rule} ${fix}`).join("\n"));
     if (step === undefined || history.length > 15) {
-      throw new Error(`following the advice leads nowhere:\n${history.join("\n\n")}`);
+      throw new Error(`following the advice does not produce a valid experiment:\n${history.join("\n\n")}`);
     }
     current = step;
   }

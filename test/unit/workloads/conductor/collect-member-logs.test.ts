@@ -54,7 +54,7 @@ async function collect(steps: readonly Step[], settings: Partial<MemberLogsDepen
       const { log, previous, stream = "stays open" } = step();
       if (part !== "previous") stepIndex += 1;
       const text = part === "previous" ? previous : log;
-      if (text === undefined) throw new Error("the API server answers 500");
+      if (text === undefined) throw new Error("the API server returned 500");
       const since = text.split(/(?<=\n)/).filter((entry) => !(Date.parse(`${entry.slice(0, 19)}Z`) < sinceMs - 999));
       yield* loggedLines(Readable.from(since.join("").match(/.{1,7}/gs) ?? []));
       if (part === "previous") return;
@@ -147,7 +147,7 @@ test.each<[string, Step[], string, Partial<MemberLogsDependencies>?]>([
   [
     "no request succeeds",
     [{}],
-    "container member of member-0 could not be read to its end: the API server answers 500",
+    "container member of member-0 could not be read to its end: the API server returned 500",
   ],
   ["the stream fails permanently after a line", [{ log: one, stream: "breaks" }, {}], "could not be read to its end"],
   ["the stream stalls, and no later request succeeds", [{ log: one }, {}], "could not be read to its end"],

@@ -167,7 +167,7 @@ test("a restarted conductor resumes an injected fault immediately instead of wai
   const height = { wanted: 20, seen: 20 };
   Object.assign(state.faults[0] ?? {}, { plannedAtMs: 5_000, actedAtMs: 5_000, height });
   const kubernetes = { pods: () => new Promise(() => undefined) } as never;
-  const blocks = () => ({ head: async () => 25, block: () => expect.fail("no block is read") });
+  const blocks = () => ({ head: async () => 25, block: () => expect.fail("no block should be read") });
   const connector = async () => ({ role: async () => undefined, blocks });
   const runControl = {
     over: new AbortController().signal,

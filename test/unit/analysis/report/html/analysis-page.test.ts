@@ -7,7 +7,7 @@ import { truncateFile } from "../../../../support/results/results.ts";
 test("the analysis page shows request counts and latency percentiles", async () => {
   const { completeRun } = await analyseSimulatedRun({ outage: { fromMs: 4_002, forMs: 900, manner: "refused" } });
   if (completeRun === null) {
-    throw new Error("the run is not whole");
+    throw new Error("the run is incomplete");
   }
   const page = renderAnalysis("kv/run-1", completeRun);
   expect([...completeRun.totals.keys()].sort()).toEqual(["get", "put"]);

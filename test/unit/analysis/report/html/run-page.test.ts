@@ -202,7 +202,7 @@ describe("the HTML report", () => {
       node === undefined ||
       summary.environment === null
     ) {
-      throw new Error("the made run has a fault, an operation and an environment");
+      throw new Error("the generated run lacks a fault, an operation or an environment");
     }
     const report = renderReport({
       data: { ...data, experimentSource: malicious },

@@ -129,7 +129,7 @@ test("metrics.json omits NaN points and gives each series a name", async () => {
 test("warns about a file that cannot be collected and saves the other files", async () => {
   const warnings: string[] = [];
   const client: TelemetryClient = async (part) => {
-    if (part === "jaeger") throw new Error("it has gone");
+    if (part === "jaeger") throw new Error("the pod was deleted");
     return noSeries;
   };
   const files = await collectTelemetryFiles(
@@ -140,7 +140,7 @@ test("warns about a file that cannot be collected and saves the other files", as
     1,
   );
   expect(Object.keys(files)).toEqual(["metrics.json"]);
-  expect(warnings).toEqual(["traces.json was not saved: it has gone"]);
+  expect(warnings).toEqual(["traces.json was not saved: the pod was deleted"]);
 });
 
 test("omits a series whose query fails, and omits metrics.json only if all queries fail", async () => {

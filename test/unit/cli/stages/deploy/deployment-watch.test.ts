@@ -5,82 +5,84 @@ import { createDeploymentPoller } from "../../../../../cli/stages/deploy/deploym
 let nowMs: number;
 let pods: V1Pod[];
 let events: CoreV1Event[];
-let said: string[];
+let messages: string[];
 let log: string;
 let sockets: string;
-let look: ReturnType<typeof createDeploymentPoller>;
+let poll: ReturnType<typeof createDeploymentPoller>;
 
 beforeEach(() => {
   nowMs = Date.UTC(2026, 0, 1);
   pods = [];
   events = [];
-  said = [];
+  messages = [];
   log = "";
   sockets = "";
   const api = {
     listNamespacedPod: async () => ({ items: pods }),
     listNamespacedEvent: async () => ({ items: events }),
   };
-  const speaker = {
+  const reporter = {
     terminal: false,
-    info: (text: string) => void said.push(text),
-    warn: (text: string) => void said.push(`warning: ${text}`),
+    info: (text: string) => void messages.push(text),
+    warn: (text: string) => void messages.push(`warning: ${text}`),
     live: () => expect.fail("there is no terminal"),
   };
   const access = { log: async () => log, run: async () => sockets };
-  look = createDeploymentPoller(api, "orrery-kv", speaker, access, () => nowMs);
+  poll = createDeploymentPoller(api, "orrery-kv", reporter, access, () => nowMs);
 });
 
 const pod = (name: string, status: V1PodStatus): V1Pod => ({ metadata: { name, uid: `uid of ${name}` }, status });
 const ready = (name: string) => pod(name, { conditions: [{ type: "Ready", status: "True" }] });
 const creating = { waiting: { reason: "ContainerCreating" } };
 const container = (state: object) => ({ name: "kv", image: "", imageID: "", ready: false, restartCount: 0, state });
-const noNode = "0/1 nodes are available: 1 node(s) didn't match Pod's node affinity/selector.";
+const schedulerMessage = "0/1 nodes are available: 1 node(s) didn't match Pod's node affinity/selector.";
 const unschedulable = (name: string) =>
-  pod(name, { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable", message: noNode }] });
+  pod(name, {
+    conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable", message: schedulerMessage }],
+  });
 const event = (
   kind: string,
   name: string,
   reason: string,
   message: string,
   atMs = nowMs,
-  lastedMs = 3_000,
+  durationMs = 3_000,
 ): CoreV1Event => ({
   metadata: {},
   involvedObject: { kind, name, uid: `uid of ${name}` },
   reason,
   message,
-  firstTimestamp: new Date(atMs - lastedMs),
+  firstTimestamp: new Date(atMs - durationMs),
   lastTimestamp: new Date(atMs),
 });
 
-/** Messages within ten seconds of the first look, one look every two. */
-async function tenSeconds(): Promise<string[]> {
-  for (const endMs = nowMs + 10_000; nowMs < endMs; nowMs += 2_000) await look();
-  return said;
+/** Polls every two seconds for ten seconds, and returns all messages printed so far. */
+async function pollForTenSeconds(): Promise<string[]> {
+  for (const endMs = nowMs + 10_000; nowMs < endMs; nowMs += 2_000) await poll();
+  return messages;
 }
 
-test("a cluster that cannot pull the shell of members' pods is told how to name one", async () => {
+test("explains how to specify another shell image if the cluster cannot pull the default image", async () => {
   const waiting = { reason: "ImagePullBackOff", message: 'Back-off pulling image "docker.io/library/busybox:1.37.0"' };
   pods = [pod("kv-2", { containerStatuses: [{ ...container({ waiting }), name: "shell" }] })];
-  expect((await tenSeconds()).filter((text) => text.startsWith("warning"))).toEqual([
+  expect((await pollForTenSeconds()).filter((text) => text.startsWith("warning"))).toEqual([
     expect.stringMatching(/kv-2 cannot start: ImagePullBackOff: .*busybox.* <registry> shell`, and pass .* --image$/),
   ]);
 });
 
-test("pods that no node takes are told once, together, with the scheduler's reason", async () => {
+test("reports unschedulable pods in a single warning with the scheduler's reason", async () => {
   pods = [unschedulable("kv-0"), unschedulable("kv-1"), ready("conductor")];
-  expect(await tenSeconds()).toEqual([
+  expect(await pollForTenSeconds()).toEqual([
     "1 of 3 pods ready",
-    `warning: kv-0 and 1 other cannot start: Unschedulable: ${noNode}`,
+    `warning: kv-0 and 1 other cannot start: Unschedulable: ${schedulerMessage}`,
   ]);
 });
 
-test("an image that cannot be pulled, a volume that cannot be mounted and a quota are told", async () => {
-  const pulling = container({ waiting: { reason: "ImagePullBackOff", message: "no such image" } });
-  const again = container({ waiting: { reason: "ErrImagePull", message: "no such image again" } });
+test("reports an image pull failure, a volume mount failure and an exceeded quota once each", async () => {
+  const pullBackOff = container({ waiting: { reason: "ImagePullBackOff", message: "no such image" } });
+  const pullError = container({ waiting: { reason: "ErrImagePull", message: "no such image again" } });
   pods = [
-    pod("kv-0", { containerStatuses: [pulling] }),
+    pod("kv-0", { containerStatuses: [pullBackOff] }),
     pod("kv-1", { containerStatuses: [container(creating)] }),
     pod("done", { phase: "Succeeded" }),
   ];
@@ -90,9 +92,9 @@ test("an image that cannot be pulled, a volume that cannot be mounted and a quot
     event("StatefulSet", "old", "FailedCreate", "of an earlier deployment", nowMs - 1),
     event("PersistentVolumeClaim", "data", "ProvisioningFailed", "the object has been modified", nowMs, 0),
   ];
-  await tenSeconds();
-  pods = [pod("kv-0", { containerStatuses: [again] }), ...pods.slice(1)];
-  expect(await tenSeconds()).toEqual([
+  await pollForTenSeconds();
+  pods = [pod("kv-0", { containerStatuses: [pullError] }), ...pods.slice(1)];
+  expect(await pollForTenSeconds()).toEqual([
     "1 of 3 pods ready",
     "warning: kv-0 cannot start: ImagePullBackOff: no such image",
     "warning: kv-1 cannot start: FailedMount: no such disk",
@@ -100,48 +102,52 @@ test("an image that cannot be pulled, a volume that cannot be mounted and a quot
   ]);
 });
 
-test("a program that runs for a minute and does not get ready is told with where it listens instead", async () => {
+test("reports the listening address of a program that is still not ready after a minute", async () => {
   const spec = { containers: [{ name: "kv", image: "kv:1", readinessProbe: { tcpSocket: { port: 8080 } } }] };
   const running = { containerStatuses: [container({ running: { startedAt: new Date(nowMs) } })] };
   pods = [{ ...pod("kv-0", running), spec }];
-  const probed = event("Pod", "kv-0", "Unhealthy", "Readiness probe failed: connection refused", nowMs, 0);
-  events = [{ ...probed, involvedObject: { ...probed.involvedObject, fieldPath: "spec.containers{kv}" } }];
+  const probeFailure = event("Pod", "kv-0", "Unhealthy", "Readiness probe failed: connection refused", nowMs, 0);
+  events = [{ ...probeFailure, involvedObject: { ...probeFailure.involvedObject, fieldPath: "spec.containers{kv}" } }];
   sockets = "   0: 0100007F:1F90 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0\n";
   log = "serving";
-  expect(await tenSeconds()).toEqual(["0 of 1 pod ready"]);
+  expect(await pollForTenSeconds()).toEqual(["0 of 1 pod ready"]);
   nowMs += 50_000;
-  expect((await tenSeconds()).slice(1)).toEqual([
+  expect((await pollForTenSeconds()).slice(1)).toEqual([
     expect.stringMatching(
       /^warning: kv-0 cannot start: its program \(kv:1\) runs, but has not become ready in a minute: .* refused\.?\n {2}\| serving\n.*port 8080 of 127\.0\.0\.1 only.*0\.0\.0\.0/,
     ),
   ]);
 });
 
-test("a program that ends is told at once and only once, with its exit code, last lines and remedy", async () => {
-  const ended = { terminated: { exitCode: 3, finishedAt: new Date(nowMs) } };
-  const crashed = { ...container({ waiting: { reason: "CrashLoopBackOff" } }), restartCount: 1, lastState: ended };
+test("reports a crashed program promptly and only once, with its exit code, last log lines and a suggested fix", async () => {
+  const terminatedState = { terminated: { exitCode: 3, finishedAt: new Date(nowMs) } };
+  const crashed = {
+    ...container({ waiting: { reason: "CrashLoopBackOff" } }),
+    restartCount: 1,
+    lastState: terminatedState,
+  };
   const spec = { containers: [{ name: "kv", image: "kv:1" }] };
-  const all = (status: object) =>
+  const crashedPods = (status: object) =>
     ["kv-0", "kv-1"].map((name) => ({ ...pod(name, { containerStatuses: [{ ...crashed, ...status }] }), spec }));
   log = "open /etc/kv.conf: no such file or directory\n";
-  pods = all({});
-  await tenSeconds();
-  pods = all({ state: { running: { startedAt: new Date(nowMs) } } });
-  await tenSeconds();
-  pods = all({});
-  expect((await tenSeconds()).slice(1)).toEqual([
+  pods = crashedPods({});
+  await pollForTenSeconds();
+  pods = crashedPods({ state: { running: { startedAt: new Date(nowMs) } } });
+  await pollForTenSeconds();
+  pods = crashedPods({});
+  expect((await pollForTenSeconds()).slice(1)).toEqual([
     expect.stringMatching(
       /^warning: kv-0 and 1 other cannot start: its program \(kv:1\) exited with exit code 3\.\n {2}\| open .*directory\n.*`files`/,
     ),
   ]);
 });
 
-test("what passes by itself is no warning", async () => {
+test("does not warn about a pod that is only briefly unschedulable", async () => {
   pods = [unschedulable("kv-0")];
-  await look();
+  await poll();
   nowMs += 2_000;
   pods = [pod("kv-0", { containerStatuses: [container(creating)] })];
-  await tenSeconds();
+  await pollForTenSeconds();
   pods = [ready("kv-0")];
-  expect(await tenSeconds()).toEqual(["0 of 1 pod ready", "1 of 1 pod ready"]);
+  expect(await pollForTenSeconds()).toEqual(["0 of 1 pod ready", "1 of 1 pod ready"]);
 });

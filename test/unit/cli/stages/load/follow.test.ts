@@ -11,7 +11,7 @@ test("follows a run until it completes, even if the conductor is unavailable at 
   const messages: string[] = [];
   const conductor = {
     status: async () => remaining.shift(),
-    spec: async () => Promise.reject(new Error("it restarts")),
+    spec: async () => Promise.reject(new Error("the conductor is restarting")),
   };
   const console = {
     ...createConsole(true),
@@ -29,7 +29,7 @@ test("keeps following a run that reports a problem until the caller aborts", asy
   const stop = new AbortController();
   const conductor = {
     status: async () => ({ ...running, state: "complete" as const, problem: "the volume is full" }),
-    spec: async () => Promise.reject(new Error("it restarts")),
+    spec: async () => Promise.reject(new Error("the conductor is restarting")),
   };
   const console = { ...createConsole(true), info() {}, live() {} };
   const followed = followRun(conductor, console, () => stop.abort(), stop.signal);

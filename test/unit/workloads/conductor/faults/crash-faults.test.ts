@@ -129,10 +129,10 @@ class Kubelet implements FaultKubernetes {
     this.wiped = this.faultsTakeEffect;
   };
 
-  changeConfigMap: Kubernetes["changeConfigMap"] = async () => expect.fail("a fault without `for` holds no pod");
+  changeConfigMap: Kubernetes["changeConfigMap"] = async () => expect.fail("a fault without `for` must not hold a pod");
 
-  resize: Kubernetes["resize"] = async () => expect.fail("a kill changes no CPU");
-  setImage: Kubernetes["setImage"] = async () => expect.fail("a kill of the whole pod changes no image");
+  resize: Kubernetes["resize"] = async () => expect.fail("a kill must not change CPU limits");
+  setImage: Kubernetes["setImage"] = async () => expect.fail("a pod-level kill must not change an image");
 
   async #replace(): Promise<void> {
     await sleep(200);

@@ -102,7 +102,7 @@ class Cluster {
       this.cpu = limit ?? 0;
       this.events.push(`resized to ${limit}`);
     },
-    setImage: async () => expect.fail("a fault of the whole pod changes no image"),
+    setImage: async () => expect.fail("a pod-level fault must not change an image"),
     claims: async (_, names) => new Map(names.map((name) => [name, `claim-${this.claim}`])),
     deleteClaim: async () => {
       this.#isWiped = this.deletesClaims;

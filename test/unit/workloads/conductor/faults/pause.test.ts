@@ -59,13 +59,13 @@ class Network {
           appliedCpu: new Map(),
           claims: [],
         }),
-        lastState: async () => expect.fail("a pause ends no pod"),
-        delete: async () => expect.fail("a pause deletes nothing"),
-        resize: async () => expect.fail("a pause changes no CPU"),
-        setImage: async () => expect.fail("a pause changes no image"),
-        claims: async () => expect.fail("a pause asks for no claims"),
-        deleteClaim: async () => expect.fail("a pause deletes no claim"),
-        changeConfigMap: async () => expect.fail("a pause holds no pod"),
+        lastState: async () => expect.fail("a pause must not terminate a pod"),
+        delete: async () => expect.fail("a pause must not delete a pod"),
+        resize: async () => expect.fail("a pause must not change CPU limits"),
+        setImage: async () => expect.fail("a pause must not change an image"),
+        claims: async () => expect.fail("a pause must not list claims"),
+        deleteClaim: async () => expect.fail("a pause must not delete a claim"),
+        changeConfigMap: async () => expect.fail("a pause must not hold a pod"),
         exec: async (_, pod, command) => {
           expect(command).toEqual(timedPauseCommand(300));
           return await this.exec(pod, 300);

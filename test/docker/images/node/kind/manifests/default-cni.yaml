@@ -1,5 +1,6 @@
 # would you kindly template this file
-# Pod network of a node image of ours: a link per pod (ptp), addresses from the node's range, routes to other nodes.
+# The pod network of the test node image: one ptp link per pod, addresses from the node's pod CIDR, and routes to the
+# other nodes. kind requires the exact text of the first line to expand the template.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -50,7 +51,7 @@ spec:
       tolerations:
         - {operator: Exists}
       initContainers:
-        # Two cores have room for the control plane and an experiment, but not for a second name server as well.
+        # Two cores are enough for the control plane and an experiment, but not for a second CoreDNS replica.
         - name: one-name-server
           image: orrery.dev/node-pods:test
           imagePullPolicy: Never

@@ -1,4 +1,4 @@
-# The StorageClass "standard", as kind's own node images have one: folders of the node a pod is on.
+# The StorageClass "standard", as in kind's official node images. Each volume is a directory on the pod's node.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
