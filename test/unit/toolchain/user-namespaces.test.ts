@@ -13,7 +13,7 @@ const permissionDenied = {
 };
 
 test.skipIf(process.platform !== "linux")(
-  "the doctor warns and an image build fails with a fix if the user cannot create user namespaces",
+  "if the user cannot create user namespaces, `orrery doctor` warns, and an image build fails and suggests a fix",
   async () => {
     const folder = await temporaryFolder();
     await fakeTool(folder, "unshare", [{ pattern: "*", answers: [permissionDenied] }]);

@@ -43,7 +43,7 @@ test("two workers start together, offer the full rate and upload files that matc
     expect((put?.offered ?? 0) + (get?.offered ?? 0)).toBe(200); // Each worker offers 100/s for 2 s.
     expect(put?.errors).toEqual({});
     expect(worker.health.inFlightLimit).toBeGreaterThanOrEqual(worker.health.maxInFlight);
-    // Both programs use the same clock here, so the offset can change only by the uncertainty of the round trips.
+    // The driver and the conductor share a clock here, so the measured offset can vary only by the round-trip times.
     const { end, roundTripMs, offsetMs, wallStepMs } = worker.clock;
     expect(Math.abs((end?.offsetMs ?? 1e9) - offsetMs)).toBeLessThan(roundTripMs + (end?.roundTripMs ?? 0) + 1);
     expect(Math.abs(wallStepMs ?? 1e9)).toBeLessThan(1000);
@@ -130,7 +130,8 @@ test("tracks acknowledged writes on every member and detects members that lag or
         .map((row) => Number((row.seen_us as bigint) - (row.accepted_us as bigint)) / 1000);
     expect(delaysAt(0)).toHaveLength(rows.length / 3);
     expect(delaysAt(1)).toHaveLength(rows.length / 3);
-    // The lagging member reports each write 150 ms after applying it, which is before the acknowledgement arrives.
+    // The lagging member reports a write 150 ms after applying it. It applies the write before the driver receives the
+    // acknowledgement, so the delay is measured from the send time.
     const sent = rows
       .filter((row) => row.member === 1)
       .map((row) => Number((row.seen_us as bigint) - (row.sent_us as bigint)));

@@ -135,7 +135,7 @@ describe("IPFS blocks", () => {
     await expect(connector.readBack?.(key)).rejects.toThrow("http_500");
   });
 
-  test("fail the operation if they have the wrong CID, have the wrong content or are missing", async () => {
+  test("cause their operation to fail if they have the wrong CID, have the wrong content or are missing", async () => {
     const connector = await createConnector({ ipfs_put: 1, ipfs_get: 1 });
     for (const cid of ipfs.blocks.keys()) {
       ipfs.blocks.set(cid, dagCbor.encode({ nonce: "other", user: 0 }));
@@ -149,7 +149,7 @@ describe("IPFS blocks", () => {
 });
 
 describe("events for ceramic-one (tested only against a stub)", () => {
-  test("are preceded by registering an interest in the run's model on every peer", async () => {
+  test("setup subscribes every peer to the run's model by registering an interest in it", async () => {
     await createConnector({ recon_event: 1 });
     const interests = [...ipfs.interests].map((interest) => interest.split(" "));
     expect(interests.map(([ordinal]) => ordinal).sort()).toEqual(["0", "1"]);

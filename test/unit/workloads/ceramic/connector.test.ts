@@ -112,14 +112,14 @@ describe("operations", () => {
     }
   });
 
-  test("go to the peer with the worker's index, or to the first peer with `peers: first`", async () => {
+  test("are sent to the peer whose index matches the worker's, or to the first peer with `peers: first`", async () => {
     const perWorker = await createConnector({ create: 1 }, { documents: 0, peers: "worker" }, 1);
     const first = await createConnector({ create: 1 }, { documents: 0, peers: "first" }, 1);
     expect((await perform(perWorker, "create", 1)).endpoint).toBe(1);
     expect((await perform(first, "create", 2)).endpoint).toBe(0);
   });
 
-  test("of one author never overlap, and fail with no_author if no author becomes free in time", async () => {
+  test("run one at a time for each author, and fail with no_author if all authors stay busy until the timeout", async () => {
     const connector = await createConnector({ update: 1 }, { authors: 1, documents: 1 });
     const outcomes = await Promise.all([1, 2, 3, 4, 5].map((sequence) => perform(connector, "update", sequence)));
     expect(outcomes.map(({ ok }) => ok)).toEqual([true, true, true, true, true]);
@@ -159,7 +159,7 @@ describe("operations", () => {
     expect(await perform(connector, "read", 1)).toMatchObject({ ok: false, code: "stale" });
   });
 
-  test("an update that an anchor commit displaced is reported as overruled, not as lost", async () => {
+  test("an update that an anchor commit displaced from the log is reported as discarded by conflict resolution, not as lost", async () => {
     const connector = await createConnector({ update: 1 }, { authors: 1, shapes: ["small"] });
     const { write: { key, value } = { key: "", value: "" } } = await perform(connector, "update", 1);
     network.peer(0).refusing = true;
@@ -203,7 +203,7 @@ describe("operations", () => {
   });
 });
 
-test("WriteOrder reports an event and all earlier writes to its stream once, and ignores other writers' events", () => {
+test("when an event becomes visible, WriteOrder returns it and the stream's earlier writes once, and ignores unknown events", () => {
   const order = new WriteOrder();
   for (const [stream, event] of [
     ["s", "s1"],

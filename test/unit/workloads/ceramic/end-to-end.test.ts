@@ -41,7 +41,7 @@ const ceramicRun = {
   replication: { deadlineMs: 20_000 },
 } satisfies Partial<RunSpec>;
 
-test("a worker creates models and documents, tracks every write on both peers and reports their storage rates", async () => {
+test("a worker creates models and documents, tracks every write on both peers and reports how fast each peer stores documents", async () => {
   const conductor = await stage.startConductor();
   const spec = stage.publish({
     ...ceramicRun,

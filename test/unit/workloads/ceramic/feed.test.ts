@@ -44,7 +44,7 @@ const waitOptions = { timeout: 30_000, interval: 2 };
 let network: StubCeramicNetwork;
 let clock: ManualClock;
 let order: WriteOrder;
-/** The feed cursors that the worker has reached on any stream, indexed by peer ordinal. */
+/** The cursors that the worker has reached in each peer's feed, across reconnections. The index is the peer ordinal. */
 let reached: Set<string>[];
 let watch: ReplicationWatch;
 
@@ -186,7 +186,7 @@ test("measured percentiles match the injected delays within 2 ms or 2 %, even if
   }
 }, 60_000);
 
-test("a superseded commit counts as visible with the later commit, and a duplicate feed entry counts once", async () => {
+test("a commit counts as visible when the feed reports a later commit to its stream, and a duplicate feed entry counts once", async () => {
   const { id, event, genesis } = await createDocument(0);
   const accepted = clock.us;
   const changes = [];

@@ -10,7 +10,7 @@ import { loggedLines } from "../../../../workloads/conductor/response-lines.ts";
 import { podRecord } from "../../../support/results/conductor-results.ts";
 
 const fromMs = Date.parse("2026-01-01T00:00:10.500Z");
-/** A line as the kubelet sends it. */
+/** Returns a log line in the kubelet's format, which starts with a timestamp. */
 const line = (second: string, text: string) => `2026-01-01T00:00:${second}000000Z ${text}\n`;
 const one = line("11.000", "one");
 const two = line("12.000", "two");
@@ -29,8 +29,8 @@ interface Step {
 }
 
 /**
- * Collects the log of one member. Each request gets the next step. The run ends at a stream that stays open, or at the
- * last step.
+ * Collects the log of one member. Each log request is answered from the next entry of `steps`. Collection ends when a
+ * stream stays open or the last step is reached.
  */
 async function collect(steps: readonly Step[], settings: Partial<MemberLogsDependencies> = {}, earlier?: string) {
   const folder = await mkdtemp(join(tmpdir(), "orrery-logs-"));

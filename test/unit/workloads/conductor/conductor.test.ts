@@ -69,7 +69,7 @@ describe("the start barrier", () => {
     expect(conductor.output.match(/all workers have joined/g)).toHaveLength(1);
   });
 
-  test("serves the conductor's clock as the times at which it received and answered the request", async () => {
+  test("the time endpoint returns the times at which the conductor received and answered the request", async () => {
     await stage.startConductor();
     const reply = timeReplySchema.parse(await (await fetch(`${stage.url}/v1/time`)).json());
     expect(Math.abs(reply.receivedAtMs - Date.now())).toBeLessThan(60_000); // The unit is ms since the Unix epoch.
@@ -165,7 +165,7 @@ describe.skipIf(process.platform !== "linux")("a full results volume", () => {
     }
   };
 
-  test("rejects an upload with 507, keeps no partial file, and reports the cause in the run's status", async () => {
+  test("causes an upload to fail with 507 without leaving a partial file, and is reported in the run's status", async () => {
     const { run } = stage.publish();
     await stage.startConductor();
     await fill(run, "events.parquet");
@@ -214,7 +214,7 @@ describe.skipIf(process.platform !== "linux")("a full results volume", () => {
     await storeRun("under-way", Date.now() - 30_000, false);
     await mkdir(path.join(stage.folder, "data/runs/foreign"), { recursive: true });
     const data = path.join(stage.folder, "data");
-    // Free space is never scarce at a share of 0, and always scarce at a share of 2.
+    // Space counts as scarce if the free fraction of the volume is below `scarceShare`: never for 0, always for 2.
     const retentionOf = (scarceShare: number) => ({ keep: 11, keepWhenScarce: 12, scarceShare });
     expect(await RunStore.findExpired(data, retentionOf(0), "new")).toEqual(["old-12", "old-11"]);
     expect(await RunStore.findExpired(data, retentionOf(2), "new")).toEqual(["old-12"]);
@@ -268,7 +268,7 @@ describe("an interrupted run", () => {
     expect([startAtMs, faults[0]?.reason]).toEqual([null, "the run never started"]);
   });
 
-  test("is stopped when the first worker of the next run joins, if it is still running", async () => {
+  test("a run that is still in progress is stopped when the first worker of the next run joins", async () => {
     const old = stage.publish({ run: "old", phases: longPhases, faults: [kill] });
     const conductor = await stage.startConductor();
     const driver = await stage.startDriver(old);

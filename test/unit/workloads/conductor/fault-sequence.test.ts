@@ -57,17 +57,20 @@ test.each<[PlannedFaultEvent["event"], boolean, string, FaultEvidence, Network?]
   ["caught-up", false, "the member is behind", killed(1, 2), { heads: [5, 9, 9] }],
   ["caught-up", false, "no member responds", killed(1, 2)],
   ["caught-up", true, "only other members are behind or down", killed(1, 2), { heads: [9, 5, undefined] }],
-])("observing the event %s yields %s if %s", async (event, isObserved, _, evidence, network) => {
-  const missing = await contextOf([evidence], network).sequence.awaitEvent({ after: 0, event, delayMs: 0 }, 8_000);
-  expect(missing).toEqual(isObserved ? undefined : expect.stringContaining("fault 1 was not observed"));
-});
+])(
+  "a wait for the '%s' event of an earlier fault ends with observed=%s if %s",
+  async (event, isObserved, _, evidence, network) => {
+    const missing = await contextOf([evidence], network).sequence.awaitEvent({ after: 0, event, delayMs: 0 }, 8_000);
+    expect(missing).toEqual(isObserved ? undefined : expect.stringContaining("fault 1 was not observed"));
+  },
+);
 
-test("the delay after an event counts toward the deadline", async () => {
+test("a wait for an event fails if the event occurs but the configured delay after it would end past the deadline", async () => {
   const { sequence } = contextOf([killed(1, 2)]);
   expect(await sequence.awaitEvent({ after: 0, event: "ended", delayMs: 9_000 }, 8_000)).toContain("too late");
 });
 
-test("the roles last-restarted and furthest-behind ignore members that are down and faults without a restart", async () => {
+test("the target last-restarted ignores faults without a restart, and furthest-behind ignores members that are down", async () => {
   const evidence = [
     killed(1, 5, 1),
     killed(1, 3, 2),
@@ -84,7 +87,7 @@ test.each([
   [2, []],
   [null, [expect.stringContaining("was to last until the event ended of fault 1, which did not occur within 20 s")]],
 ])(
-  "a downtime with `until` is valid only if its event occurs (other member's readyAtMs: %s)",
+  "a downtime that lasts `until` an earlier fault ends is valid only if that fault ends in time (end time: %s)",
   async (readyAtMs, failures) => {
     const timing = { index: 1, forMs: 20_000, until: { after: 0, event: "ended", delayMs: 0 } } as const;
     const evidence = { ...killed(1, 30_000), ...timing, forMs: 20_000, applied: true };

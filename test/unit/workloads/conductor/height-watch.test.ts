@@ -27,7 +27,7 @@ function chain(nowMs: number, ...heads: (number | undefined)[]) {
     return state.heads[ordinal] ?? Promise.reject(new Error("connection refused"));
   };
   const watch = new HeightWatch(head, endpoints, measureAtMs, clock);
-  /** Changes the time and the heads, and waits until they have been read. */
+  /** Sets the time and the members' block heights, and waits until the watch has polled the new heights. */
   const advance = async (toMs: number, ...next: (number | undefined)[]) => {
     Object.assign(state, { nowMs: toMs, heads: next, polls: 0 });
     await vi.waitUntil(() => state.polls >= 4, { timeout: 30_000 });
@@ -73,7 +73,7 @@ test("a fault starts when the first member reaches the height, although others a
   expect(await result).toMatchObject({ applied: true, plannedAtMs: 31_000, height: { wanted: 20, seen: 20 } });
 });
 
-test("a `blocks` trigger counts from the first block if the chain starts at a large height", async () => {
+test("a `blocks` trigger counts from the chain's first block, not from 0, if that block has a large height", async () => {
   const { advance, start } = chain(9_000, 0, 0);
   const { result } = start({ blocks: 5 });
   await advance(10_000, 0, 0);
@@ -110,7 +110,7 @@ test("a height that is reached in the warm-up does not start the fault", async (
   expect(await result).toMatchObject({ applied: false, reason: expect.stringContaining("already at 20") });
 });
 
-test("a height that is not reached by the deadline is reported with the last height", async () => {
+test("if the chain does not reach the trigger height by the deadline, the error includes the last height that was read", async () => {
   const { advance, start } = chain(10_000, 5, 5);
   const { result } = start({ height: 20 });
   await advance(20_000, 12, 11);
@@ -127,7 +127,7 @@ test("a `blocks` trigger fails if the first height was read long after the measu
   expect((await result)?.reason).toMatch(/could not be read \(node-\d: connection refused\)/);
 });
 
-test("a conductor that restarts waits for the same block", async () => {
+test("after a conductor restart, a `blocks` trigger waits for the same target height as before", async () => {
   const first = chain(10_000, 100, 100);
   const { saved } = first.start({ blocks: 5 });
   await vi.waitUntil(() => saved.length > 0, { timeout: 30_000 });

@@ -157,7 +157,7 @@ test.each([
   expect(await state()).toEqual({ members: firstOrdinals(3), wished: 3, change: null, problem: null });
 });
 
-test("cancels a pending change if the StatefulSet is scaled back", async () => {
+test("cancels a pending membership change if the StatefulSet is scaled back to its original size", async () => {
   cluster.broken.add(4);
   startConductor();
   await until(() => cluster.record.NODES !== undefined);
@@ -170,7 +170,8 @@ test("cancels a pending change if the StatefulSet is scaled back", async () => {
 
 test("a restarted conductor resumes the change to the desired member count", async () => {
   [cluster.scale, cluster.members] = [5, firstOrdinals(5)];
-  await new MembershipController(network, cluster.dependencies).resize(3); // This controller does nothing more.
+  // This controller only records the request and is never started, like a conductor that crashes at this point.
+  await new MembershipController(network, cluster.dependencies).resize(3);
   startConductor();
   await settledAt(3);
 });

@@ -25,12 +25,12 @@ describe("link selection", () => {
     ["all", 7],
     [{ isolate: { ordinals: [0] } }, 7],
     [{ from: { ordinals: [3] }, to: "others" }, 7],
-  ])("%j includes the pods of groups", (choice, pods) => {
+  ])("%j also selects the non-member pods of a pod group", (choice, pods) => {
     expect(linksOf(choice).pods).toHaveLength(pods);
   });
 
   test.each<LinkChoice>(["halves", "bridge", { between: [{ share: 1 }, { role: "follower" }] }])(
-    "%j selects only members, not the pods of groups",
+    "%j selects only members, not the pods of a pod group",
     (choice) => {
       const { pods } = linksOf(choice);
       expect(pods.length).toBeGreaterThan(1);
@@ -44,14 +44,14 @@ describe("link selection", () => {
       [0, 3, 4, 5, 6],
     ],
     [[3], [3]],
-  ])("isolating %j separates %j from the majority of the members", (ordinals, isolated) => {
+  ])("isolating the pods %j is reported as a partition in which the pods %j are the minority", (ordinals, isolated) => {
     const linkGroups = linksOf({ isolate: { ordinals } }).groups;
     const fault = { actedAtMs: 1, healedAtMs: 2, shape: { ...unshapedLink, cut: true }, linkGroups } as FaultEvidence;
     expect(minorityPartitionsOf([fault], spec)).toEqual([{ fromMs: 1, toMs: 2, members: new Set(isolated) }]);
   });
 });
 
-test("only members count toward a leader's majority, and a role selector never matches the pods of a group", async ({
+test("only members count toward a leader's majority, and a role selector never matches the pods of a pod group", async ({
   onTestFinished,
 }) => {
   const watch = new RoleWatch(

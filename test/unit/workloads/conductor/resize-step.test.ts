@@ -100,7 +100,8 @@ test("converges to the desired size from any number of pods, and never removes t
       fc.boolean(),
       (scale, desired, members, next, ordinal, isPatient) => {
         const smallestSize = Math.min(desired, members, next ?? members);
-        const broken = smallestSize > 2 && ordinal < smallestSize ? ordinal : -1; // No majority depends on the broken member.
+        // A member is broken only if it is not needed for a quorum at any of these cluster sizes.
+        const broken = smallestSize > 2 && ordinal < smallestSize ? ordinal : -1;
         let state = resizeState(scale, desired, members, next === members ? undefined : next);
         for (let step = 0; step < 12; step += 1) state = simulateStep(state, broken, isPatient);
         expect(state).toMatchObject({ scale: desired, group: { members: firstOrdinals(desired), change: null } });

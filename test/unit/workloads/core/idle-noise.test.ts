@@ -18,7 +18,7 @@ async function measure(leadUs: number, roundTripMs: (requestNumber: number) => P
   return { idle: await work, requestCount: requests, leftUs: 1000e6 + leadUs - clock.nowUs() };
 }
 
-test("the idle measurement ends before the load starts and includes every round trip", async () => {
+test("the measurement of idle round-trip times ends before the load starts and includes every request", async () => {
   const { idle, requestCount, leftUs } = await measure(1_250_300, (count) => Promise.resolve(count === 7 ? 9 : 2));
   expect(leftUs).toBe(50_000);
   expect(idle?.windowMs).toBe(1_200.3);

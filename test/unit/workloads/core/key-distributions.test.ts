@@ -35,7 +35,7 @@ describe("random choices", () => {
     expect(Math.abs(puts - 10_000)).toBeLessThan(500);
   });
 
-  test("seeds that differ in value, order, count or high bits produce different numbers", () => {
+  test("lists of seeds produce different random numbers if they differ in values, order, length or only in the high bits", () => {
     const first = (...seeds: number[]): number => seededRandom(...seeds).next();
     const values = [first(1), first(2), first(1, 0), first(0, 1), first(2 ** 32 + 1), first(2 ** 40 + 1)];
     expect(new Set(values).size).toBe(values.length);

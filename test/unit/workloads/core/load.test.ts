@@ -130,8 +130,8 @@ describe("load", () => {
     expect(Math.abs(latency - 0.9e6) / 0.9e6).toBeLessThan(0.05);
   });
 
-  test("latency from the intended send time reveals a driver stall that the service time hides", async () => {
-    // The driver itself stalls: it sends nothing during that second, and then sends the backlog at once.
+  test("a stall in the driver shows in the latency from the intended send time, but not in the time from the actual send", async () => {
+    // The driver itself stalls for one second in every ten: it sends nothing, and then sends the backlog at once.
     const clock = new VirtualClock(1000e6);
     const stalledClock = {
       nowUs: () => clock.nowUs(),
@@ -185,7 +185,7 @@ describe("load", () => {
     expect(Math.abs((uniform.latency?.p99 ?? 0) - trueP99Ms) / trueP99Ms).toBeLessThan(0.05);
     const poisson = await reported({ arrival: open(400, "poisson") });
     expect(Math.abs((poisson.latency?.p99 ?? 0) - trueP99Ms) / trueP99Ms).toBeLessThan(0.05);
-    // One user at the same rate, 100/s: each stall delays one operation and holds back the other 99.
+    // One user sends 100 operations per second. Each stall delays only one of them, and the other 99 are never sent.
     const closed = await reported({ arrival: { kind: "closed", users: 1, thinkTimeMs: 9 } });
     expect(closed.sent).toBeGreaterThan(9_000);
     expect(closed.latency?.p99).toBeLessThan(2);

@@ -97,7 +97,7 @@ describe("OperationStats", () => {
     return recorder;
   };
 
-  test("assigns operations to the measure phase by intended time and includes failures in the latency histogram", () => {
+  test("assigns operations to the measure phase by their intended send time, and includes failures in the latency histogram", () => {
     const recorder = populatedRecorder();
     const put = recorder.finish(startUs + 3_600_000).put;
     expect(put).toMatchObject({ offered: 3, sent: 2, succeeded: 1, dropped: 1, errors: { timeout: 1 } });
@@ -119,7 +119,7 @@ describe("OperationStats", () => {
     expect(get).not.toHaveProperty("times");
   });
 
-  test("per-second intervals count offered operations by intended time and completed operations by response time", () => {
+  test("per-second intervals count an operation as offered when it was due to be sent, and as completed when its response arrived", () => {
     const result = populatedRecorder().finish(startUs + 3_600_000);
     const intervals = result.put?.intervals.map(({ atMs, offered, completed, failed, latency }) => [
       atMs,
@@ -184,7 +184,7 @@ describe("event log", () => {
     expect(table.outcome.filter((outcome) => outcome === failed)).toHaveLength(Math.ceil(rows / 7));
   });
 
-  test("records the key, a numeric value ID and the write effect of each read and write", async () => {
+  test("records the key and a numeric ID of the value for each read and write, and whether each write took effect", async () => {
     const log = new EventLog(0);
     const add = (outcome: Omit<Outcome, "endpoint" | "attempts">): void =>
       log.add(completion(0, 1, 2, { outcome: { ...outcome, endpoint: 0, attempts: 1 } }), true, outcome.code ?? "ok");

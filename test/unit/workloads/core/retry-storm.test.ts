@@ -78,7 +78,7 @@ test("does not resend requests or replace connections while all members delay th
   expect(sum((member) => member.connections)).toBe(3 * 128);
 }, 120_000);
 
-test("operations wait without retrying while no member can serve, and new operations bypass them after recovery", async () => {
+test("operations queue without retrying while no member can serve, and after recovery new operations skip that queue", async () => {
   await getMany(30);
   for (const member of members) member.behaviour = "503";
   const before = requests();

@@ -41,7 +41,7 @@ const custom = (changes: object = {}) => ({
 const withChain = (changes: object, more: object = {}) =>
   custom({ chain: { ...stubSection.chain, ...changes }, ...more });
 
-/** Starts a JSON-RPC server. An undefined result closes the connection. */
+/** Starts a JSON-RPC server. If `resultOf` returns undefined, the server closes the connection without responding. */
 async function rpcServer({ onTestFinished }: TestContext, resultOf: (method: string, params: unknown[]) => unknown) {
   const server = createServer(async (request, response) => {
     if (request.method === "GET") return response.end();
@@ -60,7 +60,7 @@ describe("a replicated log", () => {
   const connector = `export const connect = () => ({ entry: ({ height }) => (height > 2 ? null : "same") });`;
   const log = (more: object = {}) => withChain({ block: { call: "entry", entry: "body", ...more } }, { connector });
 
-  test("maps each position to one transaction, and gives equal entries at different positions different hashes", async () => {
+  test("is read as one block per log position, and equal entries at different positions get different hashes", async () => {
     const spec = specOf(log());
     const read = async (position: number) =>
       await blocks(spec.parameters)?.block(endpointAt("http://node:1"), position);
@@ -71,7 +71,7 @@ describe("a replicated log", () => {
     await expect(read(3)).rejects.toThrow(NoBlockError);
   });
 
-  test("treats a member that returns its last position as running, if there is no HTTP or role request", async () => {
+  test("a member counts as running if it returns its last log position, when no HTTP or role request is configured", async () => {
     const connectorSource = `export const connect = ({ ordinal }) => ({ last: () => (ordinal === 0 ? 1 : Promise.reject(new Error("down"))) });`;
     const { parameters } = specOf(
       withChain({ head: { call: "last", height: "body" } }, { connector: connectorSource }),
@@ -80,7 +80,7 @@ describe("a replicated log", () => {
     expect(await Promise.all(members)).toEqual([{ pod: "member-0", ordinal: 0, role: "member" }, undefined]);
   });
 
-  test("rejects a `hash` field, and is required for a lost_entries objective", () => {
+  test("cannot be configured with a `hash` field, and a lost_entries objective is rejected for a network without a log", () => {
     expect(() => specOf(log({ hash: "body" }))).toThrow("`entry` instead of hash");
     expect(() => specOf(custom(), { objectives: [{ metric: "lost_entries", max: 0 }] })).toThrow("`entry` in network");
   });
@@ -156,7 +156,7 @@ describe("the block reader", () => {
     await expect(reader?.block(node, 2)).rejects.toThrow(UnreadableResponseError);
   });
 
-  test("of the quorum system reads Ethereum blocks, and detects a block that a node does not have", async (t) => {
+  test("reads Ethereum blocks for the `quorum` system, and detects that a node does not have a block", async (t) => {
     const block = { hash: "0xab", parentHash: "0xaa", number: "0xff", transactions: ["0xcd"] };
     const node = await rpcServer(t, (method, [height]) =>
       method === "eth_blockNumber" ? "0xff" : height === "0xff" ? block : null,
@@ -172,7 +172,7 @@ describe("the block reader", () => {
     ["a block of another height", { height: "json.result.slot" }, { slot: 4, hash: "h" }, true],
     ["a response that matches `absent`", { absent: "has(json.result.skipped)" }, { skipped: true }, true],
     ["any other response without a hash", {}, { skipped: true }, false],
-  ])("decides whether %s (%j, %j) means that the block is absent: %s", async ([, fields, result, isAbsent], t) => {
+  ])("given %s (config %j, response %j), reports the block as absent: %s", async ([, fields, result, isAbsent], t) => {
     const node = await rpcServer(t, () => result);
     const block = { ...call("block", "{height}"), hash: "json.result.hash", transactions: "[]", ...fields };
     const reader = blocks(specOf(withChain({ block })).parameters);
@@ -186,7 +186,7 @@ describe("the block reader", () => {
     [{ consensus: "raft", nodes: 3 }, 0],
     [{ consensus: "clique", nodes: 7, validators: 5 }, 5],
     [{ consensus: "clique", chain: { final: { depth: 2 } } }, 2],
-  ])("of a quorum network with %j treats blocks as final at depth %i", (section, depth) => {
+  ])("treats the blocks of a `quorum` network with the settings %j as final at depth %i", (section, depth) => {
     const workload = { operations: { transfer: 1 }, arrival: { rate: "5/s" }, phases: { measure: "30s" } };
     const operations = ["transfer", "contract_call", "private_transfer", "deploy"];
     expect(specOf({ system: "quorum", ...section }, { workload }).chain).toEqual({
@@ -267,7 +267,7 @@ describe("the conformance check", () => {
     return findings.flatMap(({ rule, problem }) => (problem === undefined ? [] : `${rule}: ${problem}`));
   };
 
-  test("accepts a correct chain section", async (t) => {
+  test("accepts a correct `chain` section in the network configuration", async (t) => {
     expect(await problems(t, custom())).toEqual([]);
   });
 
@@ -293,7 +293,7 @@ describe("the conformance check", () => {
     ]);
   });
 
-  test("reports both ID formats if the transaction ID does not match any ID in the blocks", async (t) => {
+  test("shows the ID of the sent transaction next to an ID from the blocks if no block contains the sent ID", async (t) => {
     const operations = { send: { ...stubSection.operations.send, transaction: "'raw ' + key" } };
     expect(await problems(t, custom({ operations }))).toEqual([
       expect.stringMatching(

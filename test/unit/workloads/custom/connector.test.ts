@@ -99,7 +99,7 @@ function swapConnector(next: Connector): Connector {
   return previous;
 }
 
-/** A random source that always selects the experiment's first key, never a sampled key. */
+/** A random source that always selects the first regular key, never a key reserved for the durability check. */
 const alwaysFirst: Random = { next: () => 0, below: () => 0 };
 let sequence = 0;
 async function perform(name: string, ms = 3000) {
@@ -177,7 +177,7 @@ test("tries each member once after status 307 or 500, and only one member after 
   }
 });
 
-test("tries the next member if the ok expression is false, and accepts a redirect if the expression is true", async () => {
+test("tries the next member if the `ok` expression is false, and treats a redirect as success if `ok` is true", async () => {
   const { put, get } = network.operations;
   const operations = {
     put: { ...put, ok: "!has(json.error)" },

@@ -55,7 +55,7 @@ async function networkWith(context: TestContext) {
   return { spec, member, full };
 }
 
-test("sends each operation only to its target group, and reads back from each pod with that group's read", async (context) => {
+test("sends each operation only to its target pod group, and reads a key from a pod with the read request of the pod's group", async (context) => {
   const { spec } = await networkWith(context);
   const connector = await connect(spec, { worker: 0 });
   context.onTestFinished(() => connector.close());
@@ -76,7 +76,7 @@ test("sends each operation only to its target group, and reads back from each po
   expect(await connector.readBackAt?.("k", 3)).toBe("full /cache/k");
 });
 
-test("reads a group's chain with the group's requests, and falls back to the members' requests", async (context) => {
+test("reads blocks from a pod group with the requests configured for that group, or else with those of the members", async (context) => {
   const { spec, member, full } = await networkWith(context);
   const reader = blocks(spec.parameters);
   expect(await reader?.block(member, 7)).toMatchObject({ hash: "member /v1/7" });

@@ -72,7 +72,7 @@ async function warmUp(send: () => Promise<unknown>): Promise<void> {
 }
 
 describe.concurrent("slow requests", () => {
-  test("sends a write only once if the operation is not known to be fast", async (context) => {
+  test("does not resend a slow write unless earlier writes have shown that the operation is normally fast", async (context) => {
     const { send, received } = await network(
       context,
       write,
@@ -98,7 +98,7 @@ describe.concurrent("slow requests", () => {
     ["", { ok: true, attempts: 2, write: { lingering: true } }],
     ["resendAfter: never", { ok: false, code: "timeout", attempts: 1 }],
   ] as const)(
-    "applies resendAfter to a normally fast write when a member hangs: %j",
+    "resends a normally fast write if a member hangs, unless resendAfter is `never` (setting: %j)",
     async ([field, outcome], context) => {
       let hangs = 0;
       const { send } = await network(context, `${write}, ${field}`, (_, response) => hangs-- > 0 || response.end());
@@ -108,13 +108,13 @@ describe.concurrent("slow requests", () => {
     },
   );
 
-  test("with resendAfter set to a duration, sends one copy to each member and reports the original timeout", async (context) => {
+  test("with resendAfter set to a duration, sends the request once to each member and reports a timeout if none responds", async (context) => {
     const { send, received } = await network(context, "post: /tx, resendAfter: 50ms", () => undefined);
     expect(await send(900)).toMatchObject({ ok: false, code: "timeout", attempts: 3 });
     expect(received).toHaveLength(3);
   });
 
-  test("the failure message includes the first error as well as the rejection of the duplicate", async (context) => {
+  test("if a resent write is rejected as a duplicate, the failure message also includes the error of the first attempt", async (context) => {
     const errors = ["mempool is full"];
     const refuse: Handler = (_, response) => response.writeHead(500).end(errors.pop() ?? "already in cache");
     expect(await (await network(context, write, refuse)).send()).toMatchObject({
@@ -125,7 +125,7 @@ describe.concurrent("slow requests", () => {
     expect(await withoutResend.send()).toMatchObject({ code: "http_500", attempts: 1 });
   });
 
-  test("does not classify an operation as fast because of the fast responses at the end of each block", () => {
+  test("does not classify an operation as fast just because requests sent shortly before a new block complete quickly", () => {
     const tracker = new LatencyTracker();
     for (let blockMs = 1_000; blockMs < 10_000; blockMs += 1_000) {
       for (let tookMs = 1_000; tookMs > 0; tookMs -= 10) tracker.succeeded(tookMs, blockMs);
@@ -202,7 +202,7 @@ describe("large integers", () => {
     expect(await send()).toMatchObject(ok ? { ok } : { code: "http_200" });
   });
 
-  test.for([0n, 10276657743932975437n])("work as member IDs, starting at %s", async (first, context) => {
+  test.for([0n, 10276657743932975437n])("can be used as member IDs (first ID: %s)", async (first, context) => {
     const status: Handler = (_, response, ordinal) =>
       response.end(`{"id":${first + BigInt(ordinal)},"leader":${first + 1n}}`);
     const roleField = "role: {get: /status, id: json.id, leader: json.leader}";
@@ -215,7 +215,7 @@ describe("large integers", () => {
 });
 
 describe("the conformance check", () => {
-  test("explains a redirect", async (context) => {
+  test("reports the target of a redirect and suggests how to configure the leader's address", async (context) => {
     const redirect: Handler = (_, response) => response.writeHead(307, { location: "http://leader/tx" }).end();
     const [problem] = await (await network(context, write, redirect)).problems();
     expect(problem).toMatch(/^status 307, a redirect to http:\/\/leader\/tx\. .*give the leader's address/);

@@ -14,7 +14,7 @@ class Network {
   readonly requests: string[] = [];
   readonly down = new Set<number>();
   dropsRecords = false;
-  /** If true, members report a list of steps, as newer parsec servers do. */
+  /** If true, members report a duration for each step of a request, as newer versions of the parsec DHT server do. */
   reportsSteps = false;
   readonly #servers: Server[] = [];
 
@@ -108,7 +108,7 @@ test("members take turns publishing a record, and all other members look it up",
   });
 });
 
-test("uses the last step's duration if a member reports steps, because step times are cumulative", async () => {
+test("uses the last duration if a member reports one for each step of a request, because the durations are cumulative", async () => {
   await startNetwork();
   network.reportsSteps = true;
   expect((await round()).found.map(({ ok }) => ok)).toEqual([true, true]);

@@ -39,7 +39,7 @@ async function hold(limitMs: number, patienceMs: number): Promise<{ readonly ans
   return { answer };
 }
 
-test("waits for a call beyond the silence limit while the node still responds to other calls", async () => {
+test("keeps waiting for a slow call past the inactivity timeout as long as the node responds to other calls", async () => {
   const limitMs = 3_000; // The other calls finish within this limit even on a busy machine.
   const { answer } = await hold(limitMs, minuteMs);
   for (const endMs = performance.now() + 1.5 * limitMs; performance.now() < endMs; await sleep(50)) {
@@ -49,7 +49,7 @@ test("waits for a call beyond the silence limit while the node still responds to
   expect(await answer).toBe("late");
 });
 
-test("times out at the silence limit if the node responds to no calls, even with a longer total timeout", async () => {
+test("fails a call at the inactivity timeout if the node responds to no calls, even if the total timeout is longer", async () => {
   await expect(rpc.call("held", [], 100, minuteMs)).rejects.toMatchObject({ timedOut: true, sent: true });
 });
 

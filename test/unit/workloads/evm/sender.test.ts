@@ -19,7 +19,8 @@ async function send(...errors: readonly Error[]) {
   return await sender.send(content, { ...publicRoute(chain), node }, deadlineIn(1_000));
 }
 
-const duplicate = new RpcError(-32000, "Non-200 status code: 500, duplicate key"); // This is Tessera's message.
+// Tessera, the private transaction manager, returns this error for a payload that it has already stored.
+const duplicate = new RpcError(-32000, "Non-200 status code: 500, duplicate key");
 
 test("a private transaction succeeds if Tessera rejects it as a duplicate after an attempt that timed out", async () => {
   const timedOut = new RpcTransportError("no answer", { sent: true, timedOut: true });

@@ -42,7 +42,7 @@ async function reconnect(): Promise<void> {
   connector = await connect(specFor(members), { worker: 0 });
 }
 
-/** A random source that always selects the experiment's first key, never a sampled key. */
+/** A random source that always selects the first regular key, never a key reserved for the durability check. */
 const alwaysFirst: Random = { next: () => 0, below: () => 0 };
 let sequence = 0;
 
@@ -70,7 +70,7 @@ const setBehaviours = (...behaviours: Behaviour[]): void => {
 };
 
 describe("operations", () => {
-  test("get returns the value of a put until the key is deleted, and get_local records no read", async () => {
+  test("get returns the value of a put until the key is deleted, and the result of get_local is not recorded as a read", async () => {
     const put = await perform("put");
     expect(put).toMatchObject({ ok: true, attempts: 1, write: { key: "w0-0", lingering: false } });
     expect(await connector.readBackAt?.("w0-0", 0)).toBe(put.write?.value);
@@ -179,7 +179,7 @@ describe("failing members", () => {
     expect(await perform("get", 200)).toMatchObject({ ok: false, code: "refused" });
   });
 
-  test("marks a retried write as lingering after status 504, but not after status 503", async () => {
+  test("records that the first attempt of a retried write may still take effect after status 504, but not after status 503", async () => {
     setBehaviours("applied-504", "applied-504", "serve");
     expect(
       (await performThreeTimes("put")).some(({ write, attempts }) => attempts > 1 && write?.lingering === true),

@@ -15,7 +15,7 @@ afterEach(async () => {
   await Promise.all(members.map((member) => member.stop()));
 });
 
-test("group returns the newest configuration known to any member and prefers the leader's report", async () => {
+test("group() returns the newest membership configuration that any member knows, and prefers the leader's report", async () => {
   const [old, leader, follower] = members;
   const change = { configurationId: 3, members: [0, 1], waitsFor: "member 1 lacks 7 entries" };
   if (old)
@@ -36,7 +36,7 @@ test("group returns the newest configuration known to any member and prefers the
   expect(await group(network)).toBeUndefined();
 });
 
-test("resize tries members until one accepts the change, and cancels an obsolete reconfiguration", async () => {
+test("resize() tries members until one accepts the change, and cancels an obsolete reconfiguration", async () => {
   const [stopped, busy, other] = members;
   await stopped?.stop();
   if (busy) busy.refusals.POST = { status: 409, code: "reconfiguring", error: "configuration 2 is under way" };
@@ -45,7 +45,7 @@ test("resize tries members until one accepts the change, and cancels an obsolete
   expect(other?.requests).toEqual(["POST /reconfigure?replicas=5"]);
 });
 
-test("resize fails with the members' error if all reject the change, unless the group already has that size", async () => {
+test("resize() fails with the members' error if they all reject the change, unless the group already has the requested size", async () => {
   for (const member of members)
     member.refusals.POST = { status: 503, code: "no_leader", error: "no leader is in reach" };
   await expect(resize(network, 5)).rejects.toThrow("no leader is in reach");

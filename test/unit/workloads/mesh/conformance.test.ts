@@ -51,7 +51,7 @@ test("a custom peer implementation passes the conformance checks", async () => {
   expect(findings.length).toBeGreaterThan(5);
 });
 
-test("the connector measures complete delivery with a custom peer implementation", async () => {
+test("the connector measures a delivered ratio of 100 % with a custom peer implementation", async () => {
   const phases = { warmupMs: 0, measureMs: 1_000, cooldownMs: 0 };
   const parameters = { interval: 100, valueSize: 64, entries: 2 };
   const spec = { run: "r1", seed: 1, endpoints, phases, parameters, faults: [] } as unknown as RunSpec;

@@ -8,7 +8,7 @@ import type { Connector, Outcome } from "../../../../workloads/core/connector.ts
 import { seededRandom } from "../../../../workloads/core/random.ts";
 import { connect, role } from "../../../../workloads/mesh/connector.ts";
 
-/** Stub peers in a line topology that implement the API in nodes/mesh/README.md, share entries and can be down. */
+/** Stub peers that are connected in a line and share their entries. They implement the API in nodes/mesh/README.md. */
 class Mesh {
   readonly entries = new Map<string, string>();
   readonly down = new Set<number>();
@@ -96,7 +96,7 @@ const perform = (operation: string): Promise<Outcome> =>
   });
 
 const signal = new AbortController().signal;
-/** Sends the plan to the peers, and returns the metrics of a 60 s measure phase that starts at `fromMs`. */
+/** Sends the write schedule to the peers. Returns the metrics of a 60 s measure phase that starts at `fromMs`. */
 async function measure(fromMs = Date.now() + 30_000, faults: readonly Partial<FaultEvidence>[] = []) {
   await connector.measureBefore?.(signal);
   const phase = { fromMs, toMs: fromMs + 60_000, begun: Promise.resolve(), ended: Promise.resolve() };
@@ -118,7 +118,7 @@ test("sends operations to the peers round-robin, and fails only the operations s
   expect(await connector.readBackAt?.("w0-0", 1).catch(String)).toMatch(/mesh-1/);
 });
 
-test("sends the peers a plan that starts before the workload's measure phase and measures that phase", async () => {
+test("tells the peers to start writing before the measure phase begins, and to measure only that phase", async () => {
   await startMesh();
   const fromMs = Date.now() + 30_000;
   await measure(fromMs);
@@ -155,7 +155,7 @@ test("aggregates message latency over all pairs of peers and over neighbors", as
   });
 });
 
-test("queries only the sampled writers in a large network, and counts a peer that received nothing in the ratio", async () => {
+test("in a large network, computes the delivered ratio from a sample of writers, and includes a peer that received nothing", async () => {
   const writers = (await startMesh([], 202)).filter(({ ordinal }) => ordinal % 2 === 0).map(({ pod }) => pod);
   mesh.reports.set(1, { received: [] });
   const { delivered_ratio } = (await measure()) ?? {};
@@ -238,7 +238,7 @@ test("treats status 404 as a failed write", async () => {
   expect(await perform("write")).toMatchObject({ ok: false, code: "http_404", answer: "no route" });
 });
 
-test("does not require a peer with a delayed start to have the plan when the load starts", async () => {
+test("does not require a peer with a delayed start to have received the write schedule when the load starts", async () => {
   await startMesh([{ index: 0, kind: "start", atMs: 5_000, target: { ordinals: [2] } }]);
   await connector.measureBefore?.(signal);
   mesh.down.add(2);

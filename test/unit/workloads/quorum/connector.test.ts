@@ -22,7 +22,7 @@ import { compareWindows } from "../../../../workloads/quorum/reference.ts";
 import { StubChain, type TransactionHandling } from "../../../support/chains/quorum-stub.ts";
 
 const accountsKey = "22".repeat(32);
-/** The only account. */
+/** The account that sends all transactions in these tests. */
 const account = addressOf(accountKey(accountsKey, 0));
 
 let folder: string;
@@ -112,7 +112,7 @@ describe("comparison with a raw sender", () => {
     );
   };
 
-  test("both senders send the same number of transfers, and every transfer is mined", async () => {
+  test("the connector and the raw sender send the same number of transfers, and every transfer is mined", async () => {
     const { reference_rate, reference_ratio } = await compare({ transfers: 20, pairs: 2 });
     expect(reference_rate).toEqual({ value: expect.any(Number) });
     expect(reference_ratio).toMatchObject({ note: expect.stringContaining("in 2 windows of 20") });
@@ -120,7 +120,7 @@ describe("comparison with a raw sender", () => {
     expect(chain.pooled).toBe(0);
   });
 
-  test("computes the ratio from window medians, so one slow window does not affect it", () => {
+  test("computes the throughput ratio from each sender's median time window, so one slow window does not affect it", () => {
     const windows = { raw: [2, 2, 50], connector: [2.5, 2, 2.5] };
     const sent = (["raw", "connector"] as const).flatMap((sender) =>
       windows[sender].map((seconds) => ({ sender, seconds, cpuSeconds: sender === "raw" ? 0.1 : 0.8 })),
@@ -152,7 +152,8 @@ describe("comparison with a raw sender", () => {
   });
 
   test("a rejected transfer of the raw sender leaves no nonce gap", async () => {
-    const raw = seededRandom(7, 0).below(2); // The raw sender's node. The connector uses node 0 and warms up first.
+    // The index of the raw sender's node. If it is 0, the connector's three warm-up transfers reach that node first.
+    const raw = seededRandom(7, 0).below(2);
     chain
       .node(raw)
       .nextHandlings.push(...(raw === 0 ? (["take", "take", "take", "full"] as const) : (["full"] as const)));
@@ -280,7 +281,7 @@ describe("transactions", () => {
 
   test("gets blocks from another node before the requests to a paused node time out", async () => {
     const opened = await open();
-    // Silence is detected after 2 s. A request times out 5 s later.
+    // The connector notices the silent node after 2 s. A request to that node would time out 5 s later.
     const transfer = operate(opened, "transfer", 8_500);
     await until("the transaction is in the pool", () => chain.pooled === 1);
     for (const node of chain.nodes) node.paused = node.subscribers > 0;
@@ -316,7 +317,7 @@ describe("contracts", () => {
     expect(await opened.readBackAt?.("0", 0)).toBeNull();
   });
 
-  test("deploys the contract even if the queried node has the receipt later than the node that announced the block", async () => {
+  test("deploys the contract even if the receipt is not yet available on one node when another node announces the block", async () => {
     chain.lateReceipts = 3;
     const opened = await open(["contract_call"]);
     expect(chain.lateReceipts).toBeLessThan(0);

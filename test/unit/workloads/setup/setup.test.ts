@@ -26,7 +26,7 @@ beforeEach(() => {
 afterEach(() => fs.rmSync(root, { recursive: true }));
 
 describe("the archive", () => {
-  test("gives a member only its own folder, with modes, empty folders and links", () => {
+  test("gives a member only its own folder, and preserves file modes, empty folders and symbolic links", () => {
     write("in/1/config/key", "one", 0o600);
     write("in/1/run", "#!/bin/sh", 0o755);
     write("in/10/other", "ten");
@@ -47,13 +47,13 @@ describe("the archive", () => {
     expect(fs.readFileSync(at("out/config/key"), "utf8")).toBe("one");
   });
 
-  describe("with a group", () => {
+  describe("with a pod group", () => {
     const packedWithGroup = () => packArchive(at("in"), members, undefined, { boot: 2 });
     beforeEach(() => {
       for (const folder of ["boot/0", "boot/1"]) fs.mkdirSync(at(`in/${folder}`), { recursive: true });
     });
 
-    test.each(["1", "boot/1"])("gives the pod of %s only its own folder", (folder) => {
+    test.each(["1", "boot/1"])("gives a pod only the contents of its own folder (%s)", (folder) => {
       for (const podFolder of ["1", "boot/0", "boot/1"]) write(`in/${podFolder}/key`, podFolder);
       extractOnce(unpackArchive(packedWithGroup()), folder, at("out"), at("marker"));
       expect(fs.readdirSync(at("out"))).toEqual(["key"]);
@@ -71,7 +71,7 @@ describe("the archive", () => {
     });
   });
 
-  describe("of a twin", () => {
+  describe("for a twin (a second instance of a member)", () => {
     const filesOfTwin = (share?: string[]) => {
       extractOnce(unpackArchive(packArchive(at("in"), members, { of: [1], share })), "10", at("out"), at("marker"));
       const paths = fs
@@ -84,7 +84,7 @@ describe("the archive", () => {
         write(`in/1/${name}`, "member");
     });
 
-    test("has the shared paths of the original member, and the twin's files elsewhere", () => {
+    test("contains the original member's files at the paths listed as shared, and the twin's own files at all other paths", () => {
       for (const name of ["config/signing_key", "config/node_key"]) write(`in/10/${name}`, "twin");
       expect(filesOfTwin(["config/signing_key", "store/a"])).toEqual({
         "config/signing_key": "member",
@@ -104,7 +104,7 @@ describe("the archive", () => {
     });
   });
 
-  test("splits 4 MB of random bytes into parts that fit into Secrets, even if every member has a copy", () => {
+  test("is split into parts that fit into Secrets, even if every member has a copy of a 4 MB file of random bytes", () => {
     const genesis = randomBytes(4_200_000);
     for (const folder of ["shared", ...Array(members).keys()]) write(`in/${folder}/genesis`, genesis);
     expect(Math.max(...packed().map(({ length }) => length))).toBeLessThan(2 ** 20);
@@ -112,7 +112,7 @@ describe("the archive", () => {
     expect(fs.readFileSync(at("out/genesis")).equals(genesis)).toBe(true);
   });
 
-  test("keeps existing files on a volume, resumes an interrupted copy, and copies only once", () => {
+  test("is extracted only once, resumes an interrupted extraction, and does not overwrite existing files on the volume", () => {
     for (const name of ["data/state", "data/key"]) write(`in/0/${name}`, "initial");
     for (const name of ["out/data/state", "out/data/blocks", "marker.partial"]) write(name, "later");
     extract("0");
@@ -140,14 +140,14 @@ describe("the archive", () => {
     expect(fs.readFileSync(at("out/blocks")).equals(blocks)).toBe(true);
   });
 
-  test("names the largest distinct files if it is too large", () => {
+  test("is rejected with a list of its largest distinct files if it is too large", () => {
     write("in/shared/genesis", Buffer.alloc(1_000_000));
     for (const folder of [0, 1]) write(`in/${folder}/blocks`, Buffer.alloc(16_000_000));
     write("in/2/state", Buffer.alloc(17_000_000));
     expect(packed).toThrow(/are:\n.*2\/state \(17 MB\)\n.*0\/blocks \(16 MB\)\n.*genesis \(1 MB\)\nDelete/);
   });
 
-  test("ranks files by compressed size if only the compressed size exceeds the limit", () => {
+  test("is rejected with a list of files ranked by compressed size if only the compressed size exceeds the limit", () => {
     write("in/0/zeros", Buffer.alloc(20_000_000));
     write("in/1/random", randomBytes(8_100_000));
     expect(packed).toThrow(/after compression are:\n.*1\/random \(8.1 MB\)\n.*0\/zeros \(0.02 MB\)/);
@@ -174,10 +174,10 @@ describe("storing the setup output", () => {
     return names;
   }
 
-  test("replaces output that no member has used", async () => {
+  test("overwrites the output of an earlier setup run if no member has used it", async () => {
     expect(await writtenSecrets(undefined, true)).toEqual(setupSecrets);
   });
-  test("writes the first output even if all manifests were applied at once", async () => {
+  test("stores the output if none exists yet, even if the ConfigMap that marks it as in use was already applied", async () => {
     expect(await writtenSecrets("inputs", false)).toEqual(setupSecrets);
   });
   test("never replaces output that members are using", async () => {

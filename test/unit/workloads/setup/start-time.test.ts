@@ -20,13 +20,13 @@ describe("choosing the start time", () => {
     return { secrets, file };
   }
 
-  test("replaces the start time that a failed attempt left behind", async () => {
+  test("chooses a new start time if the stored one comes from a failed setup attempt", async () => {
     const { secrets, file } = await choose(undefined);
     expect(secrets).toEqual({ "setup-start-time": { ORRERY_START_TIME: btoa("1031") } });
     expect(await readFile(file, "utf8")).toBe("1031\n");
   });
 
-  test("keeps the start time if members already use the setup output", async () => {
+  test("does not change the start time if members may already be running with the files that setup generated", async () => {
     expect((await choose("inputs")).secrets).toEqual({});
   });
 });
@@ -61,7 +61,7 @@ describe("checking the start time", () => {
   });
 
   test.each([[[]], [[pod("member-boot-0", {})]], [[pod("member-boot-0", { boot: 990, second: undefined })]]])(
-    "fails without evidence that a pod runs: %j",
+    "fails if a pod is missing or its containers are not all reported as running: %j",
     async (pods) => {
       await expect(check([punctual, ...pods])).rejects.toThrow(/member-boot-0 is not running/);
     },

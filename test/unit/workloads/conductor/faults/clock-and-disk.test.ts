@@ -57,7 +57,7 @@ function stubAgent(observe: (when: "during" | "after", elapsedMs: number) => unk
 const reading = (aheadMs: number, beforeMs: number | null = 0) => [{ process: "orrery-kv", beforeMs, aheadMs }];
 
 describe("a clock fault", () => {
-  test("is verified by the time that the processes read before, during and after the fault", async () => {
+  test("is verified by reading the clock of the member's processes before, during and after the fault", async () => {
     const drifting = { ...wrongClock, clock: { offsetMs: -300_000, drift: 0.5 } };
     const { agent, injector } = stubAgent((when, elapsedMs) =>
       reading(when === "during" ? -300_000 + 0.5 * elapsedMs : 0.01),

@@ -30,7 +30,7 @@ class Cluster {
   exit = { exitCode: 137, reason: "Error" };
   stoppedInFront = 0;
   obeysHolds = true;
-  /** The numbers of the image changes that the API server rejects, starting at 1. */
+  /** The requests to change the image that the API server rejects. For example, [2] rejects the second request. */
   rejectedChanges: number[] = [];
   #changes = 0;
 
@@ -171,7 +171,7 @@ describe("a kill of one container", () => {
     expect([(await done).applied, cluster.store.image]).toEqual([false, image]);
   });
 
-  test("is completed by a restarted conductor, which leaves a container blocked by a later fault alone", async () => {
+  test("is finished after a conductor restart if it was in progress, and otherwise does not unblock the container again", async () => {
     const first = new Cluster();
     const finished = await first.execute(withDowntime);
     const second = clusterWith({ events: ["killed"] });

@@ -17,7 +17,7 @@ const namespaces = ["--user", "--map-root-user", "--pid", "--fork", "--kill-chil
 /** macOS has no namespaces, and Ubuntu 24.04 denies them to ordinary users. */
 const lacksNamespaces = spawnSync("unshare", [...namespaces, "true"]).status !== 0;
 
-/** One name is a prefix of the other. */
+/** The container names. One is a prefix of the other, to check that the scripts match names exactly. */
 const names = ["node", "node-2"];
 const pod = podOf({ metadata: { name: "a-0", uid: "uid" }, spec: { containers: names.map((name) => ({ name })) } });
 

@@ -6,7 +6,7 @@ import { run } from "../../../../../toolchain/exec.ts";
 import type { MutableEvidence } from "../../../../../workloads/conductor/faults/context.ts";
 import { corruptFault, damageScript, parseDamageOutput } from "../../../../../workloads/conductor/faults/corrupt.ts";
 
-/** The script reads /proc. */
+/** Runs a test only on Linux, because the damage script reads /proc. */
 const onLinux = test.skipIf(process.platform !== "linux");
 
 const data = Buffer.alloc(1_000, "x");

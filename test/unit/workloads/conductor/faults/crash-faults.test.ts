@@ -145,7 +145,7 @@ beforeEach(() => {
   kubelet = new Kubelet();
 });
 
-/** @param misses For each role query in order, true if the leader fails to respond in time. */
+/** @param misses One entry for each successive role query. If it is true, the leader does not respond in time. */
 async function runFault(
   misses: boolean[] = [],
   kind: "kill" | "wipe" | "power" | "memory" = "kill",
@@ -184,7 +184,7 @@ test("a kill fault replaces the pod without restarting the container in the old 
   expect(kubelet.restarts).toBe(0);
 });
 
-test("does not report the killed leader as the new leader if it misses some role queries before it dies", async () => {
+test("does not report the killed leader as the new leader, even if some role queries to it time out before it dies", async () => {
   kubelet.execDelayMs = 300;
   const everyFourth = Array.from({ length: 40 }, (_, query) => query % 4 === 3);
   expect(await runFault(everyFourth)).toMatchObject({ applied: true, leaderBefore: "kv-0", leaderAfter: "kv-1" });
@@ -252,14 +252,14 @@ test.each([
   [0, false],
   [null, false],
 ])(
-  "if systemd hides the OOMKilled reason and the kernel counts %s OOM kills, applied is %s",
+  "if a memory fault's exit reason is Error instead of OOMKilled, the kernel's OOM kill count decides (%s kills, applied: %s)",
   async (oomKills, applied) => {
     Object.assign(kubelet, { reason: "Error", oomKills, runDurationMs: 500 });
     expect(await runFault([], "memory")).toMatchObject({ applied, members: [{ ended: "Error", exitCode: 137 }] });
   },
 );
 
-test("lastState returns a deleted pod's final state after a failed watch, and a later abort raises no error", async () => {
+test("lastState returns a deleted pod's final state even if a watch fails, and aborting it afterward raises no error", async () => {
   const server = new FakeKubernetes();
   await server.start();
   server.create("kv-0", true);
@@ -278,7 +278,7 @@ test("lastState returns a deleted pod's final state after a failed watch, and a 
   await kubernetes.delete("test", pod);
   expect(await last).toMatchObject({ uid: pod.uid, killed: true });
   controller.abort();
-  await sleep(10); // An unhandled error would crash the conductor, and it would fail this test here.
+  await sleep(10); // An unhandled error, which would crash the conductor, fails the test during this wait.
   await kubernetes.close();
   await server.stop();
   await rm(folder, { recursive: true });

@@ -174,7 +174,7 @@ const released = { state: "runs", holds: { "kv-0": null } };
 
 describe("a fault with a downtime", () => {
   test.each(["kill", "power", "wipe"] as const)(
-    "keeps the new pod down after a %s, and is verified when the pod is released",
+    "keeps the replacement pod down after a %s fault, and counts as applied once the pod is allowed to start",
     async (kind) => {
       const cluster = new Cluster();
       const { applied, members } = await cluster.execute(planned(kind, { forMs: 300 }));
@@ -201,7 +201,7 @@ describe("a fault with a downtime", () => {
     expect([applied, reason, cluster.events]).toEqual([false, expect.stringContaining("has no init container"), []]);
   });
 
-  test("releases the member if the run ends early, and is then not counted as applied", async () => {
+  test("lets the member start again if the run ends early, and is then not counted as applied", async () => {
     const cluster = new Cluster();
     const done = cluster.execute(planned("kill", { forMs: 3_600_000 }));
     await cluster.until(() => cluster.state === "held");
@@ -225,7 +225,7 @@ describe("a fault with a downtime", () => {
 describe("a late start", () => {
   const fault = planned("start", { atMs: 20_000 });
 
-  test("keeps the member down with an empty volume from before the load until its start time", async () => {
+  test("wipes the member's volume before the load begins, and keeps the member down until its scheduled start", async () => {
     const cluster = new Cluster();
     const { refusal, evidence } = await cluster.prepare(fault);
     expect([refusal, cluster.state, evidence?.actedAtMs]).toEqual([undefined, "held", null]);
@@ -236,7 +236,7 @@ describe("a late start", () => {
     expect(cluster).toMatchObject(released);
   });
 
-  test("aborts the run and releases the member if its volume could not be wiped", async () => {
+  test("aborts the run and lets the delayed member start if its volume could not be wiped", async () => {
     const cluster = Object.assign(new Cluster(), { deletesClaims: false });
     expect((await cluster.prepare(fault)).refusal).toContain("kv-0 did not get empty volumes");
     expect(cluster).toMatchObject(released);
@@ -250,7 +250,7 @@ describe("a late start", () => {
     expect(await cluster.execute(fault, evidence)).toMatchObject({ applied: false, reason });
   });
 
-  test("releases the member if the run is stopped before the load", async () => {
+  test("lets the delayed member start if the run is stopped before the load begins", async () => {
     const cluster = new Cluster();
     const preparing = cluster.prepare(fault);
     await cluster.until(() => cluster.generation === 2);
@@ -277,7 +277,7 @@ describe.each(["kill", "power"] as const)("a %s during another fault", (kind) =>
   }
 
   test.each([disk, clock, planned("slow", { ...long, cpu: 0.05 }), planned("pause", long)])(
-    "ends the $kind fault, which still counts as applied up to the crash",
+    "ends the ongoing $kind fault, which still counts as applied for the time before the crash",
     async (first) => {
       const { evidence, events } = await crashDuring(first);
       expect(evidence).toMatchObject({ applied: true, members: [{ endedByCrash: true }] });

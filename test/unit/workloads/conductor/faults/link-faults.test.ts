@@ -22,8 +22,8 @@ const isolateLeader: PlannedLinkFault = {
 };
 
 /**
- * Isolates the leader kv-0 and returns the evidence. The members report each of `leaders` in turn, as soon as the
- * previous one has been recorded. The clock then jumps to the end of the fault.
+ * Isolates the leader kv-0 and returns the evidence. The members name each entry of `leaders` as their leader in turn,
+ * and move to the next entry once the conductor has recorded it. The clock then jumps to the end of the fault.
  */
 async function evidenceWith(
   leaders: readonly string[],

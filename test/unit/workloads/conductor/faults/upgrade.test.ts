@@ -78,7 +78,7 @@ test("upgrades members one at a time in reverse order, using Pulumi's field mana
   expect(cluster.configMaps.get("stored-data")).toEqual({ name: "kv" });
 });
 
-test("patches the upgraded container by name, and lists init containers separately", async () => {
+test("the StatefulSet patch identifies the upgraded container by name, and puts init containers in their own list", async () => {
   const initContainers = [{ name: "init-0", image: "node:two" }];
   await upgradeTo("node:two", { members: 1, program: { name: "side", image: "node:two", initContainers } });
   expect(cluster.statefulSet.changes[0]?.body.spec?.template).toEqual({

@@ -19,7 +19,7 @@ class Agent {
   problems: Readonly<Record<string, string>> = {};
   /** The problems to return in response to a new link state, by pod name. */
   stateProblems: Readonly<Record<string, string>> = {};
-  /** The connections that control links. */
+  /** The open connections over which the conductor sets the link state. */
   readonly sockets = new Set<Socket>();
   readonly server: Server = createServer((socket) => this.#serve(socket));
 
@@ -137,7 +137,7 @@ test("applies a member's link faults to its replacement pod in both directions",
   ]);
 });
 
-test("measures a pod and its replacement in separate periods, each only while its link state is applied", async () => {
+test("probes a pod and its replacement in separate periods, and only while the agent has configured that pod's links", async () => {
   await control.put(0, new LinkSet([{ from: "kv-0", to: "kv-1" }]), delay);
   pods = [pod(0), { ...pod(1), isLeaving: true }, pod(2)];
   const probed = () => agent.state.flatMap(({ probes }) => probes?.to.map(({ address }) => address) ?? []);
@@ -259,7 +259,7 @@ test("rejects with an error instead of crashing the conductor if an agent is unr
   await expect(AgentConnection.open("127.0.0.1", port, "secret")).rejects.toThrow("ECONNREFUSED");
 });
 
-test("a fault covers a sender's stable address, and probes are sent to that address", async () => {
+test("a link fault also applies to packets from the sender's Service address, and probes are sent to Service addresses", async () => {
   await control.end();
   const endpoints = spec.endpoints.map((endpoint) => ({
     ...endpoint,

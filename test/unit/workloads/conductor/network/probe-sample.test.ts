@@ -45,7 +45,7 @@ test("probes every pair of regions in a network profile if no fault is active", 
   );
 });
 
-test("with 1,000 members, samples cut links on every node and some intact links, and keeps the sample afterward", () => {
+test("in a partition of 1,000 members, probes cut links on every node and some intact links, and the same links after it heals", () => {
   const { pods, desired, linksOf, probe } = network(1_000);
   desired.put(0, linksOf("halves"), cut);
   const during = probe();
@@ -63,7 +63,7 @@ test("probes a single faulty link among a million, even while a larger fault is 
   expect(probe().filter(({ shape }) => shape.cut)).toMatchObject([{ link: { from: "kv-617", to: "kv-3" } }]);
 });
 
-test("the groups that agents receive expand to exactly the shape of each link", () => {
+test("the compact, grouped link state that agents receive expands to exactly the intended settings for each link", () => {
   const selector = fc.oneof(
     fc.record({ share: fc.constantFrom(0.2, 0.5, 1) }, { noNullPrototype: true }),
     fc.record({ ordinals: fc.uniqueArray(fc.nat(3), { minLength: 1 }) }, { noNullPrototype: true }),
@@ -108,7 +108,7 @@ test("the groups that agents receive expand to exactly the shape of each link", 
   );
 });
 
-test("a partition of 1,000 members is described in two groups, and its evidence lists no single links", () => {
+test("a partition of 1,000 members is stored as two groups of pods, and its evidence does not list individual links", () => {
   const { pods, desired, linksOf } = network(1_000);
   const links = linksOf("halves");
   desired.put(0, links, cut);

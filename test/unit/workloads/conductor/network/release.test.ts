@@ -11,7 +11,7 @@ const specOf = (faults: readonly object[], profile?: object) =>
   ({ faults, linkAgents: { host: "agents", port: 1, profile } }) as unknown as RunSpec;
 const activeSignal = new AbortController().signal;
 
-test("allows probing to stop 10 s after the last link fault's delayed packets arrive, even during a kill fault", async () => {
+test("allows probing to stop 10 s after the last link fault ends and its packets arrive, even if a kill fault is still active", async () => {
   let endDelay = (): void => undefined;
   const delaying = new Promise<void>((resolve) => {
     endDelay = resolve;
@@ -31,7 +31,7 @@ test("keeps probing until the run ends if there is a network profile or no link 
   expect(await canReleaseLinks(specOf([kill]), [Promise.resolve()], activeSignal)).toBe(false);
 });
 
-test("stops waiting and returns false if the run ends first", async () => {
+test("canReleaseLinks returns false if the run ends while it is waiting to stop the probes", async () => {
   const over = new AbortController();
   const canRelease = canReleaseLinks(specOf([partition]), [Promise.resolve()], over.signal);
   await nextTurn();

@@ -24,7 +24,7 @@ test("counts packets that a reorder fault delayed, even if no other packet overt
   expect(tally.result()).toMatchObject({ received: 100, late: 0, heldBack: 0.1 });
 });
 
-test("reports no delayed packets if none were delayed, and omits the figure without a reorder fault", () => {
+test("reports a delayed share of 0 if a reorder fault delayed no packets, and omits the share if there is no reorder fault", () => {
   const reordering = new LinkTally(link, { ...unshapedLink, reorder: 0.1, reorderMs: 20 });
   reordering.received(
     numbers,
@@ -49,7 +49,7 @@ test("uses bounded memory for millions of probes, and still counts duplicate and
   expect(tally.result()).toMatchObject({ received: 2_000_000, late: 20_000, duplicates: 20_000 });
 });
 
-test("a probe period ignores reports that arrive after the time limit for late probes", () => {
+test("a probe period accepts late reports for a limited time after it ends, and then ignores them", () => {
   const period = new ProbePeriod({ number: 0, fromAtMs: 0, faults: [], pods, links: [{ link, shape: unshapedLink }] });
   const receive = (sequence: number) => {
     const received = [{ from: "198.18.0.1", period: 0, sequence: [sequence], us: [100] }];
@@ -94,10 +94,10 @@ test.each([
 });
 
 test.each([
-  ["count as lost if its agent reported on the pod after the period ended", [receiver], 130],
-  ["are excluded if the pod died before its agent's next report", [], 100],
-  ["are excluded if the agent reported only on the replacement pod", [{ ...receiver, uid: "c" }], 100],
-])("the last unreceived probes to a pod %s", (_, reportedPods, sent) => {
+  ["count as lost if the pod still appears in an agent's report after the period ended", [receiver], 130],
+  ["are not counted if the pod died before the agent's next report", [], 100],
+  ["are not counted if the agent's next report covers only the replacement pod", [{ ...receiver, uid: "c" }], 100],
+])("probes that a pod has not received by the end of a period %s", (_, reportedPods, sent) => {
   const period = new ProbePeriod({ number: 0, fromAtMs: 0, faults: [], pods, links: [{ link, shape: unshapedLink }] });
   const received = [{ from: "198.18.0.1", period: 0, sequence: numbers, us: numbers }];
   period.addReport(receiver, { ...report, received }, names);

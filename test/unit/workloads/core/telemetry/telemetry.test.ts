@@ -172,11 +172,11 @@ test("exports Keramik's metric names only with gooseMetrics, and their values ma
   const latencies = measured.map((row) => Number((row.completed_us as bigint) - (row.intended_us as bigint)) / 1000);
   const median = latencies.sort((a, b) => a - b)[Math.ceil(latencies.length / 2) - 1] ?? 0;
   const exportedMedian = totalOf("goose_scenarios_duration_percentiles", { percentile: "0.5" });
-  // The histogram keeps three digits.
+  // The histogram is accurate to three significant digits.
   expect(Math.abs(exportedMedian - median)).toBeLessThanOrEqual(median / 1000 + 0.001);
 });
 
-test("exports and reports no telemetry if the run specification does not enable it", async () => {
+test("neither exports telemetry nor includes telemetry statistics in the results unless the run specification enables it", async () => {
   await stage.startConductor();
   const { worker } = await run("silent", undefined);
   expect(worker.telemetry).toBeUndefined();
