@@ -46,7 +46,7 @@ describe("a latency objective in a run with failed operations", () => {
     expect(summary.objectives[1]?.reason).toBe("100 % of writes failed, and p50 allows 50 %");
   });
 
-  test("is met only if the share of failed operations fits above the percentile", async () => {
+  test("is missed if more operations fail than the percentile leaves out: 8 % failures meet p90 but miss p95", async () => {
     const objectives = ["p50", "p90", "p95", "max"].map((name) => ({ metric: `put.latency.${name}`, max: "1s" }));
     const { summary } = await analyseSimulatedRun({ ...withoutFaults, objectives, editOperations: failing("put", 8) });
     expect(summary.objectives.map(({ met }) => met)).toEqual([true, true, false, false]);
@@ -58,7 +58,8 @@ describe("a latency objective in a run with failed operations", () => {
     const healthy = await analyseSimulatedRun(withoutFaults);
     const degraded = await analyseSimulatedRun({ ...withoutFaults, editOperations: failing("get", 40) });
     const p50 = (run: typeof healthy) => run.summary.metrics["get.latency.p50"] ?? Number.NaN;
-    expect(p50(degraded)).toBeGreaterThan(1.3 * p50(healthy)); // The median becomes the p83 of the successes.
+    // With 40 % of the reads failed, the median of all reads is the 83rd percentile of the successful reads.
+    expect(p50(degraded)).toBeGreaterThan(1.3 * p50(healthy));
   });
 });
 
@@ -110,7 +111,7 @@ describe("a run in which most operations fail", () => {
     expect(passed.failing).toBeGreaterThan(0); // An objective allowed the failures in these runs.
   });
 
-  test("fails on an implied success ratio objective if the experiment has no objectives", async () => {
+  test("fails the default minimum success ratio of 50 % if the experiment has no objectives", async () => {
     const { summary } = await analyseSimulatedRun({
       ...withoutFaults,
       objectives: [],

@@ -12,7 +12,10 @@ const recordedSchema = z.strictObject({
 });
 const { arms } = recordedSchema.parse(JSON.parse(readFileSync("test/fixtures/ceramic-arms.json", "utf8")));
 
-/** The metrics for the comparisons in Keramik's README: C1, C2, P1 with its balance across nodes, and P3. */
+/**
+ * The metrics for the comparisons that the README of Keramik (Ceramic's test framework) labels C1, C2, P1 and P3.
+ * P1 includes the balance of writes across nodes.
+ */
 const c1 = "writes.persisted_ratio";
 const c2 = "replicated_ratio";
 const balance = "writes.balance";

@@ -52,7 +52,7 @@ describe("the outcome of a comparison", () => {
     ["bad_anchors", 0, 1, "worse"],
     ["halt", 0, 5_010, "no-worse"],
     ["halt", 0, 12_000, "worse"],
-  ])("for %s changing from %d to %d is %s", (metric, from, to, finding) => {
+  ])("when the metric %s changes from %d to %d, the metric is marked as %s", (metric, from, to, finding) => {
     const around = (seed: number, value: number) => scaled(noisyValues(seed, 10, 1, 0.002), value);
     expect(compareValues(around(1, from), around(2, to), metric).metrics[0]?.finding).toBe(finding);
   });
@@ -147,14 +147,15 @@ describe("comparing one metric", () => {
     expect(compareRuns(side(records("a", 1)), side(records("b", 3))).outcome).toBe(outcome);
   });
 
-  test("judges achieved_ratio by relative change, and only for workloads with an open arrival rate", () => {
+  test("judges achieved_ratio by its relative change, and only if the workload sends operations at a configured rate", () => {
     const first = noisyValues(11, 8, 1, 0.004);
     const second = noisyValues(12, 8, 1, 0.004);
     const findings = [1, 0.9].map((by) => {
       const comparison = compareValues(first, scaled(second, by), "achieved_ratio");
       return comparison.metrics[0]?.finding;
     });
-    expect(findings).toEqual(["shown", "shown"]); // Without an arrival rate, the operation rates are judged instead.
+    // If the workload has no configured rate, achieved_ratio is only shown, and the operation rates are judged.
+    expect(findings).toEqual(["shown", "shown"]);
     const open = { conditions: { "workload.arrival.rate": "300" } };
     const runs = (values: readonly number[], prefix: string): RunRecord[] =>
       values.map((value, index) => runRecord(`${prefix}${index}`, { achieved_ratio: value }, open));
@@ -290,15 +291,15 @@ describe("warnings", () => {
   });
 });
 
-describe("the estimated number of runs", () => {
-  test("follows Noether's formula, and has a minimum below which no result can be significant", () => {
+describe("the estimate of how many runs a comparison needs", () => {
+  test("follows Noether's sample size formula, and is at least the fewest runs that can give a significant result", () => {
     // Worked by hand: (1.6449 + 0.8416)² / (6 · 0.25²) = 6.1826 / 0.375
     expect(noetherRuns(0.75, 0.05)).toBeCloseTo(16.49, 1);
-    expect(minRunsForSignificance(0.05)).toBe(3); // 1/20
-    expect(minRunsForSignificance(0.025)).toBe(4); // 1/70
+    expect(minRunsForSignificance(0.05)).toBe(3); // With 3 runs per side, the smallest p-value is 1/20.
+    expect(minRunsForSignificance(0.025)).toBe(4); // With 4 runs per side, the smallest p-value is 1/70.
   });
 
-  test("resolves the comparison in more than half of the trials", () => {
+  test("is enough runs to reach a conclusive outcome in more than half of the simulated comparisons", () => {
     let resolved = 0;
     const trials = 60;
     for (let trial = 0; trial < trials; trial += 1) {

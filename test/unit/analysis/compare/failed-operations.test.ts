@@ -25,7 +25,7 @@ const runs = (prefix: string, successRatio: number, count = 6, isAllowed = false
   );
 
 describe("comparing runs in which most operations fail", () => {
-  test("never passes for any selection of metrics, unless an objective allows the failures", () => {
+  test("never gives a pass, whichever metrics are compared, unless an objective allows the failures", () => {
     const ratio = fc.constantFrom(0, 0.1, 0.49, 0.5, 0.9, 1);
     const outcomes = new Map<string, number>();
     fc.assert(
@@ -69,7 +69,7 @@ describe("comparing runs in which most operations fail", () => {
   });
 });
 
-test("a property violation without a metric is a regression in the candidate, and excludes a baseline run", () => {
+test("violating a property that has no metric makes a candidate run a regression, and gets a baseline run excluded", () => {
   const violating = (prefix: string) => runs(prefix, 1).map((run) => ({ ...run, violated: ["recovery"] }));
   const comparison = compareRuns({ runs: runs("a", 1) }, { runs: violating("b") });
   expect(renderComparison(comparison, { color: false, width: 200 })).toMatch(

@@ -73,11 +73,11 @@ describe("Mann-Whitney", () => {
     );
   });
 
-  test("gives similar p-values on both sides of the switch from the exact to the approximate method", () => {
+  test("gives similar p-values for the largest samples that use the exact method and the smallest that use the approximation", () => {
     const values = (count: number, offset: number): number[] =>
       Array.from({ length: count }, (_, index) => index * 1.7 + offset);
     const exact = mannWhitney(values(30, 0), values(30, 8));
-    // The shift is the same, but one more value exceeds the size limit of the exact method.
+    // The shift is the same, but one additional value makes the samples too large for the exact method.
     const approximate = mannWhitney(values(31, 0), values(30, 7.15));
     expect(exact.twoSided).toBeGreaterThan(0.01);
     expect(Math.abs(exact.twoSided - approximate.twoSided)).toBeLessThan(0.05);
@@ -166,7 +166,7 @@ const hodgesLehmann = (first: readonly number[], second: readonly number[]) => e
 
 describe("the Hodges-Lehmann shift estimate", () => {
   test("is the median of all pairwise differences", () => {
-    expect(hodgesLehmann([1, 2, 3], [2, 4])).toBe(1); // -1 0 1 1 2 3
+    expect(hodgesLehmann([1, 2, 3], [2, 4])).toBe(1); // The differences are -1, 0, 1, 1, 2 and 3.
     expect(hodgesLehmann(first, second)).toBeCloseTo(1.15, 12);
     fc.assert(
       fc.property(values, values, (one, other) => {
@@ -181,7 +181,7 @@ describe("the Hodges-Lehmann shift estimate", () => {
     );
   });
 
-  test("increases by a constant added to the second sample, and changes sign when the samples are swapped", () => {
+  test("increases by c if a constant c is added to the second sample, and changes sign if the samples are swapped", () => {
     fc.assert(
       fc.property(values, values, fc.integer({ min: -100, max: 100 }), (one, other, by) => {
         const shift = hodgesLehmann(one, other);
@@ -208,7 +208,7 @@ describe("the confidence interval of the shift", () => {
   const intervalOf = (one: readonly number[], other: readonly number[]) =>
     shiftInterval([{ first: one, second: other }], 0.05);
 
-  test("ends at the most extreme shifts that the rank test does not reject", () => {
+  test("has as its bounds the smallest and the largest shift that the rank test does not reject", () => {
     const [low = 0, high = 0] = Object.values(intervalOf(first, second) ?? {});
     const testShiftedBy = (by: number) =>
       mannWhitney(
@@ -221,7 +221,7 @@ describe("the confidence interval of the shift", () => {
     expect(testShiftedBy(high + 0.11).less).toBeLessThanOrEqual(0.05);
   });
 
-  test("contains the estimate, and moves by a constant added to the second sample", () => {
+  test("contains the estimated shift, and moves up by 10 if 10 is added to every value of the second sample", () => {
     const sample = fc.array(fc.integer({ min: -1_000, max: 1_000 }), { minLength: 3, maxLength: 12 });
     fc.assert(
       fc.property(sample, sample, (one, other) => {

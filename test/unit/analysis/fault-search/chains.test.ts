@@ -44,7 +44,7 @@ describe("twinPartitions", () => {
   });
 });
 
-test("the first run of a search separates the twins, and a fork is minimized to that partition", async () => {
+test("a search first partitions the twins (copies of one validator), and reduces the schedule of a fork to that partition", async () => {
   const fork: Weakness = (faults) =>
     faults.find(({ name, atMs, backMs }) => name === "partition twins" && backMs - atMs > 7_000)?.atMs;
   const { faultSearch } = await search(withTwins("[0, 1]"), { "forked-chain": fork }, 10);
@@ -54,7 +54,7 @@ test("the first run of a search separates the twins, and a fork is minimized to 
   ]);
 });
 
-test("a search on a chain includes downtimes and late starts, and all runs share one deployment", async () => {
+test("a search on a chain also keeps killed members down and starts members late, and all runs share one deployment", async () => {
   const { schedules, base } = await search({}, {}, 30);
   const faults = schedules.flatMap(({ faults }) => faults.map((fault, place) => ({ ...writtenFault(fault), place })));
   const kills = faults.filter(({ kind }) => kind === "kill");
@@ -75,7 +75,7 @@ test("minimization removes a downtime that the failure does not require", async 
   ]);
 });
 
-test("a search with twins never erases the votes of an honest validator or shrinks the network", async () => {
+test("a search with twins (duplicated validators) erases the data of twins only, and never reduces the number of members", async () => {
   const { experiment } = await load(withTwins("[0]"));
   const erasingChoices = faultChoices(experiment).filter(({ forgets }) => forgets);
   expect(erasingChoices.map(({ name }) => name)).toEqual(["start twin late", "wipe twin"]);
@@ -91,7 +91,7 @@ test("a search adds no objective on lost transactions, and passes its recovery t
   expect(reproducerObjectives("stalled-chain", experiment)).toBe("[]");
 });
 
-test("a search keeps a quorum_gap objective, makes spanning faults long enough to miss it, and targets ordinals", async () => {
+test("with a quorum_gap objective, a search keeps it, makes enclosing faults long enough to miss it, and targets pods by ordinal", async () => {
   const load = await experimentLoader("examples/known-bugs/cometbft-3406.yaml");
   const { experiment } = load({});
   const plan = planFor(experiment, faultChoices(experiment, ["kill", "partition"]), 10);

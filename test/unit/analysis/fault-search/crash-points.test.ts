@@ -36,7 +36,7 @@ test("a search crashes a member at every crash point, using valid experiments wi
   expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(["kill", "disk"]));
 });
 
-test("a bug during recovery is reduced to one fault, and is not found without crash points", () => {
+test("a search reduces a bug in crash recovery to one fault, and does not find the bug if crash points are disabled", () => {
   const bug: Weakness = (faults) => faults.find(({ window }) => window === "recovery 2")?.atMs;
   const faults = search(bug).findings.get("crash")?.schedule.faults;
   expect(faults?.map((fault) => writtenFault(fault))).toMatchObject([
@@ -45,7 +45,7 @@ test("a bug during recovery is reduced to one fault, and is not found without cr
   expect(search(bug, false).findings.size).toBe(0);
 });
 
-test("a failure that a crash point exposed by chance is reduced to a plain kill", () => {
+test("a failure first seen at a crash point is reduced to a plain kill if any kill reproduces it", () => {
   let isExposed = false;
   const bug: Weakness = (faults) => {
     isExposed ||= faults.some(({ window }) => window);

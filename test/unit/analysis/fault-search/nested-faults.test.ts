@@ -50,7 +50,7 @@ test("every generated schedule is a valid experiment, whether faults start at fi
   }
 });
 
-test("a search keeps killed members of a key-value store down, and for longer if they restart slowly", () => {
+test("a search delays the restart of killed key-value store members, and uses longer delays if members restart slowly", () => {
   const longestDowntime = (restartMs: number): number => {
     const { runs } = search(Object.assign(new SimulatedFaults({}, 1), { restartMs }), ["kill"], 60).pastRuns;
     return Math.max(...runs.flatMap(({ schedule }) => schedule.faults.map(({ forMs = 0 }) => forMs)));
@@ -59,7 +59,7 @@ test("a search keeps killed members of a key-value store down, and for longer if
   expect(longestDowntime(30_000)).toBeGreaterThan(100_000);
 });
 
-test("no member is wiped while another may have lost or missed writes", () => {
+test("a search does not wipe a member's data while another member may still be recovering lost or missed writes", () => {
   const { pastRuns } = search(new SimulatedFaults({}, 1), ["wipe", "power", "partition"], 60);
   const gaps = pastRuns.runs.flatMap(({ schedule: { faults } }) =>
     faults.flatMap((earlier, index) =>

@@ -50,7 +50,7 @@ async function completedSearch(runs: number, found: readonly Found[] = [], chang
 /** Replaces the non-breaking spaces that HTML reports put between numbers and units. */
 const plain = (text: string): string => text.replaceAll("\u00a0", " ");
 
-test("a search without findings reports the number of faults and runs, and the failure rate that it rules out", async () => {
+test("a search without findings reports the number of faults and runs, and an upper bound on the failure rate", async () => {
   const { record: withoutFindings } = await completedSearch(100);
   expect(studyOutcome(withoutFindings)).toBe("pass");
   for (const text of [
@@ -63,7 +63,7 @@ test("a search without findings reports the number of faults and runs, and the f
   }
 });
 
-test("a search with only inconclusive runs is invalid and rules out no failure rate", async () => {
+test("a search with only inconclusive runs is invalid and gives no upper bound on the failure rate", async () => {
   const { record: inconclusive } = await completedSearch(3, [], { conclusive: false });
   expect(studyOutcome(inconclusive)).toBe("invalid");
   expect(studyText(inconclusive)).toContain("kill 1 × leader: injected 0 times; ruled out: nothing");
@@ -83,12 +83,12 @@ test.each([
   }
 });
 
-test("several injections in one run count as one trial for the failure rate bound", async () => {
+test("the upper bound on the failure rate counts each run once, even if the run injects the fault several times", async () => {
   const { record } = await completedSearch(10, [], { faults: Array.from({ length: 10 }, () => kill) });
   expect(studyText(record)).toContain("injected 100 times; ruled out: failure in over 26 % of runs");
 });
 
-test("no failure rate is ruled out for a fault if one of its runs found a failure", async () => {
+test("a fault gets no upper bound on its failure rate if one of its runs found a failure", async () => {
   const { record } = await completedSearch(10);
   const broken = [{ what: "crash", atMs: null, text: "" }];
   const { record: other } = await completedSearch(1, [], { broken });

@@ -57,7 +57,7 @@ test.each([
   expect(experiment.objectives.map(({ metric }) => metric)).toEqual(metrics);
 });
 
-test("a reproducer keeps the user's bound on lost writes, and a search can waive properties", async () => {
+test("a reproducer file keeps the user's limit on lost writes, and the runs of a search accept a list of waived properties", async () => {
   const { experiment } = await loadExperiment("examples/kv.yaml", { objectives: "[{metric: lost_writes, max: 5}]" });
   expect(reproducerObjectives("lost-writes", experiment)).toBe("- {metric: lost_writes, max: 5}\n");
   const waive = JSON.stringify(

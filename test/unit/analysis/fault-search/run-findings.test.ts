@@ -32,7 +32,7 @@ test("a permanent outage is a finding, unless the machine had no idle CPU or the
   expect(await findingsOf({ ...permanentOutage, measureMs: 9_000 })).toMatchObject({ conclusive: false, broken: [] });
 });
 
-test("a run that stopped early is inconclusive instead of missing a rate objective", async () => {
+test("a run that stopped early is inconclusive, and its missed rate objective is not a finding", async () => {
   const { summary, completeRun } = await analyseSimulatedRun({ objectives: [{ metric: "put.rate", min: "5000/s" }] });
   const workers = completeRun?.workers.map((one) => ({
     ...one,
@@ -53,7 +53,7 @@ test("a run with an unknown property is inconclusive, and a waived property is l
   expect(waived).toMatchObject({ conclusive: true, notChecked: expect.arrayContaining(["service"]) });
 });
 
-test("if a fault was not applied, a missed minimum is inconclusive but an exceeded maximum is a finding", async () => {
+test("if a fault was not applied, a rate below its minimum is inconclusive, but a rate above its maximum is a finding", async () => {
   const editConductor = (conductor: ConductorResult) => ({
     ...conductor,
     faults: conductor.faults.map((fault) => ({ ...fault, applied: false })),
@@ -89,7 +89,7 @@ test("lost writes and writes that are missing on some members are different find
   expect(await failuresOf({ editWorker: durability(missing) })).toEqual(["different-data"]);
 });
 
-test("a violation within the bound of an objective is not a finding", async () => {
+test("lost writes are not a finding if their number is within the limit that an objective allows", async () => {
   const editWorker = durability({ lost: 2, examples: [{ key: "w0-1", expected: ["b"], found: null }] });
   expect(await failuresOf({ editWorker, objectives: [{ metric: "lost_writes", max: 5 }] })).toEqual([]);
 });
@@ -119,7 +119,7 @@ test("a missed objective is a finding only in a valid run", async () => {
   expect(await failuresOf({ objectives, editWorker: busy })).toEqual([]);
 });
 
-test("a count above its limit is a finding even if the machine caused a warning", async () => {
+test("a count above its limit is a finding even if the run has a warning that the machine was overloaded", async () => {
   const { summary, completeRun } = await analyseSimulatedRun({});
   const panics = { metric: "log /panic/", kind: "count", max: 0, value: 2, met: false } as const;
   const slow = { metric: "put.latency.p50", kind: "duration", max: 1, value: 4, met: false } as const;

@@ -83,7 +83,7 @@ test("reports a low reproduction rate for a write loss that occurs in one of ten
 });
 
 test.each([10, 20])(
-  "turns a bug that 75 % of kills trigger into a schedule that nearly always reproduces it, in %i minutes",
+  "for a bug that a kill triggers 75 % of the time, a search of %i minutes finds a schedule that nearly always reproduces it",
   (minutes) => {
     const frequentBug: Weakness = (faults, random) =>
       faults.find(({ kind }) => kind === "kill" && random() < 0.75)?.atMs;
@@ -99,7 +99,7 @@ test.each([10, 20])(
   },
 );
 
-test("does not repeat the faults of a schedule that reproduced the failure in eight of eight runs", () => {
+test("does not add repetitions to a schedule that already reproduced the failure in all eight runs", () => {
   const deterministicBug: Weakness = (faults) => faults.find(({ kind }) => kind === "kill")?.atMs;
   const found = search(new SimulatedFaults({ crash: deterministicBug }, 1), planFor(1, 20)).findings.get("crash");
   expect(found?.counted).toMatchObject({ broke: 8, of: 8 });
@@ -154,7 +154,7 @@ test("targets followers as well as leaders, and rarely repeats a combination of 
   expect(new Set(pairs).size).toBeGreaterThan(0.85 * pairs.length);
 });
 
-test("reruns the last two faults before a failure in the next run", () => {
+test("after a run finds a failure, the next run injects only the two faults that preceded the failure", () => {
   const { runs } = search(new SimulatedFaults({ "lost-writes": secondKill }, 1), planFor(1, 60)).pastRuns;
   const next = runs[runs.findIndex(({ seen }) => seen.broken.length > 0) + 1];
   expect(next?.schedule.faults).toHaveLength(2);
@@ -173,7 +173,7 @@ test("retries faults that were not applied before it tries less promising faults
   expect(total(false)).toBeLessThan(total(true));
 });
 
-test("nests crashes in disk faults, but not in pauses or downtimes, if the network has one member", async () => {
+test("in a network of one member, injects crashes during disk faults, but not while the member is paused or down", async () => {
   const single = await loadExperiment("examples/known-bugs/etcd-14370.yaml");
   const plan = { ...planFor(1, 15), choices: faultChoices(single.experiment, ["power", "pause", "disk"]) };
   const { runs } = search(new SimulatedFaults({}, 1), plan).pastRuns;

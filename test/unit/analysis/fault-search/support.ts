@@ -3,7 +3,7 @@ import { writtenFault } from "../../../../analysis/fault-search/schedule.ts";
 import type { Experiment } from "../../../../schema/experiment.ts";
 import { type FaultChoice, isValidWithFaults } from "../../../../schema/study/fault-choices.ts";
 
-/** Returns a plan that allows only schedules that are valid in the experiment. */
+/** Returns a search plan that allows a fault schedule only if the experiment is still valid with those faults. */
 export const planFor = (experiment: Experiment, choices: readonly FaultChoice[], minutes: number): SearchPlan => ({
   seed: 1,
   choices,

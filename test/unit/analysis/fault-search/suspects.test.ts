@@ -2,7 +2,10 @@ import { expect, test } from "vitest";
 import type { ScheduledRun } from "../../../../analysis/fault-search/history.ts";
 import { suspectSequences } from "../../../../analysis/fault-search/suspects.ts";
 
-/** Returns the suspects among faults 0 to `count - 1`. Fault n hits member-n from n × 10 s for 5 s. */
+/**
+ * Returns the sequences of faults that may have caused a failure at `atMs`, most likely first: "56" means faults 5
+ * and 6. The run has `count` faults. Fault n targets member-n, starts at n × 10 s and lasts 5 s.
+ */
 function suspectsOf(count: number, atMs: number | null, text = "", skipped = -1): string[] {
   const times = Array.from({ length: count }, (_, index) => 10_000 * index);
   const faults = times.map((ms, index) => ({
@@ -19,15 +22,15 @@ function suspectsOf(count: number, atMs: number | null, text = "", skipped = -1)
   );
 }
 
-test("ranks the fault at the time of the failure first, together with the preceding fault", () => {
+test("first suspects the fault that was active at the time of the failure, together with the fault before it", () => {
   expect(suspectsOf(9, 61_000)).toEqual(["56", "4567", "01234", "45678"]);
 });
 
-test("attributes a write that was acknowledged just before a fault to that fault", () => {
+test("suspects a fault that starts just after the time of the failure, because it can lose a write acknowledged earlier", () => {
   expect(suspectsOf(9, 59_900)[0]).toBe("56");
 });
 
-test("prefers a fault on the member that the finding names to a slightly closer fault", () => {
+test("if the failure names a member, suspects the fault on that member before another fault that is slightly closer in time", () => {
   expect(suspectsOf(9, 28_000, "member-20: exited")[0]).toBe("23");
   expect(suspectsOf(9, 28_000, "member-2: exited")[0]).toBe("12");
 });

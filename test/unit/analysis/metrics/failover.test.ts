@@ -72,7 +72,7 @@ describe("failover of one fault", () => {
     expect(failover.failed).toBe(30); // One write fails every 30 ms from 8,010 to 8,880 ms.
   });
 
-  test("does not end at a write that was scheduled at the same time as the last disturbed write", () => {
+  test("is not ended by a successful write that was scheduled at the same instant as the last failed write", () => {
     const writeAt = (intendedMs: number, ok: boolean): TimedWrite => ({ intendedMs, completedMs: intendedMs + 4, ok });
     expect(
       failoverOf([writeAt(8_000, false), writeAt(8_000, true), writeAt(8_050, true)], 7_990, noLimit, 100).failoverMs,
@@ -95,7 +95,7 @@ describe("failover of one fault", () => {
     });
   });
 
-  test("is the length of a brief pause that follows seconds of normal service, not the time since the fault", () => {
+  test("is only the length of a brief stall, not the time since the fault, if writes were normal for seconds in between", () => {
     const failover = failoverAt(steadyWrites(20, 20_000, heldBetween(12_600, 12_990)), 8_000);
     expect(failover).toMatchObject({ state: "recovered", failed: 0 });
     expect(failover.failoverMs).toBeCloseTo(400, -2);
@@ -112,7 +112,7 @@ describe("failover of one fault", () => {
     expect(failover.failoverMs).toBeLessThanOrEqual(2_945);
   });
 
-  test("is taken from the disturbance with failed writes, even if a longer one with only late writes follows", () => {
+  test("is measured on the period with failed writes, even if a longer period with only slow writes follows", () => {
     const outage = refusedBetween(8_000, 8_050);
     const failover = failoverAt(
       steadyWrites(10, 20_000, (write) => heldBetween(10_900, 11_900)(outage(write))),
@@ -145,7 +145,7 @@ describe("failover of one fault", () => {
     });
   });
 
-  test("counts a hung write that was scheduled long before the fault, and reads only the writes it needs", () => {
+  test("counts a write that has hung since long before the fault, and is computed without scanning all writes of the run", () => {
     const hung = (write: TimedWrite): TimedWrite =>
       write.intendedMs === 1_000 ? { ...write, completedMs: 8_500 } : write;
     const writes = [...indexPendingWrites(steadyWrites(20, 60_000, hung))(8_000)];
@@ -162,11 +162,11 @@ describe("failover of one fault", () => {
   });
 });
 
-describe("the disturbance threshold", () => {
+describe("the latency above which a write counts as disturbed by a fault", () => {
   const constant = (ms: number, count = 100): TimedWrite[] =>
     Array.from({ length: count }, (_, index) => ({ intendedMs: index * 10, completedMs: index * 10 + ms, ok: true }));
 
-  test("has a minimum, follows the p99 latency, and ignores a single slow write", () => {
+  test("is twice the p99 latency but at least a fixed minimum, and is not raised by a single very slow write", () => {
     expect(disturbanceThreshold(constant(3), 0, noLimit)).toBe(failoverRequirements.shortestMs);
     expect(disturbanceThreshold(constant(80), 0, noLimit)).toBe(160);
     const spiky = [...constant(12), { intendedMs: 2_000, completedMs: 2_900, ok: true }];
@@ -189,7 +189,7 @@ test("slow writes at the start of a run do not hide a later outage", () => {
   expect(measureFailovers(sent, [fault], 0, [])).toMatchObject([{ state: "recovered", thresholdMs: 100 }]);
 });
 
-test("a halt that starts late during a fault is attributed to that fault", () => {
+test("a halt that starts long after a fault was injected is attributed to the fault if the fault is still active", () => {
   const writes = steadyWrites(30, 40_000, heldBetween(16_000, 25_000)).map((write) => ({
     ...write,
     endpoint: 0,
@@ -214,7 +214,7 @@ describe("failover in a run folder", () => {
   );
 
   test.each(outages)(
-    "matches an outage of $forMs ms with $manner writes to within one write interval",
+    "equals the length of a $forMs ms outage in which writes are $manner, to within the time between two writes",
     async ({ manner, forMs }) => {
       const options: RunOptions = { outage: { fromMs: 4_002, forMs, manner }, timeoutMs: 1_000 };
       const { summary } = await analyseSimulatedRun(options);

@@ -77,7 +77,7 @@ describe("the measured impact of a fault", () => {
   });
 
   test("includes the replication times of only those writes that were acknowledged during the fault", async () => {
-    const slowFrom = 5_004; // This includes the warm-up.
+    const slowFrom = 5_004; // This time is counted from the start of the warm-up.
     const delayMs = (_write: number, member: number, { completedMs }: { readonly completedMs: number }): number =>
       member === 2 && completedMs > slowFrom && completedMs < slowFrom + 4_003 ? 700 : 20;
     const { replication_ms } = await effectOf({
@@ -88,7 +88,7 @@ describe("the measured impact of a fault", () => {
     expect(replication_ms).toMatchObject({ p50: 700, max: 700 });
   });
 
-  test("covers a kill until the pod is ready again, and is null if the pod never becomes ready", async () => {
+  test("lasts until the killed pod is ready again, and is null if the pod never becomes ready", async () => {
     expect(await effectOf({})).toMatchObject({ lasted_ms: 3_200 });
     const { summary } = await analyseSimulatedRun({
       editConductor: (conductor) => ({

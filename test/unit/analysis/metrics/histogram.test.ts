@@ -37,7 +37,7 @@ describe("percentiles", () => {
     );
   });
 
-  test("of merged histograms equal those of a single histogram, regardless of how the values are split", () => {
+  test("are the same for merged histograms as for a single histogram, regardless of how the values are split", () => {
     fc.assert(
       fc.property(latenciesUs, fc.integer({ min: 1, max: 8 }), (values, parts) => {
         const split = Array.from({ length: parts }, (_, part) => values.filter((_, index) => index % parts === part));
@@ -50,12 +50,12 @@ describe("percentiles", () => {
     );
   });
 
-  test("of an empty histogram are null", () => {
+  test("are null for an empty histogram", () => {
     expect(percentilesMs(mergeHistograms([]))).toBeNull();
     expect(percentileCurve(mergeHistograms([encode([])]))).toEqual([]);
   });
 
-  test("of a fast and a slow histogram are not averaged, so the merged tail comes from the slow one", () => {
+  test("are not averaged when a fast and a slow histogram are merged, so the p95 comes from the slow histogram", () => {
     const fast = Array.from({ length: 900 }, () => 1_000);
     const slow = Array.from({ length: 100 }, () => 1_000_000);
     expect(percentilesMs(mergeHistograms([encode(fast), encode(slow)]))?.p95).toBeCloseTo(1_000, -1);

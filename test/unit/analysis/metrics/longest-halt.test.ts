@@ -3,7 +3,10 @@ import type { TimedWrite } from "../../../../analysis/metrics/failover.ts";
 import { longestHalt } from "../../../../analysis/metrics/longest-halt.ts";
 import { analyseSimulatedRun } from "../../../support/results/analysed-run.ts";
 
-/** Returns ten writes per second for a minute, each completed by the next block. Blocks stop during `haltMs`. */
+/**
+ * Returns ten writes per second for a minute. Each write completes when the next block is produced. No blocks are
+ * produced between the two times in `haltMs`.
+ */
 function blocks(
   periodMs: number,
   haltMs?: readonly [number, number],
@@ -19,7 +22,10 @@ function blocks(
   });
 }
 
-/** Returns ten writes per second for a minute. Each completes after 2 ms, or 2 ms after the end of its outage. */
+/**
+ * Returns ten writes per second for a minute. Each write takes 2 ms, except that a write sent during an outage
+ * completes 2 ms after the outage ends.
+ */
 function outages(...spans: readonly (readonly [number, number])[]): TimedWrite[] {
   return blocks(1_000).map(({ intendedMs }) => {
     const outage = spans.find(([from, to]) => intendedMs >= from && intendedMs < to);

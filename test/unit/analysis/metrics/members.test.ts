@@ -26,7 +26,7 @@ const latencies = (operations: readonly SimulatedOperation[]): number[] =>
     (operation) => (Math.round(operation.completedMs * 1000) - Math.round(operation.intendedMs * 1000)) / 1000,
   );
 
-test("the member grid counts every operation once, by member and second, with exact percentiles", async () => {
+test("the grid of members and seconds counts every operation in exactly one cell, and has exact latency percentiles", async () => {
   const { run, operations } = await createRun({ outage: { fromMs: 4_000, forMs: 900, manner: "refused" } });
   const grid = memberGrid(run);
   expect(grid).toMatchObject({ fromMs: -2_000, widthMs: 1_000 });

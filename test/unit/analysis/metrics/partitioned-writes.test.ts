@@ -43,14 +43,17 @@ function writesTo(members: number, retried: boolean): SentWrite[] {
 test.each([
   ["fail", false],
   ["are retried on the next member", true],
-])("failover is measured at the majority when writes to the isolated member %s", (_, retried) => {
-  const cuts = minorityPartitionsOf([isolated], { endpoints: endpointsOf(3) });
-  const [failover] = measureFailovers(writesTo(3, retried), [isolated], 0, cuts);
-  expect(failover).toMatchObject({ state: "recovered", clients: { state: "recovered" } });
-  expect(failover?.failoverMs).toBeGreaterThanOrEqual(electedAtMs - actedAtMs);
-  expect(failover?.failoverMs).toBeLessThan(electedAtMs - actedAtMs + 100);
-  expect(failover?.clients?.failoverMs).toBeGreaterThanOrEqual(rejoinedAtMs - actedAtMs - 75);
-});
+])(
+  "failover ends when the majority side of a partition serves writes again, even if writes to the isolated member %s",
+  (_, retried) => {
+    const cuts = minorityPartitionsOf([isolated], { endpoints: endpointsOf(3) });
+    const [failover] = measureFailovers(writesTo(3, retried), [isolated], 0, cuts);
+    expect(failover).toMatchObject({ state: "recovered", clients: { state: "recovered" } });
+    expect(failover?.failoverMs).toBeGreaterThanOrEqual(electedAtMs - actedAtMs);
+    expect(failover?.failoverMs).toBeLessThan(electedAtMs - actedAtMs + 100);
+    expect(failover?.clients?.failoverMs).toBeGreaterThanOrEqual(rejoinedAtMs - actedAtMs - 75);
+  },
+);
 
 test("failover includes the time in which all clients are blocked on the isolated member", () => {
   const waiting = writesTo(3, false).filter(

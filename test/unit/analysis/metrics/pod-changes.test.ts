@@ -81,7 +81,7 @@ test.each([
   { exits: 2, readyAtMs: startAtMs + 6_000, restarts: 0 },
   { exits: 1, readyAtMs: null, restarts: 0 },
 ])(
-  "exits of the replacement pod after a kill count as restarts only if it stays in a crash loop: %o",
+  "after a kill, container exits in the new pod count as restarts only if that pod stays in a crash loop: %o",
   async ({ exits, readyAtMs, restarts }) => {
     const { summary } = await analyseSimulatedRun({
       editConductor: (conductor) => ({
@@ -98,7 +98,7 @@ test.each([
   },
 );
 
-test("a pod that is deleted just before the load starts is reported once, although its replacement is not ready", async () => {
+test("deleting a pod just before the load is reported as one change, even if its replacement is not ready when the load starts", async () => {
   const deleted = podRecord("kv-1", { goneAtMs: startAtMs - 900 });
   const replacement = podRecord("kv-1", { uid: "new", seenAtMs: startAtMs - 500, readyAtMs: startAtMs + 2_000 });
   const pods = [podRecord("kv-0"), deleted, replacement, podRecord("kv-2")];

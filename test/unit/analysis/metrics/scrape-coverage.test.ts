@@ -14,14 +14,14 @@ type Point = Evaluation["series"][number]["points"][number];
 
 const warmupMs = 2_000;
 const msOf = (second: number) => startAtMs + warmupMs + Math.round(second * 1000);
-/** The members are scraped at these seconds, and every 5 s before and after. */
+/** The second at which each member is scraped, indexed by member. The scrapes repeat every 5 s before and after. */
 const offsets = [0.5, 1.5, 4.5];
 const seconds = Array.from({ length: 50 }, (_, index) => index - 2);
 
 interface Options extends RunOptions {
-  /** `max`, the default, aggregates the members; `each` keeps a series for each one. */
+  /** With `max` (the default), the result is the maximum over all members. With `each`, it has a series per member. */
   readonly result?: "max" | "each";
-  /** Replaces a value of the result. */
+  /** Transforms each value of the query result. */
   readonly map?: (value: number | undefined, second: number, member: number) => number | undefined;
   readonly edit?: (evaluation: Evaluation) => Evaluation;
 }
@@ -90,7 +90,7 @@ async function evaluate(
 const backlog = { promql: "max(backlog)", max: 100 };
 const failures = { promql: "failed_total", max: 0 };
 const containing = (text: string) => expect.stringContaining(text);
-/** Returns a scrape function that yields `result` for member 2 between two times, and 3 otherwise. */
+/** Returns a scrape function in which member 2 yields `result` between two times. All other scrapes yield 3. */
 const between =
   (from: number, to: number, result: ReturnType<Scrape>): Scrape =>
   (member, second) =>
@@ -128,7 +128,7 @@ describe("scrape coverage of a PromQL objective", () => {
     });
   });
 
-  test("a default value does not hide missing scrapes or targets", async () => {
+  test("a fallback such as `or vector(0)` does not hide failed scrapes or a lack of scrape targets", async () => {
     const objective = { promql: "sum(failed_total) or vector(0)", max: 0 };
     const map = (value = 0) => value;
     expect(await evaluate(objective, () => "absent", { map })).toEqual({ verdict: "pass", value: 0, text: "" });
@@ -176,7 +176,7 @@ describe("scrape coverage of a PromQL objective", () => {
     },
   );
 
-  test("a metric that moves between members, or appears late, causes a warning", async () => {
+  test("a metric that only the current leader exports, or that a member starts to export late, passes with a warning", async () => {
     const leader: Scrape = (member, second) =>
       member === Math.min(2, Math.floor(Math.max(0, second) / 15)) ? 3 : "absent";
     for (const scrape of [leader, between(-9, 20, "absent")]) {
@@ -322,7 +322,7 @@ describe("the boundaries of the evaluation window", () => {
     [20, "invalid"],
     [21, "pass"],
   ])(
-    "a violation just after a stage, when the next stage starts at %d/s, gives the verdict %s",
+    "if the bound is first exceeded in the scrape after a 20/s load stage and the next stage starts at %d/s, the verdict is %s",
     async (next, verdict) => {
       const level = (rate: number, ms: number) => ({ from: rate, to: rate, ms });
       const levels = [
@@ -349,7 +349,7 @@ describe("a counter that is exported only after its first increment", () => {
     });
   });
 
-  test("does not count as 0 if the members export a metric with a similar name", async () => {
+  test("is reported as a possible typo, instead of counting as 0, if it is absent and a metric with a similar name exists", async () => {
     const edit: Options["edit"] = (evaluation) => ({
       ...evaluation,
       inputs: evaluation.inputs.map((input) => ({ ...input, similarNames: ["app_failed_total"] })),
@@ -358,12 +358,12 @@ describe("a counter that is exported only after its first increment", () => {
     expect(result).toMatchObject({ verdict: "invalid", text: containing("The members export app_failed_total") });
   });
 
-  test("differs from an absent gauge, which makes the run invalid with a suggestion to add `or vector(0)`", async () => {
+  test("is a special case: an absent gauge does not count as 0 but makes the run invalid, with advice to add `or vector(0)`", async () => {
     const text = containing("`(max(backlog)) or vector(0)`");
     expect(await evaluate(backlog, () => "absent")).toMatchObject({ verdict: "invalid", text });
   });
 
-  test("makes the run invalid if its rate is 0, because a rate misses the first value", async () => {
+  test("makes the run invalid if it appears mid-run and rate() returns 0, because rate() does not see the first increment", async () => {
     const scrape: Scrape = (_, second) => (second > 20 ? 0 : "absent");
     const result = await evaluate({ promql: "sum(rate(failed_total[30s]))", max: 0 }, scrape);
     expect(result).toMatchObject({ verdict: "invalid", text: containing("a rate does not count its first value") });

@@ -22,14 +22,14 @@ const settlingAfter = (forMs: number): RunOptions => ({
   },
 });
 
-describe("an initial latency transient", () => {
-  test("is truncated by MSER at the point that minimizes the standard error of the remaining values", () => {
+describe("a period of high latency at the start of the measure phase", () => {
+  test("is cut off at the point that minimizes the standard error of the remaining values (the MSER rule)", () => {
     expect(mserCut([9, 8, 7, 1, 1, 1, 1, 1, 1, 1])).toBe(3);
     expect(mserCut([1, 1, 1, 1, 1, 1])).toBe(0);
     expect(mserCut([10, 9, 8, 7, 6, 5, 4, 3])).toBe(4); // This series never settles, and MSER cuts at most half.
   });
 
-  test.each([3_000, 6_000])("of %i ms is detected with approximately that length", async (forMs) => {
+  test.each([3_000, 6_000])("is detected with approximately the right length if it lasts %i ms", async (forMs) => {
     const steadyState = await detectSteadyState(await completeRunOf(settlingAfter(forMs)));
     expect(steadyState?.settledMs).toBeGreaterThan(forMs * 0.5);
     expect(steadyState?.settledMs).toBeLessThan(forMs * 1.5);
@@ -57,8 +57,8 @@ describe("an initial latency transient", () => {
   });
 });
 
-describe("noise floor", () => {
-  test("covers the true mean in about 95 % of random runs, with or without drift", () => {
+describe("the noise floor (the margin of error of a metric within one run)", () => {
+  test("is at least the distance between the measured and the true mean in about 95 % of random runs, with or without drift", () => {
     for (const drift of [0, 0.05]) {
       const random = uniformRandom(5);
       let covered = 0;

@@ -39,7 +39,7 @@ describe("system-specific metrics", () => {
     expect(empty).toMatchObject({ value: null, met: false, reason: "there was no data to measure" });
   });
 
-  test("use the slowest member, summed over all workers, if they are measured per member", async () => {
+  test("report the slowest member if they are measured per member, after adding up each member's values from all workers", async () => {
     const members = [{ members: { 0: 100, 1: 90, 2: 100 } }, { members: { 0: 200, 1: 209, 2: 200 } }];
     expect(await objective("member_rate", { min: "300/s" }, members)).toMatchObject({ value: 299, met: false });
     const missing = await objective("member_rate", { min: "1/s" }, [{ members: { 0: 1, 2: 1 } }, undefined]);
@@ -53,7 +53,7 @@ describe("system-specific metrics", () => {
     expect(unmeasured).toMatchObject({ met: false, reason: "no worker measured it" });
   });
 
-  test("include the reference measurement in the summary if a worker reported one", async () => {
+  test("add the rates of the connector and of a raw reference sender to the summary if a worker reported them", async () => {
     const sender = { rate: 500, cpu_ms: 0.1 };
     const reference = { windows: 4, transfers: 2_000, raw: sender, connector: sender, ratio: 1 };
     const { summary } = await analyseWithMetric("reference_ratio", { min: 0.8 }, [{ value: 1, reference }, undefined]);
@@ -61,7 +61,7 @@ describe("system-specific metrics", () => {
     expect((await analyseWithMetric("reference_ratio", {}, [{ value: 1 }])).summary).not.toHaveProperty("reference");
   });
 
-  test("cause a warning with the worker's note if they are lower than expected, and the run stays valid", async () => {
+  test("cause a warning that quotes the worker's explanation if they are lower than expected, but the run stays valid", async () => {
     const note = "the driver got 250/s through, a raw sender 500/s.";
     const run = await analyseWithMetric("reference_ratio", { min: 0.8 }, [{ value: 0.5, note }, undefined]);
     expect(warningChecks(run)).toContain("own-metrics");

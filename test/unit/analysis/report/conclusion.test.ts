@@ -88,7 +88,7 @@ describe("the conclusion of a passing run", () => {
     );
   });
 
-  test("does not show a violation from a later analysis as evidence for a stored verdict", () => {
+  test("does not cite a violation that a later analysis found if the stored verdict of the run is a pass", () => {
     const text = renderSummary({ ...older, checkers: [chain] }, { color: false, width: 100 });
     expect(text.slice(text.indexOf("PASS:"))).not.toMatch(/branches|machine/);
   });
@@ -104,7 +104,7 @@ describe("the conclusion of a failed run", () => {
     expect(failureAdvice({ ...forked, warnings: [busy] })).toBe("A busy machine cannot cause this.");
   });
 
-  test("takes the cause from the objective, or else from the violation's description, in results of older releases", () => {
+  test("for results of older releases, takes the cause of failure from the objective, or else from the violation's description", () => {
     const { cause, ...withoutCause } = violation;
     const stored: Summary = { ...older, verdict: "fail", checkers: [{ ...chain, violations: [withoutCause] }] };
     expect(conclusion({ ...stored, objectives: [unmeasured, { ...implied, cause }] })).toBe(conclusion(forked));
@@ -169,7 +169,7 @@ describe("the table of properties and objectives", () => {
   const rowsOf = (summary: Summary) =>
     requirementsOf(summary).map(({ name, result, evidence }) => `${result.text} | ${name} | ${evidence}`);
 
-  test("omits an implied objective only if a property reports the same violation", () => {
+  test("omits the row of a default objective only if the row of a property already reports the same violation", () => {
     expect(rowsOf({ ...forked, objectives: [implied] })).toEqual([
       "violated | Members agree | two blocks at height 5",
       "held | Final blocks stay | 37 blocks were read again",
@@ -188,10 +188,10 @@ describe("the table of properties and objectives", () => {
   });
 });
 
-describe("the conclusion, the requirements table and the first proof appear together and in order", () => {
+describe("the conclusion, the table of properties and objectives, and the evidence of the first violation", () => {
   const order = /because the chain forked at height 5.*Members agree.*success.{1,2}ratio.*The branches.*aa and bb/s;
 
-  test("at the end of the terminal output", () => {
+  test("appear in this order at the end of the terminal output", () => {
     const text = renderSummary(forked, { color: false, width: 80 });
     const end = text.slice(text.indexOf("FAIL:"));
     expect(end).toMatch(order);
@@ -199,7 +199,7 @@ describe("the conclusion, the requirements table and the first proof appear toge
     expect(text.split("aa and bb")).toHaveLength(2);
   });
 
-  test("at the start of the Markdown and HTML reports", async () => {
+  test("appear in this order at the start of the Markdown and HTML reports", async () => {
     for (const text of [renderMarkdown(forked), renderReport({ ...(await analyseSimulatedRun()), summary: forked })]) {
       expect(text.slice(0, text.indexOf("achieved rate"))).toMatch(order);
       expect(text.split("aa and bb")).toHaveLength(2);
@@ -207,7 +207,7 @@ describe("the conclusion, the requirements table and the first proof appear toge
   });
 });
 
-test("key figures omit lost writes if durability is unknown, and failover if none occurred", () => {
+test("the key figures omit the number of lost writes if durability is unknown, and the failover time if no failover occurred", () => {
   const namesOf = (changes: Partial<Summary>) => keyFigures({ ...passed, ...changes }).map(({ name }) => name);
   expect(namesOf({})).toEqual(expect.arrayContaining(["writes lost", "longest failover"]));
   expect(namesOf({ properties: [{ ...unknown, checker: "durability" }] })).not.toContain("writes lost");

@@ -52,7 +52,7 @@ test.each([
   ["panic[|]fatal", "fatal: no disk", "pass", undefined],
   ["[ERROR] disk (full)", "[ERROR] disk (full)", "invalid", String.raw`Write \[ERROR\] disk \(full\) to`],
 ])(
-  "a pattern that other regex dialects read differently cannot pass by mistake: %s on the line %j gives %s",
+  "a regex that may not mean what its author intended cannot pass by mistake: pattern %s on log line %j gives verdict %s",
   async (log, text, verdict, fix) => {
     const { summary } = await analyseWithLogs([text], 0, {}, log);
     expect(summary.verdict).toBe(verdict);

@@ -20,7 +20,7 @@ const readReports = (folder: string) =>
   Promise.all(["summary.json", "report.html", "report.md"].map((file) => readFile(join(folder, file), "utf8")));
 
 describe("files from an older release are read without errors", () => {
-  test("spec.json with the legacy crash and pause commands", async () => {
+  test("reads a spec.json that has the legacy crash and pause commands", async () => {
     const command = { container: "kv", command: ["/usr/local/bin/orrery-crash", "orrery-kv"] };
     const folder = await createRun({
       editSpec: (spec) => ({ ...spec, pods: { ...spec.pods, crash: command, pause: command } }),
@@ -32,7 +32,7 @@ describe("files from an older release are read without errors", () => {
     ["a pause shorter than 2 s", { faults: [{ at: "4s", for: "500ms", kind: "pause", target: { ordinal: 0 } }] }],
     ["an objective on a removed metric", { objectives: [{ metric: "get.inclusion.p99", max: "5s" }] }],
     ["an objective that no value can meet", { objectives: [{ metric: "get.latency.p99", min: "5s", max: "1s" }] }],
-  ])("experiment.yaml with %s", async (_, older) => {
+  ])("reads an experiment.yaml that has %s", async (_, older) => {
     const folder = await createRun({ editExperiment: (document) => ({ ...document, ...older }) });
     expect((await readRun(folder)).damage).toEqual([]);
   });

@@ -224,7 +224,7 @@ describe("an event log with one flipped bit", () => {
     expect(summary.reasons[0]?.text).toContain(`${file} cannot be read: it has changed since it was collected`);
   });
 
-  test("is rejected without a checksum if the bit turns a string column into a numeric column", async () => {
+  test("is rejected even if it has no checksum, when the flipped bit turns a string column into a numeric column", async () => {
     const typeOfPhase = (bytes: Buffer): number =>
       bytes.lastIndexOf(Buffer.from([0x15, 0x0c, 0x19]), bytes.lastIndexOf("phase")) + 1;
     const { summary } = await analyseSimulatedRun({}, (folder) => flipBit(folder, typeOfPhase, 0x08));

@@ -125,7 +125,7 @@ describe("a query", () => {
     ],
     ["reads a file outside the run", "SELECT * FROM read_csv('package.json')", /permission|disabled|allowed/i],
     ["changes a setting", "SET enable_external_access = true", /only queries are allowed/],
-  ])("that %s is rejected with an InputError that explains why", async (_, sql, expectedMessage) => {
+  ])("is rejected with an InputError that explains the reason if it %s", async (_, sql, expectedMessage) => {
     const { folder } = await createRun();
     const database = await openDatabase(folder);
     const file = join(folder, "workers/0/events.parquet");
@@ -136,7 +136,7 @@ describe("a query", () => {
     expect(await readFile(file)).toEqual(before);
   });
 
-  test("on a damaged run is rejected instead of using partial data", async () => {
+  test("is rejected if the run's files are damaged, instead of using partial data", async () => {
     const { folder } = await createRun();
     await truncateFile(folder, "workers/1/events.parquet");
     await expect(ResultsDatabase.open([folder])).rejects.toThrow(/workers\/1\/events\.parquet cannot be read/);

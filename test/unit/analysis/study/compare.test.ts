@@ -7,7 +7,7 @@ const metrics = { metrics: ["get.latency.p50"] };
 const network = { capacity: 2_000, noise: 0.02 };
 
 describe("compareStudies", () => {
-  test("with two runs per combination, reports a regression for a slower network but not for an identical one", async () => {
+  test("with only two runs per combination of settings, reports a regression for a slower network but not for an identical one", async () => {
     const before = await simulatedStudy("study-kv.yaml", network, 1);
     const same = compareStudies(before, await simulatedStudy("study-kv.yaml", network, 2), metrics);
     expect(same.outcome).not.toBe("regression");
@@ -17,7 +17,7 @@ describe("compareStudies", () => {
     expect(comparison.metrics.find(({ metric }) => metric === "get.latency.p50")?.change).toBeCloseTo(0.15, 1);
   });
 
-  test("compares limit searches by their estimated ranges", async () => {
+  test("compares two searches for the maximum load by the ranges that they estimated for that maximum", async () => {
     const search = (capacity: number, seed: number) =>
       simulatedStudy("capacity-kv.yaml", { capacity, noise: 0.02 }, seed);
     const before = await search(4_000, 1);
@@ -33,7 +33,7 @@ describe("compareStudies", () => {
 });
 
 describe("the stratified rank test", () => {
-  test("combines the evidence of several small strata", () => {
+  test("combines several small groups of runs (strata) into one p-value", () => {
     const strata = Array.from({ length: 4 }, (_, index) => ({
       first: [100 ** index, 100 ** index + 0.1],
       second: [100 ** index + 0.2, 100 ** index + 0.3],

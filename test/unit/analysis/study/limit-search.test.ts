@@ -15,7 +15,7 @@ if (range === null) throw new Error("the test's range is invalid");
 
 interface Network {
   readonly limit: number;
-  /** The variation of the limit between runs. */
+  /** The amount by which the limit varies between runs, as the sigma of a log-normal distribution. */
   readonly noise: number;
   readonly random: () => number;
 }
@@ -49,7 +49,7 @@ describe("the range that a limit search reports", () => {
   });
 });
 
-test("finds a limit by doubling, bisecting and running on both sides of the limit", () => {
+test("finds the limit by doubling the load, then bisecting, and tests loads just below and just above the limit", () => {
   const { result, trials } = searchLimit({ limit: 3_000, noise: 0, random: () => 0.5 });
   expect(trials.slice(0, 6).map(({ value }) => value)).toEqual([100, 200, 400, 800, 1600, 3200]);
   expect(result.state).toBe("found");

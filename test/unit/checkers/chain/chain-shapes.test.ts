@@ -7,7 +7,7 @@ const kinds = [undefined, ...(Object.keys(defects) as Defect[])];
 /** `npm run test:all -- unit` runs all combinations. Other commands run a tenth of them. */
 const combinations = process.env[variables.level] === "all" ? 2_250 : 225;
 
-test(`no defective chain passes and no correct chain fails in ${combinations} combinations of shapes and defects`, async () => {
+test(`no defective chain passes and no correct chain fails in ${combinations} combinations of chain designs and defects`, async () => {
   const counts = { correct: 0, correctPassed: 0, defective: 0, detected: 0 };
   for (let seed = 0; seed < combinations; seed += 1) {
     const defect = kinds[seed % kinds.length];
@@ -25,7 +25,8 @@ test(`no defective chain passes and no correct chain fails in ${combinations} co
   }
   console.log(counts);
   expect(counts.detected / counts.defective).toBeGreaterThanOrEqual(0.95);
-  // The other correct chains are invalid: their last block is readable only after a next block, which never follows.
+  // Some correct chains get the verdict invalid instead of pass: their last block becomes readable only when another
+  // block follows it, and no further block is produced.
   expect(counts.correctPassed / counts.correct).toBeGreaterThanOrEqual(0.85);
 }, 3_600_000);
 
@@ -35,21 +36,24 @@ test("a reorg deeper than the finality depth invalidates the run, even if the re
   expect(texts.retention).toMatch(/replaced \d\d blocks from height \d+ on, more than the depth of 1 allows/);
 });
 
-test("the first empty height of a chain does not count as a confirmation", async () => {
+test("a correct chain passes because its first height without a block is not counted as confirming earlier blocks", async () => {
   expect((await judgeShape(randomShape(1_512), undefined, 1_512)).verdict).toBe("pass");
 });
 
 describe("heights without a block", () => {
   const slots = { ...plainShape, emptyHeights: "absent" } as const;
 
-  test.each(["absent", "previous"] as const)("are compared, and do not count as blocks: %s", async (emptyHeights) => {
-    const { verdict, metrics, texts } = await judgeShape({ ...slots, emptyHeights }, undefined, 1);
-    expect(verdict).toBe("pass");
-    expect(Number(/^\d+/.exec(texts.agreement ?? "")?.[0])).toBeGreaterThanOrEqual(36);
-    expect(metrics.block_time).toBeGreaterThan(1.1 * slots.slotMs);
-  });
+  test.each(["absent", "previous"] as const)(
+    "are compared between members but not counted as blocks (members respond to such a height with: %s)",
+    async (emptyHeights) => {
+      const { verdict, metrics, texts } = await judgeShape({ ...slots, emptyHeights }, undefined, 1);
+      expect(verdict).toBe("pass");
+      expect(Number(/^\d+/.exec(texts.agreement ?? "")?.[0])).toBeGreaterThanOrEqual(36);
+      expect(metrics.block_time).toBeGreaterThan(1.1 * slots.slotMs);
+    },
+  );
 
-  test("require parent hashes if members respond to them with an error", async () => {
+  test("make the run invalid if members return an error for them, unless the blocks include parent hashes", async () => {
     const errors = { ...slots, emptyHeights: "error" } as const;
     const { verdict, unknown = [] } = await judgeShape(errors, undefined, 1);
     expect([verdict, unknown[0]?.fix]).toEqual(["invalid", expect.stringContaining("add `parent` or `absent`")]);
@@ -78,7 +82,7 @@ test("with finality by depth, the last transactions of an idle chain are not los
   expect(metrics["send.finality.max"]).toBeLessThan(3_000);
 });
 
-test("a chain that starts with the load at a large height has no block lag", async () => {
+test("a chain that starts at a large height at the moment the load begins is not reported as having lagging members", async () => {
   const { verdict, metrics } = await judgeShape(
     { ...plainShape, firstHeight: 5_000_000, startsWithLoad: true },
     undefined,

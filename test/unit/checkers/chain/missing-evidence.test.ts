@@ -39,8 +39,8 @@ function without(observed: ChainObservations, isRemoved: Removal): ChainObservat
   return { ...observed, ...Object.fromEntries(tables) };
 }
 
-describe.each(cases)("a chain of shape $shapeIndex with the defect $defect", ({ shape, defect }) => {
-  test("does not pass if rows of its observations are removed", async () => {
+describe.each(cases)("simulated chain design number $shapeIndex with the defect $defect", ({ shape, defect }) => {
+  test("does not pass even if some or all of the recorded observations are removed", async () => {
     const { spec, observations } = await observeShape(shape, defect, 3);
     expect(judgeObserved(spec, observations, withLossObjective).states[defects[defect]]).toBe("violated");
     const removals: Removal[] = [

@@ -61,7 +61,7 @@ test("the catch-up time of a full node starts when the fault on the member that 
   expect(metrics["catch_up_time.3"]).toBeGreaterThan(4_000);
 });
 
-test("a full node does not count as an honest member in the partition of a twin (a duplicated validator)", async () => {
+test("a run is invalid if a partition leaves a twin (a duplicated validator) with only a full node and no honest validator", async () => {
   const linkGroups = {
     from: ["member-0", "member-1", "member-2", "member-3"],
     to: ["member-4", "member-rpc-0"],

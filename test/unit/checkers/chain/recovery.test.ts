@@ -42,7 +42,7 @@ describe("the recovery property is violated", () => {
     expect(texts.recovery).toContain("the chain halted at height 12");
   });
 
-  test("by a recovery that takes longer than `recover`", async () => {
+  test("by a recovery that takes longer than the `recover` setting allows", async () => {
     const slow = (recover?: number) =>
       judgeSimulated(halting(5_000, 22_000, { faults: [partition(5_000, 7_000)], ...(recover && { recover }) }));
     expect((await slow()).texts.recovery).toContain("a block became final 16 s after the last fault");
@@ -50,14 +50,14 @@ describe("the recovery property is violated", () => {
     expect((await slow(10_000)).texts.recovery).toContain("16 s after the last fault, and `recover` allows 10 s");
   });
 
-  test("by a halt, even if members restart after the load and report one more block from before the halt", async () => {
+  test("by a halt, even if members restart after the load and then report a higher block that was produced before the halt", async () => {
     const chain = halting(8_000, Infinity);
     chain.view = (_, ms) => (ms >= 7_900 && ms < loadToMs + 1_000 ? undefined : { head: chain.heightAt(ms) });
     expect((await judgeSimulated(chain)).states.recovery).toBe("violated");
   });
 });
 
-test("recovery is not checked if a fault lasts to the end, and the finality gap extends to the last observation", async () => {
+test("if a fault lasts until the load ends, recovery is not checked, and finality_gap is measured up to the last observation", async () => {
   const { verdict, texts, metrics } = await judgeSimulated(
     halting(5_000, Infinity, { faults: [partition(5_000, null)] }),
   );

@@ -57,7 +57,7 @@ test("the run waits for members to finalize their blocks again", async () => {
   expect(texts["catch-up"]).toContain("4 members reached height 25");
 });
 
-test("a run is invalid if members report their previous height but no longer return the blocks", async () => {
+test("a run is invalid if members still report the same height after the load but no longer return the blocks", async () => {
   const chain = plainChain();
   chain.view = (_, ms) => ({ head: chain.heightAt(Math.min(ms, 13_000)), ...(ms > 13_150 && { keeps: 0 }) });
   const { verdict, texts } = await judgeSimulated(chain);

@@ -43,7 +43,7 @@ const partition = (links: unknown, more: object = {}) => ({ at: "5s", for: "5s",
 const kill = (target: object) => ({ at: "5s", kind: "kill", target });
 const oneTwin = { twins: { of: [1] } };
 
-describe("planning a network with twins", () => {
+describe("planning a network with twins (second copies of validators)", () => {
   test("gives a twin the next ordinal, and marks both copies", () => {
     expect(
       specOf({ ...oneTwin, weights: [2, 7, 2, 2] }).endpoints.map(({ pod, twin, weight }) => [pod, twin, weight]),
@@ -56,7 +56,7 @@ describe("planning a network with twins", () => {
     ]);
   });
 
-  test("passes twins and weights to the setup command, and records them as inputs of its stored result", () => {
+  test("passes twins and voting weights to the setup command, and records them as the inputs that produced its output", () => {
     const { env, inputs = "" } = planSetup(experimentWith({ ...oneTwin, weights: [2, 7, 2, 2] }).network, "n") ?? {};
     expect(env).toMatchObject({ ORRERY_TWINS: "member-4.member.n.svc.cluster.local", ORRERY_WEIGHTS: "2 7 2 2" });
     expect(String(env?.ORRERY_MEMBERS).split(" ")).toHaveLength(4);
@@ -89,7 +89,7 @@ describe("planning a network with twins", () => {
     [oneTwin, { role: "twin" }, [4]],
     [oneTwin, { role: "twin", count: 2 }, [4, 1]],
     [oneTwin, { role: "honest", count: 2 }, [0, 2]],
-  ])("resolves, in the network %j, the target %j to the ordinals %j", (network, target, ordinals) => {
+  ])("with the network settings %j, the fault target %j selects the pod ordinals %j", (network, target, ordinals) => {
     expect(specOf(network, kill(target)).faults).toMatchObject([{ target: { ordinals } }]);
   });
 
@@ -118,7 +118,7 @@ describe("planning a network with twins", () => {
     expect(first?.fault).toEqual({ kind: "partition", links: "twins" });
   });
 
-  test("waives the twins property only in search runs that do not separate the twins", () => {
+  test("in a fault search, skips the check that the twins were separated only for runs that do not partition the twins", () => {
     const experiment = experimentWith(oneTwin);
     const waivedWith = (choice: FaultChoice) =>
       scheduleSettings(
@@ -182,7 +182,7 @@ describe("the verdict of a run with twins", () => {
     );
   });
 
-  test("names the partition for a replaced final block, and the twins' weight once, with a caveat on finality by depth", async () => {
+  test("reports that a final block was replaced after the partition, and states the twins' weight only once, with a caveat", async () => {
     const { violations = [], texts } = await judgeWith(
       1,
       (member, ms) => (member === 3 && ms < 11_000 ? other : {}),

@@ -16,8 +16,8 @@ const specOf = (faults: object[], valueSize = 64) =>
 const crash = { kind: "power", atMs: 4_000 };
 
 /**
- * Writes to one key, or to a sampled key, every 10 ms for 20 s, and loses the last write before `crashMs`. Returns true
- * if the read-back detects the loss.
+ * Simulates a write every 10 ms for 20 s, either to one shared key or to a key sampled for the read-back. The store
+ * loses the last write before `crashMs`. Returns true if the read-back detects the loss.
  */
 function isLossDetected(spec: RunSpec, crashMs: number, seed: number): boolean {
   const sampled = new SampledKeys(spec, (index) => `sampled-${index}`);
@@ -46,7 +46,7 @@ test.each([0, 300, 2_000])(
   },
 );
 
-test("reads follow a key to its new version, so they still find stale values", () => {
+test("when writes move to a new version of a key after a fault, reads move too, so they can still detect stale values", () => {
   const keys = new GuardedKeys(specOf([crash]));
   const steps = [1_000, 4_500, 4_900, 9_000, 9_500].map((elapsedMs) => [
     keys.forWrite({ key: "key" }, { elapsedMs }).key,
@@ -55,7 +55,7 @@ test("reads follow a key to its new version, so they still find stale values", (
   expect(steps).toEqual(["key", "key", "key", "key-v1", "key-v1"].map((key) => [key, key]));
 });
 
-test("limits the number of additional keys by the total size of their values", () => {
+test("limits how many new key versions are created around a fault, based on the total size of their values", () => {
   const keys = new GuardedKeys(specOf([crash], 2 ** 20));
   const names = Array.from({ length: 2_000 }, (_, ms) => keys.forWrite({ key: "key" }, { elapsedMs: 5_000 + ms }).key);
   expect(new Set(names).size).toBe(1 + 128);

@@ -85,7 +85,7 @@ describe("a run with lost and missing writes", () => {
   });
 });
 
-describe("convergence when a member returns no keys in the read-back", () => {
+describe("the convergence property, when a member returns no keys in the read-back after the load", () => {
   const notChecked = { verdict: "pass", durability: "held", convergence: "not-checked" };
   const withLeader: RunOptions["editExperiment"] = (experiment) => ({
     ...experiment,
@@ -98,7 +98,7 @@ describe("convergence when a member returns no keys in the read-back", () => {
     },
   });
 
-  test("is not checked if all followers decline reads, but is unknown if another follower responds", async () => {
+  test("is not checked if all followers refuse reads, but is unknown if one follower refuses and another responds", async () => {
     expect(await states({ editExperiment: withLeader, editWorker: withSilentMembers(1, 2) })).toMatchObject(notChecked);
     expect(await states({ editExperiment: withLeader, editWorker: withSilentMembers(2) })).toMatchObject({
       convergence: "unknown",
@@ -155,7 +155,7 @@ describe("runs in which durability cannot be checked", () => {
 });
 
 describe("an unknown property", () => {
-  test("does not hide a missed objective", async () => {
+  test("does not prevent a missed objective from failing the run", async () => {
     const objectives = [{ metric: "put.rate", min: "5000/s" }];
     expect(await states({ objectives, editWorker: withoutReadBack })).toMatchObject({
       verdict: "fail",
@@ -163,7 +163,7 @@ describe("an unknown property", () => {
     });
   });
 
-  test("makes the run invalid if the objectives were missed only because the same evidence is lacking", async () => {
+  test("makes the run invalid, not failed, if objectives are missed only because the data for that property is missing", async () => {
     const objectives = [
       { metric: "lost_writes", max: 0 },
       { metric: "linearizable", min: 1 },

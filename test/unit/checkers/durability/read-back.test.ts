@@ -127,7 +127,7 @@ describe("write log properties", () => {
     );
   });
 
-  test("pruning writes that can no longer be final does not change the possible values", () => {
+  test("dropping writes that were certainly overwritten does not change the set of values that a key may have at the end", () => {
     fc.assert(
       fc.property(history, (steps) => {
         expect(expectedOf(steps)).toEqual(possibleValues(steps));
@@ -136,7 +136,7 @@ describe("write log properties", () => {
     );
   });
 
-  test("detects the loss of a final acknowledged write that started after all other writes had settled", () => {
+  test("detects the loss of an acknowledged write that started after all other writes to its key had finished", () => {
     fc.assert(
       fc.property(history, (steps) => {
         const settled = steps.filter(({ settledUs }) => settledUs < neverUs);
@@ -323,7 +323,7 @@ describe("the count of writes whose loss is detectable", () => {
   ])("%s", (_, fill, shows) => expect(detectableWrites(fill)).toEqual([shows]));
 });
 
-test("a write stays missing on a member that lacked it and then stopped responding", async () => {
+test("a write still counts as missing on a member if that member first returned an old value and then stopped responding", async () => {
   const log = new WriteLog();
   log.add("k", acked("new", 0, 1));
   let round = 0;

@@ -65,6 +65,6 @@ test.each([
   ["use little storage if values are large and the experiment has few keys", 12, 2 ** 20, 6],
   ["use half as much storage as the experiment's keys", 100, 2 ** 20, 50],
   ["are limited to 5,000", 1_000_000, 32, 5_000],
-])("sampled keys %s", (_, keys, valueSize, expected) => {
+])("the keys that are sampled for the read-back %s", (_, keys, valueSize, expected) => {
   expect(sampledKeysPerWorker(1, { keys, valueSize })).toBe(expected);
 });

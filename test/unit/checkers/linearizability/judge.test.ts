@@ -8,7 +8,10 @@ import { type RunOptions, withoutAccesses } from "../../../support/results/resul
 
 type Access = NonNullable<SimulatedOperation["access"]>;
 
-/** Turns the first measured operations of worker 0 into these accesses to one key. The accesses do not overlap. */
+/**
+ * Replaces the first operations of worker 0 in the measure phase with the given reads and writes. They all use the same
+ * key and do not overlap in time.
+ */
 const onOneKey =
   (...accesses: readonly (Partial<Access> & { readonly operation: string; readonly outcome?: string })[]) =>
   (operations: SimulatedOperation[]): SimulatedOperation[] => {
@@ -86,7 +89,7 @@ describe("a run of a system that promises linearizability", () => {
     expect((await run(late("none"))).summary.history).toMatchObject({ violated: 1 });
   });
 
-  test("detects a rejected first write that was applied, unless the value was left by an earlier run", async () => {
+  test("reports a violation if a read returns the value of a rejected first write, unless an earlier run left that value", async () => {
     const refused = { operation: "put", value: 1, outcome: "no_leader", effect: "none" };
     const read = { operation: "get", value: 1 };
     const rest = [
@@ -105,7 +108,7 @@ describe("a run of a system that promises linearizability", () => {
 describe("an unchecked history does not count as linearizable", () => {
   const withObjective = { objectives: [{ metric: "linearizable", min: 1 }] };
 
-  test("if the results come from an older release that did not record keys", async () => {
+  test("a history is unchecked if the results come from an older release that did not record keys", async () => {
     const analysis = await analyseSimulatedRun(withObjective, (folder) => withoutAccesses(folder));
     expect(analysis.summary.verdict).toBe("invalid");
     expect(failedChecks(analysis)).toEqual(["history-unchecked"]);
@@ -118,7 +121,7 @@ describe("an unchecked history does not count as linearizable", () => {
     );
   });
 
-  test("if the key and value of a write are unknown", async () => {
+  test("a history is unchecked if the key and value of a write are unknown", async () => {
     const analysis = await run((operations) => {
       const put = operations.findIndex(({ operation }) => operation === "put");
       return operations.map((entry, index) => (index === put ? { ...entry, outcome: "timeout", access: null } : entry));
@@ -127,7 +130,7 @@ describe("an unchecked history does not count as linearizable", () => {
     expect(analysis.summary.objectives[0]?.reason).toContain("the key and value of 1 of its writes are unknown");
   });
 
-  test("if the search exceeds its step limit", async () => {
+  test("a history is unchecked if the linearizability search exceeds its step limit", async () => {
     const { completeRun } = await run(undefined);
     const result = checkHistories(
       completeRun?.workers ?? [],
@@ -162,7 +165,7 @@ describe("a run with a stale read", () => {
   ])("in the %s", (_, editOperations) => {
     const analyseWithEvents = (editEvents: Edit) => run(editOperations, { objectives: [], editEvents });
 
-    test("fails with a cause if all observations are present", async () => {
+    test("fails and reports the cause if the event log is complete", async () => {
       const analysis = await analyseWithEvents((operations) => operations);
       expect(statesOf(analysis)).toMatchObject({ verdict: "fail", linearizability: "violated" });
       const [violation] = analysis.summary.checkers?.flatMap(({ violations }) => violations) ?? [];
@@ -174,18 +177,21 @@ describe("a run with a stale read", () => {
       ["one member", without(({ endpoint }) => endpoint === 0)],
       ["a time span", without(({ intendedMs }) => intendedMs < 3_000)],
       ["all operations", without(() => true)],
-    ])("is invalid without the events of %s, because the counters disagree", async (_, editEvents) => {
-      const analysis = await analyseWithEvents(editEvents);
-      expect(analysis.summary.verdict).toBe("invalid");
-      expect(failedChecks(analysis)).toContain("events-disagree");
-    });
+    ])(
+      "is invalid if the event log lacks the events of %s, because it no longer matches the operation counters",
+      async (_, editEvents) => {
+        const analysis = await analyseWithEvents(editEvents);
+        expect(analysis.summary.verdict).toBe("invalid");
+        expect(failedChecks(analysis)).toContain("events-disagree");
+      },
+    );
 
     test.each([
       ["the reads of the key", withoutKeys((entry) => isOfKey(entry) && entry.operation === "get")],
       ["the writes of the key", withoutKeys((entry) => isOfKey(entry) && entry.operation === "put")],
       ["one member", withoutKeys(({ endpoint }) => endpoint === 0)],
       ["all operations", withoutKeys(() => true)],
-    ])("has unknown linearizability without the keys and values of %s", async (_, editEvents) => {
+    ])("has unknown linearizability if the event log lacks the keys and values of %s", async (_, editEvents) => {
       expect(statesOf(await analyseWithEvents(editEvents))).toMatchObject({
         verdict: "invalid",
         linearizability: "unknown",

@@ -99,7 +99,8 @@ describe("time to replicate", () => {
         );
       }),
     );
-    // The error is the shortest round trip to a member (a request, or opening its feed) plus the lag of its reports.
+    // The measurement error is the shortest round trip to a member (for a request or for opening its event feed),
+    // plus the delay with which the member reports events.
     expect(summary.replication?.error_ms).toBeCloseTo(Math.max(...bounds), 2);
   });
 
@@ -125,7 +126,7 @@ describe("time to replicate", () => {
     expect(summary.verdict).toBe("fail");
   });
 
-  test("lowers the ratios, but not the majority time, if one member never receives any write", async () => {
+  test("is still low for a majority if one member never receives any write, but the replicated and persisted ratios drop", async () => {
     const { summary } = await analyseSimulatedRun({
       replication: simulatedReplication({ delayMs: (_, member) => (member === 1 ? Number.POSITIVE_INFINITY : 2) }),
       objectives: [
@@ -173,7 +174,7 @@ describe("time to replicate", () => {
     expect(summary.warnings.filter(({ check }) => check === "replication")).toEqual([]);
   });
 
-  test("uses the upper bound of an uncertain arrival time, and is unknown if the deadline lies within the bounds", async () => {
+  test("is the latest possible time if a write's arrival time is uncertain, and is unknown if the write may have missed the deadline", async () => {
     const { summary } = await analyseSimulatedRun({
       replication: simulatedReplication({
         delayMs: (write, member) => (member === 2 ? (write % 3 === 0 ? 1_100 : 900) : 0),
@@ -218,7 +219,7 @@ describe("validity of replication results", () => {
   });
 });
 
-test("missing or unknown observations never improve a metric, and the best-case value is never worse", () => {
+test("making an observation missing or unknown never improves a metric, and the best-case estimate is never worse than the metric", () => {
   const time = fc.oneof(
     fc.integer({ min: 0, max: 2_000 }),
     fc.constant(Number.POSITIVE_INFINITY),

@@ -89,7 +89,7 @@ describe("replication tracking", () => {
     });
     const random = uniformRandom(5);
     for (let index = 0; index < 500; index += 1) {
-      // The event is 1000 µs early and spends 300 µs in transit.
+      // Member 0 has the event 1000 µs before the acknowledgement, and its report takes 300 µs to arrive.
       expect(afterUs(rowOf(rows, `e${index}`, 0))).toBe(-700);
       expect(afterUs(rowOf(rows, `e${index}`, 1))).toBe(Math.round(logNormal(random, 40_000, 0.5)) + 300);
     }
@@ -143,8 +143,8 @@ describe("replication tracking", () => {
   });
 });
 
-describe("an interrupted feed", () => {
-  test("makes only the events during the gap unknown if the feed cannot resume", async () => {
+describe("when a member's event feed is interrupted, replication tracking", () => {
+  test("marks only the events during the interruption as unknown if the feed cannot replay missed events", async () => {
     const { rows, result } = await observe((fixture) => {
       const [, second] = fixture.peers;
       if (second !== undefined) {
@@ -173,7 +173,7 @@ describe("an interrupted feed", () => {
     expect(result.members[0]?.gaps).toEqual([]);
   });
 
-  test("misses no events if the feed can resume, and uses the member's timestamps for replayed events", async () => {
+  test("misses no events if the feed can replay them, and uses the member's timestamps for the replayed events", async () => {
     const { rows, result } = await observe(
       (fixture) => {
         const [, second] = fixture.peers;
@@ -197,7 +197,7 @@ describe("an interrupted feed", () => {
     expect(result.members[1]).toMatchObject({ streams: 2, gaps: [] });
   });
 
-  test("bounds an event's time by the last message and the reconnection if the feed reports only its position", async () => {
+  test("dates a missed event between the last message and the reconnection if the feed reports only how far it has advanced", async () => {
     const clock = new VirtualClock(startUs);
     const { endpoint } = new StubPeer(0, clock);
     const plan = { endpoints: [endpoint], deadlineMs: 9_000, timeoutMs: 1_000, worker: 0 };

@@ -19,7 +19,7 @@ describe("the chart markers for pods that recovered from a fault", () => {
   test("show every pod if there are only a few", () =>
     expect(markersFor([3, 1, null, 2])).toEqual({ at: [3, 1, 2], key: "pod back" }));
 
-  test("show only the first and last of many pods, and omit the last while a pod is still down", () => {
+  test("show only the first and the last recovery if there are many pods, and only the first if a pod is still down", () => {
     expect(markersFor(many)).toEqual({ at: [11, 40], key: "first and last pod back" });
     expect(markersFor([...many, null]).at).toEqual([11]);
     expect(markersFor(many.map(() => null)).at).toEqual([]);
@@ -27,7 +27,7 @@ describe("the chart markers for pods that recovered from a fault", () => {
 });
 
 describe("the waterfall of sampled operations", () => {
-  test("shows the median and the slowest trace of each operation, with the member's span under the driver's", () => {
+  test("shows the median and the slowest trace of each operation, with the member's span nested under the driver's span", () => {
     const text = traceFigures(tracesOf({ put: [4, 9, 30], get: [1, 2, 3, 8, 2] }), 0).text;
     expect(text).toContain("4 of 8 sampled operations");
     const titles = [...text.matchAll(/<h3>(.*?)<\/h3>/g)].map(([, title]) => title);

@@ -127,7 +127,7 @@ describe("the HTML report", () => {
     expect(links).toMatch(/<desc[^>]*>partition on links of each leader; fault 1: 2 s to 5 s\. 4 links/);
     const cells = links.replaceAll(/ data-head="[^"]*"/g, "");
     expect(cells).toMatch(/1: partition<\/th><td>links of each leader<\/td><td>2 to 5.s<\/td><td>cut<\/td><td>none of/);
-    // The profile has 43 ms from kv-1 to kv-0 and 86.5 ms to kv-2.
+    // Before the fault, the configured latency from kv-1 is 43 ms to kv-0 and 86.5 ms to kv-2.
     expect(cells).toMatch(/<td>delay 93 to 137.ms<\/td><td>9\d(\.\d)? to 13\d.ms<\/td>/);
     expect(links.match(/✓ as asked/g)).toHaveLength(3);
     expect(links.match(/<td class="shade-5">86<\/td>/g)?.length).toBe(4);
