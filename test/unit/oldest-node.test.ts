@@ -2,7 +2,10 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 
-/** The type checker accepts this syntax for every target. test/integration/oldest-node.test.ts runs Node.js 22. */
+/**
+ * The type checker accepts `using` for every compilation target, so this test searches the source text instead.
+ * test/integration/oldest-node.test.ts runs the code on Node.js 22.
+ */
 test("no source file declares a variable with `using`, which Node.js 22 cannot parse", () => {
   const files = execFileSync("git", ["ls-files", "*.ts", "*.js"], { encoding: "utf8" }).trim().split("\n");
   const sources = files.filter((file) => !file.startsWith("test/"));

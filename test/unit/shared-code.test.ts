@@ -30,7 +30,7 @@ test("shared code does not refer to any system by name", async () => {
   expect(await linesMatching(namePattern, files)).toEqual([]);
 });
 
-/** Files that define released formats or interfaces in which checkers have fields. */
+/** These files may name checkers, because they define released formats or interfaces with checker-specific fields. */
 const formats = [
   "schema/results/summary.ts",
   "schema/results/summary-writes.ts",
@@ -53,7 +53,7 @@ test("shared code does not refer to any checker, checker metric or violation kin
     ...Object.keys(metrics),
     ...Object.keys(violations),
   ]);
-  // Many unrelated fields are named `state`, so only the path of that checker can be recognized.
+  // Many unrelated fields are named `state`, so search for the `state` checker only by its path, checkers/state.
   const checkers = builtInCheckers.map(({ name }) => (name === "state" ? "checkers/state" : name)).join("|");
   const namePattern = new RegExp(
     `\\b(${names.join("|")})\\b|[."/](${checkers})\\b|\\.history\\b|\\b(${checkers})[:,(]`,

@@ -16,7 +16,7 @@ function shellBlocks(page: string): string[] {
   });
 }
 
-/** Text that an interactive zsh with default options treats differently from bash, or that no shell accepts. */
+/** Patterns for shell syntax that is invalid, or that behaves differently in a default interactive zsh than in bash. */
 const unquotedHazards = {
   "a comment, which zsh passes as arguments": /(^|\s)#/,
   "an unquoted variable, which zsh does not split into words": /\$[{\w]/,

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { loadExperiment } from "../../../schema/load.ts";
 import { loadStudy } from "../../../schema/study/load.ts";
 
-test.each(globSync("examples/hunt/*.yaml"))("%s is a valid fault search", async (file) => {
+test.each(globSync("examples/hunt/*.yaml"))("%s loads as a fault search with faults to choose from", async (file) => {
   const { break: search } = await loadStudy(file);
   expect(search?.choices.length).toBeGreaterThan(0);
 });

@@ -32,7 +32,7 @@ test.each([
   ["quay.io/coreos/etcd:v3.4.23", false],
   ["quay.io/coreos/etcd:v3.4.23-arm64", true],
   ["quay.io/coreos/etcd:v3.5.0", true],
-])("determines whether %s runs on arm64: %s", (reference, runs) => {
+])("for the image %s on arm64, runsOn returns %s", (reference, runs) => {
   expect(runsOn(reference, "arm64")).toBe(runs);
   expect(runsOn(reference, "amd64")).toBe(true);
 });
@@ -45,7 +45,7 @@ test("preflight rejects an amd64 image if there is no amd64 node, and only warns
   expect(await statuses(upstreamImage("ceramic-one") ?? "", ["arm64"], true)).toEqual(["fail"]);
 });
 
-test("push --platform builds under an architecture-specific tag that the preflight check recognizes", async () => {
+test("`images push --platform` uses an architecture-specific tag, from which the preflight check detects the architecture", async () => {
   const { read } = await stubDocker();
   const pushed = await orrery(["images", "push", "registry.example/team", "kv", "--platform", `linux/${other}`]);
   expect(pushed, pushed.stderr).toMatchObject({ code: 0 });
@@ -62,7 +62,7 @@ test("push --platform builds under an architecture-specific tag that the preflig
   expect(await statuses(reference, [other])).toEqual([]);
 }, 60_000);
 
-test("resolves conda packages for the image's platform, and marks the build context with that architecture", async () => {
+test("resolves conda packages for the target platform, and records the target architecture in the list of build contexts", async () => {
   const { bin, folder, home } = await stubDocker();
   const log = join(folder, "micromamba.log");
   await writeFile(join(bin, "micromamba"), `#!/bin/sh\necho "$CONDA_OVERRIDE_GLIBC $*" > '${log}'\n`, { mode: 0o755 });

@@ -49,7 +49,7 @@ test.each([
   ["example.com/node/v12@0123456789ab", "node"],
 ])("%s installs the program %s", (program, name) => expect(goProgramName(program)).toBe(name));
 
-test("a packages-only image keeps its packages__ name, and every other image definition gets a unique name", () => {
+test("an image with only packages is named packages__<package>, and different image definitions get different names", () => {
   const packages = ["curl"];
   expect(assembledImage({ packages })).toBe("packages__curl");
   const others = [{ go }, { go: `${go}1` }, { go, packages }, { go, pull: "a" }, { packages, pull: "a" }];
@@ -57,7 +57,7 @@ test("a packages-only image keeps its packages__ name, and every other image def
   expect(new Set([...others, ...files].map(assembledImage)).size).toBe(8);
 });
 
-test("image definitions without npm or cgo keep the names that existing deployments use", () => {
+test("the generated name of an image without npm or cgo stays the same, because existing deployments use that name", () => {
   const image = { pull: "ethereum/client-go:v1.13.15", go: "github.com/ethereum/go-ethereum/cmd/geth@v1.13.15" };
   expect(assembledImage(image)).toBe("custom__geth-41c5b963");
   expect(assembledImage({ ...image, cgo: false })).toBe("custom__geth-41c5b963");
@@ -71,7 +71,7 @@ test("enabling cgo produces a different image that includes the C and C++ librar
 });
 
 test.each([{ packages: ["curl"] }, { go }, { conda: ["etcd=3.4.16"] }, { files: { "/node": "node" } }])(
-  "both the Docker build and the build without Docker add a shell to the image %j",
+  "the image %j gets a shell whether it is built with or without Docker",
   async (image) => {
     const name = assembledImage(image);
     expect(await buildFileOf(name)).toMatch(/sh \/link-alternatives\.sh .*for path in bin\/sh usr\/bin\/env;/s);
@@ -79,7 +79,7 @@ test.each([{ packages: ["curl"] }, { go }, { conda: ["etcd=3.4.16"] }, { files: 
   },
 );
 
-test("conda packages require a version and micromamba, add the C library, and determine the image name", async () => {
+test("conda packages need a pinned version and micromamba, add libc to the image, and give each version its own image name", async () => {
   const folder = await temporaryFolder();
   await expect(imageOf(folder, { conda: ["etcd"] })).rejects.toThrow("a name and a version");
   const old = await imageOf(folder, { conda: ["etcd=3.4.9"] });
@@ -92,7 +92,7 @@ test("conda packages require a version and micromamba, add the C library, and de
   await expect(writeContext(old, folder, work)).rejects.toThrow("micromamba is not on the PATH");
 });
 
-test("local files are relative to the experiment, keep their modes, and determine the tag", async () => {
+test("local files added to an image are resolved relative to the experiment, keep their permissions, and affect the image tag", async () => {
   const folder = await temporaryFolder();
   const name = await imageOf(folder, { packages: ["curl"], files: { "/bin/node": "./node", "/etc/node": "conf" } });
   await expect(contentTag(name)).rejects.toThrow(`${join(folder, "node")} cannot be added to the image`);
@@ -121,7 +121,7 @@ test("local files are relative to the experiment, keep their modes, and determin
   expect(await readFile(join(context, "local/1/notes.md"), "utf8")).toBe("three");
 });
 
-test("the Docker build compiles the Go program, even if the image is a substitute for a published image", async () => {
+test("the Docker build compiles the Go program from source, even if the definition also names a published image to pull", async () => {
   const name = assembledImage({ go, pull: "example/node:1" });
   const context = await temporaryFolder();
   const text = await buildFileOf(name);
@@ -133,7 +133,7 @@ test("the Docker build compiles the Go program, even if the image is a substitut
   expect(await readFile(join(context, "toolchain/link-alternatives.sh"), "utf8")).toContain("update-alternatives");
 });
 
-test("pulls the published image if its registry is reachable, but keeps using a substitute once it is built", async () => {
+test("pulls the published image if its registry is reachable, unless a substitute image has already been built locally", async () => {
   const registry = createServer((_, response) => response.writeHead(401).end());
   await once(registry.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void registry.close());

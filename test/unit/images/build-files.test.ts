@@ -20,7 +20,7 @@ const names = [
 const copiedPaths = (text: string): string[] =>
   [...text.matchAll(/^COPY (?!--from)(.+) \S+$/gm)].flatMap(([, paths = ""]) => paths.split(" "));
 
-test.each(names)("a build of %s without Docker provides every path that the last stage copies", async (name) => {
+test.each(names)("building %s without Docker provides every path that its final Docker stage copies", async (name) => {
   const text = await lastStageOf(name);
   expect(text).not.toMatch(/--from|\$\{(?!BASE)/);
   expect(text.match(/^FROM /gm)).toHaveLength(1);

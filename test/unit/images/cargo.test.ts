@@ -19,7 +19,8 @@ async function sudo(): Promise<{ readonly home: string; readonly folder: string 
   });
   await chmod(folder, 0o755);
   const home = join(folder, "home");
-  await mkdir(join(home, ".cargo/bin"), { recursive: true }); // Owned by root, as an earlier release left it.
+  // Root owns this folder, because an earlier release of Orrery could leave it that way.
+  await mkdir(join(home, ".cargo/bin"), { recursive: true });
   await chown(home, userId, userId);
   await writeFile(join(folder, "calls"), "");
   await chmod(join(folder, "calls"), 0o666);

@@ -45,7 +45,7 @@ test("the tag of an image built from a folder changes when a file changes, unles
   expect(await contentTag(image)).not.toBe(first);
 });
 
-test("the image name is the same in every checkout, and images with the older path-based name are still found", async () => {
+test("the image name does not depend on the checkout's path, but existing images with a legacy path-based name are still found", async () => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-folder-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const nodes = ["one", "two"].map((checkout) => join(folder, checkout, "networks/node"));

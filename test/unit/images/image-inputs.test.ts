@@ -33,7 +33,7 @@ test("lists the installed packages that the driver imports, including transitive
   for (const { folder } of packages) await access(join(folder, "package.json"));
 });
 
-test("resolves hoisted packages of an installed Orrery, each with the dependency versions that it requires", async () => {
+test("if Orrery is installed in node_modules, finds hoisted packages and the dependency version that each package requires", async () => {
   const projectRoot = await mkdtemp(join(tmpdir(), "orrery-packages-"));
   const install = async (folder: string, version: string, dependencies: object = {}) => {
     await mkdir(join(projectRoot, folder), { recursive: true });
@@ -45,7 +45,7 @@ test("resolves hoisted packages of an installed Orrery, each with the dependency
     await mkdir(join(projectRoot, orrery, "workloads"), { recursive: true });
     await writeFile(join(projectRoot, orrery, "workloads/driver.ts"), 'import "a";\nimport "b";\n');
     await install("node_modules/a", "1.0.0", { b: "1" });
-    await install("node_modules/b", "1.0.0"); // Package `a` resolves to this version, which the user installed.
+    await install("node_modules/b", "1.0.0"); // The user's version of `b`, which package `a` also uses.
     await install(`${orrery}/node_modules/b`, "2.0.0", { a: "1" });
     const packages = await packagesImportedBy(join(projectRoot, orrery), ["workloads"]);
     expect(packages.map(({ place, version }) => `${place} ${version}`)).toEqual([

@@ -86,7 +86,7 @@ test.each(["ganache", "ganache@latest", "ganache@^7.9.2", "ganache@7", "--global
   (specifier) => expect(assemblySchema.safeParse({ npm: [specifier] }).error?.message).toContain("an exact version"),
 );
 
-test("the image name depends on the package versions and starts with the first package other than Node.js", () => {
+test("the image is named after the first npm package other than Node.js, and the name changes with the package versions", () => {
   const names = ["1.0.0", "1.0.1"].map((version) =>
     assembledImage({ npm: ["node@18.0.0", `@example/chain@${version}`] }),
   );
@@ -96,7 +96,7 @@ test("the image name depends on the package versions and starts with the first p
 });
 
 test(
-  "installs dependencies as of the package's release date, and gives install scripts the Node.js headers",
+  "installs the dependency versions that existed when the package was released, and gives install scripts the Node.js headers",
   async () => {
     const root = await build("node@18.0.0", "@example/chain@1.0.0");
     const bin = join(root, "usr/local/bin");
@@ -108,7 +108,7 @@ test(
 );
 
 test(
-  "a later package in the list replaces a dependency",
+  "a package listed later overrides the version of that package that an earlier package depends on",
   async () => {
     const bin = join(await build("node@18.0.0", "@example/chain@1.0.0", "library@1.1.0"), "usr/local/bin");
     expect(await run(join(bin, "chain"), [], { env: { PATH: bin } })).toBe("1.1.0\n");
@@ -127,7 +127,7 @@ test.each([
 );
 
 test(
-  "the Docker context has the default Node.js for the target architecture and leaves install scripts to Docker",
+  "the Docker build context contains the default Node.js for the target architecture, and install scripts run only in Docker",
   async () => {
     const name = assembledImage({ npm: ["@example/chain@1.0.0"] });
     const architecture = hostArchitecture() === "amd64" ? "arm64" : "amd64";

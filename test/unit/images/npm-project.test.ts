@@ -28,7 +28,7 @@ describe("the image of an npm project", () => {
     "/sqlite3/lib/sqlite3.js",
   ])("includes %s", (path) => expect(isExcludedFromImage(path, ["sqlite3"])).toBe(false));
 
-  test("has a different fingerprint if the lockfile, the native modules or the exclusions differ", async () => {
+  test("gets a different fingerprint if the lockfile, the native modules to rebuild or the excluded paths change", async () => {
     const fingerprintOf = (part: object) => projectFingerprint({ project: "images/ceramic", ...part });
     const fingerprints = await Promise.all([
       fingerprintOf({}),

@@ -49,7 +49,7 @@ const node = {
   },
 } as V1Node;
 
-/** Repositories whose images contain arm64 programs. Check the build of a repository before you add it. */
+/** Repositories that publish real arm64 images. Before you add one, check that its images contain arm64 binaries. */
 const multiArchitecture = [
   "ethereum/client-go",
   "grafana/grafana",
@@ -65,7 +65,7 @@ const multiArchitecture = [
   "rclone/rclone",
 ];
 
-/** The examples that cannot run unchanged on arm64: the images built as substitutes, and the reasons for rejection. */
+/** For each example that cannot run unchanged on arm64: the images to build locally, and why preflight rejects it. */
 const expected: Readonly<Record<string, { substitutes?: string[]; refusals?: string[] }>> = {
   "ceramic-anchoring.yaml": {
     substitutes: ["docker.io/trufflesuite/ganache:v7.9.2"],
@@ -87,7 +87,7 @@ const knownBugs = readdirSync("examples/known-bugs").filter((file) => file.endsW
 const repositoryOf = (reference: string) => parseReference(reference).name.replaceAll(/^[^/]+\/|[:@].*/g, "");
 
 test.each([...examples, ...knownBugs.map((file) => `known-bugs/${file}`)])(
-  "the arm64 plan of %s has the expected substitute images and rejections",
+  "on arm64, %s needs the expected substitute images and fails only the expected preflight checks",
   async (file) => {
     const { home } = await stubDocker();
     const loaded = await loadExperiment(`examples/${file}`);
@@ -134,7 +134,7 @@ describe("preparing the cluster", () => {
   }
   const memberAndShell = (all: string[]) => all.filter((name) => assemblyOf(name) !== undefined || name === "shell");
 
-  test("builds CometBFT from source, and loads the pulled shell image under its digest", async () => {
+  test("builds CometBFT from source, and pulls the shell image and loads it into the node under its digest", async () => {
     const { write, read, prepare, called } = await setUp();
     await write("registry", ...compilers, `${shell} sha256:11 arm64`, "cometbft/cometbft:v0.38.21 sha256:22 arm64");
     const { notes, deployed } = await prepare("cometbft.yaml", memberAndShell);
@@ -148,9 +148,13 @@ describe("preparing the cluster", () => {
   });
 
   test.each([
-    ["the registry refuses to serve", [], "toomanyrequests"],
-    ["exists only for amd64", ["ethereum/client-go:v1.13.15 sha256:33 amd64"], "Docker has it for amd64"],
-  ])("builds a substitute for an image that %s", async (_, published, reason) => {
+    ["the registry refuses to serve the published image", [], "toomanyrequests"],
+    [
+      "the published image exists only for amd64",
+      ["ethereum/client-go:v1.13.15 sha256:33 amd64"],
+      "Docker has it for amd64",
+    ],
+  ])("builds a substitute image locally if %s", async (_, published, reason) => {
     const { write, read, prepare } = await setUp();
     await write("registry", ...compilers, ...published);
     const { notes, deployed } = await prepare("geth-clique.yaml", (all) => all.slice(0, 1));
@@ -218,7 +222,7 @@ describe("preparing the cluster", () => {
   });
 });
 
-test("an image reference in an experiment is passed to the target", async () => {
+test("the plan's list of image references includes an image that the experiment sets in network.image", async () => {
   const { experiment } = await loadExperiment("examples/kv.yaml");
   const changed = { ...experiment, network: { ...experiment.network, image: "mychain:dev" } };
   const plan = await planFor({ name: "kind", settings }, { experiment: changed as typeof experiment });

@@ -13,7 +13,7 @@ const settings = (options: Record<string, string> = {}, context?: string) => ({
   ...(context === undefined ? {} : { context }),
 });
 
-test("the default cluster is one node with the feature gate, no ports and the official image", () => {
+test("by default, the cluster has one node with the official image, maps no ports and enables MaxUnavailableStatefulSet", () => {
   expect(clusterConfig(kindOptionsOf(settings()))).toEqual({
     kind: "Cluster",
     apiVersion: "kind.x-k8s.io/v1alpha4",
@@ -60,7 +60,7 @@ test("reports all invalid settings at once", () => {
   expect(settingsProblems("kind", kindModule, settings({ nodes: "16", cluster: "a-b" }))).toEqual([]);
 });
 
-test("parses the output of `kind version` and accepts the version", async () => {
+test("parses recorded output of `kind version`, and finds that version in the supported range", async () => {
   const { probe } = tools.kind;
   const version = probe.pattern.exec(await readFile("test/fixtures/kind/version.stdout", "utf8"))?.[1] ?? "";
   expect(isVersionInRange(version, probe)).toBe(true);

@@ -5,12 +5,12 @@ const format =
   ts.TypeFormatFlags.InTypeAlias |
   ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope;
 
-/** Longer types are truncated. They describe documents, such as experiments and summaries, that other tests cover. */
+/** Longer lines are truncated. Such long types describe experiments, summaries and other files with their own tests. */
 const maxLineLength = 300;
 
 /**
- * Returns the exports of each module, one per line below the module's name: `name: type`, and `Name.member: type` for
- * the members of this project's classes and interfaces.
+ * Lists each module's name followed by its exports, one per line, as `name: type`. For this project's classes and
+ * interfaces, the list also has one line per member, as `Name.member: type`.
  */
 export function publicTypes(files: readonly string[]): string[] {
   const { config } = ts.readConfigFile("tsconfig.json", ts.sys.readFile);

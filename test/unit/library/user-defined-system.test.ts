@@ -104,20 +104,23 @@ test.each([
   ["connector", add('import { a } from "not-installed"; a();'), /connector\.ts: drivers cannot .*'not-installed'/],
   ["connector", add(`export const long = "${"é".repeat(600_000)}";`), /connector\.ts: .* it has 12\d{5} bytes/],
   ["connector", (text: string) => text.replace("export const role", "const role"), /does not export .*`role`/],
-])("rejects an unusable %s before deployment, case %#", async (name, change, message) => {
-  const file = join(project, `echo/${name}.ts`);
-  const text = await readFile(file, "utf8");
-  onTestFinished(() => writeFile(file, text));
-  await writeFile(file, change(text));
-  const result = await orrery("render", "echo.yaml");
-  expect(result).toMatchObject({ code: 3, stderr: expect.stringMatching(message) });
-});
+])(
+  "rejects a user-defined %s module that cannot be used, before anything is deployed (case %#)",
+  async (name, change, message) => {
+    const file = join(project, `echo/${name}.ts`);
+    const text = await readFile(file, "utf8");
+    onTestFinished(() => writeFile(file, text));
+    await writeFile(file, change(text));
+    const result = await orrery("render", "echo.yaml");
+    expect(result).toMatchObject({ code: 3, stderr: expect.stringMatching(message) });
+  },
+);
 
 test.each([
   ["pass", 0],
   ["fail", 1],
 ])(
-  "runs the user-defined connector and checker, and returns the verdict %s for %d server errors",
+  "a run with the user-defined connector and checker gets the verdict %s if the server returns %d errors",
   async (verdict, errors) => {
     let requests = 0;
     const member = createServer(async (request, response) => {
@@ -183,7 +186,7 @@ test.each([
     /metric lost_writes already exists/,
   ],
   ["violation that has no bound", (text: string) => text.replace(", max: 0", ""), /needs .* min or max/],
-])("rejects a checker with a %s before deployment", async (_, change, message) => {
+])("before deployment, rejects a checker that has a %s", async (_, change, message) => {
   const file = join(project, "server-errors.ts");
   const text = await readFile(file, "utf8");
   onTestFinished(() => writeFile(file, text));

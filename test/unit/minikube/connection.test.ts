@@ -88,7 +88,7 @@ async function prepareError(settings: TargetSettings = baseSettings): Promise<En
 }
 
 describe("a minikube cluster", () => {
-  test("is created with the default sizes and addons if it does not exist", async () => {
+  test("is created with the default CPU, memory, disk size and addons if it does not exist", async () => {
     const calls = await stubTools([
       respondTo("profile list *", "profiles-none"),
       respondTo("start *", "start"),
@@ -109,7 +109,7 @@ describe("a minikube cluster", () => {
   });
 
   test.each(["profiles-running", "profiles-running-older"])(
-    "is reused if it is running, and gets its missing addons (%s)",
+    "is reused if it is running, and any missing addons are enabled (%s)",
     async (profiles) => {
       const calls = await stubTools([
         respondTo("profile list *", profiles),
@@ -224,7 +224,7 @@ describe("the minikube target fails with a clear error and leaves no partial clu
     expect((await calls()).filter((call) => call.startsWith("start"))).toEqual([]);
   });
 
-  test("if several nodes are requested, because members could not write to their volumes", async () => {
+  test("if more than one node is requested, because pods cannot write to their volumes on multi-node minikube", async () => {
     const calls = await stubTools([respondTo("profile list *", "profiles-none")]);
     expect((await prepareError({ ...baseSettings, options: { nodes: "2" } })).message).toMatch(
       /could not write.*--target kind/s,

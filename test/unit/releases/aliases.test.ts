@@ -10,7 +10,7 @@ test("--anew is a hidden alias of --restart", async () => {
   expect(command.opts()).toMatchObject({ restart: true });
 });
 
-test("the aliases Members.ask and askOnly work, even in a subclass that overrides request and requestMember", async () => {
+test("the old method names Members.ask and askOnly still work, even in a subclass that overrides the new method names", async () => {
   class UserMembers extends Members {
     override request(request: MemberRequest, remainingMs: () => number) {
       return this.ask(request, remainingMs);

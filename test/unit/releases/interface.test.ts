@@ -21,7 +21,7 @@ async function describeCurrent<Schema extends z.ZodType>(topic: string, schema: 
   return schema.parse(JSON.parse(stdout));
 }
 
-/** Returns the commands, options and arguments that break invocations which were valid in `before`. */
+/** Returns the commands, options and arguments that changed so that a command line valid for `before` now fails. */
 function breakingChanges(before: CommandShape, now: CommandShape | undefined, name: string): string[] {
   if (now === undefined) return [name];
   const options = before.options.filter(
@@ -51,8 +51,8 @@ const isArgumentCompatible = (now: string | undefined, before: string): boolean 
   (now.includes("...") || !before.includes("..."));
 
 /**
- * Lists the columns that a page documents, each with its table and type. Metrics and fields of the summary have a
- * description in place of a type; they are listed by name only, because descriptions may be reworded.
+ * Lists the columns that a documentation page describes, each with its table and type. For metrics and summary
+ * fields, the page gives a description instead of a type. Only their names are listed, as descriptions may change.
  */
 function columnsIn(page: string): string[] {
   let table = "";

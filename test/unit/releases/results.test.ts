@@ -61,12 +61,13 @@ describe.each(runs)("run $name/$run recorded with release $release", ({ release,
     expect(await hashesOf(folder)).toEqual(before);
   });
 
-  test("has a recorded baseline that is comparable with new runs", async () => {
+  test("has a baseline, saved by that release, that new runs can still be compared against", async () => {
     const baselines = recordedPath(release, "baselines");
     const names = (await readdir(baselines)).map((file) => file.replace(/\.json$/, ""));
     const loaded = await Promise.all(names.map(async (one) => await readBaseline(baselines, one)));
     const [earlier, ...others] = loaded.flatMap((one) => one?.runs ?? []).filter((one) => one.run === run);
-    const { record, against } = await readRunRecord(folder); // This reads the run in the same way as a new run.
+    // The recorded run stands for a new run here, because the current code reads both in the same way.
+    const { record, against } = await readRunRecord(folder);
     expect(against).toEqual([]);
     expect(others).toEqual([]);
     if (earlier === undefined) throw new Error(`no baseline was created from ${run}`);

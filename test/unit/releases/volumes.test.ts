@@ -16,7 +16,10 @@ const resourceSchema = z.object({ urn: z.string(), inputs: fieldsSchema });
 const graphSchema = z.array(resourceSchema);
 type Resource = z.output<typeof graphSchema>[number];
 
-/** Returns true for a genesis ConfigMap. It must keep its name: nodes reject their volumes if the genesis changes. */
+/**
+ * Returns true for a genesis ConfigMap. Its name must stay the same across upgrades, because nodes refuse to use their
+ * stored data if the genesis block changes.
+ */
 const isGenesis = ({ urn }: Resource): boolean => urn.includes("::network-genesis-");
 
 /** Returns the immutable fields. Pulumi replaces the entire object if one of these fields changes. */
@@ -32,7 +35,7 @@ const keepsData = (resource: Resource): boolean =>
   isGenesis(resource) ||
   ((resource.inputs as unknown as V1StatefulSet).spec?.volumeClaimTemplates ?? []).length > 0;
 
-/** Returns the parent's type, the type and the name of a resource. Rendered URNs omit higher ancestors. */
+/** Identifies a resource by its parent's type, its type and its name, because rendered URNs omit other ancestors. */
 function resourceKey({ urn }: Pick<Resource, "urn">): string {
   const [, , types = "", name] = urn.split("::");
   return `${types.split("$").slice(-2).join("$")} ${name}`;
@@ -64,7 +67,7 @@ const stacks = await Promise.all(
 describe.each([...examples, ...stacks].flat())("$name deployed with release $release", ({ release, file, graph }) => {
   const deployed = parseDeployedObjects(graph.map(({ inputs }) => inputs));
 
-  test("an upgrade does not replace or delete StatefulSets with volumes, claims or the genesis block", async () => {
+  test("an upgrade does not replace or delete any volume claim, genesis ConfigMap, or StatefulSet that has volumes", async () => {
     const { experiment } = await loadExperiment(recordedPath(release, file));
     const target = await targetTraits("local");
     const current = new Map(

@@ -69,7 +69,7 @@ describe("loading an experiment file", () => {
     });
   });
 
-  test("accepts replication objectives if replication is observed", () => {
+  test("accepts objectives on replication metrics if `observe.replication` is set", () => {
     const { experiment } = parseExperiment(
       `${valid}observe: {replication: {deadline: 3s}}
 objectives: [{metric: replicated_ratio, min: 1}, {metric: replication.2.p50, max: 1s}, {metric: replication.majority.p50, max: 5ms}]
@@ -263,7 +263,8 @@ workload:
     await writeFile(module, `export const experiment = ${JSON.stringify(parse(valid))};\n`);
     const fromModule = await loadExperiment(module, changes);
     expect(fromModule.experiment).toEqual(experiment);
-    expect(parseExperiment(fromModule.source, "x.yaml").experiment).toEqual(experiment); // The analysis reads this source.
+    // The analysis later parses `source`, so it must include the overrides.
+    expect(parseExperiment(fromModule.source, "x.yaml").experiment).toEqual(experiment);
     await expect(loadExperiment(yaml, { "network.replicas": "99" })).rejects.toThrow(/network\.replicas.*99/);
     await expect(loadExperiment(yaml, { "network.system.x": "1" })).rejects.toThrow(
       /network\.system\.x: it cannot be set/,

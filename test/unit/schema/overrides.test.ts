@@ -82,7 +82,7 @@ async function loadWithOverride(file: readonly string[], path: string, value: un
   }
 }
 
-test("different overrides of a field produce different experiments, unless a warning or error is reported", async () => {
+test("no override is silently ignored: two values for a field give different experiments, a warning or an error", async () => {
   const overrides = fc.constantFrom(...files).chain(({ files, fields }) =>
     fc.constantFrom(...fields).chain(({ path, values }) =>
       fc.record({

@@ -51,7 +51,7 @@ test("a kustomization that is written with its secrets includes every secret fil
   expect(files.filter(({ path, text }) => !path.startsWith("secrets/") && /key: [0-9a-f]{64}/.test(text))).toEqual([]);
 });
 
-test("the Pulumi operator's Stack runs the given repository, and reads the root secret from a Secret", () => {
+test("the Stack resource for the Pulumi operator points to the given repository, and reads `rootSecret` from a Kubernetes Secret", () => {
   const settings = {
     stack: "kv-in-cluster",
     repository: "https://example.org/orrery.git",

@@ -16,7 +16,7 @@ import { OrreryHome } from "../../../toolchain/home.ts";
 import { silentProgress } from "../../../toolchain/progress.ts";
 import { loadExample } from "../../support/experiments.ts";
 
-test("every target but the local one pulls images", async () => {
+test("every cluster target except `local` pulls images from registries", async () => {
   const traits = await Promise.all(targetNames.map((name) => targetTraits(name)));
   expect(traits.filter(({ pullsImages }) => !pullsImages).map(({ name }) => name)).toEqual(["local"]);
 });
@@ -37,7 +37,7 @@ test.each([
   ["ceramic-one", { named: {}, built: [] }, { reference: upstreamImage("ceramic-one") }],
   ["own-node", { named: {}, built: [] }, undefined],
 ] as const satisfies readonly [string, ImageSourceOptions, unknown][])(
-  "selects the source of the image %s given %o",
+  "decides whether to pull or build the image %s with the options %o",
   (name, options, source) => {
     expect(imageSource(name, options)).toEqual(source);
   },

@@ -16,7 +16,10 @@ const daemonSet = (resources: object, status: object, name = "kindnet") => ({
   status: { ...rolledOut, ...status },
 });
 
-/** Answers each list request with the next state. Returns the patches and the states that were never read. */
+/**
+ * Runs removeKindnetLimits against a stub API server that answers each list request with the next DaemonSet state.
+ * Returns the patches that the server received and the states that were never requested.
+ */
 async function removeFrom(...states: object[]) {
   const patches: unknown[] = [];
   const server = createServer(async (request, response) => {
@@ -49,7 +52,7 @@ test("waits for a rollout that an interrupted command started", async () => {
   expect(await removeFrom(...states)).toEqual({ patches: [], unread: [] });
 });
 
-test("does not patch a kindnet without limits or another network plugin", async () => {
+test("patches nothing if kindnet has no resource limits, or if the cluster uses a different network plugin", async () => {
   expect((await removeFrom(daemonSet({ requests }, {}))).patches).toEqual([]);
   expect((await removeFrom(daemonSet({ limits: requests }, {}, "calico-node"))).patches).toEqual([]);
 });

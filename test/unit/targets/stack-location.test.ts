@@ -5,10 +5,11 @@ import { expect, onTestFinished, test } from "vitest";
 import { requireSameCluster } from "../../../targets/stack-location.ts";
 import { stubCluster, writeKubeconfig } from "../../support/stubs/stub-cluster.ts";
 
-/** The namespace of the deployed stack. The guard under test also runs in a plain `pulumi up`, without Orrery's CLI. */
+/** The namespace of the deployed stack. */
 const namespace = { name: "orrery-kv", uid: "1b6a" };
 
-test("rejects an update in which Pulumi would treat the cluster as a new one and delete the deployed resources", async () => {
+// This check also protects users who run `pulumi up` directly, without Orrery's CLI.
+test("rejects an update with changed cluster connection settings, which would make Pulumi delete the deployed resources", async () => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-place-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const access = async (file: string, server: string) => ({

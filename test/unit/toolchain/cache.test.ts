@@ -95,7 +95,7 @@ describe("the tool cache", () => {
   );
 });
 
-test("derives the required disk space and the build notice from the amount of code to compile", async () => {
+test("requires more free disk space for a larger build, and announces that it is building from source", async () => {
   const { sources, build } = await goModule();
   const { statfs } = files;
   onTestFinished(() => {

@@ -20,7 +20,7 @@ test("every check reports the found and required values, and every check that is
   expect(existsSync(home.root)).toBe(false);
 });
 
-test("with an empty PATH, fails for a tool that must be built and warns that Go is missing", async () => {
+test("with an empty PATH, the check of a tool that must be built fails, and the check of Go gives a warning", async () => {
   const empty = join(await temporaryFolder(), "empty");
   const checks = await doctor(await temporaryHome(), { target: "local", environment: { PATH: empty, HOME: empty } });
   const status = (name: string) => checks.find((check) => check.name === name)?.status;
@@ -28,7 +28,7 @@ test("with an empty PATH, fails for a tool that must be built and warns that Go 
   expect(status("go")).toBe("warn");
 });
 
-test("an existing cluster needs neither kernel features nor a container runtime", async () => {
+test("does not check for kernel features or a container runtime if the target is an existing cluster", async () => {
   const checks = await doctor(await temporaryHome(), { target: "context" });
   const names = checks.map((check) => check.name);
   expect(names).toContain("pulumi");

@@ -16,7 +16,7 @@ describe.skipIf(!(await hasApt()))("link-alternatives.sh", () => {
   });
   afterEach(() => rm(folder, { recursive: true }));
 
-  /** Links the alternatives of one package for each installation script, and returns the links with their targets. */
+  /** Builds one .deb per postinst script, runs link-alternatives.sh on them, and returns the symlinks and targets. */
   async function linksOf(files: readonly string[], ...scripts: string[]): Promise<Record<string, string>> {
     for (const file of files) {
       await mkdir(dirname(join(root, file)), { recursive: true });
@@ -65,7 +65,7 @@ describe.skipIf(!(await hasApt()))("link-alternatives.sh", () => {
     });
   });
 
-  test("runs no installation script, replaces no file, and writes nothing outside the root", async () => {
+  test("never executes installation scripts, overwrites existing files, or writes outside the given root folder", async () => {
     const outside = join(folder, "outside");
     await mkdir(outside);
     await symlink(outside, join(root, "run"));

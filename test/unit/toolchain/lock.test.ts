@@ -113,7 +113,7 @@ test("refreshes the modification time of a held lock", async () => {
   });
 });
 
-test("gives the lock a current modification time after a long wait", async () => {
+test("a lock that is acquired after a long wait has a fresh modification time, so that it does not look abandoned", async () => {
   const lock = join(await temporaryFolder(), "tool");
   let second = Promise.resolve(0);
   await withLock(lock, async () => {

@@ -18,7 +18,10 @@ beforeEach(() => {
 });
 afterEach(() => vi.unstubAllEnvs());
 
-/** Creates an Orrery home, a user home with a stub pulumi, and a tool table whose plugin is a small Go program. */
+/**
+ * Creates an Orrery home folder, a user's home folder with a stub pulumi, and tool definitions in which a small Go
+ * program replaces the Kubernetes plugin.
+ */
 async function createFixture() {
   const home = await temporaryHome();
   const user = await temporaryFolder();

@@ -70,9 +70,9 @@ describe("tool resolution", () => {
   });
 
   test.each([
-    ["is not used while the checksum file lists the digest", "/widget.sha256", ["/widget.sha256", "/widget"]],
+    ["is not requested if the checksum file lists the digest", "/widget.sha256", ["/widget.sha256", "/widget"]],
     ["supplies the digest if the checksum file is missing", "/api", ["/widget.sha256", "/api", "/widget"]],
-  ])("the fallback for checksums %s", async (_, availablePath, expected) => {
+  ])("the fallback URL for checksums %s", async (_, availablePath, expected) => {
     const files: Record<string, string> = { "/widget": script, [availablePath]: `${digest(script)}  widget\n` };
     const requests: string[] = [];
     const origin = await serve(({ url = "" }, response) => {
@@ -87,7 +87,7 @@ describe("tool resolution", () => {
     expect(requests).toEqual(expected);
   });
 
-  test("only Kubo, which can be built instead, depends on the quota of GitHub's API", () => {
+  test("only Kubo needs GitHub's rate-limited API for its checksums, and Kubo can be built from source instead", () => {
     const dependent = Object.entries<ToolSpec>(tools).filter(([, { release = [] }]) =>
       release.some(({ checksums }) => new URL(checksums).host === "api.github.com"),
     );
@@ -95,7 +95,7 @@ describe("tool resolution", () => {
   });
 
   describe("if the upstream release is unreachable", () => {
-    /** Installs a stub micromamba that writes this archive and its program. Returns the options that use the stub. */
+    /** Installs a stub micromamba that writes the given archive and a program. Returns options that use the stub. */
     async function stubConda(archive: string) {
       const bin = join(await temporaryFolder(), "bin");
       const unpacked = "$CONDA_PKGS_DIRS/widget-1.2.0-h1_0";
@@ -225,7 +225,7 @@ test("rejects the local cluster's tools on systems other than Linux, and suggest
   await expect(failed).rejects.toThrow(/runs on Linux \(x64, arm64\); this is darwin-arm64.*orrery:context/s);
 });
 
-test("lists the resolved programs in the error for a program that was not resolved", async () => {
+test("asking for the path of a program that was not resolved throws an error that lists the resolved programs", async () => {
   const { origin } = await releaseServer();
   const options = { table: { widget: widget(origin) }, environment: { PATH: systemPath } };
   const tools = await resolveFrom(await temporaryHome(), ["widget"], options);

@@ -12,8 +12,8 @@ import {
 const index = fc.integer({ min: 0, max: linkCount - 1 });
 const toInteger = (address: string) => address.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
 
-describe("link addresses", () => {
-  test("are unique, lie in 198.19.128.0/17 outside the Service range, and map back to their index", () => {
+describe("address allocation for the veth link between the host and a cluster", () => {
+  test("gives each link index unique addresses in 198.19.128.0/17, outside the Service range, that map back to the index", () => {
     fc.assert(
       fc.property(index, index, (a, b) => {
         const left = linkOf(a);
@@ -29,16 +29,16 @@ describe("link addresses", () => {
     );
   });
 
-  test("outside the link range are not counted as in use", () => {
+  test("ignores host addresses outside 198.19.128.0/17 when it determines which links are in use", () => {
     expect(linksInUse(["127.0.0.1/8", "198.19.0.1", "198.18.200.1/15", "10.0.0.1", ""])).toEqual(new Set());
   });
 
-  test("cannot be created for an index that is out of range", () => {
+  test("rejects a link index that is out of range", () => {
     expect(() => linkOf(linkCount)).toThrow(RangeError);
     expect(() => linkOf(-1)).toThrow(RangeError);
   });
 
-  test("are offered in an order that depends on the cluster ID, each once, skipping those in use", () => {
+  test("proposes every free link exactly once, in an order derived from the cluster ID", () => {
     const id = clusterId("/home/x/.orrery/clusters/local");
     const all = [...linkCandidates(id, new Set())];
     expect(new Set(all).size).toBe(linkCount);
@@ -48,7 +48,7 @@ describe("link addresses", () => {
     expect(next).toHaveLength(linkCount - 1);
   });
 
-  test("include a locally administered unicast MAC address that differs between cluster IDs", () => {
+  test("derives a different locally administered unicast MAC address from each cluster ID", () => {
     const address = hardwareAddress(clusterId("/a"));
     expect(address).toMatch(/^02(:[0-9a-f]{2}){5}$/);
     expect(address).not.toBe(hardwareAddress(clusterId("/b")));

@@ -30,7 +30,7 @@ const input: ConfigInput = {
 };
 
 describe("configuration of a cluster", () => {
-  test("containerd restricts OOM score adjustments only if the machine cannot lower the scores", () => {
+  test("containerd sets restrict_oom_score_adj only if the host does not allow lowering OOM scores", () => {
     expect(containerdConfig(input)).toContain("restrict_oom_score_adj = true");
     const withCapability = { ...input, traits: { ...input.traits, canLowerOomScore: true } };
     expect(containerdConfig(withCapability)).toContain("restrict_oom_score_adj = false");
@@ -69,7 +69,8 @@ describe("configuration of a cluster", () => {
     const script = bootScript({ ...input, keep: ["/tmp/a b", "/opt/c"], programs });
     expect(script).toContain(`'/srv/it'\\''s here/clusters/local/services'`);
     expect(script).toContain("mount --rbind '/tmp/a b'");
-    expect(script).not.toContain("/opt/c"); // This path is not under a replaced folder, so it needs no bind mount.
+    // The boot script mounts nothing over /opt, so this path stays visible without a bind mount.
+    expect(script).not.toContain("/opt/c");
   });
 
   test.each([

@@ -39,7 +39,7 @@ beforeEach(async () => {
   start = () => prepareControlPlane(input, programs);
 });
 
-test("creates the certificates once, and creates them again after an interrupted start", async () => {
+test("reuses the certificates on later starts, but regenerates them if an interrupted start left them incomplete", async () => {
   const services = await start();
   expect(services.map(({ name }) => name)).toEqual([
     "etcd",

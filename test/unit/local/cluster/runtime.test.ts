@@ -25,7 +25,7 @@ test.each([
   ["75000", 120_000, 120_000],
   ["-1", 200_000, 200_000],
 ])(
-  "with a cluster CPU quota of %s per 50 ms, a container that requests %i per 100 ms gets %i",
+  "if the cluster's CPU quota is %s µs per 50 ms, a container that requests %i µs per 100 ms is granted %i µs",
   async (quota, requested, granted) => {
     const folder = await runtime(quota);
     await writeFile(join(folder, "config.json"), limits(requested));

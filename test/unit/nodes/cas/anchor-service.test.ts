@@ -49,7 +49,7 @@ function readCar(bytes: Uint8Array): { readonly roots: readonly CID[]; readonly 
 }
 
 describe("merkleTree", () => {
-  test("has a dag-cbor root, and each witness has the path and blocks that lead to its leaf", async () => {
+  test("returns a dag-cbor root and, for each leaf, a witness whose path and blocks lead from the root to that leaf", async () => {
     await fc.assert(
       fc.asyncProperty(fc.integer({ min: 1, max: 70 }), async (count) => {
         const leaves = await tips(count);

@@ -68,7 +68,7 @@ describe("the HTTP interface", () => {
     expect((await checkServer(url)).filter(({ problem }) => problem !== undefined)).toEqual([]);
   });
 
-  test("responds with parsec's fields and Orrery's additional fields", async () => {
+  test("answers /provide with the JSON fields of the parsec DHT measurement tool, plus the fields that Orrery adds", async () => {
     const { text } = await post("/provide", '{"Content":"aGVsbG8="}');
     const measured = { Duration: 1_500_000, Error: "" };
     expect(JSON.parse(text)).toEqual({
@@ -105,7 +105,7 @@ describe("the HTTP interface", () => {
     });
   });
 
-  test("exposes metrics under parsec's names", async () => {
+  test("exposes metrics under the names that the parsec DHT measurement tool uses", async () => {
     await post("/provide", '{"Content":""}');
     const { text } = await send("/metrics");
     expect(text).toContain("orrery_dht_routing_table_size 7\n");

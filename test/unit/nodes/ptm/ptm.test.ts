@@ -134,7 +134,7 @@ test("in tessera mode, serves the endpoints that GoQuorum's client calls", async
   expect(unknown.status, "only its sender can name further parties").toBe(404);
 });
 
-test("the client port accepts payloads but does not return them, and serves readiness and metrics", async () => {
+test("the client port allows sending payloads but not retrieving them, and serves /readyz and /metrics", async () => {
   network = await PtmNetwork.create(2, "constellation");
   const first = network.member(0);
   const fetchClient = async (path: string, init?: RequestInit) => await fetch(`${first.clientUrl}${path}`, init);

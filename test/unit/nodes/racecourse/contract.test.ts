@@ -53,7 +53,7 @@ describe("the racecourse contract on a real EVM", () => {
     return Number(BigInt(keccak256(encoded)) % 5n);
   }
 
-  /** Mines blocks until the winner of a race in the next block satisfies the predicate. */
+  /** Mines blocks until the horse that would win the race in the next block satisfies the predicate. */
   async function awaitWinner(race: number, predicate: (winner: number) => boolean): Promise<void> {
     for (let tried = 0; tried < 200; tried += 1) {
       if (predicate(await nextWinner(race))) return;
@@ -62,7 +62,7 @@ describe("the racecourse contract on a real EVM", () => {
     throw new Error("no suitable block was found");
   }
 
-  test("keeps the address derived from its deployer if it is deployed again", async () => {
+  test("is still found at its original address, which is derived from the deployer's, after a second deployment", async () => {
     await deployContract(rpc, accounts.deployer);
     expect(await findContract(rpc, accounts.deployer.address)).toBe(contract);
     expect(await findContract(rpc, first.address)).toBeUndefined();

@@ -106,7 +106,7 @@ describe("the racecourse server", () => {
     expect(text).not.toContain(key);
   });
 
-  test("shares the race with a replica that has the same key", async () => {
+  test("uses the same contract and sees the same bets as a second server that has the same private key", async () => {
     const other = await serve();
     try {
       const localState = await stateWhere(({ contract }) => contract !== undefined);

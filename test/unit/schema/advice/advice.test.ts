@@ -60,7 +60,7 @@ describe("applying the suggested fix resolves the problem", () => {
     },
   );
 
-  test("for several mistakes in one file, with either the first or the last suggested alternative", () => {
+  test("when a file has several mistakes, whether the first or the last of the suggested fixes is chosen each time", () => {
     const autoFixable = mistakes.filter(([, , manualFix]) => manualFix === undefined);
     fc.assert(
       fc.property(

@@ -8,7 +8,7 @@ export interface SourceMessage {
   readonly pattern: RegExp;
 }
 
-/** Returns every error message in a source folder: the `rule` of problems, and the `error` and `message` of zod. */
+/** Returns every error message in a source folder: a problem's `rule` field, or zod's `error` or `message` option. */
 export function errorMessagesIn(folder: string): SourceMessage[] {
   const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
   return files.flatMap((file) => messagesIn(join(folder, file)));
@@ -37,7 +37,7 @@ function messagesIn(file: string): SourceMessage[] {
 
 const escaped = (text: string): string => text.replaceAll(/[.*+?^${}()|[\]\\]/g, "\\$&");
 
-/** Returns patterns for the strings that an expression can produce, or none if it only forwards another string. */
+/** Returns regex patterns for the strings that an expression can produce from the string literals in its file. */
 function patternsOf(node: ts.Node, source: ts.SourceFile): string[] {
   if (ts.isStringLiteralLike(node)) return [escaped(node.text)];
   if (ts.isTemplateExpression(node)) {

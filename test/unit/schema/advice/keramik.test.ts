@@ -79,7 +79,8 @@ test("every error message in schema/keramik is triggered by an example in this f
   const reported = mistakes.flatMap(([faulty]) => problemsOf(faulty)).map(({ rule }) => rule);
   const missing = errorMessagesIn("schema/keramik")
     .filter(({ location: place }) => !/(overrides|missing-network)\.ts/.test(place)) // Command-line errors have separate tests.
-    .filter(({ pattern }) => !pattern.test("it is ignored: this run uses the Simulation in a.yaml.")) // Needs 2 files.
+    // This message appears only with two input files, and each example here is a single file.
+    .filter(({ pattern }) => !pattern.test("it is ignored: this run uses the Simulation in a.yaml."))
     .filter(({ pattern }) => !reported.some((rule) => pattern.test(rule)));
   expect(missing.map(({ location: place, pattern }) => `${place} ${pattern.source}`)).toEqual([]);
 });

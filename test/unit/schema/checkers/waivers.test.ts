@@ -22,13 +22,13 @@ test.each([
   expect(() => parsed([name])).toThrow(new RegExp(`waive\\[0\\].*no property "${name}".*durability, convergence`, "s"));
 });
 
-test("a waiver conflicts only with an objective on a metric that counts violations of the waived property", () => {
+test("rejects waiving a property, such as durability, only if an objective uses a metric that counts its violations", () => {
   const objectives = [{ metric: "lost_writes", max: 0 }];
   expect(() => parsed(["durability"], objectives)).toThrow(/objective on lost_writes needs the property durability/);
   expect(parsed(["convergence"], objectives).waive).toEqual(["convergence"]);
 });
 
-test("a custom checker without `properties` can be waived by its name", () => {
+test("if a custom checker declares no `properties`, `waive` accepts the checker's name instead", () => {
   onTestFinished(addChecker({ name: "forks", title: "Forks", metrics: {}, judge: () => undefined }));
   expect(parsed(["forks"]).waive).toEqual(["forks"]);
 });

@@ -50,7 +50,7 @@ describe("compilePattern selects the linear or backtracking engine and matches c
     ...backtracking.map((entry) => [entry, false] as const),
   ];
   test.each(cases.map(([[pattern = "", ...texts], isLinear]) => ({ pattern, texts, isLinear })))(
-    "$pattern",
+    "for the pattern $pattern",
     (testCase) => {
       expect(logPatternError(testCase.pattern)).toBeUndefined();
       const pattern = compilePattern(testCase.pattern);
@@ -60,7 +60,7 @@ describe("compilePattern selects the linear or backtracking engine and matches c
   );
 });
 
-test("JavaScript patterns, which earlier releases used, still match the same lines", () => {
+test("patterns in JavaScript syntax, which earlier releases used, match the same lines as they do with RegExp", () => {
   const parts = raw`a b 1 - é . ^ $ | * + ? *? {2} {1,} { } ( ) (?: (?= (?! (?<= [a [^a [ ] \s \S \w \W \d \b \B \. \- \/ \| \( \< \é \t \x61 \u0062 \cI \141 \0 \\`;
   const pattern = fc
     .array(fc.constantFrom(...parts.split(" ")), { minLength: 1, maxLength: 7 })
@@ -74,7 +74,8 @@ test("JavaScript patterns, which earlier releases used, still match the same lin
       } catch {
         return fc.pre(false);
       }
-      fc.pre(!/\[\^?\]|\[.*\\B/.test(source)); // These patterns had no useful meaning in earlier releases.
+      // Skip character classes that are empty or contain \B, which were of no practical use in earlier releases.
+      fc.pre(!/\[\^?\]|\[.*\\B/.test(source));
       expect(texts.map(compilePattern(source).test)).toEqual(texts.map((line) => native.test(line)));
     }),
     { numRuns: 3_000, seed: 1 },
@@ -159,7 +160,7 @@ test.each([
   "(a|)b",
 ])("does not warn about %s", (pattern) => expect(load(pattern).warnings).toEqual([]));
 
-test("does not interpret a trailing escaped question mark as grep syntax", () => {
+test("assumes that a trailing \\? means a literal question mark, not grep's optional operator", () => {
   expect(otherInterpretations(raw`why\?`).map(({ dialect }) => dialect)).toEqual(["plain text"]);
 });
 

@@ -12,7 +12,7 @@ ${rest}`,
   ).experiment;
 const pause = (at: string, duration = "10s") => `{at: ${at}, for: ${duration}, kind: pause, target: {ordinals: [0]}}`;
 
-test("without `by`, the default deadline leaves time for the fault and for measuring its effect", () => {
+test("a block-triggered fault without a `by` deadline gets one that leaves time to run the fault and measure its effect", () => {
   const { faults, actions } = parse(`faults: [${pause("{height: 20}")}, ${pause("{blocks: 5, by: 9s}")}]
 actions: [{at: {blocks: 3}, request: {target: {ordinals: [0]}, post: /}}]`);
   expect([...faults, ...actions]).toMatchObject([
@@ -22,7 +22,7 @@ actions: [{at: {blocks: 3}, request: {target: {ordinals: [0]}, post: /}}]`);
   ]);
 });
 
-test("allows faults on the same member at different heights, or at a height and at a time", () => {
+test("allows several faults on one member if they start at different block heights, or one at a height and one at a time", () => {
   const { faults } = parse(`faults: [${["{height: 20}", "{height: 40}", "45s"].map((at) => pause(at))}]`);
   expect(faults.map(({ at }) => at)).toEqual([45_000, 45_000, 45_000]);
 });

@@ -9,7 +9,7 @@ async function load(faults: readonly object[], example = "custom") {
   return (await experimentLoader(`examples/${example}.yaml`))({ faults: JSON.stringify(faults) }).experiment;
 }
 
-test("a kill needs the fault agents only if it has a crash point", async () => {
+test("a kill fault requires fault agents on the nodes only if it specifies a crash point", async () => {
   expect(faultsNeed(await load([kill]), "agents")).toBe(false);
   expect(faultsNeed(await load([{ ...kill, crashPoint: point }]), "agents")).toBe(true);
   expect(faultsNeed(await load([{ ...kill, crashAgain: point }]), "x86-64")).toBe(true);

@@ -30,12 +30,12 @@ test.each([
   'const risky = [\n  "kill",\n  "wipe",\n];',
   'system.faults.includes("wipe")',
   "faultTraits.clock.needs",
-])("the pattern for hard-coded fault kinds matches %j", (code) => {
+])("the regular expression that detects hard-coded fault kinds matches the code %j", (code) => {
   expect(code.match(hardCodedKind)).not.toBeNull();
 });
 
 test("shared code does not hard-code any fault kind", () => {
-  // A system, or a checker that only one system uses, may have rules for individual kinds.
+  // Code that belongs to one system, including a checker that only that system uses, may name fault kinds.
   const systemSpecific = new RegExp(`^(schema/systems|checkers/delivery|[a-z]+/(${systemNames().join("|")}))/`);
   const files = globSync("{analysis,checkers,cli,components,library,schema,stacks,targets,workloads}/**/*.ts").filter(
     (file) => !systemSpecific.test(file),
@@ -57,7 +57,7 @@ test("every fault definition must declare whether the fault can lose data", () =
   expect(faultKinds.filter((kind) => faultTraits[kind].erases && !faultTraits[kind].canLoseData)).toEqual([]);
 });
 
-test("derives the lists of fault kinds from each kind's requirements", () => {
+test("derives the lists of fault kinds, such as those that need a volume, from the requirements that each kind declares", () => {
   expect(commonFaultKinds).toEqual(["kill", "pause", "slow", "clock", "memory", "start"]);
   expect(volumeFaultKinds).toEqual(["wipe", "power", "disk", "corrupt"]);
   expect(faultKinds.filter((kind) => kindNeeds(kind, "agents"))).toEqual(["power", "clock", "disk", "memory"]);
@@ -65,7 +65,7 @@ test("derives the lists of fault kinds from each kind's requirements", () => {
   expect(faultKinds.filter((kind) => kindNeeds(kind, "x86-64"))).toEqual(["clock", "disk"]);
 });
 
-test("stores every parameter of a member fault, and parameters with the same name share one schema", () => {
+test("each member fault stores all its parameters, and fault kinds use the same schema for parameters of the same name", () => {
   for (const kind of memberFaultKinds) {
     const { fields, stored = {}, plan } = faultTraits[kind];
     const parameters = Object.keys(fields).filter((field) => field !== "for" && field !== "until");

@@ -42,7 +42,7 @@ test.each([
   await load(first, { at: "23s", kind: "kill", target });
 });
 
-test("allows the fault search to kill a member that has an active fault", async () => {
+test("allows the fault search to schedule a kill of a member while another fault is active on that member", async () => {
   const { experiment } = await load();
   expect(isValidWithFaults(experiment, [disk, { at: "9s", kind: "kill", target }])).toBe(true);
 });

@@ -50,7 +50,7 @@ test.each([
   ["a.mjs", `export const experiment = ${withAmount(big)}`, "Write it as a bigint"],
   ["a.yaml", experiment("{get: /}", `{promql: max(height), max: ${big}}`), `${big} is rounded`],
   ["a.yaml", experiment('{get: /, ok: "bytes(body).json().a == 1"}'), "Write text.json()"],
-])("warns if rounding cannot be avoided, case %#", async (name, text, warning) => {
+])("warns if a large integer is used where it would be rounded (case %#)", async (name, text, warning) => {
   expect(JSON.stringify((await load(name, text)).warnings)).toContain(warning);
 });
 
@@ -62,6 +62,9 @@ test.each([
   ["+09007199254740993", "9007199254740993"],
   ["-.12345678901234567891", "-0.12345678901234567891"],
   ["1e400", "1e400"],
-])("returns the exact digits only if conversion to a double would change the number: %s", (source, digits) => {
-  expect(exactDigitsIfRounded(Number(source), source)).toBe(digits);
-});
+])(
+  "exactDigitsIfRounded returns the digits of %s only if converting it to a double would change its value",
+  (source, digits) => {
+    expect(exactDigitsIfRounded(Number(source), source)).toBe(digits);
+  },
+);

@@ -44,11 +44,11 @@ test.each([
   ["a comment before a value", `a: !!int # ${filler}\n  1`],
   ["a comment after an explicit key", `? a # ${filler}\n: 1`],
   ["a comment after an anchor", `a: 1\nb: &b # ${filler}\n  c: 1`],
-])("accepts a long valid file if the prefix that is checked first ends inside %s", (_, text) => {
+])("accepts a long valid file if the early syntax check of its first part stops in the middle of %s", (_, text) => {
   expect(parseYaml(text).errors).toEqual([]);
 });
 
-test("accepts a long valid file regardless of where the prefix that is checked first ends", () => {
+test("accepts a long valid file no matter at which character the early syntax check of its first part stops", () => {
   const entry = `- {"a": 'b', c: [1, &x 2, *x]}\n- key: "\\u00e9"\n  key2: >-\n    text\n`;
   for (let shift = 0; shift < entry.length; shift += 1) {
     const text = `- 1 # ${"x".repeat(16_384 - 7 - shift)}\n${entry}# ${filler}`;
@@ -71,7 +71,7 @@ test("lists only the first 50 problems of a file that has thousands", () => {
 test.each([
   ["config: ]", /Pulumi\..*\.yaml:1: not valid YAML/],
   ["config: {orrery:set: '{'}", /Pulumi\..*\.yaml: not a valid stack configuration/],
-])("rejects the stack file %j and names the file in the error", async (text, message) => {
+])("rejects a Pulumi stack file with the content %j, and names the file in the error", async (text, message) => {
   const name = `malformed-${process.pid}`;
   await writeFile(`stacks/Pulumi.${name}.yaml`, text);
   onTestFinished(() => rm(`stacks/Pulumi.${name}.yaml`));

@@ -53,7 +53,7 @@ describe("reading Keramik resources", () => {
     expect(resourcesIn(readDocuments(readFileSync("examples/kv.yaml", "utf8"), "kv.yaml")).some(isKeramik)).toBe(false);
   });
 
-  test("in the current format, counts users per peer, throttles by rate and sets an objective for the slowest peer", () => {
+  test("in Keramik's current format, `users` is per peer, `throttleRequests` is a rate, and `successRequestTarget` applies to each peer", () => {
     const { written } = readKeramik(joined(small, fixture("today-simulation.yaml")), "k.yaml");
     expect(written).toMatchObject({
       workload: { arrival: { rate: "50/s" }, workers: 1, phases: { measure: "2m" }, parameters: { authors: 4 } },
@@ -120,7 +120,7 @@ describe("reading Keramik resources", () => {
     expect(parseExperiment(text, "k.yaml").experiment.workload.workers).toBe(100);
   });
 
-  test("maps namespaced monitoring to Prometheus, traces and Keramik's metrics, and warns about a PodMonitor", () => {
+  test("`monitoring.namespaced` enables Prometheus, traces and Keramik's metrics, and `podMonitor` causes a warning", () => {
     const monitored = `${small}  monitoring: {namespaced: true, podMonitor: {enabled: true}}\n`;
     const { experiment, warnings } = parseExperiment(joined(monitored, basic), "k.yaml");
     expect(experiment.observe).toMatchObject({
@@ -236,7 +236,7 @@ describe("syntax variants of Keramik resources", () => {
     expect(parseExperiment(text, "k.yaml").experiment).toEqual(plain);
   });
 
-  test("reads numbers as quantities in limits, and as literal strings in environment variables", () => {
+  test("reads a YAML number as a quantity in resource limits, but keeps its exact text in an environment variable", () => {
     const text = `${small}  ceramic:
     - env: {RELEASE: 1.10, LEVEL: 007, STRICT: false, NONE: , NAME: a}
       resourceLimits: {cpu: 1.5, memory: 1073741824}
@@ -259,7 +259,7 @@ describe("overriding Keramik fields with --set", () => {
   const load = async (changes: Changes) =>
     await loadExperiment([`${folder}/small.yaml`, `${folder}/basic.yaml`], changes);
 
-  test("applies each override to the resource that has the field", async () => {
+  test("applies each override to the Network or the Simulation, whichever has the field", async () => {
     const changes = {
       "spec.replicas": "4",
       "spec.users": "8",
@@ -272,7 +272,8 @@ describe("overriding Keramik fields with --set", () => {
       network: { replicas: 4 },
       workload: { workers: 4, arrival: { users: 8 }, parameters: { authors: 2 } },
     });
-    expect(parseExperiment(source, "experiment.yaml").experiment).toEqual(experiment); // The analysis reads this source.
+    // The analysis later parses `source`, so it must include the overrides.
+    expect(parseExperiment(source, "experiment.yaml").experiment).toEqual(experiment);
   });
 
   test.each<[Changes, RegExp]>([

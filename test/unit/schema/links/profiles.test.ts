@@ -27,7 +27,7 @@ describe.each(profileNames)("the link profile %s", (name) => {
     }
   });
 
-  test("keeps the regions of existing members when members are added", () => {
+  test("leaves existing members in the same regions when more members are added", () => {
     const fewer = planProfile(name, pods(3));
     expect(regions).toMatchObject(fewer.regions);
     for (const [from, to] of Object.entries(fewer.shapes)) expect(shapes[from]).toMatchObject(to);

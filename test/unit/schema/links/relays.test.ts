@@ -53,7 +53,7 @@ test.each([
   expect(warningsOf(links, relays)).toEqual([]);
 });
 
-test("lists the members that are on neither side of a partition", () => {
+test("a warning lists the members that are on neither side of a partition", () => {
   expect(warningsOf({ between: [first, { ordinals: [1] }] }, false)).toEqual([
     expect.stringMatching(/members .*: 2\.$/),
   ]);
@@ -63,7 +63,7 @@ test("does not warn about link faults other than partitions", () => {
   expect(warningsOf("halves", undefined, "loss")).toEqual([]);
 });
 
-test("relaysAround returns the relay groups with pods that the selected links omit", () => {
+test("relaysAround returns the relay groups that have a pod that the link fault does not affect", () => {
   const endpoints = ["member-0", "member-1", "sentry-0", "sentry-1", "rpc-0"].map((pod, ordinal) => ({
     pod,
     ordinal,

@@ -22,9 +22,12 @@ test.each([
   ["-a_total", { countsEvents: false }],
   ["a > 0", { filters: true }],
   ["a > bool 0", { filters: false }],
-])("analyzePromql detects the traits of %s", (expression, traits) => {
-  expect(analyzePromql(expression)).toMatchObject(traits);
-});
+])(
+  "analyzePromql detects whether %s counts events, filters, has a range or handles missing series",
+  (expression, traits) => {
+    expect(analyzePromql(expression)).toMatchObject(traits);
+  },
+);
 
 test.each([
   ["max(backlog)", {}, false],
@@ -35,11 +38,14 @@ test.each([
   ["sum(orrery_operation_dropped_total)", {}, true],
   ['{__name__=~"orrery.*"}', {}, true],
   ['up{job="collector"}', {}, true],
-])("the query %s with the observe section %j needs the OpenTelemetry Collector: %s", (promql, observe, isNeeded) => {
-  const images = imagesOf(load(promql, observe).experiment, false);
-  expect(images).toContain("prometheus");
-  expect(images.includes("otel-collector")).toBe(isNeeded);
-});
+])(
+  "for the query %s and the `observe` settings %j, deploying the OpenTelemetry Collector is required: %s",
+  (promql, observe, isNeeded) => {
+    const images = imagesOf(load(promql, observe).experiment, false);
+    expect(images).toContain("prometheus");
+    expect(images.includes("otel-collector")).toBe(isNeeded);
+  },
+);
 
 test("an ingress domain needs no ingress controller if the experiment deploys no web UI", () => {
   const observe = { ingress: "kv.example.org" };

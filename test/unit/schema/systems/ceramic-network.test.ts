@@ -21,7 +21,7 @@ describe("splitByWeight", () => {
     expect(splitByWeight(replicas, weights)).toEqual(shares);
   });
 
-  test("returns the weights of two groups unchanged if they add up to the number of replicas", () => {
+  test("gives each of two groups as many replicas as its weight if the weights add up to the number of replicas", () => {
     for (let replicas = 2; replicas <= 100; replicas += 1) {
       for (let first = 1; first < replicas; first += 1) {
         expect(splitByWeight(replicas, [first, replicas - first])).toEqual([first, replicas - first]);

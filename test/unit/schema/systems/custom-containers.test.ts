@@ -75,7 +75,7 @@ test("allows a request to use any container's port, and allows TCP and UDP ports
   );
 });
 
-test("warns about the commands, variables and files of additional containers and init containers", () => {
+test("warnings about suspicious commands, variables and files also cover additional containers and init containers", () => {
   const { warnings } = load({
     ...side({ args: ["$HOME"], env: { EMPTY: null }, files: { "/run.sh": "#!/bin/sh\r\n" } }),
     init: [{ command: ["echo", "$HOME"] }],
@@ -90,7 +90,7 @@ test("warns about the commands, variables and files of additional containers and
   );
 });
 
-test("the system reports the names, CPU limits, images and Secrets of all containers", () => {
+test("the custom system's definition takes all containers into account for container names, CPU limit, images and Secrets", () => {
   const { network } = load({
     ...side({ image: { packages: ["nginx"] }, cpuLimit: "3", env: { KEY: { secret: "default/side", key: "k" } } }),
     init: [{ image: { packages: ["jq"] }, command: ["jq"] }],
@@ -111,7 +111,7 @@ test("the system reports the names, CPU limits, images and Secrets of all contai
   expect([pull?.isUsable({ ".dockerconfigjson": "e30=" }), pull?.isUsable({ token: "e30=" })]).toEqual([true, false]);
 });
 
-test("rejects an upgrade that names an unknown container, changes nothing, or widens another partial upgrade", () => {
+test("rejects an upgrade that names an unknown container, changes nothing, or would spread an earlier upgrade to more members", () => {
   const upgrades = (...changes: object[]) =>
     problemsOf(side({}), { actions: changes.map((upgrade, index) => ({ at: `${5 + index}s`, upgrade })) });
   const sideUpgrade = { container: "side", image: "side:2" };

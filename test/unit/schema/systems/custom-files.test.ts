@@ -88,11 +88,14 @@ test.each([
   ["run.sh", "exec node\r\n", /Windows/],
   ["node.conf", Buffer.from("name=café\n", "latin1"), /Latin-1/],
   ["model.bin", "version https://git-lfs.github.com/spec/v1\noid sha256:0\nsize 9\n", /git lfs pull/],
-])("warns about a file %s that a program would probably misread: %j", async (name, content, text) => {
-  const { warnings } = await withFile(content, name);
-  expect(warnings.map(({ rule, fix }) => `${rule} ${fix}`)).toEqual([expect.stringMatching(text)]);
-  expect(warnings[0]?.at).toMatch(/filed\.yaml:6$/);
-});
+])(
+  "warns that a program would probably misread the included file %s with the content %j",
+  async (name, content, text) => {
+    const { warnings } = await withFile(content, name);
+    expect(warnings.map(({ rule, fix }) => `${rule} ${fix}`)).toEqual([expect.stringMatching(text)]);
+    expect(warnings[0]?.at).toMatch(/filed\.yaml:6$/);
+  },
+);
 
 test.each([
   ["node.conf", "a=1\r\n"],

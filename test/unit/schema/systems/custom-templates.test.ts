@@ -28,7 +28,7 @@ function containerOf({ experiment }: Pick<LoadedExperiment, "experiment">) {
 
 const read = (network: string, extraLines = "") => parseExperiment(experimentWith(network, extraLines), "shop.yaml");
 
-/** Returns the value that the container receives for one string, and any warnings or errors. */
+/** Uses `text` as an argument, script or variable, and returns the value the container gets and any messages. */
 function argument(
   text: string,
   field: "args" | "script" | "env" = "args",
@@ -81,7 +81,7 @@ test("keeps the literal strings of variables that come from YAML aliases and mer
   expect(containerOf(loaded)).toEqual(containerOf(parseExperiment(loaded.source, "again.yaml", { recorded: true })));
 });
 
-test("converts variables and arguments to strings from --set, from a recorded experiment and from TypeScript", async () => {
+test("variables and arguments become strings whether they come from --set, a recorded experiment or a TypeScript module", async () => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-texts-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const file = join(folder, "shop.yaml");
@@ -140,9 +140,10 @@ test.each([
   expect(argument(text, "script")).toEqual({ value: text, messages: "" });
 });
 
-test("warns about syntax that means something else in Go templates, a shell or Docker Compose", () => {
+test("warns about Go template, shell or Docker Compose syntax that Orrery or Kubernetes would interpret differently", () => {
   const consul = argument('-bind={{ GetInterfaceIP "eth0" }}');
-  expect(consul.value).toBe('-bind={ GetInterfaceIP "eth0" }'); // Earlier releases produce the same value.
+  // Despite the warning, the value stays the same as in earlier releases.
+  expect(consul.value).toBe('-bind={ GetInterfaceIP "eth0" }');
   const [, suggestion = ""] = /Write '([^']+)' for double ones/.exec(consul.messages) ?? [];
   expect(argument(suggestion)).toEqual({ value: '-bind={{ GetInterfaceIP "eth0" }}', messages: "" });
 
@@ -204,7 +205,7 @@ describe("expressions that depend on per-pod values", () => {
     expect(outputOf(fields, 1)).toBe("--peers=member-0,member-2 member-0,member-2\n");
   });
 
-  test("do not let the wrapper shell alter the other arguments", () => {
+  test("are computed by a wrapper shell script that passes the other arguments through unchanged", () => {
     const args = ["{int(ordinal) + 1}", "", "it's $HOME `id` *\\", "$$(ID)", "$(ID)-$(NONE)-$(QUOTE)", "{name}"];
     const env = { ID: "{int(ordinal) * 10}", QUOTE: "'; exit 1" };
     expect(outputOf({ command: ["printf", "[%s]"], args, env }, 2)).toBe(
@@ -212,7 +213,7 @@ describe("expressions that depend on per-pod values", () => {
     );
   });
 
-  test("allow a comprehension variable to shadow a per-pod value", () => {
+  test("may use a loop variable in map() that has the same name as a per-pod value, such as `host`", () => {
     expect(argument("{members.map(host, host.ordinal).join('')}").value).toBe("012");
   });
 
@@ -223,7 +224,7 @@ describe("expressions that depend on per-pod values", () => {
       { command: ["{int(ordinal)}", others], replicas: 200 },
       /command\[1\] = .*values for all 200 pods take 128 KiB or more/,
     ],
-  ])("are rejected in %j", (fields, message) => {
+  ])("are rejected if they cannot be evaluated or passed to the container: %j", (fields, message) => {
     expect(() => containerOf(read(stringify(fields, { lineWidth: 0 })))).toThrow(message);
   });
 });
@@ -233,7 +234,7 @@ test.each([
   ["{memebrs[0].host}", 'Unknown variable: memebrs (did you mean "members"?)'],
   ["{ordinal + 1}", "(convert the string with int(),"],
   ["{balance}", "Unknown variable: balance (available here"],
-])("the misspelled placeholder %s gets a suggestion if a name is close", (text, message) => {
+])("the error for the invalid placeholder %s suggests a correction if there is a likely one", (text, message) => {
   expect(argument(text).messages).toContain(message);
 });
 
@@ -241,7 +242,7 @@ test.each([
   ["sucess_ratio", ' (did you mean "success_ratio"?)'],
   ["get.latncy.p99", ' (did you mean "get.latency.p99"?)'],
   ["throughput", ", only "],
-])("the misspelled metric %s gets a suggestion if a name is close", (metric, message) => {
+])("the error for the unknown metric %s suggests a similar metric name if one exists", (metric, message) => {
   expect(() => read("replicas: 3", `objectives: [{metric: ${metric}, min: 0}]\n`)).toThrow(
     `no metric "${metric}"${message}`,
   );

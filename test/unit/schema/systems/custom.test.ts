@@ -59,7 +59,7 @@ test("rejects references to ports, roles and checks that the network does not de
   expect(withoutReads).toMatch(/objectives\[\d\]/);
 });
 
-test("inlines and bundles !file includes, so that the recorded experiment loads from any directory", async () => {
+test("embeds files included with !file, along with their imports, so that the recorded experiment loads from any directory", async () => {
   const folder = await mkdtemp(join(tmpdir(), "orrery-included-"));
   onTestFinished(() => rm(folder, { recursive: true }));
   const file = join(folder, "own.yaml");

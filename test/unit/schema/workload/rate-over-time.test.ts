@@ -7,18 +7,18 @@ const ramp = [
   { from: 100, to: 300, ms: 10_000 },
 ];
 
-test("schedules operations according to the integral of a changing rate", () => {
+test("with a changing rate, the number of operations scheduled in an interval equals the integral of the rate", () => {
   const { dueUs, dueBetween, mostWithin } = scheduleOf(levelsOf({ rate: 150, stages: ramp }, phases));
   expect(dueBetween(0, 2_000)).toBe(200); // The warm-up uses the first stage's rate.
   expect(dueBetween(7_000, 17_000)).toBeCloseTo(2_000);
-  expect(dueBetween(17_000, 22_000)).toBeCloseTo(1_500); // The last stage's final rate continues.
+  expect(dueBetween(17_000, 22_000)).toBeCloseTo(1_500); // After the last stage, the rate stays at its final value.
   expect(mostWithin(1_000)).toBe(300);
   for (const n of [0, 1, 699, 700, 1_234, 2_699, 2_700, 4_000, 12]) {
     expect(dueBetween(0, dueUs(n) / 1000)).toBeCloseTo(n, 6);
   }
 });
 
-test("finds stages and peaks by name, and clips their windows to the measure phase", () => {
+test("returns the time windows of a named load stage or of the peaks, cut off at the bounds of the measure phase", () => {
   const stages = ["calm", "rush", "calm"].map((name) => ({ from: 1, to: 1, ms: 8_000, name }));
   const levels = levelsOf({ rate: 1, stages }, phases);
   expect(namedWindows("calm", levels, phases)).toEqual([
@@ -44,7 +44,7 @@ test("repeats peaks periodically and returns to the base rate between them", () 
   expect(perSecond.filter((count) => count === 10)).toHaveLength(18);
 });
 
-test("nextTimeAbove returns the next time at which the number of users exceeds a given index", () => {
+test("nextTimeAbove returns the next time at which the number of users exceeds a given value", () => {
   const levels = levelsOf(
     {
       users: 3,

@@ -7,7 +7,7 @@ import { sampleGraph } from "../../../../stacks/sample.ts";
 import { targetTraits } from "../../../../targets/registry.ts";
 
 describe.each(knownBugs())("$name", ({ name, file, fixed }) => {
-  test("the faulty and fixed experiments are valid, render, and differ in the network but not in faults or objectives", async () => {
+  test("the experiments with and without the bug fix both load and render, and have the same faults and objectives but different networks", async () => {
     const [path = "", value = ""] = fixed.split(/=(.*)/);
     const sides = [await loadExperiment(file), await loadExperiment(file, { [path]: value })];
     for (const { experiment, warnings } of sides) {
@@ -43,7 +43,7 @@ describe("the table of known bugs", () => {
     ["fffff", "ppiii", false],
     ["fffffi", "ipppipp", true],
   ])(
-    "with the verdicts %s before the fix and %s after it (f = fail, p = pass, i = invalid), reproduced is %s",
+    "for the verdicts %s without the fix and %s with it (f = fail, p = pass, i = invalid), isReproduced returns %s",
     (faulty, fixed, expected) => {
       expect(isReproduced({ faulty: runs(faulty), fixed: runs(fixed) }, 5)).toBe(expected);
     },

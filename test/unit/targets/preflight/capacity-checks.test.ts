@@ -45,7 +45,7 @@ test("rejects a workload whose driver pods need more memory than the cluster has
 });
 
 describe("the resource requirements of the kv example", () => {
-  test("include the requests of member and driver pods, and a volume for each member and for the results", () => {
+  test("include the CPU and memory requests of member and driver pods, one volume per member, and one volume for results", () => {
     const byWorkload = Object.groupBy(requirements.pods, (pod) => pod.workload);
     const counts = Object.fromEntries(Object.entries(byWorkload).map(([name, pods]) => [name, pods?.length]));
     expect(counts).toMatchObject({ "StatefulSet kv": 3, "Job run-sample": 2 });

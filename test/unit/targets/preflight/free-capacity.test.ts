@@ -45,7 +45,7 @@ async function startStubCluster(respond: (path: string) => { readonly code: numb
   return config;
 }
 
-test("counts the volume attachments that remain under a CSI driver's limit, on schedulable nodes only", async () => {
+test("counts how many more volumes can be attached to the schedulable nodes before the CSI driver's limit is reached", async () => {
   const attached = [{ name: "kubernetes.io/csi/ebs^vol-1" }, { name: "kubernetes.io/csi/other^vol-2" }];
   const limited = (name: string) => ({
     metadata: { name },

@@ -8,7 +8,7 @@ import { kubeConfigOf } from "../../../../targets/kube-client.ts";
 import { nameCheck } from "../../../../targets/preflight/name-check.ts";
 import { type StubCluster, stubCluster, writeKubeconfig } from "../../../support/stubs/stub-cluster.ts";
 
-/** Runs the name check for an example with overrides, on a cluster that has these objects of other experiments. */
+/** Checks an example for name conflicts on a stub cluster in which other experiments own the objects in `items`. */
 async function runNameCheck(file: string, changes: Readonly<Record<string, string>>, items: StubCluster["items"] = {}) {
   const folder = await mkdtemp(join(tmpdir(), "orrery-names-"));
   onTestFinished(() => rm(folder, { recursive: true }));
@@ -33,13 +33,16 @@ test.each([
   ["kv-partition.yaml", "namespaces", "Namespace", "orrery-x-faults", "x-faults"],
   ["kv-observed.yaml", "clusterroles", "ClusterRole", "orrery-x-metrics-reader", "y"],
   ["kv-observed.yaml", "clusterrolebindings", "ClusterRoleBinding", "orrery-x-node-lister", "y"],
-])("rejects %s if another experiment owns one of its %s", async (file, plural, kind, name, owner) => {
-  expect(await runNameCheck(file, { name: "x" }, { [plural]: [ownedBy(owner, name)] })).toMatchObject({
-    status: "fail",
-    found: `${kind} ${name} belongs to experiment ${owner}`,
-    fix: expect.stringContaining("another `name:`"),
-  });
-});
+])(
+  "rejects %s if one of the %s that it would create already belongs to another experiment",
+  async (file, plural, kind, name, owner) => {
+    expect(await runNameCheck(file, { name: "x" }, { [plural]: [ownedBy(owner, name)] })).toMatchObject({
+      status: "fail",
+      found: `${kind} ${name} belongs to experiment ${owner}`,
+      fix: expect.stringContaining("another `name:`"),
+    });
+  },
+);
 
 test("rejects a peer group that has the same name as another component of the experiment", async () => {
   expect(await runNameCheck("ceramic.yaml", { "network.groups": "[{name: conductor}]" })).toMatchObject({

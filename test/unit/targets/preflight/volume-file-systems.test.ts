@@ -48,11 +48,11 @@ test.each([
     "no mkfs.ext4",
   ],
   ["rejects an embedded cluster from an earlier release", defaultClass(orreryProvisioner), "fail", "earlier version"],
-])("the power fault check %s", async (_, items, status, found) => {
+])("the preflight check for power faults %s", async (_, items, status, found) => {
   expect(await runPowerFaultCheck(items)).toMatchObject({ status, found: expect.stringContaining(found) });
 });
 
-test("the power fault check rejects existing member volumes that are folders rather than file systems", async () => {
+test("the preflight check for power faults rejects existing member volumes that are plain folders, not separate file systems", async () => {
   const volume = (annotations: object) => ({
     ...defaultClass(orreryProvisioner, { [ownFileSystem]: "true" }),
     persistentvolumeclaims: [{ spec: { volumeName: "pvc-1" } }],

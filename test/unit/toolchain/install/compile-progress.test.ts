@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { compileTrackerFromList, createCompileTracker } from "../../../../toolchain/install/compile-progress.ts";
 import { temporaryFolder } from "../../../support/toolchain.ts";
 
-test("weights the remaining time by package size, so that small packages do not shorten the estimate", () => {
+test("estimates the remaining compile time from the sizes of the packages, not from their number", () => {
   const costs = new Map([
     ...Array.from({ length: 9 }, (_, index): [string, number] => [`small${index}`, 1]),
     ["big", 91],

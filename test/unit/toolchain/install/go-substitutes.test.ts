@@ -16,7 +16,7 @@ async function write(folder: string, files: Readonly<Record<string, string>>): P
 }
 
 test.skipIf(!hasGo)(
-  "a Go substitute replaces only its own package and leaves the original module unchanged",
+  "substituting a stub for one Go package affects no other package and does not modify the original module's files",
   async () => {
     const folder = await temporaryFolder();
     await write(folder, {

@@ -105,7 +105,7 @@ test("on a system without apt, the error names the Debian and Fedora packages to
   }
 });
 
-test("on a system without apt, reports that images cannot be built before suggesting a package to install", async () => {
+test("on a system without apt, the error that images cannot be built takes priority over the advice to install a package", async () => {
   const packaged = (name: string): ToolSpec => ({
     version: "distribution",
     programs: [name],
