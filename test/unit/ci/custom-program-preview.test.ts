@@ -51,7 +51,7 @@ async function previewOfChange(changed: Readonly<Record<string, string>>) {
   return await previewBranch(project, ["networks/own.yaml"], ["local", "eks"]);
 }
 
-test("changes outside the program's image change no stack, although the base checkout has no installed packages", async () => {
+test("editing files that are not in the image changes no stack, even if the base commit's checkout has no node_modules", async () => {
   await chmod(join(project, "networks/node/main"), 0o600);
   const preview = await previewOfChange({
     "README.md": "new",

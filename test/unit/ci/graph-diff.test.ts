@@ -36,7 +36,7 @@ describe("diffGraphs", () => {
     expect(deleted.filter((change) => change.kind === "delete")).toHaveLength(objects);
   });
 
-  test("reports a replacement if the provider names fields that force one, and includes the diff", async () => {
+  test("reports a replacement, with its diff, if the provider lists changed fields that cannot be updated in place", async () => {
     const network = { ...experiment.network, memory: 2 ** 30 };
     const withMoreMemory = await sampleGraph({ ...experiment, network }, { run: "sample" });
     const statefulSetChange = async (fields: string[]) => {
@@ -47,7 +47,7 @@ describe("diffGraphs", () => {
     };
     expect(await statefulSetChange([])).toMatchObject({ kind: "update", because: [] });
     const replaced = await statefulSetChange(["spec.selector"]);
-    // The replacement is not stateful, because the volumes outlive the StatefulSet.
+    // Replacing the StatefulSet loses no data, because its volumes are kept.
     expect(replaced).toMatchObject({ kind: "replace", because: ["spec.selector"], stateful: false });
     expect(replaced?.diff).toMatch(/^\+\s+memory: 1Gi$/m);
   });
@@ -63,7 +63,7 @@ describe("diffGraphs", () => {
   });
 });
 
-test("the footprint adds up the requests of all pods and volumes", async () => {
+test("footprintOf adds up the resource requests of all pods and volumes", async () => {
   const small = footprintOf(graph);
   const network = { ...experiment.network, replicas: 5 };
   const large = footprintOf(await sampleGraph({ ...experiment, network }, { run: "sample" }));
@@ -74,7 +74,7 @@ test("the footprint adds up the requests of all pods and volumes", async () => {
   expect(large.storage).toBe(small.storage + 2 * experiment.network.storage);
 });
 
-test("the footprint counts an init container only if it is a sidecar or requests more than all containers together", () => {
+test("footprintOf counts an init container only if it is a sidecar or requests more than all regular containers together", () => {
   const container = (cpu: string, more = {}) => ({ resources: { requests: { cpu, memory: "1Mi" } }, ...more });
   const pod = (initContainers: object[]) =>
     footprintOf([

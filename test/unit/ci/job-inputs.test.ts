@@ -22,7 +22,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-test("patterns are expanded, each file is listed once, and every pattern must match", () => {
+test("matchFiles expands glob patterns, lists each file once, and rejects a pattern that matches no file", () => {
   expect(matchFiles(["./examples/mesh.yaml", "examples/{kv,mesh}.yaml"])).toEqual([
     "examples/mesh.yaml",
     "examples/kv.yaml",
@@ -61,7 +61,7 @@ test("a pull request can neither replace nor delete the baselines of its base br
   await expect(runsAt("baselines", "origin/main")).rejects.toThrow("fetch-depth: 0");
 });
 
-test("outside GitHub Actions, invalid input overwrites the reports of an earlier job and deploys nothing", async () => {
+test("outside GitHub Actions, a job with an invalid experiment file deploys nothing and replaces old reports with the error", async () => {
   await mkdir(join(workspace, "results"));
   await writeFile(join(workspace, "results/junit.xml"), "<testsuites/>");
   await writeFile(join(workspace, "wrong.yaml"), "schema: orrery/v1");

@@ -35,7 +35,7 @@ const baseline: Baseline = {
   timeline: [],
 };
 
-/** Checks an experiment whose runs have the scripted results, and verifies that each network is destroyed. */
+/** Calls checkExperiment with runs that return the results in `script`, and verifies that each network is destroyed. */
 async function check(script: readonly (Summary | Error)[], job: Partial<ExperimentJob> = {}, latencyMs = 10) {
   const calls: string[] = [];
   const pending = [...script];
@@ -86,22 +86,25 @@ describe("an experiment in a CI job", () => {
   test.each([
     [pass, "error"],
     [fail, "fail"],
-  ])("reports a network that cannot be destroyed, without hiding a failed verdict (%#)", async (summary, verdict) => {
-    const result = await checkExperiment(
-      { file: "kv.yaml", baselines: [], comparison: {} },
-      {
-        run: async () => ({ summary, record: latencyRecord("a", 1) }),
-        destroy: () => Promise.reject(new Error("stuck")),
-      },
-    );
-    expect(result).toMatchObject({ verdict, reason: expect.stringContaining("stuck") });
-  });
+  ])(
+    "reports an error if the network cannot be destroyed, but keeps the verdict of a run that failed (%#)",
+    async (summary, verdict) => {
+      const result = await checkExperiment(
+        { file: "kv.yaml", baselines: [], comparison: {} },
+        {
+          run: async () => ({ summary, record: latencyRecord("a", 1) }),
+          destroy: () => Promise.reject(new Error("stuck")),
+        },
+      );
+      expect(result).toMatchObject({ verdict, reason: expect.stringContaining("stuck") });
+    },
+  );
 
   test.each([
     ["passes if the latency is unchanged", 10, undefined, "pass", 4],
     ["fails on a regression although every run passed", 20, undefined, "fail", 4],
     ["is inconclusive after a single run", 20, 1, "inconclusive", 1],
-  ])("%s, compared with a baseline", async (_, latencyMs, requestedRuns, verdict, runs) => {
+  ])("when compared with a baseline, %s", async (_, latencyMs, requestedRuns, verdict, runs) => {
     const result = await check([pass, pass, pass, pass], { baselines: [baseline], runs: requestedRuns }, latencyMs);
     expect(result).toMatchObject({ verdict, runs, reason: expect.stringContaining("Baseline main") });
   });
@@ -140,7 +143,7 @@ describe("the reports of a CI job", () => {
     }
   });
 
-  test("give the reason for a retried run, without a JUnit failure", async () => {
+  test("explain why a run was retried, and do not count the retry as a JUnit failure", async () => {
     const { results, step, outputs, junit } = await reportsOf([await check([invalid, pass])]);
     expect(step).toMatch(/kv\/20260115-120002 was invalid and was repeated on a new network: .*p99/);
     expect(junit).toContain("was invalid and was repeated");

@@ -56,7 +56,7 @@ test("text from a pull request cannot break out of its code span or code block",
   expect(text).not.toMatch(/^# Approved/m);
 });
 
-test("a comment omits the longest details to stay below GitHub's size limit", () => {
+test("a pull request comment omits its longest diffs to stay below GitHub's size limit", () => {
   const long = sampleStack(
     sampleChange({ diff: "+line\n".repeat(6000) }),
     sampleChange({ diff: "+line\n".repeat(6000) }),

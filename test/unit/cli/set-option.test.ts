@@ -6,7 +6,7 @@ const commandsWithExperiment = Object.values(commandGroups)
   .flatMap(Object.keys)
   .filter((usage) => /[<[]experiment/.test(usage))
   .map((usage) => usage.split(" ", 1).join())
-  .filter((name) => name !== "results"); // This command accepts the name of a results folder instead.
+  .filter((name) => name !== "results"); // `orrery results` accepts a results folder, not an experiment file.
 
 test.each([...commandsWithExperiment, "conformance", "study"])(
   "`orrery %s` accepts --set, like `orrery run`",
@@ -15,13 +15,13 @@ test.each([...commandsWithExperiment, "conformance", "study"])(
   },
 );
 
-test("--set selects the same experiment name as `orrery run` does with that option", async () => {
+test("findExperiment applies --set before it determines the experiment's name, as `orrery run` does", async () => {
   const nameWith = async (set: Record<string, string>) => (await findExperiment("examples/kv.yaml", { set })).name;
   expect(await nameWith({ name: "other", "network.replicas": "5" })).toBe("other");
   expect(await nameWith({ "network.replicas": "5" })).toBe((await findExperiment("examples/kv.yaml", {})).name);
 });
 
-test("findExperiment rejects --set with an unknown key, or with a name instead of a file", async () => {
+test("findExperiment rejects --set if the key is unknown, or if the experiment is given by name instead of as a file", async () => {
   await expect(findExperiment("examples/kv.yaml", { set: { nme: "other" } })).rejects.toThrow('unknown key "nme"');
   await expect(findExperiment("kv", { set: { name: "other" } })).rejects.toThrow('"kv" is a name');
 });

@@ -7,7 +7,7 @@ import { render } from "../../../stacks/render.ts";
 import { sampleTarget } from "../../../stacks/sample.ts";
 
 test.each(systemNames())(
-  "rejects a %s network with an empty list of callers instead of allowing all traffic",
+  "rejects a %s network whose list of allowed client pods (`callers`) is empty, instead of allowing all traffic",
   async (system) => {
     const { experiment } = await loadExperiment(`examples/${system}.yaml`);
     const built = render(() => {

@@ -36,7 +36,7 @@ describe("zones", () => {
     runSpecSchema.parse(JSON.parse((objects.get("ConfigMap run-r") as V1ConfigMap).data?.["spec.json"] ?? "")).faults;
 
   test.each([[["a", "b"]], [{ a: [0, 2], b: [1, 3] }]])(
-    "declared as %j resolve to ordinals and need no permission to list nodes",
+    "if the experiment declares the zones %j, they resolve to pod ordinals without permission to list nodes",
     async (zones) => {
       const objects = await objectsWith({ faults, placement: { zones } });
       expect(plannedIn(objects)).toMatchObject([
@@ -47,7 +47,7 @@ describe("zones", () => {
     },
   );
 
-  test("that are not declared are resolved by the conductor, which gets permission to list nodes", async () => {
+  test("if the experiment declares no zones, the conductor looks them up and gets permission to list nodes", async () => {
     const objects = await objectsWith({ faults });
     expect(plannedIn(objects)).toMatchObject([{ target: { zone: "b" } }, { links: { isolate: { zone: { of: 2 } } } }]);
     expect(objects.get("ClusterRole orrery-x-zones")).toMatchObject({
@@ -55,7 +55,7 @@ describe("zones", () => {
     });
   });
 
-  test("that are declared are included in the check for overlapping faults", () => {
+  test("a fault on a declared zone is rejected if it overlaps another fault on a member of that zone", () => {
     const both = [faults[0], { at: "5s", for: "5s", kind: "pause", target: { ordinals: [3] } }];
     expect(() => experimentWith({ faults: both, placement: { zones: ["a", "b"] } })).toThrow("the same member is hit");
   });
@@ -89,7 +89,7 @@ test("NetworkPolicies use port-only rules instead of 0.0.0.0/0, which Cilium doe
   expect(rules.filter((rule) => Object.keys(rule).length === 0)).toEqual([]);
 });
 
-test("stores a list of 1,000 members once in a ConfigMap, and variable expansion restores the arguments", async () => {
+test("a list of 1,000 members is stored once in a ConfigMap, and the container's arguments refer to it through variables", async () => {
   const args = [
     "--id={name}",
     "--peers={members.map(m, m.host).join(',')},{host} $$HOME {members.map(m, m.name).join(' ')}",

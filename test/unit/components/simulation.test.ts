@@ -81,7 +81,7 @@ describe("the resource graph of the kv example", () => {
     const changed = many.filter(
       (resource, index) => JSON.stringify(resource.inputs) !== JSON.stringify(few[index]?.inputs),
     );
-    // The peer list changes too, but only new networks use the change.
+    // The peer list changes too, but the change affects only a network that starts from scratch.
     expect(changed.map(({ name }) => name)).toEqual(["network-peers", "network-members"]);
     const templateOf = (graph: typeof few) =>
       graph.find(({ name }) => name === "network-members")?.inputs.spec as { readonly template: object };
@@ -100,7 +100,7 @@ test("the planned run spec passes schema validation unchanged and includes the p
   expect(spec.faults).toEqual([{ index: 0, kind: "kill", atMs: 15_000, target: { role: "leader", count: 1 } }]);
 });
 
-test("the deadlines of the Job and the conductor allow for the full replication deadline", () => {
+test("the deadlines of the Job and the conductor include the full time allowed for replication after the load", () => {
   const withReplication = { ...experiment, observe: { ...experiment.observe, replication: { deadline: 600_000 } } };
   const spec = planRun(withReplication, "r1", {
     namespace: "n",
@@ -114,7 +114,7 @@ test("the deadlines of the Job and the conductor allow for the full replication 
   expect(runDeadlineMs(spec, 5_000_000)).toBeGreaterThan(5_000_000 + waitsUntilMs);
 });
 
-test("the Job's deadline includes the time for the driver's reference benchmark against a raw sender", () => {
+test("the Job's deadline includes time for the optional benchmark that compares the driver with a minimal transaction sender", () => {
   const quorum = (parameters: object) => {
     const workload = { operations: { transfer: 1 }, arrival: { rate: "1/s" }, phases: { measure: "10s" }, parameters };
     const written = { schema: "orrery/v1", name: "q", seed: 1, network: { system: "quorum" }, workload };

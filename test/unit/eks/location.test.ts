@@ -23,7 +23,7 @@ async function homeWith(server: string) {
   return connection;
 }
 
-test("a stack on EKS can be used and destroyed from a home folder that did not deploy it", async () => {
+test("a stack on EKS can be used and destroyed from a different Orrery home folder than the one it was deployed from", async () => {
   const server = await stubCluster({ namespaces: { [namespace.name]: namespace.uid } });
   await homeWith(server);
   vi.spyOn(pulumi.runtime, "invoke").mockReturnValue({ outputs: {} } as never); // Nothing is deployed yet.

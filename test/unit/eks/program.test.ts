@@ -104,7 +104,7 @@ describe("published images", () => {
     for (const { secrets } of published) expect(secrets).toEqual(["registries"]);
   });
 
-  test("are built for the nodes' architecture if they compile from source, whichever machine wrote the context", async () => {
+  test("are built for the nodes' architecture if they compile from source, even if the build context is from another architecture", async () => {
     const resources = await publishedGraph([{ name: "kv", tag: "c", arch: "arm64", compiles: true }]);
     expect(resourcesOf("docker-build:index:Image", resources)).toMatchObject([
       { inputs: { platforms: ["linux/amd64"] } },
@@ -240,7 +240,7 @@ describe("the control plane", () => {
       .filter(({ name }) => name.includes(kind))
       .map(({ name }) => `${name}-id`);
 
-  test("of a new cluster has dedicated subnets, which NetworkPolicies use as the API server's address range", () => {
+  test("gets dedicated subnets in a new cluster, and NetworkPolicies use those subnets as the API server's address range", () => {
     expect(inputs("aws:eks/cluster:Cluster")).toMatchObject([{ vpcConfig: { subnetIds: idsOf("control") } }]);
     const ranges = resourcesOf("aws:ec2/subnet:Subnet").filter(({ name }) => name.includes("control"));
     expect(ranges.map(({ inputs: { cidrBlock } }) => cidrBlock)).toEqual(["10.0.16.0/28", "10.0.16.16/28"]);
@@ -248,7 +248,7 @@ describe("the control plane", () => {
   });
 
   // This checks only which changes Pulumi ignores. The AWS plugin could still replace the cluster for another reason.
-  test("of an existing cluster keeps its subnets, and NetworkPolicies use the VPC's address range for it", () => {
+  test("keeps its subnets in an existing cluster, and NetworkPolicies then use the whole VPC as the API server's address range", () => {
     expect(resourcesOf("aws:eks/cluster:Cluster")).toMatchObject([{ kept: ["vpcConfig.subnetIds"] }]);
     expect(apiServerRange(["10.0.70.4", "10.0.16.20"])).toBe(vpcCidr);
     expect(apiServerRange([])).toBe(vpcCidr);
@@ -310,7 +310,7 @@ describe("the cost estimate", () => {
     );
   });
 
-  test("includes extended support, which is enabled only if the Kubernetes version already requires it", async () => {
+  test("includes the EKS extended support fee, and extended support is enabled only for Kubernetes versions that require it", async () => {
     const controlPlanePrice = (kubernetes: string) => estimateHourlyCost({ ...settings, kubernetes })[0]?.perHour;
     expect([controlPlanePrice("1.34"), controlPlanePrice("1.35"), controlPlanePrice(settings.kubernetes)]).toEqual([
       0.6, 0.1, 0.1,
@@ -324,7 +324,7 @@ describe("the cost estimate", () => {
     ]);
   });
 
-  test("of a stack covers its volumes and as many nodes as its pods need", () => {
+  test("for a stack includes the stack's volumes and as many nodes as its pods need", () => {
     const requested = { objects: 0, pods: 0, cpu: 0, memory: 0, storage: 0 };
     const perHour = (nodes: number) =>
       estimateHourlyCost({ ...settings, instanceTypes: ["m7i.xlarge"], nodes, disk: 50 });
@@ -335,7 +335,7 @@ describe("the cost estimate", () => {
     expect(stackCost({ ...requested, storage: 730 * 2 ** 30 }) - sum(3)).toBeCloseTo(0.08, 9);
   });
 
-  test("names an instance type whose price is unknown", () => {
+  test("states which instance type it leaves out because the price is unknown", () => {
     expect(describeCost({ ...settings, instanceTypes: ["x2idn.16xlarge"] })).toMatch(/without 3 nodes x2idn\.16xlarge/);
   });
 });

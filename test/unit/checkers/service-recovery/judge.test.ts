@@ -42,7 +42,7 @@ test.each(["refused", "hung"] as const)("the run fails if the network never reco
   });
 });
 
-test("the property holds after a slow recovery, unless the recovery exceeds `recover`", async () => {
+test("the service property holds after a slow recovery, unless recovery takes longer than the `recover` timeout", async () => {
   expect(await serviceResult(outageOf(38_000))).toMatchObject({ verdict: "pass", state: "held" });
   expect(await serviceResult(outageOf(7_000), within5s)).toMatchObject({ verdict: "pass", state: "held" });
   expect(await serviceResult(outageOf(10_000), within5s)).toMatchObject({ verdict: "fail", state: "violated" });
@@ -53,7 +53,7 @@ test("the property holds after a slow recovery, unless the recovery exceeds `rec
   });
 });
 
-test("the property does not apply without faults, and can be waived", async () => {
+test("the service property does not apply to a run without faults, and an experiment can waive it", async () => {
   expect(await serviceResult({ killAtMs: null })).toMatchObject({ verdict: "pass", state: undefined });
   expect(await serviceResult(permanentOutage, withFields({ waive: ["service"] }))).toMatchObject({
     verdict: "pass",
@@ -61,7 +61,7 @@ test("the property does not apply without faults, and can be waived", async () =
   });
 });
 
-test("a member that never becomes ready does not extend the fault period, but a member that is held down does", async () => {
+test("a fault counts as over even if the killed member never becomes ready, but not while the member is deliberately kept down", async () => {
   expect(await serviceResult(permanentOutage, withVictim({ readyAtMs: null }))).toMatchObject({ state: "violated" });
   const keptDown = withVictim({ readyAtMs: null, down: { fromMs: startAtMs + 6_100, untilMs: null } });
   expect(await serviceResult(permanentOutage, keptDown)).toMatchObject({
@@ -70,12 +70,12 @@ test("a member that never becomes ready does not extend the fault period, but a 
   });
 });
 
-test("operations that succeeded before a member's delayed start count as prior service", async () => {
+test("operations that succeed while a member's start is delayed prove that the network worked before the outage", async () => {
   const lateStart = withVictim({ down: { fromMs: startAtMs - 1_000, untilMs: startAtMs + 6_002 } });
   expect(await serviceResult(permanentOutage, lateStart)).toMatchObject({ state: "violated" });
 });
 
-test("the property is not checked if only 10 s of load follow the last fault", async () => {
+test("the service property is not checked if the load continues for only 10 s after the last fault", async () => {
   expect(await serviceResult(permanentOutage, { measureMs: 17_000 })).toMatchObject({
     verdict: "pass",
     state: "not-checked",
@@ -83,7 +83,7 @@ test("the property is not checked if only 10 s of load follow the last fault", a
   });
 });
 
-test("the property is not checked if the failing operation never succeeded before the fault", async () => {
+test("the service property is not checked if the failing operation never succeeded before the fault", async () => {
   const editOperations = (operations: SimulatedOperation[]) =>
     operations.map((operation) => (operation.operation === "put" ? { ...operation, outcome: "refused" } : operation));
   expect(await serviceResult({ editOperations })).toMatchObject({
@@ -117,12 +117,12 @@ describe("on a blockchain", () => {
     );
   }
 
-  test("an outage is tolerated if it is shorter than the chain's settle period", async () => {
+  test("an outage is tolerated if it is shorter than the time allowed for the chain to settle", async () => {
     expect(await kindsAfter(permanentOutage, 60_000)).toBeUndefined();
     expect(await kindsAfter(permanentOutage, 20_000)).toEqual(["no-recovery"]);
   });
 
-  test("recovery may take twice as long as the halt during the fault", async () => {
+  test("a chain that halted during a fault is allowed twice the length of that halt to recover", async () => {
     expect(await kindsAfter(outageOf(3_200 + 7_000), 60_000, 5_000)).toBeUndefined();
     expect(await kindsAfter(outageOf(3_200 + 9_000), 60_000, 5_000)).toEqual(["no-recovery"]);
   });
@@ -138,7 +138,7 @@ describe.each([
     return (await serviceResult(violating, { editOperations })).state;
   }
 
-  test("does not hold if some or all operations are removed from the results", async () => {
+  test("is never reported as held, even if some or all operations are removed from the results", async () => {
     expect(await stateWithout(() => false)).toBe("violated");
     expect(await stateWithout(({ endpoint }) => endpoint === 1)).toBe("violated");
     expect(await stateWithout(({ operation }) => operation === "put")).toBe("not-checked");
@@ -146,7 +146,7 @@ describe.each([
     expect(await stateWithout(() => true)).toBe("not-checked");
   });
 
-  test("does not hold after the operations of any time span are removed", async () => {
+  test("is never reported as held, even if the operations in a random time range are removed from the results", async () => {
     const time = fc.integer({ min: 0, max: 47_000 });
     const neverHolds = fc.asyncProperty(time, time, async (fromMs, forMs) => {
       const state = await stateWithout(({ intendedMs }) => intendedMs >= fromMs && intendedMs < fromMs + forMs);

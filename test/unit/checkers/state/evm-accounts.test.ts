@@ -153,7 +153,7 @@ describe.concurrent("a violation", () => {
     expect((await check(context, defect)).states[property]).toBe("violated");
   });
 
-  test("blames neither member of a two-member network if the only evidence is that their responses differ", async (context) => {
+  test("is not attributed to either member of a two-member network if the only evidence is that their responses differ", async (context) => {
     const { violations } = await check(context, changing(/Balance/, plusOne), { members: 2, isFromStart: true });
     expect(violations).toMatchObject([{ cause: "members served different balances and nonces" }]);
   });
@@ -192,7 +192,7 @@ describe.concurrent("the property is unknown if a member", () => {
 test.concurrent.for([
   ["has pruned its oldest blocks (held)", /Receipt/, "held"],
   ["has lost the index of its oldest blocks (unknown)", /TransactionReceipt/, "unknown"],
-] as const)("evaluates the receipts property if a member %s", async ([, methods, expected], context) => {
+] as const)("the receipts property has the expected state if a member %s", async ([, methods, expected], context) => {
   let prunedUpTo: number | undefined;
   const defect: Interceptor = async ({ method, member }, forward) => {
     const result = await forward();

@@ -23,7 +23,7 @@ test("explicit requests and operations override those of a preset", () => {
   expect(spec.state?.properties).toEqual(["balances", "receipts"]);
 });
 
-test("keeps the digits of an unquoted fundFrom key, and omits the key from the run specification", () => {
+test("an unquoted hexadecimal fundFrom key is parsed as a string, and is left out of the run specification", () => {
   const key = `0x${"0a".repeat(32)}`;
   const text = `schema: orrery/v1
 name: test

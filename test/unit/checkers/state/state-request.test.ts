@@ -13,7 +13,7 @@ const resultsAt = (height: number, result: object = {}) => ({
   txs_results: [{ code: 0, data: null, gas_wanted: "1", gas_used: "1", log: "", ...result }],
 });
 
-/** Starts stub members that serve CometBFT's RPC API. The test advances the head. */
+/** Starts stub members that serve CometBFT's RPC API. The test controls the height of the latest block. */
 async function start(
   { onTestFinished }: TestContext,
   results: (query: Query) => unknown,
@@ -84,7 +84,7 @@ describe.concurrent("the state property", () => {
     },
   );
 
-  test("is violated if the state changes at all members during a restart", async (context) => {
+  test("is violated if all members return a different state for the same height after a restart", async (context) => {
     let restarts = 0;
     const { network, spec, load } = await start(context, ({ height }) => resultsAt(height, { data: restarts }));
     const { states } = await checkState(spec, {}, async () => {
@@ -131,7 +131,7 @@ describe.concurrent("the state property", () => {
     ["height", []],
     ["head", [{ rule: expect.stringContaining("chain.state") }]],
   ] as const)(
-    "has a conformance rule that requires the requested height; the node returns the state at the %s",
+    "has a conformance check that fails unless a node returns the state at the requested height (node uses: %s)",
     async ([heightField, expectedFindings], context) => {
       const { spec } = await start(context, (query) => resultsAt(query[heightField]));
       const findings = await checkServer(spec.endpoints[0]?.url ?? "", undefined, spec.parameters);

@@ -51,7 +51,7 @@ test.each([
 test.each([
   ["the load balancer's IP address", undefined, () => [{ ip: `127.0.0.1:${port}` }]],
   ["the load balancer's hostname", undefined, () => [{ hostname: `localhost:${port}` }]],
-])("ingressAddress returns %s if it responds", async (_, host, addresses) => {
+])("ingressAddress returns %s if a server responds at that address", async (_, host, addresses) => {
   items = [ingress(host, addresses())];
   expect(await ingressAddress(config, "ns", "web")).toMatch(
     new RegExp(`^http://(127\\.0\\.0\\.1|localhost):${port}/$`),

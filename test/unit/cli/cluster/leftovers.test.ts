@@ -73,7 +73,7 @@ async function backendWith(files: Readonly<Record<string, string | Buffer>>): Pr
   return `file://${folder}`;
 }
 
-test("stackRecords finds current and former namespaces of stacks in the files of a backend", async () => {
+test("stackRecords searches the Pulumi state files for the namespaces that stacks own now or owned earlier", async () => {
   const backend = await backendWith({
     "stacks/orrery/kv-local.json": '{"uid":"current"}',
     "stacks/other/own.json.gz": gzipSync('{"uid":"compressed"}'),

@@ -16,7 +16,7 @@ afterEach(() => rm(cwd, { recursive: true, force: true }));
 const orreryNew = (...args: string[]) =>
   execute(process.execPath, [resolve("cli/orrery.js"), "new", ...args, "--json"], { cwd });
 
-test("`orrery new` creates the project files with the first experiment, and preserves existing content", async () => {
+test("`orrery new` creates package.json and extends .gitignore for the first experiment, but not for the second", async () => {
   await writeFile(join(cwd, ".gitignore"), "results/\nsecrets");
   const first = await orreryNew();
   expect(JSON.parse(first.stdout), first.stderr).toEqual(["kv.yaml", "package.json", ".gitignore"]);
@@ -36,7 +36,7 @@ test("`orrery new` writes nothing if one of its output files already exists", as
   expect(await readdir(cwd)).toEqual(before);
 });
 
-test("--workflow adds the preview workflow, and jobs that run the experiment with the packaged action", async () => {
+test("--workflow adds the preview workflow, and CI jobs that run the experiment with the GitHub action in the npm package", async () => {
   await writeFile(join(cwd, "package.json"), "{}");
   const folder = join(cwd, "my networks");
   await mkdir(folder);
@@ -53,15 +53,18 @@ test.each([
   [["litecoin"], "litecoin.yaml"],
   [["litecoin.yaml"], "litecoin.yaml"],
   [[], "litecoin.yaml kv.yaml"],
-])("--workflow with the arguments %j runs an experiment that already exists", async (args, files) => {
-  await orreryNew("litecoin");
-  await writeFile(join(cwd, "compose.yaml"), "services: {}");
-  const { code, stderr } = await orreryNew(...args, "--workflow");
-  expect(code, stderr).toBe(0);
-  const { jobs } = parse(await readFile(join(cwd, ".github/workflows/orrery.yml"), "utf8"));
-  expect(jobs.nightly.steps.at(-1).with.files).toBe(files);
-  expect(stderr).toMatch(/a source that a runner can reach.*need package-lock\.json/s);
-});
+])(
+  "`orrery new --workflow` with the arguments %j generates a workflow that runs the existing experiment file",
+  async (args, files) => {
+    await orreryNew("litecoin");
+    await writeFile(join(cwd, "compose.yaml"), "services: {}");
+    const { code, stderr } = await orreryNew(...args, "--workflow");
+    expect(code, stderr).toBe(0);
+    const { jobs } = parse(await readFile(join(cwd, ".github/workflows/orrery.yml"), "utf8"));
+    expect(jobs.nightly.steps.at(-1).with.files).toBe(files);
+    expect(stderr).toMatch(/a source that a runner can reach.*need package-lock\.json/s);
+  },
+);
 
 test("the CometBFT example needs at most 50 lines of YAML, 15 lines of script and no connector", async () => {
   const { stdout, stderr } = await orreryNew("cometbft");
@@ -84,7 +87,7 @@ test("`orrery new` copies an example together with its connector", async () => {
   expect(stdout, stderr).toMatch(/connectors\/litecoin.ts.*\nrun it: npm install && /);
 });
 
-test("a variant of an example reuses the example's files, unless they were modified", async () => {
+test("`orrery new` reuses the files that two examples share, but fails if the user has modified one of them", async () => {
   const write = (name: string) => execute(process.execPath, [resolve("cli/orrery.js"), "new", name], { cwd });
   expect((await write("litecoin")).stdout).toContain("setup/litecoin.conf");
   expect((await write("litecoin-double-spend")).stdout).toContain("written: litecoin-double-spend.yaml\n");

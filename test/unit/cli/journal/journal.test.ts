@@ -13,7 +13,7 @@ import { journaledSpec, statusAfter } from "../../../support/results/journals.ts
 
 const quiet = { ...createConsole(true), info() {}, warn() {}, live() {} };
 
-test("the journal exposes a running command's messages and status, and its final error after the file is removed", async () => {
+test("a journal reader sees a running command's messages and status, and sees the final error even if the file is then deleted", async () => {
   const results = await mkdtemp(join(tmpdir(), "orrery-journal-test-"));
   onTestFinished(() => rm(results, { recursive: true, force: true }));
   const loaded = await loadExperiment("examples/kv.yaml");

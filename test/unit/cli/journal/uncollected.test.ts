@@ -11,7 +11,7 @@ import { loadExperiment } from "../../../../schema/load.ts";
 import type { RunStatus } from "../../../../schema/run/spec.ts";
 import { stubApiServer } from "../../../support/stubs/https-server.ts";
 
-test("finds a started run and its experiment until the run is marked as collected", async () => {
+test("findUncollected returns a started run and its experiment until the run is marked as collected", async () => {
   const results = await mkdtemp(join(tmpdir(), "orrery-uncollected-test-"));
   try {
     const loaded = await loadExperiment("examples/kv.yaml", { "network.replicas": "5" });
@@ -24,7 +24,7 @@ test("finds a started run and its experiment until the run is marked as collecte
     expect((await findUncollected(results, "kv/20260115-120000")).run).toBe("20260115-120000");
     await unmarkUncollected(results, loaded, "20260115-130000");
     await expect(findUncollected(results, "kv/20260115-130000")).rejects.toThrow("There are 20260115-120000");
-    await rm(join(results, "kv/20260115-120000.incomplete/experiment.yaml")); // Older releases did not write it.
+    await rm(join(results, "kv/20260115-120000.incomplete/experiment.yaml")); // Older releases lack this file.
     await expect(findUncollected(results, "kv")).rejects.toThrow(
       /is missing. Restore the experiment file.*: cp <file> .*yaml$/,
     );

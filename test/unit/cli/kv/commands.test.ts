@@ -88,12 +88,12 @@ test("the help text lists every command", () => {
 });
 
 describe("when members are unavailable, a command", () => {
-  test("skips them if it does not name a member", async () => {
+  test("that does not specify a member skips the unavailable members", async () => {
     for (const member of members.slice(0, 2)) member.behaviour = "503";
     expect(await execute("put a 1")).toBe("written by kv-2, entry 1");
   });
 
-  test("retries as long as the request was certainly not applied", async () => {
+  test("keeps retrying as long as it is certain that the request was not applied", async () => {
     for (const member of members) member.behaviour = "hold";
     const written = execute("put a 1", { retryMs: 60_000 });
     await vi.waitFor(() => expect(members[1]?.connections).toBeGreaterThan(1));

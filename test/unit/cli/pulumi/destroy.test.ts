@@ -99,7 +99,7 @@ test.each([
   expect(changes).toEqual(["stack import"]);
 });
 
-test("destroy requires a reachable cluster even if a killed command had not yet created the namespace", async () => {
+test("destroy refuses to run if the cluster is unreachable, even if the deployment was killed before it created the namespace", async () => {
   const access = { kubeconfig: await kubeconfig("http://127.0.0.1:9"), context };
   const { version, deployment } = deployedState(stack, namespace, access);
   const state = { version, deployment: { resources: deployment.resources.slice(0, 2) } };

@@ -38,7 +38,7 @@ test("the error names the signal if the Pulumi process is killed", async () => {
   await expect(runPulumi({ env: {} }, ["stack", "ls"])).rejects.toThrow("pulumi was killed by SIGKILL");
 });
 
-test("a Pulumi error about an unwritable file is translated into the standard file system error", () => {
+test("a Pulumi error about an unwritable file is reworded to match Orrery's other file system errors", () => {
   const message = "error: saving stack config: open /p/stacks/Pulumi.kv-local.yaml: read-only file system";
   expect(translatePulumiError("kv-local", new Error(message))).toMatchObject({
     what: "/p/stacks/Pulumi.kv-local.yaml cannot be opened: the file system is read-only (EROFS).",

@@ -24,10 +24,10 @@ const lockError = (...holders: readonly [host: string, pid: number][]) =>
 describe("stack locks", () => {
   const exitedPid = spawnSync(process.execPath, ["--version"]).pid;
 
-  test("are not held by a process that has exited", () => {
+  test("count as released if the process that took them has exited", () => {
     expect(runningHolders(parseLockHolders(lockError([hostname(), exitedPid])))).toEqual([]);
   });
-  test("are held by a running process, and assumed to be held by a process on another machine", () => {
+  test("count as held if the process that took them is still running or is on another machine", () => {
     const holders = parseLockHolders(
       lockError([hostname(), process.pid], ["elsewhere", exitedPid], [hostname(), exitedPid]),
     );
@@ -74,7 +74,7 @@ describe("state recovery after a killed command", () => {
     expect(recoverState({ resources: [statefulSet], pending_operations: [] })).toBeUndefined();
   });
 
-  test("records objects that were being created as existing, so that a refresh checks them", () => {
+  test("adds objects whose creation was interrupted to the state, so that a refresh checks whether they exist", () => {
     const state = recoverState({
       manifest: { version: "v3" },
       pending_operations: creating(provider, namespaceResource, statefulSet),
@@ -103,7 +103,7 @@ describe("state recovery after a killed command", () => {
     expect(state?.deployment).toEqual({ resources, pending_operations: [] });
   });
 
-  test("records the new object of a replacement, and marks the old object for deletion", () => {
+  test("if a replacement was interrupted, adds the new object to the state and marks the old object for deletion", () => {
     const old = { ...statefulSet, id: "orrery-kv/kv-1" };
     const dependent = { ...namespaceResource, dependencies: [statefulSet.urn] };
     const state = recoverState({ resources: [old, dependent], pending_operations: creating(statefulSet) });
@@ -125,8 +125,9 @@ describe("state recovery after a killed command", () => {
     ]);
   });
 
-  // The fixture is Pulumi's state, without outputs, after a SIGKILL while the command waited for a replacement Job.
-  test("recovers a replacement with the same name that was interrupted after the old object was deleted", async () => {
+  // The fixture is the Pulumi state of a command that was killed with SIGKILL while it waited for a replacement Job.
+  // The resources' outputs have been removed from it.
+  test("repairs the state if the command was killed after deleting an object, while recreating it under the same name", async () => {
     const killed: unknown = JSON.parse(await readFile("test/fixtures/pulumi/killed-replacement.json", "utf8"));
     const state = recoverState(killed);
     const resources = z.array(z.looseObject({ urn: z.string() })).parse(state?.deployment.resources);
@@ -137,17 +138,18 @@ describe("state recovery after a killed command", () => {
       },
     ]);
     expect(state?.interrupted).toEqual(["bootstrap", "after"]);
-    // Pulumi would create these without checking for them, and then delete what it considers the old object.
+    // For a resource marked pendingReplacement, Pulumi would create the object without checking whether it exists,
+    // and then delete what it believes to be the old object.
     expect(resources.filter((resource) => "pendingReplacement" in resource)).toEqual([]);
   });
 
-  test("recovers a replacement that failed between deletion and creation", () => {
+  test("clears the pendingReplacement mark of an object that was deleted but never recreated", () => {
     const state = recoverState({ resources: [{ ...statefulSet, id: "orrery-kv/kv", pendingReplacement: true }] });
     expect(state?.deployment.resources).toEqual([{ ...statefulSet, id: "orrery-kv/kv" }]);
     expect(state?.interrupted).toEqual(["kv"]);
   });
 
-  test("keeps an operation pending and reports it if the name of its object is unknown", () => {
+  test("keeps and reports a pending operation if the name of the object being created is unknown", () => {
     const unnamed = resource("kubernetes:core/v1:Pod", "pod", { generateName: "pod-" });
     const state = recoverState({ pending_operations: creating(bucket, unnamed) });
     expect(state?.unknown).toEqual([bucket.urn, unnamed.urn]);

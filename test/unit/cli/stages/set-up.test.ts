@@ -64,7 +64,7 @@ async function openStack(
 const kubeconfig = async (file: string, server: string) => await writeKubeconfig(join(folder, file), context, server);
 
 describe("a stack that was deployed with another kubeconfig that has the same context name", () => {
-  test("is rejected unchanged, with both cluster addresses, if it still exists on the original cluster", async () => {
+  test("causes an error that names both clusters, and is not changed, if it still exists on the original cluster", async () => {
     const first = await stubCluster({ namespaces: { [namespace]: "1b6a" } });
     const second = await stubCluster();
     const state = stateOf(await kubeconfig("first", first));
@@ -201,7 +201,7 @@ test("finds a deployed experiment by its file, its name or its stack name", asyn
   expect(await findExperiment(stackName, {})).toMatchObject({ name, options: { target: "context", context } });
 });
 
-test("rejects a name that matches both an experiment and another experiment's stack if both are deployed", async () => {
+test("rejects an ambiguous name that refers both to a deployed experiment and to another experiment's deployed stack", async () => {
   for (const stack of [name, stackName]) {
     const file = join("stacks", `Pulumi.${stack}.yaml`);
     await writeFile(file, stringify({ config: { "orrery:target": "context", "orrery:context": context } }));

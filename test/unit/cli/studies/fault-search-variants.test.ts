@@ -83,7 +83,7 @@ test("a search varies settings and load between deployments, and the report list
   expect(steps.map(({ settings }) => settings.faults).join()).toContain("[0, 1, 2, 3, 4]");
 });
 
-test("a reproducer keeps only the setting that its failure needs", async () => {
+test("a reproducer keeps only the varied setting that is needed to trigger the failure", async () => {
   const { record, found } = await search(
     { vary: { ...vary, "network.replicas": undefined } },
     ({ workload }) => workload.parameters.keys === 8 && "lost-writes",
@@ -100,7 +100,7 @@ test("a reproducer keeps a setting that its fault depends on, and resets the oth
   expect(record.found?.[0]?.faults).toBe("kill all members at 3s; with network.replicas 5");
 });
 
-test("every second run includes the experiment's actions, and a reproducer keeps them if it needs them", async () => {
+test("every second search run includes the experiment's actions, and a reproducer keeps the actions if the failure needs them", async () => {
   const set = { actions: [{ at: "20s", upgrade: { image: "store:2" } }], faults: [] };
   const { steps, found } = await search({ set }, ({ actions }) => actions.length > 0 && "lost-writes");
   expect(steps.slice(0, 2).map(({ loaded }) => loaded.experiment.actions.length)).toEqual([0, 1]);
@@ -112,17 +112,20 @@ test.each([
   ["lost-writes", 1, "(unconfirmed: the control failed too)"],
   ["crash", 1, "(unconfirmed: the control failed too)"],
   ["inconclusive", 3, "(unconfirmed: the control has no conclusive run)"],
-] as const)("a control whose runs have the outcome %s is run %i times", async (outcome, runs, text) => {
-  const outcomeOf = ({ network }: Experiment) => (network.image === "fixed:1" ? outcome : "lost-writes");
-  const { record, steps, found } = await search({}, outcomeOf, { "network.image": "fixed:1" });
-  expect(record.found?.map(({ what }) => what)).toEqual(["lost-writes"]);
-  expect(renderFaultSearch(record)).toContain(`Lost writes in 8 of 8 runs ${text}`);
-  const controls = steps.filter((_, index) => record.runs[index]?.isControl);
-  const { faults, network } = await found();
-  expect(controls.map(({ loaded }) => loaded.experiment.faults)).toEqual(Array(runs).fill(faults));
-  expect(steps[record.runs.findLastIndex(({ isControl }) => isControl) + 1]?.needsNewNetwork).toBe(true);
-  expect(network).not.toHaveProperty("image");
-});
+] as const)(
+  "if the control (the reproducer on an image with the bug fix) has the outcome %s, the control is run %i times",
+  async (outcome, runs, text) => {
+    const outcomeOf = ({ network }: Experiment) => (network.image === "fixed:1" ? outcome : "lost-writes");
+    const { record, steps, found } = await search({}, outcomeOf, { "network.image": "fixed:1" });
+    expect(record.found?.map(({ what }) => what)).toEqual(["lost-writes"]);
+    expect(renderFaultSearch(record)).toContain(`Lost writes in 8 of 8 runs ${text}`);
+    const controls = steps.filter((_, index) => record.runs[index]?.isControl);
+    const { faults, network } = await found();
+    expect(controls.map(({ loaded }) => loaded.experiment.faults)).toEqual(Array(runs).fill(faults));
+    expect(steps[record.runs.findLastIndex(({ isControl }) => isControl) + 1]?.needsNewNetwork).toBe(true);
+    expect(network).not.toHaveProperty("image");
+  },
+);
 
 test.each([
   [{ vary: { "workload.phases.measure": ["40s"] } }, /sets workload.phases.measure itself/],

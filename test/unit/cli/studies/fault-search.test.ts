@@ -86,7 +86,7 @@ test("a search writes a minimal reproducer, and deploys a new network after each
   expect(experiment.objectives).toMatchObject([{ metric: "lost_writes", max: 0 }]);
 });
 
-test("search runs and reproducers use the search's recovery timeout, and the reproducer's load outlasts it", async () => {
+test("search runs and reproducers use the search's recovery timeout, and a reproducer sends load until after that timeout", async () => {
   const steps: StudyStep[] = [];
   const runner: StudyRunner = {
     execute: async (step) => {
@@ -107,7 +107,7 @@ test.each([
   ["old-values", "stale-reads", "Stale reads"],
   ["different-data", "missing-writes", "Missing writes"],
 ])(
-  "a stored search with the finding %s resumes, and writes the reproducer under the old and new file names",
+  "a search saved with the old finding name %s can be resumed, and writes its reproducer under the old and new names",
   async (id, name, heading) => {
     const runner: StudyRunner = { execute: async (step) => simulateRun(step, id), recover: async () => undefined };
     const complete = await executeSearch(newStudyRecord(study, new Date(0)), runner, clock());

@@ -30,7 +30,7 @@ async function runAndSave(record: StudyRecord, runner: StudyRunner, now = clock(
 
 const orderOf = ({ runs }: StudyRecord): string[] => runs.map(({ settings }) => settingsText(settings));
 
-test("runs every combination `repeat` times, grouped by network and in a different order in each repetition", async () => {
+test("runs each combination of settings `repeat` times, grouped by network settings and reordered in each repetition", async () => {
   const record = await runAndSave(newStudyRecord(study, new Date(0)), new SimulatedRuns(network));
   const order = orderOf(record);
   expect(order).toHaveLength(18);
@@ -57,7 +57,7 @@ test("a study that is repeatedly killed and resumed executes the same runs in th
         if (runs.steps.length >= killAfter) throw new Error("killed");
         return await runs.execute(step);
       },
-      // Every second interrupted run had completed when the command was killed.
+      // In every second attempt, the interrupted run had completed before the command was killed.
       recover: async (step) => (kills % 2 === 0 ? await runs.execute(step) : undefined),
     };
     record = await runAndSave(record, runner, now);
@@ -92,7 +92,7 @@ test("a study with repeat and without vary runs the same experiment several time
   expect(renderStudy(record)).toContain(record.runs[3]?.run);
 });
 
-/** Runs a study in which the runs that `forks` selects have a violation. */
+/** Runs a study in which a run reports a forked chain if `forks` returns true for it. */
 async function withForks(file: string, forks: (step: StudyStep, index: number) => boolean) {
   const loaded = await loadStudy(file);
   const simulated = new SimulatedRuns(network);
@@ -123,7 +123,7 @@ test("deploys a new network for the run after a violation", async () => {
   expect((await withForks("examples/study-kv.yaml", (_, index) => index === 4)).redeployed).toEqual([5]);
 });
 
-test("a study of twins deploys a network for every run, and reports the violations per number of twins", async () => {
+test("a study of Byzantine twins deploys a new network for every run, and groups the violations by the number of twins", async () => {
   const { record, redeployed } = await withForks(
     "examples/study-twins.yaml",
     ({ settings }) => settings["network.twins.of"] === "[0,1]",
@@ -157,7 +157,7 @@ describe("a run that needs a new network", () => {
     return steps;
   }
 
-  test("destroys a network that the study deployed, even if an earlier command deployed it", async () => {
+  test("first destroys the network that the study deployed, even if the study has since been resumed by a new command", async () => {
     expect(await prepare("examples/study-twins.yaml", false)).toEqual(["destroy", "run"]);
     expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: false })).toEqual(["destroy", "run"]);
   });

@@ -168,7 +168,7 @@ test("caches a summary until its file changes, and warns about a corrupt summary
   expect(summaryWarnings.join()).toContain("summary.json cannot be read");
 });
 
-test("stops the run's page server on close; if the server fails, warns and lets the run continue", async () => {
+test("serveRunPage stops its server when closed; if the server fails, it warns and lets the run continue", async () => {
   const messages: string[] = [];
   const note = (text: string) => void messages.push(text);
   const session = { console: { ...createConsole(true), terminal: false, info: note, warn: note }, signals: noSignals };

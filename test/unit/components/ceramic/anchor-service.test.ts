@@ -50,7 +50,7 @@ function podOf(graph: readonly RenderedResource[]) {
 }
 
 describe("ceramic-anchor-service", () => {
-  test("replaces the stub if images can be pulled, which changes only the anchoring resources and the stored-data record", async () => {
+  test("is used instead of the stub if images can be pulled; only the anchoring resources and the record of stored data differ", async () => {
     const withStub = await graphOf(false);
     const withRealService = await graphOf(true);
     expect(withRealService.map(({ urn }) => urn)).toEqual(withStub.map(({ urn }) => urn));
@@ -67,7 +67,7 @@ describe("ceramic-anchor-service", () => {
     expect(podOf(await graphOf(true, { service: "stand-in" }))).toEqual(podOf(withStub));
   });
 
-  test("starts IPFS, the object store and the database in its pod first, then the worker, then the API", async () => {
+  test("has the containers IPFS, object store, database, worker and API in its pod, in that order", async () => {
     const { containers, volumes } = podOf(await graphOf(true, { batchLinger: 3 }));
     expect(containers.map(({ name, image }) => `${name}: ${image}`)).toEqual([
       "ipfs: kubo",
@@ -83,7 +83,7 @@ describe("ceramic-anchor-service", () => {
     }
   });
 
-  test("receives secrets only by reference", async () => {
+  test("has its key and password in one Secret, and no other resource contains these values", async () => {
     const graph = await graphOf(true);
     const { stringData } = objectsOf(graph).get("Secret ganache-wallet") as {
       readonly stringData: Record<string, string>;

@@ -31,7 +31,7 @@ test("a Keramik Network without `ipfs` uses ceramic-one if the cluster can pull 
   expect(warnings.map(({ rule }) => rule).join("\n")).toMatch(/ceramic-one.*if the cluster can pull images.*kubo/);
 });
 
-test("block scenarios and networks with a kubo group always use kubo, and event scenarios always use ceramic-one", async () => {
+test("IPFS block scenarios and networks with any kubo peers always use kubo, and event sync scenarios always use ceramic-one", async () => {
   for (const pulls of [true, false]) {
     expect(await ipfsOf(load("ipfs-rpc").experiment, pulls)).toBe("kubo");
     expect(await ipfsOf(load("recon-event-sync").experiment, pulls)).toBe("ceramic-one");

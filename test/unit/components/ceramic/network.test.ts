@@ -139,7 +139,7 @@ describe("the resource graph", () => {
     expect(new Set(selectors).size).toBe(2);
   });
 
-  test("renders values derived from a user's Secret with a placeholder key, and omits that Secret", async () => {
+  test("is rendered with a placeholder key if the private key is in a user's Secret, and does not include that Secret", async () => {
     const graph = await sampleGraph(withNetwork({ privateKeySecret: "keramik/admin" }));
     const text = manifests(graph);
     expect(text).not.toContain("__pulumiUnknown");
@@ -163,14 +163,14 @@ describe("the resource graph", () => {
   });
 });
 
-describe("every pod", () => {
+describe("pod settings", () => {
   const podsOf = (graph: ReadonlyMap<string, object>) =>
     [...graph].flatMap(([key, object]) => {
       const { spec } = object as { readonly spec?: Partial<PodObject["spec"]> };
       return spec?.template === undefined ? [] : [{ key, spec: spec.template.spec }];
     });
 
-  test("of an experiment is scheduled with the configured node selector terms", async () => {
+  test("the configured node selector terms apply to every pod of the experiment", async () => {
     const terms = [{ matchExpressions: [{ key: "pool", operator: "In", values: ["sim"] }] }];
     const graph = await graphOf({ networkType: "local", nodeSelectorTerms: terms }, { run: "a" });
     const pods = podsOf(graph);
@@ -185,7 +185,7 @@ describe("every pod", () => {
     for (const { key, spec } of pods) expect(JSON.stringify(spec), key).toContain(JSON.stringify(terms));
   });
 
-  test("of a network has no default CPU or memory settings in devMode", async () => {
+  test("in devMode, the network's pods get no default CPU or memory settings", async () => {
     const network = podsOf(await graphOf({ networkType: "local", devMode: true })).filter(
       ({ key }) => key !== "Deployment conductor",
     );
@@ -216,7 +216,7 @@ describe("a local network", () => {
     });
   });
 
-  test("deploys no anchor service if an external one is configured, and neither does an inmemory network", async () => {
+  test("deploys no anchor service if an external one is configured, or if the network type is inmemory instead", async () => {
     const external = { networkType: "local", casApiUrl: "http://cas.example:80", ethRpcUrl: "https://eth.example" };
     for (const section of [external, {}]) expect((await graphOf(section)).has("StatefulSet cas")).toBe(false);
     const { data } = (await graphOf(external)).get("ConfigMap ceramic-0-settings") as { readonly data: object };
@@ -308,7 +308,7 @@ describe("a peer's pod", () => {
     const withRpcUrl = await podOf({ groups, ...chain });
     expect(withRpcUrl.variable("ipfs", "CERAMIC_ONE_ETHEREUM_RPC_URLS")).toBe("http://chain.example:8545");
     const withoutRpcUrl = await podOf({ groups, networkType: "testnet-clay" });
-    // ceramic-one defaults to public URLs.
+    // Without this variable, ceramic-one uses public RPC URLs.
     expect(withoutRpcUrl.variable("ipfs", "CERAMIC_ONE_ETHEREUM_RPC_URLS")).toBeUndefined();
   });
 });

@@ -92,7 +92,7 @@ describe("additional containers", () => {
     expect(find("Secret", "secret-0")).toBeDefined();
   });
 
-  test("inherit only the image, and have no probe if they declare no ports", async () => {
+  test("inherit only the image from the main container, and have no readiness probe if they declare no ports", async () => {
     const signer = (await render()).container("signer");
     expect(signer).toMatchObject({ image: "geth:1", command: ["sign"], volumeMounts: [{ name: "tmp" }] });
     expect(signer).not.toHaveProperty("readinessProbe");
@@ -174,7 +174,7 @@ test("init containers run in order after the setup output is unpacked, with the 
 describe("the {ip} placeholder", () => {
   const variable = { name: "ORRERY_POD_IP", valueFrom: { fieldRef: { fieldPath: "status.podIP" } } };
 
-  test("becomes an environment variable only in containers that use it, even alongside per-pod expressions", async () => {
+  test("is passed as an environment variable only to containers that use it, even in a command with per-pod expressions", async () => {
     const { container } = await render({ command: ["geth", "--nat={ip}", "{int(ordinal) + 1}"] });
     expect(container("consensus").args).toEqual(["--enr=$(ORRERY_POD_IP)"]);
     expect(container("execution").command?.[2]).toContain(`'--nat='"$$ORRERY_POD_IP"`);
@@ -210,7 +210,7 @@ describe("upgrades", () => {
     (await render(network, actionsOf(...upgrades))).spec.faults as PlannedUpgrade[];
   const imagesOf = ({ version }: PlannedUpgrade) => version.match(/(?<="image":")[^"]+/g);
 
-  test("each change one container and leave the other containers at their current version", async () => {
+  test("change one container at a time, and leave the other containers at their current version", async () => {
     const planned = await plannedOf(
       { init: [{ command: ["init"] }, { image: "tools:1", command: ["check"] }] },
       { container: "consensus", image: "beacon:2", env: { LOG: "debug" } },
@@ -235,7 +235,7 @@ describe("upgrades", () => {
     ]);
   });
 
-  test("that are one-way make a rollback of that container a data loss, regardless of the other containers", async () => {
+  test("rolling back a container after a one-way upgrade is reported as data loss, whatever images the other containers use", async () => {
     const [upgrade] = await plannedOf({}, { container: "consensus", image: "beacon:2", oneWay: true });
     const dataOf = (network: object) => storedData(experimentOf(network), { pullsImages: true });
     const incompatible = JSON.stringify({ [upgrade?.before[0] ?? ""]: upgrade?.version });

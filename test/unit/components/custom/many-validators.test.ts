@@ -32,12 +32,12 @@ test("setup receives the weights of all 200 members", () => {
   expect(String(weightsOf({})).split(" ")).toHaveLength(200);
 });
 
-test("a `weight` target is resolved against all 200 members", () => {
+test("a fault that selects its targets by voting weight considers all 200 members", () => {
   const kill = { at: "5s", kind: "kill", target: { weight: "over 1/3" } };
   expect(planned({}, kill).spec.faults).toMatchObject([{ target: { ordinals: ordinals(67, 133) } }]);
 });
 
-test("the twin of one of 200 members is pod 200, and `links: twins` divides all members", () => {
+test("with 200 members, a twin gets ordinal 200, and a `links: twins` partition assigns every member to a side", () => {
   const { spec } = planned({ twins: { of: [150] } }, { at: "5s", for: "5s", kind: "partition", links: "twins" });
   const copies = spec.endpoints.flatMap(({ ordinal, twin }) => (twin === undefined ? [] : [[ordinal, twin]]));
   expect(copies).toEqual([
@@ -51,7 +51,7 @@ test("the twin of one of 200 members is pod 200, and `links: twins` divides all 
   expect(spec.faults).toMatchObject([{ links: { between: [side(150, 0), side(200, 1)] } }]);
 });
 
-test("a fault search separates the twins of 200 members", () => {
+test("with 200 members, a fault search can choose the partition that separates a member from its twin", () => {
   const { experiment } = planned({ twins: { of: [150] } });
   expect(faultChoices(experiment, ["partition"]).map(({ name }) => name)).toContain("partition twins");
 });
@@ -60,6 +60,6 @@ test.each([
   { system: "custom", replicas: "many" },
   { system: "custom", replicas: 4, weights: [1, -1, 1, 1] },
   { system: "quorum", nodes: 101 },
-])("the invalid network section %j has no validators", (network) => {
+])("the validator list is empty for the invalid network section %j", (network) => {
   expect(systemOf(network as never).validators).toEqual({ weights: [], twins: [] });
 });

@@ -51,7 +51,7 @@ describe("endpoints", () => {
     expect(toSentries).toHaveLength(2);
   });
 
-  test("of groups are numbered after the twin members, and have no voting weight", () => {
+  test("list the pods of groups after the members and their twins, and give those pods no voting weight", () => {
     const { endpoints } = specOf(
       experimentWith({}, { ...followers, setup: { command: ["keys"] }, twins: { of: [0] } }),
     );
@@ -72,13 +72,19 @@ describe("endpoints", () => {
       [undefined, "sentry"],
       [0, 1, 2, 3, 4, 5],
     ],
-  ])("with reads to %j, writes are read back from %j", (destinations, ordinals) => {
-    const reads = destinations.map((to, index) => [`get${index}`, { get: "/{key}", reads: "body", ...(to && { to }) }]);
-    const operations = { send: { to: "db", put: "/{key}/{value}", writes: true }, ...Object.fromEntries(reads) };
-    expect(readBackPods(specOf(experimentWith({}, { operations }))).map(({ ordinal }) => ordinal)).toEqual(ordinals);
-  });
+  ])(
+    "if read operations are sent to the groups %j, writes are verified by reading from the pods with ordinals %j",
+    (destinations, ordinals) => {
+      const reads = destinations.map((to, index) => [
+        `get${index}`,
+        { get: "/{key}", reads: "body", ...(to && { to }) },
+      ]);
+      const operations = { send: { to: "db", put: "/{key}/{value}", writes: true }, ...Object.fromEntries(reads) };
+      expect(readBackPods(specOf(experimentWith({}, { operations }))).map(({ ordinal }) => ordinal)).toEqual(ordinals);
+    },
+  );
 
-  test("an upgrade replaces only the members", () => {
+  test("an upgrade replaces the members' pods, but not the pods of groups", () => {
     const actions = [{ at: "20s", upgrade: { image: "node:2" } }];
     expect(specOf(experimentWith({ actions }, followers)).faults).toMatchObject([
       { pods: ["member-3", "member-2", "member-1", "member-0"] },
@@ -95,11 +101,11 @@ describe("selectors", () => {
     ],
     [{ share: 1 }, { ordinals: [0, 1, 2, 3] }],
     [{ weight: "over 2/3" }, { ordinals: [1, 2, 3] }],
-  ])("%j is planned as %j", (target, planned) => {
+  ])("the fault target %j resolves to %j", (target, planned) => {
     expect(targetsOf({ faults: [kill(target)] }, followers)).toEqual([planned]);
   });
 
-  test("`count` selects pods by the seed, and concurrent faults select different pods", () => {
+  test("`count` picks pods at random based on the seed, and concurrent faults pick different pods", () => {
     const one = kill({ group: "sentry", count: 1 });
     const seeds = [1, 2, 3, 4, 5, 6, 7, 8];
     const chosen = (...faults: object[]) =>
@@ -131,7 +137,7 @@ describe("selectors", () => {
       ["a", "b"],
       [0, 2, 4, 6],
     ],
-  ])("with the zones %j, zone a has the ordinals %j", (zones, ordinals) => {
+  ])("with the zones %j, a fault that targets zone a selects the ordinals %j", (zones, ordinals) => {
     const fields = { placement: { zones }, faults: [kill({ zone: "a" })] };
     expect(targetsOf(fields, followers)).toEqual([{ ordinals, place: "zone a" }]);
   });
@@ -180,7 +186,7 @@ describe("the fault search", () => {
       .map(({ name }) => name)
       .filter((name) => name.includes("group"));
 
-  test("targets the groups that follow the chain, and no others", () => {
+  test("targets only the groups whose pods sync the blockchain", () => {
     expect(namesOf(followers)).toEqual([
       "kill group sentry",
       "kill all of group sentry",
@@ -190,7 +196,7 @@ describe("the fault search", () => {
     expect(namesOf({})).toEqual([]);
   });
 
-  test("does not choose faults that erase the data of a group that cannot recover it", () => {
+  test("never chooses a fault that would erase a group's data if the group cannot recover that data", () => {
     expect(namesOf({ operations: { send: { to: "db", get: "/" } } })).toEqual(["partition group db"]);
   });
 });

@@ -48,7 +48,7 @@ async function rendered(network: object = {}) {
 const mounts = (container?: { volumeMounts?: { name: string }[] }) => container?.volumeMounts?.map(({ name }) => name);
 
 describe("the setup Job", () => {
-  test("runs in the members' image with their files and shared variables, and without a service account token", async () => {
+  test("runs in the members' image with their files and common environment variables, but without a service account token", async () => {
     const pod = (await rendered()).find<V1Job>("Job", "setup").spec?.template.spec;
     const hosts = [0, 1].map((ordinal) => `member-${ordinal}.member.orrery-x.svc.cluster.local`);
     const command = pod?.initContainers?.at(-1);
@@ -79,7 +79,7 @@ describe("the setup Job", () => {
     expect(imagesOf(experiment, false)).toContain("packages__openssl");
   });
 
-  test("provides an archive that only init containers mount, and groups do not unpack members' folders", async () => {
+  test("stores its output in an archive that only init containers mount; pods of groups do not unpack the members' folders", async () => {
     const { pod } = await rendered({ groups });
     for (const set of ["member", "member-boot"]) {
       expect(pod(set)?.automountServiceAccountToken).toBe(false);
@@ -96,7 +96,7 @@ describe("the setup Job", () => {
     expect(Object.values(step("member").services)).toEqual([2, 1]);
   });
 
-  test("keeps its existing spec after its result has been recorded", async () => {
+  test("is not updated by later deployments once its output has been stored", async () => {
     const deployed = parseDeployedObjects((await rendered()).objects);
     const keptFields = async (settings: object) =>
       (await sampleGraph(experimentWith(), settings)).find(({ inputs }) => inputs.kind === "Job")?.kept;
@@ -144,13 +144,13 @@ describe("a change to a deployed network", () => {
     [{ env: { ...env, CHAIN: "two" } }, ["network.env.CHAIN"]],
     [{ env: { LOG: "info" } }, ["network.env.CHAIN"]],
     [{ setup: undefined }, ["network.setup"]],
-  ])("to %j reports data loss for the fields %j", async (after, fields) => {
+  ])("with the new settings %j is reported as data loss caused by the fields %j", async (after, fields) => {
     expect((await dataChanges({}, after)).map(({ field, outcome }) => [field, outcome])).toEqual(
       fields.map((field) => [field, "lost"]),
     );
   });
 
-  test("that loses data is rejected with a hint to use --discard-data", async () => {
+  test("is rejected with a hint to use --discard-data if it would lose data", async () => {
     const changes = await dataChanges({}, { replicas: 3 });
     expect(() => refuseDataLoss(changes, { override: "--discard-data" })).toThrow(
       /Write 2 again, or use --discard-data/,
@@ -182,7 +182,7 @@ test.each([
   ["cat /etc/chain/a.json", "/etc/chain/b.json", false],
   ["cat /node.conf.old", "/node.conf", false],
   ["tool node init", "/node.py", false],
-])("detects whether the setup command %j depends on the file %s: %s", (text, path, isInput) => {
+])("the setup command %j is detected as depending on the file %s: %s", (text, path, isInput) => {
   const inputs = setupInputs({ field: "command", command: [text], files: { [path]: "" }, env: {} });
   expect(`network.files.${path}` in inputs).toBe(isInput);
 });

@@ -51,7 +51,7 @@ async function rendered(network: object, deployed: Deployed = nothingDeployed) {
   };
 }
 
-/** Returns the fields whose change from one network to another would lose data. */
+/** Returns the fields that would cause data loss if the network settings changed from `before` to `after`. */
 async function lostFields(before: object, after: object, missingObject?: string) {
   const { objects } = await rendered(before);
   const present = objects.filter(({ metadata }) => (metadata as { name?: string })?.name !== (missingObject ?? ""));
@@ -90,7 +90,7 @@ describe("per-pod setup folders of a group", () => {
     expect(mounts(pod("member-shared")?.initContainers?.[0])).not.toContain("data");
   });
 
-  test("make resizing that group a data loss, but not resizing other groups", async () => {
+  test("cause data loss to be reported if that group is resized, but not if another group is resized", async () => {
     const resized = Object.fromEntries(Object.entries(groups).map(([name, one]) => [name, { ...one, replicas: 3 }]));
     expect(await lostFields({ setup }, { setup, groups: resized })).toEqual(["network.groups.full-node.replicas"]);
   });
@@ -117,7 +117,7 @@ describe("setup steps", () => {
     }
   });
 
-  test("add their images to the list of images to build, as afterStart does", () => {
+  test("have their images added to the list of images to build, and so does the afterStart command", () => {
     const [first, second] = ["openssl", "curl"].map((name) => ({ image: { packages: [name] }, command: [name] }));
     const experiment = experimentWith({ setup: { steps: [first] }, afterStart: second });
     expect(imagesOf(experiment, false)).toEqual(expect.arrayContaining(["packages__openssl", "packages__curl"]));
@@ -128,7 +128,7 @@ describe("setup steps", () => {
     [{ files: { ...files, "/genesis.sh": "other" } }, ["network.files./genesis.sh"]],
     [{ setup: { steps: [...steps, { command: ["more"] }] } }, ["network.setup.steps[2].command"]],
     [{ setup: { steps, startsIn: "20s" } }, ["network.setup.startsIn"]],
-  ])("changing the network to %j reports data loss for the fields %j", async (after, fields) => {
+  ])("changing the network settings to %j is reported as data loss caused by the fields %j", async (after, fields) => {
     expect(await lostFields({ setup: { steps } }, { setup: { steps }, ...after })).toEqual(fields);
   });
 });
@@ -145,7 +145,7 @@ describe("the start time", () => {
     expect(find<V1Role>("Role", "setup")?.rules?.[0]?.resourceNames).toContain("setup-start-time");
   });
 
-  test("is checked for the pods of all groups", async () => {
+  test("is a deadline by which the members and the pods of every group must be running", async () => {
     const { job } = await rendered({ setup: { command: ["keys"], startsIn: "90s" } });
     expect(settingsOf(job("start-time")?.containers[0]).sets).toEqual({
       member: 2,
@@ -159,10 +159,13 @@ describe("the start time", () => {
     [{ setup: { steps }, files: { "/genesis.sh": "date -d @$ORRERY_START_TIME" } }, 60],
     [{ setup: { steps }, args: ["--genesis=$(ORRERY_START_TIME)"] }, 60],
     [{ setup: { command: ["keys", "$(ORRERY_START_TIME)"] } }, undefined],
-  ])("for the network settings %j is %s seconds in the future", async (network, seconds) => {
-    const check = (await rendered(network)).job("start-time")?.containers[0];
-    expect(check && settingsOf(check).startsInSeconds).toBe(seconds);
-  });
+  ])(
+    "with the network settings %j, is %s seconds after setup begins (undefined means no start time)",
+    async (network, seconds) => {
+      const check = (await rendered(network)).job("start-time")?.containers[0];
+      expect(check && settingsOf(check).startsInSeconds).toBe(seconds);
+    },
+  );
 
   test("is expanded in a per-pod command that runs through a shell", async () => {
     const command = ["node", "{int(ordinal) + 1}", "$(ORRERY_START_TIME)"];
@@ -174,7 +177,7 @@ describe("the start time", () => {
 describe("afterStart", () => {
   const setup = { command: ["keys"], copyTo: "/data" };
 
-  test("reads the shared folder, but neither a private folder nor the archive", async () => {
+  test("can read the shared setup folder, but not a member's private folder or the archive of all setup output", async () => {
     const job = (await rendered({ setup, afterStart })).job("after-start");
     expect(job?.containers).toMatchObject([{ image: "deploy:1", command: ["sh", "/deploy.sh", "member-1"] }]);
     expect(new Set(mounts(job?.containers[0]))).toEqual(new Set(["tmp", "data", "files", "setup"]));
@@ -210,7 +213,7 @@ describe("afterStart", () => {
     [{ files: { ...files, "/node.conf": "b" }, replicas: 3, afterStart: { ...afterStart, timeout: "20m" } }, []],
     [{ files: { ...files, "/deploy.sh": "other" } }, ["network.files./deploy.sh"]],
     [{ afterStart: undefined }, ["network.afterStart"]],
-  ])("changing the network to %j reports data loss for the fields %j", async (after, fields) => {
+  ])("changing the network settings to %j is reported as data loss caused by the fields %j", async (after, fields) => {
     expect(await lostFields({ afterStart }, { afterStart, ...after })).toEqual(fields);
   });
 
@@ -235,7 +238,7 @@ describe("stable addresses", () => {
     );
   });
 
-  test("are passed to members and setup as environment variables, without a shell", async () => {
+  test("are passed to the members and the setup Job as environment variables, without wrapping the command in a shell", async () => {
     const args = ["{members.map(m, m.address).join(',')}"];
     const { pod, job } = await rendered({ stableAddresses, args, setup: { command: ["keys", ...args] } });
     const list = "$(ORRERY_ADDRESS_MEMBER_0),$(ORRERY_ADDRESS_MEMBER_1)";

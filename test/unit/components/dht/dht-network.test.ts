@@ -4,7 +4,7 @@ import { sampleGraph } from "../../../../stacks/sample.ts";
 import { loadExample } from "../../../support/experiments.ts";
 import { objectsOf } from "../../../support/graph.ts";
 
-test("a fleet with the js client gets the dht-js image and more memory, and other fleets are unaffected", async () => {
+test("a fleet (group of peers) with the js client gets the dht-js image and more memory, and other fleets are unaffected", async () => {
   const example = await loadExample("dht", "dht.yaml");
   const fleets = [
     { name: "go", count: 2, client: "default" },

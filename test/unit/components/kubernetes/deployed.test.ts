@@ -97,12 +97,15 @@ describe("a key-value store that the first release deployed", () => {
     ["with larger volumes", experimentOf("kv", { storage: "2Gi" }), [["network.storage", "grows"]]],
     ["with smaller volumes", experimentOf("kv", { storage: "512Mi" }), [["network.storage", "lost"]]],
     ["as another system", experimentOf("quorum"), [["network.system", "lost"]]],
-  ])("redeployed %s, has its data changes detected without a stored data record", (_, experiment, expected) => {
-    expect(changes(store, experiment)).toEqual(expected);
-  });
+  ])(
+    "is checked for data changes when redeployed %s, although it has no record of its stored data",
+    (_, experiment, expected) => {
+      expect(changes(store, experiment)).toEqual(expected);
+    },
+  );
 });
 
-test("lists no extra peers, because images of the first release treat every peer as a member", async () => {
+test("the peer list has only the members that the experiment needs, because first-release images treat every peer as a member", async () => {
   const peersOf = async (experiment: Experiment) => {
     const { data } = (await objects(experiment, nothingDeployed)).get("ConfigMap kv-peers") ?? {};
     return JSON.parse((data as Record<string, string>)["peers.json"] ?? "").peers.length;
@@ -126,11 +129,14 @@ describe("a quorum network that the first release deployed", () => {
     ["with another chain id", { chainId: 7 }, [["network.chainId", "lost"]]],
     ["with other accounts", { accounts: 9 }, [["network.accounts", "lost"]]],
     ["with one StatefulSet per node", { layout: "set-per-node" }, [["network.layout", "lost"]]],
-  ])("redeployed %s, has its data changes detected without a stored data record", (_, network, expected) => {
-    expect(changes(deployed, experimentOf("quorum", network))).toEqual(expected);
-  });
+  ])(
+    "is checked for data changes when redeployed %s, although it has no record of its stored data",
+    (_, network, expected) => {
+      expect(changes(deployed, experimentOf("quorum", network))).toEqual(expected);
+    },
+  );
 
-  test("keeps the volume claims of the set-per-node layout, including those of removed nodes", async () => {
+  test("keeps the volume claims of all nodes, including removed ones, if it has one StatefulSet per node", async () => {
     const ordinals = [1, 2, 3, 4, 5];
     const owned = parseDeployedObjects([
       ...ordinals.map((node) => statefulSet(`node-set-${node}`, "quorum", [])),
@@ -170,7 +176,7 @@ test("a Keramik network keeps the defaults that it was deployed with, unless the
   ]);
 });
 
-test("volume claims keep their names after their StatefulSet is deleted", () => {
+test("the name of a volume claim template is recovered from the remaining claims if the StatefulSet was deleted", () => {
   const claims = ["data-of-3-kv-0", "data-of-3-kv-1", "data-prometheus-0"].map((name) => ({
     kind: "PersistentVolumeClaim",
     ...template(name),

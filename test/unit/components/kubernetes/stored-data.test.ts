@@ -138,7 +138,8 @@ describe("the predicted data changes match the differences between the rendered 
         for (const experiment of experiments) sides.push(await sideOf(experiment));
         for (const before of sides) for (const after of sides) compareSides(before, after);
       };
-      await fc.assert(fc.asyncProperty(experimentLists, check), { numRuns: 1, endOnFailure: true }); // 100 pairs
+      // Comparing each of the 10 experiments with all 10 covers 100 pairs.
+      await fc.assert(fc.asyncProperty(experimentLists, check), { numRuns: 1, endOnFailure: true });
     },
     120_000,
   );

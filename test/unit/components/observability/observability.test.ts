@@ -41,7 +41,7 @@ interface Policy {
   readonly egress?: Rule[];
 }
 
-/** Returns the ports from one application to another that both the egress and the ingress policies allow. */
+/** Returns the ports on which both the egress and the ingress policies let application `from` connect to `to`. */
 function openPorts(policies: readonly Policy[], from: string, to: string): number[] {
   const rules = (pod: string, side: "ingress" | "egress", other: string) =>
     policies
@@ -148,7 +148,7 @@ test("Prometheus scrapes the network's members, the conductor, the collector and
   ]);
 });
 
-test("memory gauges are read without cAdvisor's timestamps, so that those of a killed container become stale", () => {
+test("Prometheus ignores cAdvisor's timestamps for memory gauges, so that a killed container's gauges are marked stale", () => {
   const { scrape_configs: jobs } = parse(dataOf("prometheus")["prometheus.yml"] ?? "") as {
     scrape_configs: {
       metrics_path: string;

@@ -18,7 +18,7 @@ interface Vector {
 }
 const vectors = JSON.parse(await readFile("test/fixtures/quorum/keys.json", "utf8")) as readonly Vector[];
 
-test.each(vectors)("derives the recorded keys for $group $ordinal", (vector) => {
+test.each(vectors)("derives the keys in the test vector for $group $ordinal", (vector) => {
   expect(groupKey(vector.rootSecret, "quorum", vector.group)).toBe(vector.groupKey);
   expect(memberKey(vector.groupKey, vector.group, vector.ordinal, vector.purpose)).toBe(vector.privateKey);
   expect(identityOf(vector.groupKey, vector.group, vector.ordinal)).toEqual({

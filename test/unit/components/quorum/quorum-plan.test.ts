@@ -196,7 +196,7 @@ describe("validation of a quorum network", () => {
     ["qbft", 5, { nodes: 8 }, undefined],
     ["raft", 0, {}, undefined],
   ] as const)(
-    "for %s with %i deployed validators, allows a change to %j only if a quorum remains",
+    "for %s with %i deployed validators, allows changing the settings to %j only if enough validators remain for a quorum",
     (consensus, count, to, rule) => {
       const member = { pod: "", url: "" };
       const validators = Array.from({ length: count }, (_, ordinal) => ({ ...member, group: "validator", ordinal }));
@@ -207,7 +207,7 @@ describe("validation of a quorum network", () => {
     },
   );
 
-  test("warns about zero fault tolerance, deterministic keys, and a block period that reaches the timeout", () => {
+  test("warns if no validator may fail, if keys are deterministic, or if the block period is as long as the request timeout", () => {
     const workload = { operations: { transfer: 1 }, arrival: { users: 1 }, phases: { warmup: 0, measure: 1_000 } };
     const load = { ...workload, workers: 1, timeout: 5_000, parameters: quorum.parameters.parse({}) };
     const paths = (input: NetworkInput) => quorum.warnings(section(input), load).map(({ path }) => path);

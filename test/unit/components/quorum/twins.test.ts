@@ -38,7 +38,7 @@ describe("the plan of a network with twins", () => {
   });
 
   test.each([[oneTwin], [{ twins: { of: [0, 1] } }], [{ ...oneTwin, nodes: 7, validators: 5 }]])(
-    "for %j, assigns the nodes to the same sides that `links: twins` partitions",
+    "with the settings %j, splits the nodes into the same two sides as a `links: twins` partition",
     (network) => {
       const members: { ordinal: number; side: number }[] = JSON.parse(networkFiles(network).network).members;
       const sides = [0, 1].map((index) => members.filter(({ side }) => side === index).map(({ ordinal }) => ordinal));
@@ -54,7 +54,7 @@ describe("the plan of a network with twins", () => {
     [oneTwin, { role: "validator", count: 5 }, { role: "validator", count: 5 }],
     [{ twins: { of: [0] } }, { weight: "under 1/3" }, { ordinals: [0, 4] }],
     [{ nodes: 9, validators: 4 }, { weight: "over 1/3" }, { ordinals: [2, 3] }],
-  ])("for %j, resolves the target %j to %j", (network, target, resolved) => {
+  ])("with the settings %j, resolves the fault target %j to %j", (network, target, resolved) => {
     expect(experimentWith(network, kill(target)).faults).toMatchObject([{ target: resolved }]);
   });
 
@@ -69,7 +69,7 @@ describe("the plan of a network with twins", () => {
     expect(() => experimentWith(network)).toThrow(message);
   });
 
-  test("gives a twin a separate StatefulSet and volume, and connects the web app to neither copy", async () => {
+  test("gives a twin its own StatefulSet and volume, and connects the web app to neither the twin nor the original member", async () => {
     const volumes = { path: "/data", hosts: ["one"] };
     const graph = await sampleGraph(experimentWith({ ...oneTwin, layout: "set-per-node", volumes, racecourse: {} }));
     const objects = objectsOf(graph);
@@ -125,7 +125,7 @@ describe("reading the block height", () => {
     await expect(headOf("qbft", results)).rejects.toStrictEqual(new UnreadableResponseError(message));
   });
 
-  test("does not require a member that is not a twin to sign blocks", async () => {
+  test("succeeds for a member without a twin even if the member does not sign blocks", async () => {
     expect(await headOf("qbft", { eth_mining: false }, {})).toBe(0);
   });
 });

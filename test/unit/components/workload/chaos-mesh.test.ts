@@ -64,7 +64,7 @@ test("accepts a delay fault that overlaps a partition and is followed by another
   await expect(sampleGraph(experiment, { target })).resolves.not.toEqual([]);
 });
 
-test("the fault agent objects for the preflight check match the deployed objects", async () => {
+test("the preflight check uses the same fault agent pod spec and namespace settings as a real deployment", async () => {
   const images = (name: string) => `example.org/${name}`;
   const objects = objectsOf(await sampleGraph(partition, { target: { images } }));
   const preflightObjects = agentObjects("orrery-kv", images);

@@ -34,7 +34,10 @@ test.each(systemNames())(
   },
 );
 
-/** Runs the init script with a hold that expires in `seconds`. Returns the exit code and `hasWaited`. */
+/**
+ * Runs the init container's script, which delays the pod's start while the pod has a hold file. The file expires in
+ * `seconds`. Returns the exit code and whether the script waited.
+ */
 async function runHoldScript(
   seconds: number | undefined,
   whileWaiting?: (file: string, signal: () => void) => unknown,
@@ -55,19 +58,19 @@ async function runHoldScript(
   return { code, hasWaited };
 }
 
-test("the init container exits immediately if its pod has no hold file or the hold has expired", async () => {
+test("the init container that delays a pod's start exits immediately if the pod's hold file is missing or has expired", async () => {
   expect(await runHoldScript(undefined)).toEqual({ code: 0, hasWaited: false });
   expect(await runHoldScript(-1)).toEqual({ code: 0, hasWaited: false });
 });
 
-test("the init container waits until it is signaled, or the hold is removed or expires", async () => {
+test("the init container waits until it receives SIGTERM, or until the pod's hold file is removed or expires", async () => {
   const waited = { code: 0, hasWaited: true };
   expect(await runHoldScript(3_600, (_, signal) => signal())).toEqual(waited);
   expect(await runHoldScript(3_600, (file) => rm(file))).toEqual(waited);
   expect(await runHoldScript(3_600, (file) => writeFile(file, "1"))).toEqual(waited);
 });
 
-test("keeping a single container down requires permission to patch pods, but no init container", async () => {
+test("a fault that keeps a single container stopped needs permission to patch pods, but no init container", async () => {
   const podPatches = JSON.stringify({ apiGroups: [""], resources: ["pods"], verbs: ["patch"] });
   const rendered = async (fields: string) => JSON.stringify(await graphOf("custom", fields));
   const withDowntime = await rendered("kind: kill, container: member, for: 5s");

@@ -63,7 +63,7 @@ async function searchOnArm(range: string) {
   return { written, study, warnings };
 }
 
-test("a default fault search on arm64 omits disk faults, warns about it and gets a different study digest", async () => {
+test("a fault search with default settings omits disk faults on arm64 and warns about it, which changes the study's hash", async () => {
   const { written, study, warnings } = await searchOnArm("{for: 1m}");
   expect(baseExperiment(written.base.experiment, written.break).settings.prepareFor).toContain("disk");
   const { prepareFor } = baseExperiment(study.base.experiment, study.break).settings;

@@ -16,7 +16,7 @@ import { chooseTarget } from "../../../../../cli/stages/prepare/target.ts";
 import { loadExperiment } from "../../../../../schema/load.ts";
 import { writeKubeconfig } from "../../../../support/stubs/stub-cluster.ts";
 
-/** These tests use a stub API server. The trial runs on a real kernel in test/e2e/links.test.ts. */
+/** These tests use a stub API server. test/e2e/links.test.ts runs the link fault check on a real kernel. */
 const image = { "fault-agent": "example.org/agent:1", shell: "example.org/shell:1" };
 const chosen = await chooseTarget({ context: "it", image });
 const withFault = async (fault: string) =>
@@ -46,7 +46,10 @@ const node = (name: string, info: object = {}) =>
     },
   }) as V1Node;
 
-/** Starts a cluster in which the trial's pod on each node has this status. Without a status, the pod is refused. */
+/**
+ * Starts a stub cluster. `statuses` maps each node to the status of the pod that checks its kernel. On a node that is
+ * not listed, creating the pod is forbidden.
+ */
 async function cluster(statuses: Record<string, object>, nodes = [node("a")]) {
   const tried: string[] = [];
   const namespaces = new Set<string>();
@@ -79,7 +82,7 @@ async function cluster(statuses: Record<string, object>, nodes = [node("a")]) {
   return { connection: { name: "context", context: "it", kubeconfig }, tried };
 }
 
-test("a kernel without a packet queue fails the check, with the reason and the remedy", async () => {
+test("the link fault check fails, with the reason and a fix, if the kernel has no netfilter packet queue", async () => {
   const { connection } = await cluster({ a: noQueue });
   expect(await linkFaultChecks(chosen, connection, partition)).toMatchObject([
     { status: "fail", found: `node a: ${queueProblem}`, fix: expect.stringContaining("modprobe") },
@@ -88,7 +91,7 @@ test("a kernel without a packet queue fails the check, with the reason and the r
   expect(await doctorLinkFaultChecks(chosen, connection, undefined)).toMatchObject([{ status: "warn" }]);
 });
 
-test("a kernel that cannot duplicate packets fails only the experiments that duplicate them", async () => {
+test("if the kernel cannot duplicate packets, the check fails only for experiments with a packet duplication fault", async () => {
   const { connection } = await cluster({ a: noDuplication });
   expect(await linkFaultChecks(chosen, connection, partition)).toMatchObject([{ status: "ok" }]);
   expect(await linkFaultChecks(chosen, connection, duplicate)).toMatchObject([
@@ -106,7 +109,7 @@ test.each([
   ["no sandbox", { a: respondedWith(hello, { problems: { trial: "no sandbox" } }, done) }],
   ["nftables", { a: respondedWith(hello, done, refusal("nftables")) }],
   ["not understood", { a: respondedWith(hello, done, { error: "not understood" }) }],
-])("a trial without a clear result is a warning, and is repeated: %s", async (reason, statuses) => {
+])("an inconclusive kernel check causes a warning and is not cached: %s", async (reason, statuses) => {
   const { connection, tried } = await cluster(statuses);
   await linkFaultChecks(chosen, connection, partition);
   expect(await linkFaultChecks(chosen, connection, partition)).toMatchObject([
@@ -115,7 +118,7 @@ test.each([
   expect(tried).toEqual(["a", "a"]);
 });
 
-test("one node of each kernel is tried, and a failure on only some nodes is a warning", async () => {
+test("checks one node per kernel version, and only warns if some nodes pass and others fail", async () => {
   const nodes = [node("a"), node("b"), node("c", { kernelVersion: "5.4.0" })];
   const { connection, tried } = await cluster({ a: works, b: works, c: noQueue }, nodes);
   expect(await linkFaultChecks(chosen, connection, partition)).toMatchObject([
@@ -124,7 +127,7 @@ test("one node of each kernel is tried, and a failure on only some nodes is a wa
   expect(tried.sort()).toEqual(["b", "c"]);
 });
 
-test("a run caches a successful trial until the node reboots, and doctor ignores the cache", async () => {
+test("a successful kernel check is cached until the node reboots, but `orrery doctor` ignores the cache", async () => {
   const nodes = [node("a")];
   const { connection, tried } = await cluster({ a: works }, nodes);
   await linkFaultChecks(chosen, connection, partition);
@@ -142,7 +145,7 @@ test.each([
   ["amd64", noDuplication, ["duplicate"]],
   ["amd64", noQueue, ["partition", "duplicate"]],
 ])(
-  "reports the fault kinds that a node does not support to the fault search (%s, %#)",
+  "unsupportedFaults lists the fault kinds that a node does not support (%s, %#)",
   async (architecture, status, expected) => {
     const { connection } = await cluster({ a: status }, [node("a", { architecture })]);
     const kinds = ["kill", "slow", "clock", "disk", "partition", "duplicate"] as const;

@@ -43,7 +43,7 @@ test("a native histogram is recorded as NaN", async () => {
   expect(await queryRange(query, "a", grid)).toEqual([{ labels: {}, points: [[1_000_000, "NaN"]] }]);
 });
 
-test("timestamps the points of a built-in system's series with each member's actual scrape times", async () => {
+test("uses each member's actual scrape times as the timestamps of a built-in system's metrics", async () => {
   const query = stub((expression) => {
     if (expression === "orrery_kv_log_bytes") return [series({ pod: "kv-0" }, 1, 2, 3, 3)];
     if (!expression.includes("timestamp(orrery_kv_log_bytes)")) return [];
@@ -53,7 +53,7 @@ test("timestamps the points of a built-in system's series with each member's act
   expect(file.series.map(({ points }) => points.join(" "))).toEqual(["1001000,2 1006000,3"]);
 });
 
-test("waits for the scrapes after the run before evaluating objectives, and records a failed query", async () => {
+test("waits until Prometheus has scraped past the end of the run before evaluating objectives, and records a failed query", async () => {
   let polls = 0;
   const query = stub((expression, parameters) => {
     if (!parameters.has("step")) return ++polls < 3 ? [] : [{}];
@@ -96,7 +96,7 @@ test("reports failed scrapes of one container even if another container of the p
   ]);
 });
 
-test("does not associate a kubelet metric with the scrapes of members", async () => {
+test("lists the samples of a kubelet metric separately from the samples scraped from members", async () => {
   const query = stub(() => [series({ job: "containers", pod: "kv-0" }, 999)]);
   expect(await inputFor("a", query)).toEqual([
     { selector: "a", members: [], others: [{ pod: "kv-0", samples: [999_000] }] },

@@ -49,12 +49,12 @@ test("stops a run that lost a worker and returns the partial results of the othe
   expect(warnings).toEqual([expect.stringMatching(/partial results of its drivers: Job "run-r" failed/)]);
 });
 
-test("stops the run and rethrows the error if no worker delivered results or the user interrupted it", async () => {
+test("stops the run and rethrows the error if no worker delivered results or the user interrupted the command", async () => {
   expect(await stop([false, false])).toEqual({ result: failed, warnings: [] });
   expect(await stop([true, false], { isInterrupted: true })).toEqual({ result: failed, warnings: [] });
 });
 
-test("includes the cause that the conductor reports in the error", async () => {
+test("if the conductor reports why the run failed, the error message includes that reason", async () => {
   const { result } = await stop([true, false], { problem: "the volume is full" });
   expect(result).toMatchObject({ message: "run r: the volume is full", cause: failed });
 });

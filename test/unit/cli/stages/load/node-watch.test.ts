@@ -75,7 +75,7 @@ describe("NodeWatch", () => {
     expect(watch.incidents).toMatchObject([{ node: "busy", fromAtMs: 60_000, pods: ["kv-0"] }]);
   });
 
-  test("updates an incident with Kubernetes' NotReady reason and keeps the last heartbeat as its start time", async () => {
+  test("adds the reason to an incident once Kubernetes marks the node NotReady, but still dates it from the last heartbeat", async () => {
     const { state, watch, advance, record } = createFixture();
     record();
     state.frozenAtMs.set("busy", 0);
@@ -107,7 +107,7 @@ describe("NodeWatch", () => {
     expect(watch.observations).toEqual({ incidents: [], problem: "connection refused" });
   });
 
-  test("waits for a heartbeat that is overdue at the end of the run before finalizing the incidents", async () => {
+  test("if a node's heartbeat is overdue when the run ends, waits to see whether the node has failed", async () => {
     const { state, watch, advance, record } = createFixture();
     record();
     state.frozenAtMs.set("busy", 0);
@@ -135,7 +135,7 @@ describe("NodeWatch", () => {
     expect(warnings[0]).toContain("kube-node-lease");
   });
 
-  test("uses each node's last Ready transition to detect failures for a run that is collected later", () => {
+  test("if results are collected later, detects node failures from the last transition time of the Ready condition", () => {
     const changedAt = (ms: number, ready = {}) =>
       nodeFailureBetween(node("n", { ...ready, lastTransitionTime: new Date(ms) }), 100, 200)?.what;
     expect([changedAt(50), changedAt(150), changedAt(250)]).toEqual([
@@ -147,7 +147,7 @@ describe("NodeWatch", () => {
   });
 });
 
-test("destroy reports stuck pods immediately on a NotReady node, and after the grace period on other nodes", async () => {
+test("destroy reports a terminating pod as stuck immediately if its node is NotReady, and otherwise after the grace period", async () => {
   const terminating = { deletionTimestamp: new Date(), deletionGracePeriodSeconds: 5 };
   const api = {
     listNode: async () => ({ items: [node("down", notReady), node("silent")] }),
