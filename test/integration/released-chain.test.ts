@@ -14,7 +14,7 @@ import { execute } from "../support/cli.ts";
 import { freePorts } from "../support/ports.ts";
 import { recorded, recordedPath, releasesToOpen } from "../support/releases.ts";
 
-/** A recorded network that grew from two nodes to three, with the data of its first node. */
+/** The name of a recorded network that was scaled from two nodes to three. The recording has its first node's data. */
 const name = "released-quorum";
 const withChain = releasesToOpen.filter((release) =>
   existsSync(recordedPath(release, `stacks/${name}/volumes.tar.gz`)),

@@ -1,6 +1,6 @@
 import type { DesiredPodLinks } from "../../workloads/conductor/network/agent-connection.ts";
 
-/** Returns the pods of a `set` request with one link for each sender, as the fault agent expands them. */
+/** Returns the pods of a `set` request, with each group of senders expanded into one link per sender. */
 export const expandGroups = (request: {
   pods: readonly DesiredPodLinks[];
   groups: readonly (readonly string[])[];

@@ -9,15 +9,15 @@ declare module "vitest" {
     docker: {
       readonly home: string;
       readonly cache: string;
-      /** True for root on Linux, who can start a private engine. */
+      /** True if the tests run as root on Linux, in which case they can start a private Docker engine. */
       readonly isRoot: boolean;
-      /** True if an engine is running or can be started. */
+      /** True if a Docker engine is running or can be started. */
       readonly isAvailable: boolean;
     };
   }
 }
 
-/** Provides a home for the tests that run clusters in Docker, and stops the shared cluster, which would use their CPU. */
+/** Provides an Orrery home for the Docker tests, and stops the shared cluster so that it does not compete for CPU. */
 export default async function setup(project: TestProject): Promise<() => Promise<void>> {
   const { home, end } = await testHome();
   const isRoot = process.platform === "linux" && process.getuid?.() === 0;

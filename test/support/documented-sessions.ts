@@ -9,7 +9,7 @@ export interface DocumentedCommand {
 }
 
 /**
- * Returns the sessions in a section of a page: one for each code block that has commands after the given prompt.
+ * Returns the terminal sessions in a section of a docs page. A session is a code block with commands after `prompt`.
  *
  * @throws Error if the section has no session
  */

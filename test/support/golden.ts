@@ -15,7 +15,7 @@ export function goldenText(value: unknown): string {
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }
 
-/** Returns each resource by URN, without the inputs that its type implies. Different resources stay distinct. */
+/** Returns the inputs of each resource by URN. Omits `apiVersion` and `kind` if the resource type implies them. */
 export function goldenGraph(graph: readonly RenderedResource[]): Record<string, unknown>[] {
   return graph.map(({ urn, type, inputs, secrets }) => {
     const { apiVersion, kind, ...rest } = inputs;
@@ -26,7 +26,7 @@ export function goldenGraph(graph: readonly RenderedResource[]): Record<string, 
   });
 }
 
-/** Parses indented JSON strings, and collapses the standard labels into one: component, instance and name. */
+/** Parses indented JSON strings, and replaces the standard labels with one label that lists their values. */
 function shortened(key: string, value: unknown): unknown {
   if (key === "labels") return shortLabels(value as Record<string, string>);
   if (typeof value !== "string" || !value.startsWith("{\n")) return value;

@@ -9,7 +9,7 @@ import { quantityToNumber } from "../../targets/preflight/resource-requirements.
 export interface GraphData {
   /** The size of each claim in bytes. */
   readonly sizes: ReadonlyMap<string, number>;
-  /** Values that must not change while data exists, by owner. */
+  /** Values that must not change while data is stored, keyed by the claim, container or resource they belong to. */
   readonly fixed: ReadonlyMap<string, string>;
   /** The names of the StatefulSets that run the network's members. */
   readonly sets: readonly string[];
@@ -54,7 +54,7 @@ export function graphData(graph: readonly RenderedResource[]): GraphData {
   };
 }
 
-/** Returns the images of containers whose data format depends on the image, and the chain's genesis ConfigMap. */
+/** Returns the container images that determine the format of stored data, and the name of the genesis ConfigMap. */
 function programs({ metadata, spec }: V1StatefulSet): [string, string][] {
   const pod = spec?.template.spec;
   const containers = [...(pod?.initContainers ?? []), ...(pod?.containers ?? [])];

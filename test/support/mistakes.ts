@@ -26,8 +26,8 @@ export const experiments = {
 };
 
 /**
- * A faulty experiment: the system, the changes that break its entry in `experiments`, and the changes that fix it. The
- * last element is needed only if the error describes the fix in prose and has no machine-readable edit.
+ * An invalid experiment: a system, changes that make its valid experiment in `experiments` invalid, and changes that
+ * fix it again. The fix is needed only if the error describes it in prose and has no machine-readable edit.
  */
 export type Mistake = readonly [
   system: keyof typeof experiments,
@@ -379,7 +379,7 @@ export const mistakes: readonly Mistake[] = [
   ["mesh", { ...objective("message_latency.0.1", { max: "1s" }), "network.peers": 25 }],
   ["mesh", { ...objective("write_gap", { max: "1s" }), "workload.parameters.interval": "2m" }],
   ["mesh", objective("resync_time", { max: "1s" })],
-  // schema/objectives/problems.ts: the run certainly or probably has too few operations.
+  // schema/objectives/problems.ts: the run will, or probably will, have too few operations to evaluate an objective.
   ["kv", { ...objective("put.latency.p99", { max: "1s" }), "workload.arrival.rate": "30/s" }],
   ["kv", { ...objective("get.latency.p99", { max: "1s" }), "workload.arrival": { users: 2, thinkTime: "1s" } }],
   ["kv", { ...objective("get.latency.p99", { max: "1s" }), "workload.arrival.rate": "18/s" }],

@@ -83,8 +83,8 @@ const diagnosticSchema = z.object({
 
 async function clippy(root: string, crate: string, targets: string): Promise<Finding[]> {
   const cargo = ["clippy", "--locked", "--all-targets", "--all-features", "--message-format=json"];
-  // Without the cap, a denied lint in an exempt file would stop the check before the targets that depend on that file.
-  // The unused setting makes Cargo check the crate again when another checkout shares the target directory.
+  // Without --cap-lints, a lint error in an exempt file would stop Cargo before it checks the dependent targets.
+  // No code reads the --cfg value. It makes Cargo recheck the crate if another checkout shares the target directory.
   const compiler = ["--cap-lints=warn", `--cfg=checkout=${JSON.stringify(resolve(root))}`];
   const env = { CARGO_TARGET_DIR: join(targets, basename(crate)) };
   const outcome = await execute("cargo", [...cargo, "--", ...compiler], { cwd: join(root, crate), env });
@@ -110,14 +110,15 @@ async function gofmt(root: string, files: readonly string[]): Promise<Finding[]>
 
 async function vet(root: string, folder: string): Promise<Finding[]> {
   const cwd = join(root, folder);
-  // With -trimpath, Go replays the cached findings of an identical package with the paths of another checkout.
+  // With -trimpath, Go may reuse cached findings from another checkout, and print them with that checkout's paths.
   const outcome = await execute("go", ["vet", "-trimpath=false", "."], { cwd, env: goEnvironment });
   const findings = [...outcome.stderr.matchAll(/^(\S+\.go):\d+:\d+: .*$/gm)].map(([message, file = ""]) => ({
     file: relative(root, resolve(cwd, file)),
     tool: "go vet" as const,
     message,
   }));
-  // Exit code 1 is ambiguous. Type errors start with "vet:", and errors of imported packages are in other folders.
+  // go vet exits with 1 both for findings and for compile errors. A compile error either starts with "vet:" or
+  // refers to a file in another folder (an imported package).
   const isAnalyzed =
     findings.length > 0 && !/^vet: /m.test(outcome.stderr) && findings.every(({ file }) => dirname(file) === folder);
   if (!isAnalyzed) outputOf(`go vet in ${folder}`, outcome);

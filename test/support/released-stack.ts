@@ -22,7 +22,7 @@ export interface RedeployTarget {
   /** The folder that contains the cluster's volumes. */
   readonly volumes: string;
   readonly env: NodeJS.ProcessEnv;
-  /** Returns the current reference of the image with this name. */
+  /** Returns the full reference to the current version of the named image. */
   readonly image: (name: string) => string;
 }
 
@@ -37,8 +37,8 @@ const saltSchema = z.object({ encryptionsalt: z.string() });
 const settingsSchema = z.record(z.string(), z.object({ value: z.string(), secret: z.boolean().optional() }));
 
 /**
- * Deploys a stack as a release left it: its objects, the data on its volumes, and its state. The images are replaced
- * with the current ones, because old images would have to be compiled.
+ * Restores a stack that an earlier release deployed: its Kubernetes objects, volume data and Pulumi state. The images
+ * are replaced with the current ones, because old images would have to be compiled.
  */
 export async function deployReleased(release: string, name: string, target: RedeployTarget): Promise<void> {
   const state = await recorded(release, `stacks/${name}/state.json.gz`, stateSchema);

@@ -22,7 +22,7 @@ export function parseRun(outcome: CommandOutcome): RunOutcome {
 }
 
 /**
- * Runs `orrery run <args> --json`, and repeats it once if the machine made the run invalid.
+ * Runs `orrery run <args> --json`, and retries once if a machine problem, such as high CPU load, made the run invalid.
  *
  * @param reset See {@link measure}
  */

@@ -10,7 +10,7 @@ export type Measured<Run> = Run & { readonly discarded: RunOutcome | null };
 
 declare module "vitest" {
   interface TaskMeta {
-    /** Findings of a discarded first attempt, which the reporter lists at the end. */
+    /** The problems found in a first attempt that was discarded. The test reporter prints them after all tests. */
     discarded?: string;
   }
 }
@@ -21,7 +21,7 @@ const isInvalidByMachine = ({ verdict, reasons }: RunOutcome): boolean =>
 
 const missedObjectives = ({ objectives }: RunOutcome) => objectives.filter(({ met }) => !met);
 
-/** Lists the reasons and the missed objectives of a run. */
+/** Lists the reasons why a run is invalid, and the objectives that it missed. */
 const findingsOf = (summary: RunOutcome): string =>
   [
     ...summary.reasons.map(({ text }) => text),

@@ -11,23 +11,26 @@ import {
   specOf,
 } from "./simulated-chain.ts";
 
-/** The characteristics in which correct chains can differ. */
+/** The settings of a simulated chain. They cover the ways in which chains without defects can differ. */
 export interface Shape {
   readonly members: number;
   readonly workers: number;
   readonly slotMs: number;
-  /** The response for a height without a block. The chain has no such heights if this field is absent. */
+  /** The response to a request for a height that has no block. If this field is absent, every height has a block. */
   readonly emptyHeights?: "absent" | "previous" | "error";
   readonly hasParents: boolean;
-  /** At most one of `depth` and `epochMs` is positive. If both are 0, every block is final. */
+  /**
+   * A block becomes final either `depth` blocks later, or at the end of an epoch of `epochMs`. At most one of the two
+   * is positive. If both are 0, every block is final immediately.
+   */
   readonly depth: number;
   readonly epochMs: number;
   readonly firstHeight: number;
-  /** The head is 0 until the load begins. */
+  /** If true, the chain stays at height 0 until the load begins. */
   readonly startsWithLoad: boolean;
   readonly hasEmptyBlocks: boolean;
   readonly prunes: boolean;
-  /** A block is readable only after the next block exists, or after this many milliseconds. */
+  /** The delay until a new block can be read: a number of milliseconds, or "block" to wait for the next block. */
   readonly indexLag: "block" | number;
 }
 
@@ -113,9 +116,10 @@ class Branches {
   }
 
   /**
-   * Extends a prefix from `fromMs` on. Each transaction appears `copies` times in the first block after it was sent.
+   * Returns `prefix` followed by the blocks that are produced after `fromMs`. Each transaction appears `copies` times
+   * in the first block that is produced after the transaction was sent.
    *
-   * @param ownsSlot Limits the branch to some slots, as for one side of a partition
+   * @param ownsSlot Selects the time slots in which this branch produces blocks, as for one side of a partition
    */
   grow(
     name: string,
@@ -165,7 +169,7 @@ function finalCount({ depth, epochMs }: Shape, { branch, atMs, finalAtMs = atMs 
   return Math.max(0, countAt(branch, atMs) - depth);
 }
 
-/** A chain with a defect, as a function of the member and the time. */
+/** A simulated chain, possibly with a defect. It provides each member's view of the chain at any time. */
 interface Simulation {
   view(member: number, ms: number): View | undefined;
   isAcknowledged(sentMs: number): boolean;
@@ -179,8 +183,8 @@ function visibleAtMs(shape: Shape, branch: Branch, index: number): number {
 }
 
 /**
- * Splits a chain into two branches. A fork among blocks that never become final is not a defect, so the split is moved
- * earlier if the load ends too soon.
+ * Splits a chain into two branches. A fork is a defect only if its blocks become final, so the split is moved earlier
+ * if they would not become final before the simulation ends.
  */
 function forkAt(
   shape: Shape,
@@ -215,7 +219,7 @@ function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simul
   const prefix = main.slice(0, countAt(main, atMs));
 
   if (defect === "fork" || defect === "healed fork") {
-    // With empty heights, each side can be limited to alternate slots, so that no height has two blocks.
+    // If the chain may skip heights, the two branches can use alternating slots, so that no height has two blocks.
     const sharesSlots = shape.emptyHeights === undefined || oneOf(true, false);
     const { side, rest, visibleMs } = forkAt(shape, branches, main, atMs, sharesSlots);
     const healsMs = defect === "fork" ? horizonMs : visibleMs + between(0, 1_000);
@@ -225,7 +229,7 @@ function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simul
     };
   }
   if (defect === "shallow rewind" || defect === "deep rewind") {
-    // The crash happens shortly after the first block that it loses has become final.
+    // The crash discards recent blocks. It happens only after the oldest of those blocks has become final.
     const kept = defect === "deep rewind" ? countAt(main, between(0, 2_000)) : Math.max(0, prefix.length - 2);
     const crashMs = Math.max(defect === "deep rewind" ? atMs : 0, visibleAtMs(shape, main, kept));
     const upMs = crashMs + oneOf(0, 700);
@@ -253,7 +257,7 @@ function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simul
       ms < atMs ? correctView(victim, ms) : isSilent ? undefined : { branch: prefix, atMs };
     return { view: (member, ms) => (member === victim ? stuck(ms) : correctView(member, ms)), isAcknowledged: always };
   }
-  // With finality by depth, a correct member can follow a side branch for as many blocks as the depth allows.
+  // A block is final only `depth` blocks later, so a correct member may follow a side branch for that many blocks.
   const side = branches.grow("side", prefix, atMs, (timeMs) => (timeMs === sentMs ? copies : 1));
   const returnsMs = side[prefix.length + shape.depth]?.atMs ?? 0;
   return {

@@ -13,7 +13,7 @@ import { loopbackSpec, type RpcCall, rpcMember } from "./rpc-network.ts";
 const funderKey = "11".repeat(32);
 export const funderAddress = addressOf(fromHex(funderKey));
 
-/** Handles a call to a member. `forward` returns the chain's result, optionally for different parameters. */
+/** Intercepts a call to a member. `forward` passes the call to the chain, optionally with different parameters. */
 export type Interceptor = (
   call: RpcCall & { readonly member: number },
   forward: (params?: readonly unknown[]) => Promise<unknown>,
@@ -28,7 +28,7 @@ export interface EvmNetworkOptions {
   readonly operations?: Readonly<Record<string, number>>;
 }
 
-/** Starts a real EVM behind one proxy for each member. All of them stop when the test finishes. */
+/** Starts one real EVM chain and, for each member, a proxy to it. Everything stops when the test finishes. */
 export async function evmNetwork({ onTestFinished }: TestContext, options: EvmNetworkOptions = {}) {
   const { members = 3, accounts = 4, workers = 1, hardfork = "cancun", hasFunder = true } = options;
   const { operations = { transfer: 1, token_transfer: 1, call: 1 } } = options;
@@ -45,7 +45,7 @@ export async function evmNetwork({ onTestFinished }: TestContext, options: EvmNe
   const credentials = await mkdtemp(join(tmpdir(), "orrery-evm-"));
   const files = { "accounts-key": "07".repeat(32), accounts: String(accounts), "funder-key": funderKey };
   for (const [name, text] of Object.entries(files)) await writeFile(join(credentials, name), text);
-  // Anvil reports a block shortly before it has stored its state.
+  // Anvil reports a block shortly before it has stored the block's state, so the latest blocks do not count as final.
   const section = { preset: "evm", final: { depth: 2 }, accounts, ...(hasFunder && { fundFrom: funderKey }) };
   const spec = loopbackSpec(
     { chain: section },

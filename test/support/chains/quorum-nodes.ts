@@ -44,7 +44,7 @@ export class QuorumNodes {
     return (await this.block(ordinal)).number;
   }
 
-  /** Waits until a node has `by` blocks above the height `from`. */
+  /** Waits until a node has reached the height `from + by`. */
   async waitForGrowth(ordinal: number, from: number, by: number): Promise<void> {
     await eventually(
       `node ${ordinal} reaches height ${from + by}`,

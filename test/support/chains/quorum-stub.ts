@@ -164,7 +164,7 @@ export class StubChain {
 /** One node, which serves JSON-RPC over HTTP and WebSocket. */
 export class StubNode {
   readonly endpoint: Endpoint;
-  /** The handling of the next transactions, in order. The default is `take`, which accepts a transaction. */
+  /** A queue that sets how each upcoming transaction is handled. If it is empty, transactions are accepted. */
   readonly nextHandlings: TransactionHandling[] = [];
   /** The methods that were called over HTTP. */
   readonly calls: string[] = [];

@@ -21,7 +21,7 @@ export interface RpcCall {
   readonly params: readonly unknown[];
 }
 
-/** A result that makes a member close the connection without a response. */
+/** A handler returns this value to make the member close the connection without a response. */
 export const disconnect = Symbol("disconnect");
 
 /** Starts a JSON-RPC server on loopback. An exception in the handler becomes an error response. */
@@ -58,7 +58,7 @@ export function chainExperiment(network: object, workload: object, rest: object 
   return parseExperiment(JSON.stringify(input), "test.yaml").experiment;
 }
 
-/** Plans a run as a driver receives it, except that requests go to the ports of the endpoints. */
+/** Returns the run spec that a driver would receive, changed so that requests use the ports in the endpoint URLs. */
 export function loopbackSpec(network: object, workload: object, endpoints: readonly Endpoint[]): RunSpec {
   const deployment = { namespace: "n", endpoints, podSelector: {}, conductorUrl: "http://c" };
   const planned = planRun(chainExperiment(network, workload), "run-1", deployment);
@@ -79,7 +79,7 @@ export function judgeState(spec: RunSpec, observations: unknown, measureFromMs =
 /**
  * Records the state of a network under load, and evaluates it with the state checker.
  *
- * @param waitMs Shortens the wait after the load, for a test in which the evidence never arrives
+ * @param waitMs The longest wait for evidence after the load. Lower it in tests in which the evidence never arrives.
  */
 export async function checkState(
   spec: RunSpec,

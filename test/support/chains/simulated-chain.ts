@@ -25,14 +25,14 @@ export const settleMs = 30_000;
 /** One member's view of the chain at one instant. From height `branch.from` on, its blocks belong to `branch`. */
 export interface View {
   readonly head: number;
-  /** Overrides the final height of a chain with `reportsFinal`. */
+  /** Overrides the final height that the member reports. Applies only if the chain sets `reportsFinal`. */
   readonly final?: number;
   readonly branch?: { readonly name: string; readonly from: number };
   /** The number of recent blocks that the member keeps. */
   readonly keeps?: number;
   /** If true, the member returns blocks without their transactions. */
   readonly hasOnlyHeaders?: boolean;
-  /** The log position whose entry is missing (`lacks`) or different (`changes`). */
+  /** The member's log has no entry at position `missingEntry`, and has an altered entry at position `changes`. */
   readonly missingEntry?: number;
   readonly changes?: number;
 }
@@ -40,9 +40,9 @@ export interface View {
 /** A chain whose state is a function of time. Tests replace parts of it to introduce a defect. */
 export interface SimulatedChain {
   members: number;
-  /** The ordinals of the validators whose identities the last members duplicate. */
+  /** The ordinals of the validators that have a twin: an extra member, numbered last, that uses the same identity. */
   twins?: readonly number[];
-  /** Groups of one pod each. Their ordinals follow those of the members. */
+  /** Additional pod groups, each with one pod. These pods are numbered after the members. */
   groupPods?: readonly Pick<Endpoint, "group" | "followsChain">[];
   workers: number;
   blockMs: number;
@@ -59,7 +59,7 @@ export interface SimulatedChain {
   idOf?(sentMs: number): string;
   /** Returns the heights of the blocks that contain a transaction. */
   inclusionHeights(id: string, sentMs: number): number[];
-  /** Overrides the transactions that `placesOf` assigned to a block, so that branches can differ. */
+  /** Overrides the transactions that `inclusionHeights` assigned to a block, so that branches can differ. */
   contentsOf?(height: number, branch: string, planned: (height: number) => string[]): string[];
   /** Returns a member's response latency. */
   latencyMs(member: number): number;
@@ -147,7 +147,7 @@ export function healthyChain(seed: number): SimulatedChain {
   return chain;
 }
 
-/** Observes a simulated chain under load with the real recorder, writes and reads its files, and evaluates them. */
+/** Records a simulated chain under load with the real recorder, saves and reloads the recording, and evaluates it. */
 export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
   const clock = new VirtualClock();
   const { random } = randomOf(seed + 1_000);

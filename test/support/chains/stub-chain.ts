@@ -19,14 +19,14 @@ export const stubSection = {
 
 const digest = (text: string): string => createHash("sha256").update(text).digest("hex").toUpperCase();
 
-/** The ways in which a stub differs from a chain with a block at every height. */
+/** Options that make the stub chain irregular. By default, it has a readable block at every height. */
 export interface StubShape {
   readonly firstHeight?: number;
   /** Every height that is a multiple of this number has no block. */
   readonly emptyEvery?: number;
   /** The chain grows by one block with each transaction, and not with time. */
   readonly needsTransactions?: boolean;
-  /** The number of latest heights that cannot be read. */
+  /** The number of most recent blocks that cannot be read yet. */
   readonly indexLag?: number;
   /** The number of heights that pass before a transaction is included. */
   readonly inclusionDelay?: number;

@@ -27,7 +27,7 @@ export interface SimulatedLinks {
   /** The faults, as written in an experiment file. */
   readonly faults?: readonly Readonly<Record<string, unknown>>[];
   readonly profile?: Parameters<typeof planProfile>[0];
-  /** Returns a link's actual shape, if it differs from the requested one. `atMs` counts from the measure phase. */
+  /** Returns a link's actual delay, loss and other settings. `atMs` is the time since the measure phase began. */
   readonly actual?: (requested: LinkShape, link: Link, atMs: number) => LinkShape;
 }
 

@@ -14,7 +14,7 @@ export interface SimulatedOperation {
   readonly completedMs: number;
   readonly outcome: string;
   readonly attempts: number;
-  /** The operation's access to a key, or null if only its times are recorded. */
+  /** The key and value that the operation read or wrote, or null if only the operation's timing is recorded. */
   readonly access?: SimulatedAccess | null;
 }
 
@@ -22,7 +22,7 @@ interface SimulatedAccess {
   readonly key: string;
   /** A number that identifies the value, or null if there is no value. */
   readonly value: number | null;
-  /** The effect of a write, as stored in `events.parquet`. */
+  /** Indicates whether a write took effect, such as `once` or `unknown`, as stored in `events.parquet`. */
   readonly effect: string | null;
 }
 
@@ -98,7 +98,7 @@ export function simulate(options: LoadOptions = {}): SimulatedOperation[] {
   return options.editOperations?.(operations) ?? operations;
 }
 
-/** Gives each operation a unique key, so that histories are linearizable. Reads return values of an earlier run. */
+/** Gives each operation a unique key, so the history is linearizable. Reads find a value left by an earlier run. */
 function accessOf(operation: string, index: number, outcome: string): SimulatedAccess | null {
   const key = `k${index}`;
   if (operation === "get") {

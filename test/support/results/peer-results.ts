@@ -3,7 +3,7 @@ import { peerTables } from "../../../checkers/delivery/tables.ts";
 import { writeTable } from "../../../workloads/core/write-parquet.ts";
 import { uniformRandom } from "../random.ts";
 
-/** A ring of peers, each also linked to the peers five positions away, and a period in which it is split in half. */
+/** A ring of peers, each also linked to the peers five positions away. During `cut`, the ring is split in half. */
 export interface SimulatedPeers {
   readonly peers: number;
   /** The bounds of the measure phase, in milliseconds since the Unix epoch. */
@@ -16,7 +16,7 @@ const second = 1_000;
 /** Peers sample their links once per second, at an arbitrary offset within the second. */
 const sampleOffsetMs = 400;
 
-/** Writes the tables that the simulated peers would report to a run folder. */
+/** Writes the simulated peers' report tables to a run folder. */
 export async function writePeerTables(
   folder: string,
   { peers, measureFromMs, measureToMs, cut }: SimulatedPeers,

@@ -12,19 +12,19 @@ export interface SimulatedReplication {
    * earlier, Infinity if never, and NaN if unknown. `write` is the index among the worker's acknowledged writes.
    */
   readonly delayMs: (write: number, member: number, operation: SimulatedOperation) => number;
-  /** Returns the uncertainty of the time: the write may have become visible up to this many milliseconds earlier. */
+  /** Returns the uncertainty of `delayMs`: the write may have become visible up to this many milliseconds earlier. */
   readonly uncertaintyMs?: (write: number, member: number) => number | undefined;
   readonly members?: Partial<ReplicationResult["members"][number]>;
 }
 
 const us = (ms: number): bigint => BigInt(Math.round(ms * 1000));
 
-/** The write operations that the members' feeds report. */
+/** The names of the write operations whose replication to the members is tracked. */
 const trackedOperations = Object.values(systems).flatMap(
   (system: AnySystem) => system.judged?.replication ?? system.writes,
 );
 
-/** Returns one worker's acknowledged writes that the feeds report, in their original order. */
+/** Returns the acknowledged writes of one worker whose replication is tracked, in their original order. */
 export function followedWrites(workerOperations: readonly SimulatedOperation[]): SimulatedOperation[] {
   return workerOperations.filter(({ operation, outcome }) => trackedOperations.includes(operation) && outcome === "ok");
 }

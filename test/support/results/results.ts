@@ -50,7 +50,7 @@ const defaults: Required<Pick<RunOptions, "run" | "experiment" | "cooldownMs" | 
   ],
 };
 
-/** The options of a run, with a value for each that has a default. */
+/** The options of a run after the defaults have been applied. */
 export type Settings = RunOptions & typeof defaults & typeof defaultLoad;
 
 /** Writes a complete run folder and returns the simulated operations from which all of its numbers are derived. */

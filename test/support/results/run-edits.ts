@@ -45,7 +45,7 @@ export const changeOperations =
 
 /** Returns options whose only objective is this upper bound. */
 export const withUpperBound = (metric: string, max: string): RunOptions => ({ objectives: [{ metric, max }] });
-/** Returns options with a single objective, in which writes reach all members after 60 ms by default. */
+/** Returns options for a run with one objective. By default, its writes reach all members after 60 ms. */
 export const replication = (
   changes: Partial<SimulatedReplication>,
   objective: Readonly<Record<string, string | number>>,

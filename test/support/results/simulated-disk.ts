@@ -40,18 +40,18 @@ const routines: Readonly<Record<string, { readonly everyMs?: number; readonly st
   },
 };
 
-/** The names of all crash windows between two steps of a sequence, such as `commit 1` after the first commit step. */
+/** Names each gap between two disk operations in which a crash can occur. `commit 1` follows a commit's first step. */
 export const crashWindows = Object.entries(routines).flatMap(([name, { steps }]) =>
   steps.slice(1).map((_, index) => `${name} ${index + 1}`),
 );
 
 export interface Trace {
   readonly diskActivity?: DiskActivity;
-  /** The window in which the crash happened, or null if the crash point was not reached. */
+  /** The entry of `crashWindows` in which the crash happened, or null if the crash point was not reached. */
   readonly window?: string | null;
 }
 
-/** Traces a member during a disk fault, or until a crash point. */
+/** Returns the simulated disk operations of a member during a disk fault, or up to the point at which it crashes. */
 export function traceDisk(fault: WrittenFault, forMs: number, random: () => number): Trace {
   const point = crashPointFields.crashPoint.parse(fault.crashPoint ?? fault.crashAgain);
   if (point === undefined && fault.kind !== "disk") return {};

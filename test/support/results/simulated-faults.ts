@@ -14,7 +14,7 @@ export interface ExecutedFault extends Trace {
   readonly leaderMs: number;
 }
 
-/** Returns the time at which the faults damage the network, null if it is unknown, or undefined without damage. */
+/** Returns the time at which the faults damage the network: null if that time is unknown, undefined if they do not. */
 export type Weakness = (
   faults: readonly ExecutedFault[],
   random: () => number,
@@ -84,7 +84,7 @@ export class SimulatedFaults {
   }
 }
 
-/** Reschedules the faults that are anchored to events. Each pass resolves at least one more start or end. */
+/** Reschedules faults whose start or end depends on another fault. Each pass fixes at least one more of these times. */
 function followAnchors(faults: readonly TimedFault[], executed: ExecutedFault[]): void {
   if (faults[0]?.anchors === undefined) return;
   const planned = [...executed];

@@ -4,7 +4,7 @@ import { median } from "../../../analysis/metrics/numbers.ts";
 import type { RunRecord } from "../../../schema/results/comparison.ts";
 import { uniformRandom } from "../random.ts";
 
-/** Simulates runs that differ only by random variation. The calibration of comparisons is measured on these runs. */
+/** Simulates runs that differ only by random variation. They are used to measure the error rates of run comparisons. */
 
 /** Generates a run with one value for each metric. `factors` multiplies metrics to simulate a real change. */
 export type RunGenerator = (random: () => number, run: string, factors?: Readonly<Record<string, number>>) => RunRecord;
@@ -41,8 +41,8 @@ export const simulatedMedians: Readonly<Record<string, number>> = Object.fromEnt
 );
 
 /**
- * Returns a generator of runs whose latency percentiles (ten by default) have the given coefficient of variation. Half
- * of the variance is shared by all metrics of a run, because a slow run is slow in all of them.
+ * Returns a generator of runs whose latency metrics (ten by default) have the given coefficient of variation. Half of
+ * the variance is common to all metrics of a run, because in a slow run every latency is higher.
  */
 export function simulatedRuns(
   variation: number,
@@ -87,7 +87,7 @@ export const busyRuns = recorded("run-to-run-busy");
 const recordedValues = ({ served }: RecordedRuns, metric: string): number[] =>
   served.map(({ values }) => values[metric] ?? Number.NaN);
 
-/** Returns the standard deviation of a metric's logarithms, which approximates a small coefficient of variation. */
+/** Estimates a metric's relative variation between runs as the standard deviation of the metric's logarithm. */
 export function recordedVariation(runs: RecordedRuns, metric: string): number {
   const logs = recordedValues(runs, metric).map(Math.log);
   const mean = logs.reduce((sum, value) => sum + value, 0) / logs.length;

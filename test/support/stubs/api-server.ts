@@ -63,7 +63,7 @@ export class BareApiServer {
       ...["--service-account-key-file", join(folder, "accounts.key")],
       ...["--service-account-signing-key-file", join(folder, "accounts.key")],
       ...["--runtime-config", "api/all=true", "--disable-admission-plugins", "ServiceAccount"],
-      // With this feature, kwok's watches fail on an etcd that is too old to report their progress.
+      // WatchList is disabled because it makes kwok's watches fail if etcd is too old to send progress notifications.
       "--feature-gates=WatchList=false",
     ]);
     let controllers: ReturnType<typeof runInBackground> | undefined;

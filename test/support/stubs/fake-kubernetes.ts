@@ -106,7 +106,7 @@ export class FakeKubernetes {
     this.#acceptExecRequests();
   }
 
-  /** Responds to every exec request with output that reports one stopped and killed process. */
+  /** Responds to every exec request with output that reports that one process was stopped and then killed. */
   #acceptExecRequests(): void {
     const sockets = new WebSocketServer({ noServer: true, handleProtocols: () => "v5.channel.k8s.io" });
     this.#server.on("upgrade", (request, socket, head) => {

@@ -32,8 +32,8 @@ async function stageOptions(): Promise<string[]> {
 }
 
 /**
- * Removes terminating pods by UID, as a kubelet does. The equivalent kwok stage deletes by name after each update, so
- * it can delete a pod's replacement.
+ * Removes terminating pods by UID, as a kubelet does. kwok's built-in rule for this deletes pods by name after each
+ * update, so it could delete a replacement pod that has the same name.
  *
  * @returns a function that stops the removal and returns the errors that occurred
  */

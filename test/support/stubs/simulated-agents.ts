@@ -14,8 +14,8 @@ interface SimulatedPod {
 }
 
 /**
- * Simulates the fault agents of several nodes on the loopback interface. The agents implement the real protocol and
- * compute probe results, in which cut links drop every probe.
+ * Simulates the fault agents of several nodes on the loopback interface. The agents implement the real protocol, but
+ * compute their probe results instead of sending packets. Every probe over a partitioned link counts as lost.
  */
 export class SimulatedAgents {
   /** The address of each node's agent. */

@@ -41,7 +41,7 @@ export class StubCeramic {
   refusing = false;
   /** If set, responses are delayed until this promise resolves. */
   held: Promise<unknown> | undefined;
-  /** If true, open feeds receive no new entries. A race between a write and the feed causes this in js-ceramic. */
+  /** If true, open feeds receive no new entries. This imitates a race in js-ceramic between a write and the feed. */
   stuck = false;
   /** Streams that exist in the network but not on this peer. */
   readonly missing = new Set<string>();
@@ -232,7 +232,7 @@ export class StubCeramic {
   }
 }
 
-/** Stub peers that share one store. `written` is called for each write, and the test publishes it with `show`. */
+/** Stub peers that share one store. Each write calls `onWrite`, and appears in a feed when the test calls `show`. */
 export class StubCeramicNetwork {
   readonly streams = new Map<string, Stream>();
   /** The CIDs of the anchor commits in stream logs. */

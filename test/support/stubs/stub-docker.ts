@@ -5,8 +5,8 @@ import { onTestFinished, vi } from "vitest";
 import { OrreryHome } from "../../../toolchain/home.ts";
 
 /**
- * A stub of `docker` that keeps its state in files. `engine` and `registry` contain lines of
- * `reference id architecture`, and `node` contains image names.
+ * A stub of `docker` that keeps its state in files. The files `engine` and `registry` list one image per line as
+ * `<reference> <id> <architecture>`. The file `node` lists the names of the images on the cluster's node.
  */
 const dockerProgram = `#!/bin/sh
 cd "$(dirname "$0")"
@@ -38,7 +38,7 @@ case "$1" in
 esac
 `;
 
-/** Puts stubs of docker and kind on the PATH that report a running one-node cluster, and sets an empty Orrery home. */
+/** Puts docker and kind stubs on the PATH and sets an empty Orrery home. They report a running one-node cluster. */
 export async function stubDocker() {
   const folder = await mkdtemp(join(tmpdir(), "orrery-docker-"));
   onTestFinished(async () => {

@@ -23,7 +23,7 @@ export class StubPeer {
     this.#clock = clock;
   }
 
-  /** Makes an event visible at the given time and reports it to the stream that is open then, if any. */
+  /** Schedules an event. If a stream is open at that time, the event is sent to it; otherwise it joins the backlog. */
   show(event: string, atUs: number): void {
     this.#clock.schedule(atUs, () => {
       const stream = this.#stream;

@@ -31,13 +31,13 @@ function outcome(result: Partial<BuiltInJudgement>, requirements: Partial<Requir
 const orderOf = (...args: Parameters<typeof outcome>) =>
   outcome(...args).properties.find(({ name }) => name === "order");
 
-test("a property without evidence is unknown, and the judgement reports the missing evidence", () => {
+test("a property is `unknown` if the checker gives no evidence for it, and the result says that evidence is missing", () => {
   const { properties, judgement } = outcome({ held: { size: "9 blocks were measured" } });
   expect(properties.map(({ state }) => state)).toEqual(["unknown", "held"]);
   expect(judgement.unknown).toMatchObject([{ property: "order", text: expect.stringContaining("no evidence") }]);
 });
 
-test("a property that held includes its title and its evidence, without the final period", () => {
+test("a property that held is reported with its title and its evidence text, with the trailing period removed", () => {
   expect(orderOf(held)).toEqual({
     name: "order",
     checker: "blocks",
@@ -79,7 +79,7 @@ test("a violation or an `unknown` entry for one property does not affect another
 });
 
 describe("an objective", () => {
-  test("marks a violation within its bound as allowed, and the property remains violated", () => {
+  test("marks a violation as allowed if the count is within the objective's limit, but the property stays `violated`", () => {
     expect(orderOf({ ...held, ...violation }, { objectives: atMost(2) })).toMatchObject({
       state: "violated",
       allowed: true,
@@ -87,21 +87,21 @@ describe("an objective", () => {
     expect(orderOf({ ...held, ...violation }, { objectives: atMost(1) })).not.toHaveProperty("allowed");
   });
 
-  test("leaves the property unknown if the evidence is incomplete, because there may be more violations", () => {
+  test("that allows a violation leaves the property `unknown` if evidence is incomplete, as there may be more violations", () => {
     expect(orderOf({ ...violation, ...unknownOrder }, { objectives: atMost(2) })?.state).toBe("unknown");
   });
 
   test.each([
-    ["is strict", { description: "", metric: "swaps", max: 0, strict: true }],
+    ["is declared `strict`", { description: "", metric: "swaps", max: 0, strict: true }],
     ["has no metric", { description: "" }],
-  ] as const)("cannot allow a violation kind that %s", (_, swap) => {
+  ] as const)("cannot allow a violation whose kind %s", (_, swap) => {
     const { violations } = outcome(violation, { objectives: atMost(2) }, { ...checker, violations: { swap } });
     expect(violations).toMatchObject([{ property: "order", isAllowed: false }]);
   });
 });
 
 describe("a waiver", () => {
-  test("allows a violation, which is still mentioned in the result", () => {
+  test("allows a violation of the waived property, but the result still mentions the violation", () => {
     const { properties, violations } = outcome({ ...held, ...violation }, { waive: ["order"] });
     expect(properties[0]).toMatchObject({
       state: "not-checked",
@@ -117,7 +117,7 @@ describe("a waiver", () => {
     expect(outcome(unknownAll, { waive: ["order"] }).judgement.unknown).toEqual(unknownAll.unknown);
   });
 
-  test("of all properties removes every `unknown` entry, unless an objective uses a metric of the checker", () => {
+  test("that covers all properties removes every `unknown` entry, unless an objective uses one of the checker's metrics", () => {
     const waive = ["order", "size"];
     expect(outcome(unknownAll, { waive }).judgement.unknown).toEqual([]);
     expect(outcome(unknownAll, { waive, objectives: atMost(9, "bytes") }).judgement.unknown).toHaveLength(1);
@@ -130,17 +130,17 @@ describe("undeclared property names", () => {
     { notChecked: { ordre: "one block" } },
     { notApplicable: ["ordre"] },
     { unknown: [{ property: "ordre", text: "", fix: "" }] },
-  ])("are rejected in %j", (result) => {
+  ])("cause an error if the checker returns %j", (result) => {
     expect(() => outcome(result)).toThrow(/property ordre/);
   });
 
-  test("are rejected in a violation kind, because the violation would not appear under any property", () => {
+  test("cause an error if a violation kind refers to one, because the violation would not be listed under any property", () => {
     const violations = { swap: { description: "", property: "ordre" } };
     expect(() => outcome(violation, {}, { ...checker, violations })).toThrow(/kind swap violates none/);
   });
 });
 
-test("a checker that declares only metrics reports no properties and keeps its `unknown` entries", () => {
+test("a checker that declares metrics but no properties still has its `unknown` entries reported", () => {
   const { properties, judgement } = outcome(unknownAll, {}, { ...checker, properties: {} });
   expect(properties).toEqual([]);
   expect(judgement.unknown).toEqual(unknownAll.unknown);
@@ -152,7 +152,10 @@ test.each<[Partial<BuiltInJudgement>, string, string]>([
   [{ held: { blocks: "9 blocks were read" } }, "held", "9 blocks were read"],
   [{ notChecked: { blocks: "there is one block" } }, "not-checked", "there is one block"],
   [unknownAll, "unknown", "no block was read"],
-])("a checker without `properties` gets a default property when it returns %j", (result, state, text) => {
-  const { properties } = outcome(result, {}, { name: "blocks", title: "Blocks", metrics: {} });
-  expect(properties).toEqual([{ name: "blocks", checker: "blocks", title: "Blocks", state, text }]);
-});
+])(
+  "a checker that declares no `properties` gets one default property, whose state is derived from the result %j",
+  (result, state, text) => {
+    const { properties } = outcome(result, {}, { name: "blocks", title: "Blocks", metrics: {} });
+    expect(properties).toEqual([{ name: "blocks", checker: "blocks", title: "Blocks", state, text }]);
+  },
+);

@@ -60,7 +60,7 @@ test("a checker reads the operations of the run, and objectives can use its metr
   expect(summary.checks).toContainEqual({ check: "forks", title: "Forks", outcome: "passed", text: healthy.coverage });
 });
 
-test("a violation fails the run without an objective, and appears in all reports and in the fault search findings", async () => {
+test("a violation fails the run even if no objective covers it, and appears in all reports and in the fault search findings", async () => {
   const analysis = await analyseWithJudgement(forked);
   const { summary, completeRun } = analysis;
   expect(summary.verdict).toBe("fail");
@@ -86,9 +86,14 @@ test("a violation fails a run that would otherwise be invalid because of a busy 
 });
 
 test.each([
-  ["passes the run if the violation count is within its bound", forked, 2, "pass"],
-  ["fails the run if the violation count exceeds its bound", forked, 1, "fail"],
-  ["does not hide a violation that its metric does not count", { ...forked, metrics: { forks: 0 } }, 0, "fail"],
+  ["passes the run if the violation count is within the objective's limit", forked, 2, "pass"],
+  ["fails the run if the violation count exceeds the objective's limit", forked, 1, "fail"],
+  [
+    "does not let the run pass if the checker reports a violation while the metric is 0",
+    { ...forked, metrics: { forks: 0 } },
+    0,
+    "fail",
+  ],
 ])("an objective on a checker's metric %s", async (_, result, max, verdict) => {
   expect((await analyseWithJudgement(result, { objectives: [{ metric: "forks", max }] })).summary.verdict).toBe(
     verdict,
@@ -127,7 +132,7 @@ test("a checker is not applied to a run that was started without it", async () =
   expect((await analyseWithJudgement(forked, {}, [])).summary.verdict).toBe("pass");
 });
 
-test("a checker without `properties` gets one property named after it, with its coverage text as evidence", async () => {
+test("a checker that declares no `properties` gets one with the checker's name, and its `coverage` text is the evidence", async () => {
   const { summary } = await analyseWithJudgement(healthy);
   expect(summary.verdict).toBe("pass");
   expect(summary.properties).toContainEqual({
@@ -149,17 +154,22 @@ test("a run passes if its violated property is waived", async () => {
 });
 
 test.each([
-  ["evidence for both is valid", { held: { order: "9 blocks", size: "9 blocks" } }, "pass", "held"],
-  ["evidence for only one is invalid", { held: { order: "9 blocks" } }, "invalid", "unknown"],
-  ["empty evidence is invalid", { held: { order: "9 blocks", size: "" } }, "invalid", "unknown"],
-  ["a misspelled property name is invalid", { held: { order: "9 blocks", sise: "9 blocks" } }, "invalid", "unknown"],
+  ["valid if the checker returns evidence for both", { held: { order: "9 blocks", size: "9 blocks" } }, "pass", "held"],
+  ["invalid if the checker returns evidence for only one", { held: { order: "9 blocks" } }, "invalid", "unknown"],
+  ["invalid if the evidence for one is empty", { held: { order: "9 blocks", size: "" } }, "invalid", "unknown"],
   [
-    "evidence for one and a reason to skip the other is valid",
+    "invalid if the checker misspells a property name",
+    { held: { order: "9 blocks", sise: "9 blocks" } },
+    "invalid",
+    "unknown",
+  ],
+  [
+    "valid if the checker returns evidence for one and a reason to skip the other",
     { held: { order: "9 blocks" }, notChecked: { size: "no limit is set" } },
     "pass",
     "not-checked",
   ],
-])("a run whose checker has two properties and returns %s", async (_, result, verdict, size) => {
+])("with a checker that has two properties, the run is %s", async (_, result, verdict, size) => {
   const analysis = await analyseWithJudgement({ metrics: {}, coverage: "", ...result }, {}, ["blocks"]);
   expect(statesOf(analysis)).toMatchObject({ verdict, size });
   expect(analysis.summary.valid).toBe(verdict === "pass");

@@ -106,7 +106,7 @@ const upgradedRun = (observed: typeof newVersion, container?: string) =>
     editConductor: (conductor) => withUpgrade(observed, conductor),
   });
 
-test("a pod replaced by an upgrade is attributed to the action, and the report shows its versions over time", async () => {
+test("a pod replacement during an upgrade is attributed to the upgrade, and the report shows the member's images over time", async () => {
   const analysis = await upgradedRun(newVersion);
   const { summary } = analysis;
   expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ meanwhile: { lasted_ms: 2_000 } }] });
@@ -125,7 +125,7 @@ test.each([
   expect(summary.reasons).toMatchObject([{ check: "faults", text }]);
 });
 
-test("an upgrade is not verified if the new image runs in a different container than the one requested", async () => {
+test("an upgrade makes the run invalid if the new image runs in a different container than the one requested", async () => {
   expect((await upgradedRun(newVersion, "kv")).summary.reasons).toEqual([]);
   const text = "Fault 1 (upgrade): kv-2 was not seen to serve with orrery/kv:2.";
   expect((await upgradedRun(newVersion, "side")).summary.reasons).toMatchObject([{ check: "faults", text }]);
@@ -142,7 +142,7 @@ test("the version chart shows the image that changed, even if it is not in the f
   expect(JSON.stringify(figure)).toMatch(/kv-2: orrery\/kv:1 from [^,]+, orrery\/kv:2 from/);
 });
 
-/** Analyses a run in which a request action was sent to two members 4 s into the measure phase. */
+/** Analyses a run with a `request` action, which sends an HTTP request to two members 4 s into the measure phase. */
 function requestRun(outcome: Pick<FaultEvidence, "applied" | "reason">, ...results: (readonly [boolean, string])[]) {
   const action = { index: 0, kind: "request" as const, target: { ordinals: [0, 1] } };
   return analyseSimulatedRun({
@@ -165,7 +165,7 @@ function requestRun(outcome: Pick<FaultEvidence, "applied" | "reason">, ...resul
 
 const voted = [true, "responded with status 200, vote counted"] as const;
 
-test("a request action is reported with its responses, and its impact is also measured after the responses", async () => {
+test("a `request` action is reported with the members' responses, and its impact on the load is still measured after they arrive", async () => {
   const analysis = await requestRun({ applied: true }, voted, voted);
   const { summary } = analysis;
   expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ failover: { state: "none" } }] });

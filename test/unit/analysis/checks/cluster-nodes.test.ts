@@ -51,7 +51,7 @@ const incident = {
   pods: ["kv-1"],
 };
 
-test("the summary warns if the nodes could not be watched", async () => {
+test("the summary has a warning if the cluster's nodes could not be monitored", async () => {
   const { summary } = await analyseScenario({ environment: { nodeWatchProblem: "connection refused" } });
   expect(summary.verdict).toBe("pass");
   expect(summary.warnings.map(({ text }) => text).join()).toMatch(/nodes could not be watched.*: connection refused\./);
@@ -95,7 +95,7 @@ test("a pod that is never scheduled makes the run invalid, and a long scheduling
   });
 });
 
-test("a majority of members on one node causes a warning, unless the cluster has no other node", async () => {
+test("the summary warns if most members run on the same node, unless the cluster has no other node", async () => {
   const warningsOf = async (scenario: Scenario) =>
     (await analyseScenario(scenario)).summary.warnings.map(({ text }) => text);
   expect(await warningsOf({})).toEqual([]);

@@ -92,6 +92,6 @@ test("a restart that Kubernetes delays causes a warning and extends the fault pe
   expect(endsOf(evidenceWith({ ...late, restartedAtMs: null }))).toEqual([Infinity, Infinity]);
 });
 
-test("a container kill does not count as a pod replacement, so the pod's links must still be measured", () => {
+test("killing a container does not count as replacing its pod, so the pod is not exempt from link measurements", () => {
   expect(podsReplaced([evidenceWith()], { fromAtMs: actedAtMs, toAtMs: actedAtMs + 1_000 })).toEqual(new Set());
 });

@@ -4,7 +4,7 @@ import { renderReport } from "../../../../analysis/report/html/run-page.ts";
 import type { FaultEvidence } from "../../../../schema/run/spec.ts";
 import { analyseSimulatedRun } from "../../../support/results/analysed-run.ts";
 
-/** Analyses the default run with one copy of its kill fault for each edit. Each copy is triggered at height 20. */
+/** Analyses a run with one kill fault at block height 20 for each argument, which edits that fault's evidence. */
 const atHeight = (...edits: ((kill: FaultEvidence) => Partial<FaultEvidence>)[]) =>
   analyseSimulatedRun({
     editSpec: (spec) => ({
@@ -20,7 +20,7 @@ const observedHeight = (height: number) => () => ({ height: { wanted: 20, seen: 
 const faultFindings = <One extends { check: string }>(findings: readonly One[]) =>
   findings.filter(({ check }) => check === "faults");
 
-test("the report shows the block height of a fault, with a warning only if it is more than one block late", async () => {
+test("the report shows the block height at which a fault was injected, and warns only if it was more than one block late", async () => {
   const analysis = await atHeight(observedHeight(21));
   expect(analysis.summary.verdict).toBe("pass");
   expect(faultFindings(analysis.summary.warnings)).toEqual([]);
@@ -31,7 +31,7 @@ test("the report shows the block height of a fault, with a warning only if it is
 });
 
 test.each([observedHeight(19), () => ({})])(
-  "a fault without evidence that its height was reached makes the run invalid",
+  "a run is invalid if there is no evidence that the chain reached the block height that triggers a fault",
   async (edit) => {
     const { summary } = await atHeight(edit);
     expect(summary.reasons).toMatchObject([{ text: "Fault 1 (kill) has no evidence that its height was reached." }]);
@@ -41,11 +41,14 @@ test.each([observedHeight(19), () => ({})])(
 test.each([
   [{}, "at: {blocks: N}"],
   [{ height: { wanted: 20, seen: null } }, "an earlier block"],
-])("a fault that missed its height makes the run invalid, and a fix is suggested", async (height, fix) => {
-  const { summary } = await atHeight(() => ({ ...height, applied: false, actedAtMs: null, members: [] }));
-  expect(summary.verdict).toBe("invalid");
-  expect(faultFindings(summary.reasons)).toMatchObject([{ fix: expect.stringContaining(fix) }]);
-});
+])(
+  "a run is invalid if a fault that was due at a block height was never injected, and a fix is suggested",
+  async (height, fix) => {
+    const { summary } = await atHeight(() => ({ ...height, applied: false, actedAtMs: null, members: [] }));
+    expect(summary.verdict).toBe("invalid");
+    expect(faultFindings(summary.reasons)).toMatchObject([{ fix: expect.stringContaining(fix) }]);
+  },
+);
 
 test("two height-triggered faults that overlap on the same member make the run invalid", async () => {
   const second = (afterMs: number) => (kill: FaultEvidence) => {

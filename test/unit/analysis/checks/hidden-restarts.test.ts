@@ -29,11 +29,12 @@ test.each([
   ["/run.sh: line 3:     7 Killed                  node main.js", true],
   ["WARN exited: node (exit status 2; not expected)", true],
   ["Aborted transaction 7", false],
-])("the log line %j causes a hidden-restart warning: %s", async (text, warns) =>
-  expect(await causesWarning(text)).toBe(warns),
+])(
+  "checks whether the log line %j suggests that a process restarted inside its container (expected: %s)",
+  async (text, warns) => expect(await causesWarning(text)).toBe(warns),
 );
 
-test("a crash message causes no hidden-restart warning if the container also exited", async () => {
+test("a crash message in the log causes no warning about a hidden restart if the container itself also exited", async () => {
   expect(await causesWarning("Killed", [{ container: "kv", atMs: atMs + 900, exitCode: 137, reason: "Error" }])).toBe(
     false,
   );
@@ -49,12 +50,15 @@ test.each([
   ["while true; do nc -z db 5432 && break; done; exec server", false],
   ["while true; do sleep 60; done", false],
   ["exec server", false],
-])("the script %j causes a restart warning in validation and in the summary: %s", (script, warns) => {
-  for (const fields of [{ "network.command": ["sh", "-c", script] }, { "network.files": { "/run.sh": script } }]) {
-    const { experiment, warnings } = parseExperiment(stringify(withOverrides(experiments.custom, fields)), "x.yaml");
-    expect(warnings.some(({ rule }) => rule.includes("restart a program"))).toBe(warns);
-    const findings = new CheckFindings();
-    hiddenRestartsCheck({ experiment, conductor: {}, crashReports: [] } as unknown as CompleteRun, findings);
-    expect(findings.all).toHaveLength(warns ? 1 : 0);
-  }
-});
+])(
+  "validation and the summary check whether the script %j restarts a program inside its container (expected: %s)",
+  (script, warns) => {
+    for (const fields of [{ "network.command": ["sh", "-c", script] }, { "network.files": { "/run.sh": script } }]) {
+      const { experiment, warnings } = parseExperiment(stringify(withOverrides(experiments.custom, fields)), "x.yaml");
+      expect(warnings.some(({ rule }) => rule.includes("restart a program"))).toBe(warns);
+      const findings = new CheckFindings();
+      hiddenRestartsCheck({ experiment, conductor: {}, crashReports: [] } as unknown as CompleteRun, findings);
+      expect(findings.all).toHaveLength(warns ? 1 : 0);
+    }
+  },
+);

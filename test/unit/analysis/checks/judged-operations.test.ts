@@ -18,7 +18,7 @@ const readBack: Readonly<Record<SystemName, readonly string[]>> = {
   quorum: ["contract_call"],
 };
 
-/** Returns the metrics of a system, with one example of each naming pattern. */
+/** Returns the metric names of a system, with one example for each family, such as latency percentiles. */
 function metricsOf(system: AnySystem): string[] {
   const ofOperations = system.operations.flatMap((name) => [
     ...["success_ratio", "rate", "latency.p50"].map((metric) => `${name}.${metric}`),
@@ -32,7 +32,7 @@ function metricsOf(system: AnySystem): string[] {
   );
 }
 
-/** Returns a bound that any value of the metric meets. */
+/** Returns an objective limit that is so generous that every value of the metric meets it. */
 const boundOf = (metric: string, system: AnySystem) =>
   ({ duration: { max: "24h" }, rate: { max: "100000/s" }, ratio: { max: 1 }, count: { max: 1_000_000 }, value: {} })[
     parseMetric(metric, system)?.kind ?? "count"
@@ -144,7 +144,7 @@ function isAccepted(file: string): boolean {
   }
 }
 
-test("an objective without evidence never passes, and validation rejects it if the experiment cannot provide any", async () => {
+test("an objective never passes if no operation provides data for it, and validation rejects it if no operation ever could", async () => {
   let passed = 0;
   await fc.assert(
     fc.asyncProperty(runs, async (run) => {

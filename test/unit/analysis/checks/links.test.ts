@@ -50,9 +50,9 @@ describe.each(faults)("the link fault %j", (fault, finding) => {
 });
 
 test.each([
-  ["is not reported as packet loss", { kind: "delay", delay: "50ms" }],
-  ["is not taken as evidence of a loss fault that was never applied", { kind: "loss", share: 0.24 }],
-])("a pod whose agent stopped reporting probes %s", (_, fault) => {
+  ["are not reported as packet loss", { kind: "delay", delay: "50ms" }],
+  ["are not accepted as evidence for a packet loss fault that was never applied", { kind: "loss", share: 0.24 }],
+])("probes that are missing because a fault agent stopped reporting %s", (_, fault) => {
   const actual: SimulatedLinks["actual"] = (requested) => ({ ...requested, loss: 0 });
   const findings = withNetwork({ faults: [{ ...timing, ...fault }], actual }, ({ periods }) => ({
     periods: periods.map((period) => ({
@@ -68,7 +68,7 @@ test.each([
   expect(findings).toEqual([expect.stringMatching(/^failure of the machine: .* did not report all probes of kv-1,/)]);
 });
 
-test("a wrong bandwidth is attributed to the machine only if unshaped links were also delayed", () => {
+test("a bandwidth that differs from the requested one is blamed on the machine only if links without faults were also slow", () => {
   const links: SimulatedLinks = {
     faults: [{ ...timing, kind: "bandwidth", rate: "10Mbit/s" }],
     actual: () => unshapedLink,
@@ -85,7 +85,7 @@ test("a wrong bandwidth is attributed to the machine only if unshaped links were
 
 describe("a delay fault on all links, on a machine that intermittently delays most packets", () => {
   const delay = { ...timing, kind: "delay", delay: "50ms" };
-  /** @param heldMs The extra median delay in each period. The fastest packets are not affected. */
+  /** @param heldMs The median delay that the machine adds in each measurement period. It spares the fastest packets. */
   const failuresWith = (heldMs: readonly number[], actualMs = 50): string[] =>
     withNetwork(
       { faults: [delay], actual: (requested) => ({ ...requested, delayMs: requested.delayMs && actualMs }) },
@@ -100,12 +100,12 @@ describe("a delay fault on all links, on a machine that intermittently delays mo
       }),
     ).filter((text) => text.startsWith("failure"));
 
-  test("is measured relative to the periods without machine delay", () => {
+  test("is measured against the periods in which the machine added no delay", () => {
     expect(failuresWith([12, 0, 0])).toEqual([]);
     expect(failuresWith([12, 0, 0], 56)).toEqual([expect.stringMatching(/^failure: .* off the 50 ms/)]);
   });
 
-  test("blames the machine for excess delay only if unshaped links also stalled and the fastest packets were on time", () => {
+  test("has its excess delay blamed on the machine only if links without the fault were slow too and the fastest packets were on time", () => {
     expect(failuresWith([1, 5, 0])).toEqual([expect.stringMatching(/^failure of the machine: .* off the 50 ms/)]);
     expect(failuresWith([0, 5, 0])).toEqual([expect.stringMatching(/^failure: /)]);
     expect(failuresWith([1, 5, 0], 0)).toEqual([expect.stringMatching(/^failure: /)]);
@@ -131,7 +131,7 @@ describe("links that no fault targets", () => {
     expect(findingsFor({ faults: [cutOne], actual }).join()).toMatch(finding);
   });
 
-  test("cause only a busy-machine warning if all of them are delayed equally", () => {
+  test("cause only a warning about a busy machine if they all have the same extra delay", () => {
     const delay = { ...cutOne, kind: "delay", delay: "50ms" };
     const actual: SimulatedLinks["actual"] = (requested, _, atMs) => ({
       ...requested,
@@ -182,7 +182,7 @@ describe("a member that is killed while its links are delayed", () => {
   const kill = { ...fault, index: 1, kind: "kill", links: undefined, shape: undefined, members: [member] };
   const unmeasured = { ...during.pods, "kv-1": "" };
   const others = during.links.filter(({ from, to }) => from !== "kv-1" && to !== "kv-1");
-  /** @param reappliedAfterMs The time from the replacement's readiness until its links were shaped and measured. */
+  /** @param reappliedAfterMs The time from when the replacement pod is ready until its links are delayed again. */
   const findingsAfter = (reappliedAfterMs: number, links = during.links): string[] => {
     const reappliedAtMs = readyAtMs + reappliedAfterMs;
     const pods = { ...during.pods, "kv-1": "new" };
@@ -212,7 +212,7 @@ describe("a member that is killed while its links are delayed", () => {
     expect(findingsAfter(-1_000, unshaped).join()).toMatch(/failure: .*kv-1 had a delay of .* off the 60 ms asked for/);
   });
 
-  test("needs no delay on its replacement only if the replacement was deleted before the delay started", () => {
+  test("passes the check with an undelayed replacement pod only if that pod was deleted before the delay fault began", () => {
     const earlier = { ...member, goneAtMs: during.fromAtMs - 4_000, readyAtMs: during.fromAtMs - 3_000 };
     const faults = [fault, { ...kill, actedAtMs: earlier.goneAtMs, members: [earlier] } as unknown as FaultEvidence];
     const goneAt = (goneAtMs: number | null): string[] => {
@@ -224,7 +224,7 @@ describe("a member that is killed while its links are delayed", () => {
     expect(goneAt(null)).toHaveLength(1);
   });
 
-  test("fails the check if its replacement serves without the delay for part or all of the remaining fault", () => {
+  test("fails the check if its replacement pod serves without the delay for any part of the fault's remaining duration", () => {
     const finding = (time: string) =>
       `failure: fault 1 (delay): the pod that replaced kv-1 served for ${time} without it.`;
     expect(findingsAfter(2_000)).toEqual([finding("2 s")]);
@@ -261,14 +261,14 @@ describe("fault agents", () => {
   });
 });
 
-test("a link profile is verified in networks of 3 and 40 members", () => {
+test("the latencies of the `two-regions` link profile are verified in networks of 3 and 40 members", () => {
   const links: SimulatedLinks = { profile: "two-regions", faults: [cutOne] };
   expect(findingsFor(links)).toEqual([]);
   expect(findingsFor(links, 40)).toEqual([]);
   expect(findingsFor({ ...links, actual: () => unshapedLink }).join()).toMatch(/off the 40 ms asked for/);
 });
 
-test("a link profile fails the check if it was not measured at the start of the measure phase", () => {
+test("a link profile fails the check if no measurement confirms that it was in effect when the measure phase began", () => {
   const findings = withNetwork({ profile: "two-regions", faults: [cutOne] }, ({ periods }) => ({
     periods: periods.filter(({ faults }) => faults.length > 0),
   }));

@@ -55,7 +55,7 @@ test("every validity check has a passing case and a failing or warning case", ()
   expect(cases.filter((one) => one.passes.length === 0 || one.fails.length + one.warns.length === 0)).toEqual([]);
 });
 
-test("docs/invalid.md has a section for each check that contains the check's title", async () => {
+test("docs/invalid.md has a section for each check, and the section contains the check's title", async () => {
   const sections = (await readFile("docs/invalid.md", "utf8")).split("\n## ");
   for (const [check, texts] of Object.entries(checkTexts)) {
     const section = sections.find((one) => one.startsWith(`${check}\n`));
@@ -109,7 +109,7 @@ test("a run fails if it misses an objective on a machine with spare CPU", async 
 test.each([
   ["the machine was busy", withCpuSamples({ nodeBusy: 1 })],
   ["the driver dropped operations", counters((get) => ({ offered: get.offered + 9, dropped: 9 }))],
-] as const)("lost writes fail a run although %s", async (_, edit) => {
+] as const)("a run that lost writes fails instead of being invalid, even if %s", async (_, edit) => {
   const lost = durability({ lost: 1 });
   const editWorker = (worker: WorkerResult) => lost(edit(worker) as WorkerResult);
   const objectives = [...(longOutage.objectives ?? []), { metric: "lost_writes", max: 0 }];
@@ -126,7 +126,7 @@ test.each([
   expect(summary.reasons.map(({ fix }) => fix)).toEqual([expect.stringMatching(advice)]);
 });
 
-test("a percentile requires enough operations for ten of them to exceed it", () => {
+test("a latency percentile needs enough operations that ten of them are slower than the percentile", () => {
   const needed = (["p50", "p90", "p95", "p99", "p999", "max"] as const).map(operationsNeeded);
   expect(needed).toEqual([20, 100, 200, 1_000, 10_000, 1]);
 });

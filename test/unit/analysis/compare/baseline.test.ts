@@ -38,7 +38,7 @@ describe("a baseline", () => {
     expect(seconds.every(({ offeredRate }) => Math.abs(offeredRate - 100) < 2)).toBe(true);
   });
 
-  test("round-trips through its file, and is rejected if it is corrupt or has another format version", async () => {
+  test("can be written to a file and read back, and the file is rejected if it is corrupt or has another format version", async () => {
     const folder = await temporaryFolder();
     await makeRunFolder(join(folder, "run-1"), { run: "run-1", ratePerSecond: 50, measureMs: 4_000, killAtMs: null });
     const baseline = createBaseline("main", [await readRunRecord(join(folder, "run-1"))], new Date(0));

@@ -8,7 +8,7 @@ const metric = "get.latency.p99";
 const names = (count: number): string[] => Array.from({ length: count }, (_, index) => `v${index}`);
 const options: BisectOptions = { runs: 6, maxRuns: 20, resamples: 200 };
 
-/** Simulates versions with the given medians and relative variation, and counts the runs of each version. */
+/** Simulates versions with the given median latencies and random variation, and counts the runs of each version. */
 function simulateVersions(medians: readonly number[], variation: number) {
   const runCounts = new Map<string, number>();
   const runVersion: VersionRunner = async (version, count) => {
@@ -43,15 +43,15 @@ describe("bisect", () => {
     expect([...runCounts.keys()]).toEqual(["v0", "v3"]);
   });
 
-  test("adds runs of both versions up to maxRuns while the comparison is inconclusive", async () => {
+  test("runs the two compared versions again, up to maxRuns times each, while their comparison is inconclusive", async () => {
     const { runVersion, runCounts } = simulateVersions([20, 20, 20], 0.3);
     const result = await bisect(names(3), runVersion, { ...options, maxRuns: 9 });
     expect(result.outcome).toBe("inconclusive");
     expect([runCounts.get("v0"), runCounts.get("v2"), runCounts.get("v1")]).toEqual([9, 9, undefined]);
   });
 
-  test("skips a version that stays inconclusive and lists the remaining candidates", async () => {
-    // The slowdown of v2 is just below the threshold, so 8 runs cannot classify it as good or bad.
+  test("skips a version whose comparison stays inconclusive, and lists the versions that could be the first bad one", async () => {
+    // The slowdown of v2 is just below the regression threshold, so 8 runs cannot classify it as good or bad.
     const medians = [20, 20, 20.9, 30, 30];
     const { runVersion } = simulateVersions(medians, 0.015);
     const result = await bisect(names(5), runVersion, { ...options, maxRuns: 8 });

@@ -32,11 +32,11 @@ function outcomes(trials: number, sides: (seed: number) => Sides, options: Compa
 const count = (found: readonly Comparison["outcome"][], outcome: Comparison["outcome"]): number =>
   found.filter((one) => one === outcome).length;
 
-/** Returns true if the true rate is at most `p` with 95 % confidence. Failing to refute the bound is not enough. */
+/** Returns true if `hits` in `trials` shows, with 95 % confidence, that the underlying rate is at most `p`. */
 const isRateAtMost = (hits: number, trials: number, p: number): boolean => binomialAtMost(hits, trials, p) <= 0.05;
 const isRateAtLeast = (hits: number, trials: number, p: number): boolean => isRateAtMost(trials - hits, trials, 1 - p);
 
-/** Returns factors that multiply the given metrics (by default, all latencies) by `by`. */
+/** Returns a map that assigns `factor` to each of the given metrics (by default, all latencies). */
 const slower = (factor: number, metrics = Object.keys(simulatedMedians)): Factors =>
   Object.fromEntries(metrics.map((metric) => [metric, factor]));
 
@@ -61,7 +61,7 @@ describe("two sets of runs from the same distribution", () => {
   );
 
   test(
-    "would exceed 6 % false regressions without the correction for multiple comparisons",
+    "would be reported as a regression in over 6 % of trials without the correction for multiple comparisons",
     () => {
       const found = Array.from({ length: 300 }, (_, seed) => {
         const { baseline, candidate } = trial(simulatedRuns(0.2, heavyTailed), 1 + 7_919 * seed, 10);
@@ -74,7 +74,7 @@ describe("two sets of runs from the same distribution", () => {
   );
 
   test(
-    "pass in more than 80 of 100 trials with 2 % variation and ten runs per side",
+    "pass the comparison in more than 80 of 100 trials if each set has ten runs that vary by 2 %",
     () => {
       const found = outcomes(100, (seed) => trial(simulatedRuns(0.02), seed, 10), { resamples: 200 });
       expect(count(found, "pass")).toBeGreaterThan(80);
@@ -83,17 +83,18 @@ describe("two sets of runs from the same distribution", () => {
   );
 });
 
-describe("a slowdown equal to the threshold", () => {
-  // With five runs per side, the interval alone is too narrow, and the rank test is what limits the error rate.
+describe("a slowdown that is exactly at the regression threshold", () => {
+  // With five runs in each set, the confidence interval is too narrow, so only the rank test limits the error rate.
   test.each([5, 10])(
-    "wrongly passes in no more than about 5 % of 1,000 low-noise trials with %d runs per side",
+    "wrongly passes the comparison in at most about 5 % of 1,000 low-noise trials, with %d runs in each set",
     (runs) => {
       const trials = 1_000;
       const metric = "get.latency.p99";
       const maker = simulatedRuns(0.02, normal, [metric]);
       const found = outcomes(trials, (seed) => trial(maker, seed, runs, slower(1.05)), { resamples: 200 });
       const passed = count(found, "pass");
-      // The exact test's level is 4.5 % here, so a 5 % bound cannot be refuted. A rate near 0 would be too strict.
+      // In theory, 4.5 % of these trials pass wrongly, so the count must not be significantly above 5 %. A count near 0
+      // would mean that the comparison is too strict.
       expect(1 - binomialAtMost(passed - 1, trials, 0.05), `${passed} passed wrongly`).toBeGreaterThan(0.05);
       expect(passed).toBeGreaterThan(10);
     },
@@ -101,7 +102,7 @@ describe("a slowdown equal to the threshold", () => {
   );
 });
 
-describe("a 10 % regression with ten runs per side", () => {
+describe("a 10 % regression, with ten baseline runs and ten candidate runs,", () => {
   const power = (trials: number, maker: RunGenerator, factors: Factors): number =>
     count(
       outcomes(trials, (seed) => trial(maker, seed, 10, factors), withoutIntervals),
@@ -109,10 +110,10 @@ describe("a 10 % regression with ten runs per side", () => {
     );
 
   test.each<[string, number, Factors]>([
-    ["in all latencies, with 5 % variation between runs", 0.05, slower(1.1)],
-    ["in one of ten percentiles, with 4 % variation between runs", 0.04, slower(1.1, ["get.latency.p99"])],
+    ["if it affects all latencies and runs vary by 5 %", 0.05, slower(1.1)],
+    ["if it affects one of ten percentiles and runs vary by 4 %", 0.04, slower(1.1, ["get.latency.p99"])],
   ])(
-    "%s, is detected in at least 80 % of trials",
+    "is detected in at least 80 % of trials %s",
     (_, variation, factors) => {
       const found = power(200, simulatedRuns(variation), factors);
       expect(isRateAtLeast(found, 200, 0.8), `${found} of 200 found`).toBe(true);
@@ -121,7 +122,7 @@ describe("a 10 % regression with ten runs per side", () => {
   );
 
   test(
-    "in every median and p90, with the variation of an idle machine, is detected in at least 80 % of trials",
+    "is detected in at least 80 % of trials if it affects every median and p90 and runs vary as on an idle machine",
     () => {
       const metrics = ["put.latency.p50", "put.latency.p90", "get.latency.p50", "get.latency.p90"];
       for (const metric of metrics) expect(recordedVariation(quietRuns, metric)).toBeLessThan(0.05);
@@ -135,7 +136,7 @@ describe("a 10 % regression with ten runs per side", () => {
   );
 
   test(
-    "in achieved_ratio, with the variation of a busy machine, is detected in at least 80 % of trials",
+    "is detected in at least 80 % of trials if it affects achieved_ratio and runs vary as on a busy machine",
     () => {
       const found = power(200, runsLike(busyRuns), { achieved_ratio: 0.9 });
       expect(isRateAtLeast(found, 200, 0.8), `${found} of 200 found`).toBe(true);
@@ -144,7 +145,7 @@ describe("a 10 % regression with ten runs per side", () => {
   );
 
   test(
-    "in latencies, with the variation of a busy machine, is mostly inconclusive and never passes",
+    "is mostly inconclusive and never passes if it affects latencies and runs vary as on a busy machine",
     () => {
       const latencies = Object.keys(simulatedMedians).filter((metric) => !metric.endsWith("p999"));
       expect(recordedVariation(busyRuns, "get.latency.p99")).toBeGreaterThan(0.3);

@@ -14,12 +14,12 @@ import {
   withWritesUpperBound,
 } from "../../../../support/results/run-edits.ts";
 
-/** Makes the first write time out without a record of its key and value. */
+/** Makes the first write time out, and removes its key and value from the record. */
 const withoutAccess: NonNullable<RunOptions["editOperations"]> = (operations) => {
   const first = operations.findIndex(({ operation }) => operation === "put");
   return operations.map((entry, index) => (index === first ? { ...entry, outcome: "timeout", access: null } : entry));
 };
-/** Returns a delay function that applies `delayMs` to every nth write at member 2, and 60 ms otherwise. */
+/** Returns replication delays: every nth write takes `delayMs` to reach member 2, and all other delays are 60 ms. */
 const oneIn =
   (interval: number, delayMs: number) =>
   (write: number, member: number): number =>
@@ -55,7 +55,7 @@ const withRejectedWrites = (objective: Readonly<Record<string, string | number>>
   editOperations: changeOperations(({ operation }) => operation === "put", { outcome: "no_leader" }),
   objectives: [objective],
 });
-/** A run that reads only keys that were never written, so a stale member would return the same results. */
+/** A run that reads only keys that were never written, so its reads cannot reveal a member with stale data. */
 const onlyEmptyReads: RunOptions = {
   ...without("put", { metric: "linearizable", min: 1 }),
   editOperations: (operations) =>

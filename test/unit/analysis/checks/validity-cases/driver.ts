@@ -15,7 +15,7 @@ import {
   withWritesUpperBound,
 } from "../../../../support/results/run-edits.ts";
 
-/** Returns a run in which the first worker reports this ratio of the driver's rate to a reference sender's rate. */
+/** Returns a run with the given `reference_ratio`: the driver's send rate divided by that of a minimal sender. */
 const withReferenceRatio = (reference_ratio: Measurement): RunOptions => ({
   editExperiment: asSystem("quorum", "transfer", { reference: {} }),
   editWorker: firstWorker((worker) => ({ ...worker, own: { reference_ratio } })),

@@ -17,7 +17,7 @@ const withoutIdle = (worker: WorkerResult): WorkerResult => {
   const { idle: _, ...rest } = worker.health;
   return { ...worker, health: rest };
 };
-/** The first two seconds of the measure phase are ten times slower. The fault is injected well after that period. */
+/** A run whose latencies are ten times higher in the first 2 s of the measure phase, long before the fault. */
 const slowStart: RunOptions = {
   measureMs: 12_000,
   killAtMs: 11_000,

@@ -39,7 +39,7 @@ const keptDown = (downMs: number | undefined): RunOptions => ({
   editSpec: (spec) => ({ ...spec, faults: spec.faults.map((planned) => ({ ...planned, forMs: 2_000 })) }),
   editConductor: member(downMs === undefined ? {} : { down: { fromMs: startAtMs, untilMs: startAtMs + downMs } }),
 });
-/** Returns a run in which kv-0 is not ready when the load starts, and a fault of this kind replaced its pod. */
+/** Returns a run in which kv-0 is not ready when the load starts. A fault of the given kind replaces its pod. */
 const unready = (kind: "kill" | "start"): RunOptions => ({
   editConductor: (conductor) => ({
     ...fault(() => ({ kind }))(member({ replacementUid: "uid-kv-0" })(conductor)),
