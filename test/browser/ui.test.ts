@@ -102,7 +102,8 @@ describe.skipIf(!browser.available)("the pages of `orrery ui` in a browser", () 
   });
 
   test("the live page shows the progress of a run to every viewer", async () => {
-    await writeJournal(results, "20260118-120000", [{}]); // A new journal line marks the run as still in progress.
+    // Appends a line to the run's journal, so that the UI treats the run as still in progress.
+    await writeJournal(results, "20260118-120000", [{}]);
     const [first, second] = await Promise.all([
       openServed(chromium, server.url, pages().now),
       openServed(chromium, server.url, server.links.now(), { scheme: "dark" }),

@@ -13,7 +13,7 @@ const shell = ["bash", "coreutils", "findutils", "grep"];
  * Builds substitutes for the official `rust`, `node` and `busybox` images, from the distribution's packages and this
  * machine's Rust and Node.js. The crates of the key-value node are vendored, because builds cannot reach a registry.
  *
- * @returns the tag of the substitute for each official reference
+ * @returns a map from the reference of each official image to the tag of its substitute
  */
 export async function buildCompilerImages(context: BuildContext): Promise<Record<string, string>> {
   await nodeJsImage(context);

@@ -10,11 +10,14 @@ import { resolveTools } from "../../toolchain/toolchain.ts";
 
 /** A Docker Engine to test with. */
 export interface DockerEngine {
-  /** False for the machine's Docker engine, which can pull from registries. */
+  /** True if the tests started this engine, which has no network access. False for the machine's own Docker engine. */
   readonly isPrivate: boolean;
   /** The environment variables for clients of the engine. */
   readonly env: Readonly<Record<string, string>>;
-  /** The prefix for commands that connect to published ports. It is empty for the machine's engine. */
+  /**
+   * A command prefix that runs a program in the engine's network namespace, where published container ports are
+   * reachable. It is empty for the machine's own engine.
+   */
   readonly enter: readonly string[];
   /** Stops a private engine with all its containers. Does nothing for the machine's engine. */
   readonly stop: () => Promise<void>;
@@ -28,7 +31,7 @@ export interface EngineOptions {
    * Loads images into the engine.
    *
    * @param env The environment for the `docker` command
-   * @returns the local tag for each official reference, such as `docker.io/library/node:24@sha256:…`
+   * @returns a map from official image references (`docker.io/library/node:24@sha256:…`) to the loaded images' tags
    */
   readonly loadImages: (env: NodeJS.ProcessEnv) => Promise<Readonly<Record<string, string>>>;
 }
@@ -67,7 +70,10 @@ interface StoredNames {
   readonly Repositories: Record<string, Record<string, string>>;
 }
 
-/** Adds references to the image index of a stopped engine, because Docker assigns digests only to pulled images. */
+/**
+ * Edits the image index of a stopped engine so that official `name@digest` references resolve to locally built images.
+ * Docker itself records digests only for images that it pulled.
+ */
 async function nameImages(data: string, names: Readonly<Record<string, string>>): Promise<void> {
   const [driver = ""] = await readdir(join(data, "image"));
   const file = join(data, "image", driver, "repositories.json");
@@ -113,7 +119,7 @@ async function startDaemon(folder: string, { group = 0 }: EngineOptions): Promis
   }
 }
 
-/** The addresses are in the range for benchmarks (RFC 2544), so they conflict with no real network. */
+/** Starts dockerd. Its subnets are in the range reserved for benchmarks (RFC 2544), so no real network uses them. */
 const script = `set -e
 mount --make-rprivate /
 mount -t tmpfs tmpfs /run

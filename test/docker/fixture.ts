@@ -20,11 +20,11 @@ import { buildNodeImage, nodeImage } from "./node-image.ts";
 
 const docker = inject("docker");
 
-/** The Orrery home of the tests, which shares the user's tool cache. */
+/** The directory in which Orrery keeps its state during the tests. Its tool cache is the user's regular cache. */
 export const home = new OrreryHome({ root: docker.home, cache: docker.cache });
 const homeVariables = { ORRERY_HOME: home.root, ORRERY_CACHE: home.cache };
 
-/** Groups the tests that need Docker. The fixed set does not register them. */
+/** Declares a group of tests that need Docker. Only `npm run test:all` includes them; the default CI run does not. */
 export function describeWithDocker(name: string, tests: () => void): void {
   if (isExtended) describe.runIf(docker.isAvailable)(name, tests);
 }
@@ -32,7 +32,7 @@ export function describeWithDocker(name: string, tests: () => void): void {
 /** The domain of the hosts that the Ingress serves. */
 export const domain = "orrery.test";
 
-/** The experiment that both targets run. It kills the leader, and exposes Prometheus through the Ingress. */
+/** The experiment that runs on kind and minikube. It kills the leader and exposes Prometheus through an Ingress. */
 const experiment = (name: string): string => `schema: orrery/v1
 name: ${name}
 seed: 5
@@ -48,7 +48,7 @@ objectives:
   - {metric: lost_writes, max: 0}
 `;
 
-/** The requirements of a suite. */
+/** The settings, tools and images that a test suite needs from the fixture. */
 export interface FixtureOptions {
   /** The name of the experiment. */
   readonly name: string;
@@ -58,7 +58,7 @@ export interface FixtureOptions {
   readonly variables?: (fixture: Pick<DockerFixture, "engine" | "folder" | "tools">) => NodeJS.ProcessEnv;
   /** Additional images to build. */
   readonly images?: readonly string[];
-  /** Additional experiment files whose images are built. */
+  /** The paths of additional experiment files. The fixture also builds the images that they need. */
   readonly files?: readonly string[];
 }
 
@@ -89,7 +89,7 @@ async function prepare({ name, images = [] }: FixtureOptions) {
   return { folder, file, images: [...imagesOf(loaded.experiment, true), "ingress", ...images] };
 }
 
-/** Runs the setup up to the point where it needs Docker, and renders the experiment with the target's options. */
+/** Checks the setup steps that need no Docker, and that the experiment renders with the given target flags. */
 export async function expectSetupWithoutDocker(options: FixtureOptions, target: readonly string[]): Promise<void> {
   const { folder, file, images } = await prepare(options);
   onTestFinished(() => rm(folder, { recursive: true }));

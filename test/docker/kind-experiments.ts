@@ -1,10 +1,10 @@
-/** Members may also run on the control plane, so that three members have a node each. */
+/** Allows members on the control plane node, so that each of three members can run on a separate node. */
 const placement = "placement: {tolerations: [{key: node-role.kubernetes.io/control-plane}]}";
 
 interface Variation {
   readonly warmup?: string;
   readonly measure: string;
-  /** The value of the field, in YAML. */
+  /** The value of the experiment's `faults` field, in YAML. */
   readonly faults?: string;
 }
 

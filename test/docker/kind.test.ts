@@ -37,7 +37,7 @@ const fixtureOptions = {
   files: [cometbft],
 } as const;
 
-test("the suite's setup works up to the point where it needs Docker", async () => {
+test("the setup steps of this suite that do not need Docker succeed", async () => {
   await expectSetupWithoutDocker(fixtureOptions, options);
   const experiments = [allFaults, rewiredMesh].map((text) => parseExperiment(text, "experiment.yaml").experiment);
   expect(experiments.map(({ network }) => network.system)).toEqual(["kv", "mesh"]);
@@ -98,7 +98,7 @@ describeWithDocker("kind", () => {
     expect(await pageStatus(fixture, controlPlane, `unknown.${domain}`)).toBe("404");
   });
 
-  test("every fault kind except power is applied, and members can be selected by zone and node", async () => {
+  test("every kind of fault except a power failure is applied, and faults can select members by zone and by node", async () => {
     const file = await write("all", allFaults);
     const mesh = await write("mesh", rewiredMesh);
     destroyAfterTest(mesh);
@@ -108,7 +108,7 @@ describeWithDocker("kind", () => {
     expectVerdict(outcome, "pass");
     const rewired = await measure(() => run(mesh));
     expectVerdict(rewired, "pass");
-    // kind's volumes are folders, which a power failure cannot cut off.
+    // Power failures cannot be simulated on kind, because its volumes are plain folders.
     const kinds = new Set([...outcome.summary.faults, ...rewired.summary.faults].map(({ kind }) => kind));
     expect(new Set([...kinds, "power"])).toEqual(new Set([...memberFaultKinds, ...linkFaultKinds]));
 
@@ -126,14 +126,14 @@ describeWithDocker("kind", () => {
     expect(killed.length).toBeGreaterThan(1);
   });
 
-  test("a CometBFT chain with a setup command passes across nodes", async () => {
+  test("a run of a CometBFT chain that has a setup command passes with its pods spread over several nodes", async () => {
     destroyAfterTest(cometbft);
     const outcome = await measure(() => run(cometbft));
     expectVerdict(outcome, "pass");
     expect(new Set(outcome.summary.members?.pods.map(({ node }) => node)).size).toBeGreaterThan(1);
   });
 
-  test("a frozen node without members delays no fault, and a node that is tainted later still gets an agent", async () => {
+  test("faults start on time although an unused node is frozen, and a node tainted after deployment still gets a fault agent", async () => {
     const faults = `
   - {at: 2s, for: 5s, kind: partition, links: {isolate: {ordinals: [0]}}}
   - {at: 9s, for: 3s, kind: clock, offset: -5m, target: {share: 1}}`;
@@ -155,7 +155,7 @@ describeWithDocker("kind", () => {
     expect(warnings).toMatch(/[23] of 3 members share node/);
   });
 
-  describe("with a worker that has a member, but neither the conductor nor a driver", () => {
+  describe("with a worker node that runs a member, but neither the conductor nor a driver", () => {
     let victim: { ordinal: number; node: string };
     const inNamespace = (...args: string[]) => kubectl("--namespace", "orrery-nodes", ...args);
     const untilReady = () =>
@@ -196,7 +196,7 @@ describeWithDocker("kind", () => {
       expect(summary.reasons[0]?.text).toMatch(/could not be scheduled .*unschedulable/);
     });
 
-    test("a node that stops during a run is reported immediately and in the verdict, and destroy lists its pods", async () => {
+    test("a node that stops mid-run is reported immediately and in the verdict, and `destroy` lists the pods stuck on that node", async () => {
       const file = await write("nodes", kv("nodes", { warmup: "1s", measure: "70s" }));
       await kubectl("cordon", victim.node);
       const { summary, stderr } = await run(file, () => succeed(["kill", victim.node], "docker"));

@@ -30,7 +30,7 @@ const fixtureOptions: FixtureOptions = {
   }),
 };
 
-test("the suite's setup works up to the point where it needs Docker", async () => {
+test("the setup steps of this suite that do not need Docker succeed", async () => {
   await expectSetupWithoutDocker(fixtureOptions, options);
 });
 
@@ -59,7 +59,7 @@ describeWithDocker("minikube", () => {
     expect(await pageStatus(fixture, profile, `unknown.${domain}`)).toBe("404");
   });
 
-  test("up restarts a stopped profile, and the deployment serves requests again", async () => {
+  test("`orrery up` restarts a stopped minikube profile, and the deployment serves requests again", async () => {
     expect((await minikube("stop")).code).toBe(0);
     const again = await fixture.run(["up", fixture.file, ...options]);
     expect(again.code, again.stderr).toBe(0);
@@ -67,7 +67,8 @@ describeWithDocker("minikube", () => {
     while ((await pageStatus(fixture, profile, `prometheus.${domain}`)) !== "200" && Date.now() < endMs)
       await sleep(2_000);
     expect(await pageStatus(fixture, profile, `prometheus.${domain}`)).toBe("200");
-    // The add-on's admission webhook would block deleting the Ingress, because the test controller does not serve it.
+    // The substitute ingress controller of a private engine does not serve the ingress add-on's admission webhook.
+    // The webhook is removed, because it would otherwise block the deletion of the Ingress.
     const check = ["delete", "validatingwebhookconfiguration", "ingress-nginx-admission"];
     if (fixture.engine.isPrivate)
       expect(await fixture.run(check, fixture.tools.path("kubectl"))).toMatchObject({ code: 0 });

@@ -5,22 +5,25 @@ import { resolveTools, type Tools } from "../../toolchain/toolchain.ts";
 import type { ToolName } from "../../toolchain/versions.ts";
 import { type BuildContext, createRoot, importRoot } from "./root-image.ts";
 
-/** The node image for engines without registry access. Decision 0011 lists its differences from official images. */
+/**
+ * The Kubernetes node image for Docker engines without registry access. docs/decisions/0011-kind-node-image.md lists
+ * its differences from the official images.
+ */
 export const nodeImage = "orrery.dev/node:test";
 const podsImage = "orrery.dev/node-pods:test";
 
 const words = (text: string) => text.trim().split(/\s+/);
 
-/** The packages of systemd, and of the programs that containerd, the kubelet, kubeadm and minikube run. */
+/** The packages to install: systemd, and the programs that containerd, the kubelet, kubeadm and minikube call. */
 const nodePackages = words(`
   base-files bash ca-certificates conntrack containerd containernetworking-plugins coreutils debianutils ethtool findutils
   grep gzip hostname iproute2 iptables kmod libpam-modules mawk mount netbase openssh-server openssl procps runc sed socat
   sudo systemd tar util-linux util-linux-extra
 `);
-/** Units that only a booting machine needs, not a container: mounts, terminals, kernel settings. */
+/** The systemd targets that a container does not need, because they set up mounts, terminals and kernel settings. */
 const bootUnits = ["sysinit", "multi-user", "getty", "local-fs", "timers"];
 
-/** containerd sets no PATH in a pod's sandbox container. */
+/** The image must set PATH, because containerd sets none in a pod's sandbox container. */
 const path = "ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin";
 const podPackages = words("busybox-static caddy conntrack etcd-server iptables netbase");
 const podPrograms = words(`
@@ -37,15 +40,19 @@ const addonImages = words(`
 
 const nodeTools = ["kubernetes", "kubectl", "coredns", "pause", "traefik"] as const satisfies readonly ToolName[];
 
-/** The node's folder of pod programs. containerd mounts it into each pod, which is faster than unpacking an image. */
+/**
+ * The folder on the node that holds the executables of the system pods. containerd mounts it into each pod, which is
+ * faster than unpacking the executables from an image.
+ */
 const podFolder = "usr/local/lib/pods";
 
-/** Builds the node image. It contains one image that all pods of kubeadm and of minikube's add-ons run. */
+/** Builds the node image. It embeds a single container image that replaces all kubeadm and minikube add-on images. */
 export async function buildNodeImage(context: BuildContext): Promise<void> {
   const tools = await resolveTools(context.home, nodeTools);
   const pods = await createRoot(context, "pods", podPackages);
   for (const name of podPrograms) await symlink(`/${podFolder}/${name}`, join(pods, "usr/local/bin", name));
-  await copyPrograms(tools, join(pods, "usr/local/bin"), ["pause"]); // The sandbox container does not get the mount.
+  // `pause` must be in the image itself, because `podFolder` is not mounted into a pod's sandbox container.
+  await copyPrograms(tools, join(pods, "usr/local/bin"), ["pause"]);
   await importRoot(context, pods, podsImage, [path, 'ENTRYPOINT ["/usr/local/bin/part"]']);
   const node = await createRoot(context, "node", nodePackages);
   for (const target of bootUnits) await run("rm", ["-rf", join(node, `usr/lib/systemd/system/${target}.target.wants`)]);

@@ -15,8 +15,8 @@ import { describeWithDocker, home } from "./fixture.ts";
 import { buildNodeImage, nodeImage } from "./node-image.ts";
 
 /**
- * These tests cover the second row of docs/installation.md: an unprivileged user with Node.js and Docker, but no compiler.
- * They do not cover the official compiler images or the download of tools, because both come from this machine.
+ * These tests cover the installation without root in docs/installation.md: the user has Node.js and Docker, but no
+ * compiler. They do not cover the official compiler images or tool downloads, because they use local substitutes.
  */
 describe.runIf(inject("docker").isRoot)("an unprivileged user without compilers", () => {
   const id = 61_234;

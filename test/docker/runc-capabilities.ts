@@ -1,6 +1,7 @@
 /**
- * Removes CAP_SYS_RESOURCE from the container (`config.json`) or process specification that the argument names. If root
- * lacks this capability, runc refuses to start a process that requests it. See decision 0011.
+ * Removes CAP_SYS_RESOURCE from the file given as the argument, which is a container's `config.json` or a process
+ * specification. If root lacks this capability, runc refuses to start a process that requests it. See
+ * docs/decisions/0011-kind-node-image.md.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 

@@ -12,7 +12,10 @@ import { expectVerdict } from "../support/verdict.ts";
 
 const name = `e2e-action-${process.pid}`;
 
-/** The objective that causes each verdict. A p999 needs 10,000 operations, far more than one user sends in this run. */
+/**
+ * For each verdict, an objective that produces it. The p999 objective makes the run invalid, because that percentile
+ * needs 10,000 operations and the run sends far fewer.
+ */
 const objectives = {
   pass: { metric: "success_ratio", min: 0.9 },
   fail: { metric: "success_ratio", max: 0.5 },

@@ -119,7 +119,7 @@ describe.skipIf(!cluster.available)("anchors on the local cluster", () => {
       const uid = await uidOf(pod);
       await config.makeApiClient(CoreV1Api).deleteNamespacedPod({ name: pod, namespace });
       const replaced = async () => {
-        const now = await uidOf(pod).catch(() => undefined); // The pod is deleted and not yet recreated.
+        const now = await uidOf(pod).catch(() => undefined); // The lookup fails until the pod is recreated.
         return now !== undefined && now !== uid;
       };
       await expect.poll(replaced, pollOptions).toBe(true);

@@ -32,7 +32,7 @@ network:
   groups: [{storage: 256Mi, ipfs: {kind: go, storage: 256Mi}}]
 workload: ${JSON.stringify(workload)}
 ${rest}`;
-/** A replacement pod must wait for its volumes, its image and its startup. */
+/** The timeout is long, because a replacement pod has to attach its volumes, get its image and start. */
 const pollOptions = { timeout: 300_000, interval: 3_000 };
 /** The maximum number of streams to query, because each query is a request through the API server. */
 const maxStreams = 12;
@@ -50,7 +50,7 @@ const scenarios = [
   "ceramic-new-streams",
   "ceramic-new-streams-benchmark",
 ] as const;
-/** Returns a short workload with the operations and parameters of a Keramik scenario. */
+/** Returns a short workload with the operations and parameters of a scenario from Keramik, Ceramic's test tool. */
 const shortWorkloadOf = (scenario: (typeof scenarios)[number] | "ipfs-rpc"): object => {
   const { operations, parameters } = ceramicScenarios[scenario];
   const workers = "lead" in ceramicScenarios[scenario] ? 1 : 2;
@@ -62,7 +62,7 @@ const shortWorkloadOf = (scenario: (typeof scenarios)[number] | "ipfs-rpc"): obj
     parameters: { ...parameters, authors: 1 },
   };
 };
-/** Authors do not fail over, so about half of the operations fail while one of the two peers is down. */
+/** Each writer stays with one peer, so about half of the operations fail while one of the two peers is down. */
 const killed = `faults:
   - {at: 2s, kind: kill, target: {ordinals: [1]}}
 objectives:
@@ -93,7 +93,7 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
   let file: string;
   let env: NodeJS.ProcessEnv;
   let first: Run;
-  /** The IDs of acknowledged commits. A peer returns the stream's content at the commit with such an ID. */
+  /** The IDs of acknowledged commits. Querying a peer for such an ID returns the stream's content as of that commit. */
   let commits: readonly string[];
   const namespace = `orrery-${name}`;
   const group = "ceramic-0";
@@ -185,7 +185,7 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
   });
 
   describeExtended("scenarios and faults on the deployed network", () => {
-    test("a slow fault lowers a peer's CPU limit without a restart, and then restores the limit", async () => {
+    test("a `slow` fault lowers a peer's CPU limit without a restart, and then restores the limit", async () => {
       const limits = async () => {
         const { status: pod } = await api().readNamespacedPod({ name: `${group}-1`, namespace });
         return pod?.containerStatuses?.map(({ resources, restartCount }) => [resources?.limits, restartCount]);
@@ -255,7 +255,7 @@ describe.skipIf(!cluster.available)("ceramic on the local cluster", () => {
       expect(await contents(1)).toEqual(written);
     });
 
-    test("scaling from 2 to 3 to 2 peers loses no stream on the new peer or the existing peers", async () => {
+    test("a peer added to a network of two gets the existing streams, and the original peers keep them after it is removed", async () => {
       await up(3);
       const { ready, members } = await status();
       expect(ready).toBe(3);

@@ -8,7 +8,7 @@ import { describeExtended } from "../support/extended.ts";
 import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** Each member is the only validator of its own genesis, so the two chains certainly differ. */
+/** Each of the two members has its own genesis and is its only validator, so they always build different chains. */
 const forked = `schema: orrery/v1
 name: forked
 network:
@@ -37,7 +37,7 @@ describe.skipIf(!cluster.available)("blockchains defined in an experiment file",
     if (folder !== undefined) await rm(folder, { recursive: true, force: true });
   });
 
-  /** Runs an experiment under a unique name. It runs offline, so every machine tests the image that Go builds. */
+  /** Runs an experiment under a unique name. Offline mode makes every machine build the image from Go source. */
   const run = (file: string, name: string, ...settings: string[]) =>
     runExperiment(
       [
@@ -53,7 +53,7 @@ describe.skipIf(!cluster.available)("blockchains defined in an experiment file",
       },
     );
 
-  test("the output of `orrery new cometbft` passes with a validator down and with a partition that heals", async () => {
+  test("the experiment that `orrery new cometbft` writes passes with a validator down and with a temporary partition", async () => {
     const written = await execute(process.execPath, [resolve("cli/orrery.js"), "new", "cometbft"], { cwd: folder });
     expect(written.code, written.stderr).toBe(0);
     const outcome = await run(join(folder, "cometbft.yaml"), "cometbft");
@@ -70,7 +70,7 @@ describe.skipIf(!cluster.available)("blockchains defined in an experiment file",
     ]);
   });
 
-  test("a fork fails a run that meets its objectives, and the report names the fork as the reason", async () => {
+  test("a fork fails the run even if all objectives are met, and the report gives the fork as the reason", async () => {
     await writeFile(join(folder, "forked.yaml"), forked);
     const outcome = await run(join(folder, "forked.yaml"), "forked");
     expectVerdict(outcome, "fail");
@@ -88,7 +88,10 @@ describe.skipIf(!cluster.available)("blockchains defined in an experiment file",
     expect(JSON.parse(sql.stdout), sql.stderr).toEqual([{ most: 2 }]);
   });
 
-  /** Writes the CometBFT example with twins, and with one partition in place of its faults. */
+  /**
+   * Writes a copy of the CometBFT example that has twins (second pods that use a validator's signing key). Its only
+   * fault is a partition that separates each twin from its validator.
+   */
   async function writeWithTwins(of: string) {
     const example = await readFile("examples/cometbft.yaml", "utf8");
     const text = example
@@ -101,8 +104,8 @@ describe.skipIf(!cluster.available)("blockchains defined in an experiment file",
   }
 
   /**
-   * Runs a file with twins. A twin can stall before the partition. Orrery then correctly reports that the twin tested
-   * nothing, so this function retries on a new network up to two more times.
+   * Runs an experiment that has twins. If a twin stalls before the partition starts, Orrery correctly reports that the
+   * twin "tested nothing". In that case this function retries on a new network, at most twice.
    */
   async function runTwins(file: string, ...settings: string[]) {
     for (let attempt = 1; ; attempt += 1) {
@@ -114,7 +117,7 @@ describe.skipIf(!cluster.available)("blockchains defined in an experiment file",
     }
   }
 
-  test("adding two lines to the CometBFT example creates two twins that fork the chain", async () => {
+  test("adding two lines to the CometBFT example runs two validators twice with the same keys, which forks the chain", async () => {
     const { file, addedLines } = await writeWithTwins("[0, 1]");
     expect(addedLines).toHaveLength(2);
     // These settings only shorten the run.
@@ -127,7 +130,7 @@ describe.skipIf(!cluster.available)("blockchains defined in an experiment file",
     expect(fork?.proof?.heads.toSorted()).toEqual(["height", "member-2", "member-3"]);
   });
 
-  describeExtended("CometBFT with one twin", () => {
+  describeExtended("CometBFT with one validator that runs twice with the same key", () => {
     test("does not fork", async () => {
       const { file } = await writeWithTwins("[0]");
       expectVerdict(
@@ -140,12 +143,12 @@ describe.skipIf(!cluster.available)("blockchains defined in an experiment file",
   describeExtended("a chain with empty slots", () => {
     const file = "test/e2e/slot-chain.yaml";
 
-    test("passes while a member is paused", async () => {
+    test("a run passes if a member is paused temporarily", async () => {
       const pause = "faults=[{at: 4s, for: 3s, kind: pause, target: {ordinals: [1]}}]";
       expectVerdict(await run(file, "slots", pause), "pass");
     });
 
-    test("fails if each side of a partition finalizes blocks in its own slots", async () => {
+    test("a run fails if both sides of a partition finalize different blocks, even though they use different slots", async () => {
       const links = "{between: [{ordinals: [0, 2]}, {ordinals: [1, 3]}]}";
       const outcome = await run(file, "slots", `faults=[{at: 2s, for: 12s, kind: partition, links: ${links}}]`);
       expectVerdict(outcome, "fail");
@@ -155,7 +158,7 @@ describe.skipIf(!cluster.available)("blockchains defined in an experiment file",
   });
 
   describeExtended("geth with Clique", () => {
-    test("a partition causes a reorg that changes no final block", async () => {
+    test("a partition causes a chain reorganization, but no finalized block changes", async () => {
       const outcome = await run("examples/geth-clique.yaml", "geth-clique");
       expectVerdict(outcome, "pass");
       expect(outcome.summary.metrics.reorg_depth).toBeGreaterThan(0);

@@ -86,7 +86,7 @@ describe.skipIf(!cluster.available)("a custom network with several containers in
     }
   });
 
-  test("load, metrics and logs work for each container, and an upgrade changes only the target container", async () => {
+  test("load, metrics and logs work for each container of a member, and an upgrade changes only the targeted container", async () => {
     const outcome = await runExperiment([file, "--results", results, ...settings], env);
     expectVerdict(outcome, "pass");
     expect(outcome.summary.faults).toMatchObject([{ applied: true }, { applied: true }]);
@@ -103,7 +103,7 @@ describe.skipIf(!cluster.available)("a custom network with several containers in
     expect(stdout).toMatch(/member-1\/execution +execution runs version three/);
   });
 
-  test("the next deployment restores the versions in the experiment file", async () => {
+  test("deploying again after the upgrade restores the container versions that the experiment file specifies", async () => {
     const { code, stderr } = await up();
     expect(code, stderr).toBe(0);
     expect(await versions()).toEqual(["one", "one", "one", "one"]);

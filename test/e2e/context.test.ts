@@ -13,7 +13,10 @@ import { OrreryHome } from "../../toolchain/home.ts";
 import { execute, orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 
-/** Tests the target for existing clusters. The local cluster is renamed so that Orrery cannot treat it as "local". */
+/**
+ * Tests deployment to an existing cluster through a kubeconfig context. The tests use the local cluster under another
+ * context name, so that Orrery treats it like any external cluster.
+ */
 const name = `context-${process.pid}`;
 const context = "other-name";
 const experiment = (cpu: string) => `schema: orrery/v1
@@ -52,7 +55,7 @@ describe.skipIf(!cluster.available)("a kubeconfig context", () => {
     await writeFile(join(folder, "contexts"), stringify({ contexts }));
     await writeFile(join(folder, "clusters"), stringify(others));
     env = { ...cluster.environment(), KUBECONFIG: `${join(folder, "contexts")}:${join(folder, "clusters")}` };
-    // The local target loads the images into the cluster. On other clusters, a registry provides them.
+    // Deploys to the local target first, which loads the images. A real external cluster would pull them instead.
     const file = await writeExperiment("100m");
     const local = await orrery(["up", file], env);
     expect(local.code, local.stderr).toBe(0);
@@ -103,7 +106,7 @@ describe.skipIf(!cluster.available)("a kubeconfig context", () => {
       .listNamespacedPod({ namespace: `orrery-${name}` });
     return items.map((item) => item.metadata?.uid).sort();
   };
-  /** Returns an environment with other settings for the same cluster, which Pulumi's provider treats as a new one. */
+  /** Returns an environment with a modified kubeconfig for the same cluster, which Pulumi sees as a new cluster. */
   const envWithChangedKubeconfig = async () => {
     const { clusters, ...others } = parse(await readFile(join(folder, "clusters"), "utf8"));
     clusters[0].cluster["disable-compression"] = true;
@@ -111,7 +114,7 @@ describe.skipIf(!cluster.available)("a kubeconfig context", () => {
     return { ...env, KUBECONFIG: `${join(folder, "contexts")}:${join(folder, "other-clusters")}` };
   };
 
-  test("up rejects a network that exceeds the free capacity before it creates anything, and gives the reason", async () => {
+  test("`up` rejects a network that exceeds the cluster's free capacity, explains why, and creates nothing", async () => {
     const outcome = await orrery(["up", await writeExperiment('"64"'), "--context", context, ...images], env);
     expect(outcome.stderr).toMatch(/failed the preflight checks for context "other-name".*room: .*StatefulSet kv/s);
     expect(outcome.code).toBe(3);

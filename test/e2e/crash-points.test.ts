@@ -7,7 +7,7 @@ const fragile = "test/e2e/crash-points.yaml";
 const kill = { at: "2s", kind: "kill", target: { ordinals: [1] } };
 
 describe.skipIf(!cluster.available || process.arch !== "x64")("crashes at disk operations", () => {
-  test("etcd survives the crashes, including crashes during recovery, and the evidence names the files", async () => {
+  test("etcd survives crashes at disk operations, also during recovery, and the results name the file of each crash", async () => {
     const run = await runWithFaults("examples/custom.yaml", "45s", [
       { at: "2s", kind: "power", target: { role: "leader" }, crashPoint: { call: "sync", file: "*.wal", nth: 3 } },
       { ...kill, at: "15s", crashAgain: { call: "write", when: "after" } },
@@ -25,14 +25,19 @@ describe.skipIf(!cluster.available || process.arch !== "x64")("crashes at disk o
   test.each([
     ["before", "fail"],
     ["after", "pass"],
-  ] as const)("a crash %s the write to a truncated file gives the verdict %s", async (when, verdict) => {
-    const run = await runWithFaults(fragile, "25s", [{ ...kill, crashPoint: { when, call: "write", file: "state" } }]);
-    expectVerdict(run, verdict);
-    const missed = run.summary.objectives.filter(({ met }) => !met).map(({ metric }) => metric);
-    expect(missed).toEqual(verdict === "fail" ? ["restarts"] : []);
-  });
+  ] as const)(
+    "if a program truncates its state file and crashes %s rewriting it, the verdict is %s",
+    async (when, verdict) => {
+      const run = await runWithFaults(fragile, "25s", [
+        { ...kill, crashPoint: { when, call: "write", file: "state" } },
+      ]);
+      expectVerdict(run, verdict);
+      const missed = run.summary.objectives.filter(({ met }) => !met).map(({ metric }) => metric);
+      expect(missed).toEqual(verdict === "fail" ? ["restarts"] : []);
+    },
+  );
 
-  test("a crash point that is never reached makes the run invalid, and the reason lists the observed operations", async () => {
+  test("the run is invalid if the disk operation chosen for the crash never occurs, and the reason lists those that did", async () => {
     const run = await runWithFaults(fragile, "10s", [{ ...kill, crashPoint: { call: "rename", within: "2s" } }]);
     expectVerdict(run, "invalid");
     expect(run.summary.faults[0]?.reason).toMatch(/did not reach a rename within 2 s.*write \/data\/state/);

@@ -82,7 +82,7 @@ describe.skipIf(!cluster.available)("crashes", () => {
     }
   }
 
-  /** Returns the IDs of the processes to kill for a victim. */
+  /** Returns the process IDs of the component that is to be killed. */
   async function processesOf(victim: Victim, command: number): Promise<number[]> {
     if (victim === "the command") return [command];
     if (victim === "pulumi") return await filterByName("pulumi", await descendantsOf(command));
@@ -96,7 +96,10 @@ describe.skipIf(!cluster.available)("crashes", () => {
     return folders.flat().map((path) => Number(basename(path)));
   }
 
-  /** Starts a run and kills each victim at its planned time, or as soon as it exists. Returns the killed victims. */
+  /**
+   * Starts a run and kills each component at its planned time, or as soon as it starts if that is later. Returns the
+   * components that were killed.
+   */
   async function crash(planned: readonly { readonly victim: Victim; readonly afterMs: number }[]) {
     const args = [resolve("cli/orrery.js"), "run", file, "--results", results];
     const child = spawn(process.execPath, args, {
@@ -156,7 +159,8 @@ describe.skipIf(!cluster.available)("crashes", () => {
     const listed = await orrery(["results", name, "--results", results], env);
     for (const [, run] of listed.stdout.matchAll(/^(\S+) +in progress/gm)) {
       const collected = await orrery(["collect", run ?? "", "--results", results], env);
-      expect([0, 2, 3], `${run}: ${collected.stderr}`).toContain(collected.code); // 3: The cluster has no results.
+      // Exit code 3 means that the cluster has no results for this run.
+      expect([0, 2, 3], `${run}: ${collected.stderr}`).toContain(collected.code);
     }
     const verdicts = new Map<string, number>();
     for (const run of await readdir(join(results, name))) {
@@ -167,7 +171,7 @@ describe.skipIf(!cluster.available)("crashes", () => {
       verdicts.set(summary.verdict, (verdicts.get(summary.verdict) ?? 0) + 1);
     }
     console.table(Object.fromEntries(verdicts));
-    // Every run so far may have been invalid, so an undisturbed run has to show that the network still works.
+    // The kills may have made all previous runs invalid, so a final run without kills checks that the network works.
     const undisturbed = await runExperiment([file, "--results", results], env);
     await removeStack(file, env);
     expectVerdict(undisturbed, "pass");
@@ -191,7 +195,8 @@ describe.skipIf(!cluster.available)("crashes", () => {
       const up = await orrery(["up", file], isolatedEnv);
       expect(up.code, up.stderr).toBe(0);
       expect((await orrery(["kv", name, "put", "kept", "yes"], isolatedEnv)).code).toBe(0);
-      const processes = await clusterProcesses(new OrreryHome({ root: home })); // This needs the cluster's files.
+      // Lists the processes before the file system is shut down, because the lookup reads the cluster's files.
+      const processes = await clusterProcesses(new OrreryHome({ root: home }));
       await mustSucceed("perl", "-e", shutDown, mounted);
       for (const { pid } of processes) sendSignal(pid, "SIGKILL");
       const remaining = () => processes.filter(({ pid }) => existsSync(`/proc/${pid}`)); // These processes block umount.

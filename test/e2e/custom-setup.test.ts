@@ -68,13 +68,13 @@ describe.skipIf(!cluster.available)("a custom network with a setup command", () 
     expect(items.map(({ status }) => status?.containerStatuses?.[0]?.restartCount)).toEqual([0, 0]);
   });
 
-  test("a change to the inputs of the setup command is rejected", async () => {
+  test("`up` rejects a change to settings that the setup command of the deployed network has already used", async () => {
     const { code, stderr } = await up("network.replicas=3", "network.env.FAIL=never");
     expect(stderr).toMatch(/network\.env\.FAIL.*network\.replicas.*--discard-data/s);
     expect(code).toBe(3);
   });
 
-  test("a partition drops UDP packets; the setup output survives a wipe and does not leak into the state or results", async () => {
+  test("a partition drops UDP packets; generated keys survive a volume wipe and appear in neither Pulumi's state nor the results", async () => {
     const outcome = await runExperiment([file, "--results", results, ...set()], env);
     expectVerdict(outcome, "pass");
     expect(outcome.summary.faults).toMatchObject([{ applied: true }, { applied: true }]);
@@ -91,8 +91,8 @@ describe.skipIf(!cluster.available)("a custom network with a setup command", () 
     for (const files of first) expect(allOutput).not.toContain(files["/data/config/key"]?.split(":")[1]);
   });
 
-  describeExtended("after a change to the members", () => {
-    test("setup does not run again", async () => {
+  describeExtended("after a change to the members' CPU, files and environment", () => {
+    test("the setup command does not run again", async () => {
       const setupPods = async () => {
         const labelSelector = "app.kubernetes.io/name=setup";
         const { items } = await coreApi(cluster.config()).listNamespacedPod({ namespace, labelSelector });

@@ -18,11 +18,11 @@ const set = (...values: string[]) => [`name=${name}`, ...values].flatMap((value)
 interface State {
   readonly address: string;
   readonly startTime: string;
-  /** The number of requests from `afterStart`. */
+  /** The number of requests that the pod has received from the `afterStart` command. */
   readonly deployed: number;
   /** The source addresses of the peers that have contacted the pod. */
   readonly sources: string[];
-  /** The sequence numbers of the replies that a peer sends from its stable address, ten per second. */
+  /** The sequence numbers of replies from a peer, which sends ten per second from its stable IP address. */
   readonly heard: number[];
   readonly files: Record<string, string>;
 }
@@ -45,13 +45,16 @@ describe.skipIf(!cluster.available)("startup of a custom network", () => {
     await rm(results, { recursive: true, force: true });
   });
 
-  test.each(["on the first attempt", "on a retry"])("fails %s if the pods miss the start time", async () => {
-    const { code, stderr } = await up("network.setup.startsIn=1s");
-    expect(stderr).toMatch(/3 pods missed the start time.* started \d+ s late\. Raise network\.setup\.startsIn/);
-    expect(code).toBe(4);
-  });
+  test.each(["on the first attempt", "on a retry"])(
+    "`up` fails %s if the pods start later than `setup.startsIn` allows",
+    async () => {
+      const { code, stderr } = await up("network.setup.startsIn=1s");
+      expect(stderr).toMatch(/3 pods missed the start time.* started \d+ s late\. Raise network\.setup\.startsIn/);
+      expect(code).toBe(4);
+    },
+  );
 
-  test("shows the output of a failed afterStart, and gives each pod a separate folder and the same start time", async () => {
+  test("`up` shows the output of a failed `afterStart` command; pods get separate setup folders and the same start time", async () => {
     const { code, stderr } = await up('network.env.FAIL="yes"');
     expect(stderr).toMatch(/network\.afterStart failed: .* exit code 1\.\s+\| the contract was rejected/);
     expect(code).toBe(4);
@@ -61,20 +64,20 @@ describe.skipIf(!cluster.available)("startup of a custom network", () => {
     expect((await stateOf("member-1")).files).toEqual({ ...shared, "/setup/member/key": "member-1" });
   });
 
-  test("fails if afterStart exceeds its timeout", async () => {
+  test("`up` fails if the `afterStart` command exceeds its timeout", async () => {
     const command = "network.afterStart.command=[sh, -c, 'echo still waiting; sleep 600']";
     const { code, stderr } = await up('network.env.FAIL="yes"', command, "network.afterStart.timeout=15s");
     expect(stderr).toMatch(/network\.afterStart failed: .* did not finish in 15 s\.\s+\| still waiting/);
     expect(code).toBe(4);
   });
 
-  test("runs the corrected afterStart before the load; a partition also blocks replies from stable addresses", async () => {
+  test("once fixed, the `afterStart` command runs before the load; a partition also blocks replies from a pod's stable IP", async () => {
     const before = await stateOf("member-0");
     const outcome = await runExperiment([file, "--results", results, ...set()], env);
     expectVerdict(outcome, "pass");
     expect(outcome.summary.faults).toMatchObject([{ applied: true }]);
 
-    // Changing the environment variable replaced the pods.
+    // The pods have been replaced since `before` was read, because this run no longer sets the FAIL variable.
     const { heard, sources, ...state } = await stateOf("member-0");
     expect(state).toMatchObject({ address: before.address, startTime: before.startTime, deployed: 1 });
     const peer = await coreApi(cluster.config()).readNamespacedPod({ namespace, name: "member-1" });

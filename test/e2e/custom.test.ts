@@ -21,7 +21,7 @@ describe.skipIf(!cluster.available)("custom networks", () => {
     if (results !== undefined) await rm(results, { recursive: true, force: true });
   });
 
-  /** Runs an example under a unique name with changed values, asserts its verdict and returns its summary. */
+  /** Runs an example under a unique name with `--set` overrides, asserts its verdict and returns its summary. */
   async function run(example: string, verdict: Summary["verdict"], ...values: readonly string[]): Promise<Summary> {
     const name = `name=${example.replace(".yaml", "")}-${process.pid}`;
     const set = [name, "network.cpu=150m", ...values].flatMap((value) => ["--set", value]);
@@ -40,7 +40,7 @@ describe.skipIf(!cluster.available)("custom networks", () => {
   });
 
   describeExtended("other examples", () => {
-    test("a scripted service that replicates too late has lost writes and stale reads", async () => {
+    test("a run detects lost writes and stale reads in a scripted service that replicates writes too late", async () => {
       const { objectives, history } = await run("custom-script.yaml", "fail");
       const missed = objectives.filter(({ met }) => !met).map(({ metric }) => metric);
       expect(missed.toSorted()).toEqual(["linearizable", "lost_writes", "missing_writes"]);
@@ -61,7 +61,7 @@ describe.skipIf(!cluster.available)("custom networks", () => {
       expect(objectives[0]).toMatchObject({ metric: "lost_writes", met: false });
     });
 
-    test("a run on a changed network starts only after all members are replaced", async () => {
+    test("if the settings of a deployed network have changed, the run starts only after all members have been replaced", async () => {
       const set = [`name=custom-redis-${process.pid}`, "network.cpu=150m"].flatMap((value) => ["--set", value]);
       const deployed = await orrery(["up", "examples/custom-redis.yaml", ...set], env);
       expect(deployed.code, deployed.stderr).toBe(0);

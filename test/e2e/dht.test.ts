@@ -11,7 +11,10 @@ import { describeExtended } from "../support/extended.ts";
 import { parseRun, type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict, measure } from "../support/verdict.ts";
 
-/** One network has three fleets and two implementations. A member is killed during record lookups. */
+/**
+ * The network has three fleets (groups of members with the same settings) and two DHT implementations. One member is
+ * killed during record lookups.
+ */
 const name = `e2e-dht-${process.pid}`;
 const experiment = `schema: orrery/v1
 name: ${name}
@@ -100,7 +103,7 @@ describe.skipIf(!cluster.available)("a DHT network", () => {
 
   test("every measurement is in the database", expectAllMeasurements);
 
-  test("the killed member is recorded as offline, and gets a new row with its measurements after the restart", async () => {
+  test("the database marks the killed member as offline, and records it again with new measurements after it restarts", async () => {
     expect(summary.faults).toMatchObject([{ kind: "kill", applied: true, members: [{ crashed: true }] }]);
     const nodes = await rows(`SELECT peer_id, offline_since IS NULL AS online,
       id IN (SELECT node_id FROM retrievals_ecs) AS measured FROM nodes_ecs ORDER BY id`);
@@ -112,7 +115,7 @@ describe.skipIf(!cluster.available)("a DHT network", () => {
   });
 
   describeExtended("the database", () => {
-    test("deleting its pod during a run makes the run invalid, but loses no measurement", async () => {
+    test("deleting the database pod during a run makes the run invalid, but loses no measurement", async () => {
       const disturbed = await measure(async () => {
         const command = orrery(
           ["run", file(), "--set", "faults=[]", "--results", join(folder, "results"), "--json"],

@@ -29,23 +29,26 @@ objectives:
   - {metric: lost_writes, max: 0}
 `;
 
-test.skipIf(!cluster.available)("members start late, stay down, and lose power while their disk is slow", async () => {
-  const env = cluster.environment();
-  const folder = await mkdtemp(join(tmpdir(), "orrery-downtime-"));
-  const file = join(folder, "experiment.yaml");
-  await writeFile(file, experiment);
-  onTestFinished(async () => {
-    await removeStack(file, env);
-    await rm(folder, { recursive: true, force: true });
-  });
-  const run = await runExperiment([file, "--results", folder], env, () => removeStack(file, env));
-  expectVerdict(run, "pass");
+test.skipIf(!cluster.available)(
+  "faults can delay a member's start, keep a member down, and cut a member's power while its disk is slow",
+  async () => {
+    const env = cluster.environment();
+    const folder = await mkdtemp(join(tmpdir(), "orrery-downtime-"));
+    const file = join(folder, "experiment.yaml");
+    await writeFile(file, experiment);
+    onTestFinished(async () => {
+      await removeStack(file, env);
+      await rm(folder, { recursive: true, force: true });
+    });
+    const run = await runExperiment([file, "--results", folder], env, () => removeStack(file, env));
+    expectVerdict(run, "pass");
 
-  const [start, disk, ...crashes] = run.summary.faults.map(({ members }) => members[0] ?? expect.fail("no member"));
-  expect(start?.goneAtMs).toBeLessThan(Date.parse(run.summary.started ?? ""));
-  expect(start?.claims?.map(({ uid, newUid }) => newUid !== null && newUid !== uid)).toEqual([true]);
-  expect(disk).toMatchObject({ endedByCrash: true });
-  expect(disk?.calls).toBeGreaterThan(0);
-  expect(crashes).toHaveLength(3);
-  for (const { down } of crashes) expect(Number(down?.untilMs) - Number(down?.fromMs)).toBeGreaterThanOrEqual(4_000);
-});
+    const [start, disk, ...crashes] = run.summary.faults.map(({ members }) => members[0] ?? expect.fail("no member"));
+    expect(start?.goneAtMs).toBeLessThan(Date.parse(run.summary.started ?? ""));
+    expect(start?.claims?.map(({ uid, newUid }) => newUid !== null && newUid !== uid)).toEqual([true]);
+    expect(disk).toMatchObject({ endedByCrash: true });
+    expect(disk?.calls).toBeGreaterThan(0);
+    expect(crashes).toHaveLength(3);
+    for (const { down } of crashes) expect(Number(down?.untilMs) - Number(down?.fromMs)).toBeGreaterThanOrEqual(4_000);
+  },
+);

@@ -119,7 +119,7 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
     expect(await namespaces()).not.toContain(`orrery-${name}`);
   });
 
-  test("the next `up` completes a killed deployment, and `up` from another checkout is rejected", async () => {
+  test("the next `up` completes a deployment whose command was killed, and `up` from another checkout is rejected", async () => {
     const file = await writeExperiment(network);
     const { child, ended: exited, output } = await startDeployment(file);
     expect(child.exitCode, output.stderr).toBeNull();
@@ -151,7 +151,7 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
     await removeStack(file, env);
   });
 
-  test("a destroy that cannot reach the cluster loses no data, whether orrery or pulumi runs it", async () => {
+  test("`orrery destroy` and `pulumi destroy` both fail without losing data if the cluster is unreachable", async () => {
     const file = await writeExperiment(network);
     const deployed = await orrery(["up", file], env);
     expect(deployed.code, deployed.stderr).toBe(0);
@@ -162,7 +162,8 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
       unreachableKubeconfig,
       (await readFile(cluster.kubeconfig(), "utf8")).replace(/https:[^"]+/, "https://127.0.0.1:9"),
     );
-    const mountScript = 'mount --bind "$0" "$1" && shift && exec "$@"'; // Other suites are reading the real kubeconfig.
+    // Replaces the kubeconfig only inside a private mount namespace, because other suites are reading the real file.
+    const mountScript = 'mount --bind "$0" "$1" && shift && exec "$@"';
     const unshareArgs = ["--mount", "sh", "-c", mountScript, unreachableKubeconfig, cluster.kubeconfig()];
     const refused = await execute("unshare", [...unshareArgs, process.execPath, "cli/orrery.js", "destroy", name], {
       env,

@@ -11,7 +11,7 @@ const epochMs = 16_000;
 
 describe.skipIf(!cluster.available)("the proof-of-stake example", () => {
   const name = ["--set", `name=ethereum-${process.pid}`];
-  // The tests run offline, so every machine tests the images that Orrery builds.
+  // Offline mode makes every machine test the images that Orrery builds, instead of downloaded images.
   const environment = () => ({ ...cluster.environment(), ORRERY_OFFLINE: "1" });
   let folder: string;
   let file: string;

@@ -16,7 +16,7 @@ const statesOf = ({ summary }: Run) =>
 const allHeld = { balances: "held", receipts: "held", tokens: "held" };
 
 describe.skipIf(!cluster.available)("the evm preset on geth with Clique", () => {
-  // The tests run offline, so every machine tests the image that Go builds.
+  // Offline mode makes every machine test the image that is built from Go source, instead of a downloaded image.
   const environment = () => ({ ...cluster.environment(), ORRERY_OFFLINE: "1" });
   let results: string;
   beforeAll(async () => {
@@ -27,13 +27,13 @@ describe.skipIf(!cluster.available)("the evm preset on geth with Clique", () => 
   });
   const run = (...args: string[]) => runExperiment([example, "--results", results, ...args], environment());
 
-  test("no account stays stuck after a kill, a power failure and a partition with a reorg", async () => {
+  test("every account can send transactions again after a kill, a power failure and a partition that causes a reorg", async () => {
     const faults = [
       { at: "4s", kind: "kill", target: { ordinals: [1] } },
       { at: "20s", kind: "power", target: { ordinals: [3] } },
       { at: "60s", for: "10s", kind: "partition", links: { between: [{ ordinals: [0, 2] }, { ordinals: [1, 3, 4] }] } },
     ];
-    // The second stage starts five blocks after the partition has healed.
+    // The second load stage starts five blocks after the partition has healed.
     const stages = "[{rate: 20/s, for: 80s}, {name: recovered, rate: 20/s, for: 20s}]";
     const outcome = await run(
       "--destroy",
@@ -89,7 +89,7 @@ describe.skipIf(!cluster.available)("the evm preset on geth with Clique", () => 
       ],
       ["receipt", "receipts", /member-0 served 0 as the status in the receipt of 0x\w{64}/],
       ["token-balance", "tokens", /member-0 served \d+ as the token balance of 0x\w{40}/],
-    ])("the defect %s fails the run and names the member", async (defect, property, text) => {
+    ])("the run fails and names the member if the proxy injects the defect %s", async (defect, property, text) => {
       const outcome = await runThrough("proxy", defect);
       expectVerdict(outcome, "fail");
       expect(statesOf(outcome)).toEqual({ ...allHeld, [property]: "violated" });

@@ -28,7 +28,7 @@ describe.skipIf(!cluster.available)("fault search", () => {
     if (folder !== undefined && !hasFailed) await rm(folder, { recursive: true, force: true });
   });
 
-  test("finds a service's data loss within a minute, and writes an experiment that reproduces it", async () => {
+  test("finds a data loss bug in a service within a minute, and writes an experiment file that reproduces the bug", async () => {
     const file = join(folder, "break.yaml");
     const experiment = resolve("examples/custom-script.yaml");
     await writeFile(file, `schema: orrery/study/v1\nexperiment: ${experiment}\nbreak: {with: [kill], for: 1m}\n`);
@@ -45,7 +45,7 @@ describe.skipIf(!cluster.available)("fault search", () => {
   });
 
   test.each(isFullLength ? knownBugs : [])(
-    "finds %s within ten minutes, and reproduces the bug with at most two faults in 8 of 10 runs",
+    "finds %s within ten minutes, and writes an experiment with at most two faults that reproduces it in 8 of 10 runs",
     { timeout: hourMs },
     async (description, example, finding) => {
       onTestFailed(() => {

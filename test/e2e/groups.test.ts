@@ -16,7 +16,7 @@ describe.skipIf(!cluster.available)("CometBFT validators behind sentries, with t
     if (results !== undefined) await rm(results, { recursive: true, force: true });
   });
 
-  /** Runs the example with changed fields. It runs offline, so every machine tests the image that Go builds. */
+  /** Runs the example with changed fields. Offline mode makes every machine build the image from Go source. */
   const run = (name: string, changes: Readonly<Record<string, unknown>> = {}) =>
     runExperiment(
       [
@@ -52,7 +52,7 @@ describe.skipIf(!cluster.available)("CometBFT validators behind sentries, with t
     expect(report).toContain("4 × member, 2 × sentry, 1 × rpc");
   });
 
-  test("a full node without peers fails the run and is named, while pods of other groups recover from faults", async () => {
+  test("the run fails and names a full node that has no peers, while the pods of other groups recover from their faults", async () => {
     const start = "cometbft init && cp /setup/shared/genesis.json /tmp/node/config && exec cometbft node";
     const outcome = await run("stuck", {
       "network.replicas": 1,

@@ -6,7 +6,8 @@ import { cluster } from "../support/cluster.ts";
 import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-// An operation succeeds only if awk ran in the setup image and the JVM derived its heap size from the memory limit.
+// In jvm.yaml, operations succeed only if the setup command could run awk and the JVM sized its heap from the
+// container's memory limit.
 test.skipIf(!cluster.available)(
   "images built from packages have a shell, and have java and awk on the PATH",
   async () => {

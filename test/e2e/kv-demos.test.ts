@@ -35,7 +35,8 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
         await scale(Number(replicas));
         continue;
       }
-      const [, , verb = "", , ...words] = command.split(" "); // npx orrery <verb> <experiment> ...
+      // Each command has the form `npx orrery <verb> <experiment> ...`.
+      const [, , verb = "", , ...words] = command.split(" ");
       const { code, stdout, stderr } = await orrery([verb, file(), ...words], env);
       const isFailure = answers.some((line) => line.startsWith("orrery: "));
       expect(code, stderr).toBe(isFailure ? 4 : 0);
@@ -111,7 +112,7 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
     await eventually("equal digests", digests, (found) => new Set(found).size === 1);
   });
 
-  test("demo 2: the log is compacted after five entries, and their effects are kept", async () => {
+  test("demo 2: the log is compacted after five entries, and the data that these entries wrote is kept", async () => {
     await runShellCommands("Demo 2");
     await runPromptSessions("Demo 2");
     expect((await log("8003")).compactedIndex).toBeGreaterThan(0);

@@ -57,7 +57,7 @@ describe.skipIf(!cluster.available)("members of a kv network", () => {
     await eventually(`${count} pods`, pods, (found) => found === count);
   };
   const set = { namespace, name: "kv" };
-  /** Reads the key from a member. Retries while the API server returns 400 because it lacks the pod's address. */
+  /** Reads the key from a member. Retries on status 400, which the API server returns until it knows the pod's IP. */
   const readKey = async (pod: string) => {
     const request = async () => await requestPod(config, { namespace, pod, port: 8080 }, "kv/kept");
     return await eventually(`an address of ${pod}`, request, ({ status }) => status !== 400);
@@ -105,7 +105,8 @@ describe.skipIf(!cluster.available)("members of a kv network", () => {
     await scale(5);
     await settled(5);
     expect(await readKey("kv-4")).toMatchObject({ status: 200, text: "value" });
-    await scale(2); // This removes a majority, so the pods are restored until they have agreed to the change.
+    // Scaling from 5 to 2 removes a majority, so the removed pods are brought back until the change is agreed on.
+    await scale(2);
     await settled(2);
     expect(await readKey("kv-1")).toMatchObject({ status: 200, text: "value" });
     const record = await config.makeApiClient(CoreV1Api).readNamespacedConfigMap({ namespace, name: "kv-config" });

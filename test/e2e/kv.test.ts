@@ -100,7 +100,7 @@ describe.skipIf(!cluster.available)("kv on the local cluster", () => {
     expect(fault?.failover_ms ?? Number.NaN).toBeGreaterThan(0);
   });
 
-  test("the replacement of the killed member finds its volume free and starts without a container restart", async () => {
+  test("the pod that replaces the killed member can use the member's volume and starts without a container restart", async () => {
     const { stdout } = await orrery(["status", file, "--json"], env);
     const { members } = JSON.parse(stdout) as { readonly members: readonly { readonly restarts: number }[] };
     expect(members.map(({ restarts }) => restarts)).toEqual([0, 0, 0]);

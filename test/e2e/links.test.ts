@@ -86,7 +86,7 @@ describe.skipIf(!cluster.available)("links between members on the local cluster"
     );
   });
 
-  test("doctor tests link faults on the node, using the images that the run loaded", async () => {
+  test("`orrery doctor` checks that the node supports link faults, using the images that the previous run loaded", async () => {
     const { stdout, stderr } = await orrery(["doctor", "--json"], env);
     const expectedChecks = ["packet queue", "packet duplication"].map((name) =>
       expect.objectContaining({ name, status: "ok" }),
@@ -95,9 +95,9 @@ describe.skipIf(!cluster.available)("links between members on the local cluster"
   });
 
   describeExtended("partitions and interruptions", () => {
-    test("the store stays available while a member reaches a majority, stops otherwise, and converges afterward", async () => {
+    test("the store is available as long as some member can reach a majority, and converges after the partitions end", async () => {
       const run = await runWith("45s", partitions);
-      expectVerdict(run, "pass"); // No write is lost, and every write reaches every member.
+      expectVerdict(run, "pass"); // A pass means that no write was lost and that every write reached every member.
       const { summary } = run;
       const [isolated, bridged, fullyPartitioned] = summary.faults;
       expect(isolated).toMatchObject({ applied: true, leaderAfter: expect.stringMatching(/^kv-/) });
@@ -120,7 +120,7 @@ describe.skipIf(!cluster.available)("links between members on the local cluster"
       return new Map(await Promise.all(folders));
     };
 
-    /** Returns the members whose network namespace has a packet queue for a fault agent. */
+    /** Returns the members with an active link fault, which shows as a netfilter queue in their network namespace. */
     const membersWithFaults = async (pods?: ReadonlyMap<string, readonly string[]>): Promise<readonly string[]> => {
       const names: string[] = [];
       for (const [pod, folders] of pods ?? (await processes())) {
@@ -146,7 +146,9 @@ describe.skipIf(!cluster.available)("links between members on the local cluster"
         const all = ["kv-0", "kv-1", "kv-2", "kv-3", "kv-4"];
         const pollOptions = { timeout: 180_000, interval: 100 };
         await expect.poll(() => membersWithFaults(), pollOptions).toEqual(all);
-        const pods = await processes(); // Listing these in advance lets a busy machine catch the gap between agents.
+        // Lists the processes in advance, so that even on a busy machine the poll below is fast enough to see the short
+        // time in which no fault agent runs.
+        const pods = await processes();
         const namespace = `orrery-${name}-faults`;
         await cluster
           .config()

@@ -35,7 +35,7 @@ describe.skipIf(!cluster.available)("the proof-of-work examples", () => {
     expectVerdict(outcome, "fail");
     const { experiment, run: id, metrics } = outcome.summary;
     const report = await readFile(join(folder, "results", experiment, id, "report.html"), "utf8");
-    // A payment that reached both sides before the partition is included again; the others are not.
+    // A reversed payment is included in a block again only if it had reached both sides before the partition.
     expect(report).toMatch(/confirmed transactions were reversed, and (none|\d+) of them (was|were) included again/);
     expect(report).toMatch(/>included again<.*?<td[^>]*>no<\/td>/s);
     expect(metrics.lost_transactions).toBeGreaterThan(0);

@@ -19,8 +19,9 @@ import { parseRun } from "../support/run-experiment.ts";
 import { expectVerdict, measure } from "../support/verdict.ts";
 
 /**
- * A network under load and every supported kind of fault must use no more resources at the end than at the start, and
- * must leave the machine unchanged. The short version tests one network. The seed selects the first kind of fault.
+ * Runs a network under load with every supported kind of fault. The network must use no more resources at the end than
+ * at the start, and must leave nothing behind on the machine. Unless the suite runs at full length, it tests only one
+ * of the networks. The seed selects which kind of fault comes first.
  */
 const minutes = Number(process.env.LONG_MINUTES ?? (isFullLength ? 30 : 4));
 const networks: readonly { readonly system: string; readonly settings: Readonly<Record<string, string>> }[] = [
@@ -35,7 +36,7 @@ const networks: readonly { readonly system: string; readonly settings: Readonly<
   { system: "mesh", settings: { "network.peers": "6" } },
 ];
 const selected = networks.filter((_, index) => isFullLength || index === testSeed % networks.length);
-/** Gives about 30 samples per run. The extra 500 ms keeps samples from always hitting the same part of a fault. */
+/** Gives about 30 samples per run. The extra 500 ms keeps the samples out of step with the periodic faults. */
 const betweenSamplesMs = minutes * 2_000 + 500;
 const betweenFaultsMs = 20_000;
 const hourMs = 3_600_000;
@@ -94,7 +95,8 @@ describe.skipIf(!cluster.available)(`${minutes} minutes of load and faults`, () 
         name: `long-${system}-${process.pid}`,
         ...settings,
       });
-      await run(file, "--set", "workload.phases.measure=2s", "--set", "faults=[]"); // Loads images and fills caches.
+      // A short first run loads the images and fills the caches before the baseline is measured.
+      await run(file, "--set", "workload.phases.measure=2s", "--set", "faults=[]");
       const before = await footprint();
       const measured = await measure(async () => {
         const running = run(file);
@@ -128,7 +130,7 @@ function expectNoGrowth(first: Footprint, last: Footprint, factor: number): void
   }
 }
 
-/** Samples the footprint until `end` settles, and returns the samples by time. */
+/** Samples the resource usage until the promise `end` settles, and returns the samples keyed by timestamp. */
 async function sampleUntil(end: Promise<unknown>): Promise<Map<number, Footprint>> {
   const samples = new Map<number, Footprint>();
   const settled = Promise.allSettled([end]).then(() => true);
@@ -136,7 +138,10 @@ async function sampleUntil(end: Promise<unknown>): Promise<Map<number, Footprint
   return samples;
 }
 
-/** Returns the median of each value between two fractions of the run. The median discounts samples taken in faults. */
+/**
+ * Returns the median usage of each resource in a part of the run, where `from` and `to` are fractions of the run's
+ * duration. The median keeps samples that were taken during a fault from skewing the result.
+ */
 function medianBetween(samples: ReadonlyMap<number, Footprint>, startMs: number, from: number, to: number): Footprint {
   const fractionOf = (atMs: number): number => (atMs - startMs) / (minutes * 60_000);
   const within = [...samples].flatMap(([atMs, sample]) =>

@@ -75,7 +75,7 @@ describe.skipIf(!cluster.available)("member faults on the local cluster", () => 
     expect(kinds.sort()).toEqual([...memberFaultKinds, "reconfigure"].sort());
   });
 
-  test("clock: the member reads the wrong time during the fault only", () => {
+  test("clock: the member's clock is offset during the fault, and is correct before and after it", () => {
     expect(hitBy("clock").clocks?.map(({ when, aheadMs }) => [when, Math.round(aheadMs / 60_000)])).toEqual([
       ["before", 0],
       ["during", -5],
@@ -84,7 +84,7 @@ describe.skipIf(!cluster.available)("member faults on the local cluster", () => 
     ]);
   });
 
-  test("disk: the member's syncs are intercepted", () => {
+  test("disk: the fault intercepts the member's disk sync calls", () => {
     expect(hitBy("disk").calls).toBeGreaterThan(0);
   });
 

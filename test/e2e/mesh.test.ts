@@ -15,7 +15,7 @@ import { expectVerdict } from "../support/verdict.ts";
 /**
  * Ten peers form a star, so there is one path between any two. For most of the run, packets between peer 0 and peers 1,
  * 2 and 3 are delayed by 50 ms, peer 8 loses 20 % of its packets, and peer 9 has limited bandwidth. Peer 6 is isolated
- * for ten seconds, and peer 7 is killed. Finally, peer 5 is rewired to the only other position, the center.
+ * for ten seconds, and peer 7 is killed. Finally, a rewire fault moves peer 5 to the center of the star.
  */
 const name = `e2e-mesh-${process.pid}`;
 const addedMs = 50;
@@ -93,7 +93,7 @@ describe.skipIf(!cluster.available)("a mesh", () => {
     ]);
   });
 
-  test("a link delay is added once for each delayed link on the path, and not on other paths", async () => {
+  test("the latency between two peers grows by the configured delay for each delayed link on the path between them", async () => {
     const median = (pairs: string) => scalar(`SELECT median(p50_ms) FROM pairs WHERE ${pairs}`);
     const near = await median("(writer, reader) IN ((0, 4), (4, 0))");
     const far = await median("(writer, reader) IN ((4, 6), (6, 4))");
@@ -134,10 +134,12 @@ describe.skipIf(!cluster.available)("a mesh", () => {
     expect(await scalar("SELECT count(*) FROM events WHERE outcome <> 'ok' AND endpoint <> 7")).toBe(0);
   });
 
-  test("after the partition, peers exchange only changes, and the reported catch-up time matches their logs", async () => {
+  test("after the partition, peers exchange changes instead of their full state, and the reported catch-up time matches their logs", async () => {
     const [resync] = await rows("SELECT peers, last_ms, sent, whole FROM resyncs WHERE fault = 4");
     const { last_ms: lastMs, sent, whole: fullSize } = resync as { last_ms: number; sent: number; whole: number };
-    expect(resync?.peers).toBe(9); // The other peers also lacked peer 6's writes. The killed peer lost its record.
+    // All peers had writes to catch up on, because peer 6's writes had not reached the others. Only 9 of the 10 are
+    // counted, because peer 7 lost its record of the catch-up when it was killed.
+    expect(resync?.peers).toBe(9);
     expect(sent).toBeGreaterThan(0);
     expect(sent).toBeLessThan(fullSize / 2);
     const endMs = summary.faults[3]?.healedAtMs ?? expect.fail();
@@ -156,7 +158,7 @@ describe.skipIf(!cluster.available)("a mesh", () => {
     expect(Math.abs(lastMs - loggedMs)).toBeLessThanOrEqual(loggedMs / 10);
   });
 
-  test("peer links carry less traffic than the network interfaces, which also carry probes and client requests", async () => {
+  test("traffic measured between peers is less than the network interfaces' total, which includes probes and client requests", async () => {
     const sum = (condition: string) => scalar(`SELECT sum(sent) FROM link_use WHERE neighbour IS ${condition}`);
     const links = await sum("NOT NULL");
     const interfaces = await sum("NULL");
@@ -166,7 +168,7 @@ describe.skipIf(!cluster.available)("a mesh", () => {
   });
 
   describeExtended("after the run", () => {
-    test("a custom image gets the user's Secret unchanged as mounted files", async () => {
+    test("the user's Secret is mounted with unchanged content into pods that run a custom image", async () => {
       const config = cluster.config();
       const core = config.makeApiClient(CoreV1Api);
       const apps = config.makeApiClient(AppsV1Api);

@@ -130,7 +130,7 @@ describe.skipIf(!cluster.available)("observability on the local cluster", () => 
     expect(operations).toEqual(expect.arrayContaining(["consensus", "store commit"]));
   });
 
-  test("`orrery open` detects the experiment and serves Prometheus until it is interrupted", async () => {
+  test("`orrery open` finds the deployed experiment without being given its name, and serves Prometheus until interrupted", async () => {
     const child = spawn(process.execPath, [resolve("cli/orrery.js"), "open", "prometheus", "--no-browser", "--json"], {
       env: { ...process.env, ...env },
       stdio: ["ignore", "pipe", "inherit"],
@@ -153,7 +153,7 @@ describe.skipIf(!cluster.available)("observability on the local cluster", () => 
   });
 
   test("a second preview shows no change, and destroy removes the ClusterRoles", async () => {
-    const up = await orrery(["up", file], env); // Removes the resources that the run left.
+    const up = await orrery(["up", file], env); // This removes the resources that the earlier run left behind.
     expect(up.code, up.stderr).toBe(0);
     const preview = await orrery(["preview", file, "--json"], env);
     expect(JSON.parse(preview.stdout)).toMatchObject({ changes: 0 });

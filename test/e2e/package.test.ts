@@ -47,7 +47,7 @@ describe.skipIf(!cluster.available)("Orrery installed in a user's project", () =
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), "orrery-package-"));
     for (const project of ["node", "empty", "git", "program", "system"]) await mkdir(join(folder, project));
-    // The variables of the npm process that runs this test would point npm back to the checkout.
+    // Unsets the environment variables inherited from the parent npm process, which would make npm use this checkout.
     const npmVariables = Object.keys(process.env).filter((name) => /^npm_/i.test(name) || name === "INIT_CWD");
     env = { ...cluster.environment(), ...Object.fromEntries(npmVariables.map((name) => [name, undefined])) };
     const node = `node-linux-${process.arch}`;

@@ -128,7 +128,7 @@ describe.skipIf(!cluster.available)("changes to a deployed quorum network", () =
     await chain.waitForGrowth(0, before.number, 3);
   });
 
-  test("growing the volumes keeps the chain, and changing the chain ID is rejected", async () => {
+  test("enlarging the volumes preserves the chain, and changing the chain ID is rejected", async () => {
     const { number, hash } = await chain.block(0);
     const larger = experiment(4, 4).replace("storage: 256Mi", "storage: 512Mi");
     await writeFile(file, larger.replace("accounts: 8", "accounts: 8, chainId: 4242"));

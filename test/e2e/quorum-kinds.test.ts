@@ -33,7 +33,10 @@ const networks = [
 ] as const;
 const nodes = [0, 1, 2];
 
-/** Creates volume folders on the Kubernetes node, whose /tmp is in the cluster's home, and returns the setting. */
+/**
+ * Creates volume folders in the Kubernetes node's /tmp, which is stored under the local cluster's data directory.
+ * Returns the `volumes` setting that refers to them.
+ */
 async function volumesOf(config: KubeConfig, name: string): Promise<string> {
   const { items } = await config.makeApiClient(CoreV1Api).listNode();
   const volumeFolder = join(cluster.home(), "clusters", "local", "data", "tmp", name);
@@ -123,7 +126,7 @@ workload:
       expect(volumes).not.toContain(undefined);
     });
 
-    test("nodes recognize the transaction managers as Tessera, and the managers log that they are substitutes", async () => {
+    test("nodes accept the stub transaction managers as Tessera, and the stubs identify themselves as stubs in their logs", async () => {
       const pods = config.makeApiClient(CoreV1Api);
       const pod = { name: kind.podOf(0), namespace };
       expect(await pods.readNamespacedPodLog({ ...pod, container: "node" })).toMatch(/name=Tessera/);

@@ -38,7 +38,7 @@ objectives:
   - {metric: success_ratio, min: 0.99}
 `;
 
-/** Returns the member and account keys that a group key would derive for each group. */
+/** Returns the private keys of nodes, bootnodes and accounts that can be derived from a group's master key. */
 function derivedFrom(groupKey: string): string[] {
   const ordinals = Array.from({ length: 8 }, (_, ordinal) => ordinal);
   return ["node", "bootnode", "account"].flatMap((group) =>
@@ -91,7 +91,7 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
     expect(warnings.map(({ text }) => text).join()).toMatch(/The network halted for/);
   });
 
-  test("the checker compares the blocks of all nodes and finds the transactions of both operations", () => {
+  test("the chain checker compares the blocks of all nodes, and finds the acknowledged transfers and contract calls in them", () => {
     const { metrics, checks, properties = [] } = run.summary;
     expect(checks.find(({ check }) => check === "chain")?.text).toMatch(/final heights were compared at 4 members/);
     expect(properties.find(({ name }) => name === "inclusion")).toMatchObject({
@@ -119,7 +119,7 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
     expect(new Set(hashes).size).toBe(1);
   });
 
-  test("no private key or group key appears in the state, the plan, a pod spec or a log", async () => {
+  test("no private key or master key appears in Pulumi's state, a ConfigMap, a pod spec or a log", async () => {
     const stateFolder = join(env.ORRERY_HOME ?? "", "state", ".pulumi", "stacks", "orrery");
     const state = await readFile(join(stateFolder, `${name}-local.json`), "utf8");
     const api = config.makeApiClient(CoreV1Api);
@@ -136,7 +136,7 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
     const groupKeys = secrets
       .flatMap(({ data = {} }) => Object.values(data).map((value) => Buffer.from(value, "base64").toString().trim()))
       .filter((value) => /^[0-9a-f]{64}$/.test(value));
-    expect(groupKeys.length).toBeGreaterThanOrEqual(3); // The nodes, the bootnode and the accounts each have a key.
+    expect(groupKeys.length).toBeGreaterThanOrEqual(3); // Nodes, bootnodes and accounts each have one master key.
     const exposedText = [state, JSON.stringify(pods), JSON.stringify(configMaps), ...logs].join().toLowerCase();
     for (const key of groupKeys.flatMap((groupKey) => [groupKey, ...derivedFrom(groupKey)])) {
       expect(exposedText.includes(key)).toBe(false); // Compares a boolean, so that a failure does not print the key.

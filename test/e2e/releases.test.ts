@@ -14,7 +14,8 @@ import { deployReleased } from "../support/released-stack.ts";
 import { recordedPath, releasesToOpen } from "../support/releases.ts";
 
 const name = "released-kv";
-const keys = Array.from({ length: 300 }, (_, index) => index); // Matches scripts/release/record-deployments.ts.
+// These must be the same keys that scripts/release/record-deployments.ts writes.
+const keys = Array.from({ length: 300 }, (_, index) => index);
 
 /** Loads the current images into the test cluster, and returns a function that finds an image reference by name. */
 async function loadCurrentImages(): Promise<(name: string) => string> {

@@ -45,7 +45,7 @@ async function run(name: string, sections: string) {
 }
 
 describe.skipIf(!cluster.available)("members behind a gateway or relay group", () => {
-  test("requests to the gateway fail while a backend container is down or a partition separates it from the backend", async () => {
+  test("requests through the gateway fail while a backend container is down, and while the backend is partitioned from the gateway", async () => {
     const result = await run(
       `roles-${process.pid}`,
       `network: {
@@ -73,7 +73,7 @@ objectives:
   });
 
   describeExtended("a relay on neither side of a partition", () => {
-    test("bridges the partition, and the run does not claim that the sides were separated", async () => {
+    test("forwards traffic between the two sides, and the run warns that the partition may not have separated them", async () => {
       const result = await run(
         `relay-${process.pid}`,
         `network: {
@@ -88,7 +88,7 @@ faults:
       );
       expectVerdict(result, "pass");
       const [partition] = result.summary.faults;
-      // No probe crosses the partition, yet member 1 reaches member 0 through the relay.
+      // The partition blocks direct traffic, but member 1 still reaches member 0 through the relay.
       expect(partition?.measured).toMatchObject([{ aspect: "cut", state: "as asked" }]);
       expect(partition?.meanwhile).toMatchObject({ failed: 0 });
       expect(partition?.relayGroups).toEqual(["relay"]);

@@ -4,7 +4,7 @@ import { cluster } from "../support/cluster.ts";
 import { runWithFaults } from "../support/run-with-faults.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** Runs an example with other faults, expects a pass, and returns the evidence of the faults. */
+/** Runs an example with the given faults, expects it to pass, and returns what the run recorded about each fault. */
 async function faultsIn(example: string, faults: readonly object[]) {
   const run = await runWithFaults(`examples/${example}.yaml`, "55s", faults);
   expectVerdict(run, "pass");
@@ -12,7 +12,7 @@ async function faultsIn(example: string, faults: readonly object[]) {
 }
 
 describe.skipIf(!cluster.available)("faults triggered by the state of the network", () => {
-  test("a killed etcd leader stays down until its successor has been paused, and is paused after it restarts", async () => {
+  test("a killed etcd leader stays down until a pause of the new leader ends, and is then restarted and paused itself", async () => {
     const [down, successor, pause] = await faultsIn("custom", [
       { name: "down", at: "2s", for: "45s", until: { after: "successor" }, kind: "kill", target: { role: "leader" } },
       {
@@ -31,7 +31,7 @@ describe.skipIf(!cluster.available)("faults triggered by the state of the networ
     expect(pause?.actedAtMs).toBeGreaterThanOrEqual(Number(down?.endMs) + 1_000);
   });
 
-  test("the validator furthest behind is paused during a partition, and a second pause waits until it catches up", async () => {
+  test("the validator that lags most is paused during a partition, and the next fault starts only after it has caught up", async () => {
     const [cut, behind, pause] = await faultsIn("cometbft", [
       {
         name: "cut",

@@ -15,8 +15,8 @@ import { runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
 /**
- * Applies a series of experiment changes to one deployed network. `up` must treat the data as `preview` predicts.
- * One key is written at the start and must exist until the data is discarded.
+ * Applies a series of experiment changes to one deployed network. `up` must keep or discard the stored data exactly as
+ * `preview` predicts. One key is written at the start and must exist until the data is discarded.
  */
 const name = `e2e-data-${process.pid}`;
 const namespace = `orrery-${name}`;
@@ -143,7 +143,7 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
     expect(await readValue()).toBe("value");
   });
 
-  test("growing volumes is reported as data loss if the StorageClass does not allow expansion", async () => {
+  test("a larger volume size is reported as a change that loses data if the StorageClass does not allow expansion", async () => {
     const api = config.makeApiClient(StorageV1Api);
     const allow = async (allowVolumeExpansion: boolean) =>
       await api.patchStorageClass(
@@ -163,7 +163,7 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
     }
   });
 
-  test("`pulumi up` also rejects a changed system or experiment name, and expands volumes", async () => {
+  test("running `pulumi up` directly also rejects a changed system or experiment name, and expands volumes", async () => {
     for (const text of [experiment({ system: "quorum" }, "transfer"), experiment(kv()).replace(name, `${name}-2`)]) {
       await writeFile(file, text);
       const outcome = await plainPulumi("up", "--yes");
@@ -191,7 +191,7 @@ describe.skipIf(!cluster.available)("data of a deployed network", () => {
     expectVerdict(run, "pass");
   });
 
-  test("--discard-data previews the change that loses data, and redeploys with empty volumes", async () => {
+  test("with --discard-data, `preview` lists the change that loses data, and `up` redeploys with empty volumes", async () => {
     const text = experiment(kv({ storage: "64Mi", replicas: 3 }));
     const preview = await deploy(text, "preview", "--discard-data", "--json");
     const { data } = JSON.parse(preview.stdout);

@@ -14,7 +14,7 @@ import { requestPod } from "../support/pod-proxy.ts";
 import { type Run, runExperiment } from "../support/run-experiment.ts";
 import { expectVerdict } from "../support/verdict.ts";
 
-/** The next version is the current image under another tag. The broken version is an image without the store. */
+/** The tests upgrade to this tag, an alias of the current image. A broken upgrade uses an image without the store. */
 const next = "orrery.dev/kv:next";
 const name = `e2e-upgrade-${process.pid}`;
 const namespace = `orrery-${name}`;
@@ -72,7 +72,7 @@ describe.skipIf(!cluster.available)("rolling upgrade of a key-value store under 
     }
   });
 
-  test("a staged upgrade with a leader kill loses no write, and `up` restores the version in the file", async () => {
+  test("an upgrade in two stages loses no write when the leader is killed, and `up` then restores the original version", async () => {
     const actions = [
       { at: "4s", upgrade: { image: next, members: 1 } },
       { at: "16s", upgrade: { image: next } },

@@ -5,7 +5,7 @@ import { failuresOf, heapMiB } from "./run-cases.ts";
 
 const hourMs = 3_600_000;
 const cases = isFullLength ? 10_000 : 300;
-/** Each daily seed has its own range of cases, which fits the 32 bits of the random generator. */
+/** The seed of the first case. Each day tests a different range of seeds, and all seeds fit in 32 bits. */
 const first = (testSeed % 100_000) * 10_000;
 
 test.each(Object.keys(readers) as ReaderName[])(

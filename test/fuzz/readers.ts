@@ -90,7 +90,10 @@ const sendToPort = (port: number) => async (request: Request) => {
   return await fetch(`http://127.0.0.1:${port}${pathname}${search}`, { method, headers, body: await request.text() });
 };
 
-/** Returns a reader for a member process. It allows 503, because accepted malformed input can keep a member busy. */
+/**
+ * Returns a fuzz target that sends its input to a running member. Status 503 is not a failure, because the member may
+ * still be busy with an earlier input that it accepted.
+ */
 const toMember = ({ port, close }: Members, validRequests: readonly string[]): Reader => {
   const send = sendToPort(port);
   const sendAllowingBusy = async (request: Request) => {

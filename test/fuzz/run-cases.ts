@@ -1,9 +1,9 @@
 import { Worker } from "node:worker_threads";
 import type { ReaderName } from "./readers.ts";
 
-/** The heap limit for reading malformed input, including the heap that the program itself uses. */
+/** The heap limit of the worker that parses malformed input. It includes the worker's baseline heap usage. */
 export const heapMiB = 512;
-/** A case that takes longer counts as a hang. The slowest case takes a second on a busy machine. */
+/** A case that runs longer than this counts as a hang. The slowest case takes one second on a busy machine. */
 const hangTimeoutMs = 60_000;
 
 /** A worker's message: the seed of the case that is starting, or the seed and error of a case that failed. */

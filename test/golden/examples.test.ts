@@ -16,7 +16,7 @@ async function rendered(file: string, name?: string): Promise<{ readonly name: s
   const { experiment, warnings } = await loadExperiment(`examples/${file}`);
   expect(warnings).toEqual([]);
   const { network } = experiment;
-  // The code of the libraries that a connector is bundled with does not belong in a golden file.
+  // Replaces a large connector with a placeholder, to keep bundled library code out of the golden file.
   if (network.system === "custom" && (network.connector?.length ?? 0) > 20_000) network.connector = "// bundled";
   const named = { ...experiment, name: name ?? experiment.name };
   const graph = await sampleGraph(named, { run: "sample", target: await targetTraits("local") });

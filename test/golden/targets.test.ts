@@ -7,9 +7,12 @@ import { targetNames } from "../../targets/registry.ts";
 import { targetTraits } from "../../targets/registry.ts";
 import { examples } from "../support/examples.ts";
 
-/** On every target, an example's resource graph must equal the local graph except for the target's declared traits. */
+/**
+ * An example must produce the same resources on every deployment target as on the local one, except for the settings
+ * that the target declares (its traits), such as the storage class.
+ */
 const otherTargets = targetNames.filter((name) => name !== "local");
-/** These resources run the upstream anchor service where images can be pulled, and a stub on the local target. */
+/** These resources may differ: the local target runs a stub of Ceramic's anchor service, and others the real one. */
 const anchors = [
   ...["network-wallet.", "network-ganache.", "network-cas."],
   "simulation-stored-data.inputs.data.network.cas.service",
@@ -40,21 +43,22 @@ describe.each(examples)("%s", (file) => {
     local = await graphOn("local", file);
   });
 
-  test.each(otherTargets)("on %s, the resources differ from the local target only in the target's declared traits", async (target) => {
+  test.each(otherTargets)("the resources for target %s differ from the local ones only in the settings that the target declares", async (target) => {
     const localTraits = await targetTraits("local");
     const traits = await targetTraits(target);
     const onTarget = new Map((await graphOn(target, file)).map((resource) => [resource.urn, resource]));
     const hasIngress = traits.ingressClass !== undefined;
     const traitNames = ["storageClass", "serviceCidr", "apiServerCidr", "ingressClass"] as const;
     const declared: unknown[] = traitNames.map((key) => [localTraits[key] ?? absent, traits[key] ?? absent]);
-    if (!hasIngress) declared.push([{ namespaceSelector: {} }, absent]); // No ingress controller needs access.
+    // Without an ingress controller, NetworkPolicies omit the entry that admits its traffic.
+    if (!hasIngress) declared.push([{ namespaceSelector: {} }, absent]);
     const cidrs = (["serviceCidr", "apiServerCidr"] as const).flatMap((key) => (traits[key] === "0.0.0.0/0" ? localTraits[key] : []));
 
     for (const resource of local) {
       if (!hasIngress && resource.urn.includes(":Ingress::")) continue;
       for (const [at, before, after] of differences(resource, onTarget.get(resource.urn), resource.name)) {
         if (anchors.some((name) => at.startsWith(name))) continue;
-        // A rule that allows every address names no peers.
+        // A NetworkPolicy rule that allows every address has no `from` or `to` field.
         if (/\.(from|to)$/.test(at) && after === absent && cidrs.some((cidr) => JSON.stringify(before).includes(cidr))) continue;
         expect(declared, at).toContainEqual([before, after]);
       }

@@ -48,7 +48,7 @@ describe("a DHT network of Go and JavaScript members", () => {
     for (const url of urls) {
       const { CID: cid, Error: error } = await post(`${url}/provide`, { Content: randomBytes(32).toString("base64") });
       expect(error).toBe("");
-      await sleep(200); // Record writes are not acknowledged.
+      await sleep(200); // Gives the other members time to store the record, because they send no acknowledgment.
       const { id } = await jsonOf(await fetch(`${url}/peer`));
       for (const other of urls.filter((candidate) => candidate !== url)) {
         expect(await post(`${other}/retrieve/${cid}`, {})).toMatchObject({ Error: "", Records: 1, Provider: id });

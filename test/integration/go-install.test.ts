@@ -69,7 +69,8 @@ async function install(program: string, cgo = false): Promise<string> {
   const bin = join(await mkdtemp(join(folder, "root-")), "bin");
   await home.prepare();
   await runGoInstall(resolve(goInstallScript), { program, cgo }, bin, { home });
-  await rm(join(folder, "modules"), { recursive: true }); // An image does not contain the module cache.
+  // Deletes the module cache, because the program must run without it, as it does in an image.
+  await rm(join(folder, "modules"), { recursive: true });
   return await run(join(bin, "node"), []);
 }
 
@@ -77,11 +78,11 @@ test("a program is built from the module proxy", async () => {
   expect(await install("example.com/plain/cmd/node@v1.0.0")).toBe("sibling original");
 });
 
-test("replace directives that name modules apply, and directives that name folders outside the module are dropped", async () => {
+test("go.mod `replace` directives are applied if they point to a module, and ignored if they point to an outside folder", async () => {
   expect(await install("example.com/replacing/cmd/node@v1.0.0")).toBe("sibling fork");
 });
 
-test("a program with C code needs cgo, and keeps the shared library of its module", async () => {
+test("a program with C code builds only with cgo, and is installed with the shared library that its module contains", async () => {
   const program = "example.com/native/cmd/node@v1.0.0";
   await expect(install(program)).rejects.toThrow("build constraints exclude all Go files");
   expect(await install(program, true)).toBe("42");

@@ -22,7 +22,7 @@ test("the exempt list does not grow and contains no deleted files", () => {
 });
 
 describe("the lint check", () => {
-  /** Exempt files with findings from every tool. The comparison in lib.rs is an error in clippy's default settings. */
+  /** Files that are exempt from linting and have findings from every tool. `x==x` in lib.rs is a clippy error. */
   const legacy = {
     "crate/Cargo.toml": '[package]\nname = "sample"\nversion = "0.1.0"\nedition = "2024"\n',
     "crate/Cargo.lock": 'version = 4\n\n[[package]]\nname = "sample"\nversion = "0.1.0"\n',

@@ -16,7 +16,10 @@ import { execute } from "../support/cli.ts";
 import { goEnvironment } from "../support/go.ts";
 import { BareApiServer } from "../support/stubs/api-server.ts";
 
-/** The module contains the CRDs. No package registry has the images, so the test simulates the controller. */
+/**
+ * The Go module from which the tests read the Chaos Mesh CRDs. The tests simulate the Chaos Mesh controller, because
+ * its images are not available from a package registry.
+ */
 const chaosMeshModule = "github.com/chaos-mesh/chaos-mesh@v0.9.1-0.20260902003049-47411975a8cb";
 const chaosPath = "/apis/chaos-mesh.org/v1alpha1/namespaces/default/networkchaos";
 
@@ -54,7 +57,8 @@ describe("preflight check for the fault agents that modify links", () => {
     const conditions = [{ type: "Ready", status: "True" }];
     const status = { conditions, nodeInfo: { operatingSystem, kernelVersion: "4.18.0" } };
     await createObject("/api/v1/nodes", { metadata: { name }, status });
-    await server.send("PATCH", `/api/v1/nodes/${name}`, { spec: { taints: null } }, mergePatch); // New nodes are tainted.
+    // Removes the taint that the API server adds to new nodes.
+    await server.send("PATCH", `/api/v1/nodes/${name}`, { spec: { taints: null } }, mergePatch);
   };
 
   test("reports a node that does not run Linux, and accepts an old kernel version", async () => {
@@ -156,7 +160,7 @@ describe("Chaos Mesh resources", () => {
   }
 
   test.each(faults)(
-    "creates valid objects for a $kind fault, and waits for their injection and deletion",
+    "creates valid objects for a $kind fault, and waits until the fault is injected and later until they are deleted",
     async ({ index, shape }) => {
       const applying = chaosMesh.put(index, links, shape);
       const objects = await inject(2); // One object covers the links from the leader, and one the links to the leader.

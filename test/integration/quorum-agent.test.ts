@@ -143,7 +143,8 @@ describe("the Quorum agent on a single-node network", () => {
       );
       expect(Number(await node.call("eth_blockNumber"))).toBeGreaterThan(0);
       expect(await node.call("net_version")).toBe("1337");
-      expect(await node.call("eth_getBlockByNumber", "0x1", false)).toMatchObject({ gasLimit: "0x1c9c3800" }); // Default.
+      // The block has the default gas limit.
+      expect(await node.call("eth_getBlockByNumber", "0x1", false)).toMatchObject({ gasLimit: "0x1c9c3800" });
       const { address } = identityOf(keys.node, "node", 0);
       const validatorsMethod = consensus === "clique" ? "clique_getSigners" : "istanbul_getValidators";
       expect(JSON.stringify(await node.call(validatorsMethod, null)).toLowerCase()).toBe(
@@ -166,7 +167,7 @@ describe("the Quorum agent on a single-node network", () => {
     );
   });
 
-  test("rejects a key from another stack", async () => {
+  test("rejects a key that belongs to another Pulumi stack", async () => {
     const node = await start("other-key", {}, (nodeFolder) => writeFile(join(nodeFolder, "group-key"), key("account")));
     expect(await node.exitCode).toBe(1);
     expect(node.log).toMatch(/Secret and ConfigMap are of different stacks/);

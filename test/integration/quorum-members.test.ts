@@ -179,7 +179,7 @@ describe.skipIf(!cluster.available)("membership changes in a running chain", () 
       expect(await validators()).toBe(3);
     });
 
-    test("an observer and a new node are voted in as validators, and the new node follows the chain after it is voted out", async () => {
+    test("an observer and a new node are voted in as validators, and the new node keeps syncing after it is voted out again", async () => {
       await publish(5, 5);
       await start(4);
       await waitForValidators(5);

@@ -53,7 +53,7 @@ describe.skipIf(!shared.available)("local cluster lifecycle", () => {
     try {
       const up = clusterUp(home, { progress: { ...silentProgress, note: (text) => notes.push(text) } });
       await until("the note that it is waited for", async () => notes.length > 0);
-      await sleep(20_000); // This is longer than the timeout for a dead service.
+      await sleep(20_000); // This exceeds the timeout after which a service would normally be considered dead.
       sendSignal(pid, "SIGCONT");
       expect((await up).state).toBe("running");
     } finally {
@@ -114,7 +114,7 @@ describe.skipIf(!shared.available)("local cluster lifecycle", () => {
     expect((await cluster.core.readNamespace({ name: "kept" })).metadata?.name).toBe("kept");
   });
 
-  test("down cleans up after an up that was killed midway, and the next up works", async () => {
+  test("`down` cleans up after an `up` that was killed midway, and the next `up` succeeds", async () => {
     const crashed = new OrreryHome({ root: await mkdtemp(join(tmpdir(), "orrery-crash-")), cache });
     try {
       const script = `

@@ -20,13 +20,12 @@ import { create, restrictedNamespace, scriptPodSpec, startCluster, type TestClus
 /** Reachable ports by source and destination, such as `{driver: {kv: "tcp 8080"}}`. */
 type Traffic = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** The API server, through its Service and at the node. */
+/** The ports of the API server: 443 at its Service address, and 6443 at the node's address. */
 const api = "tcp 443, tcp 6443";
 
 /**
- * All the traffic that each example needs. All other connections between its pods must fail. So must other connections
- * from `stranger`, a pod in another namespace with the labels of the example's driver. `outside` is an address outside
- * the cluster.
+ * The traffic that each example needs. Every connection that is not listed must fail. `stranger` is a pod in another
+ * namespace that has the same labels as the example's driver. `outside` is an address outside the cluster.
  */
 const needed: Readonly<Record<string, Traffic>> = {
   "kv-partition.yaml": {
@@ -134,7 +133,8 @@ describe.skipIf(!shared.available)("NetworkPolicies on the local cluster", () =>
         { role: "api", address: cluster.nodeAddress, ports: [{ protocol: "tcp", port: apiPort }] },
         { role: "kubelet", address: cluster.nodeAddress, ports: [{ protocol: "tcp", port: kubeletPort }] },
       ];
-      const sources = pods.filter(({ name }) => !name.endsWith("-1")); // The second pod of a role is only a target.
+      // The second replica of a workload only receives connections; it opens none.
+      const sources = pods.filter(({ name }) => !name.endsWith("-1"));
       const pollOptions = { timeout: 60_000, interval: 1_000 };
       await expect.poll(() => traffic(cluster, sources, destinations), pollOptions).toEqual(needed[example]);
 
@@ -181,7 +181,7 @@ describe.skipIf(!shared.available)("NetworkPolicies on the local cluster", () =>
   });
 });
 
-/** Kills a cluster process by its executable name. Skips a newly forked child, which still has the same name. */
+/** Kills a cluster process by its executable name. Ignores children that it just forked, which have the same name. */
 async function killInside({ home }: TestCluster, program: string): Promise<void> {
   const { init } = await findInit(clusterPaths(home));
   const inside = await namespaceOf(init?.pid ?? 0, "pid");
@@ -269,7 +269,10 @@ async function startPods(
   );
 }
 
-/** Returns the connections that a pod tries. Skips its own address and, for the stranger, unprotected non-pods. */
+/**
+ * Returns the connections that a pod tries, which excludes its own address. The `stranger` pod tries only other pods,
+ * because no policy protects the remaining destinations from it.
+ */
 const attemptsOf = (from: StubPod, destinations: readonly Destination[]): (Attempt & { readonly role: string })[] =>
   destinations
     .filter(

@@ -13,7 +13,7 @@ async function changes(before: readonly RenderedResource[], after: readonly Rend
   return await withKubernetesPlugin(pluginPath, (replacingFields) => diffGraphs(before, after, replacingFields));
 }
 
-test("more memory updates a StatefulSet in place, and a larger volume replaces the StatefulSet", async () => {
+test("raising the memory updates a StatefulSet in place, but raising the volume size replaces the StatefulSet", async () => {
   const experiment = await loadExample("kv", "kv.yaml");
   const graph = (network: object) =>
     sampleGraph({ ...experiment, network: { ...experiment.network, ...network } }, { run: "sample" });

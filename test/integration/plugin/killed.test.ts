@@ -18,7 +18,7 @@ conformance("a killed update", (fixture) => {
       return {};
     });
 
-  it("is completed by the next update if it was killed while replacing an object with the same name", async () => {
+  it("the next update succeeds after pulumi was killed while replacing an object with another of the same name", async () => {
     const stack = await fixture.stack("killed");
     await job(stack, ["true"], "first").run("up");
     let signalWaiting = () => {};

@@ -68,7 +68,7 @@ conformance("provider: secrets, outages, restarts", (fixture) => {
     expect((await stack.run("destroy")).changes).toMatchObject({ delete: 3 });
   });
 
-  it("reuses a stored stack without changes after the plugin restarts", async () => {
+  it("finds no changes in a deployed stack after the plugin restarts", async () => {
     const stack = singleConfigMap(await fixture.stack("restart"));
     await stack.run("up");
     const before = await stack.resource("map");
