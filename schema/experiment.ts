@@ -1,8 +1,10 @@
+import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { actionSchema } from "./actions/actions.ts";
 import { requestActionSchema } from "./actions/request-action.ts";
 import { imageUpgradeSchema } from "./actions/upgrades.ts";
 import type { MeasuredSystem } from "./checkers/measured-system.ts";
+import { allCheckers } from "./checkers/registry.ts";
 import { faultSchema } from "./faults/faults.ts";
 import { linkFaultKinds } from "./faults/link-faults.ts";
 import { withDeadline } from "./faults/timing.ts";
@@ -186,11 +188,22 @@ export function experimentSchema<Name extends SystemName>(system: Name, recorded
   return cache.get(definition) as Schemas[Name];
 }
 
+/**
+ * The latest schema that depends on a `network` section. Studies load many variants of one experiment, and building
+ * the schema takes longer than parsing with it.
+ */
+let latestDescribed: { readonly inputs: unknown; readonly schema: Schemas[SystemName] } | undefined;
+
 /** Returns the schema for one experiment, including the operations and roles that its `network` section defines. */
 export function schemaFor(system: SystemName, network: unknown, recorded: boolean): Schemas[SystemName] {
   const definition = systems[system];
   if (!("described" in definition)) return experimentSchema(system, recorded);
-  return experimentSchemaOf(withSectionOverrides(definition, network), recorded) as unknown as Schemas[SystemName];
+  const described = withSectionOverrides(definition, network);
+  const inputs = { described, recorded, checkers: allCheckers() };
+  if (latestDescribed === undefined || !isDeepStrictEqual(latestDescribed.inputs, inputs)) {
+    latestDescribed = { inputs, schema: experimentSchemaOf(described, recorded) as unknown as Schemas[SystemName] };
+  }
+  return latestDescribed.schema;
 }
 
 /** The experiment type for a system from an external package, derived from the type of its definition. */
