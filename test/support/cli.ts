@@ -56,5 +56,5 @@ export function orrery(args: readonly string[], env: NodeJS.ProcessEnv = {}, inp
 export async function removeStack(file: string, env: NodeJS.ProcessEnv, ...options: string[]): Promise<void> {
   const { code, stderr } = await orrery(["destroy", file, "--remove", ...options], env);
   if (code === 0 || stderr.includes("there is no stack")) return;
-  throw new Error(`the stack of ${file} is still there: ${stderr}`);
+  throw new Error(`the stack of ${file} still exists: ${stderr}`);
 }

@@ -56,7 +56,7 @@ async function prepare(home: OrreryHome, progress: Progress): Promise<Conformanc
   const tools = await resolveTools(home, imageTools, { progress });
   const [shell] = await buildImages(home, tools, ["shell"], { progress });
   if (shell === undefined) {
-    throw new Error("the image of the tests was not built");
+    throw new Error("the test image was not built");
   }
   await importImages(home, [shell]);
   return {

@@ -7,7 +7,7 @@ import type { SystemName } from "../../schema/systems/index.ts";
 export async function loadExample<Name extends SystemName>(system: Name, file: string): Promise<ExperimentOf<Name>> {
   const { experiment } = await loadExperiment(resolve("examples", file));
   if (experiment.network.system !== system) {
-    throw new Error(`examples/${file} is of ${experiment.network.system}, not of ${system}`);
+    throw new Error(`examples/${file} uses the system ${experiment.network.system}, not ${system}`);
   }
   return experiment as ExperimentOf<Name>;
 }

@@ -48,6 +48,6 @@ export async function queryPod(config: KubeConfig, target: PodPort, path: string
     type: "application/json",
     ...(body === undefined ? {} : { method: "POST", body: JSON.stringify(body) }),
   });
-  if (status !== 200) throw new Error(`${target.pod}: ${path} was answered ${status} ${text.slice(0, 300)}`);
+  if (status !== 200) throw new Error(`${target.pod}: ${path} returned ${status} ${text.slice(0, 300)}`);
   return text === "" ? undefined : JSON.parse(text);
 }
