@@ -7,12 +7,12 @@ import { isExtended } from "./level.ts";
 const folder = resolve("test/releases");
 
 /** Commits of the released versions, oldest first; `scripts/record-release.ts` records what their users have. */
-export const releases: readonly string[] = ["d17dadc", "23658ce", "10a61c3", "20dcbb3", "db042c6"];
+export const releases: readonly string[] = ["d17dadc", "23658ce", "10a61c3", "20dcbb3", "db042c6", "01a2a09"];
 
 /** Releases whose stored data is opened with real programs. The fixed set opens only that of the latest release. */
 export const releasesToOpen: readonly string[] = isExtended ? releases : releases.slice(-1);
 
-/** Path of what was recorded of a release. */
+/** Returns the path of a file in the record of a release. */
 export const recordedPath = (release: string, ...path: string[]): string => join(folder, release, ...path);
 
 /** Reads a recorded JSON file, compressed or not. */
