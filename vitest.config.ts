@@ -1,34 +1,33 @@
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
-import { suiteNames, suiteOf } from "./test/suites.ts";
+import { setupFilesOf, suiteNames, suiteOf } from "./test/suites.ts";
 
-/** One project per suite. Unit tests use every processor; other suites run one file at a time. */
+/** One project per suite. Independent suites use every processor; the others run one file at a time by default. */
 export default defineConfig({
   test: {
     reporters: ["default", "./test/support/runner/count-reporter.ts"],
     projects: suiteNames.map((name, order) => {
-      const { include, setup = [], concurrency = 1 } = suiteOf(name);
-      const isUnit = name === "unit";
+      const { include, concurrency = 1, isIndependent = false } = suiteOf(name);
+      // The tests of `process` wait for much of their time, so an additional worker keeps the processors busy.
+      const processors = availableParallelism() + (name === "process" ? 1 : 0);
       return {
         test: {
           name,
           include: [...include],
-          // Concurrent unit tests can race for a port, so CI retries them once and reports which ones were retried.
+          // Concurrent processes can race for a port, so CI retries their tests once and reports which were retried.
           // Other tests are never retried, because a second attempt could hide a wrong verdict.
-          retry: isUnit && process.env.CI !== undefined ? 1 : 0,
+          retry: name === "process" && process.env.CI !== undefined ? 1 : 0,
           sequence: { groupOrder: order },
-          globalSetup: setup.map((what) => `./test/support/${what}-setup.ts`),
-          setupFiles: ["./test/support/register-checkers.ts"],
+          ...setupFilesOf(name),
           isolate: false, // Reloading the project's modules for each file would take a third of the total time.
-          // Many unit tests wait for child processes, so one additional worker keeps the processors busy.
-          maxWorkers: isUnit ? availableParallelism() + 1 : concurrency,
+          maxWorkers: isIndependent ? processors : concurrency,
           // Child processes share the compile cache of cli/orrery.js instead of compiling the same modules again.
           env: { NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? join(tmpdir(), "orrery-compile-cache") },
           // The timeouts only detect hangs. They leave time to compile a system and to repeat its run on a slow
           // machine.
-          testTimeout: isUnit ? 120_000 : 1_500_000,
-          hookTimeout: isUnit ? 120_000 : 1_500_000,
+          testTimeout: isIndependent ? 120_000 : 1_800_000,
+          hookTimeout: isIndependent ? 120_000 : 1_800_000,
         },
       };
     }),

@@ -5,8 +5,8 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { OrreryHome } from "../toolchain/home.ts";
 import { withLock } from "../toolchain/lock.ts";
 import { type SuiteName, suiteNames, suiteOf } from "./suites.ts";
-import { enduranceSeed, type Level, levels, variables } from "./support/level.ts";
-import { changedFiles, suitesFor } from "./support/runner/changed.ts";
+import { type Level, levels, testSeed, variables } from "./support/level.ts";
+import { changedFiles, projectFiles, type Selection, selectTests } from "./support/runner/changed.ts";
 import { runSuite } from "./support/runner/suite-process.ts";
 import { readTally, tallyText, tallyVariable, withSkipFailures } from "./support/runner/tally.ts";
 import { shareTestHome } from "./support/runner/test-home.ts";
@@ -29,21 +29,21 @@ const command = new Command("npm run test:all --")
   .argument("[suites...]", `suites to run: ${suiteNames.join(", ")} (default: all of the level)`, addSuites)
   .addOption(new Option("--level <level>", "run only the tests of this level").choices(levels).default("all"))
   .option("--except <suites>", "comma-separated suites to leave out", addSuites)
-  .option("--changed", "run only the suites that cover the changed files")
+  .option("--changed", "run only the tests that the changed files affect")
   .addOption(
     new Option("--since <commit>", "compare with this commit instead of origin/main").implies({ changed: true }),
   )
   .option("--full-length", "run endurance suites at their full length, which takes hours")
-  .option("--seed <number>", "seed of the endurance suites", parseSeed, enduranceSeed)
-  .option("--list", "print the selected suites and run nothing")
+  .option("--seed <number>", "seed of the endurance suites and of the slices of exhaustive loops", parseSeed, testSeed)
+  .option("--list", "print the selected suites and files, and run nothing")
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 3))
   .parse();
 
 const options = command.opts<Options>();
 const selected = await select(command.processedArgs[0] ?? []);
 if (options.list) {
-  for (const name of selected) print(name);
-} else if (selected.length === 0) {
+  for (const [name, files] of selected) print([name, ...files].join("\n  "));
+} else if (selected.size === 0) {
   if (!options.changed) command.error("error: the options select no suite.");
   print("No changed file selects a suite, so no test ran. Use --since <commit> to include earlier commits.");
 } else {
@@ -66,31 +66,36 @@ function parseSeed(text: string): number {
   return Number(text);
 }
 
-async function select(named: readonly SuiteName[]): Promise<SuiteName[]> {
+async function select(named: readonly SuiteName[]): Promise<Selection> {
   const isInLevel = (name: SuiteName) => levels.indexOf(suiteOf(name).level) <= levels.indexOf(options.level);
   const outside = named.filter((name) => !isInLevel(name));
   if (outside.length > 0) command.error(`error: level ${options.level} does not include ${outside.join(", ")}.`);
   const cannotCompare = (error: Error) => command.error(`error: cannot list the changed files: ${error.message}`);
-  const candidates = options.changed ? suitesFor(await changedFiles(options.since).catch(cannotCompare)) : suiteNames;
-  return candidates.filter(
-    (name) => isInLevel(name) && (named.length === 0 || named.includes(name)) && !options.except?.includes(name),
-  );
+  const candidates: Selection = options.changed
+    ? selectTests(await changedFiles(options.since).catch(cannotCompare), await projectFiles())
+    : new Map(suiteNames.map((name) => [name, []]));
+  const isWanted = (name: SuiteName) =>
+    isInLevel(name) && (named.length === 0 || named.includes(name)) && !options.except?.includes(name);
+  return new Map([...candidates].filter(([name]) => isWanted(name)));
 }
 
-async function runAll(names: readonly SuiteName[]): Promise<void> {
+async function runAll(selection: Selection): Promise<void> {
   process.env[variables.level] = options.level;
   process.env[variables.seed] = String(options.seed);
   if (options.fullLength) process.env[variables.fullLength] = "1";
+  const isExhaustive = options.level === "all" && !options.changed;
+  if (isExhaustive) process.env[variables.exhaustive] = "1";
   const interrupt = new AbortController();
   for (const kind of ["SIGINT", "SIGTERM"] as const) process.on(kind, () => interrupt.abort());
   const folder = mkdtempSync(join(tmpdir(), "orrery-tests-"));
   const file = process.env[tallyVariable] ?? join(folder, "tally");
   const home = await shareTestHome();
   try {
-    for (const [index, name] of names.entries()) {
-      const seed = suiteOf(name).isEndurance ? `, --seed ${options.seed}` : "";
-      if (!interrupt.signal.aborted) print(`\n== ${name} (${index + 1} of ${names.length}${seed})`);
-      await runSuite({ name, args: ["--project", name], tally: file, interrupt: interrupt.signal });
+    for (const [index, [name, files]] of [...selection].entries()) {
+      const { isEndurance, isIndependent } = suiteOf(name);
+      const seed = isEndurance || (isIndependent && !isExhaustive) ? `, --seed ${options.seed}` : "";
+      if (!interrupt.signal.aborted) print(`\n== ${name} (${index + 1} of ${selection.size}${seed})`);
+      await runSuite({ name, args: ["--project", name, ...files], tally: file, interrupt: interrupt.signal });
     }
   } finally {
     await home.end();

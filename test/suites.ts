@@ -38,7 +38,17 @@ export const suites = {
     level: "quick",
     isIndependent: true,
     include: ["test/unit/**/*.test.ts", "test/golden/**/*.test.ts"],
-    covers: ["schema", "analysis", "ci", "eks", "scripts", "examples", "docs", "**/*.md"],
+    covers: [
+      "schema",
+      "analysis",
+      "ci",
+      "eks",
+      "scripts",
+      "examples",
+      "docs",
+      "**/*.md",
+      "test/{unit,golden,fixtures}",
+    ],
   },
   /** One complete run on the cluster. It compiles nothing that `npm start` has not built. */
   first: {
@@ -65,7 +75,7 @@ export const suites = {
     level: "ci",
     isIndependent: true,
     include: ["test/process/**/*.test.ts"],
-    covers: [],
+    covers: ["test/process"],
   },
   /** Every kind of link fault in one run, and every kind of member fault in two others. */
   faults: {
@@ -353,7 +363,7 @@ export const suites = {
   search: {
     level: "all",
     isEndurance: true,
-    include: e2e("break"),
+    include: e2e("fault-search"),
     setup: ["cluster"],
     covers: ["analysis/fault-search", "analysis/study", "schema/study"],
   },
@@ -388,3 +398,9 @@ export const suiteNames = Object.keys(suites) as SuiteName[];
 
 /** Returns a suite with its optional fields in the type. */
 export const suiteOf = (name: SuiteName): Suite => suites[name];
+
+/** Returns the files that vitest runs once before a suite (`globalSetup`) and before each of its files (`setupFiles`). */
+export const setupFilesOf = (name: SuiteName) => ({
+  globalSetup: (suiteOf(name).setup ?? []).map((what) => `test/support/${what}-setup.ts`),
+  setupFiles: ["test/support/register-checkers.ts", ...(name === "unit" ? ["test/support/forbid-processes.ts"] : [])],
+});

@@ -50,8 +50,8 @@ describe.skipIf(!browser.available)("the racecourse page in a browser", () => {
     const marked = await first.page.locator(".lane.winner strong").allTextContents();
     expect(marked).toEqual([name]);
     expect(await second.page.locator(".lane.running").count()).toBe(0);
-    for (const { errors, externalRequests: foreign, close } of [first, second]) {
-      expect({ errors, foreign }).toEqual({ errors: [], foreign: [] });
+    for (const { errors, externalRequests, close } of [first, second]) {
+      expect({ errors, externalRequests }).toEqual({ errors: [], externalRequests: [] });
       await close();
     }
   });

@@ -62,14 +62,11 @@ describe.skipIf(!browser.available)("the pages of `orrery ui` in a browser", () 
     );
 
     test("loads without errors or third-party requests, and fits a phone screen", async () => {
-      const {
-        page,
-        errors,
-        externalRequests: foreign,
-        close,
-      } = await openServed(chromium, server.url, pages()[name], { width: 360 });
+      const { page, errors, externalRequests, close } = await openServed(chromium, server.url, pages()[name], {
+        width: 360,
+      });
       expect(await page.evaluate("document.documentElement.scrollWidth")).toBeLessThanOrEqual(360);
-      expect({ errors, foreign }).toEqual({ errors: [], foreign: [] });
+      expect({ errors, externalRequests }).toEqual({ errors: [], externalRequests: [] });
       await close();
     });
   });

@@ -29,7 +29,7 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
 
   /** Runs the shell commands of a demo and checks their output. */
   async function runShellCommands(demo: string): Promise<void> {
-    for (const { command, outputLines: answers } of documentedSessions(page, demo, "$").flat()) {
+    for (const { command, outputLines } of documentedSessions(page, demo, "$").flat()) {
       const replicas = /^kubectl .* scale .*--replicas=(\d)$/.exec(command)?.[1];
       if (replicas !== undefined) {
         await scale(Number(replicas));
@@ -38,10 +38,10 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
       // Each command has the form `npx orrery <verb> <experiment> ...`.
       const [, , verb = "", , ...words] = command.split(" ");
       const { code, stdout, stderr } = await orrery([verb, file(), ...words], env);
-      const isFailure = answers.some((line) => line.startsWith("orrery: "));
+      const isFailure = outputLines.some((line) => line.startsWith("orrery: "));
       expect(code, stderr).toBe(isFailure ? 4 : 0);
-      if (answers.length > 0) {
-        expect(`${stdout}${stderr}`.trim().split("\n").map(normalize), command).toEqual(answers.map(normalize));
+      if (outputLines.length > 0) {
+        expect(`${stdout}${stderr}`.trim().split("\n").map(normalize), command).toEqual(outputLines.map(normalize));
       }
     }
   }

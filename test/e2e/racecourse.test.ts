@@ -158,8 +158,8 @@ describe.skipIf(!cluster.available || !browser.available)("the quorum example", 
         await forwarding.close();
       }
     }
-    for (const { errors, externalRequests: foreign, close } of [first, second]) {
-      expect({ errors, foreign }).toEqual({ errors: [], foreign: [] });
+    for (const { errors, externalRequests, close } of [first, second]) {
+      expect({ errors, externalRequests }).toEqual({ errors: [], externalRequests: [] });
       await close();
     }
   });

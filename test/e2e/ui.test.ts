@@ -33,7 +33,7 @@ async function watchedRun(chromium: Browser): Promise<RunOutcome> {
   const results = join(folder, "results");
   await writeFile(file, experiment);
   const server = await serveUi({ results, warn: (text) => process.stderr.write(`${text}\n`) });
-  const { page, errors, externalRequests: foreign } = await openServed(chromium, server.url, server.links.now());
+  const { page, errors, externalRequests } = await openServed(chromium, server.url, server.links.now());
   try {
     page.setDefaultTimeout(600_000); // The images may have to be built first.
     await page.locator("h1:has-text('No run in progress')").waitFor();
@@ -54,7 +54,7 @@ async function watchedRun(chromium: Browser): Promise<RunOutcome> {
     await page.locator(`h1:has-text("${run.summary.verdict}")`).waitFor();
     await page.getByText("Open the report").click();
     await page.locator("h2:has-text('Is this run valid?')").waitFor();
-    expect({ errors, foreign }).toEqual({ errors: [], foreign: [] });
+    expect({ errors, externalRequests }).toEqual({ errors: [], externalRequests: [] });
     return run;
   } finally {
     await page.close();

@@ -6,6 +6,7 @@ export type Level = (typeof levels)[number];
 export const variables = {
   level: "ORRERY_TEST_LEVEL",
   fullLength: "ORRERY_TEST_FULL_LENGTH",
+  exhaustive: "ORRERY_TEST_EXHAUSTIVE",
   seed: "ORRERY_TEST_SEED",
 } as const;
 
@@ -15,8 +16,11 @@ export const isExtended = (process.env[variables.level] ?? "all") === "all";
 /** True if endurance suites run their full length instead of a short slice. */
 export const isFullLength = process.env[variables.fullLength] === "1";
 
+/** True if exhaustive loops check every case instead of a seeded slice; see slice.ts. */
+export const isExhaustive = process.env[variables.exhaustive] === "1";
+
 /** Returns the UTC date as a number, such as 20261226. */
 export const seedOfDay = (date: Date): number => Number(date.toISOString().slice(0, 10).replaceAll("-", ""));
 
-/** Seed of the endurance suites. It changes every day, so that the nightly slices try different cases. */
-export const enduranceSeed = Number(process.env[variables.seed] ?? seedOfDay(new Date()));
+/** Seed of the endurance suites and of slices. It changes every day, so that different cases are tried. */
+export const testSeed = Number(process.env[variables.seed] ?? seedOfDay(new Date()));

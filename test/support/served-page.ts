@@ -35,14 +35,14 @@ export async function openServed(
   const page = await context.newPage();
   page.setDefaultTimeout(120_000);
   const errors: string[] = [];
-  const foreign: string[] = [];
+  const externalRequests: string[] = [];
   page.on("console", (message) => {
     if (message.type() === "error" || message.type() === "warning") errors.push(message.text());
   });
   page.on("pageerror", (error) => errors.push(error.message));
   page.on("request", (request) => {
-    if (new URL(request.url()).host !== new URL(host).host) foreign.push(request.url());
+    if (new URL(request.url()).host !== new URL(host).host) externalRequests.push(request.url());
   });
   await page.goto(new URL(path, host).href, { waitUntil: "load" });
-  return { page, errors, externalRequests: foreign, close: () => context.close() };
+  return { page, errors, externalRequests, close: () => context.close() };
 }

@@ -1,9 +1,9 @@
-import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import { sourceFiles } from "../support/source-files.ts";
 
-const pages = execFileSync("git", ["ls-files", "*.md", ":!test/releases"], { encoding: "utf8" }).trim().split("\n");
+const pages = sourceFiles("**/*.md");
 
 /** Returns the heading anchors that GitHub generates for a page. */
 function anchorsOf(page: string): string[] {

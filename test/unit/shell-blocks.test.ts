@@ -1,8 +1,8 @@
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
+import { sourceFiles } from "../support/source-files.ts";
 
-const pages = execFileSync("git", ["ls-files", "*.md", ":!test/releases"], { encoding: "utf8" }).trim().split("\n");
+const pages = sourceFiles("**/*.md");
 
 const shellLanguages = ["sh", "bash", "zsh", "shell"];
 const command =

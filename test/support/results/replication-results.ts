@@ -65,7 +65,7 @@ export function writeReplication(
       const acceptedMs = startAtMs + operation.completedMs;
       const delayMs = replication.delayMs(write, member, operation);
       const seen = Number.isFinite(delayMs);
-      const vagueMs = replication.uncertaintyMs?.(write, member);
+      const uncertaintyMs = replication.uncertaintyMs?.(write, member);
       return {
         worker: operation.worker,
         phase: operation.phase,
@@ -74,7 +74,7 @@ export function writeReplication(
         sent_us: us(startAtMs + operation.sentMs),
         accepted_us: us(acceptedMs),
         member,
-        not_before_us: seen && vagueMs !== undefined ? us(acceptedMs + delayMs - vagueMs) : null,
+        not_before_us: seen && uncertaintyMs !== undefined ? us(acceptedMs + delayMs - uncertaintyMs) : null,
         seen_us: seen ? us(acceptedMs + delayMs) : null,
         state: seen ? "seen" : Number.isNaN(delayMs) ? "unknown" : "missing",
       };

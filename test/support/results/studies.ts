@@ -28,13 +28,13 @@ export class SimulatedRuns implements StudyRunner {
   }
 
   async execute(step: StudyStep): Promise<StudyRun> {
-    const { capacity, noise, invalid, latencyFactor: slower = 1 } = this.#network;
+    const { capacity, noise, invalid, latencyFactor = 1 } = this.#network;
     const { network, workload } = step.loaded.experiment;
     const rate = "rate" in workload.arrival ? workload.arrival.rate : 0;
     const members = "replicas" in network ? Number(network.replicas) : 3;
     const limit = logNormal(this.#random, capacity, noise);
     const load = Math.min(0.99, rate / limit);
-    const p50 = logNormal(this.#random, (slower * (1 + members / 5)) / (1 - load), 0.05);
+    const p50 = logNormal(this.#random, (latencyFactor * (1 + members / 5)) / (1 - load), 0.05);
     const isInvalid = invalid?.(this.steps.length) === true;
     const met = rate <= limit;
     this.steps.push(step);

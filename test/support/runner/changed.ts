@@ -1,7 +1,8 @@
-import { globSync, readFileSync } from "node:fs";
-import { dirname, join, matchesGlob } from "node:path";
+import { globSync } from "node:fs";
+import { dirname, matchesGlob } from "node:path";
 import { run } from "../../../toolchain/exec.ts";
-import { type SuiteName, suiteNames, suiteOf } from "../../suites.ts";
+import { type SuiteName, setupFilesOf, suiteNames, suiteOf } from "../../suites.ts";
+import { isModule, References } from "./references.ts";
 
 /**
  * Lists the files that differ from the point where HEAD branched off a commit, including uncommitted and untracked files.
@@ -17,37 +18,76 @@ export async function changedFiles(since: string | undefined, cwd = "."): Promis
   return `${tracked}${untracked}`.split("\0").filter((file) => file !== "");
 }
 
+/** Lists the tracked and untracked files of the project. */
+export async function projectFiles(): Promise<string[]> {
+  const listed = await run("git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"]);
+  return listed.split("\0").filter((file) => file !== "");
+}
+
 /** Returns the suites whose `covers` name a file or one of its parent folders. */
 export const suitesCovering = (file: string): SuiteName[] =>
   suiteNames.filter((name) =>
     suiteOf(name).covers.some((pattern) => matchesGlob(file, pattern) || matchesGlob(file, `${pattern}/**`)),
   );
 
-/**
- * Selects the suites to run for changed files. Any change selects `unit`. A test file or test helper selects the suites that
- * import it. A file that no suite claims, such as package-lock.json, can affect anything and selects the whole fixed set.
- */
-export function suitesFor(files: readonly string[]): SuiteName[] {
-  const sources = new Map(suiteNames.map((name) => [name, testSources(name)]));
-  const selected = new Set<SuiteName>(files.length === 0 ? [] : ["unit"]);
-  for (const file of files) {
-    const found = [...suitesCovering(file), ...suiteNames.filter((name) => sources.get(name)?.has(file))];
-    const fixedSet = suiteNames.filter((name) => suiteOf(name).level !== "all");
-    for (const name of found.length > 0 ? found : fixedSet) selected.add(name);
-  }
-  return suiteNames.filter((name) => selected.has(name));
-}
+/** The suites to run, in their order. A list of files restricts a suite to these; an empty list runs all of it. */
+export type Selection = Map<SuiteName, readonly string[]>;
 
-/** Returns the test files of a suite and every file below test/ that they import, directly or indirectly. */
-function testSources(name: SuiteName): Set<string> {
-  const { include, setup = [] } = suiteOf(name);
-  const files = new Set([...globSync([...include]), ...setup.map((what) => `test/support/${what}-setup.ts`)]);
-  for (const file of files) {
-    // The loop also visits the files that it adds to the set.
-    for (const [, path = ""] of readFileSync(file, "utf8").matchAll(/^(?:import|export|\}).* from "(\.[^"]+)";$/gm)) {
-      const imported = join(dirname(file), path);
-      if (imported.startsWith("test/")) files.add(imported);
+/**
+ * Selects the tests to run for changed files:
+ * - of an independent suite, such as `unit`, the test files that depend on a changed file;
+ * - any other suite that covers a changed file, or whose tests import it from below test/;
+ * - the whole fixed set for a file that nothing claims, such as package-lock.json, because it can affect anything.
+ *
+ * @param files All files of the project
+ */
+export function selectTests(changed: readonly string[], files: readonly string[]): Selection {
+  const references = new References([...files, ...changed]);
+  const tests = new Map(suiteNames.map((name) => [name, testFilesOf(name, references)]));
+  const suitesClaiming = (file: string): SuiteName[] => [
+    ...suitesCovering(file),
+    ...suiteNames.filter((name) => file.startsWith("test/") && tests.get(name)?.some(({ loads }) => loads.has(file))),
+  ];
+  const claims = changed.map(suitesClaiming);
+  const hasUnclaimedFile = claims.some((names) => names.length === 0);
+  const selection: Selection = new Map();
+  for (const name of suiteNames) {
+    const { level, isIndependent } = suiteOf(name);
+    if (hasUnclaimedFile && level !== "all") {
+      selection.set(name, []);
+    } else if (isIndependent) {
+      const affected = tests.get(name)?.filter((test) => changed.some((file) => dependsOn(test, file, references)));
+      if (affected !== undefined && affected.length > 0) selection.set(name, affected.map(({ path }) => path).sort());
+    } else if (claims.some((names) => names.includes(name))) {
+      selection.set(name, []);
     }
   }
-  return files;
+  return selection;
+}
+
+interface TestFile {
+  readonly path: string;
+  /** The file itself, the setup files of its suite, and all modules that these load. */
+  readonly loads: ReadonlySet<string>;
+}
+
+function testFilesOf(name: SuiteName, references: References): TestFile[] {
+  const { globalSetup, setupFiles } = setupFilesOf(name);
+  return globSync([...suiteOf(name).include]).map((path) => ({
+    path,
+    loads: references.modulesLoadedBy([path, ...globalSetup, ...setupFiles]),
+  }));
+}
+
+/**
+ * Returns true if a test depends on a file. Imports do not show which data files a test reads, so a test depends on those
+ * that it or its helpers name, and on those in the source folder that it mirrors.
+ */
+function dependsOn({ path, loads }: TestFile, file: string, references: References): boolean {
+  // The tests directly in a suite's folder check the whole repository.
+  const mirrored = dirname(path).split("/").slice(2).join("/");
+  if (loads.has(file) || (mirrored === "" && !path.startsWith("test/golden/"))) return true;
+  if (isModule(file) && !file.startsWith("examples/")) return false;
+  const isNearby = [mirrored, dirname(path)].some((folder) => file.startsWith(`${folder}/`));
+  return isNearby || [...loads].some((module) => module.startsWith("test/") && references.names(module, file));
 }

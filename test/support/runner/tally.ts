@@ -1,6 +1,6 @@
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 
-/** A name with the time that it took. */
+/** The duration of a file or suite. */
 interface Timed {
   readonly name: string;
   readonly ms: number;

@@ -8,7 +8,7 @@ interface FakePod {
   ready: boolean;
   /** The CPU requests and limits of the pod's only container, `node`. */
   cpu?: { readonly requests: { readonly cpu: string }; readonly limits?: { readonly cpu: string } };
-  /** The container's restart count. `lastEnd` describes its last termination. */
+  /** The container's restart count. `lastTermination` describes its last termination. */
   restarts?: number;
   lastTermination?: { readonly exitCode: number; readonly reason: string };
   /** The StatefulSet revision from which the pod was created. */
@@ -174,12 +174,12 @@ export class FakeKubernetes {
 }
 
 function podObject(name: string, pod: FakePod, exitCode?: number) {
-  const { uid, ready, cpu, restarts = 0, lastTermination: lastEnd, revision = "one", waiting } = pod;
+  const { uid, ready, cpu, restarts = 0, lastTermination, revision = "one", waiting } = pod;
   const ownerReferences = [{ kind: "StatefulSet", name: "kv" }];
   const node = { name: "node", image: `node:${revision}`, resources: cpu };
   const alive = waiting === undefined ? { running: {} } : { waiting: { reason: waiting } };
   const state = exitCode === undefined ? alive : { terminated: { exitCode } };
-  const lastState = lastEnd === undefined ? {} : { terminated: lastEnd };
+  const lastState = lastTermination === undefined ? {} : { terminated: lastTermination };
   return {
     metadata: { name, uid, labels: { app: "kv", "controller-revision-hash": revision }, ownerReferences },
     spec: { nodeName: "node-a", containers: [node] },

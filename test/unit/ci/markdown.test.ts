@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { engineChanges } from "../../../ci/engine.ts";
 import { previewMarkdown } from "../../../ci/markdown.ts";
 import { previewSchema } from "../../../schema/results/preview.ts";
-import { sampleChange, samplePreview, sampleStack } from "./sample-preview.ts";
+import { sampleChange, samplePreview, sampleStack } from "../../support/sample-preview.ts";
 
 test("the Markdown of a preview matches the golden file", async () => {
   const changes = [

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { postPreview } from "../../../ci/pull-request-comment.ts";
 import { EnvironmentError, InputError } from "../../../schema/errors.ts";
 import type { Preview } from "../../../schema/results/preview.ts";
-import { samplePreview } from "./sample-preview.ts";
+import { samplePreview } from "../../support/sample-preview.ts";
 
 /** A stub of the GitHub API on a loopback port. It keeps one pull request and its comments in memory. */
 class GitHubStub {

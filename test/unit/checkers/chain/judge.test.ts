@@ -108,7 +108,7 @@ describe("chain metrics", () => {
     const chain = plainChain({ depth: 3 });
     const withLostTransaction = {
       ...chain,
-      placesOf: (id: string, ms: number) => (id === "tx-5000" ? [] : chain.inclusionHeights(id, ms)),
+      inclusionHeights: (id: string, ms: number) => (id === "tx-5000" ? [] : chain.inclusionHeights(id, ms)),
     };
     const { metrics, tables, warnings } = await judgeSimulated(withLostTransaction);
     expect(metrics.lost_transactions).toBe(1);

@@ -104,13 +104,13 @@ describe("on simulated chains with 200 seeds", () => {
     "a duplicate transaction is always found, and lost transactions are counted exactly",
     async () => {
       const defects = judgements((chain, { between }) => {
-        const { inclusionHeights: placesOf } = chain;
+        const { inclusionHeights } = chain;
         const twice = 1_000 + 250 * between(0, 20);
         const firstLost = 8_000 + 250 * between(0, 10);
         const lost = between(0, 3);
         chain.inclusionHeights = (id, sentMs) => {
           if (sentMs >= firstLost && sentMs < firstLost + 250 * lost && sentMs % 250 === 0) return [];
-          return placesOf(id, sentMs).flatMap((height) =>
+          return inclusionHeights(id, sentMs).flatMap((height) =>
             sentMs === twice ? [height, height + between(0, 3)] : height,
           );
         };

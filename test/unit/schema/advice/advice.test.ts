@@ -109,8 +109,8 @@ describe("every error message in schema/", () => {
       ([system, invalidChange]) => validate(withOverrides(experiments[system], invalidChange)).problems,
     );
     const missing = errorMessagesIn("schema")
-      .filter(({ location: place }) => !testedElsewhere.some((part) => place.includes(part)))
+      .filter(({ location }) => !testedElsewhere.some((part) => location.includes(part)))
       .filter(({ pattern }) => !reported.some(({ rule }) => pattern.test(rule)));
-    expect(missing.map(({ location: place, pattern }) => `${place} ${pattern.source}`)).toEqual([]);
+    expect(missing.map(({ location, pattern }) => `${location} ${pattern.source}`)).toEqual([]);
   });
 });

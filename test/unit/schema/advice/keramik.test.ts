@@ -78,9 +78,9 @@ test.each(mistakes)("case %#: the suggested fix resolves the reported problem", 
 test("every error message in schema/keramik is triggered by an example in this file", () => {
   const reported = mistakes.flatMap(([faulty]) => problemsOf(faulty)).map(({ rule }) => rule);
   const missing = errorMessagesIn("schema/keramik")
-    .filter(({ location: place }) => !/(overrides|missing-network)\.ts/.test(place)) // Command-line errors have separate tests.
+    .filter(({ location }) => !/(overrides|missing-network)\.ts/.test(location)) // Command-line errors have separate tests.
     // This message appears only with two input files, and each example here is a single file.
     .filter(({ pattern }) => !pattern.test("it is ignored: this run uses the Simulation in a.yaml."))
     .filter(({ pattern }) => !reported.some((rule) => pattern.test(rule)));
-  expect(missing.map(({ location: place, pattern }) => `${place} ${pattern.source}`)).toEqual([]);
+  expect(missing.map(({ location, pattern }) => `${location} ${pattern.source}`)).toEqual([]);
 });

@@ -160,7 +160,7 @@ describe("the anchor check", () => {
   test("queries the peer that created each document, because other peers do not know about failed anchors", async () => {
     const connector = await connectWorker("r1", { anchors: { wait: 0 } });
     const streams = (await create(connector, 8)).map((key) => network.streams.get(key) ?? expect.fail());
-    expect(new Set(streams.map(({ creator: maker }) => maker)).size).toBe(2);
+    expect(new Set(streams.map(({ creator }) => creator)).size).toBe(2);
     for (const stream of streams) stream.anchorStatus = "FAILED";
     expect(await connector.measureAfter?.(neverAborted, async () => [])).toMatchObject({ bad_anchors: { value: 8 } });
   });

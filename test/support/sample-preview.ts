@@ -1,9 +1,4 @@
-import {
-  type Preview,
-  previewVersion,
-  type ResourceChange,
-  type StackPreview,
-} from "../../../schema/results/preview.ts";
+import { type Preview, previewVersion, type ResourceChange, type StackPreview } from "../../schema/results/preview.ts";
 
 /** Returns a change to a volume claim template, with the given fields overridden. */
 export function sampleChange(overrides: Partial<ResourceChange> = {}): ResourceChange {

@@ -8,6 +8,7 @@ import { forgetReachability } from "../../../toolchain/network.ts";
 import { currentPlatform, type ToolSpec, type ToolTable } from "../../../toolchain/tool-spec.ts";
 import { locateTool, resolveTools } from "../../../toolchain/toolchain.ts";
 import { tools } from "../../../toolchain/versions.ts";
+import { digest, goModule, hasGo, releaseServer, script, systemPath, widget } from "../../support/sample-tool.ts";
 import {
   closedOrigin,
   recordProgress,
@@ -17,7 +18,6 @@ import {
   temporaryHome,
   writeProgram,
 } from "../../support/toolchain.ts";
-import { digest, goModule, hasGo, releaseServer, script, systemPath, widget } from "./sample-tool.ts";
 
 beforeEach(() => forgetReachability());
 

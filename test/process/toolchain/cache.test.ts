@@ -5,8 +5,8 @@ import { dirname, join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { forgetReachability } from "../../../toolchain/network.ts";
 import { locateTool } from "../../../toolchain/toolchain.ts";
+import { goModule, hasGo, releaseServer, script, systemPath, widget } from "../../support/sample-tool.ts";
 import { recordProgress, resolveFrom, temporaryHome } from "../../support/toolchain.ts";
-import { goModule, hasGo, releaseServer, script, systemPath, widget } from "./sample-tool.ts";
 
 beforeEach(() => forgetReachability());
 

@@ -1,9 +1,9 @@
 import { createHash, randomUUID } from "node:crypto";
 import { mkdir, writeFile } from "node:fs/promises";
 import { delimiter, join } from "node:path";
-import { exec } from "../../../toolchain/exec.ts";
-import type { ToolSpec } from "../../../toolchain/tool-spec.ts";
-import { serve, temporaryFolder } from "../../support/toolchain.ts";
+import { exec } from "../../toolchain/exec.ts";
+import type { ToolSpec } from "../../toolchain/tool-spec.ts";
+import { serve, temporaryFolder } from "./toolchain.ts";
 
 export const script = "#!/bin/sh\necho widget 1.2.3\n";
 export const digest = (text: string) => createHash("sha256").update(text).digest("hex");
