@@ -1,38 +1,22 @@
 import { once } from "node:events";
-import { chmod, mkdir, mkdtemp, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { chmod, mkdir, readFile, stat, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { imagesOf } from "../../../components/images.ts";
 import { contentTag } from "../../../images/archives.ts";
 import { baseImagesIn, buildFileOf } from "../../../images/build-file.ts";
 import { writeContext } from "../../../images/contexts.ts";
-import { compilerImages, type ImageName, recipeOf } from "../../../images/table.ts";
+import { compilerImages, recipeOf } from "../../../images/table.ts";
 import { assembledImage, goProgramName } from "../../../schema/images/assembled-image.ts";
-import { loadExperiment } from "../../../schema/load.ts";
 import { findImages, planImages } from "../../../targets/images.ts";
 import { OrreryHome } from "../../../toolchain/home.ts";
 import { silentProgress } from "../../../toolchain/progress.ts";
+import { imageOf } from "../../support/member-image.ts";
+import { temporaryFolder } from "../../support/toolchain.ts";
 
 const go = "example.com/chain/cmd/node@v1.2.3";
 const settings = { images: {}, options: {} };
-
-async function temporaryFolder(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), "orrery-assembled-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  return folder;
-}
-
-/** Loads an experiment from a folder, and returns the name of its members' image. */
-async function imageOf(folder: string, image: object): Promise<ImageName> {
-  const network = { system: "custom", image, ports: { http: 8080 }, operations: { get: { get: "/" } } };
-  const workload = { operations: { get: 1 }, arrival: { rate: "1/s" }, phases: { measure: "5s" } };
-  const file = join(folder, "mine.yaml");
-  await writeFile(file, JSON.stringify({ schema: "orrery/v1", name: "mine", network, workload }));
-  return imagesOf((await loadExperiment(file)).experiment, false)[0] as ImageName;
-}
 
 test.each(["@latest", "", "@main", "@v1", "@v1.2", "/...@v1.2.3", "@v1.2.3; id"])(
   "rejects the Go program example.com/node%s because it has no exact version",
@@ -78,19 +62,6 @@ test.each([{ packages: ["curl"] }, { go }, { conda: ["etcd=3.4.16"] }, { files: 
     expect(recipeOf(name).parts).toContainEqual({ kind: "busybox", to: "root-of-image" });
   },
 );
-
-test("conda packages need a pinned version and micromamba, add libc to the image, and give each version its own image name", async () => {
-  const folder = await temporaryFolder();
-  await expect(imageOf(folder, { conda: ["etcd"] })).rejects.toThrow("a name and a version");
-  const old = await imageOf(folder, { conda: ["etcd=3.4.9"] });
-  const fixed = await imageOf(folder, { conda: ["etcd=3.4.16"] });
-  expect(old).not.toBe(fixed);
-  expect(await buildFileOf(old)).toMatch(/install libc6 .*\nCOPY conda \/usr\/local\n/s);
-  vi.stubEnv("PATH", folder);
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const work = { home: new OrreryHome({ root: folder }), signal: undefined };
-  await expect(writeContext(old, folder, work)).rejects.toThrow("micromamba is not on the PATH");
-});
 
 test("local files added to an image are resolved relative to the experiment, keep their permissions, and affect the image tag", async () => {
   const folder = await temporaryFolder();

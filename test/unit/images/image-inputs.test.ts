@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { imageReferences } from "../../../images/archives.ts";
-import { requireRust } from "../../../images/cargo.ts";
 import { packageNames, packagesImportedBy } from "../../../images/npm-packages.ts";
 import { hashTree } from "../../../images/parts.ts";
 import { compilerImages, type ImageSpec, images, pulledImages } from "../../../images/table.ts";
@@ -106,21 +105,4 @@ test("hashTree ignores Markdown and test files, which images do not contain", as
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
-});
-
-test("reports a Rust compiler that is missing, too old or not configured, and includes its output", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "orrery-cargo-"));
-  const checkRust = (script?: string) => async () => {
-    if (script !== undefined) await writeFile(join(folder, "cargo"), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
-    await requireRust("nodes/kv", { PATH: folder });
-  };
-  await expect(checkRust()).rejects.toThrow(
-    "nodes/kv needs a Rust compiler, version 1.90 or later: cargo is not on PATH",
-  );
-  await expect(checkRust("echo cargo 1.63.0")).rejects.toThrow("is version 1.63.0");
-  await expect(checkRust("echo no default is configured >&2; exit 1")).rejects.toThrow(
-    "its output was: no default is configured",
-  );
-  await expect(checkRust("echo cargo 1.95.0 and more")()).resolves.toBeUndefined();
-  await rm(folder, { recursive: true });
 });

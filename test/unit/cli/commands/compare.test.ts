@@ -6,9 +6,8 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { loadCommand } from "../../../../cli/command-list.ts";
 import { InputError } from "../../../../schema/errors.ts";
 import { comparisonSchema } from "../../../../schema/results/comparison.ts";
-import { orrery } from "../../../support/cli.ts";
-import { logNormal } from "../../../support/random.ts";
-import { makeRunFolder, type RunOptions, truncateFile } from "../../../support/results/results.ts";
+import { ids, makeRuns } from "../../../support/compared-runs.ts";
+import { truncateFile } from "../../../support/results/results.ts";
 
 const program = new Command().exitOverride();
 for (const name of ["compare", "baseline"]) program.addCommand(await loadCommand(name));
@@ -19,24 +18,6 @@ const baselines = join(folder, "baselines");
 const folderOptions = ["--results", results, "--baselines", baselines];
 const metrics = ["--metric", "get.latency.p50,achieved_ratio,lost_writes"];
 
-/** Creates the result folders of short runs whose latency is multiplied by `slowdown`. */
-async function makeRuns(ids: readonly string[], slowdown: number, other: RunOptions = {}): Promise<void> {
-  for (const [index, run] of ids.entries()) {
-    await makeRunFolder(join(results, "kv", run), {
-      run,
-      seed: Math.round(1_000 * slowdown) + index,
-      ratePerSecond: 100,
-      warmupMs: 1_000,
-      measureMs: 12_000,
-      killAtMs: null,
-      serviceMs: (random) => logNormal(random, 2 * slowdown, 0.3),
-      ...other,
-    });
-  }
-}
-
-const ids = (day: number, count = 6): string[] =>
-  Array.from({ length: count }, (_, index) => `202601${day}-12000${index}`);
 const before = ids(10);
 const same = ids(11);
 const slow = ids(12);
@@ -44,12 +25,12 @@ const damaged = "20260113-120000";
 const withMoreWorkers = "20260114-120000";
 
 beforeAll(async () => {
-  await makeRuns(before, 1);
-  await makeRuns(same, 1.001);
-  await makeRuns(slow, 1.3);
-  await makeRuns([damaged], 1);
+  await makeRuns(results, before, 1);
+  await makeRuns(results, same, 1.001);
+  await makeRuns(results, slow, 1.3);
+  await makeRuns(results, [damaged], 1);
   await truncateFile(join(results, "kv", damaged), "workers/0/worker.json");
-  await makeRuns([withMoreWorkers], 1, { workers: 3 });
+  await makeRuns(results, [withMoreWorkers], 1, { workers: 3 });
 }, 120_000);
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
@@ -86,17 +67,6 @@ describe("orrery compare", () => {
     expect(comparison.outcome).toBe("pass");
     const written = await readFile(join(results, "kv", same.at(-1) ?? "", "comparison.json"), "utf8");
     expect(JSON.parse(written)).toEqual(comparison);
-  });
-
-  test("exits with code 1 for a regression, and writes a Markdown report", async () => {
-    const markdown = join(folder, "comparison.md");
-    const outcome = await orrery(["compare", before.join(), slow.join(), "--markdown", markdown, ...folderOptions]);
-    expect(outcome.code, outcome.stderr).toBe(1);
-    expect(outcome.stdout).toMatch(/^REGRESSION .*get\.latency\.p50/);
-    expect(outcome.stdout).toMatch(/worse +get\.latency\.p50 .*\+(2|3)\d(\.\d)? %/);
-    const text = await readFile(markdown, "utf8");
-    expect(text).toMatch(/^### Regression: /);
-    expect(text).toMatch(/\| worse \| `get\.latency\.p50` \|/);
   });
 
   test("exits with code 5 and suggests more runs if the result is inconclusive", async () => {
@@ -141,7 +111,7 @@ describe("orrery baseline", () => {
 
   test("stores, lists and removes a baseline, which stays usable after its run folders are deleted", async () => {
     const deletedRuns = ids(15);
-    await makeRuns(deletedRuns, 1.002);
+    await makeRuns(results, deletedRuns, 1.002);
     const set = await baseline("set", "main", ...deletedRuns, "--results", results);
     expect(set.code, set.stderr).toBe(0);
     await Promise.all(deletedRuns.map((run) => rm(join(results, "kv", run), { recursive: true })));

@@ -1,55 +1,15 @@
-import type { V1ConfigMap, V1Job, V1NetworkPolicy, V1Role, V1Service, V1StatefulSet } from "@kubernetes/client-node";
+import type { V1ConfigMap, V1Job, V1NetworkPolicy, V1Role, V1Service } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { imagesOf } from "../../../../components/images.ts";
-import { type Deployed, nothingDeployed, parseDeployedObjects } from "../../../../components/kubernetes/deployed.ts";
+import { parseDeployedObjects } from "../../../../components/kubernetes/deployed.ts";
 import { planDeployment } from "../../../../components/plan.ts";
-import type { WrittenExperiment } from "../../../../schema/experiment.ts";
-import { defineExperiment } from "../../../../schema/load.ts";
-import { sampleGraph } from "../../../../stacks/sample.ts";
-import { execute } from "../../../support/cli.ts";
+import { experimentWith, files, groups, rendered } from "../../../support/custom-startup.ts";
 
-const groups = {
-  "full-node": { replicas: 2, ports: { peer: 90 }, volume: { path: "/var/node" } },
-  shared: { ports: { peer: 90 }, volume: { path: "/data" } },
-};
-const files = { "/genesis.sh": "genesis", "/deploy.sh": "deploy", "/node.conf": "a" };
 const steps = [
   { image: "keys:1", command: ["keys", "{members[0].name}"], memory: "1Gi" },
   { command: ["sh", "/genesis.sh"] },
 ];
 const afterStart = { image: "deploy:1", command: ["sh", "/deploy.sh", "{members[1].name}"] };
-
-const experimentWith = (network: object) =>
-  defineExperiment({
-    schema: "orrery/v1",
-    name: "x",
-    network: {
-      system: "custom",
-      image: "node:1",
-      replicas: 2,
-      ports: { rpc: 80 },
-      volume: { path: "/data" },
-      operations: { get: { get: "/" } },
-      files,
-      groups,
-      ...network,
-    },
-    workload: { operations: { get: 1 }, arrival: { rate: "1/s" }, phases: { measure: "5s" } },
-  } as WrittenExperiment);
-
-async function rendered(network: object, deployed: Deployed = nothingDeployed) {
-  const graph = await sampleGraph(experimentWith(network), { deployed });
-  const resource = (kind: string, name: string) =>
-    graph.find(({ inputs }) => inputs.kind === kind && (inputs.metadata as { name?: string }).name === name);
-  const find = <Type>(kind: string, name: string) => resource(kind, name)?.inputs as Type | undefined;
-  return {
-    objects: graph.map(({ inputs }) => inputs),
-    resource,
-    find,
-    pod: (name: string) => find<V1StatefulSet>("StatefulSet", name)?.spec?.template.spec,
-    job: (name: string) => find<V1Job>("Job", name)?.spec?.template.spec,
-  };
-}
 
 /** Returns the fields that would cause data loss if the network settings changed from `before` to `after`. */
 async function lostFields(before: object, after: object, missingObject?: string) {
@@ -245,19 +205,6 @@ describe("stable addresses", () => {
     const envFrom = [{ configMapRef: { name: "member-addresses" } }];
     expect(pod("member")?.containers[0]).toMatchObject({ args: [list], envFrom });
     expect(job("setup")?.initContainers?.at(-1)).toMatchObject({ command: ["keys", list], envFrom });
-  });
-
-  test("expand {address} to the pod's own address, and leave a shell variable of that name unchanged", async () => {
-    const command = ["echo", "{address}:90", "{groups.shared[0].address}", `\${address}`];
-    const [, , script = ""] =
-      (await rendered({ stableAddresses, command })).pod("member")?.containers[0]?.command ?? [];
-    const env = {
-      ORRERY_ORDINAL: "1",
-      ORRERY_ADDRESS_MEMBER_1: "10.0.0.1",
-      ORRERY_ADDRESS_MEMBER_SHARED_0: "10.0.0.9",
-    };
-    const { stdout } = await execute("sh", ["-c", script.replaceAll("$$", "$")], { env });
-    expect(stdout).toBe(`10.0.0.1:90 10.0.0.9 \${address}\n`);
   });
 
   test.each([

@@ -3,7 +3,6 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { z } from "zod";
 import { customResourceDefinitions, type keramikFormats } from "../../../../schema/keramik/crd.ts";
-import { orrery } from "../../../support/cli.ts";
 
 const folder = "test/fixtures/keramik";
 
@@ -39,12 +38,6 @@ describe("the Keramik CRDs", () => {
     ["a missing spec", "Simulation", {}],
   ])("reject %s", (_, kind, resource) => {
     expect(validatorOf("both", kind).safeParse(resource).success).toBe(false);
-  });
-
-  test("match the output of `orrery crd`", async () => {
-    const { code, stdout } = await orrery(["crd", "--spelling", "seed", "--json"]);
-    expect(code).toBe(0);
-    expect(JSON.parse(stdout)).toEqual(JSON.parse(JSON.stringify(customResourceDefinitions("seed"))));
   });
 });
 

@@ -1,32 +1,11 @@
-import { execFileSync } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { stringify } from "yaml";
-import { planGroups } from "../../../../components/custom/custom-plan.ts";
 import { InputError } from "../../../../schema/errors.ts";
-import type { ExperimentOf } from "../../../../schema/experiment.ts";
-import { defineExperiment, type LoadedExperiment, loadExperiment, parseExperiment } from "../../../../schema/load.ts";
-
-const experimentWith = (network: string, extraLines = ""): string => `schema: orrery/v1
-name: shop
-${extraLines}network:
-  system: custom
-  image: registry.example/node:1
-  ports: {http: 8080}
-  operations: {get: {get: "/{key}"}}
-  ${network.trim().replaceAll("\n", "\n  ")}
-workload: {operations: {get: 1}, arrival: {rate: 10/s}, phases: {measure: 10s}}
-`;
-
-/** Returns the command, arguments and environment of the members' container. */
-function containerOf({ experiment }: Pick<LoadedExperiment, "experiment">) {
-  const [members] = planGroups((experiment as ExperimentOf<"custom">).network, "n", () => "");
-  return { command: members?.command, args: members?.args, env: members?.env };
-}
-
-const read = (network: string, extraLines = "") => parseExperiment(experimentWith(network, extraLines), "shop.yaml");
+import { defineExperiment, loadExperiment, parseExperiment } from "../../../../schema/load.ts";
+import { containerOf, experimentWith, others, read } from "../../../support/custom-templates.ts";
 
 /** Uses `text` as an argument, script or variable, and returns the value the container gets and any messages. */
 function argument(
@@ -184,35 +163,6 @@ test("rejects braces that are neither a placeholder nor JSON, and suggests the e
 });
 
 describe("expressions that depend on per-pod values", () => {
-  const others = "{members.filter(m, m.ordinal != ordinal).map(m, m.name).join(',')}";
-
-  /** Runs the members' command as the kubelet would for one pod, and returns its output. */
-  function outputOf(fields: object, ordinal: number): string {
-    const { command = [], env } = containerOf(read(stringify(fields, { lineWidth: 0 })));
-    const [program = "", ...args] = command.map((arg) => arg.replaceAll("$$", "$"));
-    const variables = {
-      ...env,
-      PATH: process.env.PATH,
-      ORRERY_ORDINAL: String(ordinal),
-      ORRERY_POD: `member-${ordinal}`,
-    };
-    return execFileSync(program, args, { env: variables as NodeJS.ProcessEnv, encoding: "utf8" });
-  }
-
-  test("give each pod the list of the other members, in arguments and in variables", () => {
-    const fields = { command: ["sh", "-c", 'echo "$0 $PEERS"'], args: [`--peers=${others}`], env: { PEERS: others } };
-    expect(outputOf(fields, 0)).toBe("--peers=member-1,member-2 member-1,member-2\n");
-    expect(outputOf(fields, 1)).toBe("--peers=member-0,member-2 member-0,member-2\n");
-  });
-
-  test("are computed by a wrapper shell script that passes the other arguments through unchanged", () => {
-    const args = ["{int(ordinal) + 1}", "", "it's $HOME `id` *\\", "$$(ID)", "$(ID)-$(NONE)-$(QUOTE)", "{name}"];
-    const env = { ID: "{int(ordinal) * 10}", QUOTE: "'; exit 1" };
-    expect(outputOf({ command: ["printf", "[%s]"], args, env }, 2)).toBe(
-      "[3][][it's $HOME `id` *\\][$(ID)][20-$(NONE)-'; exit 1][member-2]",
-    );
-  });
-
   test("may use a loop variable in map() that has the same name as a per-pod value, such as `host`", () => {
     expect(argument("{members.map(host, host.ordinal).join('')}").value).toBe("012");
   });

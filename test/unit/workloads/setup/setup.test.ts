@@ -6,8 +6,6 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { setupSecrets } from "../../../../schema/network/setup.ts";
 import { extractOnce, packArchive, unpackArchive } from "../../../../workloads/setup/archive.ts";
 import { store } from "../../../../workloads/setup/store.ts";
-import { waitForNames } from "../../../../workloads/setup/wait-for-dns.ts";
-import { execute } from "../../../support/cli.ts";
 
 let root: string;
 const at = (path: string) => join(root, path);
@@ -183,28 +181,5 @@ describe("storing the setup output", () => {
   test("never replaces output that members are using", async () => {
     expect(await writtenSecrets("inputs", true)).toEqual([]);
     await expect(writtenSecrets("other inputs", true)).rejects.toThrow(/different setup/);
-  });
-});
-
-describe("member startup", () => {
-  test("looks up pod names only after the Service lists all pods", async () => {
-    const addressCounts = [0, 1, 2, 1, 0, 1];
-    const lookups: string[] = [];
-    await waitForNames({ "member.ns": 2 }, async (name) => addressCounts[lookups.push(name) - 1] ?? 1);
-    const service = "member.ns";
-    const first = "member-0.member.ns";
-    const second = "member-1.member.ns";
-    expect(lookups).toEqual([service, service, service, first, second, second]);
-  });
-
-  test("does not wait for a missing pod after the network has started", async () => {
-    write("started", "");
-    const step = { services: { localhost: 100 }, startedFile: at("started") };
-    const { code, stderr } = await execute(process.execPath, [
-      "workloads/setup/main.ts",
-      "start",
-      JSON.stringify(step),
-    ]);
-    expect(code, stderr).toBe(0);
   });
 });
