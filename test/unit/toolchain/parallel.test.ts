@@ -1,24 +1,28 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { runTaskGroup } from "../../../toolchain/parallel.ts";
 import { lineProgress, runTask } from "../../../toolchain/progress.ts";
 
 test("runs tasks concurrently, respects their dependencies, and resolves after all tasks have finished", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
   const events: string[] = [];
   const work = (name: string, ms: number, dependency?: Promise<unknown>) => async () => {
     await dependency;
     events.push(`${name} begins`);
-    await delay(ms);
+    await new Promise((resolve) => setTimeout(resolve, ms));
     events.push(`${name} ends`);
     return name;
   };
-  const result = await runTaskGroup(undefined, async (start) => {
+  const group = runTaskGroup(undefined, async (start) => {
     const tools = start(work("tools", 5));
     start(work("program", 60));
     return await start(work("cluster", 5, tools));
-  });
+  }).then((result) => ({ result, eventsAtEnd: [...events] }));
+  await vi.runAllTimersAsync();
+  const { result, eventsAtEnd } = await group;
   expect(result).toBe("cluster");
-  expect(events).toEqual([
+  expect(eventsAtEnd).toEqual([
     "tools begins",
     "program begins",
     "tools ends",

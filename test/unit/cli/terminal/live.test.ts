@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { type Screen, watchRun } from "../../../../cli/commands/watch.ts";
 import { describeLive, type LiveStyle, liveView, renderLive, smoothRates } from "../../../../cli/terminal/live.ts";
 import { RunFailure } from "../../../../schema/errors.ts";
@@ -249,7 +249,15 @@ describe("watchRun", () => {
       status({ state: "complete", atMs: 40_000 }),
       status(),
     ];
-    await watchRun(conductor(responses), new AbortController().signal, screen);
+    // Each request takes a full polling interval on the fake clock, so `watchRun` does not sleep between requests.
+    vi.useFakeTimers({ toFake: ["Date"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const client = conductor(responses);
+    const slowStatus = () => {
+      vi.advanceTimersByTime(1_000);
+      return client.status();
+    };
+    await watchRun({ ...client, status: slowStatus }, new AbortController().signal, screen);
     expect(screen.shown).toEqual(["no way", "the conductor does not know the run yet", "measure", "complete"]);
     expect(responses).toHaveLength(1);
   });

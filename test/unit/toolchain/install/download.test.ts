@@ -1,47 +1,16 @@
-import { createHash, randomBytes } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
-import { readFile, stat, writeFile } from "node:fs/promises";
-import type { IncomingMessage, ServerResponse } from "node:http";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { download } from "../../../../toolchain/install/download.ts";
 import { publishedDigest } from "../../../../toolchain/install/release.ts";
 import { NetworkError } from "../../../../toolchain/network.ts";
 import { silentProgress } from "../../../../toolchain/progress.ts";
-import { recordProgress, serve, temporaryFolder } from "../../../support/toolchain.ts";
-
-const content = randomBytes(400_000);
-const sha256 = createHash("sha256").update(content).digest("hex");
-
-/** Serves the content with range support. The first `cuts` responses are cut off after `cutAfter` bytes. */
-function fileServer(options: { cuts: number; cutAfter: number; ranges?: boolean }) {
-  const requestedRanges: (string | undefined)[] = [];
-  let cuts = options.cuts;
-  const handler = (request: IncomingMessage, response: ServerResponse) => {
-    requestedRanges.push(request.headers.range);
-    const from = options.ranges === false ? 0 : Number(/bytes=(\d+)-/.exec(request.headers.range ?? "")?.[1] ?? 0);
-    const remaining = content.subarray(from);
-    response.writeHead(from > 0 ? 206 : 200, { "content-length": remaining.length });
-    // The delay gives a busy client time to read the data before the connection closes.
-    if (cuts-- > 0)
-      response.write(remaining.subarray(0, options.cutAfter), () => setTimeout(() => response.destroy(), 400));
-    else response.end(remaining);
-  };
-  return { requestedRanges, handler };
-}
+import { content, fileServer, sha256 } from "../../../support/stubs/file-server.ts";
+import { serve, temporaryFolder } from "../../../support/toolchain.ts";
 
 describe("download", () => {
-  test("resumes from the last received byte if the connection breaks", async () => {
-    const server = fileServer({ cuts: 2, cutAfter: 100_000 });
-    const url = `${await serve(server.handler)}/file.bin`;
-    const path = join(await temporaryFolder(), "file.bin");
-    const { progress, events, steps } = recordProgress();
-    await download({ url, path, sha256, progress });
-    expect(server.requestedRanges).toEqual([undefined, "bytes=100000-", "bytes=200000-"]);
-    expect(events).toEqual(["start download file.bin", "done download file.bin"]);
-    expect(steps.at(-1)).toMatchObject({ total: 400_000, unit: "bytes" });
-  });
-
   test("resumes a partial file that an earlier process left", async () => {
     const server = fileServer({ cuts: 0, cutAfter: 0 });
     const url = `${await serve(server.handler)}/file.bin`;
@@ -52,20 +21,6 @@ describe("download", () => {
     expect((await readFile(path)).equals(content)).toBe(true);
   });
 
-  test("keeps the received bytes if it is aborted", async () => {
-    const server = fileServer({ cuts: 1, cutAfter: 50_000 });
-    const controller = new AbortController();
-    const url = `${await serve((request, response) => {
-      response.writeHead(200, { "content-length": content.length });
-      response.write(content.subarray(0, 50_000), () => setTimeout(() => controller.abort(), 50));
-      server.requestedRanges.push(request.headers.range);
-    })}/file.bin`;
-    const path = join(await temporaryFolder(), "file.bin");
-    const aborted = download({ url, path, sha256, progress: silentProgress, signal: controller.signal });
-    await expect(aborted).rejects.toThrow(/abort/i);
-    expect((await stat(path)).size).toBe(50_000);
-  });
-
   test("discards a corrupt partial file and downloads the file once more from the start", async () => {
     const server = fileServer({ cuts: 0, cutAfter: 0 });
     const url = `${await serve(server.handler)}/file.bin`;
@@ -73,14 +28,6 @@ describe("download", () => {
     await writeFile(path, randomBytes(1000));
     await download({ url, path, sha256, progress: silentProgress });
     expect(server.requestedRanges).toEqual(["bytes=1000-", undefined]);
-  });
-
-  test("restarts from the beginning if the server does not support range requests", async () => {
-    const server = fileServer({ cuts: 1, cutAfter: 100_000, ranges: false });
-    const url = `${await serve(server.handler)}/file.bin`;
-    const path = join(await temporaryFolder(), "file.bin");
-    await download({ url, path, sha256, progress: silentProgress });
-    expect((await readFile(path)).equals(content)).toBe(true);
   });
 
   test("deletes a file with the wrong checksum, and reports both digests", async () => {

@@ -2,25 +2,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import type { Progress } from "../../../../schema/run/spec.ts";
-import { type EventSources, EventWatch } from "../../../../workloads/conductor/event-watch.ts";
-
-const { signal } = new AbortController();
-const watch = (sources: Partial<EventSources>) =>
-  new EventWatch({ now: () => 1_000, progress: () => [], prometheusUrl: undefined, ...sources });
-
-test("a log trigger ignores lines from before its start time, and reports if no line matched by the deadline", async () => {
-  let nowMs = 1_000;
-  const events = watch({ now: () => nowMs });
-  const logLine = (atMs: number, text: string) => events.notice({ atMs, pod: "member-0", container: "member", text });
-  const found = events.until({ log: "snap(shot)?" }, 1_000, 60_000, signal);
-  logLine(900, "snapshot");
-  logLine(1_100, "compaction");
-  expect(await Promise.race([found, new Promise((resolve) => setTimeout(resolve, 50, "waiting"))])).toBe("waiting");
-  logLine(1_200, "snapshot 7");
-  expect(await found).toBeUndefined();
-  nowMs = 60_000;
-  expect(await events.until({ log: "snapshot" }, 1_000, 60_000, signal)).toContain("no member logged the line");
-});
+import { afterLines, signal, watch } from "../../../support/event-watch.ts";
 
 test("a write count trigger sums the successful writes of all workers", async () => {
   const workerProgress = [
@@ -67,20 +49,8 @@ test("a PromQL trigger that does not fire reports the last value or the Promethe
   expect(await evaluateTrigger(503, {})).toContain("Prometheus could not be queried: it returned 503");
 });
 
-/** Feeds these lines to a log trigger. Returns the reason if the trigger does not fire. */
-function afterLines(log: string, ...texts: string[]) {
-  const events = watch({});
-  const found = events.until({ log }, 1_000, 1_000, signal);
-  for (const text of texts) events.notice({ atMs: 1_000, pod: "member-0", container: "member", text });
-  return found;
-}
-
 test("a log trigger uses RE2 and ignores terminal escape codes, even after a very long line", async () => {
   expect(
     await afterLines("(?i).*saved snapshot$", "ab".repeat(50_000), "\x1b[1mSaved\x1b[0m snapshot\r"),
   ).toBeUndefined();
-});
-
-test("a log trigger reports that its pattern exceeded the time limit, and ignores later lines", async () => {
-  expect(await afterLines("^(?=a)(a+)+$", `${"a".repeat(100)}!`, "aa")).toContain("time limit");
 });

@@ -2,8 +2,8 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { PodObject } from "../../../../workloads/conductor/pod.ts";
-import { awaitStartTime, chooseStartTime } from "../../../../workloads/setup/start-time.ts";
+import { chooseStartTime } from "../../../../workloads/setup/start-time.ts";
+import { check, pod, punctual } from "../../../support/start-time.ts";
 
 describe("choosing the start time", () => {
   async function choose(recorded: string | undefined) {
@@ -32,22 +32,6 @@ describe("choosing the start time", () => {
 });
 
 describe("checking the start time", () => {
-  /** @param started The Unix time at which each container started, or undefined if it is not running. */
-  const pod = (name: string, started: Record<string, number | undefined>): PodObject => ({
-    metadata: { name, uid: name },
-    spec: { containers: [] },
-    status: {
-      containerStatuses: Object.entries(started).map(([container, time]) => ({
-        name: container,
-        state: time === undefined ? { waiting: {} } : { running: { startedAt: new Date(1_000 * time).toISOString() } },
-      })),
-    },
-  });
-  const settings = { namespace: "n", startsInSeconds: 30, sets: { member: 1, "member-boot": 1 } };
-  const check = (pods: PodObject[], time = 1_000) =>
-    awaitStartTime({ pods: async () => ({ pods, version: "" }) }, settings, time);
-  const punctual = pod("member-0", { member: 990 });
-
   test("passes if every member container started in time, and ignores other containers and pods", async () => {
     const pods = [punctual, pod("member-boot-0", { boot: 1_000, shell: 1_005 }), pod("conductor", { main: 1_005 })];
     await expect(check(pods)).resolves.toBeUndefined();
@@ -69,11 +53,5 @@ describe("checking the start time", () => {
 
   test("fails without a start time", async () => {
     await expect(check([], Number.NaN)).rejects.toThrow(/holds no start time/);
-  });
-
-  test("waits until the start time before it returns", async () => {
-    const time = Math.ceil(Date.now() / 1_000) + 1;
-    await check([punctual, pod("member-boot-0", { boot: 990 })], time);
-    expect(Math.round(Date.now() / 1_000)).toBeGreaterThanOrEqual(time);
   });
 });

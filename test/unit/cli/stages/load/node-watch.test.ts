@@ -1,68 +1,16 @@
-import { ApiException, type V1Node, type V1Pod } from "@kubernetes/client-node";
+import { ApiException } from "@kubernetes/client-node";
 import { describe, expect, test } from "vitest";
 import { formatMemberStatuses, memberStatuses } from "../../../../../cli/cluster/member-status.ts";
 import { nodeFailureBetween } from "../../../../../cli/cluster/node-health.ts";
 import { createStuckPodFinder } from "../../../../../cli/pulumi/deletion-watch.ts";
-import { NodeWatch } from "../../../../../cli/stages/load/node-watch.ts";
-import { zoneLabel } from "../../../../../schema/placement/zones.ts";
+import { createNodeWatchFixture, node, pod } from "../../../../support/node-watch.ts";
 
 const notReady = { status: "Unknown", reason: "NodeStatusUnknown", message: "Kubelet stopped posting node status." };
 const notReadyText = "became NotReady (NodeStatusUnknown: Kubelet stopped posting node status)";
-const node = (name: string, ready: object = {}): V1Node => ({
-  metadata: { name, labels: { [zoneLabel]: `zone-of-${name}` } },
-  status: { conditions: [{ type: "Ready", status: "True", ...ready }] },
-});
-const pod = (name: string, nodeName: string, metadata: object = {}): V1Pod => ({
-  metadata: { name, uid: name, namespace: "orrery-kv", ...metadata },
-  spec: { nodeName, containers: [] },
-  status: { phase: "Running", conditions: [{ type: "Ready", status: "True" }] },
-});
-
-/**
- * Watches two stub nodes: `busy`, which runs kv-0, and `idle`. Each kubelet renews its lease every 10 s unless the
- * node is frozen.
- */
-function createFixture() {
-  const state = {
-    nowMs: 0,
-    nodes: [node("busy"), node("idle")],
-    frozenAtMs: new Map<string, number>(),
-    leaseSeconds: 40,
-    leaseError: undefined as Error | undefined,
-  };
-  const leases = () =>
-    ["busy", "idle"].map((name) => {
-      const everyMs = 250 * state.leaseSeconds;
-      const renewed = new Date(everyMs * Math.floor((state.frozenAtMs.get(name) ?? state.nowMs) / everyMs));
-      // The Kubernetes client leaves this time as a string, despite its type.
-      const renewTime = renewed.toISOString().replace("Z", "000Z") as unknown as Date;
-      return { metadata: { name }, spec: { renewTime, leaseDurationSeconds: state.leaseSeconds } };
-    });
-  const warnings: string[] = [];
-  const stops: string[] = [];
-  const api = {
-    listNode: async () => ({ items: state.nodes }),
-    listNamespacedPod: async () => ({ items: [pod("kv-0", "busy")] }),
-    listNamespacedLease: async () => (state.leaseError ? Promise.reject(state.leaseError) : { items: leases() }),
-  };
-  const watch = new NodeWatch(
-    api,
-    "orrery-kv",
-    (text) => warnings.push(text),
-    () => state.nowMs,
-  );
-  const advance = async (seconds: number) => {
-    for (let left = seconds; left > 0; left -= 2) {
-      await watch.poll();
-      state.nowMs += 2_000;
-    }
-  };
-  return { state, watch, warnings, stops, advance, record: () => watch.record((text) => stops.push(text)) };
-}
 
 describe("NodeWatch", () => {
   test("reports a node that freezes for 30 s, although Kubernetes never marks it NotReady", async () => {
-    const { state, watch, warnings, stops, advance, record } = createFixture();
+    const { state, watch, warnings, stops, advance, record } = createNodeWatchFixture();
     record();
     await advance(60);
     expect(warnings).toEqual([]);
@@ -76,7 +24,7 @@ describe("NodeWatch", () => {
   });
 
   test("adds the reason to an incident once Kubernetes marks the node NotReady, but still dates it from the last heartbeat", async () => {
-    const { state, watch, advance, record } = createFixture();
+    const { state, watch, advance, record } = createNodeWatchFixture();
     record();
     state.frozenAtMs.set("busy", 0);
     await advance(50);
@@ -86,7 +34,7 @@ describe("NodeWatch", () => {
   });
 
   test("records no incident for a node without experiment pods, or for a failure that ends before the load", async () => {
-    const { state, watch, warnings, advance, record } = createFixture();
+    const { state, watch, warnings, advance, record } = createNodeWatchFixture();
     state.nodes = [node("busy", notReady), node("idle", notReady)];
     await advance(2);
     state.nodes = [node("busy"), node("idle", notReady)];
@@ -96,7 +44,7 @@ describe("NodeWatch", () => {
   });
 
   test("does not count an API server outage as missed node heartbeats", async () => {
-    const { state, watch, advance, record } = createFixture();
+    const { state, watch, advance, record } = createNodeWatchFixture();
     record();
     await advance(2);
     state.frozenAtMs.set("busy", 0);
@@ -107,27 +55,15 @@ describe("NodeWatch", () => {
     expect(watch.observations).toEqual({ incidents: [], problem: "connection refused" });
   });
 
-  test("if a node's heartbeat is overdue when the run ends, waits to see whether the node has failed", async () => {
-    const { state, watch, advance, record } = createFixture();
-    record();
-    state.frozenAtMs.set("busy", 0);
-    await advance(16);
-    const settled = watch.settle(new AbortController().signal);
-    expect(watch.incidents).toEqual([]);
-    state.nowMs += 10_000;
-    await settled;
-    expect(watch.incidents).toHaveLength(1);
-  });
-
   test("does not warn about a kubelet that is configured with a long lease duration", async () => {
-    const { state, warnings, advance } = createFixture();
+    const { state, warnings, advance } = createNodeWatchFixture();
     state.leaseSeconds = 160;
     await advance(120);
     expect(warnings).toEqual([]);
   });
 
   test("warns if reading leases is forbidden, and still detects a NotReady node", async () => {
-    const { state, watch, warnings, advance, record } = createFixture();
+    const { state, watch, warnings, advance, record } = createNodeWatchFixture();
     record();
     Object.assign(state, { leaseError: new ApiException(403, "", {}, {}), nodes: [node("busy", notReady)] });
     await advance(4);
