@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";
-import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { RunSpec } from "../../../../schema/run/spec.ts";
 import { checkAnchors, sampleOf, sampleSize } from "../../../../workloads/ceramic/anchors.ts";
 import { connect } from "../../../../workloads/ceramic/connector.ts";
@@ -83,6 +83,8 @@ describe("the member_rate metric", () => {
   });
 
   test("has a value only if every member reports its count both before and after the measure phase", async () => {
+    vi.useFakeTimers({ toFake: ["performance"] });
+    onTestFinished(() => void vi.useRealTimers());
     const endpoints = network.peers.map((peer) => peer.endpoint);
     const measure = async (failingOrdinal?: number) => {
       let calls = 0;
@@ -91,11 +93,14 @@ describe("the member_rate metric", () => {
         if (ordinal === failingOrdinal && calls > endpoints.length) throw new Error("gone");
         return calls > endpoints.length ? 25 : 5;
       };
-      return await measureMemberRate(count, endpoints, { ...span, ended: sleep(50) });
+      return await measureMemberRate(count, endpoints, {
+        ...span,
+        ended: vi.advanceTimersByTimeAsync(50).then(() => undefined),
+      });
     };
     const sinceMs = performance.now();
     const { member_rate } = (await measure()) as { member_rate: { members: Record<string, number> } };
-    const tookMs = performance.now() - sinceMs; // This is longer than the time between the two counts.
+    const tookMs = performance.now() - sinceMs; // This is at least the time between the two counts.
     expect(Object.keys(member_rate.members)).toEqual(["0", "1"]);
     for (const rate of Object.values(member_rate.members)) {
       expect(rate).toBeGreaterThanOrEqual(20_000 / tookMs);

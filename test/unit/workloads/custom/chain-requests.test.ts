@@ -1,59 +1,20 @@
-import { once } from "node:events";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
-import { json } from "node:stream/consumers";
 import { describe, expect, type TestContext, test } from "vitest";
-import { planRun } from "../../../../components/workload/run-spec.ts";
-import { parseExperiment } from "../../../../schema/load.ts";
-import { runSpecSchema } from "../../../../schema/run/spec.ts";
 import { NoBlockError, UnreadableResponseError } from "../../../../workloads/core/connector.ts";
 import { seededRandom } from "../../../../workloads/core/random.ts";
-import { checkServer } from "../../../../workloads/custom/conformance.ts";
 import { blocks, connect, role } from "../../../../workloads/custom/connector.ts";
 import { clientSchema } from "../../../../workloads/custom/parameters.ts";
 import { prepareNetwork } from "../../../../workloads/custom/prepare.ts";
 import { blocks as quorumBlocks } from "../../../../workloads/quorum/connector.ts";
-import { type StubShape, stubChain, stubSection } from "../../../support/chains/stub-chain.ts";
+import {
+  call,
+  custom,
+  endpointAt,
+  rpcServer,
+  specOf,
+  withChain,
+  withPrepare,
+} from "../../../support/chains/custom-chain.ts";
 
-const endpointAt = (url: string, ordinal = 0) => ({ group: "member", ordinal, pod: `member-${ordinal}`, url });
-
-/** Plans a run, and passes its specification through JSON as a driver receives it. */
-function specOf(network: object, rest: object = {}, endpoints = [endpointAt("http://127.0.0.1:1")]) {
-  const workload = { operations: { send: 1 }, arrival: { rate: "50/s" }, phases: { measure: "30s" } };
-  const written = { schema: "orrery/v1", name: "test", network, workload, ...rest };
-  const { experiment } = parseExperiment(JSON.stringify(written), "test.yaml");
-  const planned = planRun(experiment, "run-1", {
-    namespace: "n",
-    endpoints,
-    podSelector: {},
-    conductorUrl: "http://c",
-  });
-  const spec = runSpecSchema.parse(JSON.parse(JSON.stringify(planned)));
-  return { ...spec, parameters: { ...spec.parameters, ports: {} } };
-}
-const custom = (changes: object = {}) => ({
-  system: "custom",
-  image: "node",
-  ports: { rpc: 80 },
-  ...stubSection,
-  ...changes,
-});
-const withChain = (changes: object, more: object = {}) =>
-  custom({ chain: { ...stubSection.chain, ...changes }, ...more });
-
-/** Starts a JSON-RPC server. If `resultOf` returns undefined, the server closes the connection without responding. */
-async function rpcServer({ onTestFinished }: TestContext, resultOf: (method: string, params: unknown[]) => unknown) {
-  const server = createServer(async (request, response) => {
-    if (request.method === "GET") return response.end();
-    const { method, params } = (await json(request)) as { method: string; params: unknown[] };
-    const result = resultOf(method, params);
-    return result === undefined ? response.destroy() : response.end(JSON.stringify({ jsonrpc: "2.0", id: 1, result }));
-  });
-  onTestFinished(() => server.close().closeAllConnections());
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  return endpointAt(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
-}
-const call = (method: string, ...params: unknown[]) => ({ post: "/", json: { jsonrpc: "2.0", id: 1, method, params } });
 const context = { sequence: 1, random: seededRandom(1, 1), headers: {}, remainingMs: () => 5_000 };
 
 describe("a replicated log", () => {
@@ -87,19 +48,8 @@ describe("a replicated log", () => {
 });
 
 describe("the prepare request", () => {
-  const network = custom({ prepare: { ...call("create"), ok: "json.result == 'created'" } });
-
-  test("is sent by the first worker until it succeeds", async (t) => {
-    const results = ["created", "no leader", undefined];
-    const spec = specOf(network, {}, [await rpcServer(t, () => results.pop())]);
-    await (await connect(spec, { worker: 1 })).close();
-    expect(results).toHaveLength(3);
-    await (await connect(spec, { worker: 0 })).close();
-    expect(results).toEqual([]);
-  });
-
   test("fails the run with the last error if it never succeeds", async (t) => {
-    const client = clientSchema.parse(specOf(network).parameters);
+    const client = clientSchema.parse(specOf(withPrepare).parameters);
     const node = await rpcServer(t, () => "exists");
     await expect(prepareNetwork(client, node, 0)).rejects.toThrow(/prepare did not succeed at member-0.*is false/);
   });
@@ -256,58 +206,5 @@ describe("an experiment is rejected if it has", () => {
     ["a catch-up objective for a member that does not exist", custom(), objectives("catch_up_time.7"), /member 7/],
   ])("%s", (_, network, rest, message) => {
     expect(() => specOf(network, rest)).toThrow(message);
-  });
-});
-
-describe("the conformance check", () => {
-  const problems = async ({ onTestFinished }: TestContext, network: object, shape: StubShape = {}) => {
-    const { endpoints, close } = await stubChain(1, 50, shape);
-    onTestFinished(close);
-    const findings = await checkServer(endpoints[0]?.url ?? "", undefined, specOf(network).parameters);
-    return findings.flatMap(({ rule, problem }) => (problem === undefined ? [] : `${rule}: ${problem}`));
-  };
-
-  test("accepts a correct `chain` section in the network configuration", async (t) => {
-    expect(await problems(t, custom())).toEqual([]);
-  });
-
-  const linked = { ...stubSection.chain.block, parent: "json.result.block.header.last_block_id.hash" };
-
-  test.for<[string, StubShape]>([
-    ["heights without a block", { emptyEvery: 2 }],
-    ["a large first height and no empty blocks", { firstHeight: 5_000_000, needsTransactions: true }],
-    [
-      "no empty blocks, and blocks that are readable only after the next block",
-      { needsTransactions: true, indexLag: 1 },
-    ],
-    ["many blocks before a transaction is included", { inclusionDelay: 30 }],
-    ["8 MB blocks", { padding: 8_000_000, needsTransactions: true }],
-  ])("accepts a chain with %s", async ([, shape], t) => {
-    expect(await problems(t, withChain({ block: linked }), shape)).toEqual([]);
-  });
-
-  test("reports a parent hash that does not match the previous block", async (t) => {
-    const block = { ...linked, parent: "json.result.block_id.hash" };
-    expect(await problems(t, withChain({ block }))).toEqual([
-      expect.stringMatching(/^chain\.block\.parent .*: it gives \w+ at height \d+, but block \d+ is \w+$/),
-    ]);
-  });
-
-  test("shows the ID of the sent transaction next to an ID from the blocks if no block contains the sent ID", async (t) => {
-    const operations = { send: { ...stubSection.operations.send, transaction: "'raw ' + key" } };
-    expect(await problems(t, custom({ operations }))).toEqual([
-      expect.stringMatching(
-        /^the transaction of send appears in a block: `transaction` gives raw \S+, but the new blocks have \w{40}/,
-      ),
-    ]);
-  });
-
-  test("reports a hash that is the same for every block, and a height that is missing from the response", async (t) => {
-    const block = { ...stubSection.chain.block, hash: "json.jsonrpc + '-chain'" };
-    const final = { get: "/status", height: "json.result.finalized" };
-    expect(await problems(t, withChain({ block, final }))).toEqual([
-      expect.stringMatching(/own hash: heights \d+ and \d+ both give 2\.0-chain$/),
-      expect.stringMatching(/^chain\.final .*"json\.result\.finalized" cannot be found/),
-    ]);
   });
 });

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { text } from "node:stream/consumers";
-import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import type { RunSpec } from "../../../../schema/run/spec.ts";
 import { loadConformance } from "../../../../workloads/core/conformance.ts";
 import { type Connector, loadConnector, type OperationContext } from "../../../../workloads/core/connector.ts";
@@ -312,5 +312,16 @@ test("reports a member as unreachable, not as timed out, if a connector module n
   const parameters = { ...spec.parameters, ...overrides, operations };
   const singleMemberSpec = { ...spec, parameters, endpoints: spec.endpoints.slice(0, 1) };
   await swapConnector(await (await loadConnector("custom")).connect(singleMemberSpec, { worker: 0 })).close();
-  expect(await perform("get", 5000)).toMatchObject({ ok: false, code: "unreachable" });
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  // Fake timers do not affect AbortSignal.timeout, which enforces the timeout of the call.
+  const timeout = vi.spyOn(AbortSignal, "timeout").mockImplementation((ms) => {
+    const controller = new AbortController();
+    setTimeout(() => controller.abort(), ms);
+    return controller.signal;
+  });
+  onTestFinished(() => timeout.mockRestore());
+  const outcome = perform("get", 5000);
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(await outcome).toMatchObject({ ok: false, code: "unreachable" });
 });

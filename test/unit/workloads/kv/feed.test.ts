@@ -1,8 +1,9 @@
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { FeedDelivery, MemberFeed } from "../../../../workloads/core/connector.ts";
 import { followFeed } from "../../../../workloads/kv/feed.ts";
-import { until } from "../../../support/process-harness.ts";
 import { type StubMember, startStubNetwork } from "../../../support/stubs/stub-kv.ts";
+
+const until = (condition: () => boolean) => vi.waitUntil(condition, { interval: 1, timeout: 20_000 });
 
 let members: StubMember[];
 
