@@ -20,6 +20,8 @@ export default defineConfig({
           retry: name === "process" && process.env.CI !== undefined ? 1 : 0,
           sequence: { groupOrder: order },
           ...setupFilesOf(name),
+          // Node.js runs the TypeScript itself, as it does for users. Vite's module runner would slow down every import.
+          experimental: { viteModuleRunner: false, nodeLoader: false },
           isolate: false, // Reloading the project's modules for each file would take a third of the total time.
           maxWorkers: isIndependent ? processors : concurrency,
           // Child processes share the compile cache of cli/orrery.js instead of compiling the same modules again.

@@ -50,6 +50,13 @@ export const suites = {
       "test/{unit,golden,fixtures}",
     ],
   },
+  /** Like `unit`, but each file computes for several seconds, for example to run fault searches on simulated networks. */
+  slow: {
+    level: "quick",
+    isIndependent: true,
+    include: ["test/slow/**/*.test.ts"],
+    covers: ["test/slow"],
+  },
   /** One complete run on the cluster. It compiles nothing that `npm start` has not built. */
   first: {
     level: "quick",
@@ -402,5 +409,7 @@ export const suiteOf = (name: SuiteName): Suite => suites[name];
 /** Returns the files that vitest runs once before a suite (`globalSetup`) and before each of its files (`setupFiles`). */
 export const setupFilesOf = (name: SuiteName) => ({
   globalSetup: (suiteOf(name).setup ?? []).map((what) => `test/support/${what}-setup.ts`),
-  setupFiles: ["test/support/register-checkers.ts", ...(name === "unit" ? ["test/support/forbid-processes.ts"] : [])],
+  setupFiles: ["register-checkers", "short-stacks", ...(name === "unit" ? ["forbid-processes"] : [])].map(
+    (file) => `test/support/${file}.ts`,
+  ),
 });

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
-import { SigningKey } from "ethers/crypto";
-import { computeAddress } from "ethers/transaction";
+import { getAddress } from "ethers/address";
+import { keccak256 } from "ethers/crypto";
+import { pointFromScalar } from "tiny-secp256k1";
 import { memberKey } from "../kubernetes/identity.ts";
 
 /**
@@ -50,9 +51,12 @@ export function keyPurposeOf(groupKeyHex: string, group: string, ordinal: number
   }
 }
 
+/** The key of each node takes about 17 attempts, so this uses libsecp256k1, which is several times faster than ethers. */
 function publicIdentityOf(privateKeyHex: string): PublicIdentity {
-  const { publicKey } = new SigningKey(`0x${privateKeyHex}`);
-  return { publicKey: publicKey.slice("0x04".length), address: computeAddress(publicKey) };
+  const point = pointFromScalar(Buffer.from(privateKeyHex, "hex"), false);
+  if (point === null) throw new Error("the derived key is not a valid secp256k1 private key; use another root secret");
+  const publicKey = Buffer.from(point.subarray(1));
+  return { publicKey: publicKey.toString("hex"), address: getAddress(keccak256(publicKey).slice(-40)) };
 }
 
 /** Returns the public identities of the first `count` keys in a group. */

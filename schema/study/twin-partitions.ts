@@ -5,7 +5,11 @@ type Sides = readonly [number[], number[]];
 /** A partition up to symmetry: member counts keyed by weight, number of pods, and number of pods on the first side. */
 type Shape = Readonly<Record<string, number>>;
 
-const keyOf = (shape: Shape): string => String(Object.entries(shape).sort());
+const keyOf = (shape: Shape): string =>
+  Object.keys(shape)
+    .sort()
+    .map((group) => `${group}:${shape[group]}`)
+    .join();
 
 const distinct = <Item>(all: readonly Item[], key: (item: Item) => string): Item[] =>
   [...Map.groupBy(all, key).values()].flatMap((same) => same.slice(0, 1));

@@ -6,6 +6,7 @@ import { sampleGraph } from "../../stacks/sample.ts";
 import { targetNames } from "../../targets/registry.ts";
 import { targetTraits } from "../../targets/registry.ts";
 import { examples } from "../support/examples.ts";
+import { sliceOf } from "../support/slice.ts";
 
 /**
  * An example must produce the same resources on every deployment target as on the local one, except for the settings
@@ -37,7 +38,7 @@ function differences(local: unknown, onTarget: unknown, at: string): Difference[
   return [...keys].flatMap((key) => differences(child(local, key), child(onTarget, key), `${at}.${key}`));
 }
 
-describe.each(examples)("%s", (file) => {
+describe.each(sliceOf(examples, 4))("%s", (file) => {
   let local: readonly RenderedResource[];
   beforeAll(async () => {
     local = await graphOn("local", file);

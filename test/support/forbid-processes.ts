@@ -6,11 +6,13 @@ import { afterAll, afterEach } from "vitest";
 const attempts: string[] = [];
 const advice = "A unit test starts no process. Move the test to test/process/.";
 
+function refuse(program: unknown): never {
+  attempts.push(String(program));
+  throw new Error(`Cannot start ${program}. ${advice}`);
+}
+
 for (const name of ["exec", "execFile", "execFileSync", "execSync", "fork", "spawn", "spawnSync"] as const) {
-  childProcess[name] = (program: unknown): never => {
-    attempts.push(String(program));
-    throw new Error(`Cannot start ${program}. ${advice}`);
-  };
+  Object.assign(childProcess, { [name]: refuse });
 }
 syncBuiltinESMExports();
 

@@ -16,3 +16,7 @@ export function sliceOf<Case>(cases: Iterable<Case>, count: number): Case[] {
     return isChosen;
   });
 }
+
+/** Returns the number of generated cases to check: `full` with `npm run test:all`, and otherwise `slice`. */
+export const caseCount = ({ full, slice }: { readonly full: number; readonly slice: number }): number =>
+  isExhaustive ? full : slice;

@@ -42,8 +42,8 @@ describe("the table of suites", () => {
     expect(assigned.sort()).toEqual(files.filter((file) => file.endsWith(".test.ts")).sort());
   });
 
-  test("has unit and process tests only in folders that mirror a source folder", () => {
-    const folders = globSync("test/{unit,process}/**/*.test.ts").map((file) =>
+  test("has the tests of independent suites only in folders that mirror a source folder", () => {
+    const folders = globSync("test/{unit,slow,process}/**/*.test.ts").map((file) =>
       dirname(file).split("/").slice(2).join("/"),
     );
     expect(new Set(folders.filter((folder) => !existsSync(`./${folder}`)))).toEqual(new Set(["releases"]));
@@ -129,7 +129,7 @@ describe("the runner", () => {
   });
 
   test.each([
-    [["ceramik"], "The suites are unit, first"],
+    [["ceramik"], "The suites are unit, slow, first"],
     [["--level", "ci", "long"], "level ci does not include long"],
     [["--since", "no-such-commit"], "cannot list the changed files"],
   ])("refuses %j", async (args, message) => {

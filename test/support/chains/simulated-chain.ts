@@ -173,11 +173,11 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
         head,
         branch,
         hasOnlyHeaders,
-        missingEntry: lacks,
+        missingEntry,
         changes,
         keeps = Number.POSITIVE_INFINITY,
       } = await viewFor(ordinal);
-      if (chain.isLog && (height > head || height === lacks)) throw new NoBlockError("there is no entry");
+      if (chain.isLog && (height > head || height === missingEntry)) throw new NoBlockError("there is no entry");
       if (height === changes) return { hash: `changed-${height}`, transactions: [] };
       if (height > head || height <= head - keeps || random() < chain.errors)
         throw new UnreadableResponseError("no such block");

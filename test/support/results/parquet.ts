@@ -1,15 +1,19 @@
-import { parquetWriteFile } from "hyparquet-writer";
+import { writeFileSync } from "node:fs";
+import { parquetWriteBuffer } from "hyparquet-writer";
 import type { replicationColumns } from "../../../checkers/replication/columns.ts";
 import type { eventColumns } from "../../../schema/results/run-files.ts";
 
 type Column = (typeof eventColumns | typeof replicationColumns)[number];
 type Row = Readonly<Record<string, unknown>>;
 
-/** Writes a parquet file with the library that drivers use. */
-export function writeRows(filename: string, columns: readonly Column[], rows: readonly Row[]): void {
+/** Encodes rows as a Parquet file, with the library that drivers use. */
+export function parquetOf(columns: readonly Column[], rows: readonly Row[]): Uint8Array {
   const dataOf = (name: string) => rows.map((row) => row[name]);
-  parquetWriteFile({
-    filename,
-    columnData: columns.map(({ name, type, nullable }) => ({ name, type, nullable, data: dataOf(name) })),
-  });
+  const columnData = columns.map(({ name, type, nullable }) => ({ name, type, nullable, data: dataOf(name) }));
+  return new Uint8Array(parquetWriteBuffer({ columnData }));
+}
+
+/** Writes rows to a Parquet file. */
+export function writeRows(filename: string, columns: readonly Column[], rows: readonly Row[]): void {
+  writeFileSync(filename, parquetOf(columns, rows));
 }

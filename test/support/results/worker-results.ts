@@ -1,3 +1,5 @@
+import { hash } from "node:crypto";
+import { writeFileSync } from "node:fs";
 import type { Histogram } from "hdr-histogram-js";
 import {
   eventColumns,
@@ -7,7 +9,7 @@ import {
 } from "../../../schema/results/run-files.ts";
 import { emptyHistogram, encodeHistogram, recordUs } from "../../../workloads/core/histogram.ts";
 import { type SimulatedOperation, startAtMs } from "./operation-results.ts";
-import { writeRows } from "./parquet.ts";
+import { parquetOf } from "./parquet.ts";
 import { followedWrites, replicationResultOf } from "./replication-results.ts";
 import type { Settings } from "./results.ts";
 
@@ -22,7 +24,18 @@ export function histogramOf(valuesUs: readonly number[]): Histogram {
   return histogram;
 }
 
-const encoded = (valuesUs: readonly number[]): string => encodeHistogram(histogramOf(valuesUs));
+/** Caches the results of a function. Most tests simulate the same operations, and encoding them is the slowest step. */
+function cachedByContent<Input, Output>(compute: (input: Input) => Output): (input: Input) => Output {
+  const results = new Map<string, Output>();
+  return (input) => {
+    const key = hash("sha1", JSON.stringify(input));
+    const result = results.get(key) ?? compute(input);
+    results.set(key, result);
+    return result;
+  };
+}
+
+const encodeOnce = cachedByContent((valuesUs: readonly number[]) => encodeHistogram(histogramOf(valuesUs)));
 
 /** Returns the result document of one worker in a simulated run. */
 export function workerOf(
@@ -111,9 +124,9 @@ function operationOf(workerOperations: readonly SimulatedOperation[]): Operation
     succeeded: succeeded.length,
     errors,
     dropped: 0,
-    latency: encoded(measured.map(latency)),
-    successLatency: encoded(succeeded.map(latency)),
-    serviceTime: encoded(measured.map((operation) => us(operation.completedMs) - us(operation.sentMs))),
+    latency: encodeOnce(measured.map(latency)),
+    successLatency: encodeOnce(succeeded.map(latency)),
+    serviceTime: encodeOnce(measured.map((operation) => us(operation.completedMs) - us(operation.sentMs))),
     intervals: Array.from(
       { length: workerOperations.length === 0 ? 0 : Math.floor(lastMs / 1000) + 1 },
       (_, second) => {
@@ -124,7 +137,7 @@ function operationOf(workerOperations: readonly SimulatedOperation[]): Operation
           offered: workerOperations.filter((operation) => within(operation.intendedMs)).length,
           completed: done.length,
           failed: done.filter((operation) => operation.outcome !== "ok").length,
-          latency: encoded(done.map(latency)),
+          latency: encodeOnce(done.map(latency)),
         };
       },
     ),
@@ -133,6 +146,10 @@ function operationOf(workerOperations: readonly SimulatedOperation[]): Operation
 
 /** Writes `events.parquet` of one worker. */
 export function writeEvents(filename: string, operations: readonly SimulatedOperation[]): void {
+  writeFileSync(filename, eventsFileOf(operations));
+}
+
+const eventsFileOf = cachedByContent((operations: readonly SimulatedOperation[]) => {
   const instant = (ms: number): bigint => BigInt(startAtMs) * 1000n + BigInt(us(ms));
   const rows = operations.map(({ worker, operation, phase, endpoint, outcome, attempts, access, ...times }) => ({
     worker,
@@ -148,5 +165,5 @@ export function writeEvents(filename: string, operations: readonly SimulatedOper
     value: access?.value == null ? null : BigInt(access.value),
     effect: access?.effect ?? null,
   }));
-  writeRows(filename, eventColumns, rows);
-}
+  return parquetOf(eventColumns, rows);
+});

@@ -10,6 +10,7 @@ import { simulationSchema } from "../../../schema/keramik/simulation.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import { isStudy } from "../../../schema/study/study.ts";
 import type { SystemName } from "../../../schema/systems/index.ts";
+import { caseCount } from "../../support/slice.ts";
 
 type Node = z.core.JSONSchema.JSONSchema;
 
@@ -52,7 +53,7 @@ function fieldsOf(node: Node, path = ""): { readonly path: string; readonly valu
   return accepted.length < 2 ? [] : [{ path, values: accepted }];
 }
 
-const files = [
+const examples = [
   ...readdirSync("examples")
     .filter((name) => name.endsWith(".yaml") && !isStudy(readFileSync(`examples/${name}`, "utf8")))
     .map((name) => {
@@ -65,10 +66,12 @@ const files = [
     files: ["test/fixtures/keramik/today-go.yaml", "test/fixtures/keramik/today-simulation.yaml"],
     schema,
   })),
-].map(({ files, schema }) => ({
-  files,
-  fields: fieldsOf(z.toJSONSchema(schema, { io: "input", unrepresentable: "any" }) as Node),
-}));
+];
+// Many examples share a schema, and finding its fields is slow.
+const files = [...Map.groupBy(examples, ({ schema }): z.ZodType => schema)].flatMap(([schema, sharing]) => {
+  const fields = fieldsOf(z.toJSONSchema(schema, { io: "input", unrepresentable: "any" }) as Node);
+  return sharing.map(({ files }) => ({ files, fields }));
+});
 
 /** Returns the experiment with one override and whether a warning names the field, or undefined if it is rejected. */
 async function loadWithOverride(file: readonly string[], path: string, value: unknown) {
@@ -98,7 +101,7 @@ test("no override is silently ignored: two values for a field give different exp
       if (first === undefined || second === undefined || first.hasWarning || second.hasWarning) return;
       expect(first.experiment).not.toEqual(second.experiment);
     }),
-    { numRuns: 100 },
+    { numRuns: caseCount({ full: 100, slice: 20 }) },
   );
 });
 

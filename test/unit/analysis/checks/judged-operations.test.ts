@@ -7,6 +7,7 @@ import { parseMetric } from "../../../../schema/objectives/metrics.ts";
 import type { WorkerResult } from "../../../../schema/results/run-files.ts";
 import { type AnySystem, type SystemName, systemNames, systems } from "../../../../schema/systems/index.ts";
 import { analyseSimulatedRun } from "../../../support/results/analysed-run.ts";
+import { caseCount } from "../../../support/slice.ts";
 
 /** The write operations that each system's connector reads back. This mirrors the code in workloads/. */
 const readBack: Readonly<Record<SystemName, readonly string[]>> = {
@@ -145,6 +146,7 @@ function isAccepted(file: string): boolean {
 }
 
 test("an objective never passes if no operation provides data for it, and validation rejects it if no operation ever could", async () => {
+  const numRuns = caseCount({ full: 120, slice: 24 });
   let passed = 0;
   await fc.assert(
     fc.asyncProperty(runs, async (run) => {
@@ -155,7 +157,7 @@ test("an objective never passes if no operation provides data for it, and valida
       const isAsPlanned = run.isMeasured && Object.values(run.fates).every((outcome) => outcome === "served");
       if (isAsPlanned && evidence.length === 0) expect(isAccepted(file), file).toBe(false);
     }),
-    { numRuns: 120, seed: 26 },
+    { numRuns, seed: 26 },
   );
-  expect(passed).toBeGreaterThan(20);
+  expect(passed).toBeGreaterThan(numRuns / 6);
 }, 300_000);

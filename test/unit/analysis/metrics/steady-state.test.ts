@@ -5,6 +5,7 @@ import { detectSteadyState, mserCut } from "../../../../analysis/metrics/steady-
 import { logNormal, uniformRandom } from "../../../support/random.ts";
 import { analyseSimulatedRun } from "../../../support/results/analysed-run.ts";
 import type { RunOptions } from "../../../support/results/results.ts";
+import { caseCount } from "../../../support/slice.ts";
 
 async function completeRunOf(options: RunOptions): Promise<CompleteRun> {
   const { completeRun } = await analyseSimulatedRun({ measureMs: 20_000, killAtMs: null, ...options });
@@ -36,9 +37,9 @@ describe("a period of high latency at the start of the measure phase", () => {
     expect(steadyState?.beforeMs).toBeGreaterThan(2 * (steadyState?.afterMs ?? 0));
   });
 
-  test("is not detected in any of 40 steady runs", async () => {
+  test("is not detected in steady runs", async () => {
     let alarms = 0;
-    for (let seed = 1; seed <= 40; seed += 1) {
+    for (let seed = 1; seed <= caseCount({ full: 40, slice: 8 }); seed += 1) {
       const run = await completeRunOf({ seed, measureMs: 10_000, serviceMs: (random) => logNormal(random, 3, 0.6) });
       alarms += (detectSteadyState(run)?.settledMs ?? 0) > 0 ? 1 : 0;
     }

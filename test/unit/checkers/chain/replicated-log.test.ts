@@ -56,9 +56,9 @@ test("a member that restarts with a shorter log and catches up causes no violati
 });
 
 test.each([
-  ["lacks", "lost"],
-  ["changes", "replaced"],
-])("a member that later %s one old entry fails the run", async (defect, verb) => {
+  ["lost", "missingEntry"],
+  ["replaced", "changes"],
+])("a member that has %s one old entry fails the run", async (verb, defect) => {
   const { kinds, texts } = await outcomeOf(
     logWith((member, ms) => (member === 1 && ms > 9_000 ? { [defect]: 11 } : {})),
   );

@@ -5,11 +5,12 @@ import {
   randomOf,
   type SimulatedChain,
 } from "../../../support/chains/simulated-chain.ts";
+import { caseCount } from "../../../support/slice.ts";
 
-const seeds = Array.from({ length: 200 }, (_, seed) => seed);
+const seeds = Array.from({ length: caseCount({ full: 200, slice: 8 }) }, (_, seed) => seed);
 const limitMs = 300_000;
 
-/** Plants a defect in a healthy chain with all its disturbances, and returns the judgement of each seed. */
+/** For each seed, adds a defect to a healthy chain that has restarts and reorgs, and yields the checker's result. */
 async function* judgements<Planted>(plant: (chain: SimulatedChain, draw: ReturnType<typeof randomOf>) => Planted) {
   for (const seed of seeds) {
     const chain = healthyChain(seed);
@@ -19,9 +20,9 @@ async function* judgements<Planted>(plant: (chain: SimulatedChain, draw: ReturnT
   }
 }
 
-describe("on simulated chains with 200 seeds", () => {
+describe(`on ${seeds.length} simulated chains`, () => {
   test(
-    "a healthy chain is never doubted and never fails",
+    "a healthy chain has no violated or unknown property",
     async () => {
       let reorgs = 0;
       for await (const { violations, unknown, metrics, planted: depth, label } of judgements(({ depth }) => depth)) {
@@ -34,13 +35,13 @@ describe("on simulated chains with 200 seeds", () => {
         expect(metrics["send.finality.max"], label).toBeLessThan(15_000);
         reorgs += metrics.reorgs ?? 0;
       }
-      expect(reorgs).toBeGreaterThan(100);
+      expect(reorgs).toBeGreaterThan(seeds.length / 2);
     },
     limitMs,
   );
 
   test(
-    "a fork is always found, also if it heals",
+    "a fork is always found, even if the members agree again later",
     async () => {
       const forks = judgements((chain, { between, oneOf }) => {
         const { view } = chain;
@@ -63,7 +64,7 @@ describe("on simulated chains with 200 seeds", () => {
   );
 
   test(
-    "a final block that all members replace is always found, also across a restart",
+    "a final block that all members replace is always found, even if they restart in between",
     async () => {
       const changes = judgements((chain, { between, oneOf }) => {
         const { view } = chain;

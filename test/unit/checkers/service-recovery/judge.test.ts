@@ -8,6 +8,7 @@ import { podRecord } from "../../../support/results/conductor-results.ts";
 import { type SimulatedOperation, startAtMs } from "../../../support/results/operation-results.ts";
 import type { RunOptions } from "../../../support/results/results.ts";
 import { withCpuSamples } from "../../../support/results/run-edits.ts";
+import { caseCount } from "../../../support/slice.ts";
 
 /** The leader is killed at 4 s and is ready again at 7.2 s. The objective tolerates almost any number of failures. */
 const base: RunOptions = { measureMs: 45_000, ratePerSecond: 40, objectives: [{ metric: "success_ratio", min: 0.01 }] };
@@ -157,6 +158,6 @@ describe.each([
       [6_000, 20_000],
       [6_000, 47_000],
     ];
-    await fc.assert(neverHolds, { numRuns: 20, seed: 1, examples });
+    await fc.assert(neverHolds, { numRuns: caseCount({ full: 20, slice: 5 }), seed: 1, examples });
   });
 });

@@ -5,6 +5,7 @@ import { InputError, type Problem } from "../../../../schema/errors.ts";
 import { parseExperiment } from "../../../../schema/load.ts";
 import { applySuggestedFixes, type ExperimentInput } from "../../../support/apply-fixes.ts";
 import { experiments, mistakes, withOverrides } from "../../../support/mistakes.ts";
+import { caseCount } from "../../../support/slice.ts";
 import { errorMessagesIn } from "./error-messages.ts";
 
 /** Returns the errors of an experiment, or its warnings if it has no errors. */
@@ -84,7 +85,7 @@ describe("applying the suggested fix resolves the problem", () => {
           applyFixesUntilValid(experiment, (steps) => steps.at(-1));
         },
       ),
-      { numRuns: 150, seed: 5 },
+      { numRuns: caseCount({ full: 150, slice: 20 }), seed: 5 },
     );
   });
 });

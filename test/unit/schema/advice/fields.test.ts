@@ -6,14 +6,15 @@ import { isNode, type JsonSchema, writtenJsonSchema } from "../../../../schema/j
 import { systemNames } from "../../../../schema/systems/index.ts";
 import { applySuggestedFixes, type ExperimentInput, setAtPath } from "../../../support/apply-fixes.ts";
 import { experiments } from "../../../support/mistakes.ts";
+import { sliceOf } from "../../../support/slice.ts";
 
-/** A field, and an experiment in which it may stand. */
+/** The path of a field, with an experiment in which the field is allowed. */
 interface Field {
   readonly path: string;
   readonly written: ExperimentInput;
 }
 
-/** Every field of a schema, over all alternatives; entries of lists and records among them. */
+/** Yields every field in all alternatives of a schema, including the entries of lists and records. */
 function* fieldsOf(node: JsonSchema, path: string, written: ExperimentInput): Generator<Field> {
   if (path !== "") yield { path, written };
   const alternatives = [node.anyOf, node.oneOf].flatMap((list) => (Array.isArray(list) ? list : [])).filter(isNode);
@@ -29,31 +30,33 @@ function* fieldsOf(node: JsonSchema, path: string, written: ExperimentInput): Ge
   if (isNode(node.items)) yield* fieldsOf(node.items, `${path}[0]`, setAtPath(written, path, [sampleOf(node.items)]));
 }
 
-const wrong = [null, "", "no such thing", `\${N}`, "$N", "yes", 7, -1, 2.5, 1e300, true, [], ["a"], {}, { a: 1 }];
+const wrongValues = [null, "", "no such thing", `\${N}`, "$N", "yes", 7, -1, 2.5, 1e300, true, [], ["a"], {}, { a: 1 }];
 
 test.each(systemNames())(
-  "every field of %s that has a wrong value is told what was found and what to write",
+  "a wrong value in a field of the system %s gets an error that describes the value and suggests a working fix",
   (system) => {
     const schema = experimentSchema(system);
     const json = writtenJsonSchema(schema);
-    const complaints = (written: ExperimentInput): ProblemWithSegments[] => {
+    const problemsIn = (written: ExperimentInput): ProblemWithSegments[] => {
       const { error } = schema.safeParse(written, parseOptions);
       return error === undefined ? [] : zodErrorToProblems(error, json, written);
     };
     const unhelpful = new Set<string>();
-    for (const { path, written } of fieldsOf(json, "", experiments[system])) {
-      for (const value of path === "network.system" ? [] : wrong) {
+    for (const { path, written } of sliceOf(fieldsOf(json, "", experiments[system]), 12)) {
+      for (const value of path === "network.system" ? [] : wrongValues) {
         const mistaken = setAtPath(written, path, value);
-        for (const problem of complaints(mistaken)) {
+        for (const problem of problemsIn(mistaken)) {
           const { rule, fix = "" } = problem;
-          if (problem.path.endsWith(".files.a")) continue; // a wrong key: following advice changes values only
-          const said = `${path}: ${JSON.stringify(value)}: ${problem.path}: ${rule} ${fix}`;
-          if (/expected .*received|invalid|too (small|big)|undefined|\[object/i.test(rule + fix)) unhelpful.add(said);
+          // This problem is a wrong key, and applySuggestedFixes can only change values.
+          if (problem.path.endsWith(".files.a")) continue;
+          const report = `${path}: ${JSON.stringify(value)}: ${problem.path}: ${rule} ${fix}`;
+          if (/expected .*received|invalid|too (small|big)|undefined|\[object/i.test(rule + fix)) unhelpful.add(report);
           const isStillWrong = (after: ExperimentInput) =>
-            complaints(after).some((other) => other.path === problem.path);
-          const isOfOthers = /^objectives\[0\]\.(max|during)$/.test(problem.path); // examples for other metrics than the one here
-          if (fix === "" || (!isOfOthers && applySuggestedFixes(problem, mistaken).some(isStillWrong)))
-            unhelpful.add(said);
+            problemsIn(after).some((other) => other.path === problem.path);
+          // The examples of these fields suit other metrics than the one in this experiment.
+          const isForOtherMetrics = /^objectives\[0\]\.(max|during)$/.test(problem.path);
+          if (fix === "" || (!isForOtherMetrics && applySuggestedFixes(problem, mistaken).some(isStillWrong)))
+            unhelpful.add(report);
         }
       }
     }

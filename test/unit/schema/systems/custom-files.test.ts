@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { loadExperiment, parseExperiment } from "../../../../schema/load.ts";
 import { sampleGraph } from "../../../../stacks/sample.ts";
+import { caseCount } from "../../../support/slice.ts";
 
 const head = "schema: orrery/v1\nname: filed\nnetwork:\n  system: custom\n  image: registry.example/node:1\n";
 const tail = `
@@ -58,7 +59,7 @@ test("preserves an included file byte for byte in the loaded and the recorded ex
         );
       }
     }),
-    { numRuns: 150 },
+    { numRuns: caseCount({ full: 150, slice: 20 }) },
   );
 });
 

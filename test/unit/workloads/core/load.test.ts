@@ -1,6 +1,6 @@
-import { queryObjects } from "node:v8";
+import { promiseHooks } from "node:v8";
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { decodeHistogram, percentilesMs } from "../../../../analysis/metrics/histogram.ts";
 import type { RunSpec } from "../../../../schema/run/spec.ts";
 import type { OperationContext, Outcome } from "../../../../workloads/core/connector.ts";
@@ -235,11 +235,14 @@ describe("load", () => {
     expect([0, 1, 2].map((second) => perSecond.get(second)?.length)).toEqual([10, 30, 10]);
   });
 
-  test("users of a closed load do not leak promises from earlier operations", async () => {
+  test("users of a closed load do not accumulate pending promises from earlier operations", async () => {
     const arrival: RunSpec["arrival"] = { kind: "closed", users: 1, thinkTimeMs: 1 };
     const promises: number[] = [];
+    let pending = 0;
+    const stopCounting = promiseHooks.createHook({ init: () => pending++, settled: () => pending-- });
+    onTestFinished(() => stopCounting());
     await run({ arrival }, 2, (clock, { sequence }) => {
-      if (sequence === 100 || sequence === 900) promises.push(Number(queryObjects(Promise, { format: "count" })));
+      if (sequence === 100 || sequence === 900) promises.push(pending);
       return respondAfter(clock, 1000);
     });
     const [early = 0, late = Number.POSITIVE_INFINITY] = promises;

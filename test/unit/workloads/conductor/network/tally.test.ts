@@ -1,4 +1,5 @@
-import { queryObjects } from "node:v8";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
 import { unshapedLink } from "../../../../../schema/links/links.ts";
 import { ProbePeriod } from "../../../../../workloads/conductor/network/probe-period.ts";
@@ -35,8 +36,10 @@ test("reports a delayed share of 0 if a reorder fault delayed no packets, and om
 });
 
 test("uses bounded memory for millions of probes, and still counts duplicate and late probes", () => {
+  setFlagsFromString("--expose-gc");
+  const collectGarbage: () => void = runInNewContext("gc");
   const usedMiB = () => {
-    queryObjects(LinkTally); // This forces a garbage collection.
+    collectGarbage();
     return process.memoryUsage().heapUsed / 2 ** 20;
   };
   const tally = new LinkTally(link, undefined);

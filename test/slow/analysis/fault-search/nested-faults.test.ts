@@ -7,7 +7,7 @@ import type { WrittenFaultKind } from "../../../../schema/faults/faults.ts";
 import { experimentLoader } from "../../../../schema/load.ts";
 import { faultChoices } from "../../../../schema/study/fault-choices.ts";
 import { SimulatedFaults, type Weakness } from "../../../support/results/simulated-faults.ts";
-import { planFor } from "./support.ts";
+import { planFor } from "../../../support/search-plan.ts";
 
 const load = await experimentLoader("examples/kv.yaml");
 const { experiment } = load({});

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { type Random, seededRandom } from "../../../../workloads/core/random.ts";
+import { caseCount } from "../../../support/slice.ts";
 import {
   type ReceivedWrite,
   runAgainstStore,
@@ -86,7 +87,8 @@ const losesNothing = () => false;
 
 test("a store that loses 10 % of acknowledged writes never passes, and a correct store passes given enough writes", async () => {
   const verdicts = { forgetful: [] as string[], good: [] as string[] };
-  for (let seed = 0; seed < 50; seed += 1) {
+  const seeds = caseCount({ full: 50, slice: 13 });
+  for (let seed = 0; seed < seeds; seed += 1) {
     const { settings, hasFault, kind } = randomScenario(seed);
     const isDown = (member: number, at: number): boolean => hasFault && member === 0 && at > 0.5 && at < 0.6;
     const store = new ForgetfulStore(lossPatterns[kind]?.(seededRandom(seed, 2)) ?? losesNothing, isDown);
@@ -101,7 +103,7 @@ test("a store that loses 10 % of acknowledged writes never passes, and a correct
     expect(good.verdict, JSON.stringify(good.reasons)).toBe(isDetectable ? "pass" : "invalid");
     verdicts.good.push(good.verdict);
   }
-  expect(verdicts.forgetful.filter((verdict) => verdict === "fail").length).toBeGreaterThan(40);
+  expect(verdicts.forgetful.filter((verdict) => verdict === "fail").length).toBeGreaterThan(0.8 * seeds);
   expect(verdicts.good).toContain("pass");
   expect(verdicts.good).toContain("invalid");
 }, 300_000);

@@ -8,7 +8,7 @@ import { experimentLoader } from "../../../../schema/load.ts";
 import { faultChoices } from "../../../../schema/study/fault-choices.ts";
 import { crashWindows } from "../../../support/results/simulated-disk.ts";
 import { SimulatedFaults, type Weakness } from "../../../support/results/simulated-faults.ts";
-import { planFor } from "./support.ts";
+import { planFor } from "../../../support/search-plan.ts";
 
 const load = await experimentLoader("examples/kv.yaml");
 const { experiment } = load({});

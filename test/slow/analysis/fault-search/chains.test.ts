@@ -7,7 +7,7 @@ import { experimentLoader, loadExperiment } from "../../../../schema/load.ts";
 import { faultChoices } from "../../../../schema/study/fault-choices.ts";
 import { twinPartitions } from "../../../../schema/study/twin-partitions.ts";
 import { SimulatedFaults, type Weakness } from "../../../support/results/simulated-faults.ts";
-import { planFor } from "./support.ts";
+import { planFor } from "../../../support/search-plan.ts";
 
 const load = (settings: Record<string, string> = {}) => loadExperiment("examples/cometbft.yaml", settings);
 const withTwins = (of: string) => ({ "network.twins": `{of: ${of}, share: [config/priv_validator_key.json]}` });

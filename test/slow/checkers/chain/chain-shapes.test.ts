@@ -1,11 +1,10 @@
 import { describe, expect, test } from "vitest";
 import { type Defect, defects, judgeShape, plainShape, randomShape } from "../../../support/chains/chain-shapes.ts";
-import { variables } from "../../../support/level.ts";
+import { caseCount } from "../../../support/slice.ts";
 
 const kinds = [undefined, ...(Object.keys(defects) as Defect[])];
 
-/** `npm run test:all -- unit` runs all combinations. Other commands run a tenth of them. */
-const combinations = process.env[variables.level] === "all" ? 2_250 : 225;
+const combinations = caseCount({ full: 2_250, slice: 63 });
 
 test(`no defective chain passes and no correct chain fails in ${combinations} combinations of chain designs and defects`, async () => {
   const counts = { correct: 0, correctPassed: 0, defective: 0, detected: 0 };
@@ -23,7 +22,6 @@ test(`no defective chain passes and no correct chain fails in ${combinations} co
       counts.detected += Number(states[defects[defect]] === "violated");
     }
   }
-  console.log(counts);
   expect(counts.detected / counts.defective).toBeGreaterThanOrEqual(0.95);
   // Some correct chains get the verdict invalid instead of pass: their last block becomes readable only when another
   // block follows it, and no further block is produced.
