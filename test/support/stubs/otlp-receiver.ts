@@ -1,10 +1,10 @@
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { parse } from "protobufjs";
+import protobuf from "protobufjs";
 import { z } from "zod";
 
 // The subset of opentelemetry-proto v1 that the tests check. Field numbers match trace.proto and metrics.proto.
-const { root } = parse(`
+const { root } = protobuf.parse(`
   syntax = "proto3";
   message AnyValue { oneof value { string string_value = 1; bool bool_value = 2; int64 int_value = 3; double double_value = 4; } }
   message KeyValue { string key = 1; AnyValue value = 2; }
