@@ -75,7 +75,7 @@ export function dockerEngineError(message: string): EnvironmentError {
     );
   }
   return new EnvironmentError(
-    `Docker is not responding: ${message || "docker info printed nothing"}.`,
+    `Docker is not responding: ${message.replace(/[.?]+$/, "") || "docker info printed nothing"}.`,
     "Start Docker (systemctl start docker, or Docker Desktop) and check that `docker info` succeeds.",
   );
 }

@@ -2,7 +2,7 @@
 name: kind
 on:
   pull_request:
-    paths: [kind/**, test/docker/**, toolchain/versions.ts, .github/workflows/kind.yml]
+    paths: [kind/**, targets/**, images/**, test/docker/**, toolchain/versions.ts, .github/workflows/kind.yml]
   schedule:
     - cron: "17 4 * * 1"
   workflow_dispatch:
