@@ -11,9 +11,9 @@ import {
   summaryVersion,
 } from "../schema/results/summary.ts";
 import { systemOf } from "../schema/systems/index.ts";
-import { hasViolation, runCheckers, toCheckerResult, withViolations } from "./checkers/run-checkers.ts";
+import { lacksEvidence, runCheckers, toCheckerResult, withViolations } from "./checkers/run-checkers.ts";
 import { clockDriftMs } from "./checks/clock.ts";
-import { judgeValidity } from "./checks/validity.ts";
+import { reportValidity, runValidityChecks } from "./checks/validity.ts";
 import type { CompleteRun } from "./measured-run.ts";
 import { collectWrites, measureFailovers, unknownFailover } from "./metrics/failover.ts";
 import { faultEffects } from "./metrics/fault-effects.ts";
@@ -32,7 +32,7 @@ import { judgeObjectives } from "./objectives.ts";
 import { formatMs } from "./report/format.ts";
 import { type RunData, readRun, type WorkerData } from "./results/read-run.ts";
 import { haveSameOutcome, isStoredVerdictValid, readSummary } from "./stored-summary.ts";
-import { verdictOf } from "./verdict.ts";
+import { decideVerdict, isFailingProperty } from "./verdict.ts";
 import { writeAtomically } from "./write-atomically.ts";
 
 /** The contents of a run folder, and the results computed from them. */
@@ -139,8 +139,14 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
   const folder = resolve(data.folder);
   const metrics: Metrics = whole?.metrics ?? {};
   const objectives = evaluateAllObjectives(experiment?.objectives ?? [], whole);
-  const { reasons, warnings, checks } = judgeValidity(data, whole, objectives);
   const properties = whole?.checked.flatMap((outcome) => outcome.properties);
+  const outcomes = runValidityChecks(data, whole);
+  const decision = decideVerdict({
+    failures: outcomes.flatMap(({ failures }) => failures),
+    properties: properties ?? [],
+    objectives: objectives.map(({ met, metric }) => ({ met, lacksEvidence: whole === null || lacksEvidence(whole, metric) })),
+  });
+  const { reasons, warnings, checks } = reportValidity(data, outcomes, decision);
   const links = whole === null ? null : linksSummary(whole);
   const reference = whole === null ? undefined : referenceOf(whole);
   return {
@@ -150,7 +156,7 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     system: spec?.system ?? experiment?.network.system ?? "unknown",
     target: environment?.target ?? "unknown",
     started: typeof conductor?.startAtMs === "number" ? new Date(conductor.startAtMs).toISOString() : null,
-    verdict: verdictOf(reasons, objectives, properties ?? []),
+    verdict: decision.verdict,
     valid: reasons.length === 0,
     reasons,
     warnings: [...warnings, ...generalWarnings(data, whole)],
@@ -205,7 +211,8 @@ function evaluateAllObjectives(objectives: readonly Objective[], whole: Complete
   const written = judgeObjectives(objectives, metrics, whole);
   const results =
     whole === null ? written : withViolations([...written, ...impliedRestartObjectives(whole)], whole.checked);
-  return results.every(({ met }) => met) && !hasViolation(whole?.checked ?? [])
+  const isViolated = whole?.checked.some(({ properties }) => properties.some(isFailingProperty));
+  return results.every(({ met }) => met) && !isViolated
     ? [
         ...results,
         ...impliedSuccessObjectives(failingOperations(whole?.totals.keys() ?? [], objectives, metrics), metrics),

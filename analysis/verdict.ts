@@ -1,16 +1,69 @@
-import type { ObjectiveResult, PropertyResult, Reason, Verdict } from "../schema/results/summary.ts";
+import type { PropertyResult, Reason, Verdict } from "../schema/results/summary.ts";
+
+/** A problem that a validity check found. Unless it is overruled, it makes the run invalid. */
+export interface ValidityFailure extends Reason {
+  /** Set if the problem is only that this property lacks evidence. */
+  readonly property?: string;
+}
+
+/** Everything that the verdict of a run depends on. */
+export interface VerdictInput {
+  readonly failures: readonly ValidityFailure[];
+  readonly properties: readonly Pick<PropertyResult, "state" | "allowed">[];
+  readonly objectives: readonly {
+    readonly met: boolean;
+    /** True if the metric comes from a checker that lacks evidence, so the value may be wrong. */
+    readonly lacksEvidence: boolean;
+  }[];
+}
+
+/** The verdict, and the effect of each validity failure on it. */
+export interface VerdictDecision {
+  readonly verdict: Verdict;
+  /** The failures that make the run invalid. */
+  readonly reasons: readonly ValidityFailure[];
+  /** The evidence gaps that do not matter, because the run missed an objective without them. */
+  readonly irrelevant: readonly ValidityFailure[];
+  /** The failures that a violation overrules. */
+  readonly overruled: readonly ValidityFailure[];
+}
+
+/** The check that fails if the result files contradict each other. A proof from such files cannot be trusted. */
+const contradictionCheck = "events-disagree";
 
 /**
- * Returns the verdict. A run passes only if it is valid, meets every objective, and has no violated or unknown
- * property.
+ * Decides the verdict. The first rule that applies wins:
+ *
+ * 1. invalid, if the result files contradict each other;
+ * 2. fail, if a property was violated and no objective allows that;
+ * 3. invalid, if a validity check failed for a reason other than a property's missing evidence;
+ * 4. fail, if an objective was missed whose metric has all of its evidence;
+ * 5. invalid, if a property is unknown;
+ * 6. fail, if any other objective was missed;
+ * 7. pass.
+ *
+ * Rule 4 precedes rule 5 because a failure can destroy evidence: writes cannot be read back from a crashed network.
+ * Evidence that a busy machine cost falls under rule 3, because that machine may also have caused the failure.
  */
-export function verdictOf(
-  reasons: readonly Reason[],
-  objectives: readonly ObjectiveResult[],
-  properties: readonly PropertyResult[],
-): Verdict {
-  if (reasons.length > 0) return "invalid";
-  const isViolated = properties.some(({ state, allowed }) => state === "violated" && !allowed);
-  if (isViolated || objectives.some(({ met }) => !met)) return "fail";
-  return properties.some(({ state }) => state === "unknown") ? "invalid" : "pass";
+export function decideVerdict({ failures, properties, objectives }: VerdictInput): VerdictDecision {
+  const isCertainlyMissed = objectives.some(({ met, lacksEvidence }) => !met && !lacksEvidence);
+  const irrelevant = isCertainlyMissed ? failures.filter(isEvidenceGap) : [];
+  const relevant = failures.filter((failure) => !irrelevant.includes(failure));
+  const decision = (verdict: Verdict): VerdictDecision =>
+    verdict === "invalid"
+      ? { verdict, reasons: relevant, irrelevant, overruled: [] }
+      : { verdict, reasons: [], irrelevant, overruled: relevant };
+
+  if (failures.some(({ check }) => check === contradictionCheck)) return decision("invalid");
+  if (properties.some(isFailingProperty)) return decision("fail");
+  if (!failures.every(isEvidenceGap)) return decision("invalid");
+  if (isCertainlyMissed) return decision("fail");
+  if (failures.length > 0 || properties.some(({ state }) => state === "unknown")) return decision("invalid");
+  return decision(objectives.every(({ met }) => met) ? "pass" : "fail");
 }
+
+const isEvidenceGap = ({ property, machine }: ValidityFailure): boolean => property !== undefined && !machine;
+
+/** Returns true if the property was violated and no objective allows the violation. */
+export const isFailingProperty = ({ state, allowed }: VerdictInput["properties"][number]): boolean =>
+  state === "violated" && !allowed;

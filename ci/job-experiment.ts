@@ -3,7 +3,7 @@ import { comparisonHeadline, renderComparisonMarkdown } from "../analysis/compar
 import { conclusion } from "../analysis/report/conclusion.ts";
 import { plural, upperFirst } from "../analysis/report/format.ts";
 import { renderMarkdown } from "../analysis/report/markdown.ts";
-import { isFailingProperty } from "../analysis/report/requirements.ts";
+import { isFailingProperty } from "../analysis/verdict.ts";
 import { InputError, messageOf, RunFailure } from "../schema/errors.ts";
 import type { Baseline, RunRecord } from "../schema/results/comparison.ts";
 import type { Summary } from "../schema/results/summary.ts";

@@ -1,9 +1,10 @@
 import { z } from "zod";
 import { allCheckers, checkersOf, registeredBuiltInCheckers } from "../../schema/checkers/registry.ts";
 import { messageOf } from "../../schema/errors.ts";
+import { parseMetric } from "../../schema/objectives/metrics.ts";
 import { type CheckerResult, type ObjectiveResult, spanSchema, textTableSchema } from "../../schema/results/summary.ts";
 import { systemOf } from "../../schema/systems/index.ts";
-import type { CheckerOutcome, MeasuredRun } from "../measured-run.ts";
+import type { CheckerOutcome, CompleteRun, MeasuredRun } from "../measured-run.ts";
 import { LoggedOperation } from "../results/events.ts";
 import type { BuiltInJudgement } from "./judgement.ts";
 import { evaluateChecker } from "./properties.ts";
@@ -94,9 +95,11 @@ function* operationsOf({ workers }: MeasuredRun): Iterable<RecordedOperation> {
   }
 }
 
-/** Returns true if a checker found a violation that no objective allows. */
-export const hasViolation = (checked: readonly CheckerOutcome[]): boolean =>
-  checked.some(({ violations }) => violations.some(({ isAllowed }) => !isAllowed));
+/** Returns true if a metric comes from a checker that reported an evidence gap. */
+export function lacksEvidence({ checked, experiment }: CompleteRun, metric: string): boolean {
+  const name = parseMetric(metric, systemOf(experiment.network))?.checker?.name;
+  return checked.some(({ checker, judgement: { unknown = [] } }) => checker.name === name && unknown.length > 0);
+}
 
 /**
  * Adds a missed objective for each violation that is not allowed, unless a user-defined objective already reports it.
@@ -107,13 +110,16 @@ export function withViolations(
 ): ObjectiveResult[] {
   let results = [...written];
   for (const { checker, judgement, violations } of checked) {
-    for (const { rule, text, isAllowed } of violations) {
+    for (const violation of violations) {
+      const { rule, text, property, isAllowed } = violation;
       const { metric, min, max, strict } = rule;
       const isReported = results.some((one) => one.metric === metric && !one.met && (one.implied || !strict));
       if (metric === undefined || isAllowed || isReported) continue;
       const kind = checker.metrics[metric]?.kind ?? "count";
       const bounds = { ...(min !== undefined && { min }), ...(max !== undefined && { max }) };
       const reason = strict ? text : `${text}; to allow that, add an objective on ${metric}`;
+      // The row of a property shows only its first violation.
+      const isShown = violations.find((one) => one.property === property && !one.isAllowed) === violation;
       results = results.filter((one) => !strict || one.metric !== metric);
       results.push({
         metric,
@@ -123,6 +129,7 @@ export function withViolations(
         met: false,
         implied: true,
         reason,
+        ...(isShown && { property }),
       });
     }
   }

@@ -1,8 +1,8 @@
-import type { Reason } from "../../schema/results/summary.ts";
 import type { RunExecution } from "../measured-run.ts";
+import type { ValidityFailure } from "../verdict.ts";
 
 /** A problem that a validity check found. A failure makes the run invalid; a warning does not. */
-export type CheckFinding = Omit<Reason, "check"> & {
+export type CheckFinding = Omit<ValidityFailure, "check"> & {
   readonly check?: string;
   readonly severity: "failure" | "warning";
 };

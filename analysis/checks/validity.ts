@@ -1,12 +1,10 @@
 import { registeredBuiltInCheckers } from "../../schema/checkers/registry.ts";
-import { parseMetric } from "../../schema/objectives/metrics.ts";
-import type { CheckResult, ObjectiveResult, Reason, Summary } from "../../schema/results/summary.ts";
-import { systemOf } from "../../schema/systems/index.ts";
+import type { CheckResult, Reason, Summary } from "../../schema/results/summary.ts";
 import type { EvidenceGap, Judgement } from "../checkers/judgement.ts";
-import { hasViolation } from "../checkers/run-checkers.ts";
 import type { CompleteRun, RunExecution } from "../measured-run.ts";
 import { plural, upperFirst } from "../report/format.ts";
 import type { RunData } from "../results/read-run.ts";
+import type { ValidityFailure, VerdictDecision } from "../verdict.ts";
 import { CheckFindings, type ValidityCheck } from "./check.ts";
 import { reasons } from "./check-texts.ts";
 import { clockCheck } from "./clock.ts";
@@ -54,18 +52,13 @@ export const dataChecks: NamedChecks<CompleteRun> = [
   ["noise-floor", noiseCheck],
 ];
 
-/** Runs all validity checks that apply to a run. `complete` is null if the results are damaged. */
-export function judgeValidity(
-  data: RunData,
-  complete: CompleteRun | null,
-  objectives: readonly ObjectiveResult[],
-): Pick<Summary, "reasons" | "warnings" | "checks"> {
-  const whole = complete && hasDefiniteFailure(complete, objectives) ? withPropertyWarnings(complete) : complete;
+/** Runs all validity checks that apply to a run. `whole` is null if the results are damaged. */
+export function runValidityChecks(data: RunData, whole: CompleteRun | null): CheckOutcome[] {
   const { spec, conductor, experiment, environment } = data;
   const protocol = spec === null || conductor === null ? null : { spec, conductor, experiment, environment };
   // A run that ended in the warm-up never reached its faults or link changes, so their absence is not a finding.
   const isApplicable = (name: string): boolean => conductor?.endedInWarmUp === undefined || name === "members";
-  const judged = [
+  return [
     checkCompleteness(data),
     ...executionChecks.map(([name, check]) =>
       runCheck({ name, title: reasons[name].title }, check, isApplicable(name) ? protocol : null),
@@ -75,43 +68,33 @@ export function judgeValidity(
     ),
     ...checkerChecks(whole),
   ];
-  const failureReasons = judged.flatMap((one) => one.reasons);
-  const warnings = [...data.warnings, ...judged.flatMap((one) => one.warnings)];
-  const checks = judged.map((one) => one.result);
-  // A violation fails the run even if it would otherwise be invalid, unless its result files contradict each other.
-  return whole !== null &&
-    hasViolation(whole.checked) &&
-    !failureReasons.some(({ check }) => check === "events-disagree")
-    ? { reasons: [], warnings: [...failureReasons, ...warnings], checks }
-    : { reasons: failureReasons, warnings, checks };
 }
 
-/** Returns true if the run missed an objective that does not depend on a checker with evidence gaps. */
-function hasDefiniteFailure({ checked, experiment }: CompleteRun, objectives: readonly ObjectiveResult[]): boolean {
-  const system = systemOf(experiment.network);
-  const doubting = checked.flatMap(({ checker, judgement }) => (judgement.unknown?.length ? checker.name : []));
-  return objectives.some(
-    ({ met, metric }) => !met && !doubting.includes(parseMetric(metric, system)?.checker?.name ?? ""),
-  );
+/** Returns the summary's fields about validity. A failure that did not make the run invalid is listed as a warning. */
+export function reportValidity(
+  data: RunData,
+  outcomes: readonly CheckOutcome[],
+  decision: VerdictDecision,
+): Pick<Summary, "reasons" | "warnings" | "checks"> {
+  const { irrelevant, overruled } = decision;
+  const reported = outcomes.map(({ failures, warnings, ...outcome }) => ({
+    ...outcome,
+    failures: failures.filter((failure) => !irrelevant.includes(failure)),
+    warnings: [...failures.filter((failure) => irrelevant.includes(failure)), ...warnings],
+  }));
+  return {
+    reasons: decision.reasons.map(toReason),
+    warnings: [...overruled, ...data.warnings, ...reported.flatMap(({ warnings }) => warnings)].map(toReason),
+    checks: reported.map(toCheckResult),
+  };
 }
 
-/**
- * Downgrades evidence gaps for individual properties to warnings. An unknown property prevents a pass, but must not
- * hide a failure: for example, writes cannot be read back from a crashed network. Gaps caused by a busy machine are
- * kept, because the machine may also have caused the failure.
- */
-function withPropertyWarnings(run: CompleteRun): CompleteRun {
-  const isWarning = ({ property, machine }: EvidenceGap): boolean => property !== undefined && !machine;
-  const checked = run.checked.map((outcome) => {
-    const { unknown = [], warnings = [] } = outcome.judgement;
-    const judgement = {
-      ...outcome.judgement,
-      unknown: unknown.filter((doubt) => !isWarning(doubt)),
-      warnings: [...unknown.filter(isWarning), ...warnings],
-    };
-    return { ...outcome, judgement };
-  });
-  return { ...run, checked };
+const toReason = ({ property: _, ...reason }: ValidityFailure): Reason => reason;
+
+function toCheckResult({ check, title, text, isSkipped, failures, warnings }: CheckOutcome): CheckResult {
+  const findingsText = [...failures, ...warnings].map((finding) => finding.text).join(" ");
+  const outcome = isSkipped ? "skipped" : failures.length > 0 ? "failed" : warnings.length > 0 ? "warned" : "passed";
+  return { check, title, outcome, text: findingsText || upperFirst(text) };
 }
 
 /**
@@ -160,10 +143,13 @@ function addEvidenceGaps(
   for (const doubt of distinct(warnings)) found.all.push({ ...doubt, severity: "warning" });
 }
 
-interface CheckOutcome {
-  readonly result: CheckResult;
-  readonly reasons: Reason[];
-  readonly warnings: Reason[];
+/** The findings of one validity check, before the verdict is decided. */
+export interface CheckOutcome extends Pick<CheckResult, "check" | "title"> {
+  /** The summary of the check, which the report shows if there are no findings. */
+  readonly text: string;
+  readonly isSkipped: boolean;
+  readonly failures: readonly ValidityFailure[];
+  readonly warnings: readonly Reason[];
 }
 
 function runCheck<Run extends RunExecution>(
@@ -173,41 +159,32 @@ function runCheck<Run extends RunExecution>(
 ): CheckOutcome {
   const found = new CheckFindings();
   const text = run === null ? null : check(run, found);
-  const reasonsOf = (severity: "failure" | "warning"): Reason[] =>
+  const findingsOf = (severity: "failure" | "warning"): ValidityFailure[] =>
     found.all
       .filter((finding) => finding.severity === severity)
-      .map(({ text, fix, machine, check = name }) => ({
+      .map(({ text, fix, machine, property, check = name }) => ({
         check,
         text: upperFirst(text),
         fix,
         ...(machine && { machine }),
+        ...(property !== undefined && { property }),
       }));
-  const failures = reasonsOf("failure");
-  const warnings = reasonsOf("warning");
-  const findingsText = [...failures, ...warnings].map((reason) => reason.text).join(" ");
-  const outcome =
-    text === null ? "skipped" : failures.length > 0 ? "failed" : warnings.length > 0 ? "warned" : "passed";
   const skipped = run === null ? "Not checked, because the results are incomplete." : "Not applicable to this run.";
   return {
-    result: { check: name, title, outcome, text: findingsText || upperFirst(text ?? skipped) },
-    reasons: failures,
-    warnings,
+    check: name,
+    title,
+    text: text ?? skipped,
+    isSkipped: text === null,
+    failures: findingsOf("failure"),
+    warnings: findingsOf("warning"),
   };
 }
 
-function checkCompleteness(data: RunData): CheckOutcome {
-  const { damage } = data;
-  return {
-    result: {
-      check: "results",
-      title: reasons.results.title,
-      outcome: damage.length === 0 ? "passed" : "failed",
-      text:
-        damage.length === 0
-          ? `The run specification, and the result files of ${plural(data.workers.length, "driver")} and of the conductor that coordinates them, are intact.`
-          : damage.map((reason) => reason.text).join(" "),
-    },
-    reasons: [...damage],
-    warnings: [],
-  };
-}
+const checkCompleteness = ({ damage, workers }: RunData): CheckOutcome => ({
+  check: "results",
+  title: reasons.results.title,
+  text: `The run specification, and the result files of ${plural(workers.length, "driver")} and of the conductor that coordinates them, are intact.`,
+  isSkipped: false,
+  failures: damage,
+  warnings: [],
+});

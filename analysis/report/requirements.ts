@@ -1,4 +1,5 @@
 import type { CheckerResult, ObjectiveResult, PropertyResult, Summary } from "../../schema/results/summary.ts";
+import { isFailingProperty } from "../verdict.ts";
 import { formatBounds, formatMetric } from "./format.ts";
 import type { StatusBadge } from "./html/markup.ts";
 
@@ -24,11 +25,12 @@ export const distinctObjectives = ({ properties = [], objectives }: Summary): Ob
   objectives.filter((objective) => !properties.some((property) => duplicatesProperty(objective, property)));
 
 /** Returns true if an implied objective duplicates the violation that a property already reports. */
-export const duplicatesProperty = ({ implied, reason }: ObjectiveResult, property: PropertyResult): boolean =>
-  implied === true && isFailingProperty(property) && reason?.startsWith(property.text) === true;
-
-/** Returns true if the property was violated and no objective allows the violation. */
-export const isFailingProperty = ({ state, allowed }: PropertyResult): boolean => state === "violated" && !allowed;
+export function duplicatesProperty(objective: ObjectiveResult, property: PropertyResult): boolean {
+  if (objective.implied !== true || !isFailingProperty(property)) return false;
+  // Summaries of release 01a2a09 and earlier do not name the property, and are never rewritten.
+  if (objective.property === undefined) return objective.reason?.startsWith(property.text) === true;
+  return objective.property === property.name;
+}
 
 function propertyRow({ title, state, text, allowed }: PropertyResult, isValid: boolean): Requirement {
   const results: Record<PropertyResult["state"], StatusBadge> = {

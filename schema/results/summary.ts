@@ -59,6 +59,8 @@ export const objectiveResultSchema = z.strictObject({
    * member crashes, and most requests of each operation succeed. Such an objective is listed only if it is missed.
    */
   implied: z.literal(true).optional(),
+  /** For an implied objective, the name of the property that reports the same violation. */
+  property: z.string().optional(),
 });
 export type ObjectiveResult = z.output<typeof objectiveResultSchema>;
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { evaluateChecker } from "../../../analysis/checkers/properties.ts";
 import type { WorkerFiles } from "../../../analysis/checkers/stored-observations.ts";
-import { verdictOf } from "../../../analysis/verdict.ts";
+import { decideVerdict } from "../../../analysis/verdict.ts";
 import { chain as chainChecker } from "../../../checkers/chain/checker.ts";
 import { judge } from "../../../checkers/chain/judge.ts";
 import { type ChainObservations, readChainObservations } from "../../../checkers/chain/read-observations.ts";
@@ -305,7 +305,7 @@ export function judgeObserved(
   const { properties } = evaluateChecker(chainChecker, judgement, experiment);
   return {
     ...judgement,
-    verdict: verdictOf([], [], properties),
+    verdict: decideVerdict({ failures: [], objectives: [], properties }).verdict,
     states: Object.fromEntries(properties.map(({ name, state }) => [name, state])),
     texts: Object.fromEntries(properties.map(({ name, text }) => [name, text])),
   };

@@ -1,97 +1,77 @@
-import { describe, expect, test } from "vitest";
-import { judgeObjectives } from "../../../analysis/objectives.ts";
-import { verdictOf } from "../../../analysis/verdict.ts";
-import type { Objective } from "../../../schema/objectives/objectives.ts";
-import type { ObjectiveResult, Reason } from "../../../schema/results/summary.ts";
+import { expect, test } from "vitest";
+import { decideVerdict, type ValidityFailure, type VerdictInput } from "../../../analysis/verdict.ts";
 
-const reason: Reason = { check: "workers", text: "Worker 1 was lost.", fix: "Run again." };
-const result = (met: boolean): ObjectiveResult => ({ metric: "success_ratio", kind: "ratio", value: 0.5, met });
+const failure = (check: string, more: Partial<ValidityFailure> = {}): ValidityFailure => ({ check, text: "", fix: "", ...more });
+const contradiction = failure("events-disagree");
+const lostWorker = failure("workers");
+const gap = failure("durability", { property: "durability" });
+const busyGap = failure("chain", { property: "recovery", machine: true });
 
-describe("verdictOf", () => {
-  test.each([
-    ["pass", [], []],
-    ["pass", [], [true, true]],
-    ["fail", [], [true, false]],
-    ["fail", [], [false]],
-    ["invalid", [reason], []],
-    ["invalid", [reason], [true]],
-    ["invalid", [reason, reason], [false]],
-  ] as const)("returns %s for the given failed checks and objective results", (verdict, reasons, met) => {
-    expect(verdictOf(reasons, met.map(result), [])).toBe(verdict);
+/** The facts that a run can have, each as its part of the input. */
+const facts = {
+  "contradicting files": { failures: [contradiction] },
+  "a violation": { properties: [{ state: "violated" }] },
+  "a failed validity check": { failures: [lostWorker] },
+  "evidence that a busy machine cost": { failures: [busyGap], properties: [{ state: "unknown" }] },
+  "a missed objective": { objectives: [{ met: false, lacksEvidence: false }] },
+  "an unknown property": { failures: [gap], properties: [{ state: "unknown" }] },
+  "a missed objective that lacks evidence": { objectives: [{ met: false, lacksEvidence: true }] },
+  "an allowed violation": { properties: [{ state: "violated", allowed: true }] },
+  "a property that was not checked": { properties: [{ state: "not-checked" }] },
+  "a property that held": { properties: [{ state: "held" }] },
+  "a met objective": { objectives: [{ met: true, lacksEvidence: false }] },
+} as const satisfies Record<string, Partial<VerdictInput>>;
+type Fact = keyof typeof facts;
+
+/** The verdict of each fact, from the highest precedence to the lowest. */
+const precedence = [
+  ["contradicting files", "invalid"],
+  ["a violation", "fail"],
+  ["a failed validity check", "invalid"],
+  ["evidence that a busy machine cost", "invalid"],
+  ["a missed objective", "fail"],
+  ["an unknown property", "invalid"],
+  ["a missed objective that lacks evidence", "fail"],
+  ["an allowed violation", "pass"],
+  ["a property that was not checked", "pass"],
+  ["a property that held", "pass"],
+  ["a met objective", "pass"],
+] as const;
+
+function decide(...names: readonly Fact[]) {
+  const parts = names.map((name): Partial<VerdictInput> => facts[name]);
+  return decideVerdict({
+    failures: parts.flatMap(({ failures = [] }) => failures),
+    properties: parts.flatMap(({ properties = [] }) => properties),
+    objectives: parts.flatMap(({ objectives = [] }) => objectives),
   });
+}
+
+test.each(precedence)("a run with %s gets the verdict %s, in every combination with lower facts", (fact, expected) => {
+  const names = precedence.map(([name]) => name);
+  const lower = names.slice(names.indexOf(fact) + 1);
+  for (let subset = 0; subset < 2 ** lower.length; subset += 1) {
+    const others = lower.filter((_, index) => subset & (1 << index));
+    const { verdict, reasons } = decide(fact, ...others);
+    expect({ verdict, hasReasons: reasons.length > 0 }, others.join(", ")).toEqual({
+      verdict: expected,
+      hasReasons: expected === "invalid",
+    });
+  }
 });
 
-describe("judgeObjectives", () => {
-  const cases: [string, Objective, number | undefined, boolean, string | undefined][] = [
-    [
-      "accepts a value equal to the minimum",
-      { metric: "success_ratio", kind: "ratio", min: 0.999 },
-      0.999,
-      true,
-      undefined,
-    ],
-    [
-      "rejects a value below the minimum",
-      { metric: "success_ratio", kind: "ratio", min: 0.999 },
-      0.99899,
-      false,
-      "99.899 % is less than 99.9 %",
-    ],
-    [
-      "accepts a value equal to the maximum",
-      { metric: "get.latency.p99", kind: "duration", max: 50 },
-      50,
-      true,
-      undefined,
-    ],
-    [
-      "rejects a value above the maximum",
-      { metric: "get.latency.p99", kind: "duration", max: 50 },
-      1_234,
-      false,
-      "1.23 s is more than 50 ms",
-    ],
-    [
-      "accepts a value between the minimum and the maximum",
-      { metric: "get.rate", kind: "rate", min: 100, max: 200 },
-      150,
-      true,
-      undefined,
-    ],
-    [
-      "rejects a value above both bounds",
-      { metric: "get.rate", kind: "rate", min: 100, max: 200 },
-      201,
-      false,
-      "201/s is more than 200/s",
-    ],
-    [
-      "rejects one lost write if the maximum is 0",
-      { metric: "lost_writes", kind: "count", max: 0 },
-      1,
-      false,
-      "1 is more than 0",
-    ],
-    [
-      "rejects a missing value",
-      { metric: "get.latency.p99", kind: "duration", max: 50 },
-      undefined,
-      false,
-      "the results are incomplete",
-    ],
-    [
-      "rejects NaN",
-      { metric: "get.latency.p99", kind: "duration", max: 50 },
-      Number.NaN,
-      false,
-      "the value is not a number",
-    ],
-  ];
-  test.each(cases)("%s", (_, objective, value, met, expectedReason) => {
-    const metrics = value === undefined ? {} : { [objective.metric]: value };
-    const [judged] = judgeObjectives([objective], metrics, null);
-    expect(judged?.met).toBe(met);
-    expect(judged?.reason).toBe(expectedReason);
-    expect(judged?.value).toBe(value ?? null);
-  });
+test("an unknown property prevents a pass even if no validity check reports it", () => {
+  expect(decideVerdict({ failures: [], objectives: [], properties: [{ state: "unknown" }] }).verdict).toBe("invalid");
+});
+
+test.each<[Fact[], object]>([
+  [["a violation", "a failed validity check"], { reasons: [], irrelevant: [], overruled: [lostWorker] }],
+  [["a missed objective", "an unknown property"], { reasons: [], irrelevant: [gap], overruled: [] }],
+  [["a failed validity check", "an unknown property"], { reasons: [lostWorker, gap], irrelevant: [], overruled: [] }],
+  [
+    ["a failed validity check", "a missed objective", "an unknown property"],
+    { reasons: [lostWorker], irrelevant: [gap], overruled: [] },
+  ],
+])("each validity failure is reported exactly once for a run with %j", (names, expected) => {
+  expect(decide(...names)).toMatchObject(expected);
 });

@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { judgeValidity } from "../../../../analysis/checks/validity.ts";
+import { runValidityChecks } from "../../../../analysis/checks/validity.ts";
 import { renderReport } from "../../../../analysis/report/html/run-page.ts";
 import { countMatchingLines, sourceNames } from "../../../../analysis/results/log-lines.ts";
 import { analyseSimulatedRun, failedChecks, shortRun } from "../../../support/results/analysed-run.ts";
@@ -68,8 +68,8 @@ test("a pattern that reaches its time limit has no count, and makes the run inva
   onTestFinished(() => rm(folder, { recursive: true }));
   await writeFile(join(folder, "logs.jsonl"), `${JSON.stringify(line)}\n`);
   const logged = await countMatchingLines(folder, [log], { batchMs: 20, totalMs: 20 });
-  const { reasons } = judgeValidity(data, completeRun && { ...completeRun, logged }, []);
-  expect(reasons).toMatchObject([{ check: "log-lines", text: expect.stringContaining("time limit") }]);
+  const outcomes = runValidityChecks(data, completeRun && { ...completeRun, logged });
+  expect(outcomes.flatMap(({ failures }) => failures)).toMatchObject([{ check: "log-lines", text: expect.stringContaining("time limit") }]);
 });
 
 test("a line's source includes the container name only if the pod has several containers", () => {
