@@ -13,6 +13,7 @@ import {
 import { systemOf } from "../schema/systems/index.ts";
 import { lacksEvidence, runCheckers, toCheckerResult, withViolations } from "./checkers/run-checkers.ts";
 import { clockDriftMs } from "./checks/clock.ts";
+import { connectorExceptionWarnings } from "./checks/connector-exceptions.ts";
 import { reportValidity, runValidityChecks } from "./checks/validity.ts";
 import type { CompleteRun } from "./measured-run.ts";
 import { collectWrites, measureFailovers, unknownFailover } from "./metrics/failover.ts";
@@ -144,7 +145,10 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
   const decision = decideVerdict({
     failures: outcomes.flatMap(({ failures }) => failures),
     properties: properties ?? [],
-    objectives: objectives.map(({ met, metric }) => ({ met, lacksEvidence: whole === null || lacksEvidence(whole, metric) })),
+    objectives: objectives.map(({ met, metric }) => ({
+      met,
+      lacksEvidence: whole === null || lacksEvidence(whole, metric),
+    })),
   });
   const { reasons, warnings, checks } = reportValidity(data, outcomes, decision);
   const links = whole === null ? null : linksSummary(whole);
@@ -159,7 +163,7 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     verdict: decision.verdict,
     valid: reasons.length === 0,
     reasons,
-    warnings: [...warnings, ...generalWarnings(data, whole)],
+    warnings: [...connectorExceptionWarnings(data), ...warnings, ...generalWarnings(data, whole)],
     checks,
     ...(properties && { properties }),
     objectives,

@@ -13,6 +13,7 @@ import { createServer } from "./conductor/server.ts";
 import { parseRunKey } from "./conductor/token.ts";
 import { systemClock } from "./core/clock.ts";
 import { loadConnector } from "./core/connector.ts";
+import { surviveUserExceptions } from "./core/uncaught-exceptions.ts";
 
 const environmentSchema = z.object({
   ORRERY_DATA_DIR: z.string().min(1),
@@ -39,6 +40,7 @@ async function resolveKubernetesAccess(environment: Environment): Promise<Kubern
 }
 
 async function main(): Promise<void> {
+  surviveUserExceptions();
   const environment = environmentSchema.parse(process.env);
   const runKey = parseRunKey(await readFile(environment.ORRERY_RUN_KEY_FILE, "utf8"));
   const now = (): number => systemClock.nowUs() / 1000;

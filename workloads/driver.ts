@@ -6,9 +6,11 @@ import { log } from "../nodes/shared/log.ts";
 import { messageOf } from "../schema/errors.ts";
 import { exitCodes } from "../schema/exit-codes.ts";
 import { runSpecSchema } from "../schema/run/spec.ts";
+import { surviveUserExceptions } from "./core/uncaught-exceptions.ts";
 import { runWorker, type WorkerTask } from "./core/worker.ts";
 
 registerBuiltInCheckers();
+surviveUserExceptions();
 
 const environmentSchema = z.object({
   ORRERY_RUN_SPEC: z.string().min(1),

@@ -1,8 +1,8 @@
 import type { PropertyResult, Summary } from "../../schema/results/summary.ts";
+import { isFailingProperty } from "../verdict.ts";
 import { conclusion } from "./conclusion.ts";
 import { formatBounds, upperFirst } from "./format.ts";
 import { emptyHtml, type Html, html } from "./html/markup.ts";
-import { isFailingProperty } from "../verdict.ts";
 import { distinctObjectives, measuredValue } from "./requirements.ts";
 import { terminalTable } from "./terminal.ts";
 

@@ -6,6 +6,7 @@ import { renderReproducerFile } from "../../analysis/fault-search/reproducer-fil
 import { type BaseExperiment, describeSchedule, scheduleSettings } from "../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../analysis/fault-search/search.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
+import { RunFailure } from "../../schema/errors.ts";
 import { violationName } from "../../schema/results/violation-names.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
 import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
@@ -35,16 +36,20 @@ interface SearchDependencies extends StudyDependencies {
   readonly file: string;
   /** The time budget for this command, in milliseconds. */
   readonly budgetMs?: number | undefined;
+  /** Aborts when the user interrupts the command. */
+  readonly signal?: AbortSignal;
 }
 
 /**
  * Runs the fault search until its time is used up. Each finding is written to an experiment file as soon as it is
  * discovered, and the file is updated as the fault schedule is minimized.
+ *
+ * @throws RunFailure if the infrastructure fails in two consecutive runs
  */
 export async function runSearch(
   study: FaultStudy,
   initialRecord: StudyRecord,
-  { folder, file, budgetMs = Number.POSITIVE_INFINITY, ...dependencies }: SearchDependencies,
+  { folder, file, budgetMs = Number.POSITIVE_INFINITY, signal, ...dependencies }: SearchDependencies,
 ): Promise<StudyRecord> {
   const endMs = performance.now() + budgetMs;
   const runs = new RecordedRuns(study, initialRecord, dependencies);
@@ -63,6 +68,7 @@ export async function runSearch(
   };
   const recovered = await runs.recover(search.next?.isControl);
   if (recovered !== undefined) await accept(recovered);
+  let hasPreviousRunFailed = false;
   for (let next = search.next; next !== undefined; next = search.next) {
     if (performance.now() + next.measureMs + search.pastRuns.overheadMs > endMs) {
       dependencies.console.info("the time budget is used up; run the same command to continue");
@@ -70,7 +76,18 @@ export async function runSearch(
     }
     const leftMs = Math.max(0, study.break.for - search.pastRuns.spentMs);
     const text = `${formatSeconds(leftMs / 1000)} left: ${describeSchedule(next)}`;
-    await accept(await runs.execute(scheduleSettings(next, frame), text, search.needsNewNetwork, next.isControl));
+    const needsNewNetwork = hasPreviousRunFailed || search.needsNewNetwork;
+    const run: StudyRun | undefined = await runs
+      .execute(scheduleSettings(next, frame), text, needsNewNetwork, next.isControl)
+      .catch((error: unknown) => {
+        if (!(error instanceof RunFailure) || signal?.aborted || hasPreviousRunFailed) throw error;
+        dependencies.console.warn(
+          `the run ended without a verdict, and is repeated on a new network: ${error.message}`,
+        );
+        return undefined;
+      });
+    hasPreviousRunFailed = run === undefined;
+    if (run !== undefined) await accept(run);
   }
   return runs.record;
 }

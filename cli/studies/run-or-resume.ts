@@ -40,7 +40,8 @@ export async function runOrResumeStudy(
   try {
     const { console } = session;
     const dependencies = { runner, save, console, now: () => new Date(), budgetMs: options.budget };
-    if (isFaultStudy(study)) await runSearch(study, record, { ...dependencies, folder: options.found, file });
+    if (isFaultStudy(study))
+      await runSearch(study, record, { ...dependencies, folder: options.found, file, signal: session.signals.command });
     else await runStudy(study, record, dependencies);
     // Fault searches and experiments with twins (duplicated members) leave the network damaged, so it is destroyed.
     await runner.close(options.destroy === true || isFaultStudy(study) || hasTwins(study), record.wasDeployed === true);

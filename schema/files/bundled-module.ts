@@ -17,9 +17,10 @@ export const importsOnlyBuiltins = (text: string): boolean =>
  * @param external Packages to exclude because they are available at run time
  * @throws Error if an import cannot be resolved
  */
-export function bundleModule(file: string, external: readonly string[] = []): string {
+export function bundleModule(file: string, external: readonly string[] = [], { hasSourceMap = false } = {}): string {
   const rolldown = fileURLToPath(new URL("bin/cli.mjs", import.meta.resolve("rolldown/package.json")));
   const args = [rolldown, file, "--format", "esm", "--platform", "node", "--minify"];
+  if (hasSourceMap) args.push("--sourcemap", "inline");
   const more = ["--no-codeSplitting", ...external.flatMap((name) => ["--external", name])];
   const { stdout, stderr, status } = spawnSync(process.execPath, [...args, ...more], {
     encoding: "utf8",

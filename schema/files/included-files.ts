@@ -4,6 +4,7 @@ import { dirname, isAbsolute, resolve } from "node:path";
 import { type Document, isMap, isPair, isScalar, type Scalar, visit } from "yaml";
 import { fileInputError, InputError, messageOf } from "../errors.ts";
 import { bundleModule, compressModule, importsOnlyBuiltins } from "./bundled-module.ts";
+import { rememberConnectorSource } from "./connector-sources.ts";
 import { decodeText } from "./yaml-syntax-errors.ts";
 
 /** The size limit of a ConfigMap. */
@@ -83,22 +84,26 @@ const tooLargeError = (path: string, bytes: number, at: string): InputError =>
 function prepareConnectorModule(path: string, bytes: Buffer, at: string): string {
   try {
     const text = decodeText(bytes, path);
-    const bundle = importsOnlyBuiltins(text) && text.length <= maxModuleBytes ? text : bundleModule(path);
-    if (bundle.length <= maxModuleBytes) return bundle;
-    const size = Buffer.byteLength(bundle);
-    const fix = "Import fewer or smaller packages.";
-    if (size > maxBundleBytes)
-      throw fileInputError(at, `${path} has ${size} bytes with its imports; the limit is ${maxBundleBytes}.`, fix);
-    const compressed = compressModule(bundle);
-    if (compressed.length <= maxModuleBytes) return compressed;
-    throw fileInputError(
-      at,
-      `${path} has ${compressed.length} bytes after compression; the limit is ${maxModuleBytes}.`,
-      fix,
-    );
+    const isBundled = !importsOnlyBuiltins(text) || text.length > maxModuleBytes;
+    const module = withinSizeLimit(isBundled ? bundleModule(path) : text, path, at);
+    rememberConnectorSource(module, { path, isBundled });
+    return module;
   } catch (error) {
     if (error instanceof InputError) throw error;
     const fix = "Fix its imports, or install the packages next to it.";
     throw fileInputError(at, `cannot bundle ${path} for the drivers: ${messageOf(error)}.`, fix);
   }
+}
+
+/** Returns a module, compressed if it would otherwise exceed the size limit. */
+function withinSizeLimit(bundle: string, path: string, at: string): string {
+  if (bundle.length <= maxModuleBytes) return bundle;
+  const size = Buffer.byteLength(bundle);
+  const fix = "Import fewer or smaller packages.";
+  if (size > maxBundleBytes)
+    throw fileInputError(at, `${path} has ${size} bytes with its imports; the limit is ${maxBundleBytes}.`, fix);
+  const compressed = compressModule(bundle);
+  if (compressed.length <= maxModuleBytes) return compressed;
+  const rule = `${path} has ${compressed.length} bytes after compression; the limit is ${maxModuleBytes}.`;
+  throw fileInputError(at, rule, fix);
 }

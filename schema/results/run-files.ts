@@ -2,6 +2,7 @@ import { z } from "zod";
 import { networkEvidenceSchema } from "../links/links.ts";
 import { watchedPodsSchema } from "../network/member-pods.ts";
 import { faultEvidenceSchema, phaseNames } from "../run/spec.ts";
+import { connectorExceptionSchema } from "./connector-exceptions.ts";
 import { failureGroupSchema } from "./failures.ts";
 import { nodeIncidentSchema } from "./node-incidents.ts";
 
@@ -197,6 +198,8 @@ export const workerResultSchema = z.strictObject({
     wallStepMs: z.number().optional(),
   }),
   operations: z.record(z.string(), operationResultSchema),
+  /** The uncaught exceptions of `network.connector`. Absent if there were none. */
+  connectorExceptions: z.array(connectorExceptionSchema).optional(),
   /** The health of the driver during the measure phase. */
   health: z.strictObject({
     eventLoopDelayMs: z.strictObject({ p50: z.number(), p99: z.number(), max: z.number() }),
@@ -339,6 +342,8 @@ export const conductorResultSchema = z.strictObject({
   logs: z.strictObject({ problem: z.string().optional() }).optional(),
   /** The reason why the load was stopped during the warm-up. Absent if the run continued. */
   endedInWarmUp: z.string().optional(),
+  /** The uncaught exceptions of `network.connector`. Absent if there were none. */
+  connectorExceptions: z.array(connectorExceptionSchema).optional(),
 });
 export type ConductorResult = z.output<typeof conductorResultSchema>;
 
@@ -363,6 +368,8 @@ export const environmentSchema = z.strictObject({
   nodeIncidents: z.array(nodeIncidentSchema).optional(),
   /** The first error that interrupted the watch of the nodes during the load; absent if there was none. */
   nodeWatchProblem: z.string().optional(),
+  /** The source file and line of each uncaught exception of the connector, by its frames; absent if there were none. */
+  connectorLocations: z.record(z.string(), z.string()).optional(),
   images: z.array(z.strictObject({ name: z.string(), image: z.string(), digest: z.string().nullable() })),
   versions: z.record(z.string(), z.string()),
   /** Runs of earlier versions may have "orrery", a substitute for Pulumi's official plugin. */

@@ -6,6 +6,7 @@ import { withLinkList } from "../../schema/links/link-set.ts";
 import { type ConductorResult, conductorResultSchema, conductorResultVersion } from "../../schema/results/run-files.ts";
 import { type Progress, type RunSpec, type RunStatus, runSpecSchema } from "../../schema/run/spec.ts";
 import { barrierLimitMs } from "../../schema/run/time-limits.ts";
+import { recordUserExceptions } from "../core/uncaught-exceptions.ts";
 import { collectMemberLogs } from "./collect-member-logs.ts";
 import { EventWatch } from "./event-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
@@ -52,6 +53,7 @@ export class Run {
   /** Cancels the faults of a run that ends in the warm-up. */
   readonly #noFaults = new AbortController();
   /** Undefined until the run starts. */
+  readonly #userExceptions: ReturnType<typeof recordUserExceptions>;
   #faults: ScheduledFaults | undefined;
   #problem: string | undefined;
   /** Why the load is ending early. In contrast to `stop`, the workers still upload their results. */
@@ -65,6 +67,7 @@ export class Run {
     this.#dependencies = dependencies;
     this.#state = state ?? initialRunState(this.spec);
     this.#activity = this.#state.workers.map(() => ({ lastSeenAtMs: null, progress: null }));
+    this.#userExceptions = this.complete ? () => [] : recordUserExceptions();
     this.#started.promise.catch(() => undefined);
     this.#resume();
   }
@@ -324,6 +327,7 @@ export class Run {
 
   async #complete(seen: Pick<ConductorResult, "members" | "network" | "logs"> = {}): Promise<void> {
     const { startAtMs, workers, faults, endedInWarmUp } = this.#state;
+    const connectorExceptions = this.#userExceptions();
     const result: ConductorResult = conductorResultSchema.parse({
       schema: conductorResultVersion,
       run: this.spec.run,
@@ -332,6 +336,7 @@ export class Run {
       faults: faults.map(withLinkList),
       ...seen,
       ...(endedInWarmUp !== undefined && { endedInWarmUp }),
+      ...(connectorExceptions.length > 0 && { connectorExceptions }),
     });
     try {
       await this.store.saveText("conductor.json", `${JSON.stringify(result, null, 2)}\n`);

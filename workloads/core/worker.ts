@@ -28,6 +28,7 @@ import { OperationStats } from "./operation-stats.ts";
 import type { BuiltInRecording, RecordingChecker } from "./recorder.ts";
 import { loadCheckers, startRecorders } from "./recorders.ts";
 import { loadTelemetry, type StartTelemetry } from "./telemetry/load.ts";
+import { recordUserExceptions } from "./uncaught-exceptions.ts";
 import { type Tables, writeTable } from "./write-parquet.ts";
 
 /** The input of one worker. */
@@ -53,6 +54,7 @@ const clockTimeoutMs = 5_000;
  */
 export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise<void> {
   const { spec, worker } = task;
+  const userExceptions = recordUserExceptions();
   const loaded = { ...spec, endpoints: spec.endpoints.filter((endpoint) => !isTwin(endpoint)) };
   const connector = await (await loadConnector(spec.system)).connect(loaded, { worker, credentials: task.credentials });
   const secrets = [...(connector.secrets ?? []), ...(await readSecretValues(task.credentials))];
@@ -83,7 +85,9 @@ export async function runWorker(task: WorkerTask, stopped: AbortSignal): Promise
       before,
       secrets,
     });
-    await uploadResults(conductor, folder, measured);
+    const connectorExceptions = userExceptions();
+    const result = { ...measured.result, ...(connectorExceptions.length > 0 && { connectorExceptions }) };
+    await uploadResults(conductor, folder, { ...measured, result });
     const { user, system } = process.cpuUsage();
     log("info", "results are delivered", { worker, cpuSeconds: (user + system) / 1e6 });
   } finally {

@@ -17,13 +17,14 @@ import { MemberClient } from "../core/member-client.ts";
 import { Members } from "../core/member-routing.ts";
 import { seededRandom } from "../core/random.ts";
 import { createValueGenerator } from "../core/values.ts";
+import { loadUserConnector } from "./connector-module.ts";
 import { LatencyTracker } from "./latency-tracker.ts";
 import { clientOf, clientSchema, evmUrlOf } from "./parameters.ts";
 import { compileResponseParser, compileTransaction, type ParsedResponse } from "./parse-response.ts";
 import { prepareNetwork } from "./prepare.ts";
 import { compileRequest, secretHeaderValues, urlWithPort } from "./requests.ts";
 import { compileRetryDecision } from "./retry-decision.ts";
-import { loadUserConnector, UserConnectorClient } from "./user-connector.ts";
+import { UserConnectorClient } from "./user-connector.ts";
 
 export { blocks } from "./blocks.ts";
 export { role } from "./role.ts";

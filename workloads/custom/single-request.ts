@@ -7,9 +7,10 @@ import { portOf } from "../../schema/systems/custom-pods.ts";
 import type { Request } from "../../schema/systems/custom-requests.ts";
 import type { MemberResponse } from "../core/exchange.ts";
 import { createSocketConnector } from "../core/http-connection.ts";
+import { loadUserConnector } from "./connector-module.ts";
 import type { clientSchema } from "./parameters.ts";
 import { compileRequest, urlWithPort } from "./requests.ts";
-import { loadUserConnector, UserConnectorClient } from "./user-connector.ts";
+import { UserConnectorClient } from "./user-connector.ts";
 
 /**
  * Sends one request to a member, over HTTP or through a user-defined connector. Throws an Error if there is no response

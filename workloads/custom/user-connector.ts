@@ -1,8 +1,3 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { stripTypeScriptTypes } from "node:module";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { messageOf } from "../../schema/errors.ts";
 import { stringifyExactJson } from "../../schema/files/exact-numbers.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
@@ -13,64 +8,57 @@ import type {
   CustomRequest,
 } from "../../schema/systems/custom-connector.ts";
 import type { Attempt, MemberResponse } from "../core/exchange.ts";
+import { runUserCode } from "../core/uncaught-exceptions.ts";
+import type { UserConnectorModule } from "./connector-module.ts";
 
 const connectTimeoutMs = 2_000; // The same timeout as for HTTP connections.
 
-const modules = new Map<string, Promise<CustomConnector>>();
-
-/**
- * Loads a user-defined connector module from its source code.
- *
- * @throws Error if the module cannot be loaded or does not export `connect`
- */
-export function loadUserConnector(text: string): Promise<CustomConnector> {
-  const known = modules.get(text) ?? load(text);
-  modules.set(text, known);
-  return known;
-}
-
-async function load(text: string): Promise<CustomConnector> {
-  const folder = await mkdtemp(join(tmpdir(), "orrery-connector-"));
-  // Use a file, because with a data URL each stack trace line would contain the entire source.
-  const file = join(folder, "connector.mjs");
-  await writeFile(file, withoutTypes(text));
-  const loaded = await import(pathToFileURL(file).href).finally(() => rm(folder, { recursive: true }));
-  if (typeof loaded.connect !== "function") throw new Error("network.connector exports no function connect(member)");
-  return loaded;
-}
-
-/** Strips TypeScript types. It suppresses the experimental-feature warning from Node.js, which users cannot act on. */
-function withoutTypes(text: string): string {
-  const { emitWarning } = process;
-  process.emitWarning = () => {};
-  try {
-    return stripTypeScriptTypes(text);
-  } finally {
-    process.emitWarning = emitWarning;
-  }
+/** A client of the user's connector. It is dropped after any error, because its state is then unknown. */
+interface Connection {
+  readonly instance: Promise<CustomConnector>;
+  readonly client: Promise<CustomClient>;
+  /** For each call in progress, a function that fails it. */
+  readonly calls: Set<(error: Error) => void>;
+  /** Handles an exception that a callback or promise of this connection did not catch. */
+  readonly onException: (error: unknown) => void;
 }
 
 /** The client for one member that calls the functions of a user-defined connector. */
 export class UserConnectorClient {
   readonly endpoint: Endpoint;
-  readonly #connector: CustomConnector;
+  readonly #module: UserConnectorModule;
   readonly #member: CustomMember;
-  #client: Promise<CustomClient> | undefined;
+  #connection: Connection | undefined;
 
   /** @param port A port that overrides the port in the endpoint's URL */
-  constructor(endpoint: Endpoint, port: number | undefined, connector: CustomConnector) {
+  constructor(endpoint: Endpoint, port: number | undefined, module: UserConnectorModule) {
     const { hostname, port: usual } = new URL(endpoint.url);
     this.endpoint = endpoint;
-    this.#connector = connector;
+    this.#module = module;
     this.#member = { host: hostname, port: port ?? Number(usual), ordinal: endpoint.ordinal };
+  }
+
+  /** Returns the current connection, or opens a new one if there is none or the module has been reloaded. */
+  #currentConnection(): Connection {
+    const instance = this.#module.instance();
+    if (this.#connection?.instance === instance) return this.#connection;
+    const calls: Connection["calls"] = new Set();
+    const onException = (error: unknown): void => {
+      this.#module.discard(instance);
+      if (this.#connection?.calls === calls) this.#connection = undefined;
+      for (const fail of calls) fail(Object.assign(new Error(messageOf(error)), { code: "connector_exception" }));
+    };
+    const client = runUserCode(onException, async () => await this.#connect(await instance));
+    this.#connection = { instance, client, calls, onException };
+    return this.#connection;
   }
 
   /**
    * Connects with a timeout. The address of a deleted pod does not even refuse connections, so all calls would
    * otherwise hang.
    */
-  async #connect(): Promise<CustomClient> {
-    const connecting = (async () => await this.#connector.connect(this.#member))();
+  async #connect(connector: CustomConnector): Promise<CustomClient> {
+    const connecting = (async () => await connector.connect(this.#member))();
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(new Error("unreachable")), connectTimeoutMs);
     return await unlessAborted(connecting, late.signal).finally(() => clearTimeout(timer));
@@ -100,23 +88,26 @@ export class UserConnectorClient {
     signal: AbortSignal,
     progress = { sent: false },
   ): Promise<MemberResponse> {
-    const connected = this.#client ?? this.#connect();
-    this.#client = connected;
+    const connection = this.#currentConnection();
+    const { promise: thrown, reject: fail } = Promise.withResolvers<never>();
+    connection.calls.add(fail);
     const answer = async () => {
-      const client = await connected;
+      const client = await connection.client;
       const ask = client[name];
       if (ask === undefined) throw new Error(`network.connector has no function "${name}"`);
       progress.sent = true;
       return await ask.call(client, { ...values, signal });
     };
     try {
-      const found = await unlessAborted(answer(), signal);
+      const found = await unlessAborted(Promise.race([runUserCode(connection.onException, answer), thrown]), signal);
       if (found === null) return { kind: "answer", status: 404, body: "" };
       return { kind: "answer", status: 200, body: typeof found === "string" ? found : stringifyExactJson(found ?? "") };
     } catch (error) {
       // The client's state is unknown, so the next call reconnects. A concurrent call may have replaced it already.
-      if (this.#client === connected) this.#client = undefined;
+      if (this.#connection === connection) this.#connection = undefined;
       throw error;
+    } finally {
+      connection.calls.delete(fail);
     }
   }
 }

@@ -1,11 +1,14 @@
 import { join } from "node:path";
+import { writeAtomically } from "../../../analysis/write-atomically.ts";
 import { namespaceOf } from "../../../components/names.ts";
+import { messageOf } from "../../../schema/errors.ts";
 import type { NodeObservations } from "../../../schema/results/node-incidents.ts";
 import type { RunStatus } from "../../../schema/run/spec.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { retryClusterRequest } from "../../cluster/retry.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";
 import { type RunRequest, retryOptions } from "../request.ts";
+import { locateConnectorExceptions } from "./connector-locations.ts";
 import { describeEnvironment } from "./environment.ts";
 import { collectTelemetryFiles, createTelemetryClient } from "./telemetry.ts";
 
@@ -34,7 +37,15 @@ export async function collect(
     { run, window },
     console.warn,
   );
-  const described = { "environment.json": `${JSON.stringify(environment, null, 2)}\n` };
+  const described = { "environment.json": jsonText(environment) };
   await conductor.collect(folder, { "experiment.yaml": loaded.source, ...described, ...observed }, retry);
+  const connectorLocations = await locateConnectorExceptions(folder, loaded.experiment).catch((error: unknown) => {
+    console.warn(`cannot find the source lines of the connector's exceptions: ${messageOf(error)}`);
+  });
+  if (connectorLocations !== undefined) {
+    await writeAtomically(join(folder, "environment.json"), jsonText({ ...environment, connectorLocations }));
+  }
   return folder;
 }
+
+const jsonText = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;

@@ -1,9 +1,9 @@
 import { relative } from "node:path";
 import type { NamedOverlay } from "../../../analysis/report/charts/run-charts.ts";
-import { isFailingProperty } from "../../../analysis/verdict.ts";
 import { renderSummary } from "../../../analysis/report/terminal.ts";
 import { writeReports } from "../../../analysis/report/write-reports.ts";
 import { analyse } from "../../../analysis/summary.ts";
+import { isFailingProperty } from "../../../analysis/verdict.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
 import type { Console } from "../../terminal/console.ts";
 

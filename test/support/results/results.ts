@@ -173,7 +173,8 @@ function experimentOf(settings: Settings) {
   };
 }
 
-const environment: Environment = {
+/** The environment of a simulated run. */
+export const environment: Environment = {
   target: "local",
   context: "orrery-local",
   kubernetes: "v1.34.2",

@@ -1,7 +1,12 @@
 import { expect, test } from "vitest";
 import { decideVerdict, type ValidityFailure, type VerdictInput } from "../../../analysis/verdict.ts";
 
-const failure = (check: string, more: Partial<ValidityFailure> = {}): ValidityFailure => ({ check, text: "", fix: "", ...more });
+const failure = (check: string, more: Partial<ValidityFailure> = {}): ValidityFailure => ({
+  check,
+  text: "",
+  fix: "",
+  ...more,
+});
 const contradiction = failure("events-disagree");
 const lostWorker = failure("workers");
 const gap = failure("durability", { property: "durability" });

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { parseDocument } from "yaml";
 import { includeFiles } from "../../../../schema/files/included-files.ts";
-import { loadUserConnector } from "../../../../workloads/custom/user-connector.ts";
+import { loadUserConnector } from "../../../../workloads/custom/connector-module.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "large-connector-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -30,7 +30,7 @@ test("compresses a connector that bundles the MongoDB driver, and loads the resu
   const text = included(`import { MongoClient } from ${driver};
     export const connect = ({ host }) => ({ host: new MongoClient("mongodb://" + host).options.hosts[0].host });`);
   expect(text).toContain("brotliDecompressSync");
-  const { connect } = await loadUserConnector(text);
+  const { connect } = await (await loadUserConnector(text)).instance();
   expect(await connect({ host: "127.0.0.1", port: 1, ordinal: 0 })).toEqual({ host: "127.0.0.1" });
 }, 60_000);
 

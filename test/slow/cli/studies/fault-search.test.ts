@@ -6,6 +6,7 @@ import { readStudy, writeStudy } from "../../../../analysis/study/folders.ts";
 import { isFaultStudy, runSearch } from "../../../../cli/studies/fault-search.ts";
 import type { StudyRunner, StudyStep } from "../../../../cli/studies/recorded-runs.ts";
 import { isStudyComplete, newStudyRecord } from "../../../../cli/studies/study.ts";
+import { RunFailure } from "../../../../schema/errors.ts";
 import { parseExperiment } from "../../../../schema/load.ts";
 import type { RunFindings } from "../../../../schema/study/fault-search.ts";
 import { type LoadedStudy, loadStudy } from "../../../../schema/study/load.ts";
@@ -154,4 +155,28 @@ test("a search that is repeatedly killed and resumed executes the same runs as a
   }
   expect(settingsOfRuns(record)).toEqual(settingsOfRuns(uninterrupted));
   expect(record.found).toEqual(uninterrupted.found?.map((found) => ({ ...found, run: expect.any(String) })));
+});
+
+/** Returns a runner whose runs with these numbers end in an infrastructure error, and the steps that it was given. */
+function runnerFailingAt(...failing: readonly number[]) {
+  const steps: StudyStep[] = [];
+  const execute = async (step: StudyStep): Promise<StudyRun> => {
+    if (failing.includes(steps.push(step))) throw new RunFailure("the driver exited with code 137");
+    return simulateRun(step);
+  };
+  return { steps, runner: { execute, recover: async () => undefined } };
+}
+
+test("a run that ends in an infrastructure error is repeated on a new network, and the search continues unchanged", async () => {
+  const undisturbed = await executeSearch(newStudyRecord(study, new Date(0)), runnerFailingAt().runner, clock());
+  const { steps, runner } = runnerFailingAt(1, 3);
+  const record = await executeSearch(newStudyRecord(study, new Date(0)), runner, clock());
+  expect(steps[1]).toMatchObject({ settings: steps[0]?.settings, needsNewNetwork: true });
+  expect(settingsOfRuns(record)).toEqual(settingsOfRuns(undisturbed));
+});
+
+test("a search stops after two consecutive infrastructure errors", async () => {
+  const { steps, runner } = runnerFailingAt(2, 3);
+  await expect(executeSearch(newStudyRecord(study, new Date(0)), runner, clock())).rejects.toThrow("code 137");
+  expect(steps).toHaveLength(3);
 });

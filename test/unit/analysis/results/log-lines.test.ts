@@ -69,7 +69,9 @@ test("a pattern that reaches its time limit has no count, and makes the run inva
   await writeFile(join(folder, "logs.jsonl"), `${JSON.stringify(line)}\n`);
   const logged = await countMatchingLines(folder, [log], { batchMs: 20, totalMs: 20 });
   const outcomes = runValidityChecks(data, completeRun && { ...completeRun, logged });
-  expect(outcomes.flatMap(({ failures }) => failures)).toMatchObject([{ check: "log-lines", text: expect.stringContaining("time limit") }]);
+  expect(outcomes.flatMap(({ failures }) => failures)).toMatchObject([
+    { check: "log-lines", text: expect.stringContaining("time limit") },
+  ]);
 });
 
 test("a line's source includes the container name only if the pod has several containers", () => {
