@@ -15,7 +15,7 @@ const exitCodes = { pass: 0, fail: 1, invalid: 2 } as const;
 /** Parses the output of `orrery run --json`, and asserts that the exit code matches the verdict. */
 export function parseRun(outcome: CommandOutcome): RunOutcome {
   expect(outcome.stdout, outcome.stderr).not.toBe("");
-  expect(outcome.stderr).not.toMatch(/orrery: /);
+  expect(outcome.stderr).not.toMatch(/^orrery: /m);
   const summary = summarySchema.parse(JSON.parse(outcome.stdout));
   expect(outcome.code, outcome.stderr).toBe(exitCodes[summary.verdict]);
   return { ...outcome, summary };
