@@ -37,25 +37,15 @@ export const suites = {
   unit: {
     level: "quick",
     isIndependent: true,
-    include: ["test/unit/**/*.test.ts", "test/golden/**/*.test.ts"],
-    covers: [
-      "schema",
-      "analysis",
-      "ci",
-      "eks",
-      "scripts",
-      "examples",
-      "docs",
-      "**/*.md",
-      "test/{unit,golden,fixtures}",
-    ],
+    include: ["test/unit/**/*.test.ts"],
+    covers: ["schema", "analysis", "ci", "eks", "scripts", "examples", "docs", "**/*.md", "test/{unit,fixtures}"],
   },
   /** Like `unit`, but each file computes for several seconds, for example to run fault searches on simulated networks. */
   slow: {
     level: "quick",
     isIndependent: true,
-    include: ["test/slow/**/*.test.ts"],
-    covers: ["test/slow"],
+    include: ["test/slow/**/*.test.ts", "test/golden/**/*.test.ts"],
+    covers: ["test/slow", "test/golden"],
   },
   /** One complete run on the cluster. It compiles nothing that `npm start` has not built. */
   first: {

@@ -76,7 +76,7 @@ export async function runSearch(
     }
     const leftMs = Math.max(0, study.break.for - search.pastRuns.spentMs);
     const text = `${formatSeconds(leftMs / 1000)} left: ${describeSchedule(next)}`;
-    const needsNewNetwork = hasPreviousRunFailed || search.needsNewNetwork;
+    const needsNewNetwork: boolean = hasPreviousRunFailed || search.needsNewNetwork;
     const run: StudyRun | undefined = await runs
       .execute(scheduleSettings(next, frame), text, needsNewNetwork, next.isControl)
       .catch((error: unknown) => {

@@ -84,7 +84,7 @@ describe("test:changed", () => {
 
   test.each([
     ["imports directly", "analysis/fault-search/suspects.ts", "test/unit/analysis/fault-search/suspects.test.ts"],
-    ["imports indirectly", "components/mesh/mesh.ts", "test/golden/examples.test.ts"],
+    ["imports indirectly", "components/mesh/mesh.ts", "test/unit/components/simulation.test.ts"],
     ["loads by a computed name", "cli/commands/status.ts", "test/unit/cli/set-option.test.ts"],
     ["loads through the registry of checkers", "checkers/durability/judge.ts", "test/unit/analysis/summary.test.ts"],
     ["reads by its path", "examples/kv.yaml", "test/unit/cli/set-option.test.ts"],

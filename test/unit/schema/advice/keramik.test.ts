@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { InputError, type Problem } from "../../../../schema/errors.ts";
 import { parseExperiment } from "../../../../schema/load.ts";
-import { errorMessagesIn } from "./error-messages.ts";
+import { errorMessagesIn } from "../../../support/error-messages.ts";
 
 const small = `apiVersion: keramik.3box.io/v1alpha1
 kind: Network

@@ -4,9 +4,9 @@ import { stringify } from "yaml";
 import { InputError, type Problem } from "../../../../schema/errors.ts";
 import { parseExperiment } from "../../../../schema/load.ts";
 import { applySuggestedFixes, type ExperimentInput } from "../../../support/apply-fixes.ts";
+import { errorMessagesIn } from "../../../support/error-messages.ts";
 import { experiments, mistakes, withOverrides } from "../../../support/mistakes.ts";
 import { caseCount } from "../../../support/slice.ts";
-import { errorMessagesIn } from "./error-messages.ts";
 
 /** Returns the errors of an experiment, or its warnings if it has no errors. */
 function validate(experiment: ExperimentInput): { readonly fatal: boolean; readonly problems: readonly Problem[] } {
