@@ -2,6 +2,7 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import { setupFilesOf, suiteNames, suiteOf } from "./test/suites.ts";
+import { isExhaustive } from "./test/support/level.ts";
 
 /** One project per suite. Independent suites use every processor; the others run one file at a time by default. */
 export default defineConfig({
@@ -11,6 +12,8 @@ export default defineConfig({
       const { include, concurrency = 1, isIndependent = false } = suiteOf(name);
       // The tests of `process` wait for much of their time, so an additional worker keeps the processors busy.
       const processors = availableParallelism() + (name === "process" ? 1 : 0);
+      // The timeouts only detect hangs. They leave time to compile a system and to repeat its run on a slow machine.
+      const timeoutMs = isIndependent && !isExhaustive ? 120_000 : 1_800_000;
       return {
         test: {
           name,
@@ -26,10 +29,8 @@ export default defineConfig({
           maxWorkers: isIndependent ? processors : concurrency,
           // Child processes share the compile cache of cli/orrery.js instead of compiling the same modules again.
           env: { NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? join(tmpdir(), "orrery-compile-cache") },
-          // The timeouts only detect hangs. They leave time to compile a system and to repeat its run on a slow
-          // machine.
-          testTimeout: isIndependent ? 120_000 : 1_800_000,
-          hookTimeout: isIndependent ? 120_000 : 1_800_000,
+          testTimeout: timeoutMs,
+          hookTimeout: timeoutMs,
         },
       };
     }),
