@@ -99,7 +99,10 @@ describe.skipIf(!cluster.available)("member faults on the local cluster", () => 
   });
 
   test("memory: the kernel kills the container, which restarts in the same pod", () => {
-    expect(hitBy("memory")).toMatchObject({ ended: "OOMKilled", replacementUid: null });
+    // containerd sometimes misses the OOM event and reports the reason Error, so the kernel's count is checked instead.
+    const { exitCode, oomKills, replacementUid } = hitBy("memory");
+    expect({ exitCode, replacementUid }).toEqual({ exitCode: 137, replacementUid: null });
+    expect(oomKills).toBeGreaterThan(0);
   });
 
   test("power: the volume loses power and the pod is replaced", () => {

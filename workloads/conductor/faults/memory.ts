@@ -20,9 +20,8 @@ const follow = createRecoveryFollower((member, pod, nowMs) => {
 
 /**
  * Causes an OOM kill of members: the node's agent lowers the memory limit of their containers, and Kubernetes restarts
- * the containers in the same pod. The fault is verified by the termination reason in the pod status. systemd may remove
- * a container's cgroup before the runtime reads that reason. In that case, SIGKILL together with an OOM kill in the
- * pod's cgroup counts as proof.
+ * the containers in the same pod. The fault is verified by the termination reason in the pod status. The container runtime
+ * sometimes misses that reason. In that case, SIGKILL together with an OOM kill that the agent counted is the proof.
  */
 export const memoryFault: FaultHandler = {
   act: async (context, evidence, pods, watch) => {

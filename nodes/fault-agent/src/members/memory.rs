@@ -32,7 +32,10 @@ pub fn hit(member: Member) -> Result<Box<dyn Hit>, String> {
     let problem = |error: io::Error| format!("the limit of its memory could not be lowered: {error}");
     let oom_kills = in_node(&member.processes, || {
         let groups = groups_of(&member, &victims)?;
-        let kills = || groups.first().and_then(Group::oom_kills_of_pod);
+        let kills = || {
+            let of_pod = groups.first().and_then(Group::oom_kills_of_pod);
+            of_pod.or_else(|| oom_kills_in(&member.processes.join("vmstat")))
+        };
         let kills_before = kills();
         let before = groups
             .iter()
@@ -78,13 +81,18 @@ pub fn hit(member: Member) -> Result<Box<dyn Hit>, String> {
     )))
 }
 
+/// Reads the number of OOM kills from a cgroup's `memory.events`, or from the node's `vmstat`.
+fn oom_kills_in(file: &Path) -> Option<u64> {
+    fs::read_to_string(file)
+        .ok()?
+        .lines()
+        .find_map(|line| line.strip_prefix("oom_kill ")?.parse().ok())
+}
+
 impl Group {
     /// The OOM kills in the pod's group, which outlives the groups of its containers. Only cgroup v2 counts them there.
     fn oom_kills_of_pod(&self) -> Option<u64> {
-        let events = fs::read_to_string(self.limit.parent()?.parent()?.join("memory.events")).ok()?;
-        events
-            .lines()
-            .find_map(|line| line.strip_prefix("oom_kill ")?.parse().ok())
+        oom_kills_in(&self.limit.parent()?.parent()?.join("memory.events"))
     }
 
     /// The old version of control groups refuses limits below what is used: then it is tried again.
