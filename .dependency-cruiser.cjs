@@ -89,7 +89,7 @@ module.exports = {
       name: "checkers-do-not-know-each-other",
       severity: "error",
       from: { path: "^checkers/([^/]+)/" },
-      to: { path: "^checkers/[^/]+/", pathNot: "^checkers/$1/" },
+      to: { path: "^checkers/[^/]+/", pathNot: "^checkers/($1|shared)/" },
     },
     {
       name: "no-cycles",

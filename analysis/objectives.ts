@@ -43,6 +43,19 @@ export const isCountExceeded = ({ kind, value, max = Number.POSITIVE_INFINITY }:
   kind === "count" && value !== null && value > max;
 
 /**
+ * Returns true if a fault that never started may explain why an objective was missed: its metric has no value, or the
+ * objective expects the fault to produce log lines or to raise a member's metric.
+ */
+export function mayNeedFault(
+  { metric, value, max = Number.POSITIVE_INFINITY }: ObjectiveResult,
+  run: CompleteRun,
+): boolean {
+  if (value === null) return !run.unbounded.includes(metric);
+  const isOfMembers = run.objectives.some((one) => one.metric === metric && (one.log ?? one.promql) !== undefined);
+  return isOfMembers && value <= max;
+}
+
+/**
  * Returns the value to compare with the bounds. Two objectives on the same PromQL expression each use their own worst
  * value.
  */

@@ -29,8 +29,7 @@ import { rowsScheduledFrom } from "./metrics/rows.ts";
 import { computeMetrics, type Metrics, splitUnboundedMetrics } from "./metrics/run-metrics.ts";
 import { failingOperations, impliedSuccessObjectives } from "./metrics/success.ts";
 import { referenceOf } from "./metrics/system-metrics.ts";
-import { judgeObjectives } from "./objectives.ts";
-import { formatMs } from "./report/format.ts";
+import { judgeObjectives, mayNeedFault } from "./objectives.ts";
 import { type RunData, readRun, type WorkerData } from "./results/read-run.ts";
 import { haveSameOutcome, isStoredVerdictValid, readSummary } from "./stored-summary.ts";
 import { decideVerdict, isFailingProperty } from "./verdict.ts";
@@ -142,12 +141,15 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
   const objectives = evaluateAllObjectives(experiment?.objectives ?? [], whole);
   const properties = whole?.checked.flatMap((outcome) => outcome.properties);
   const outcomes = runValidityChecks(data, whole);
+  const failures = outcomes.flatMap((outcome) => outcome.failures);
+  const missesEvent = failures.some((failure) => failure.missesEvent);
   const decision = decideVerdict({
-    failures: outcomes.flatMap(({ failures }) => failures),
+    failures,
     properties: properties ?? [],
-    objectives: objectives.map(({ met, metric }) => ({
-      met,
-      lacksEvidence: whole === null || lacksEvidence(whole, metric),
+    objectives: objectives.map((objective) => ({
+      met: objective.met,
+      lacksEvidence:
+        whole === null || lacksEvidence(whole, objective.metric) || (missesEvent && mayNeedFault(objective, whole)),
     })),
   });
   const { reasons, warnings, checks } = reportValidity(data, outcomes, decision);
@@ -163,9 +165,10 @@ function summaryOf(data: RunData, whole: CompleteRun | null): z.input<typeof sum
     verdict: decision.verdict,
     valid: reasons.length === 0,
     reasons,
-    warnings: [...connectorExceptionWarnings(data), ...warnings, ...generalWarnings(data, whole)],
+    warnings: [...connectorExceptionWarnings(data), ...warnings, ...generalWarnings(data)],
     checks,
     ...(properties && { properties }),
+    ...(whole && { blind_spots: whole.checked.flatMap(({ judgement }) => judgement.blindSpots ?? []) }),
     objectives,
     metrics: { ...metrics },
     operations: whole === null ? {} : operationsOf(whole),
@@ -237,7 +240,7 @@ function clockOf({ index, result }: WorkerData): NonNullable<Summary["clocks"]>[
 }
 
 /** Returns warnings that help to interpret a run, but do not affect its validity. */
-function generalWarnings({ experiment, spec, environment }: RunData, whole: CompleteRun | null): Reason[] {
+function generalWarnings({ experiment, spec }: RunData): Reason[] {
   const remarks: Reason[] = [];
   const add = (check: string, text: string, fix: string): void => void remarks.push({ check, text, fix });
   if (experiment?.objectives.length === 0) {
@@ -251,19 +254,6 @@ function generalWarnings({ experiment, spec, environment }: RunData, whole: Comp
     const fix =
       "Compare this run only with other closed-arrival runs; set a rate in arrival to measure under a fixed load.";
     add("closed-arrival", text, fix);
-  }
-  if (whole?.halt !== undefined) {
-    const { fromMs, forMs } = whole.halt;
-    const at = formatMs(Math.max(0, fromMs - whole.measureFromMs));
-    const text = `The network halted for ${formatMs(forMs)}, starting ${at} into the measure phase: no write succeeded.`;
-    const cause =
-      environment?.nodeIncidents !== undefined
-        ? "A node failed during the run, which may be the cause."
-        : whole.spec.faults.length > 0
-          ? "Faults may have left too few members to make progress, or an election may have taken long."
-          : "The experiment has no faults that could explain this.";
-    const fix = `${cause} Read the members' logs for that time.`;
-    add("halt", text, fix);
   }
   return remarks;
 }

@@ -4,6 +4,8 @@ import type { PropertyResult, Reason, Verdict } from "../schema/results/summary.
 export interface ValidityFailure extends Reason {
   /** Set if the problem is only that this property lacks evidence. */
   readonly property?: string;
+  /** Set if the problem is only that an event never came. What the run measured without it is still valid. */
+  readonly missesEvent?: true;
 }
 
 /** Everything that the verdict of a run depends on. */
@@ -12,7 +14,7 @@ export interface VerdictInput {
   readonly properties: readonly Pick<PropertyResult, "state" | "allowed">[];
   readonly objectives: readonly {
     readonly met: boolean;
-    /** True if the metric comes from a checker that lacks evidence, so the value may be wrong. */
+    /** True if the metric comes from a checker that lacks evidence, or if a missing event may explain its value. */
     readonly lacksEvidence: boolean;
   }[];
 }
@@ -36,9 +38,9 @@ const contradictionCheck = "events-disagree";
  *
  * 1. invalid, if the result files contradict each other;
  * 2. fail, if a property was violated and no objective allows that;
- * 3. invalid, if a validity check failed for a reason other than a property's missing evidence;
+ * 3. invalid, if a validity check failed for a reason other than a property's missing evidence or a missing event;
  * 4. fail, if an objective was missed whose metric has all of its evidence;
- * 5. invalid, if a property is unknown;
+ * 5. invalid, if a property is unknown or an event never came;
  * 6. fail, if any other objective was missed;
  * 7. pass.
  *
@@ -62,7 +64,8 @@ export function decideVerdict({ failures, properties, objectives }: VerdictInput
   return decision(objectives.every(({ met }) => met) ? "pass" : "fail");
 }
 
-const isEvidenceGap = ({ property, machine }: ValidityFailure): boolean => property !== undefined && !machine;
+const isEvidenceGap = ({ property, missesEvent, machine }: ValidityFailure): boolean =>
+  (property !== undefined || missesEvent === true) && !machine;
 
 /** Returns true if the property was violated and no objective allows the violation. */
 export const isFailingProperty = ({ state, allowed }: VerdictInput["properties"][number]): boolean =>

@@ -132,7 +132,7 @@ function experimentSchemaOf<D extends Definition>(definition: D, recorded = fals
       .optional()
       .meta({
         description:
-          "Time after the last fault within which the network must make progress again. Default: any time before the run ends.",
+          "Time after the last fault within which the network must make progress again. It also extends the waits for operations (30s) and containers (60s) at the end of a run. Default: no deadline.",
         examples: ["15s"],
       }),
     observe: observeSchema,

@@ -24,7 +24,12 @@ async function watch(seconds: number): Promise<void> {
   const spec = { ...specOf(100, 0), endpoints };
   const { signal } = new AbortController();
   const reader = blocks({ ...stubSection, ports: {} }) as NonNullable<ReturnType<typeof blocks>>;
-  const recorder = record({ spec, index: 0, clock: systemClock, stop: signal, over: signal }, spec.chain, reader);
+  const status = async () => ({ faults: [] });
+  const recorder = record(
+    { spec, index: 0, clock: systemClock, stop: signal, over: signal, status },
+    spec.chain,
+    reader,
+  );
   await sleep(5_000);
   const before = cpuSeconds();
   await sleep(seconds * 1000);
@@ -48,6 +53,7 @@ async function judge(members: number, heights: number): Promise<void> {
       log.chain_transactions.add({
         id,
         operation: "send",
+        account: null,
         member: 0,
         intended_us: height * 1e6 - 5e5,
         acknowledged: 1,

@@ -18,7 +18,6 @@ export const reasons = {
   },
   members: {
     title: "Was the network free of outside changes?",
-    unready: "Read the container's log. To fail such runs, send it an operation or add a `log` objective.",
     alone: "Deploy nothing, delete no pods and drain no nodes while the experiment runs; then run again.",
     node: "Repair the node (`kubectl describe node`) or cordon it, then run again.",
     schedule:
@@ -48,7 +47,6 @@ export const reasons = {
       "Kubernetes waits at least 10 s before a container's second restart, and twice as long before each further one. Hit another member, kill the whole pod, or accept the longer downtime.",
     late: "Use nodes with more free CPU for the conductor and the API server.",
     noLinks: "If the fault found no link to act on, name other links, or deploy more members.",
-    measureLonger: "Measure longer after the fault, or find out why the pod does not become ready.",
   },
   links: {
     title: "Did the links behave as configured, with no other link affected?",

@@ -20,6 +20,11 @@ export class CheckFindings {
     this.add("failure", text, fix, about);
   }
 
+  /** Adds a failure that does not hide a missed objective. See {@link ValidityFailure.missesEvent}. */
+  missingEvent(text: string, fix: string): void {
+    this.all.push({ severity: "failure", text, fix, missesEvent: true });
+  }
+
   warning(text: string, fix: string, about?: "machine"): void {
     this.add("warning", text, fix, about);
   }

@@ -11,6 +11,7 @@ import { decodeHistogram, percentilesMs } from "../metrics/histogram.ts";
 import { visitMeasuredOperations } from "../metrics/measured-operations.ts";
 import { failureCountOf } from "../metrics/merge-workers.ts";
 import { FloatList, nearestRank } from "../metrics/numbers.ts";
+import { ofInjectedFaults } from "../metrics/run-metrics.ts";
 import { faultName, formatCount, formatMs, plural } from "../report/format.ts";
 import { forEachOperation, type LoggedOperation } from "../results/events.ts";
 import type { WorkerData } from "../results/read-run.ts";
@@ -114,7 +115,7 @@ export const sampleSizeCheck: ValidityCheck<CompleteRun> = (run, found) => {
  * network.
  */
 export const failoverCheck: ValidityCheck<CompleteRun> = (run, found) => {
-  const { failovers } = run;
+  const failovers = ofInjectedFaults(run, run.failovers);
   if (failovers.length === 0) {
     return null;
   }

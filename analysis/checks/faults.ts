@@ -1,4 +1,3 @@
-import { formatNameList } from "../../schema/errors.ts";
 import { crashPointWaitMs } from "../../schema/faults/crash-points.ts";
 import { containerDowntimeMs } from "../../schema/faults/evidence.ts";
 import { faultTraits, targetMemberCount } from "../../schema/faults/faults.ts";
@@ -54,8 +53,9 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
       evidence.diskActivity !== undefined && crashPointWaitMs(evidence) > 0 ? fixes.crashPoint : fixes.look;
     const usual = evidence.answers === undefined ? ofFault : fixes.request;
     const hasWaited = hasUnknownStart(planned.when) && evidence.plannedAtMs >= measureFromMs + planned.atMs;
-    const fix = hasWaited && actedAtMs === null ? missed : usual;
-    found.failure(`${name} was not applied: ${evidence.reason ?? "the conductor gives no reason"}.`, fix);
+    const text = `${name} was not applied: ${evidence.reason ?? "the conductor gives no reason"}.`;
+    if (hasWaited && actedAtMs === null) found.missingEvent(text, missed);
+    else found.failure(text, usual);
     return;
   }
   if ("links" in planned) {
@@ -75,7 +75,7 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
   }
   if (planned.until !== undefined && !evidence.endedByEvent) {
     const event = `the event ${planned.until.event} of fault ${planned.until.after + 1}`;
-    found.failure(
+    found.missingEvent(
       `${name} was to last until ${event}, which did not occur within ${formatMs(planned.forMs ?? 0)}.`,
       fixes.event,
     );
@@ -202,13 +202,6 @@ function checkRestart(planned: PlannedMemberFault, { members }: FaultEvidence, f
       else if (downMs - forMs > validityThresholds.downtimeOverrunMs) found.warning(text, fixes.overran);
     }
     if (replacementUid === uid) found.failure(`${name}: ${pod} was not replaced.`, fixes.look);
-  }
-  const unready = members.flatMap(({ pod, goneAtMs, readyAtMs }) =>
-    goneAtMs !== null && readyAtMs === null ? pod : [],
-  );
-  if (unready.length > 0) {
-    const text = `${name}: ${formatNameList(unready)} ${unready.length === 1 ? "was" : "were"} not ready again before the run ended.`;
-    found.warning(text, fixes.measureLonger);
   }
 }
 

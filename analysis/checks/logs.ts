@@ -41,11 +41,11 @@ export const logLinesCheck: ValidityCheck<CompleteRun> = ({ objectives, conducto
 };
 
 /**
- * Warns of crashes inside a running container. Kubernetes counts only container restarts, so these crashes need other
- * evidence.
+ * Finds crashes inside a running container. Kubernetes counts only container restarts, so a run with such a crash passes
+ * only if an objective judges its log line or allows that many restarts.
  */
 export const hiddenRestartsCheck: ValidityCheck<CompleteRun> = (
-  { experiment: { network, workload }, conductor, crashReports },
+  { experiment: { network, workload }, conductor, crashReports, objectives, logged },
   found,
 ) => {
   const pods = conductor.members?.pods ?? [];
@@ -62,13 +62,18 @@ export const hiddenRestartsCheck: ValidityCheck<CompleteRun> = (
   const [first] = unseen;
   if (first !== undefined) {
     const text = `A process in ${first.pod} crashed while its container kept running, so \`restarts\` does not count it: "${first.text.slice(0, 200)}".`;
-    found.warning(text, hiddenRestartsFix);
+    const isJudged =
+      objectives.some(({ metric, max = Infinity }) => metric === "restarts" && max >= unseen.length) ||
+      logged.some((lines) =>
+        lines.first.some(({ pod, atMs }) => pod === first.pod && Math.abs(atMs - first.atMs) <= exitDetectionMs),
+      );
+    if (!isJudged) found.all.push({ severity: "failure", text, fix: hiddenRestartsFix, property: "readiness" });
   }
   const loops = systemOf(network)
     .warnings(network, workload)
     .filter(({ rule }) => rule === hiddenRestartsRule);
   if (first === undefined) for (const { path, rule } of loops) found.warning(`${path}: ${rule}`, hiddenRestartsFix);
-  return found.all.length === 0 ? null : "Crashes inside a container are not counted.";
+  return found.all.length + unseen.length === 0 ? null : "Crashes inside a container are not counted.";
 };
 
 /** The maximum time that the conductor needs to detect that a container has exited. */

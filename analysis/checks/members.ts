@@ -15,7 +15,6 @@ export type RunInCluster = RunExecution & Pick<RunData, "experiment" | "environm
 const fixes = reasons.members;
 /** The wait for a node above which a member is down noticeably longer than the experiment specifies. */
 const maxSchedulingWaitMs = 15_000;
-const maxUnreadyWarnings = 3;
 
 /** Checks that no member was removed by something outside the experiment, such as a node failure or an eviction. */
 export const membersCheck: ValidityCheck<RunInCluster> = (run, found) => {
@@ -59,9 +58,6 @@ export const membersCheck: ValidityCheck<RunInCluster> = (run, found) => {
       fixes.schedule,
     );
   }
-  for (const { name, sinceMs } of unreadyContainers(run, startAtMs).slice(0, maxUnreadyWarnings)) {
-    found.warning(`${name} stopped being ready ${timeOf(sinceMs)}, and did not recover.`, fixes.unready);
-  }
   const voters = new Set(withoutGroupPods(run.spec.endpoints).map(({ pod }) => pod));
   const shared = sharedNodeText(
     firstPods(placementOf(run)).filter(({ pod }) => voters.has(pod)),
@@ -70,24 +66,6 @@ export const membersCheck: ValidityCheck<RunInCluster> = (run, found) => {
   if (shared !== undefined) found.warning(`${shared}.`, fixes.spread);
   return `${plural(members.pods.length, "pod")} of the network; none was deleted or replaced from outside the experiment.`;
 };
-
-/**
- * Returns the containers that became unready during the load and stayed so without exiting. No operation may reach
- * such a container, so nothing else would reveal it. The check of the faults reports pods that did not recover from one.
- */
-function unreadyContainers({ spec, conductor }: RunExecution, startAtMs: number) {
-  const endMs = startAtMs + spec.phases.warmupMs + spec.phases.measureMs;
-  const unrecovered = conductor.faults.flatMap(({ members }) => members.filter(({ readyAtMs }) => readyAtMs === null));
-  const pods = (conductor.members?.pods ?? []).filter(
-    ({ pod, goneAtMs }) => goneAtMs === null && unrecovered.every((member) => member.pod !== pod),
-  );
-  return pods.flatMap(({ pod, containers, ends }) =>
-    containers.flatMap(({ name, unreadySinceMs: sinceMs = endMs }) => {
-      const hasExited = ends.some(({ container, atMs }) => container === name && atMs >= sinceMs);
-      return sinceMs < endMs && !hasExited ? [{ name: `container ${name} of ${pod}`, sinceMs }] : [];
-    }),
-  );
-}
 
 /** Formats a time relative to the start of the measure phase. */
 const timeText = (ms: number): string =>

@@ -80,16 +80,24 @@ export function reportValidity(
   const reported = outcomes.map(({ failures, warnings, ...outcome }) => ({
     ...outcome,
     failures: failures.filter((failure) => !irrelevant.includes(failure)),
-    warnings: [...failures.filter((failure) => irrelevant.includes(failure)), ...warnings],
+    warnings: [...failures.filter((failure) => irrelevant.includes(failure)).map(afterFailure), ...warnings],
   }));
   return {
     reasons: decision.reasons.map(toReason),
-    warnings: [...overruled, ...data.warnings, ...reported.flatMap(({ warnings }) => warnings)].map(toReason),
+    warnings: [...overruled.map(afterFailure), ...data.warnings, ...reported.flatMap(({ warnings }) => warnings)].map(
+      toReason,
+    ),
     checks: reported.map(toCheckResult),
   };
 }
 
-const toReason = ({ property: _, ...reason }: ValidityFailure): Reason => reason;
+/** The usual advice for missing evidence, such as a waiver, is wrong if the failure of the run explains the gap. */
+const afterFailure = (failure: ValidityFailure): ValidityFailure =>
+  failure.property === undefined || failure.machine
+    ? failure
+    : { ...failure, fix: "The failure may have destroyed this evidence, so fix the failure first." };
+
+const toReason = ({ property: _, missesEvent: __, ...reason }: ValidityFailure): Reason => reason;
 
 function toCheckResult({ check, title, text, isSkipped, failures, warnings }: CheckOutcome): CheckResult {
   const findingsText = [...failures, ...warnings].map((finding) => finding.text).join(" ");
@@ -162,12 +170,13 @@ function runCheck<Run extends RunExecution>(
   const findingsOf = (severity: "failure" | "warning"): ValidityFailure[] =>
     found.all
       .filter((finding) => finding.severity === severity)
-      .map(({ text, fix, machine, property, check = name }) => ({
+      .map(({ text, fix, machine, property, missesEvent, check = name }) => ({
         check,
         text: upperFirst(text),
         fix,
         ...(machine && { machine }),
         ...(property !== undefined && { property }),
+        ...(missesEvent && { missesEvent }),
       }));
   const skipped = run === null ? "Not checked, because the results are incomplete." : "Not applicable to this run.";
   return {

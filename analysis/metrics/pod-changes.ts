@@ -1,13 +1,13 @@
 import { podChanges } from "../../schema/results/pod-changes.ts";
 import type { ConductorResult, Environment } from "../../schema/results/run-files.ts";
 import type { ObjectiveResult, PodChange } from "../../schema/results/summary.ts";
-import { twinPods } from "../../schema/run/spec.ts";
+import { exemptPods } from "../../schema/run/spec.ts";
 import type { MeasuredRun, RunExecution } from "../measured-run.ts";
 import { plural } from "../report/format.ts";
 
-/** Returns the unexpected exits of all pods except twins, which are not evaluated. */
+/** Returns the unexpected exits of all pods except those that are not judged. */
 export const unexpectedExits = (run: RunExecution): PodChange[] =>
-  podChanges(run).filter(({ by, pod }) => by === "itself" && !twinPods(run.spec).includes(pod));
+  podChanges(run).filter(({ by, pod }) => by === "itself" && !exemptPods(run.spec).includes(pod));
 
 /** Returns an implicit missed objective if a member crashed and the experiment has no objective on `restarts`. */
 export function impliedRestartObjectives(

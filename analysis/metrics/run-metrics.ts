@@ -29,6 +29,10 @@ interface RunMetric {
   readonly whyEmpty?: (run: MeasuredRun) => string | undefined;
 }
 
+/** Selects the results of the faults that started, from one result for each fault. */
+export const ofInjectedFaults = <Result>({ conductor }: MeasuredRun, results: readonly Result[]): Result[] =>
+  results.filter((_, position) => conductor.faults[position]?.actedAtMs !== null);
+
 /**
  * The run-level metrics, named as in schema/objectives/metrics.ts. The operation ratios are computed in
  * {@link computeMetrics} instead.
@@ -39,7 +43,8 @@ const runMetrics: Readonly<Record<string, RunMetric>> = {
       run.conductor.members === undefined ? "the members were not watched" : unexpectedExits(run).length,
   },
   failover: {
-    value: ({ failovers }) => {
+    value: (run) => {
+      const failovers = ofInjectedFaults(run, run.failovers);
       if (failovers.length === 0) return "no fault was injected";
       if (failovers.some(({ state }) => state === "not-recovered")) return Number.POSITIVE_INFINITY;
       return failovers.some(({ state }) => state === "unknown")
@@ -48,7 +53,8 @@ const runMetrics: Readonly<Record<string, RunMetric>> = {
     },
   },
   gap: {
-    value: ({ effects }) => {
+    value: (run) => {
+      const effects = ofInjectedFaults(run, run.effects);
       const gaps = effects.flatMap((effect) => effect?.gap_ms ?? []);
       return gaps.length > 0 && gaps.length === effects.length
         ? Math.max(...gaps)

@@ -15,6 +15,11 @@ export function conclusion(summary: Summary): string {
   }
 }
 
+/** Returns one sentence on what a passing run cannot show, or an empty string. */
+export function blindSpotsText({ verdict, blind_spots: blindSpots = [] }: Summary): string {
+  return verdict !== "pass" || blindSpots.length === 0 ? "" : `This experiment cannot see ${blindSpots.join("; ")}.`;
+}
+
 const countWithVerb = (count: number, one: string, many?: string): string =>
   `${plural(count, one, many)} ${count === 1 ? "was" : "were"}`;
 

@@ -121,5 +121,5 @@ function describeNoFailover({ clients, meanwhile }: Fault): string {
 function describeIsolatedMembers({ clients, failover_ms: failoverMs }: Fault): string {
   if (clients?.state === "not-recovered") return "; members that were cut off did not recover";
   if (clients?.ms == null || clients.ms === failoverMs) return "";
-  return `; members that were cut off recovered after ${formatMs(clients.ms)}`;
+  return `; members that were cut off acknowledged writes again after ${formatMs(clients.ms)}`;
 }

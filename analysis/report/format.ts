@@ -223,3 +223,9 @@ export function formatNames(names: readonly string[]): string {
   const shown = names.length > 5 ? [...names.slice(0, 4), `${formatCount(names.length - 4)} others`] : names;
   return new Intl.ListFormat("en-GB").format(shown);
 }
+
+/** Formats a number of pods, such as `4 members` or `4 members and 3 other pods`. The pods of groups are not members. */
+export function formatMembersAndOthers(members: number, others: number): string {
+  if (others === 0) return plural(members, "member");
+  return members === 0 ? plural(others, "pod") : `${plural(members, "member")} and ${plural(others, "other pod")}`;
+}

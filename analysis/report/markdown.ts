@@ -1,6 +1,6 @@
 import type { Summary, TextTable } from "../../schema/results/summary.ts";
 import { failureAdvice, orderedReasons } from "./advice.ts";
-import { conclusion } from "./conclusion.ts";
+import { blindSpotsText, conclusion } from "./conclusion.ts";
 import { describeFaults } from "./fault-narrative.ts";
 import { plural, upperFirst } from "./format.ts";
 import { formatKeyFigure, keyFigures, runOriginText, verdictLabels } from "./headline.ts";
@@ -28,7 +28,7 @@ export function renderMarkdown(summary: Summary): string {
     summaryTable(requirementsTable(summary)),
     proofTable(firstViolation(summary)?.violation.proof),
     reasonList(orderedReasons(summary)),
-    withCode(failureAdvice(summary)),
+    withCode(failureAdvice(summary) || blindSpotsText(summary)),
     keyFigures(summary)
       .map((one) => `**${escapeMarkdown(formatKeyFigure(one))}** ${escapeMarkdown(one.name)}`)
       .join(" · "),

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters, styleText } from "node:util";
 import type { Reason, Summary, TextTable, Verdict } from "../../schema/results/summary.ts";
 import { failureAdvice, orderedReasons } from "./advice.ts";
-import { conclusion } from "./conclusion.ts";
+import { blindSpotsText, conclusion } from "./conclusion.ts";
 import { failureRows } from "./failures.ts";
 import { describeFaults } from "./fault-narrative.ts";
 import { plural } from "./format.ts";
@@ -61,6 +61,7 @@ export function renderSummary(summary: Summary, options: TerminalRenderOptions):
     requirementRows(requirementsOf(summary), options.width, paint),
     proof === undefined ? "" : proofTable(proof, maxEvidenceRows, paint),
     reasonList("Why the run is invalid", mainReason === undefined ? [] : [mainReason], paint, wrap),
+    wrap(blindSpotsText(summary), 0),
     lines(wrap(failureAdvice(summary), 0), options.report === undefined ? "" : `Report: ${options.report}`),
   ];
   return `${[...details, ...verdict].filter((section) => section !== "").join("\n\n")}\n`;

@@ -19,7 +19,7 @@ import {
 } from "../../schema/results/run-files.ts";
 import type { Reason } from "../../schema/results/summary.ts";
 import { type MetricsFile, metricsFileSchema, metricsVersion } from "../../schema/results/telemetry-files.ts";
-import { type RunSpec, runSpecSchema, runSpecVersion, twinPods } from "../../schema/run/spec.ts";
+import { exemptPods, type RunSpec, runSpecSchema, runSpecVersion } from "../../schema/run/spec.ts";
 import { observationStorages } from "../checkers/stored-observations.ts";
 import { reasons } from "../checks/check-texts.ts";
 import { addEncodedHistogram, emptyHistogram } from "../metrics/histogram.ts";
@@ -178,9 +178,9 @@ export async function readRun(folder: string): Promise<RunData> {
   );
 
   const patterns = experiment?.objectives.flatMap(({ log }) => log ?? []) ?? [];
-  const twins = spec === null ? [] : twinPods(spec);
+  const exempt = spec === null ? [] : exemptPods(spec);
   const readLogs = () =>
-    readPart(folder, logFile, () => countMatchingLines(folder, [crashReport, ...patterns], undefined, twins));
+    readPart(folder, logFile, () => countMatchingLines(folder, [crashReport, ...patterns], undefined, exempt));
   const [crashes, ...logged] =
     conductor?.logs === undefined
       ? []

@@ -1,12 +1,12 @@
 import type { Violation } from "../../analysis/checkers/judgement.ts";
 import { formatNames } from "../../analysis/report/format.ts";
 import { type Branch, type FinalBlockResult, type FinalBlocks, shortHash } from "./final-blocks.ts";
-import { type ChainFindings, type ChainRun, formatRunTime } from "./run.ts";
+import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
 
 const maxShownHeights = 5;
 
 /**
- * Adds a violation if members finalized different blocks at the same height.
+ * Adds a violation if members finalized different blocks at the same height, or returned different contents for one.
  *
  * @param context Clauses to append to the violation message
  */
@@ -18,9 +18,16 @@ export function judgeAgreement(
 ): void {
   const forked = blocks.heights.filter((height) => blocks.differ(height, "first") || blocks.differ(height, "last"));
   findings.metrics.forked_heights = forked.length;
-  if (forked.length === 0) return;
-  const fork = describeFork(run, blocks, forked);
-  findings.violations.push({ ...fork, text: [fork.text, ...context].join("; ") });
+  const { differentBodies, conflictingBodies } = run.all;
+  const cause = "members list different transactions for one hash";
+  if (forked.length > 0) {
+    const fork = describeFork(run, blocks, forked);
+    findings.violations.push({ ...fork, text: [fork.text, ...context].join("; ") });
+  } else if (conflictingBodies !== undefined) {
+    findings.violations.push({ kind: "different-blocks", cause, text: `${cause}: ${conflictingBodies}` });
+  } else if (differentBodies !== null) {
+    findings.unknown.push({ text: `${cause}: ${differentBodies}.`, fix: fixes.bodies, property: "agreement" });
+  }
 }
 
 function describeFork(run: ChainRun, blocks: FinalBlocks, forked: readonly number[]): Violation {

@@ -1,7 +1,8 @@
 import type { MeasuredSystem } from "../../schema/checkers/measured-system.ts";
 import { anyPercentile, splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { BuiltInChecker } from "../checker.ts";
-import { defaultSettleMs, finishLimitMs } from "./poll-timing.ts";
+import { defaultSettleMs } from "../shared/settle-limit.ts";
+import { finishLimitMs } from "./poll-timing.ts";
 import type { ChainObservations } from "./read-observations.ts";
 import { chainTables } from "./tables.ts";
 import { chainTerms, propertyTitles } from "./terms.ts";
@@ -63,6 +64,22 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
       strict: true,
     },
     "stalled-chain": { description: "The chain stopped finalizing blocks.", property: "recovery" },
+    "silent-validator": {
+      description: "A validator stopped taking part.",
+      property: "participation",
+      sharesName: true,
+    },
+    "double-signing": {
+      description: "An honest validator signed conflicting votes.",
+      property: "equivocation",
+      sharesName: true,
+    },
+    "different-blocks": {
+      description: "Members returned different contents for one block.",
+      property: "agreement",
+      sharesName: true,
+    },
+    "vanished-blocks": { description: "A member lost final blocks.", property: "retention", sharesName: true },
     "stuck-member": {
       description: "A member did not catch up.",
       property: "catch-up",
@@ -140,7 +157,9 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
     const log = system.judged?.lost_entries && ({ isLog: true } as const);
     const waived =
       ["agreement", "retention"].some((name) => waive.includes(name)) && ({ allowsConflicts: true } as const);
-    const spec = { chain: { depth, settleMs, operations: [...transactionOperationsOf(system)], ...log, ...waived } };
+    const silence = waive.includes("participation") && ({ allowsSilence: true } as const);
+    const operations = [...transactionOperationsOf(system)];
+    const spec = { chain: { depth, settleMs, operations, ...log, ...waived, ...silence } };
     return { spec, afterLoadMs: settleMs + finishLimitMs };
   },
   record: async (worker) => {

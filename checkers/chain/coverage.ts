@@ -12,7 +12,7 @@ import {
   lastErrorClause,
   podNameOf,
 } from "./run.ts";
-import { never } from "./settle-period.ts";
+import { faultReleaseTimes, never } from "./settle-period.ts";
 
 /** The minimum fraction of the run's final heights that must have been compared. */
 const minComparedShare = 0.9;
@@ -46,13 +46,8 @@ export function judgeCoverage(
   if (all.ambiguousHeight !== undefined) {
     const text = `the block at height ${all.ambiguousHeight} was returned with different parents, so equal hashes do not prove equal chains.`;
     findings.unknown.push({ text, fix: fixes.section, property });
-  } else if (all.hole !== undefined) {
-    const { member, from, to } = all.hole;
-    findings.warnings.push({
-      text: `${podNameOf(run, member)} returned no block at heights ${from} to ${to}, although its later blocks build on blocks there.`,
-      fix: "That is normal after a state sync. Otherwise, read the member's log.",
-    });
   }
+  const hole = judgeHole(run, findings);
   const shared = blocks.heights.filter((height) => blocks.memberCountAt(height) >= (isSingleMember ? 1 : 2));
   const counts = members.map(({ endpoint }, memberIndex) => ({
     endpoint,
@@ -64,12 +59,29 @@ export function judgeCoverage(
     least && least.read < minComparedShare * shared.length - 1
       ? ` (${formatCount(least.read)} of them at ${least.endpoint.pod})`
       : "";
-  const text = `${plural(shared.length, terms.finalHeight)} ${shared.length === 1 ? "was" : "were"} compared at ${formatPodCount(readers)}${fewest}`;
+  const text = `${plural(shared.length, terms.finalHeight)} ${shared.length === 1 ? "was" : "were"} compared at ${formatPodCount(readers)}${fewest}${hole}`;
   if (isSingleMember) findings.notApplicable.push("agreement");
   else if (shared.length > 0) findings.held.agreement = text;
   else if (doubt === undefined)
     findings.unknown.push({ text: `no ${terms.finalBlock} was read from two members.`, fix: fixes.logs, property });
   return text;
+}
+
+/**
+ * A member that fell behind during a fault may skip blocks with a state sync. Any other hole in its storage may be lost
+ * data.
+ *
+ * @returns a clause that describes a hole that a fault explains, or an empty string
+ */
+function judgeHole(run: ChainRun, findings: ChainFindings): string {
+  const { hole, ambiguousHeight } = run.all;
+  if (hole === undefined || ambiguousHeight !== undefined) return "";
+  const endpoint = run.spec.endpoints.find(({ ordinal }) => ordinal === hole.member);
+  const text = `${podNameOf(run, hole.member)} returned no block at heights ${hole.from} to ${hole.to}`;
+  if (faultReleaseTimes(run.faults, endpoint).length > 0) return `; after a fault, ${text}`;
+  const doubt = `${text}, although its later blocks build on blocks there and no fault explains that.`;
+  findings.unknown.push({ text: doubt, fix: fixes.hole, property: "retention" });
+  return "";
 }
 
 type CoverageProblem = { readonly text: string; readonly fix: string };

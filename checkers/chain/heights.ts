@@ -108,7 +108,17 @@ export class HeightTimeline {
   }
 
   at(atMs = Number.POSITIVE_INFINITY): HeightSample {
+    return this.sampleAt(this.#indexAt(atMs));
+  }
+
+  /** Returns every head or final height that the member had in a period. */
+  heightsDuring(kind: "head" | "final", fromMs: number, toMs: number): number[] {
+    const first = this.#indexAt(fromMs);
+    return Array.from({ length: this.#indexAt(toMs) - first + 1 }, (_, offset) => this.sampleAt(first + offset)[kind]);
+  }
+
+  #indexAt(atMs: number): number {
     const { time_us } = this.#table.data;
-    return this.sampleAt(firstIndex(this.length, (index) => (time_us[this.#rows[index] ?? 0] ?? 0) > atMs * 1000) - 1);
+    return firstIndex(this.length, (index) => (time_us[this.#rows[index] ?? 0] ?? 0) > atMs * 1000) - 1;
   }
 }

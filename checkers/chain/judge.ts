@@ -2,6 +2,7 @@ import type { BuiltInJudgement } from "../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/cpu-starvation.ts";
 import { formatCount, formatMs, formatTenths } from "../../analysis/report/format.ts";
+import type { MeasuredSystem } from "../../schema/checkers/measured-system.ts";
 import { comparedPods, podsWithChain, withoutGroupPods } from "../../schema/network/groups.ts";
 import { isTwin } from "../../schema/network/validators.ts";
 import { splitMetric } from "../../schema/objectives/metric-names.ts";
@@ -14,16 +15,19 @@ import { judgeCoverage } from "./coverage.ts";
 import { FinalBlocks } from "./final-blocks.ts";
 import { HeightTimeline, PeakHeight } from "./heights.ts";
 import { whyMisconfigured, whyTablesIncomplete } from "./observation-checks.ts";
+import { judgeEquivocation, judgeParticipation } from "./participation.ts";
 import { longestQuorumGapMs } from "./quorum-gap.ts";
 import type { ChainObservations } from "./read-observations.ts";
 import { judgeRecovery } from "./recovery.ts";
 import { chainSection } from "./report-section.ts";
 import { judgeRetention } from "./retention.ts";
 import { type ChainFindings, type ChainRun, emptyFindings, fixes } from "./run.ts";
+import { signedBlocksOf } from "./signed-blocks.ts";
 import { type ChainProperty, propertyTitles, termsOf } from "./terms.ts";
 import { TransactionLookup } from "./transaction-lookup.ts";
 import { judgeTransactions, reportReversals } from "./transactions.ts";
 import { describeByzantineShare, judgeTwins } from "./twins.ts";
+import { exemptValidators } from "./validator-watch.ts";
 
 const maxMemberRows = 12;
 
@@ -41,7 +45,19 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
   const findings = emptyFindings();
   const hasTransactions = run.workers.some(({ chain_transactions }) => chain_transactions.rows > 0);
   if (twins.length === 0) findings.notApplicable.push("twins");
-  if (!hasTransactions) findings.notApplicable.push("inclusion", "uniqueness");
+  if (!hasTransactions) {
+    findings.notApplicable.push("inclusion", "uniqueness");
+    findings.blindSpots.push(`lost ${run.terms.transactions}: no operation of the workload has \`transaction\``);
+  }
+  const system = systemOf(experiment.network);
+  const finality = system.finality?.(experiment.network);
+  // The evm preset finds validators only in the blocks of some consensus algorithms.
+  const { proposer, signers } = run.all.chain_validators.texts;
+  const namesValidators = finality?.namesValidators || proposer.length > 0 || signers.some((names) => names !== "");
+  if (!namesValidators) findings.notApplicable.push("participation");
+  if (!finality?.hasEvidence) findings.notApplicable.push("equivocation");
+  if (!settings.isLog)
+    findings.blindSpots.push(...blindSpotsOf(system, namesValidators, finality?.hasEvidence === true));
   const misread = whyTablesIncomplete(run.workers) ?? whyMisconfigured(run.all);
   if (misread !== undefined) return { ...findings, titles, unknown: [misread], coverage: "", section: () => null };
 
@@ -68,12 +84,24 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
   };
   const haltedUntilMs = isSplit ? undefined : judgeRecovery(run, lookup, limits, findings);
   if (isSplit) skipAfterFork(["recovery", "catch-up"], experiment.waive, findings);
-  else judgeCatchUp(run, members, findings);
+  else judgeCatchUp(run, members, limits, findings);
   if (hasTransactions && isSplit && !isReread) skipAfterFork(["inclusion", "uniqueness"], experiment.waive, findings);
-  else if (hasTransactions) judgeTransactions(run, lookup, Object.keys(systemOf(experiment.network).times), findings);
+  else if (hasTransactions) judgeTransactions(run, lookup, Object.keys(system.times), findings);
   const stall = measureBlockTimes(run, blocks, haltedUntilMs, findings);
-  const weights = systemOf(experiment.network).validators?.weights ?? withoutGroupPods(spec.endpoints).map(() => 1);
-  const quorumGapMs = longestQuorumGapMs(run, weights);
+  const weights = system.validators?.weights ?? withoutGroupPods(spec.endpoints).map(() => 1);
+  const signedBlocks = signedBlocksOf(run, blocks);
+  const expected = { weights, exempt: exemptValidators(spec.endpoints, run.all.identities) };
+  const whyNoValidators = whyValidatorsAreUnjudged(run, isSplit, findings);
+  for (const property of ["participation", "equivocation"] as const) {
+    if (findings.notApplicable.includes(property)) continue;
+    if (run.all.validatorProblem !== undefined) {
+      const text = `the validators of a block could not be read, at ${run.all.validatorProblem}.`;
+      findings.unknown.push({ text, fix: fixes.section, property });
+    } else if (property === "equivocation") judgeEquivocation(run, signedBlocks, expected, findings);
+    else if (whyNoValidators !== undefined) findings.notChecked.participation = whyNoValidators;
+    else judgeParticipation(run, signedBlocks, expected, limits, findings);
+  }
+  const quorumGapMs = longestQuorumGapMs(run, weights, finality?.quorumRule);
   if (quorumGapMs !== undefined) findings.metrics.quorum_gap = quorumGapMs;
 
   const violations = findings.violations.map((one) =>
@@ -93,8 +121,29 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
       return Number.isFinite(findings.metrics[metric]) ? undefined : whyNoValue(run, metric, isSplit, findings);
     },
     section: (summary) =>
-      chainSection(run, podsWithChain(spec.endpoints), { violations, text, tables: findings.tables }, summary),
+      chainSection(
+        run,
+        podsWithChain(spec.endpoints),
+        { violations, text, tables: findings.tables },
+        signedBlocks,
+        summary,
+      ),
   };
+}
+
+function blindSpotsOf({ servesState }: MeasuredSystem, namesValidators: boolean, hasEvidence: boolean): string[] {
+  return [
+    ...(namesValidators ? [] : ["validator participation: `chain.block` has no `signers` or `proposer`"]),
+    ...(namesValidators && !hasEvidence ? ["double signing: `chain.block` has no `evidence`"] : []),
+    ...(servesState === undefined ? ["application state: only blocks are compared"] : []),
+  ];
+}
+
+/** Without one growing chain, a validator has no blocks to take part in. */
+function whyValidatorsAreUnjudged({ terms }: ChainRun, isSplit: boolean, findings: ChainFindings): string | undefined {
+  if (isSplit) return "the members ended on different branches";
+  const hasRecovered = findings.held.recovery !== undefined;
+  return hasRecovered ? undefined : `the ${terms.chain} was not shown to work at the end`;
 }
 
 function createChainRun(

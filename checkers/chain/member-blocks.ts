@@ -69,6 +69,8 @@ export class MemberBlocks {
   hasEmptyHeights = false;
   /** If true, every block that is read is logged, even if it is unchanged. */
   logsRepeats = false;
+  /** The heights of the blocks that were read since {@link logsRepeats} was set. */
+  readonly repeated = new Set<number>();
   readonly #member: WatchedMember;
   readonly #context: BlocksContext;
   /**
@@ -219,6 +221,7 @@ export class MemberBlocks {
     this.#store(height, hash, isFinal || wasFinal);
     this.#everHadBlock[height - this.base] = true;
     if (hash !== known || (isFinal && !wasFinal) || this.logsRepeats) this.#log(height, hash, isFinal);
+    if (this.logsRepeats) this.repeated.add(height);
     if (isFinal) this.highestFinal = Math.max(this.highestFinal, height);
     else if (!wasFinal) this.#queuedFinalUpTo = Math.min(this.#queuedFinalUpTo, height - 1);
     if (isFinal && !wasFinal) this.gapTops.set(height, block.parent);

@@ -3,7 +3,14 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import { UnreadableResponseError } from "../../workloads/core/connector.ts";
 import { GapProofs } from "./gap-proofs.ts";
-import { type BlocksContext, MemberBlocks, maxGapLength, noBlock, type WatchedMember } from "./member-blocks.ts";
+import {
+  type BlockResponse,
+  type BlocksContext,
+  MemberBlocks,
+  maxGapLength,
+  noBlock,
+  type WatchedMember,
+} from "./member-blocks.ts";
 import type { ChainLog } from "./observation-log.ts";
 
 /** The interval at which the latest block is reread while the head does not change. */
@@ -13,6 +20,11 @@ const verifyIntervalUs = 2_000_000;
  * that read.
  */
 const finalReadRetry = { everyUs: 250_000, limitUs: 7_000_000 };
+/** How often a member must deny having its latest final block before that answer is recorded. */
+const maxFinalReadDenials = 8;
+
+/** The number of missing blocks that are requested again at each retry. */
+const maxVanishedReads = 8;
 
 export interface WatchContext extends BlocksContext {
   /** The number of confirmations that make a block final, if the reader cannot query the final height. */
@@ -35,6 +47,8 @@ export class MemberWatch implements WatchedMember {
   stateSinceUs = 0;
   /** Undefined until {@link readFrom} is called. */
   blocks: MemberBlocks | undefined;
+  /** The sampled final blocks that the member no longer returns. `isDenied` if it said that it has no such block. */
+  vanished: { readonly heights: number[]; readonly isDenied: boolean } | undefined;
   readonly #context: WatchContext;
   #gaps: GapProofs | undefined;
   #problem: string | null = null;
@@ -108,25 +122,56 @@ export class MemberWatch implements WatchedMember {
     await this.#reading;
     const { blocks } = this;
     if (blocks === undefined) return;
-    const { clock, signal } = this.#context;
     this.#isPolled = false;
     this.#verifyAtUs = 0;
     blocks.logsRepeats = true;
-    const latest = blocks.highestFinal;
-    const limitUs = clock.nowUs() + finalReadRetry.limitUs;
-    while (this.canRead && latest >= 0 && latest <= this.head && clock.nowUs() < limitUs) {
-      const answer = await blocks.request(latest);
-      blocks.accept(latest, answer, latest <= this.readsAsFinal);
-      if (answer !== "failed") break;
-      await sleepUntil(clock, clock.nowUs() + finalReadRetry.everyUs, signal);
-    }
+    await this.#rereadLatest(blocks);
     await this.#readBlocks();
     const step = Math.max(1, Math.ceil((this.final - blocks.base) / samples));
+    const sampled = new Set<number>();
     for (let height = this.final - step; height >= blocks.base; height -= step) {
       const sample = blocks.blockBelow(height + 1);
-      if (sample !== undefined) blocks.queue.add(sample);
+      if (sample === undefined) continue;
+      sampled.add(sample);
+      blocks.queue.add(sample);
     }
     await this.#readBlocks();
+    await this.#findVanished(blocks, [...sampled]);
+  }
+
+  /** A denial is retried, because a load balancer may have chosen a backend that does not have the block yet. */
+  async #rereadLatest(blocks: MemberBlocks): Promise<void> {
+    const { clock, signal } = this.#context;
+    const latest = blocks.highestFinal;
+    const limitUs = clock.nowUs() + finalReadRetry.limitUs;
+    let denials = 0;
+    while (this.canRead && latest >= 0 && clock.nowUs() < limitUs) {
+      const answer = await blocks.request(latest);
+      const isAboveHead = latest > this.head;
+      const isDenial = answer === "absent" || (answer === "failed" && isAboveHead);
+      if (isDenial) denials += 1;
+      const isLast = typeof answer === "object" || denials >= maxFinalReadDenials;
+      if (!isDenial || (isLast && !isAboveHead)) blocks.accept(latest, answer, latest <= this.readsAsFinal);
+      if (isLast) return;
+      await sleepUntil(clock, clock.nowUs() + finalReadRetry.everyUs, signal);
+    }
+  }
+
+  /** Pruning removes only the oldest blocks, so a block above one that the member still returns must be there too. */
+  async #findVanished(blocks: MemberBlocks, sampled: readonly number[]): Promise<void> {
+    const { clock, signal } = this.#context;
+    const oldest = Math.min(...sampled.filter((height) => blocks.repeated.has(height)));
+    const answers = new Map<number, BlockResponse>();
+    let heights = sampled.filter((height) => height > oldest && !blocks.repeated.has(height));
+    const limitUs = clock.nowUs() + finalReadRetry.limitUs;
+    while (heights.length > 0 && clock.nowUs() < limitUs) {
+      await sleepUntil(clock, clock.nowUs() + finalReadRetry.everyUs, signal);
+      if (!this.canRead) return;
+      for (const height of heights.slice(0, maxVanishedReads)) answers.set(height, await blocks.request(height));
+      heights = heights.filter((height) => typeof answers.get(height) !== "object");
+    }
+    const isDenied = heights.some((height) => answers.get(height) === "absent");
+    if (heights.length > 0) this.vanished = { heights: heights.toReversed(), isDenied };
   }
 
   async #readBlocks(): Promise<void> {

@@ -1,12 +1,14 @@
 import { comparedPods, podsWithChain } from "../../schema/network/groups.ts";
-import { honestMembers, isTwin } from "../../schema/network/validators.ts";
+import { honestMembers, isExempt } from "../../schema/network/validators.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import type { DriverWorker } from "../../workloads/core/recorder.ts";
 import { BlockIndex } from "./block-index.ts";
+import { LagWatch } from "./lag-watch.ts";
 import { noBlock } from "./member-blocks.ts";
 import { MemberWatch, type WatchContext } from "./member-watch.ts";
 import type { ChainLog } from "./observation-log.ts";
 import { pollIntervalMs, rejoinGraceMs } from "./poll-timing.ts";
+import type { ValidatorWatch } from "./validator-watch.ts";
 
 /** The number of blocks from before the run that are also compared. */
 const earlierBlocks = 20;
@@ -27,7 +29,7 @@ const membersPerWorker = 3;
 export class NetworkWatch {
   /** The honest members. The first worker also watches the pods of the groups that follow the chain. */
   readonly members: readonly MemberWatch[];
-  /** Those pods and both copies of each twin (a validator that runs twice with one key), sorted by ordinal. */
+  /** Those pods and those that are not judged, such as twins, sorted by ordinal. */
   readonly watched: readonly MemberWatch[];
   readonly intervalUs: number;
   /** The highest final height when monitoring started, or null until a member has reported a height. */
@@ -35,14 +37,19 @@ export class NetworkWatch {
   /** The highest final height that any member has reported, and the time at which it last increased. */
   peak = -1;
   progressAtUs = 0;
+  /** The times at which that height increased. */
+  readonly progressTimesMs: number[] = [];
+  readonly lags: LagWatch;
   readonly #context: WatchContext;
+  readonly #validators: ValidatorWatch | undefined;
   readonly #polling: Promise<unknown>;
   #isEnded = false;
 
   constructor(
-    { spec, index, over }: Pick<DriverWorker, "spec" | "index" | "over">,
+    { spec, index, over, startUs = 0 }: Pick<DriverWorker, "spec" | "index" | "over" | "startUs">,
     context: WatchContext & { readonly log: ChainLog },
     isLog: boolean,
+    validators: ValidatorWatch | undefined,
   ) {
     const { chain_gaps, chain_twin_heads, chain_twin_blocks, ...tables } = context.log;
     const honest = honestMembers(spec.endpoints);
@@ -53,11 +60,19 @@ export class NetworkWatch {
     const twinLog = { chain_heads: chain_twin_heads, chain_blocks: chain_twin_blocks };
     const twinContext = { ...context, log: twinLog, index: new BlockIndex() };
     const twins = spec.endpoints
-      .filter((endpoint) => index === 0 && isTwin(endpoint))
+      .filter((endpoint) => index === 0 && isExempt(endpoint))
       .map((endpoint) => new MemberWatch(endpoint, twinContext));
     this.watched = [...this.members, ...twins].sort((one, other) => one.endpoint.ordinal - other.endpoint.ordinal);
     this.intervalUs = pollIntervalMs(podsWithChain(spec.endpoints).length) * 1000;
+    this.lags = new LagWatch({
+      startMs: startUs / 1000,
+      lastsMs: spec.phases.warmupMs + spec.phases.measureMs,
+      pods: podsWithChain(spec.endpoints).length,
+      // With depth-based finality, the final height is derived from the head.
+      kinds: context.depth > 0 ? ["head"] : ["head", "final"],
+    });
     this.#context = context;
+    this.#validators = validators;
     this.#polling = Promise.all(this.watched.map((member, memberIndex) => this.#pollLoop(member, memberIndex, over)));
   }
 
@@ -99,9 +114,13 @@ export class NetworkWatch {
       await sleepUntil(clock, atUs);
       atUs = clock.nowUs() + this.intervalUs;
       await member.poll();
+      if (member.state === "ok") await this.#validators?.identify(member.endpoint);
+      const highest = { head: this.highest("head"), final: this.highest("final") };
+      if (!isExempt(member.endpoint)) this.lags.observe(member, highest, clock.nowUs() / 1000);
       if (member.blocks === undefined) this.#startReading();
-      else if (!isTwin(member.endpoint) && member.final > this.peak) {
+      else if (!isExempt(member.endpoint) && member.final > this.peak) {
         this.peak = member.final;
+        this.progressTimesMs.push(clock.nowUs() / 1000);
         if (clock.nowUs() >= member.stateSinceUs + rejoinGraceMs * 1000) this.progressAtUs = clock.nowUs();
       }
     }

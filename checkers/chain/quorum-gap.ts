@@ -1,6 +1,7 @@
 /** Measures halts that the faults do not excuse, because they left enough members to finalize blocks. */
 import { type LinkSet, linksOf } from "../../schema/links/link-set.ts";
 import { withoutGroupPods } from "../../schema/network/groups.ts";
+import { isQuorum } from "../../schema/network/quorum-share.ts";
 import { type Endpoint, endOfFault, type FaultEvidence, startOfFault } from "../../schema/run/spec.ts";
 import type { ChainRun } from "./run.ts";
 import { never } from "./settle-period.ts";
@@ -18,8 +19,13 @@ interface Disruption {
  * undefined if there never was such a quorum.
  *
  * @param weights The voting weight of each member, by ordinal
+ * @param rule The share of that weight that is a quorum
  */
-export function longestQuorumGapMs(run: ChainRun, weights: readonly number[]): number | undefined {
+export function longestQuorumGapMs(
+  run: ChainRun,
+  weights: readonly number[],
+  rule = run.settings.isLog ? "over 1/2" : "over 2/3",
+): number | undefined {
   const disruptions = run.faults.flatMap(disruptionsOf);
   const endMs = run.measureFromMs + run.spec.phases.measureMs;
   const blocks = run.finals.steps.map(({ atMs }) => atMs).filter((atMs) => atMs > run.measureFromMs && atMs < endMs);
@@ -32,7 +38,7 @@ export function longestQuorumGapMs(run: ChainRun, weights: readonly number[]): n
     for (const fromMs of [gapFromMs, ...inGap.map(({ toMs }) => toMs)]) {
       for (const toMs of ends) {
         if (toMs - fromMs <= longestMs) continue;
-        if (!leavesQuorum(run, weights, during(fromMs, toMs))) break;
+        if (!leavesQuorum(run, weights, rule, during(fromMs, toMs))) break;
         longestMs = toMs - fromMs;
       }
     }
@@ -51,7 +57,12 @@ function disruptionsOf(fault: FaultEvidence): Disruption[] {
  * Returns true if enough members have no fault, and no fault on the links between them. It selects the best-connected
  * members first, which can overlook a quorum in an irregular pattern of links.
  */
-function leavesQuorum({ spec, settings }: ChainRun, weights: readonly number[], disruptions: readonly Disruption[]) {
+function leavesQuorum(
+  { spec }: ChainRun,
+  weights: readonly number[],
+  rule: string,
+  disruptions: readonly Disruption[],
+) {
   const linkSets = disruptions.flatMap(({ links }) => links ?? []);
   const healthy = withoutGroupPods(spec.endpoints).filter(({ pod }) => disruptions.every((one) => one.pod !== pod));
   const weightOf = (members: readonly Endpoint[]) =>
@@ -64,5 +75,5 @@ function leavesQuorum({ spec, settings }: ChainRun, weights: readonly number[], 
   const connected: Endpoint[] = [];
   for (const { member } of ranked) if (connected.every((other) => reaches(member, other))) connected.push(member);
   const total = weights.reduce((sum, weight) => sum + weight, 0);
-  return settings.isLog ? 2 * weightOf(connected) > total : 3 * weightOf(connected) > 2 * total;
+  return isQuorum(rule, weightOf(connected), total);
 }

@@ -15,6 +15,8 @@ const watchSummarySchema = z.strictObject({
   exampleTransaction: z.string().nullable(),
   /** Describes the first block for which two members returned different transactions. */
   differentBodies: z.string().nullable(),
+  /** The same for two lists that are not empty and come from pods of one group. */
+  conflictingBodies: z.string().optional(),
   /** The number of replicated log entries that members did not return after the load. Omitted if zero. */
   unreadEntries: z.int().optional(),
   /** The last error from a block request, by member ordinal. */
@@ -33,6 +35,22 @@ const watchSummarySchema = z.strictObject({
   hole: z.strictObject({ member: z.int(), from: z.int(), to: z.int() }).optional(),
   /** The height of a final block whose ancestors no member could return anymore. */
   unlinkedHeight: z.int().optional(),
+  /**
+   * By member ordinal: the end of the last window in which the member kept up with the chain, or 0; the height in
+   * which it was last behind; and how often it fell behind again without a fault, unless it has kept up since.
+   */
+  lags: z
+    .record(
+      z.string(),
+      z.strictObject({ keptUpAtMs: z.number(), behindIn: z.enum(["head", "final"]), relapses: z.int() }),
+    )
+    .optional(),
+  /** The final blocks that a member no longer returned after the load, although it returned an earlier one. */
+  vanished: z.array(z.strictObject({ member: z.int(), heights: z.array(z.int()), isDenied: z.boolean() })).optional(),
+  /** The validator that each member reported to be, by ordinal. Older recorders omit it, and write no `chain_validators`. */
+  identities: z.record(z.string(), z.string()).optional(),
+  /** The first error from reading the validators of a block. */
+  validatorProblem: z.string().optional(),
 });
 export type WatchSummary = z.output<typeof watchSummarySchema>;
 
@@ -45,18 +63,20 @@ export type ChainObservations = WatchSummary & { readonly [Name in ChainTableNam
 export async function readChainObservations({ spec, result, read }: WorkerFiles): Promise<ChainObservations | null> {
   if (spec.chain === undefined) return null;
   const end = await read("worker.json", async () => watchSummarySchema.parse(result.observations?.chain));
-  const observed: Record<string, unknown> = { ...end, chain_gaps: noGaps };
+  const observed: Record<string, unknown> = { ...end };
+  const isAbsent = { chain_gaps: end.rows === undefined, chain_validators: end.identities === undefined };
   for (const [name, { columns }] of Object.entries(chainTables)) {
-    if (name === "chain_gaps" && end.rows === undefined) continue;
-    observed[name] = await read(`${name}.parquet`, (path) =>
-      readTable<ColumnOf<ChainTableName>>(path, columns, result.worker),
-    );
+    observed[name] = isAbsent[name as keyof typeof isAbsent]
+      ? emptyTable(columns)
+      : await read(`${name}.parquet`, (path) =>
+          readTable<ColumnOf<ChainTableName>>(path, columns, result.worker, ["account"]),
+        );
   }
   return observed as ChainObservations;
 }
 
-const noGaps = {
+const emptyTable = (columns: readonly { readonly name: string }[]) => ({
   rows: 0,
-  data: Object.fromEntries(chainTables.chain_gaps.columns.map(({ name }) => [name, new Float64Array()])),
-  texts: {},
-};
+  data: Object.fromEntries(columns.map(({ name }) => [name, new Float64Array()])),
+  texts: Object.fromEntries(columns.map(({ name }) => [name, []])),
+});

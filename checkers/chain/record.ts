@@ -1,7 +1,11 @@
+import { log } from "../../nodes/shared/log.ts";
+import { messageOf } from "../../schema/errors.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import type { BlockReader } from "../../workloads/core/connector.ts";
 import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
+import { endOfFaults, faultPeriods } from "../shared/fault-periods.ts";
+import { endOfStart } from "../shared/operation-history.ts";
 import { BlockIndex } from "./block-index.ts";
 import { rereadEntries } from "./log-reread.ts";
 import type { MemberWatch } from "./member-watch.ts";
@@ -9,15 +13,17 @@ import { NetworkWatch } from "./network-watch.ts";
 import { type ChainLog, newChainLog } from "./observation-log.ts";
 import { finishLimitMs } from "./poll-timing.ts";
 import type { WatchSummary } from "./read-observations.ts";
+import { recurringHalts } from "./recurring-halts.ts";
 import { termsOf } from "./terms.ts";
 import { TransactionWatch } from "./transaction-watch.ts";
+import { ValidatorWatch } from "./validator-watch.ts";
 
 /** The total number of final blocks to reread at the end, across all members. */
 const rereadBlockCount = 400;
 /** The maximum number of positions to read. It limits memory use if a log reports an implausibly large position. */
 const maxPositions = 1_000_000;
 
-type Worker = Pick<DriverWorker, "spec" | "index" | "clock" | "stop" | "over">;
+type Worker = Pick<DriverWorker, "spec" | "index" | "clock" | "stop" | "over" | "startUs" | "status">;
 type Settings = NonNullable<RunSpec["chain"]>;
 
 /** Watches the members from before the load until they have caught up and the worker's transactions are final. */
@@ -31,6 +37,8 @@ class ChainRecorder implements BuiltInRecorder {
   readonly #transactions: TransactionWatch;
   readonly #index: BlockIndex;
   readonly #network: NetworkWatch;
+  /** Only the first worker watches the validators. */
+  readonly #validators: ValidatorWatch | undefined;
   readonly #readsEnded = new AbortController();
   /** The scheduled times of the last operation and of the last failed transaction. */
   #lastDueUs = 0;
@@ -38,6 +46,9 @@ class ChainRecorder implements BuiltInRecorder {
   #waitFromUs = 0;
   #waitUntilUs = Number.POSITIVE_INFINITY;
   #target = -1;
+  readonly #startMs: number;
+  readonly #loadEndMs: number;
+  #faultsEndMs = Number.NEGATIVE_INFINITY;
   /** The heights that every member must reach before the settle period can end early. */
   #goal: { readonly head: number; readonly final: number; readonly peak: number } | undefined;
 
@@ -45,15 +56,19 @@ class ChainRecorder implements BuiltInRecorder {
     const { spec, clock, over } = worker;
     this.#worker = worker;
     this.#settings = settings;
+    this.#startMs = (worker.startUs ?? 0) / 1000;
+    this.#loadEndMs = this.#startMs + spec.phases.warmupMs + spec.phases.measureMs;
     this.#log = newChainLog(worker.index);
     this.#transactions = new TransactionWatch(this.#log, (2 * spec.timeoutMs + 10_000) * 1000);
-    this.#index = new BlockIndex(({ pod }, height, { hash, transactions }, isNew) =>
-      this.#transactions.block({ height, hash }, { pod, transactions }, isNew, clock.nowUs()),
-    );
+    this.#validators = worker.index === 0 ? new ValidatorWatch(this.#log, reader) : undefined;
+    this.#index = new BlockIndex((member, height, { hash, transactions, validators }, isNew) => {
+      this.#transactions.block({ height, hash }, { member, transactions }, isNew, clock.nowUs());
+      if (validators !== undefined) this.#validators?.block({ height, hash }, validators, clock.nowUs());
+    });
     const signal = AbortSignal.any([over, this.#readsEnded.signal]);
     const heightTerm = termsOf(settings).height;
     const context = { reader, clock, depth: settings.depth, heightTerm, log: this.#log, index: this.#index, signal };
-    this.#network = new NetworkWatch(worker, context, settings.isLog === true);
+    this.#network = new NetworkWatch(worker, context, settings.isLog === true, this.#validators);
   }
 
   completed: NonNullable<BuiltInRecorder["completed"]> = (operation) => {
@@ -74,6 +89,10 @@ class ChainRecorder implements BuiltInRecorder {
   async afterLoad(extraMs = 0): Promise<void> {
     const { clock, stop } = this.#worker;
     const network = this.#network;
+    if (this.#worker.index === 0) {
+      if (this.#worker.spec.faults.length > 0) await this.#readEndOfFaults();
+      network.lags.steadyFromMs = Math.max(this.#faultsEndMs, endOfStart(this.#startMs, this.#loadEndMs));
+    }
     this.#waitFromUs = clock.nowUs();
     this.#waitUntilUs = this.#waitFromUs + (this.#settings.settleMs + extraMs) * 1000;
     // A replicated log may have been truncated, and must then grow back to its previous length.
@@ -97,6 +116,9 @@ class ChainRecorder implements BuiltInRecorder {
     const { empty = [], holes: [hole] = [], breaks: [unlinked] = [] } = this.#index.classifyGaps();
     for (const { member, timeUs, from, to } of empty)
       this.#log.chain_gaps.add({ member, time_us: timeUs, from_height: from, to_height: to });
+    const vanished = members.flatMap(({ endpoint, vanished }) =>
+      vanished && !isLog ? { member: endpoint.ordinal, ...vanished } : [],
+    );
     const tables = Object.entries(this.#log);
     const unreadHeight = this.#network.highestUnread();
     const observations: WatchSummary = {
@@ -107,6 +129,7 @@ class ChainRecorder implements BuiltInRecorder {
       isInterrupted: stop.aborted,
       ...(unreadEntries > 0 && { unreadEntries }),
       differentBodies: this.#transactions.differentBodies ?? null,
+      ...(this.#transactions.conflictingBodies && { conflictingBodies: this.#transactions.conflictingBodies }),
       exampleTransaction: this.#transactions.example ?? null,
       blockProblems: Object.fromEntries(
         members.flatMap(({ endpoint, blocks }) => (blocks?.problem ? [[endpoint.ordinal, blocks.problem]] : [])),
@@ -117,10 +140,24 @@ class ChainRecorder implements BuiltInRecorder {
       ...(unreadHeight !== undefined && { unreadHeight }),
       ...(this.#index.ambiguousHeight !== undefined && { ambiguousHeight: this.#index.ambiguousHeight }),
       ...(hole && { hole: { member: hole.member, from: hole.from, to: hole.to } }),
+      lags: this.#network.lags.summary(endUs / 1000),
+      ...(vanished.length > 0 && { vanished }),
+      identities: this.#validators?.identities ?? {},
+      ...(this.#validators?.problem !== undefined && { validatorProblem: this.#validators.problem }),
       ...(unlinked && { unlinkedHeight: unlinked.to + 1 }),
     };
     const files = tables.map(([name, rows]) => [`${name}.parquet`, (path: string) => rows.write(path)]);
     return { observations, files: Object.fromEntries(files) };
+  }
+
+  async #readEndOfFaults(): Promise<void> {
+    try {
+      const { faults, unreadyPods = [] } = await this.#worker.status();
+      this.#faultsEndMs = endOfFaults(faultPeriods(faults, unreadyPods));
+    } catch (error) {
+      log("warn", "the end of the faults is unknown, so the end of the load is assumed", { error: messageOf(error) });
+      this.#faultsEndMs = this.#loadEndMs;
+    }
   }
 
   #isWaitOver(): boolean {
@@ -143,6 +180,7 @@ class ChainRecorder implements BuiltInRecorder {
     const isFinal = ({ height, hash }: { readonly height: number; readonly hash: string }) =>
       members.some(({ head, blocks }) => height <= head && blocks?.finalAt(height) === hash);
     if (!this.#transactions.areAllFinal(isFinal) || network.progressAtUs < this.#progressNeededAfterUs()) return false;
+    if (this.#transactions.mayBeShutOut) return false;
     const head = network.highest("head");
     const final = network.highest("final");
     this.#goal ??= { head, final, peak: network.peak };
@@ -151,7 +189,20 @@ class ChainRecorder implements BuiltInRecorder {
       member.state === "ok" &&
       member.head >= Math.max(goal.peak, Math.min(goal.head, head)) &&
       (this.#settings.depth > 0 || member.final >= Math.max(goal.peak, Math.min(goal.final, final)));
-    return members.every(hasReached);
+    const nowMs = this.#worker.clock.nowUs() / 1000;
+    if (!members.every(hasReached) || !network.lags.areAllKeepingUp(this.#waitFromUs / 1000, nowMs)) return false;
+    const halts = recurringHalts(network.progressTimesMs, this.#settings.depth, network.lags.steadyFromMs, nowMs);
+    return halts.length === 0 && !this.#awaitsValidator(isFinal);
+  }
+
+  #awaitsValidator(isFinal: (block: { readonly height: number; readonly hash: string }) => boolean): boolean {
+    const { spec, clock } = this.#worker;
+    if (this.#validators === undefined || this.#settings.allowsSilence) return false;
+    return this.#validators.awaitsValidator(
+      (block) => block.height > (this.#network.startHeight ?? 0) && isFinal(block),
+      { faultsEndMs: this.#faultsEndMs, loadEndMs: this.#loadEndMs, nowMs: clock.nowUs() / 1000 },
+      spec,
+    );
   }
 
   /**

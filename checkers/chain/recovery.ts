@@ -1,23 +1,17 @@
 import { median } from "../../analysis/metrics/numbers.ts";
 import { formatTenths, plural } from "../../analysis/report/format.ts";
 import { endOfFault } from "../../schema/run/spec.ts";
+import { endOfStart } from "../shared/operation-history.ts";
+import { type Episode, minRelapses, spanOf } from "../shared/relapses.ts";
 import { heightTable } from "./height-table.ts";
+import { haltIntervals, recurringHalts } from "./recurring-halts.ts";
 import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
 import { faultReleaseTimes, never, settleMidpointMs } from "./settle-period.ts";
+import { findShutOut, minPendingTransactions, type ShutOut } from "./shut-out-transactions.ts";
 import type { TransactionLookup } from "./transaction-lookup.ts";
 
 /** The minimum length of a halt that counts as a violation if the experiment does not set `recover`. */
 const minHaltMs = 10_000;
-/**
- * The minimum length of a halt, as a multiple of the median interval between final blocks. The factor is larger for
- * depth-based finality because long intervals occur by chance with proof of work.
- */
-const haltIntervals = { usual: 5, byDepth: 15 };
-/**
- * The minimum number of pending transactions that proves a halt. Fewer transactions may all have been rejected or
- * dropped.
- */
-const minPendingTransactions = 3;
 
 export interface RecoveryLimits {
   /** The experiment's time limit for the first final block after the last fault, in milliseconds. */
@@ -79,7 +73,18 @@ export function judgeRecovery(
   }
   const haltedMs = timesMs.findLast((atMs) => atMs <= end.releasedMs) ?? measureFromMs;
   const resumedMs = timesMs.find((atMs) => atMs > end.releasedMs);
-  const outlastsLoad = end.releasedMs >= measureFromMs + run.spec.phases.measureMs;
+  const shutOut = findShutOut(
+    run,
+    transactions,
+    end.readyMs,
+    haltDeadlineMs(run, end, end.readyMs, recoverMs) - end.readyMs,
+  );
+  const loadEndMs = measureFromMs + run.spec.phases.measureMs;
+  const steadyFromMs = Math.max(end.readyMs, endOfStart(measureFromMs - run.spec.phases.warmupMs, loadEndMs));
+  // Older recorders did not wait to see whether a halt recurs.
+  const halts =
+    run.all.lags === undefined ? [] : recurringHalts(timesMs, run.settings.depth, steadyFromMs, run.all.endMs);
+  const outlastsLoad = end.releasedMs >= loadEndMs;
   if (recoverMs !== undefined && end.hasFaults && resumedMs !== undefined && isTooLong(haltedMs, resumedMs)) {
     const cause = `the ${terms.chain} recovered too late`;
     const detail = `and \`recover\` allows ${formatTenths(recoverMs)}`;
@@ -92,8 +97,15 @@ export function judgeRecovery(
       ? "that is too little to prove a halt"
       : "the members that were ahead did not answer";
     findings.unknown.push({ text: `${silence}; ${why}.`, fix: fixes.halt, property: "recovery" });
+  } else if (shutOut !== undefined) {
+    reportShutOut(run, shutOut, limits, findings);
+  } else if (halts.length > 0) {
+    reportRecurringHalts(run, halts, limits, findings);
   } else if (resumedMs === undefined) {
-    findings.notChecked.recovery = `the load sent no ${terms.transactions}${end.hasFaults ? " after the last fault" : ""}`;
+    const sentAfter = transactions.includedDueMs.all.some((dueMs) => dueMs > end.releasedMs);
+    findings.notChecked.recovery = sentAfter
+      ? `the ${terms.transactions} after the last fault are in ${terms.blocks}, but the ${terms.finalHeight} did not exceed its earlier peak`
+      : `the load sent no ${terms.transactions}${end.hasFaults ? " after the last fault" : ""}`;
   } else {
     const first = `${terms.progress} ${formatTenths(resumedMs - end.releasedMs)} after the last fault; `;
     const growth = `${terms.finalHeight} ${finals.at(never)} at ${formatRunTime(run, timesMs.at(-1) ?? lastMs)}`;
@@ -102,7 +114,7 @@ export function judgeRecovery(
   return pendingWork?.untilMs;
 }
 
-function faultEndTimesOf({ faults, measureFromMs }: ChainRun): FaultEndTimes {
+export function faultEndTimesOf({ faults, measureFromMs }: ChainRun): FaultEndTimes {
   const releases = faultReleaseTimes(faults);
   const releasedMs = Math.max(measureFromMs, ...releases);
   const readyMs = Math.max(releasedMs, ...faults.flatMap((fault) => endOfFault(fault) ?? []));
@@ -163,6 +175,57 @@ function reportHalt(
     proof: heightTable(run, "The members during the halt", members, untilMs - 1),
   });
   return true;
+}
+
+/** Reports halts that no fault explains, if the chain did not run steadily after the last one. */
+function reportRecurringHalts(
+  run: ChainRun,
+  halts: readonly Episode[],
+  limits: RecoveryLimits,
+  findings: ChainFindings,
+): void {
+  const fromMs = halts[0]?.fromMs ?? 0;
+  const cause = `the ${run.terms.chain} halted ${plural(halts.length, "time")} in ${formatTenths(spanOf(halts))} without a fault`;
+  if (limits.wasShortOfCpu(fromMs, run.all.endMs))
+    findings.unknown.push({
+      text: `${cause}, but CPU was short.`,
+      fix: fixes.again,
+      property: "recovery",
+      machine: true,
+    });
+  else if (halts.length < minRelapses)
+    findings.unknown.push({
+      text: `${cause}, and the wait ended too soon afterward.`,
+      fix: fixes.halt,
+      property: "recovery",
+    });
+  else
+    findings.violations.push({
+      kind: "stalled-chain",
+      cause,
+      text: cause,
+      atMs: Math.round(fromMs - run.measureFromMs),
+    });
+}
+
+/** Reports transactions that wait while the chain grows without them. An empty block is no progress for them. */
+function reportShutOut(run: ChainRun, shutOut: ShutOut, limits: RecoveryLimits, findings: ChainFindings): void {
+  const { cause, fromMs, whyUnproved, haveFailed } = shutOut;
+  if (whyUnproved !== undefined && haveFailed) {
+    findings.notChecked.recovery = `${cause}, but ${whyUnproved}`;
+  } else if (whyUnproved !== undefined) {
+    findings.unknown.push({ text: `${cause}, but ${whyUnproved}.`, fix: fixes.backlog, property: "recovery" });
+  } else if (limits.wasShortOfCpu(fromMs, run.all.endMs)) {
+    findings.unknown.push({
+      text: `${cause}, but CPU was short.`,
+      fix: fixes.again,
+      property: "recovery",
+      machine: true,
+    });
+  } else {
+    const text = `${cause}, although it grew to ${run.terms.finalHeight} ${run.finals.at(never)}`;
+    findings.violations.push({ kind: "stalled-chain", cause, text, atMs: Math.round(fromMs - run.measureFromMs) });
+  }
 }
 
 /**

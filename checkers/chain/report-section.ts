@@ -2,10 +2,12 @@ import { heightsChart } from "../../analysis/report/charts/block-heights.ts";
 import { chartFigure } from "../../analysis/report/charts/line-chart.ts";
 import { upperFirst } from "../../analysis/report/format.ts";
 import { type Html, html, htmlTable } from "../../analysis/report/html/markup.ts";
-import { isTwin } from "../../schema/network/validators.ts";
+import { isExempt } from "../../schema/network/validators.ts";
 import type { Summary, TextTable } from "../../schema/results/summary.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
+import type { SignedBlock } from "./duties.ts";
 import { HeightTimeline } from "./heights.ts";
+import { participationChart } from "./participation-chart.ts";
 import type { ChainFindings, ChainRun } from "./run.ts";
 
 const chartPoints = 300;
@@ -20,13 +22,14 @@ export function chainSection(
   run: ChainRun,
   endpoints: RunSpec["endpoints"],
   { violations, text, tables }: Pick<ChainFindings, "violations" | "tables"> & { readonly text: string },
+  signedBlocks: readonly SignedBlock[],
   summary: Summary,
 ): Html {
   const fromMs = -run.spec.phases.warmupMs;
   const toMs = run.all.endMs - run.measureFromMs;
   const honest = HeightTimeline.of(run.all.chain_heads);
   const twins = HeightTimeline.of(run.all.chain_twin_heads);
-  const timelines = endpoints.map((one) => (isTwin(one) ? twins : honest)(one.ordinal));
+  const timelines = endpoints.map((one) => (isExempt(one) ? twins : honest)(one.ordinal));
   const isFinalityDelayed = run.finals.steps.some(({ atMs }) => run.finals.at(atMs) < run.heads.at(atMs));
   const samples = Array.from({ length: chartPoints + 1 }, (_, index) => {
     const atMs = fromMs + ((toMs - fromMs) * index) / chartPoints;
@@ -36,7 +39,11 @@ export function chainSection(
     return { atMs, heights, ...(isFinalityDelayed && final >= 0 && { final }) };
   });
   const proofs = violations.flatMap(({ proof }) => (proof === undefined ? [] : renderTable(proof)));
-  return html`${chartFigure(heightsChart(samples, { ...run, spec: { ...run.spec, endpoints } }, summary, toMs))}
-${proofs}<p>${upperFirst(text)}.</p>
+  const chart = heightsChart(samples, { ...run, spec: { ...run.spec, endpoints } }, summary, toMs);
+  const forks = violations.flatMap(({ kind, atMs }) =>
+    kind === "forked-chain" && atMs !== undefined ? { at: atMs / 1000, label: "fork", color: "var(--ink)" } : [],
+  );
+  return html`${chartFigure({ ...chart, marks: [...(chart.marks ?? []), ...forks] })}
+${participationChart(run, signedBlocks)}${proofs}<p>${upperFirst(text)}.</p>
 ${tables.map(renderTable)}`;
 }

@@ -1,5 +1,6 @@
 import type { Violation } from "../../analysis/checkers/judgement.ts";
 import { formatCount, formatNames, plural, upperFirst } from "../../analysis/report/format.ts";
+import { faultTraits } from "../../schema/faults/faults.ts";
 import type { MemberProgress } from "./catch-up.ts";
 import { type FinalBlocks, shortHash } from "./final-blocks.ts";
 import { PeakHeight } from "./heights.ts";
@@ -42,8 +43,23 @@ export function judgeRetention(
   } else if (whyUncertain !== undefined) {
     const text = `no member had the ${terms.finalBlock} at ${terms.height} ${missing.at(-1)} when the run ended, but ${whyUncertain}.`;
     findings.unknown.push({ text, fix: fixes.settle, property: "retention" });
-  } else addEvidence(run, blocks, members, findings);
+  } else {
+    judgeVanishedBlocks(run, findings);
+    addEvidence(run, blocks, members, findings);
+  }
   return new Set(lost);
+}
+
+/** Reports a member that lost blocks from the middle of its chain. One whose disk was erased may skip them when it syncs. */
+function judgeVanishedBlocks(run: ChainRun, findings: ChainFindings): void {
+  const erased = run.faults.flatMap(({ kind, members }) => (faultTraits[kind]?.erases === "volumes" ? members : []));
+  const found = run.all.vanished?.find(({ member }) => erased.every(({ ordinal }) => ordinal !== member));
+  if (found === undefined) return;
+  const { member, heights, isDenied } = found;
+  const cause = `${podNameOf(run, member)} no longer returns ${plural(heights.length, "final block")} that it had, from height ${heights[0]} on`;
+  const text = `${cause}, although it returns earlier and later ones`;
+  if (isDenied) findings.violations.push({ kind: "vanished-blocks", cause, text });
+  else findings.unknown.push({ text: `${text}.`, fix: fixes.hole, property: "retention" });
 }
 
 /**

@@ -1,6 +1,6 @@
 import type { EvidenceGap, Violation } from "../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
-import { formatTenths, plural } from "../../analysis/report/format.ts";
+import { formatMembersAndOthers, formatTenths } from "../../analysis/report/format.ts";
 import { withoutGroupPods } from "../../schema/network/groups.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
@@ -36,7 +36,7 @@ export interface ChainFindings {
   readonly notApplicable: ChainProperty[];
   readonly violations: Violation[];
   readonly unknown: (EvidenceGap & { readonly property?: ChainProperty })[];
-  readonly warnings: EvidenceGap[];
+  readonly blindSpots: string[];
   readonly tables: TextTable[];
 }
 
@@ -47,7 +47,7 @@ export const emptyFindings = (): ChainFindings => ({
   notApplicable: [],
   violations: [],
   unknown: [],
-  warnings: [],
+  blindSpots: [],
   tables: [],
 });
 
@@ -66,6 +66,13 @@ export const fixes = {
     "Add a partition with `links: twins` that lasts long enough for several blocks to become final. Put every group on a side, or set its `relays: false`.",
   unique: "Make each transaction unique, for example with {value}.",
   settle: "If the member only needs more time, increase network.chain.settle; otherwise read its log.",
+  turn: "Let the faults end earlier or increase network.chain.settle, so that every validator gets its turns. Otherwise, add participation to `waive`.",
+  backlog:
+    "If the chain only needs more time, increase network.chain.settle or lower the rate; otherwise read the members' logs.",
+  lost: "State how many may be lost with an objective such as {metric: lost_transactions, max: 0}, or add inclusion to `waive`.",
+  bodies:
+    "Read that block from both. If some keep only headers, do not compare them, or remove `transactions` from their request.",
+  hole: "Read the member's log. If members may lack blocks, add retention to `waive`.",
   logs: "Read the members' logs.",
   again: "Run the experiment again.",
   transaction:
@@ -75,12 +82,9 @@ export const fixes = {
 export const podNameOf = ({ spec }: ChainRun, ordinal: number): string =>
   spec.endpoints.find((one) => one.ordinal === ordinal)?.pod ?? `member ${ordinal}`;
 
-/** Formats the number of pods, such as `4 members` or `4 members and 3 other pods`. */
 export function formatPodCount(pods: readonly { readonly endpoint: Endpoint }[]): string {
   const members = withoutGroupPods(pods.map(({ endpoint }) => endpoint)).length;
-  const others = pods.length - members;
-  if (others === 0) return plural(members, "member");
-  return members === 0 ? plural(others, "pod") : `${plural(members, "member")} and ${plural(others, "other pod")}`;
+  return formatMembersAndOthers(members, pods.length - members);
 }
 
 /** Formats a time relative to the start of the measure phase. */

@@ -58,6 +58,12 @@ const memberTables = {
       column("member", "INT32", "ordinal of the member that it was sent to, or -1"),
       column("intended_us", "INT64", "when it was due"),
       column("acknowledged", "INT32", "1 if the operation succeeded"),
+      column(
+        "account",
+        "STRING",
+        "the account that signed it, or else the operation's key; absent in older runs",
+        true,
+      ),
     ],
   },
   chain_inclusions: {
@@ -72,10 +78,32 @@ const memberTables = {
  */
 export const chainTables = {
   ...memberTables,
-  chain_twin_heads: { ...memberTables.chain_heads, description: "Like `chain_heads`, for both copies of each twin." },
+  chain_validators: {
+    description:
+      "One row for each block that names validators, and another when a member has further signatures for it.",
+    columns: [
+      worker,
+      column("time_us", "INT64", "when the block was first read"),
+      height,
+      hash,
+      column("proposer", "STRING", "the validator that proposed the block", true),
+      column("signers", "STRING", "the validators whose signatures the block contains, separated by commas"),
+      column(
+        "validators",
+        "STRING",
+        "the validator set, separated by commas; an empty name is an absent validator",
+        true,
+      ),
+      column("evidence", "STRING", "the validators that the block has evidence against, separated by commas"),
+    ],
+  },
+  chain_twin_heads: {
+    ...memberTables.chain_heads,
+    description: "Like `chain_heads`, for both copies of each twin and for removed members.",
+  },
   chain_twin_blocks: {
     ...memberTables.chain_blocks,
-    description: "Like `chain_blocks`, for both copies of each twin.",
+    description: "Like `chain_blocks`, for both copies of each twin and for removed members.",
   },
 } as const;
 

@@ -49,6 +49,8 @@ export const propertyTitles = (terms: ChainTerms, hasFaults = true) => ({
   "catch-up": "Every member catches up",
   inclusion: `Acknowledged ${terms.transactions} are in ${terms.finalChain}`,
   uniqueness: `No ${terms.transaction} is included twice`,
+  participation: "Validators take part until the end",
+  equivocation: "No block has evidence of double signing",
   twins: "Twins were separated while both followed the chain",
 });
 

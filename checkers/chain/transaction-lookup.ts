@@ -12,6 +12,7 @@ export interface OutstandingTransaction {
   readonly id: string;
   readonly operation: string;
   readonly member: number;
+  readonly account: string | undefined;
   readonly dueMs: number;
   /** True if the transaction is in a block that is not final yet. */
   readonly isIncluded: boolean;
@@ -24,6 +25,18 @@ export interface OutstandingTransaction {
    */
   readonly state: "failed" | "lost" | "idle" | "undecided" | "repeated";
 }
+
+/** Returns the parts of the load that a transaction belongs to. A defect can shut out any one of them. */
+export const sourcesOf = ({
+  operation,
+  member,
+  account,
+}: Pick<OutstandingTransaction, "operation" | "member" | "account">) => [
+  "all",
+  `operation:${operation}`,
+  `member:${member}`,
+  ...(account === undefined ? [] : [`account:${account}`]),
+];
 
 /** A transaction in a final block that was later replaced or lost. */
 export interface ReversedTransaction {
@@ -52,6 +65,12 @@ export class TransactionLookup {
   isAnyIncluded = false;
   /** The ID of one acknowledged transaction, for use in messages. */
   example: string | undefined;
+  /** The times at which the acknowledged transactions that are in a block were due. */
+  readonly includedDueMs = new FloatList();
+  /** The time at which the last transaction that is in a block was due, for each of {@link sourcesOf}. */
+  readonly lastIncludedDueMs = new Map<string, number>();
+  /** The last time at which a transaction became final. */
+  lastFinalMs = -never;
   readonly outstanding: OutstandingTransaction[] = [];
   readonly duplicates: { readonly id: string; readonly heights: readonly number[]; readonly atMs: number }[] = [];
   readonly reversals: ReversedTransaction[] = [];
@@ -124,19 +143,13 @@ export class TransactionLookup {
           return isIncluded || dueMs <= decidedAfterMs ? "undecided" : "lost";
         };
         const state = height === undefined ? stateOf() : undefined;
+        const origin = { operation, member: data.member[row] ?? -1, account: texts.account?.[data.account[row] ?? -1] };
+        if (height !== undefined || isIncluded) this.#recordIncluded(sourcesOf(origin), dueMs, acknowledged === 1);
         if (state === undefined) {
           used[code] = (used[code] ?? 0) + 1;
           this.final += 1;
-        } else
-          this.outstanding.push({
-            id,
-            operation,
-            member: data.member[row] ?? -1,
-            dueMs,
-            isIncluded,
-            replacedAt,
-            state,
-          });
+          this.lastFinalMs = Math.max(this.lastFinalMs, finals.reachedAtMs(height ?? 0));
+        } else this.outstanding.push({ ...origin, id, dueMs, isIncluded, replacedAt, state });
         if (dueMs < measureFromMs || state === "idle") continue;
         const finalMs = height === undefined ? never : finals.reachedAtMs(height);
         const includedMs = Math.min(finalMs, seenAtMs.get(this.#chain.get(height ?? -1) ?? "") ?? never);
@@ -153,6 +166,12 @@ export class TransactionLookup {
       const extra = heights[used[code] ?? 0];
       if (extra !== undefined) this.duplicates.push({ id, heights, atMs: finals.reachedAtMs(extra) });
     });
+  }
+
+  #recordIncluded(sources: readonly string[], dueMs: number, isAcknowledged: boolean): void {
+    if (isAcknowledged) this.includedDueMs.push(dueMs);
+    for (const source of sources)
+      this.lastIncludedDueMs.set(source, Math.max(dueMs, this.lastIncludedDueMs.get(source) ?? dueMs));
   }
 
   #recordLatency(name: string, ms: number): void {

@@ -1,5 +1,6 @@
 import { hash as digest } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { normalizeHex } from "../../workloads/core/hex.ts";
 import type { Completed } from "../../workloads/core/load.ts";
 import type { ChainLog } from "./observation-log.ts";
@@ -7,6 +8,7 @@ import type { ChainLog } from "./observation-log.ts";
 const maxIdLength = 100;
 /** The number of recent blocks whose transaction lists are kept for comparison between members. */
 const maxCachedBodies = 64;
+const shutOutUs = 5_000_000;
 
 function transactionIdOf(transaction: string): string {
   const id = normalizeHex(transaction);
@@ -20,7 +22,7 @@ const shortenTransaction = (transaction: string): string =>
 
 type Block = { readonly height: number; readonly hash: string };
 
-type Body = { readonly pod: string; readonly transactions: readonly string[] };
+type Body = { readonly member: Endpoint; readonly transactions: readonly string[] };
 
 /**
  * Finds one worker's transactions in the blocks. A block can arrive before the response that contains the transaction's
@@ -30,6 +32,7 @@ export class TransactionWatch {
   /** A sample transaction from a block. It shows the user the format that the `transaction` setting must produce. */
   example: string | undefined;
   differentBodies: string | undefined;
+  conflictingBodies: string | undefined;
   readonly #bodies = new Map<string, Body>();
   readonly #log: ChainLog;
   readonly #keepUs: number;
@@ -39,13 +42,19 @@ export class TransactionWatch {
   /** The transactions of recent blocks that no operation has been matched to yet, oldest first. */
   readonly #unclaimed = new Map<string, { readonly atUs: number; readonly blocks: Block[] }>();
 
+  /** The time at which the last failed transaction was due, and at which a block last had one of the worker's. */
+  #lastFailedUs = 0;
+  #lastIncludedUs = Number.POSITIVE_INFINITY;
+  #lastBlockUs = 0;
+
   /** @param keepUs The longest time between a block and the end of an operation whose transaction it contains. */
   constructor(log: ChainLog, keepUs: number) {
     this.#log = log;
     this.#keepUs = keepUs;
   }
 
-  completed({ operation, intendedUs, outcome: { transaction, ok, endpoint } }: Completed): void {
+  completed({ operation, intendedUs, outcome }: Completed): void {
+    const { transaction, ok, endpoint, account = outcome.sender ?? null } = outcome;
     const id = transaction === undefined ? null : transactionIdOf(transaction);
     this.#log.chain_transactions.add({
       id,
@@ -53,8 +62,10 @@ export class TransactionWatch {
       member: endpoint,
       intended_us: intendedUs,
       acknowledged: Number(ok),
+      account,
     });
     if (id === null) return;
+    if (!ok) this.#lastFailedUs = Math.max(this.#lastFailedUs, intendedUs);
     if (ok) this.#pending.add(id);
     if (!this.#blocksByTransaction.has(id)) this.#blocksByTransaction.set(id, []);
     for (const block of this.#unclaimed.get(id)?.blocks ?? []) this.#include(id, block);
@@ -62,10 +73,10 @@ export class TransactionWatch {
   }
 
   /** Receives every block that was read. A transaction is in a block if any member lists it there. */
-  block(block: Block, { pod, transactions }: Body, isNew: boolean, atUs: number): void {
+  block(block: Block, { member, transactions }: Body, isNew: boolean, atUs: number): void {
     const known = this.#bodies.get(block.hash);
     if (!isNew && known === undefined) return;
-    const body = { pod, transactions: transactions.map(shortenTransaction) };
+    const body = { member, transactions: transactions.map(shortenTransaction) };
     if (isNew) {
       this.#bodies.set(block.hash, body);
       if (this.#bodies.size > maxCachedBodies) this.#bodies.delete(this.#bodies.keys().next().value ?? "");
@@ -74,7 +85,10 @@ export class TransactionWatch {
       const listed = new Set(known.transactions.map(transactionIdOf));
       const ids = new Set(body.transactions.map(transactionIdOf));
       if (isDeepStrictEqual(listed, ids)) return;
-      this.differentBodies ??= `for block ${block.height}, ${known.pod} returned ${listed.size} transactions and ${body.pod} returned ${ids.size}`;
+      const text = `for block ${block.height}, ${known.member.pod} returned ${listed.size} transactions and ${member.pod} returned ${ids.size}`;
+      this.differentBodies ??= text;
+      // A member may keep only headers, and the pods of a group may format transactions differently.
+      if (listed.size > 0 && ids.size > 0 && known.member.group === member.group) this.conflictingBodies ??= text;
       const added = body.transactions.filter((one) => !listed.has(transactionIdOf(one)));
       this.#bodies.set(block.hash, { ...known, transactions: [...known.transactions, ...added] });
       this.#search(block, added, atUs);
@@ -83,6 +97,7 @@ export class TransactionWatch {
 
   #search(block: Block, transactions: readonly string[], atUs: number): void {
     this.example = transactions[0] ?? this.example;
+    this.#lastBlockUs = atUs;
     for (const [id, unclaimed] of this.#unclaimed) {
       if (unclaimed.atUs > atUs - this.#keepUs) break;
       this.#unclaimed.delete(id);
@@ -103,7 +118,13 @@ export class TransactionWatch {
     return true;
   }
 
+  /** True if transactions have failed for a while without any reaching a block. They may be waiting in a mempool. */
+  get mayBeShutOut(): boolean {
+    return this.#lastFailedUs - this.#lastIncludedUs > shutOutUs;
+  }
+
   #include(id: string, block: Block): void {
+    this.#lastIncludedUs = this.#lastBlockUs;
     this.#blocksByTransaction.get(id)?.push(block);
     this.#log.chain_inclusions.add({ id, ...block });
   }

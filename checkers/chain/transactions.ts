@@ -1,6 +1,7 @@
 import { nearestRank } from "../../analysis/metrics/numbers.ts";
 import { formatCount, plural, upperFirst } from "../../analysis/report/format.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
+import { faultEndTimesOf } from "./recovery.ts";
 import { type ChainFindings, type ChainRun, fixes, formatRunTime, podNameOf } from "./run.ts";
 import { never } from "./settle-period.ts";
 import type { OutstandingTransaction, TransactionLookup } from "./transaction-lookup.ts";
@@ -38,10 +39,6 @@ export function judgeTransactions(
     const text = `the load sent the ${terms.transaction} ${repeated.id} more than once, so a loss cannot be distinguished from a discarded copy.`;
     findings.unknown.push({ text, fix: fixes.unique, property: "inclusion" });
   }
-  if (all.differentBodies !== null) {
-    const text = `Members list different transactions for one hash: ${all.differentBodies}.`;
-    findings.warnings.push({ text, fix: "Read the blocks from these members." });
-  }
   for (const [name, times] of lookup.times) {
     if (skipped.some((time) => name.endsWith(`.${time}`))) continue;
     for (const [percentile, share] of Object.entries(quantiles))
@@ -53,7 +50,7 @@ export function judgeTransactions(
 
 /**
  * Checks that no acknowledged transaction was lost. A replicated log guarantees acknowledged entries. A mempool does
- * not, so a chain may lose transactions unless an objective limits the loss.
+ * not, so a fault may lose transactions unless an objective limits the loss.
  */
 function judgeInclusion(
   run: ChainRun,
@@ -74,7 +71,7 @@ function judgeInclusion(
   if (undecided.length > 0) {
     const text = `${formatTransactionCount(run, undecided.length, "acknowledged ")} may or may not be in ${terms.finalChain}, because their ${terms.blocks} could not be read or were not yet final when the wait ended.`;
     const reportUnknown = { text, fix: `${fixes.pruned} ${fixes.slow}`, property: "inclusion" } as const;
-    (needsAll ? findings.unknown : findings.warnings).push(reportUnknown);
+    if (needsAll) findings.unknown.push(reportUnknown);
     findings.notChecked.inclusion = `${formatCount(undecided.length)} of ${all} could not be decided, and no objective needs them`;
   }
   if (lost.length > 0) {
@@ -87,11 +84,11 @@ function judgeInclusion(
       return;
     }
     findings.tables.push(proof);
-    findings.warnings.push({
-      text: `${formatCount(lost.length)} of ${all} did not reach the final chain.`,
-      fix: "To fail such runs, add the objective {metric: lost_transactions, max: 0}.",
-    });
-    findings.notChecked.inclusion = `${cause}, which counts only with an objective on lost_transactions`;
+    const { hasFaults, readyMs } = faultEndTimesOf(run);
+    const unexplained = lost.filter(({ dueMs }) => !hasFaults || dueMs > readyMs).length;
+    const text = `${cause}, and no fault explains ${unexplained === lost.length ? "that" : `${formatCount(unexplained)} of them`}.`;
+    if (unexplained > 0) findings.unknown.push({ text, fix: fixes.lost, property: "inclusion" });
+    findings.notChecked.inclusion = `${cause} before the last fault ended, which counts only with an objective on lost_transactions`;
   } else if (acknowledged === 0) {
     findings.unknown.push({
       text: `no ${terms.transaction} was acknowledged.`,

@@ -9,6 +9,7 @@ export const durability: BuiltInChecker = {
   properties: {
     durability: { title: "Acknowledged writes are kept" },
     convergence: { title: "No member lacks writes that others have" },
+    integrity: { title: "No read returns the value of another key" },
   },
   metrics: {
     lost_writes: {
@@ -30,6 +31,11 @@ export const durability: BuiltInChecker = {
       property: "durability",
       metric: "lost_writes",
       max: 0,
+    },
+    "foreign-values": {
+      description: "Reads returned the values of other keys.",
+      property: "integrity",
+      sharesName: true,
     },
     "different-data": {
       description: "Members still disagreed after the run.",

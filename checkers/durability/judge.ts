@@ -1,9 +1,11 @@
 import type { BuiltInJudgement, Violation } from "../../analysis/checkers/judgement.ts";
+import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
-import { isGroupPod } from "../../schema/network/groups.ts";
 import type { LostWrite } from "../../schema/results/run-files.ts";
 import { readBackPods } from "../../schema/run/spec.ts";
 import { systemOf } from "../../schema/systems/index.ts";
+import { withIntegrity } from "./judge-integrity.ts";
+import { unreadableMembers } from "./silent-members.ts";
 import {
   causeTexts,
   detectableLossText,
@@ -15,32 +17,36 @@ import {
 import { durabilityOf } from "./totals.ts";
 import { assessReadBack } from "./validity.ts";
 
-/** Sums the read-back results of all workers. Returns undefined if the run has no writes that can be read back. */
-export function judge(run: MeasuredRun): BuiltInJudgement | undefined {
-  const totals = durabilityOf(run.workers);
+export function judge(run: AnalyzedRun): BuiltInJudgement | undefined {
+  const judgement = judgeReadBack(run);
+  return judgement && withIntegrity(judgement, run);
+}
+
+/** Sums the read-back results of all workers. */
+function judgeReadBack(run: MeasuredRun): BuiltInJudgement | undefined {
+  const totals = durabilityOf(run.workers, run.spec.endpoints);
   const properties = applicableProperties(run);
   const assessment = {
     ...assessReadBack(run, totals, properties),
     notApplicable: ["durability", "convergence"].filter((name) => !properties.includes(name)),
   };
   if (totals === null) {
-    if (properties.length === 0) return undefined;
+    if (properties.length === 0) return withoutReadBack(run);
     const why = "no worker read its writes back";
     return { metrics: {}, ...assessment, coverage: `${why}.`, explain: () => why, section: () => null };
   }
   const { acknowledged, lost, missing, examples = [] } = totals;
   const causes = causeTexts(totals);
-  // The texts identify pods by their ordinals, which do not appear in the name of a group's pod.
-  const podNames = run.spec.endpoints
-    .filter((pod) => isGroupPod(pod) && totals.members?.some((one) => one.ordinal === pod.ordinal && one.lacks > 0))
-    .map(({ ordinal, pod }) => `; member ${ordinal} is ${pod}`)
-    .join("");
   const violation = (kind: string, caption: string, isLost: boolean): Violation => {
     const matching = examples.filter((example) => (example.lost ?? true) === isLost);
     const atMs = lastWriteMs(matching, run);
-    const proof = { caption, heads: lostWriteHeads, rows: matching.map(lostWriteCells) };
-    const cause = isLost ? causes.lost : causes.missing + podNames;
-    return { kind, text: lossText(totals) + podNames, cause, ...(atMs !== undefined && { atMs }), proof };
+    const proof = {
+      caption,
+      heads: lostWriteHeads,
+      rows: matching.map((example) => lostWriteCells(example, totals.members)),
+    };
+    const cause = isLost ? causes.lost : causes.missing;
+    return { kind, text: lossText(totals), cause, ...(atMs !== undefined && { atMs }), proof };
   };
   return {
     metrics: { lost_writes: lost, ...(missing !== undefined && { missing_writes: missing }) },
@@ -49,6 +55,10 @@ export function judge(run: MeasuredRun): BuiltInJudgement | undefined {
       ...((missing ?? 0) > 0 ? [violation("different-data", "Missing writes", false)] : []),
     ],
     ...assessment,
+    blindSpots:
+      unreadableMembers(run, totals).length > 0
+        ? ["the data of the members: they returned no value for the groups' read"]
+        : [],
     coverage: `${detectableLossText(totals)}.`,
     ...(acknowledged > 0 && { text: readBackSummaryText(totals) }),
     explain: (metric) => {
@@ -57,6 +67,13 @@ export function judge(run: MeasuredRun): BuiltInJudgement | undefined {
     },
     amend: (summary) => ({ ...summary, durability: totals }),
   };
+}
+
+/** Only a chain shows in another way whether the network keeps what it acknowledges. */
+function withoutReadBack({ spec }: MeasuredRun): BuiltInJudgement | undefined {
+  if (spec.chain !== undefined) return undefined;
+  const blindSpots = ["lost writes: the workload has no write that can be read back"];
+  return { metrics: {}, notApplicable: ["durability", "convergence"], blindSpots, coverage: "", section: () => null };
 }
 
 /** Returns the properties that apply. They depend on the experiment, so a failed read-back cannot hide them. */

@@ -29,6 +29,8 @@ export function createKeyReader(connector: Connector, endpoints: readonly Endpoi
 
 export interface ReadBackOptions {
   readonly run: string;
+  /** The members that may not support the read. Their answers count only if they return one of the written values. */
+  readonly unconfirmed?: readonly number[];
   /** Selects the keys to read if there are too many, and their order. */
   readonly random: Random;
   /** Returns the fraction of the read-back time limit that has elapsed. Reading stops at 1. */
@@ -93,6 +95,7 @@ export async function checkDurability(
     if (round > 0) await options.pause();
     const until = round === 0 ? firstRoundShare : 1;
     await readKeys(open, reader, () => options.timePassed() < until);
+    for (const member of options.unconfirmed ?? []) discardIfUnsupported(checks, member);
     open = open.filter(({ expected, found }) => found.size === 0 || mismatches({ expected, found }).length > 0);
   }
   const problems = checks.flatMap(({ found, problem }) => (found.size === 0 && problem !== undefined ? [problem] : []));
@@ -106,6 +109,16 @@ export async function checkDurability(
     },
     reasons: [...new Set(problems)].slice(0, maxExamples),
   };
+}
+
+/** A program that does not know a path answers 404 for every key, which must not count as lost writes. */
+function discardIfUnsupported(checks: readonly KeyCheck[], member: number): void {
+  const hasValue = ({ expected, found }: KeyCheck): boolean => {
+    const value = found.get(member);
+    return value != null && isExpected(expected, value);
+  };
+  if (checks.some(hasValue)) return;
+  for (const check of checks) check.found = new Map([...check.found].filter(([other]) => other !== member));
 }
 
 /** Returns the members that returned an unexpected value for the key, each with that value. */

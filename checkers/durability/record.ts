@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import type { WorkerResult } from "../../schema/results/run-files.ts";
-import { readBackPods } from "../../schema/run/spec.ts";
+import { membersWithoutReads, readBackPods } from "../../schema/run/spec.ts";
 import { readBackLimitMs } from "../../schema/run/time-limits.ts";
 import { seededRandom } from "../../workloads/core/random.ts";
 import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
+import { ForeignValues } from "./foreign-values.ts";
 import { checkDurability, createKeyReader } from "./read-back.ts";
 import { WriteLog } from "./write-log.ts";
 
@@ -16,9 +17,13 @@ export function record({ spec, index, connector, stop, hung }: DriverWorker): Bu
   const reader = createKeyReader(connector, readBackPods(spec));
   if (reader === undefined) return undefined;
   const writes = new WriteLog();
+  const foreignValues = new ForeignValues();
   let durability: WorkerResult["durability"] = null;
   return {
-    completed: (operation) => writes.completed(operation),
+    completed: (operation) => {
+      writes.completed(operation);
+      foreignValues.completed(operation);
+    },
     afterLoad: async (extraMs = 0) => {
       if (hung() > 0) {
         // A hung operation may have written a value that the log does not contain.
@@ -29,6 +34,7 @@ export function record({ spec, index, connector, stop, hung }: DriverWorker): Bu
       const limitMs = stop.aborted ? stoppedLimitMs : readBackLimitMs + extraMs;
       const { result, reasons } = await checkDurability(writes, reader, {
         run: spec.run,
+        unconfirmed: membersWithoutReads(spec),
         random: seededRandom(spec.seed, index),
         timePassed: () => (performance.now() - startMs) / limitMs,
         pause: () => sleep(100),
@@ -36,6 +42,9 @@ export function record({ spec, index, connector, stop, hung }: DriverWorker): Bu
       if (result.keysUnread > 0) log("warn", "keys could not be read back", { keys: result.keysUnread, reasons });
       durability = result;
     },
-    finish: () => ({ result: { durability, readsBack: true } }),
+    finish: () => ({
+      result: { durability, readsBack: true },
+      ...(foreignValues.found.reads > 0 && { observations: foreignValues.found }),
+    }),
   };
 }

@@ -2,7 +2,7 @@ import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { forEachOperation } from "../../analysis/results/events.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import type { Summary } from "../../schema/results/summary.ts";
-import { endOfFault, readBackPods } from "../../schema/run/spec.ts";
+import { endOfFault, membersWithoutReads, readBackPods } from "../../schema/run/spec.ts";
 import { memberRecoveryMs } from "../../schema/run/time-limits.ts";
 
 interface SilentMembers {
@@ -15,7 +15,8 @@ interface SilentMembers {
 /** Finds the members whose data the read-back could not compare. */
 export function findSilentMembers(run: MeasuredRun, totals: NonNullable<Summary["durability"]>): SilentMembers {
   const all = readBackPods(run.spec).map(({ ordinal }) => ordinal);
-  const ordinals = all.filter((ordinal) => ordinal < finalSize(run));
+  const unreadable = unreadableMembers(run, totals);
+  const ordinals = all.filter((ordinal) => ordinal < finalSize(run) && !unreadable.includes(ordinal));
   const keysReturned = new Map(totals.members?.map(({ ordinal, keys }) => [ordinal, keys]));
   const requested = (totals.keys_checked * (totals.members_per_key ?? all.length)) / all.length;
   const silent = ordinals.filter((ordinal) => (keysReturned.get(ordinal) ?? 0) < requested / 2);
@@ -29,6 +30,15 @@ export function findSilentMembers(run: MeasuredRun, totals: NonNullable<Summary[
     (ordinal) => !keysReturned.get(ordinal) && served.has(ordinal) && !mayBeDown(run, ordinal),
   );
   return { silent, unexplained };
+}
+
+/** Returns the members if only groups receive reads and no member supports that read. */
+export function unreadableMembers(
+  { spec }: MeasuredRun,
+  { members = [] }: NonNullable<Summary["durability"]>,
+): number[] {
+  const unconfirmed = membersWithoutReads(spec);
+  return members.some(({ ordinal, keys }) => keys > 0 && unconfirmed.includes(ordinal)) ? [] : unconfirmed;
 }
 
 /** Returns the number of members after the last membership change. Members with higher ordinals were removed. */

@@ -1,4 +1,4 @@
-import { formatCount, formatRatio, plural } from "../../analysis/report/format.ts";
+import { formatCount, formatMembersAndOthers, formatNames, formatRatio, plural } from "../../analysis/report/format.ts";
 import type { LostWrite } from "../../schema/results/run-files.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 
@@ -75,7 +75,9 @@ export function convergenceEvidenceText({
   members = [],
 }: DurabilitySummary): string {
   const keys = `${plural(read, "key")} ${read === 1 ? "was" : "were"}`;
-  const all = plural(members.filter((member) => member.keys > 0).length, "member");
+  const answering = members.filter((member) => member.keys > 0);
+  const others = answering.filter(({ pod }) => pod !== undefined).length;
+  const all = formatMembersAndOthers(answering.length - others, others);
   return perKey === undefined ? `${keys} compared at ${all}` : `${keys} each compared at ${perKey} of ${all}`;
 }
 
@@ -85,7 +87,7 @@ export function causeTexts({ acknowledged, lost, missing = 0, members = [] }: Du
   const all = plural(acknowledged, "acknowledged write");
   return {
     lost: `the network lost ${formatCount(lost)} of ${all}`,
-    missing: `${formatCount(missing)} of ${all} ${missing === 1 ? "is" : "are"} missing at ${membersText(lacking)}`,
+    missing: `${formatCount(missing)} of ${all} ${missing === 1 ? "is" : "are"} missing at ${membersText(lacking, members)}`,
   };
 }
 
@@ -97,35 +99,33 @@ export function lossText({ lost, missing = 0, members = [] }: DurabilitySummary)
       ? [`${lost === 0 ? "none" : formatCount(lost)} ${lost > 1 ? "were" : "was"} lost`]
       : []),
     ...(missing > 0
-      ? [`${formatCount(missing)} ${missing > 1 ? "are" : "is"} missing at ${membersText(lacking)}`]
+      ? [`${formatCount(missing)} ${missing > 1 ? "are" : "is"} missing at ${membersText(lacking, members)}`]
       : []),
   ];
   return parts.join(", ");
 }
 
-/** Formats member ordinals, as in `member 1` or `members 0, 2`. */
-export function membersText(ordinals: readonly number[]): string {
+/** Formats ordinals, as in `member 1`, `members 0, 2` or `member 0 and member-replica-1`. */
+export function membersText(all: readonly number[], known: DurabilitySummary["members"] = []): string {
   const maxListed = 5;
-  const named = ordinals.slice(0, maxListed).join(", ");
+  const pods = known.filter(({ ordinal, pod }) => pod !== undefined && all.includes(ordinal));
+  const ordinals = all.filter((ordinal) => pods.every((one) => one.ordinal !== ordinal));
   const more = ordinals.length > maxListed ? ` and ${ordinals.length - maxListed} more` : "";
-  return `${ordinals.length === 1 ? "member" : "members"} ${named}${more}`;
+  const members = `${ordinals.length === 1 ? "member" : "members"} ${ordinals.slice(0, maxListed).join(", ")}${more}`;
+  return formatNames([...(ordinals.length > 0 ? [members] : []), ...pods.flatMap(({ pod }) => pod ?? [])]);
 }
 
 /** Truncates a value for display. Its prefix is enough to identify the write. */
 const truncateValue = (value: string): string => (value.length > 32 ? `${value.slice(0, 31)}…` : value);
 
 /** Returns the table cells for a lost or missing write, in the order of {@link lostWriteHeads}. */
-export const lostWriteCells = ({
-  key,
-  expected,
-  found: totals,
-  earlierRun,
-  members = [],
-  lost = true,
-}: LostWrite): string[] => [
+export const lostWriteCells = (
+  { key, expected, found: totals, earlierRun, members = [], lost = true }: LostWrite,
+  known?: DurabilitySummary["members"],
+): string[] => [
   key,
   expected.map(truncateValue).join(" or "),
   `${totals === null ? "nothing" : truncateValue(totals)}${earlierRun ? ", left by an earlier run" : ""}`,
-  lost ? (members.length === 0 ? "the network" : "every member that answered") : membersText(members),
+  lost ? (members.length === 0 ? "the network" : "every member that answered") : membersText(members, known),
 ];
 export const lostWriteHeads = ["key", "expected", "found", "missing at"];

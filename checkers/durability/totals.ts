@@ -1,11 +1,16 @@
 import type { WorkerData } from "../../analysis/results/read-run.ts";
+import { isGroupPod } from "../../schema/network/groups.ts";
 import type { Summary } from "../../schema/results/summary.ts";
+import type { Endpoint } from "../../schema/run/spec.ts";
 import { detectableLoss } from "../../schema/workload/key-sample.ts";
 
 type DurabilitySummary = NonNullable<Summary["durability"]>;
 
 /** Sums the read-back results of all workers. Returns null if no worker read its writes back. */
-export function durabilityOf(workers: readonly Pick<WorkerData, "result">[]): Summary["durability"] {
+export function durabilityOf(
+  workers: readonly Pick<WorkerData, "result">[],
+  endpoints: readonly Endpoint[] = [],
+): Summary["durability"] {
   const results = workers.flatMap((worker) => worker.result.durability ?? []);
   if (results.length === 0) {
     return null;
@@ -23,7 +28,10 @@ export function durabilityOf(workers: readonly Pick<WorkerData, "result">[]): Su
     lost: total((result) => result.lost),
     ...(results.every(({ missing }) => missing !== undefined) && {
       missing: total((result) => result.missing ?? 0),
-      members: sumByMember(results.flatMap(({ members = [] }) => members)),
+      members: sumByMember(
+        results.flatMap(({ members = [] }) => members),
+        endpoints,
+      ),
     }),
     ...(results.every(({ sample }) => sample !== undefined) && {
       shown_loss: minDetectableLoss([
@@ -38,12 +46,14 @@ export function durabilityOf(workers: readonly Pick<WorkerData, "result">[]): Su
 
 function sumByMember(
   all: readonly NonNullable<DurabilitySummary["members"]>[number][],
+  endpoints: readonly Endpoint[],
 ): NonNullable<DurabilitySummary["members"]> {
   return [...Map.groupBy(all, ({ ordinal }) => ordinal)]
     .sort(([a], [b]) => a - b)
     .map(([ordinal, entries]) => {
       const sum = (of: "keys" | "lacks"): number => entries.reduce((total, member) => total + member[of], 0);
-      return { ordinal, keys: sum("keys"), lacks: sum("lacks") };
+      const pod = endpoints.find((endpoint) => endpoint.ordinal === ordinal && isGroupPod(endpoint))?.pod;
+      return { ordinal, ...(pod !== undefined && { pod }), keys: sum("keys"), lacks: sum("lacks") };
     });
 }
 

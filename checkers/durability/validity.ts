@@ -108,11 +108,13 @@ function convergenceEvidence(run: MeasuredRun, totals: Totals): Evidence {
   const isRequired = hasObjective(run, "missing_writes");
   const unknown = isRequired ? sampleSizeGaps(totals) : [];
   const { silent, unexplained } = findSilentMembers(run, totals);
+  if (silent.length === 0 && (totals.members ?? []).filter(({ keys }) => keys > 0).length < 2)
+    return { notChecked: "only one pod could be read" };
   if (silent.length === 0) return { held: convergenceEvidenceText(totals), unknown };
-  const text = `${membersText(silent)} answered for few or no keys, so missing writes cannot be detected there.`;
+  const text = `${membersText(silent, totals.members)} answered for few or no keys, so missing writes cannot be detected there.`;
   if (isRequired) return { unknown: [...unknown, { text, fix: fixes.serve }] };
   if (unexplained.length === 0) return { notChecked: text };
-  const stopped = `${membersText(unexplained)} answered during the load but not after it, and may have stopped serving.`;
+  const stopped = `${membersText(unexplained, totals.members)} answered during the load but not after it, and may have stopped serving.`;
   return { unknown: [{ text: stopped, fix: fixes.serve }] };
 }
 

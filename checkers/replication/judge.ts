@@ -7,6 +7,7 @@ import { splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { Summary } from "../../schema/results/summary.ts";
 import { endOfFault } from "../../schema/run/spec.ts";
 import { systemOf } from "../../schema/systems/index.ts";
+import { explainDowntime } from "./downtime.ts";
 import type { TrackedWrites } from "./read.ts";
 import {
   nodeSummaries,
@@ -31,8 +32,10 @@ export function judge({ spec, ...rest }: AnalyzedRun<TrackedWrites | null>, dead
   const metrics = { ...replicationMetrics(result, writes), ...writeMetrics(writes) };
   const replication = replicationSummary(result);
   const nodes = nodeSummaries(result, writes);
+  const text = explainDowntime(run, result);
   return {
     metrics,
+    ...(text !== undefined && { text }),
     ...checkReplicationValidity(run, result, writes),
     coverage: `${plural(result.all.events, "write")} tracked to ${plural(result.members.length, "member")}; times are accurate to ${formatMs(result.errorMs)}.`,
     tables: [replicationTable(replication, nodes)],

@@ -4,14 +4,12 @@ import { validityThresholds } from "../../analysis/checks/thresholds.ts";
 import { formatCount, formatMs, formatRatio, plural } from "../../analysis/report/format.ts";
 import { forEachOperation, type LoggedOperation } from "../../analysis/results/events.ts";
 import type { WorkerData } from "../../analysis/results/read-run.ts";
-import { faultTraits } from "../../schema/faults/faults.ts";
 import { parseMetric } from "../../schema/objectives/metrics.ts";
 import type { Objective } from "../../schema/objectives/objectives.ts";
 import { operationsNeeded } from "../../schema/objectives/sample-requirements.ts";
-import type { FaultEvidence } from "../../schema/run/spec.ts";
-import { startOfFault } from "../../schema/run/spec.ts";
+import { endOfFault } from "../../schema/run/spec.ts";
 import { type AnySystem, systemOf } from "../../schema/systems/index.ts";
-import type { TrackedWrites } from "./read.ts";
+import type { TrackedWrite, TrackedWrites } from "./read.ts";
 import { type ReplicationStats, replicationMetrics } from "./replication-times.ts";
 import type { NetworkWriteStats } from "./writes.ts";
 
@@ -21,11 +19,13 @@ export const fixes = {
   report: "The driver lost events: report it with the run folder, and do not use this run.",
   more: "Measure longer, write more, or judge a lower percentile.",
   relieve: "Use nodes with more free CPU, or spread the load over more workers (workload.workers).",
-  returned: "Read the member's log after its restart; a longer deadline shows whether it is only slow.",
+  returned: "Read the member's log; a longer deadline shows whether it is only slow.",
 } as const;
 
 /** The maximum acceptable p99 delay of feed events within the feed and the driver. */
 const maxFeedLagMs = 20;
+/** The number of writes that a member must miss in a row to be suspected of no longer receiving any. */
+const minMissedWrites = 10;
 
 type Run = AnalyzedRun<TrackedWrites | null>;
 
@@ -39,7 +39,7 @@ export function checkReplicationValidity(run: Run, replication: ReplicationStats
   for (const worker of run.workers) checkAllTracked(worker, run, findings);
   checkObjectivesDecidable(judged, replication, writes, findings);
   if (replication.all.unknown > 0) warnAboutMissedWrites(run, replication, findings);
-  warnAboutDowntime(run, replication, findings);
+  if (judged.length === 0) checkStillReplicating(run, replication, findings);
   checkSampleSize(judged, replication, system, findings);
   checkObserverLag(judged, replication, run.workers, findings);
   const of = (wanted: string) =>
@@ -135,50 +135,27 @@ function checkObserverLag(
   }
 }
 
-/** A period in which a fault made a member unavailable, in Unix milliseconds on the conductor's clock. */
-interface Downtime {
-  readonly kind: FaultEvidence["kind"];
-  readonly fromMs: number;
-  /** Infinity if the member was never observed to become ready again. */
-  readonly toMs: number;
-}
-
 /**
- * Warns about members that a fault took down and that did not receive writes in time. The measured ratio is correct.
- * The warning explains it so that users do not mistake it for slow replication.
+ * Finds a member that received the writes at the start of the run, and none of those at its end. They may only be late,
+ * so this is no violation, and an objective on replication replaces the check.
  */
-function warnAboutDowntime(run: Run, { deadlineMs, members, writes }: ReplicationStats, findings: CheckFindings): void {
-  const { catchUp } = systemOf(run.experiment.network);
-  for (const [memberIndex, { endpoint, events }] of members.entries()) {
-    const absences = downtimesOf(run, endpoint.ordinal);
-    const missed = writes.filter(({ times }) => times[memberIndex] === Number.POSITIVE_INFINITY);
-    if (absences.length === 0 || missed.length === 0) continue;
-    const duringDowntime = missed.filter(({ atMs }) =>
-      absences.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs),
-    );
-    const description = absences.map((absence) => formatDowntime(absence, run)).join(", and ");
-    const text = `${plural(missed.length, "write")} of ${events} did not appear at ${endpoint.pod} within ${formatMs(deadlineMs)}. It was ${description}; ${duringDowntime.length} of them were acknowledged during that time.`;
-    findings.warning([text, catchUp?.text ?? []].flat().join(" "), catchUp?.fix ?? fixes.returned);
-  }
-}
-
-function downtimesOf({ conductor }: Run, ordinal: number): Downtime[] {
-  return conductor.faults.flatMap(({ kind, applied, actedAtMs, members }) =>
-    members
-      .filter((member) => applied && member.ordinal === ordinal)
-      .map(({ readyAtMs }) => ({
-        kind,
-        fromMs: startOfFault({ actedAtMs, members }) ?? Number.NEGATIVE_INFINITY,
-        toMs: readyAtMs ?? Number.POSITIVE_INFINITY,
-      })),
+function checkStillReplicating(run: Run, { deadlineMs, members, writes }: ReplicationStats, findings: CheckFindings) {
+  const thirdMs = run.spec.phases.measureMs / 3;
+  const endFromMs = Math.max(
+    run.measureFromMs + 2 * thirdMs,
+    ...run.faults.flatMap((fault) => endOfFault(fault) ?? []),
   );
-}
-
-function formatDowntime({ kind, fromMs, toMs }: Downtime, { measureFromMs }: Run): string {
-  const at = formatMs(Math.max(0, fromMs - measureFromMs));
-  const description = Number.isFinite(toMs)
-    ? `ready again ${formatMs(toMs - fromMs)} later`
-    : "not seen to be ready again";
-  if (faultTraits[kind].startsLate) return `down when the load began, ${description.replace(" again", "")}`;
-  return `${faultTraits[kind].done} ${at} into the measure phase, ${description}`;
+  const early = writes.filter(({ atMs }) => atMs < run.measureFromMs + thirdMs);
+  const late = writes.filter(({ atMs }) => atMs >= endFromMs);
+  for (const [memberIndex, { endpoint }] of members.entries()) {
+    const timesOf = (some: readonly TrackedWrite[]) =>
+      some.flatMap(({ acceptedBy, times }) =>
+        acceptedBy === endpoint.ordinal ? [] : (times[memberIndex] ?? Number.NaN),
+      );
+    const atEnd = timesOf(late);
+    if (atEnd.length < minMissedWrites || atEnd.some((ms) => ms !== Number.POSITIVE_INFINITY)) continue;
+    if (!timesOf(early).some(Number.isFinite)) continue;
+    const text = `none of the last ${plural(atEnd.length, "write")} of other members appeared at ${endpoint.pod} within ${formatMs(deadlineMs)}, although earlier ones did.`;
+    findings.failure(text, fixes.returned);
+  }
 }

@@ -1,13 +1,36 @@
 import type { BuiltInChecker } from "../checker.ts";
+import { planRecovery } from "./limits.ts";
 
-/** Checks that every operation succeeds again after the last fault. Only the event log is needed. */
+/** Checks that whatever worked at the start of a run works again at its end. */
 export const serviceRecovery: BuiltInChecker = {
   name: "service-recovery",
-  title: "Service after faults",
-  check: { name: "service-recovery", title: "If operations failed after the last fault, was the network the cause?" },
-  properties: { service: { title: "The network serves again after the last fault" } },
+  title: "Return to normal",
+  check: { name: "service-recovery", title: "Did the run last long enough to show whether the network recovered?" },
+  properties: {
+    service: { title: "Operations succeed at the end as they did at the start" },
+    readiness: { title: "Every container is ready at the end" },
+    leadership: { title: "Members agree on a leader at the end" },
+  },
   metrics: {},
-  violations: { "no-recovery": { description: "The network did not serve again after the last fault." } },
+  violations: {
+    "no-recovery": { description: "An operation did not succeed again.", property: "service" },
+    "no-leader": { description: "Members did not agree on a leader again.", property: "leadership", sharesName: true },
+    "unready-container": {
+      description: "A container did not become ready again.",
+      property: "readiness",
+      sharesName: true,
+    },
+  },
   isRequiredBySearch: true,
+  plan: planRecovery,
+  record: async (worker) => {
+    const { recovery, system, endpoints, parameters } = worker.spec;
+    if (recovery === undefined) return undefined;
+    const { record } = await import("./record.ts");
+    if (!recovery.hasLeader || worker.index > 0) return record(worker, recovery);
+    const { loadConnector } = await import("../../workloads/core/connector.ts");
+    const { role } = await loadConnector(system);
+    return record(worker, recovery, (member) => role(member, endpoints, parameters));
+  },
   judge: async (run) => (await import("./judge.ts")).judge(run),
 };

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { peakMemberCount, resizeActions, sortActionsByTime } from "../../schema/actions/actions.ts";
+import { peakMemberCount, removedMembers, resizeActions, sortActionsByTime } from "../../schema/actions/actions.ts";
 import type { Resizable } from "../../schema/actions/membership-api.ts";
 import { applyUpgrade, versionText } from "../../schema/actions/upgrades.ts";
 import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
@@ -57,6 +57,7 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
   const expressions = requiredExpressions(experiment);
   const cutsLinks = faults.some((fault) => "links" in fault && shapeOf(fault).cut);
   const relayGroups = cutsLinks ? relayGroupsOf(written) : [];
+  const removed = removedMembers(actions);
   const readBackFrom = systemOf(written.network).readBackFrom?.(written.network);
   return {
     schema: runSpecVersion,
@@ -75,7 +76,9 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
     timeoutMs: workload.timeout,
     afterLoadMs: afterLoadMs(experiment),
     parameters: { ...workload.parameters, ...clientParameters(written) },
-    endpoints: [...place.endpoints],
+    endpoints: place.endpoints.map((endpoint) =>
+      removed.includes(endpoint.ordinal) ? { ...endpoint, removed: true } : endpoint,
+    ),
     pods: { namespace: place.namespace, selector: { ...place.podSelector } },
     faults: [
       ...faults.map((fault, index) => planFault(fault, index, experiment)),

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { orMore, type ValidationFinding, valueRange } from "../advice/fixes.ts";
 import { blockEvents, normalizeTrigger } from "../faults/timing.ts";
+import { maxMemberPods } from "../network/member-pods.ts";
 import { durationSchema } from "../units.ts";
 import { type Upgrade, versionsOf, versionText } from "./upgrades.ts";
 
@@ -37,8 +38,18 @@ export const actionSchema = <Request extends z.ZodType>(upgrade: z.ZodType<Upgra
       reconfigure: reconfigureSchema.optional(),
       upgrade: upgrade.optional(),
       request: request.optional(),
+      removes: z
+        .array(z.int().min(0).max(9_999))
+        .min(1)
+        .max(maxMemberPods)
+        .optional()
+        .meta({
+          description:
+            "For a request: the ordinals of the members that it takes out of service for good. They are not judged.",
+          examples: [[2]],
+        }),
     })
-    .refine((action) => Object.values(action).filter((value) => value !== undefined).length === 2, {
+    .refine(({ removes: _, ...action }) => Object.values(action).filter((value) => value !== undefined).length === 2, {
       error: "an action has `at` and one change: `reconfigure`, `upgrade` or `request`",
     })
     .meta({
@@ -81,7 +92,21 @@ interface ActionContext {
 export const actionProblems = (changed: ActionContext): ValidationFinding[] => [
   ...resizeProblems(changed),
   ...upgradeProblems(changed),
+  ...removalProblems(changed),
 ];
+
+/** Returns the ordinals of the members that requests take out of service. */
+export const removedMembers = (actions: readonly Action[]): number[] => actions.flatMap(({ removes = [] }) => removes);
+
+function removalProblems({ actions, members }: ActionContext): ValidationFinding[] {
+  const leavesNone = new Set(removedMembers(actions)).size >= members;
+  return actions.flatMap(({ removes, request }, index) => {
+    const path = `actions[${index}].removes`;
+    if (removes === undefined || (request !== undefined && !leavesNone && Math.max(...removes) < members)) return [];
+    const rule = `it needs a request, must name members from 0 to ${members - 1}, and must leave at least one.`;
+    return { path, rule, fix: { [path]: null } };
+  });
+}
 
 function resizeProblems({ actions, members, resizable }: ActionContext): ValidationFinding[] {
   const ordered = resizeActions(actions);

@@ -43,7 +43,11 @@ export interface ViolationKind {
 }
 
 /** A kind of violation that may have no metric. Only waiving its property then allows it. */
-export type BuiltInViolationKind = Omit<ViolationKind, "metric"> & { readonly metric?: string };
+export interface BuiltInViolationKind extends Omit<ViolationKind, "metric"> {
+  readonly metric?: string;
+  /** Custom checkers may use the same name, as they could before this kind was added. */
+  readonly sharesName?: true;
+}
 
 /** A checker in the registry. Only built-in checkers use the members that {@link CheckerDefinition} lacks. */
 export interface RegisteredChecker extends Omit<CheckerDefinition, "violations"> {

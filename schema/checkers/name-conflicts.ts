@@ -1,7 +1,7 @@
 import type { ValidationFinding } from "../advice/fixes.ts";
 import { propertiesOf, type RegisteredChecker } from "./definition.ts";
 import type { MeasuredSystem } from "./measured-system.ts";
-import { addedCheckersOf, checkersOf, violationKinds } from "./registry.ts";
+import { addedCheckersOf, checkersOf } from "./registry.ts";
 
 /** Returns the first name of a checker that is already in use, such as `metric restarts`. */
 export function takenName(
@@ -9,10 +9,12 @@ export function takenName(
   others: readonly RegisteredChecker[],
   knownMetrics: readonly string[],
 ): string | undefined {
+  const isReserved = (kind: string): boolean =>
+    others.some(({ violations = {} }) => Object.hasOwn(violations, kind) && !violations[kind]?.sharesName);
   return [
     ...others.flatMap((one) => (one.name === name ? `checker ${name}` : [])),
     ...Object.keys(metrics).flatMap((metric) => (knownMetrics.includes(metric) ? `metric ${metric}` : [])),
-    ...Object.keys(violations).flatMap((kind) => (violationKinds(others).has(kind) ? `kind of violation ${kind}` : [])),
+    ...Object.keys(violations).flatMap((kind) => (isReserved(kind) ? `kind of violation ${kind}` : [])),
   ][0];
 }
 

@@ -16,6 +16,7 @@ export class LinkSet {
   readonly groups: LinkGroups | undefined;
   readonly #receivers: PeersByPod;
   readonly #senders: PeersByPod;
+  readonly #groupSets: (ReadonlySet<string> | undefined)[] = [];
   readonly #except: { readonly receivers: PeersByPod; readonly senders: PeersByPod };
 
   constructor(links: LinkGroups | readonly Link[]) {
@@ -56,8 +57,9 @@ export class LinkSet {
     const receivers = this.#receivers.get(pod);
     const senders = this.#senders.get(pod);
     if (this.groups === undefined) return [...(receivers ?? []), "", ...(senders ?? [])].join();
-    // Each group is one set, so its first pod and its size identify it.
-    return [receivers, senders].map((ends) => `${ends?.values().next().value}:${ends?.size}`).join();
+    // The pods of a group share their sets of peers, so the identity of a set distinguishes the groups.
+    for (const ends of [receivers, senders]) if (!this.#groupSets.includes(ends)) this.#groupSets.push(ends);
+    return [receivers, senders].map((ends) => this.#groupSets.indexOf(ends)).join();
   }
 
   /**

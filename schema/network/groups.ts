@@ -51,6 +51,7 @@ export const isGroupSelector = (selection: unknown): selection is GroupSelector 
 /** The fields of an endpoint that distinguish members, twins and the pods of groups. */
 interface EndpointKind {
   readonly twin?: number | undefined;
+  readonly removed?: true | undefined;
   readonly groupOrdinal?: number | undefined;
   readonly followsChain?: true | undefined;
 }

@@ -32,7 +32,7 @@ export const podRecordSchema = z.strictObject({
       digest: z.string().nullable(),
       /** The number of times that the container had terminated before the conductor first observed it. */
       endedBefore: z.int().min(0),
-      /** The time since which the container has not been ready. Absent if it is ready, or until the pod first was. */
+      /** The time since which the container has not been ready. Absent if it is ready. */
       unreadySinceMs: z.number().optional(),
     }),
   ),
@@ -62,6 +62,10 @@ export const podRecordSchema = z.strictObject({
   ),
 });
 export type PodRecord = z.output<typeof podRecordSchema>;
+
+/** Returns true if all containers of a pod were ready when it was last observed. */
+export const isReadyPod = ({ readyAtMs, containers }: PodRecord): boolean =>
+  readyAtMs !== null && containers.every(({ unreadySinceMs }) => unreadySinceMs === undefined);
 
 export const watchedPodsSchema = z.strictObject({
   pods: z.array(podRecordSchema),

@@ -63,12 +63,18 @@ export function validatorFields(ordinal: number, validators: Validators) {
 /** Returns whether a pod is a twin or the member that a twin duplicates. */
 export const isTwin = ({ twin }: { readonly twin?: number | undefined }): boolean => twin !== undefined;
 
-/** Returns the members that are neither a twin nor have one, without the pods of groups. */
-export const honestMembers = <
-  Member extends { readonly twin?: number | undefined; readonly groupOrdinal?: number | undefined },
->(
+interface ExemptionFields {
+  readonly twin?: number | undefined;
+  readonly removed?: true | undefined;
+}
+
+/** Returns whether a pod is not judged, because it is Byzantine or because the experiment takes it out of service. */
+export const isExempt = (pod: ExemptionFields): boolean => isTwin(pod) || pod.removed === true;
+
+/** Returns the members that are judged: not the twins and their members, the removed members, or the pods of groups. */
+export const honestMembers = <Member extends ExemptionFields & { readonly groupOrdinal?: number | undefined }>(
   members: readonly Member[],
-): Member[] => members.filter((member) => !isTwin(member) && member.groupOrdinal === undefined);
+): Member[] => members.filter((member) => !isExempt(member) && member.groupOrdinal === undefined);
 
 /** Selects members, heaviest first, while their combined weight stays under `numerator / denominator` of the total. */
 function selectUnderWeight(numerator: number, denominator: number, validators: Validators): number[] {

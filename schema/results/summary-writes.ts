@@ -17,9 +17,12 @@ export const durabilitySummarySchema = z.strictObject({
    */
   shown_loss: z.number().optional(),
   /**
-   * For each queried member: the number of keys that it responded for, and the number whose last write it lacked.
+   * For each queried member: the number of keys that it responded for, and the number whose last write it lacked. Only
+   * a pod of a group has `pod`.
    */
-  members: z.array(z.strictObject({ ordinal: z.int(), keys: z.int(), lacks: z.int() })).optional(),
+  members: z
+    .array(z.strictObject({ ordinal: z.int(), pod: z.string().optional(), keys: z.int(), lacks: z.int() }))
+    .optional(),
   /** The number of members that each key was read from; absent if it was read from all. */
   members_per_key: z.int().optional(),
   /** Some of the lost and missing writes. */

@@ -4,7 +4,9 @@ import { memberFaultKinds, storedParameters } from "../faults/faults.ts";
 import { linkFaultKinds } from "../faults/link-faults.ts";
 import { plannedFaultEventSchema } from "../faults/sequences.ts";
 import { externalLinkShaperSchema, linkChoiceSchema, linkProfileSchema, linkShapeSchema } from "../links/links.ts";
-import { honestMembers, isTwin } from "../network/validators.ts";
+import { isGroupPod } from "../network/groups.ts";
+import { podRecordSchema } from "../network/member-pods.ts";
+import { honestMembers, isExempt, isTwin } from "../network/validators.ts";
 
 export { endOfFault, type FaultEvidence, faultEvidenceSchema, startOfFault } from "../faults/evidence.ts";
 
@@ -24,6 +26,8 @@ export const endpointSchema = z.strictObject({
   url: z.url(),
   /** The ordinal of the other pod with the same signing key, for a twin and for the member that it duplicates. */
   twin: z.int().min(0).optional(),
+  /** True for a member that a request action takes out of service for good. */
+  removed: z.literal(true).optional(),
   /** The voting weight in a network with twins; 0 for the additional pods. */
   weight: z.number().min(0).optional(),
   /** Present only for a pod of a group, which is not a member: the pod's ordinal within its group. */
@@ -225,7 +229,7 @@ export const runSpecSchema = z.strictObject({
   faults: z.array(plannedFaultSchema),
   /** The number of members at the start and the end of the run. Present if the run changes the membership. */
   members: z.int().min(1).optional(),
-  /** The values of `Endpoint.group` whose pods writes are read back from. Absent if they are read from the members. */
+  /** The values of `Endpoint.group` whose pods receive reads. Absent if only the members do. */
   readBackFrom: z.array(z.string()).optional(),
   linkAgents: linkAgents.optional(),
   /** The groups whose pods may relay traffic around a partition. Absent if there are none, or if no link is cut. */
@@ -244,12 +248,26 @@ export const runSpecSchema = z.strictObject({
       operations: z.array(z.string()),
       /** The experiment waives a property that conflicting final blocks violate, so they do not stop the run. */
       allowsConflicts: z.literal(true).optional(),
+      /** The experiment waives the participation of validators, so the run does not wait for them. */
+      allowsSilence: z.literal(true).optional(),
       /** The blocks are the entries of a replicated log, so a hash does not cover earlier blocks. */
       isLog: z.literal(true).optional(),
     })
     .optional(),
   /** Present if the state that members serve is checked. Waived properties neither stop nor prolong the run. */
   state: z.strictObject({ properties: z.array(z.string()), waived: z.array(z.string()) }).optional(),
+  /**
+   * How long operations may fail and containers may be unready at the end of a run, before that counts as permanent.
+   * Waived properties do not prolong the run. Absent in older specs.
+   */
+  recovery: z
+    .strictObject({
+      outageMs: z.number().positive(),
+      unreadyMs: z.number().positive(),
+      waived: z.array(z.string()),
+      hasLeader: z.literal(true).optional(),
+    })
+    .optional(),
   /** The names of the user-defined checkers that evaluate this run. */
   checkers: z.array(z.string()).optional(),
   /** The load ends when a worker reports a violation. */
@@ -276,15 +294,25 @@ export type PlannedResize = z.output<typeof plannedResize>;
 export type PlannedUpgrade = z.output<typeof plannedUpgrade>;
 export type PlannedRequest = z.output<typeof plannedRequest>;
 
-/** Returns the pods of both copies of each twin. */
-export const twinPods = ({ endpoints }: Pick<RunSpec, "endpoints">): string[] =>
-  endpoints.filter(isTwin).map(({ pod }) => pod);
+/** Returns the pods that are not judged: both copies of each twin, and the members that a request removes. */
+export const exemptPods = ({ endpoints }: Pick<RunSpec, "endpoints">): string[] =>
+  endpoints.filter(isExempt).map(({ pod }) => pod);
 
-/** Returns the pods that writes are read back from. */
-export const readBackPods = ({ endpoints, readBackFrom }: Pick<RunSpec, "endpoints" | "readBackFrom">): Endpoint[] =>
-  readBackFrom === undefined
-    ? honestMembers(endpoints)
-    : endpoints.filter((endpoint) => readBackFrom.includes(endpoint.group) && !isTwin(endpoint));
+/** Returns the pods that writes are read back from: the members, and the groups that receive reads. */
+export const readBackPods = ({
+  endpoints,
+  readBackFrom = [],
+}: Pick<RunSpec, "endpoints" | "readBackFrom">): Endpoint[] => [
+  ...honestMembers(endpoints),
+  ...endpoints.filter((endpoint) => isGroupPod(endpoint) && readBackFrom.includes(endpoint.group)),
+];
+
+/** Returns the ordinals of the members if only groups receive reads. Such members may not support the read. */
+export const membersWithoutReads = ({
+  endpoints,
+  readBackFrom,
+}: Pick<RunSpec, "endpoints" | "readBackFrom">): number[] =>
+  honestMembers(endpoints).flatMap(({ group, ordinal }) => (readBackFrom?.includes(group) === false ? ordinal : []));
 
 /** Returns the fraction of the total voting weight that members with twins hold. */
 export function twinShare(members: readonly Endpoint[]): number {
@@ -324,6 +352,7 @@ export type PhaseName = (typeof phaseNames)[number];
  * - `POST end` {@link endRequestSchema}: ends the load of a run that is already invalid, and keeps its results.
  *   Returns 204.
  * - `GET  status`: returns {@link runStatusSchema}. With `?brief`, faults have `linkGroups` but no `links`.
+ *   With `?pods`, it also has `unreadyPods`.
  * - `GET  files`: returns {@link fileListSchema}. `GET files/<path>` returns the raw file.
  */
 export const joinRequestSchema = z.strictObject({ pod: z.string(), node: z.string() });
@@ -378,6 +407,8 @@ export const runStatusSchema = z.strictObject({
   problem: z.string().optional(),
   /** Evictions, pods without a node and other events that the user should see at once; absent if there are none. */
   notices: z.array(z.string()).optional(),
+  /** The network's pods that exist and are not ready. Present only with `?pods`. */
+  unreadyPods: z.array(podRecordSchema).optional(),
 });
 export type RunStatus = z.output<typeof runStatusSchema>;
 

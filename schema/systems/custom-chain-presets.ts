@@ -37,6 +37,18 @@ const deterministicResults = `{
   'results': dyn(json.result.txs_results == null ? [] : json.result.txs_results.map(r, [r.code, r.data, r.gas_wanted, r.gas_used]))
 }`.replaceAll(/\s+/g, " ");
 
+const commitVotes = "(has(json.result.block.last_commit) ? json.result.block.last_commit.signatures : [])";
+const evidenceItems =
+  "(has(json.result.block.evidence) && json.result.block.evidence.evidence != null ? json.result.block.evidence.evidence : [])";
+
+/** A commit has one entry for each validator. The flag 2 marks a vote for the block, and an absent vote has no address. */
+const cometbftValidators = {
+  proposer: "has(json.result.block.header.proposer_address) ? json.result.block.header.proposer_address : ''",
+  signers: `${commitVotes}.filter(vote, vote.block_id_flag == 2).map(vote, vote.validator_address)`,
+  validators: `${commitVotes}.map(vote, vote.validator_address)`,
+  evidence: `${evidenceItems}.filter(one, has(one.value.vote_a)).map(one, one.value.vote_a.validator_address)`,
+};
+
 /** Returns the requests of CometBFT's RPC API. */
 export const cometbftRequests = (api: ApiLocation): ChainRequests => ({
   head: { ...rpcRequest(api, "status", {}), height: "json.result.sync_info.latest_block_height" },
@@ -46,7 +58,9 @@ export const cometbftRequests = (api: ApiLocation): ChainRequests => ({
     parent: "json.result.block.header.last_block_id.hash",
     height: "json.result.block.header.height",
     transactions: "json.result.block.data.txs",
+    ...cometbftValidators,
   },
+  validator: { ...rpcRequest(api, "status", {}), id: "json.result.validator_info.address" },
   final: "head",
   state: { ...rpcRequest(api, "block_results", { height: "{string(height)}" }), value: deterministicResults },
 });

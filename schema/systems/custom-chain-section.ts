@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
+import { quorumSchema } from "../network/quorum-share.ts";
 import { type ChainRequests, chainRequests, depthSchema, heightRequest, settleSchema } from "./custom-chain.ts";
 import { cometbftRequests, evmFinalizedRequest, evmRequests } from "./custom-chain-presets.ts";
 import { defaultAccounts, type EvmSettings, evmFields, privateKeyPattern } from "./custom-evm.ts";
@@ -26,6 +27,8 @@ const writtenChain = z.strictObject({
       examples: [{ depth: 6 }, "head"],
     }),
   state: chainRequests.shape.state,
+  validator: chainRequests.shape.validator,
+  quorum: quorumSchema.optional(),
   settle: settleSchema.optional(),
   port: z
     .string()

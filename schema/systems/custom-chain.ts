@@ -57,6 +57,32 @@ const blockRequest = z
         description: "Expression for the transactions of the block, as a list of strings.",
         examples: ["json.result.block.data.txs"],
       }),
+    proposer: expressionField(responseLanguage, "string")
+      .optional()
+      .meta({
+        description: "Expression for the validator that proposed the block.",
+        examples: ["json.result.block.header.proposer_address"],
+      }),
+    signers: expressionField(responseLanguage, "list")
+      .optional()
+      .meta({
+        description: "Expression for the validators whose signatures the block contains, as a list of strings.",
+        examples: ["json.commit.map(vote, vote.validator)"],
+      }),
+    validators: expressionField(responseLanguage, "list")
+      .optional()
+      .meta({
+        description:
+          "Expression for the validator set, as a list of strings. It shows that a silent validator was removed. An empty string stands for a validator that the block does not name.",
+        examples: ["json.validators"],
+      }),
+    evidence: expressionField(responseLanguage, "list")
+      .optional()
+      .meta({
+        description:
+          "Expression for the validators that the block has evidence of double signing against, as a list of strings.",
+        examples: ["json.slashings.map(one, one.validator)"],
+      }),
   })
   .superRefine((written, context) => {
     const isLog = written.entry !== undefined;
@@ -85,6 +111,16 @@ const stateRequest = z
   })
   .superRefine((written, context) => checkRequestAtHeight(written, context, "the state"));
 
+const validatorRequest = z
+  .strictObject({
+    ...requestFields(headLanguage, { path: "/status", text: "latest" }),
+    id: expressionField(responseLanguage, "string").meta({
+      description: "Expression for the member's validator, as it appears in `proposer` and `signers` of a block.",
+      examples: ["json.result.validator_info.address"],
+    }),
+  })
+  .superRefine((written, context) => checkRequest(written, context, headLanguage));
+
 function checkRequestAtHeight(written: Request, context: z.RefinementCtx, subject: string): void {
   checkRequest(written, context, blockLanguage);
   if (written.call === undefined && !usesVariable(written, "height"))
@@ -104,7 +140,8 @@ export const depthSchema = z.strictObject({
 });
 
 export const settleSchema = durationSchema({ min: "1s", max: "1h" }).meta({
-  description: "Longest wait after the load for pending transactions and for members that are behind. Default: 60s.",
+  description:
+    "Longest wait after the load for pending transactions, members that are behind and silent validators. Default: 60s.",
   examples: ["2m"],
 });
 
@@ -123,6 +160,10 @@ export const chainRequests = z.object({
     description:
       "Request for application state at `{height}`. All members must return the same value at final heights.",
     examples: [{ get: "/supply?height={height}", value: "json.supply" }],
+  }),
+  validator: validatorRequest.optional().meta({
+    description: "Request for the validator that a member is. Results then name members, and recognize twins.",
+    examples: [{ get: "/status", id: "json.result.validator_info.address" }],
   }),
 });
 export type ChainRequests = z.output<typeof chainRequests>;
@@ -155,8 +196,10 @@ export const groupChainSchema = z
 export type GroupChain = z.output<typeof groupChainSchema>;
 
 /** Returns the requests of a `chain` section with their paths. */
-export const chainRequestsIn = (chain: ChainRequests | Exclude<GroupChain, true> | undefined) =>
-  (["head", "block", "final", "state"] as const).flatMap((name) => {
+export const chainRequestsIn = (
+  chain: { [Name in keyof ChainRequests]?: ChainRequests[Name] | undefined } | undefined,
+) =>
+  (["head", "block", "final", "state", "validator"] as const).flatMap((name) => {
     const request = chain?.[name];
     return typeof request === "object" && "headers" in request ? [[`chain.${name}`, request] as const] : [];
   });

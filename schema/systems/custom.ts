@@ -202,13 +202,22 @@ export const custom = defineSystem({
     connector,
     ...(prepare && { prepare }),
     ...(chain && {
-      chain: { head: chain.head, block: chain.block, final: chain.final, ...(chain.state && { state: chain.state }) },
+      chain: {
+        head: chain.head,
+        block: chain.block,
+        final: chain.final,
+        ...(chain.state && { state: chain.state }),
+        ...(chain.validator && { validator: chain.validator }),
+      },
     }),
     ...(chain?.evm && { evm: evmClientOf(chain.evm) }),
   }),
   finality: ({ chain }) => ({
     depth: typeof chain?.final === "object" && "depth" in chain.final ? chain.final.depth : 0,
     settle: chain?.settle,
+    quorumRule: chain?.quorum,
+    namesValidators: (chain?.block.proposer ?? chain?.block.signers) !== undefined,
+    hasEvidence: chain?.block.evidence !== undefined,
   }),
   members: podCount,
   groups: podGroupsOf,

@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { networkLinks } from "../links/profiles.ts";
+import { quorumSchema } from "../network/quorum-share.ts";
 import { twinsOfSchema } from "../network/validators.ts";
 import { cpuSchema, durationSchema, sizeSchema } from "../units.ts";
 import { depthSchema, settleSchema } from "./custom-chain.ts";
@@ -176,6 +177,7 @@ export const quorumNetwork = z
           examples: [{ depth: 6 }],
         }),
         settle: settleSchema.optional(),
+        quorum: quorumSchema.optional(),
       })
       .optional()
       .meta({ description: "Settings for the comparison of the nodes' chains." }),

@@ -42,7 +42,8 @@ export const quorum = defineSystem({
   // A minority of k Clique signers seals at most k blocks of difficulty 2, which outweigh at most 2k blocks of the others.
   finality: (section) => {
     const depth = section.chain?.final?.depth ?? (section.consensus === "clique" ? validatorCount(section) : 0);
-    return { depth, settle: section.chain?.settle ?? Math.max(60_000, 3 * (depth + 1) * section.blockPeriod) };
+    const settle = section.chain?.settle ?? Math.max(60_000, 3 * (depth + 1) * section.blockPeriod);
+    return { depth, settle, quorumRule: section.chain?.quorum, namesValidators: section.consensus !== "raft" };
   },
   faults: [...commonFaultKinds, ...volumeFaultKinds],
   faultProblems,

@@ -149,13 +149,24 @@ export interface SystemDefinition<
   readonly described?: (network: Readonly<Record<string, unknown>>) => Described;
   /** Returns the parts of the section that the drivers and the conductor need in addition to the member endpoints. */
   readonly client?: (network: z.output<Network>) => Readonly<Record<string, unknown>>;
-  /** For systems with `hasBlocks`: the number of blocks on top of a final block, and the longest wait after the load in ms. */
-  readonly finality?: (network: z.output<Network>) => { readonly depth: number; readonly settle?: number | undefined };
+  /** For systems with `hasBlocks`: how blocks become final. */
+  readonly finality?: (network: z.output<Network>) => {
+    /** The number of blocks on top of a final block. */
+    readonly depth: number;
+    /** The longest wait after the load, in ms. */
+    readonly settle?: number | undefined;
+    /** The share of the voting weight that can finalize blocks, such as `over 2/3`. */
+    readonly quorumRule?: string | undefined;
+    /** True if the blocks name their proposer or their signers. */
+    readonly namesValidators?: boolean;
+    /** True if the blocks can contain evidence of double signing. */
+    readonly hasEvidence?: boolean;
+  };
   /** Lets faults select members by voting weight and as twins. `described` provides the values of an experiment. */
   readonly validators?: Validators;
   /** Returns the groups of pods that run in addition to the members. Faults can then select `{group: <name>}`. */
   readonly groups?: (network: z.output<Network>) => readonly PodGroup[];
-  /** Returns the values of `Endpoint.group` whose pods writes are read back from. Default: the members. */
+  /** Returns the values of `Endpoint.group` whose pods receive reads. Writes are read back from them and from the members. */
   readonly readBackFrom?: (network: z.output<Network>) => readonly string[] | undefined;
   /** The member fault kinds that the system supports. Every system supports all link faults. */
   readonly faults: readonly MemberFaultKind[];

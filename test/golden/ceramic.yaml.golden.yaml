@@ -467,7 +467,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 60000
+          afterLoadMs: 241000
           arrival: {kind: closed, thinkTimeMs: 200, users: 3}
           conductorUrl: http://conductor.orrery-ceramic.svc.cluster.local:8070
           endpoints:
@@ -507,6 +507,7 @@ graph:
           parameters: {authors: 6, did: author, documents: 1, model: shared, peers: spread, shapes: [small, large]}
           phases: {cooldownMs: 10000, measureMs: 30000, warmupMs: 5000}
           pods: {namespace: orrery-ceramic, selector: {app.kubernetes.io/instance: ceramic, app.kubernetes.io/name: ceramic}}
+          recovery: {outageMs: 30000, unreadyMs: 60000, waived: []}
           replication: {deadlineMs: 60000}
           run: sample
           schema: orrery/run/v1
@@ -536,7 +537,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload ceramic driver}, name: run-sample, namespace: orrery-ceramic}
       spec:
-        activeDeadlineSeconds: 415
+        activeDeadlineSeconds: 596
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -7,13 +7,17 @@ experiment:
   network:
     chain:
       block:
+        evidence: "(has(json.result.block.evidence) && json.result.block.evidence.evidence != null ? json.result.block.evidence.evidence : []).filter(one, has(one.value.vote_a)).map(one, one.value.vote_a.validator_address)"
         hash: json.result.block_id.hash
         headers: {}
         height: json.result.block.header.height
         json: {id: 1, jsonrpc: "2.0", method: block, params: {height: "{string(height)}"}}
         parent: json.result.block.header.last_block_id.hash
         post: /
+        proposer: "has(json.result.block.header.proposer_address) ? json.result.block.header.proposer_address : ''"
+        signers: "(has(json.result.block.last_commit) ? json.result.block.last_commit.signatures : []).filter(vote, vote.block_id_flag == 2).map(vote, vote.validator_address)"
         transactions: json.result.block.data.txs
+        validators: "(has(json.result.block.last_commit) ? json.result.block.last_commit.signatures : []).map(vote, vote.validator_address)"
       final: head
       head: {headers: {}, height: json.result.sync_info.latest_block_height, json: {id: 1, jsonrpc: "2.0", method: status, params: {}}, post: /}
       preset: cometbft
@@ -22,6 +26,7 @@ experiment:
         json: {id: 1, jsonrpc: "2.0", method: block_results, params: {height: "{string(height)}"}}
         post: /
         value: "{ 'app_hash': dyn(has(json.result.app_hash) ? json.result.app_hash : ''), 'results': dyn(json.result.txs_results == null ? [] : json.result.txs_results.map(r, [r.code, r.data, r.gas_wanted, r.gas_used])) }"
+      validator: {headers: {}, id: json.result.validator_info.address, json: {id: 1, jsonrpc: "2.0", method: status, params: {}}, post: /}
     command: [cometbft, node, --proxy_app=persistent_kvstore, --rpc.laddr=tcp://0.0.0.0:26657]
     cpu: 0.15
     env: {CMTHOME: /data}
@@ -551,7 +556,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 110000
+          afterLoadMs: 441000
           arrival: {kind: open, process: uniform, ratePerSecond: 10}
           chain: {depth: 0, operations: [send], settleMs: 60000}
           conductorUrl: http://conductor.orrery-cometbft.svc.cluster.local:8070
@@ -574,13 +579,17 @@ graph:
           parameters:
             chain:
               block:
+                evidence: "(has(json.result.block.evidence) && json.result.block.evidence.evidence != null ? json.result.block.evidence.evidence : []).filter(one, has(one.value.vote_a)).map(one, one.value.vote_a.validator_address)"
                 hash: json.result.block_id.hash
                 headers: {}
                 height: json.result.block.header.height
                 json: {id: 1, jsonrpc: "2.0", method: block, params: {height: "{string(height)}"}}
                 parent: json.result.block.header.last_block_id.hash
                 post: /
+                proposer: "has(json.result.block.header.proposer_address) ? json.result.block.header.proposer_address : ''"
+                signers: "(has(json.result.block.last_commit) ? json.result.block.last_commit.signatures : []).filter(vote, vote.block_id_flag == 2).map(vote, vote.validator_address)"
                 transactions: json.result.block.data.txs
+                validators: "(has(json.result.block.last_commit) ? json.result.block.last_commit.signatures : []).map(vote, vote.validator_address)"
               final: head
               head: {headers: {}, height: json.result.sync_info.latest_block_height, json: {id: 1, jsonrpc: "2.0", method: status, params: {}}, post: /}
               state:
@@ -588,6 +597,7 @@ graph:
                 json: {id: 1, jsonrpc: "2.0", method: block_results, params: {height: "{string(height)}"}}
                 post: /
                 value: "{ 'app_hash': dyn(has(json.result.app_hash) ? json.result.app_hash : ''), 'results': dyn(json.result.txs_results == null ? [] : json.result.txs_results.map(r, [r.code, r.data, r.gas_wanted, r.gas_used])) }"
+              validator: {headers: {}, id: json.result.validator_info.address, json: {id: 1, jsonrpc: "2.0", method: status, params: {}}, post: /}
             distribution: uniform
             keys: 100
             operations:
@@ -601,6 +611,7 @@ graph:
             valueSize: 32
           phases: {cooldownMs: 2000, measureMs: 60000, warmupMs: 5000}
           pods: {namespace: orrery-cometbft, selector: {app.kubernetes.io/instance: cometbft, app.kubernetes.io/name: custom}}
+          recovery: {outageMs: 120000, unreadyMs: 60000, waived: []}
           run: sample
           schema: orrery/run/v1
           seed: 1
@@ -630,7 +641,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload cometbft driver}, name: run-sample, namespace: orrery-cometbft}
       spec:
-        activeDeadlineSeconds: 517
+        activeDeadlineSeconds: 848
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -569,7 +569,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 60000
+          afterLoadMs: 241000
           arrival: {kind: closed, thinkTimeMs: 250, users: 1}
           conductorUrl: http://conductor.orrery-dht.svc.cluster.local:8070
           endpoints:
@@ -699,6 +699,7 @@ graph:
           parameters: {settle: 500, valueSize: 1024}
           phases: {cooldownMs: 2000, measureMs: 90000, warmupMs: 10000}
           pods: {namespace: orrery-dht, selector: {app.kubernetes.io/instance: dht, app.kubernetes.io/name: dht}}
+          recovery: {outageMs: 30000, unreadyMs: 60000, waived: []}
           run: sample
           schema: orrery/run/v1
           seed: 7
@@ -729,7 +730,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload dht driver}, name: run-sample, namespace: orrery-dht}
       spec:
-        activeDeadlineSeconds: 502
+        activeDeadlineSeconds: 683
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -884,7 +884,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 230000
+          afterLoadMs: 801000
           arrival: {kind: open, process: uniform, ratePerSecond: 5}
           chain: {depth: 0, operations: [transfer, token_transfer, call], settleMs: 180000}
           conductorUrl: http://conductor.orrery-ethereum.svc.cluster.local:8070
@@ -928,6 +928,7 @@ graph:
             valueSize: 32
           phases: {cooldownMs: 2000, measureMs: 90000, warmupMs: 5000}
           pods: {namespace: orrery-ethereum, selector: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}
+          recovery: {outageMs: 240000, unreadyMs: 180000, waived: []}
           run: sample
           schema: orrery/run/v1
           seed: 1
@@ -957,7 +958,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload ethereum driver}, name: run-sample, namespace: orrery-ethereum}
       spec:
-        activeDeadlineSeconds: 667
+        activeDeadlineSeconds: 1238
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

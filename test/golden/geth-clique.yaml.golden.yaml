@@ -596,7 +596,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 110000
+          afterLoadMs: 351000
           arrival: {kind: open, process: uniform, ratePerSecond: 20}
           chain: {depth: 6, operations: [transfer, token_transfer, call], settleMs: 60000}
           conductorUrl: http://conductor.orrery-geth-clique.svc.cluster.local:8070
@@ -636,6 +636,7 @@ graph:
             valueSize: 32
           phases: {cooldownMs: 2000, measureMs: 45000, warmupMs: 10000}
           pods: {namespace: orrery-geth-clique, selector: {app.kubernetes.io/instance: geth-clique, app.kubernetes.io/name: custom}}
+          recovery: {outageMs: 90000, unreadyMs: 60000, waived: []}
           run: sample
           schema: orrery/run/v1
           seed: 1
@@ -665,7 +666,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload geth-clique driver}, name: run-sample, namespace: orrery-geth-clique}
       spec:
-        activeDeadlineSeconds: 477
+        activeDeadlineSeconds: 718
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -288,7 +288,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 60000
+          afterLoadMs: 191000
           arrival: {kind: open, process: uniform, ratePerSecond: 300}
           conductorUrl: http://conductor.orrery-kv.svc.cluster.local:8070
           endpoints:
@@ -301,6 +301,7 @@ graph:
           parameters: {distribution: uniform, keys: 500, valueSize: 128}
           phases: {cooldownMs: 2000, measureMs: 30000, warmupMs: 5000}
           pods: {namespace: orrery-kv, selector: {app.kubernetes.io/instance: kv, app.kubernetes.io/name: kv}}
+          recovery: {hasLeader: true, outageMs: 30000, unreadyMs: 60000, waived: []}
           replication: {deadlineMs: 60000}
           run: sample
           schema: orrery/run/v1
@@ -330,7 +331,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload kv driver}, name: run-sample, namespace: orrery-kv}
       spec:
-        activeDeadlineSeconds: 382
+        activeDeadlineSeconds: 513
         backoffLimit: 0
         completionMode: Indexed
         completions: 2

@@ -623,7 +623,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 75000
+          afterLoadMs: 241000
           arrival: {kind: open, process: uniform, ratePerSecond: 3}
           chain: {depth: 6, operations: [pay], settleMs: 60000}
           conductorUrl: http://conductor.orrery-litecoin.svc.cluster.local:8070
@@ -686,6 +686,7 @@ graph:
             valueSize: 32
           phases: {cooldownMs: 2000, measureMs: 35000, warmupMs: 5000}
           pods: {namespace: orrery-litecoin, selector: {app.kubernetes.io/instance: litecoin, app.kubernetes.io/name: custom}}
+          recovery: {outageMs: 65000, unreadyMs: 60000, waived: []}
           run: sample
           schema: orrery/run/v1
           seed: 1
@@ -714,7 +715,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload litecoin driver}, name: run-sample, namespace: orrery-litecoin}
       spec:
-        activeDeadlineSeconds: 402
+        activeDeadlineSeconds: 568
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

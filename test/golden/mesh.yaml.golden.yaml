@@ -366,7 +366,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 60000
+          afterLoadMs: 191000
           arrival: {kind: open, process: uniform, ratePerSecond: 20}
           conductorUrl: http://conductor.orrery-mesh.svc.cluster.local:8070
           endpoints:
@@ -443,6 +443,7 @@ graph:
           parameters: {entries: 200, interval: 1000, valueSize: 64}
           phases: {cooldownMs: 2000, measureMs: 60000, warmupMs: 5000}
           pods: {namespace: orrery-mesh, selector: {app.kubernetes.io/instance: mesh, app.kubernetes.io/name: mesh}}
+          recovery: {outageMs: 30000, unreadyMs: 60000, waived: []}
           run: sample
           schema: orrery/run/v1
           seed: 7
@@ -471,7 +472,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload mesh driver}, name: run-sample, namespace: orrery-mesh}
       spec:
-        activeDeadlineSeconds: 472
+        activeDeadlineSeconds: 603
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

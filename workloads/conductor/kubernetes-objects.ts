@@ -9,6 +9,8 @@ export interface PlacedPod {
   readonly address: string;
   /** The address of a Service through which the other pods reach this pod. Replies come from this address. */
   readonly stableAddress?: string | undefined;
+  /** The time at which a pod that was created during the run first became ready, or null until then. */
+  readonly startedAtMs?: number | null;
   /** Whether the pod is being deleted. */
   readonly isLeaving: boolean;
 }

@@ -70,7 +70,9 @@ export class PodWatch {
         const node = spec.nodeName;
         const address = status?.podIP;
         if (node === undefined || address === undefined) return [];
-        return { name, uid, node, address, isLeaving: deletionTimestamp !== undefined };
+        const { seenAtMs, readyAtMs = null } = this.#byUid.get(uid) ?? {};
+        const start = readyAtMs !== seenAtMs && { startedAtMs: readyAtMs };
+        return { name, uid, node, address, ...start, isLeaving: deletionTimestamp !== undefined };
       },
     );
   }
@@ -233,7 +235,7 @@ function updatePodRecord(record: PodRecord, pod: PodObject, isDeleted: boolean, 
     const container = record.containers.find((one) => one.name === name);
     if (container === undefined) continue;
     container.digest ??= /sha256:[0-9a-f]{64}/.exec(imageID)?.[0] ?? null;
-    if (ready === false && record.readyAtMs !== null) container.unreadySinceMs ??= nowMs;
+    if (ready === false) container.unreadySinceMs ??= nowMs;
     else delete container.unreadySinceMs;
     const end = state?.terminated ?? lastState?.terminated;
     const isDown = end !== undefined && state?.running === undefined;

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { withLinkList } from "../../schema/links/link-set.ts";
+import { isReadyPod, type PodRecord } from "../../schema/network/member-pods.ts";
 import { type ConductorResult, conductorResultSchema, conductorResultVersion } from "../../schema/results/run-files.ts";
 import { type Progress, type RunSpec, type RunStatus, runSpecSchema } from "../../schema/run/spec.ts";
 import { barrierLimitMs } from "../../schema/run/time-limits.ts";
@@ -209,6 +210,11 @@ export class Run {
       ...(this.#problem === undefined ? {} : { problem: this.#problem }),
       ...(notices.length > 0 && { notices }),
     };
+  }
+
+  /** Returns the records of the network's pods that exist and are not ready. */
+  unreadyPods(): PodRecord[] {
+    return this.#state.pods.filter((record) => record.goneAtMs === null && !isReadyPod(record));
   }
 
   /** Resumes the run from its persisted state after a conductor restart. */

@@ -107,7 +107,11 @@ export function createServer({
     return context.body(null, 204);
   });
   app.get(`${runPath}/status`, (context) => {
-    const status = context.var.run.status();
+    const { run } = context.var;
+    const status = {
+      ...run.status(),
+      ...(context.req.query("pods") !== undefined && { unreadyPods: run.unreadyPods() }),
+    };
     const isBrief = context.req.query("brief") !== undefined;
     return context.json(isBrief ? status : { ...status, faults: status.faults.map(withLinkList) });
   });

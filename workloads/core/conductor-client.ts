@@ -6,9 +6,9 @@ import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { sha256Of } from "../../schema/files/file-digest.ts";
 import {
-  type FaultEvidence,
   joinReplySchema,
   type Progress,
+  type RunStatus,
   runStatusSchema,
   runTokenHeader,
   timeReplySchema,
@@ -163,10 +163,10 @@ export class ConductorClient {
     });
   }
 
-  /** Returns the evidence collected so far for the run's faults. */
-  async faults(limitMs: number): Promise<readonly FaultEvidence[]> {
-    const reply = await this.#request("status", limitMs, undefined, { method: "GET" });
-    return runStatusSchema.parse(JSON.parse(reply.body)).faults;
+  /** Returns the evidence collected so far for the run's faults, and the pods that are not ready. */
+  async status(limitMs: number): Promise<RunStatus> {
+    const reply = await this.#request("status?pods", limitMs, undefined, { method: "GET" });
+    return runStatusSchema.parse(JSON.parse(reply.body));
   }
 
   async done(limitMs: number): Promise<void> {
@@ -229,7 +229,7 @@ export class ConductorClient {
 
   async #requestOnce(what: string, signal: AbortSignal, { method, body, headers }: Options): Promise<Reply> {
     const { url, run, token, worker } = this.#options;
-    const place = what === "status" ? what : `workers/${worker}/${what}`;
+    const place = what.startsWith("status") ? what : `workers/${worker}/${what}`;
     const response = await request(new URL(`/v1/runs/${run}/${place}`, url), {
       method,
       signal,

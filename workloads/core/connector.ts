@@ -18,6 +18,10 @@ export interface OperationContext {
   readonly headers: Readonly<Record<string, string>>;
   /** For a follow-up operation, the subject from {@link Outcome.next}. Undefined for all other operations. */
   readonly subject?: unknown;
+  /** For a probe after the load: the ordinal of the only pod to use. See {@link Connector.targetsEndpoints}. */
+  readonly endpoint?: number;
+  /** For a probe after the load: the account to send from, as an earlier {@link Outcome.account} named it. */
+  readonly account?: string;
   /** The time from the start of the warm-up until the operation was sent. Undefined outside the load. */
   readonly elapsedMs?: number;
   /** Returns the time left until the timeout, in ms. The operation must settle before then. */
@@ -86,10 +90,14 @@ export interface Outcome {
   readonly endpoint: number;
   /** The number of members tried. */
   readonly attempts: number;
+  /** The ordinal of the first member that failed, if the operation was then sent to another. */
+  readonly failedAt?: number;
   /** The write that the operation performed or attempted. */
   readonly write?: WriteEffect;
   /** The result of the read. Set if the read succeeded and the system guarantees the latest value. */
   readonly read?: ReadEffect;
+  /** The result of a successful read that may be stale. */
+  readonly staleRead?: ReadEffect;
   /**
    * The time from each system-specific intermediate state to the response, in ms. The keys are the names in `times` of
    * the system's definition.
@@ -102,6 +110,10 @@ export interface Outcome {
   readonly event?: string;
   /** The ID under which the submitted transaction appears in blocks. Also set for a failed operation if it is known. */
   readonly transaction?: string;
+  /** The sender of the transaction, if it has no {@link account}. It groups the transactions that were lost. */
+  readonly sender?: string;
+  /** The account that signed the transaction. A connector that sets it must honor {@link OperationContext.account}. */
+  readonly account?: string;
   /**
    * Follow-up operations to send after this response. In a closed model, the user also waits for them before its next
    * operation.
@@ -162,6 +174,11 @@ export interface MeasurePhase {
 /** The client for one system in one worker. */
 export interface Connector {
   readonly operations: Readonly<Record<string, (context: OperationContext) => Promise<Outcome>>>;
+  /**
+   * True if the operations honor {@link OperationContext.endpoint}. Otherwise, a pod that the connector avoids at the
+   * end of a run cannot be tested, and the run is invalid.
+   */
+  readonly targetsEndpoints?: true;
   /** Values that are removed from failure messages, in addition to the network's credentials. */
   readonly secrets?: readonly string[];
   /** The operations that are sent only as follow-ups. The load generator chooses among the remaining operations. */
@@ -268,6 +285,22 @@ export interface Block {
   /** The hash of the previous block, if the reader knows it. */
   readonly parent?: string;
   readonly transactions: readonly string[];
+  /**
+   * Returns the validators that the block names. It is a function because only one worker needs the result.
+   *
+   * @throws Error if the block does not have the expected form
+   */
+  readonly validators?: () => BlockValidators;
+}
+
+/** The validators that a block names, each by its address or another stable name. */
+export interface BlockValidators {
+  readonly proposer?: string | undefined;
+  readonly signers?: readonly string[] | undefined;
+  /** The validator set. An empty string stands for a validator that the block does not name. */
+  readonly validators?: readonly string[] | undefined;
+  /** The validators that the block has evidence of double signing against. */
+  readonly evidence?: readonly string[] | undefined;
 }
 
 /**
@@ -283,6 +316,8 @@ export interface BlockReader {
   block(member: Endpoint, height: number): Promise<Block>;
   /** Returns application state at a height, in a form that is the same at all correct members. */
   state?(member: Endpoint, height: number): Promise<string>;
+  /** Returns the name under which a member appears in {@link BlockValidators}. */
+  validator?(member: Endpoint): Promise<string>;
 }
 
 /** The exports of `workloads/<system>/connector.ts`. */

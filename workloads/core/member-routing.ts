@@ -38,6 +38,8 @@ export interface Asked {
    * duplicate.
    */
   readonly earlier?: MemberResponse | undefined;
+  /** The ordinal of the first member that failed, if the request was then sent to another. */
+  readonly failedAt?: number | undefined;
 }
 
 /** The state that all attempts of one request share. */
@@ -48,6 +50,7 @@ interface RequestState {
   attempts: number;
   lingering: boolean;
   earlier?: MemberResponse;
+  failedAt?: number;
 }
 
 /** A request that is queued until a member and a retry from the budget are available. */
@@ -84,6 +87,12 @@ export class Members {
     return this.#requestMember(ordinal, request, limitMs);
   }
 
+  /** Sends a request to the member with this ordinal, even if it appears to be down. It is not retried. */
+  async probe(ordinal: number, request: MemberRequest, limitMs: number): Promise<Asked> {
+    const member = this.#clientOf(ordinal);
+    return { attempt: await member.attempt(request, limitMs), member, attempts: 1, lingering: false };
+  }
+
   // The aliases call the private methods, because a user's subclass may define its own `request` that calls `ask`.
   /** @deprecated Use {@link request}. */
   ask(request: MemberRequest, remainingMs: () => number): Promise<Asked> {
@@ -109,9 +118,14 @@ export class Members {
   }
 
   async #requestMember(ordinal: number, request: MemberRequest, limitMs: number): Promise<Attempt> {
+    const member = this.#clientOf(ordinal);
+    return member.problem ?? (await member.attempt(request, limitMs));
+  }
+
+  #clientOf(ordinal: number): MemberClient {
     const member = this.#clients.find(({ endpoint }) => endpoint.ordinal === ordinal);
     if (member === undefined) throw new RangeError(`there is no member ${ordinal}`);
-    return member.problem ?? (await member.attempt(request, limitMs));
+    return member;
   }
 
   async close(): Promise<void> {
@@ -146,6 +160,7 @@ export class Members {
       if (next === undefined || remainingMs() <= 0) {
         return asked;
       }
+      progress.failedAt ??= member.endpoint.ordinal;
       member = next;
     }
   }
@@ -303,8 +318,8 @@ export class Members {
 }
 
 function createResult(attempt: Attempt, member: MemberClient, { beganMs }: Exchange, progress: RequestState): Asked {
-  const { attempts, lingering, earlier } = progress;
-  return { attempt, member, attempts, lingering, earlier, tookMs: performance.now() - beganMs };
+  const { attempts, lingering, earlier, failedAt } = progress;
+  return { attempt, member, attempts, lingering, earlier, failedAt, tookMs: performance.now() - beganMs };
 }
 
 const defaultIsSuccess = ({ status }: MemberResponse): boolean => status < 300 || status === 404;

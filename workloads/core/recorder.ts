@@ -1,6 +1,6 @@
 import type { Awaitable, RegisteredChecker } from "../../schema/checkers/definition.ts";
 import type { WorkerResult } from "../../schema/results/run-files.ts";
-import type { Progress, RunSpec } from "../../schema/run/spec.ts";
+import type { Progress, RunSpec, RunStatus } from "../../schema/run/spec.ts";
 import type { Clock } from "./clock.ts";
 import type { LedgerConnector } from "./ledger-reader.ts";
 import type { Completed } from "./load.ts";
@@ -45,9 +45,13 @@ export interface DriverWorker extends Worker {
   readonly over: AbortSignal;
   /** Returns the number of operations that never settled. */
   hung(): number;
+  /** Fetches the state of the faults and of the pods from the conductor. */
+  status(): Promise<Pick<RunStatus, "faults" | "unreadyPods">>;
 }
 
 export interface BuiltInRecorder extends Omit<Recorder, "afterLoad" | "finish"> {
+  /** Waits for the network to recover after the cool-down. The `afterLoad` of every recorder runs later. */
+  awaitRecovery?(): Promise<void>;
   /** @param extraMs The unused part of the cool-down, which extends the recorder's own limit for waiting */
   afterLoad?(extraMs?: number): Promise<void>;
   /** Returns fields for the worker's progress report, about once a second. */

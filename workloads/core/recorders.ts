@@ -31,6 +31,7 @@ export async function startRecorders(checkers: readonly RecordingChecker[], work
     progress: (): Partial<Progress> => Object.assign({}, ...[...recorders.values()].map((one) => one.progress?.())),
     async afterLoad(unusedCooldownMs: number): Promise<void> {
       const untilMs = worker.clock.nowUs() / 1000 + unusedCooldownMs;
+      for (const recorder of recorders.values()) await recorder.awaitRecovery?.();
       for (const recorder of recorders.values())
         await recorder.afterLoad?.(Math.max(0, untilMs - worker.clock.nowUs() / 1000));
     },

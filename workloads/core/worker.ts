@@ -142,6 +142,7 @@ async function measure(task: WorkerTask, session: WorkerSession): Promise<Worker
     stop,
     over,
     hung: (): number => load.hung,
+    status: () => session.conductor.status(clockTimeoutMs),
   });
   const telemetry = session.beginTelemetry(measureUs);
   const observer: LoadObserver = {
@@ -193,10 +194,10 @@ async function measure(task: WorkerTask, session: WorkerSession): Promise<Worker
     stop,
     limitUs: endUs + spec.phases.cooldownMs * 1000,
     hasOwnMeasurements: connector.measureAfter !== undefined,
-    faults: () => session.conductor.faults(clockTimeoutMs),
+    faults: async () => (await session.conductor.status(clockTimeoutMs)).faults,
   });
   await recorders.afterLoad(unusedMs);
-  const faults = () => session.conductor.faults(deliveryLimitMs);
+  const faults = async () => (await session.conductor.status(deliveryLimitMs)).faults;
   Object.assign(own, await session.connector.measureAfter?.(session.stop, faults));
   const tables = (await session.connector.tables?.()) ?? {};
   const { result: recorded, files } = await recorders.finish();

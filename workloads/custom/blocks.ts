@@ -4,9 +4,16 @@ import type { ExpressionLanguage, Variables } from "../../schema/expressions/tem
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import { blockLanguage, type ChainRequests, headLanguage } from "../../schema/systems/custom-chain.ts";
 import type { Request } from "../../schema/systems/custom-requests.ts";
-import { type Block, type BlockReader, NoBlockError, UnreadableResponseError } from "../core/connector.ts";
+import {
+  type Block,
+  type BlockReader,
+  type BlockValidators,
+  NoBlockError,
+  UnreadableResponseError,
+} from "../core/connector.ts";
 import type { MemberResponse } from "../core/exchange.ts";
 import { compileExcerpt } from "../core/failures.ts";
+import { createSealReader } from "../evm/seals.ts";
 import { clientSchema } from "./parameters.ts";
 import {
   compileCanonicalText,
@@ -30,7 +37,7 @@ const requestTimeoutMs = 5_000;
 export function blocks(parameters: RunSpec["parameters"]): BlockReader | undefined {
   const { chain, ...client } = clientSchema.parse(parameters);
   if (chain === undefined) return undefined;
-  const members = compileBlockReader(chain, client);
+  const members = compileBlockReader(chain, client, client.evm !== undefined);
   const groups = new Map(
     Object.entries(client.groups ?? {}).map(([name, own]) => [
       name,
@@ -38,10 +45,11 @@ export function blocks(parameters: RunSpec["parameters"]): BlockReader | undefin
     ]),
   );
   const readerOf = ({ group }: Endpoint): BlockReader => groups.get(group) ?? members;
-  const { final, state } = members;
+  const { final, state, validator } = members;
   return {
     head: (endpoint) => readerOf(endpoint).head(endpoint),
     ...(final && { final: (endpoint: Endpoint) => (readerOf(endpoint).final ?? final)(endpoint) }),
+    ...(validator && { validator }),
     block: (endpoint, height) => readerOf(endpoint).block(endpoint, height),
     ...(state && {
       state: (endpoint: Endpoint, height: number) => (readerOf(endpoint).state ?? state)(endpoint, height),
@@ -49,10 +57,15 @@ export function blocks(parameters: RunSpec["parameters"]): BlockReader | undefin
   };
 }
 
-/** Compiles the requests that read a chain. */
+/**
+ * Compiles the requests that read a chain.
+ *
+ * @param readsSeals Whether the blocks are those of an EVM chain, whose signatures name the validators
+ */
 export function compileBlockReader(
-  { head, block, final, state }: ChainRequests,
+  { head, block, final, state, validator }: ChainRequests,
   client: Parameters<typeof compileSingleRequest>[1],
+  readsSeals = false,
 ): BlockReader {
   const compile = <Value>(request: Request, language: ExpressionLanguage, read: ResponseReader<Value>) => {
     const ask = compileSingleRequest(request, client, requestTimeoutMs, language);
@@ -73,7 +86,8 @@ export function compileBlockReader(
     head: compile(head, headLanguage, readHeight(head.height)),
     ...(typeof final === "object" &&
       "height" in final && { final: compile(final, headLanguage, readHeight(final.height)) }),
-    block: compile(block, blockLanguage, readBlock(block)),
+    block: compile(block, blockLanguage, readBlock(block, readsSeals)),
+    ...(validator && { validator: compile(validator, headLanguage, readValidator(validator.id)) }),
     ...(state && { state: compile(state, blockLanguage, readState(state)) }),
   };
 }
@@ -92,7 +106,16 @@ function readHeight(expression: string): ResponseReader<number> {
   };
 }
 
-function readBlock(request: ChainRequests["block"]): ResponseReader<Block> {
+function readValidator(expression: string): ResponseReader<string> {
+  const idIn = compileValue(expression);
+  return (answer, variables) => {
+    requireSuccess(answer);
+    return idIn(variables);
+  };
+}
+
+function readBlock(request: ChainRequests["block"], readsSeals: boolean): ResponseReader<Block> {
+  const validatorsIn = compileValidators(request) ?? (readsSeals ? sealsInResult() : undefined);
   const isAbsent = request.absent === undefined ? undefined : compileCondition(request.absent);
   const heightIn = request.height === undefined ? undefined : compileHeight(request.height);
   const contentIn = request.entry === undefined ? compileBlock(request) : compileEntry(request.entry);
@@ -103,8 +126,35 @@ function readBlock(request: ChainRequests["block"]): ResponseReader<Block> {
     requireSuccess(answer);
     const returned = heightIn?.(variables) ?? height;
     if (returned !== height) throw new NoBlockError(`the response is for height ${returned}`);
-    return contentIn(variables, height);
+    return { ...contentIn(variables, height), ...(validatorsIn && { validators: () => validatorsIn(variables) }) };
   };
+}
+
+type ValidatorsParser = (variables: Variables) => BlockValidators;
+
+function compileValidators({
+  proposer,
+  signers,
+  validators,
+  evidence,
+}: ChainRequests["block"]): ValidatorsParser | undefined {
+  if ((proposer ?? signers ?? validators ?? evidence) === undefined) return undefined;
+  const listOf = (expression: string | undefined) => (expression === undefined ? undefined : compileList(expression));
+  const proposerIn = proposer === undefined ? undefined : compileValue(proposer);
+  const signersIn = listOf(signers);
+  const validatorsIn = listOf(validators);
+  const evidenceIn = listOf(evidence);
+  return (variables) => ({
+    proposer: proposerIn?.(variables),
+    signers: signersIn?.(variables),
+    validators: validatorsIn?.(variables),
+    evidence: evidenceIn?.(variables),
+  });
+}
+
+function sealsInResult(): ValidatorsParser {
+  const readSeals = createSealReader();
+  return ({ json }) => readSeals(Object(json).result);
 }
 
 /** Errors and empty values are unreadable, because members that all lack the state would otherwise agree. */

@@ -29,7 +29,8 @@ export function chainRules(
 ): Record<string, () => Promise<void>> {
   if (client.chain === undefined) return {};
   const reader = compileBlockReader(client.chain, client);
-  const { head, final, state } = reader;
+  const { head, final, state, validator } = reader;
+  const { proposer, signers } = client.chain.block;
   const chain = new NodeChain(reader, node);
   const submitters = Object.entries(client.operations).flatMap(([name, operation]) => {
     const { transaction } = operation;
@@ -55,6 +56,14 @@ export function chainRules(
           );
       },
     }),
+    ...((proposer ?? signers) !== undefined && {
+      "chain.block names validators": async () => {
+        const [latest] = await chain.latestTwo(grow);
+        const found = latest.validators?.();
+        if (!found?.proposer && !found?.signers?.length) throw new Error(`block ${latest.height} names none`);
+      },
+    }),
+    ...(validator && { "chain.validator gives a name": async () => void (await validator(node)) }),
     ...(state && {
       "chain.state gives the same value for a height after the chain has grown": async () => {
         const [, { height }] = await chain.latestTwo(grow);

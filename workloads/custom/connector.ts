@@ -15,7 +15,7 @@ import { keyChoice } from "../core/key-distributions.ts";
 import type { LedgerConnector } from "../core/ledger-reader.ts";
 import { MemberClient } from "../core/member-client.ts";
 import { Members } from "../core/member-routing.ts";
-import { seededRandom } from "../core/random.ts";
+import { hashText, seededRandom } from "../core/random.ts";
 import { createValueGenerator } from "../core/values.ts";
 import { loadUserConnector } from "./connector-module.ts";
 import { LatencyTracker } from "./latency-tracker.ts";
@@ -113,20 +113,30 @@ async function connectDescribed(
     pools.set(id, members);
     return createHttpSender(operation, parse, members);
   };
-  const compiled = Object.entries(operations).map(([name, operation]) => {
+  const compile = (operation: Operation): CompiledOperation => {
     const parse = compileResponseParser(operation);
-    return [name, new CompiledOperation(operation, parse, senderFor(operation, parse))] as const;
-  });
+    return new CompiledOperation(operation, parse, senderFor(operation, parse));
+  };
+  const compiled = Object.entries(operations).map(([name, operation]) => [name, compile(operation)] as const);
   // Prefer a linearizable read. A possibly stale read also works, because read-back repeats it until it shows the
   // write.
   const reads = compiled.map(([, operation]) => operation).filter(({ described }) => described.reads !== undefined);
   const readers = [...reads.filter(({ described }) => isLinearizableRead(described)), ...reads];
+  // The members are read back even if only groups receive reads.
+  if (readers[0] !== undefined && reads.every(({ described }) => described.to !== undefined))
+    readers.push(compile({ ...readers[0].described, to: undefined }));
+  const usedReads = new Set(compiled.flatMap(([name, operation]) => (name in spec.operations ? operation : [])));
   const endpointsByOrdinal = new Map(spec.endpoints.map((endpoint) => [endpoint.ordinal, endpoint]));
   const readBackAt = async (key: string, ordinal: number): Promise<string | null> => {
     const endpoint = endpointsByOrdinal.get(ordinal);
-    const reader = endpoint && readers.find(({ described }) => receives(endpoint, described));
-    if (reader === undefined) throw new Error(`no operation reads from member ${ordinal}`);
-    return await reader.readBackAt(key, ordinal);
+    const own = endpoint === undefined ? [] : readers.filter(({ described }) => receives(endpoint, described));
+    const [preferred] = own;
+    if (preferred === undefined) throw new Error(`no operation reads from member ${ordinal}`);
+    // Each read of the workload gets a share of the keys, because it may have its own copy of the data, such as a cache.
+    const candidates = [...new Set([preferred, ...own.filter((reader) => usedReads.has(reader))])];
+    const reader = candidates[hashText(key) % candidates.length] ?? preferred;
+    if (reader === preferred) return await preferred.readBackAt(key, ordinal);
+    return await reader.readBackAt(key, ordinal).catch(() => preferred.readBackAt(key, ordinal));
   };
 
   return {
@@ -137,6 +147,7 @@ async function connectDescribed(
           operation.execute(context, keyFor(operation.described, context), makeValue(context.sequence)),
       ]),
     ),
+    targetsEndpoints: true,
     requests: Object.fromEntries(Object.entries(operations).map(([name, operation]) => [name, methodOf(operation)])),
     ...(readers.length > 0 && { readBackAt }),
     secrets: Object.values(operations).flatMap(secretHeaderValues),
@@ -164,6 +175,7 @@ interface Reply {
   readonly lingering: boolean;
   /** See `Asked.earlier`. */
   readonly earlier?: MemberResponse | undefined;
+  readonly failedAt?: number | undefined;
 }
 
 type ResponseParser = (answer: MemberResponse) => ParsedResponse;
@@ -172,8 +184,10 @@ type OperationSender = (
   values: { readonly key: string; readonly value: string },
   context: SendContext,
 ) => Promise<Reply>;
-interface SendContext extends Pick<OperationContext, "remainingMs">, Partial<Pick<OperationContext, "headers">> {
-  /** The ordinal of the only member to try. By default, any member may serve the request. */
+interface SendContext
+  extends Pick<OperationContext, "remainingMs">,
+    Partial<Pick<OperationContext, "headers" | "endpoint">> {
+  /** The ordinal of the only member to try, unless it appears to be down. By default, any member may serve the request. */
   readonly member?: number;
 }
 
@@ -194,16 +208,18 @@ function createHttpSender(operation: Operation, parse: ResponseParser, members: 
     isSuccess,
     bearing: compileRetryDecision(parse),
   };
-  return async (values, { headers, remainingMs, member: only }) => {
+  return async (values, { headers, remainingMs, endpoint, member: only }) => {
     const request = makeRequest(values);
     const sent = { ...request, ...retries, headers: { ...headers, ...request.headers } };
     if (only !== undefined) {
       const attempt = await members.requestMember(only, sent, remainingMs());
       return { attempt, endpoint: only, attempts: 1, lingering: false };
     }
-    const { attempt, member, attempts, lingering, earlier, tookMs = 0 } = await members.request(sent, remainingMs);
+    const asked =
+      endpoint === undefined ? members.request(sent, remainingMs) : members.probe(endpoint, sent, remainingMs());
+    const { attempt, member, attempts, lingering, earlier, failedAt, tookMs = 0 } = await asked;
     if (attempt.kind === "answer" && isSuccess(attempt)) pace.succeeded(tookMs);
-    return { attempt, endpoint: member.endpoint.ordinal, attempts, lingering, earlier };
+    return { attempt, endpoint: member.endpoint.ordinal, attempts, lingering, earlier, failedAt };
   };
 }
 
@@ -212,7 +228,7 @@ function createHttpSender(operation: Operation, parse: ResponseParser, members: 
  */
 function createConnectorSender(name: string, members: readonly UserConnectorClient[], first: number): OperationSender {
   let turn = first;
-  return async (values, { remainingMs, member: only }) => {
+  return async (values, { remainingMs, endpoint: probed, member: only = probed }) => {
     const asked = only === undefined ? members : members.filter(({ endpoint }) => endpoint.ordinal === only);
     for (let attempts = 1; ; attempts += 1) {
       const member = asked[turn++ % asked.length] as UserConnectorClient;
@@ -244,9 +260,9 @@ class CompiledOperation {
     const { outcome: answered, found } = this.#interpret(reply);
     const outcome = this.#withTransaction(answered, { key, value }, reply);
     if (writes === undefined && deletes === undefined) {
-      return outcome.ok && isLinearizableRead(this.described)
-        ? { ...outcome, read: { key, value: found ?? null } }
-        : outcome;
+      if (!outcome.ok || this.described.reads === undefined) return outcome;
+      const read = { key, value: found ?? null };
+      return isLinearizableRead(this.described) ? { ...outcome, read } : { ...outcome, staleRead: read };
     }
     const { attempt, attempts, lingering } = reply;
     const refused = attempts === 0 || (attempts === 1 && attempt.kind === "failure" && !attempt.sent);
@@ -262,7 +278,8 @@ class CompiledOperation {
   #withTransaction(outcome: Outcome, values: Parameters<OperationSender>[0], { attempt }: Reply): Outcome {
     if (this.#transactionOf === undefined) return outcome;
     try {
-      return { ...outcome, transaction: this.#transactionOf(values, attempt.kind === "answer" ? attempt : undefined) };
+      const transaction = this.#transactionOf(values, attempt.kind === "answer" ? attempt : undefined);
+      return { ...outcome, transaction, sender: values.key };
     } catch (error) {
       return outcome.ok ? { ...outcome, ok: false, code: "unexpected_answer", message: messageOf(error) } : outcome;
     }
@@ -276,13 +293,14 @@ class CompiledOperation {
     throw new Error(`${outcome.code} at member ${member}`);
   }
 
-  #interpret({ attempt, endpoint, attempts, earlier }: Reply): {
+  #interpret({ attempt, endpoint, attempts, earlier, failedAt }: Reply): {
     readonly outcome: Outcome;
     readonly found?: string | null;
   } {
     const parsed =
       attempt.kind === "failure" ? { code: attempt.code, problem: attempt.message ?? "" } : this.#parse(attempt);
-    if (!("code" in parsed)) return { outcome: { ok: true, endpoint, attempts }, ...parsed };
+    if (!("code" in parsed))
+      return { outcome: { ok: true, endpoint, attempts, ...(failedAt !== undefined && { failedAt }) }, ...parsed };
     const before = earlier && this.#parse(earlier);
     const message =
       before === undefined || !("code" in before) || before.problem === parsed.problem

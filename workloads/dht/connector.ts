@@ -69,7 +69,7 @@ export async function connect(spec: RunSpec, { credentials }: ConnectOptions): P
   };
 
   const provide = async (context: OperationContext): Promise<Outcome> => {
-    const member = next();
+    const member = context.endpoint === undefined ? next() : members[context.endpoint];
     if (member === undefined) return { ok: false, code: "unreachable", endpoint: -1, attempts: 0 };
     const requestedAt = new Date();
     const response = await member.provide(randomContent(context, spec.run, valueSize), context);
@@ -93,6 +93,7 @@ export async function connect(spec: RunSpec, { credentials }: ConnectOptions): P
 
   return {
     followUps: ["find"],
+    targetsEndpoints: true,
     operations: { provide, find },
     requests: {
       provide: { method: "POST", path: "/provide" },

@@ -34,6 +34,7 @@ export interface TransactionRoute {
 }
 
 type Deadline = Pick<OperationContext, "remainingMs">;
+type SendContext = Pick<OperationContext, "remainingMs" | "endpoint" | "account">;
 
 /** Returns a deadline that expires `limitMs` from now. */
 export function deadlineIn(limitMs: number): Deadline {
@@ -89,14 +90,19 @@ export class Sender {
    * Sends one transaction, trying one node after another until one accepts it. Resolves when the transaction is in a
    * block or the time is up. The outcome is a success if the transaction was included and did not revert.
    */
-  async send(content: TransactionContent, route: TransactionRoute, context: Deadline): Promise<Outcome> {
+  async send(content: TransactionContent, usualRoute: TransactionRoute, context: SendContext): Promise<Outcome> {
+    const probed = this.#nodes.find(({ endpoint }) => endpoint.ordinal === context.endpoint);
+    const route = probed === undefined ? usualRoute : { node: probed, ...usualRoute };
     // Using one node per account keeps the account's transactions in order.
-    const accountIndex = this.#turn++ % this.#accounts.length;
+    const accountIndex =
+      context.account === undefined
+        ? this.#turn++ % this.#accounts.length
+        : this.#accounts.findIndex(({ address }) => address === context.account);
     const account = this.#accounts[accountIndex] as Account;
     for (let attempts = 1; ; attempts += 1) {
       const node = route.node ?? this.node(accountIndex);
       const attempt = await this.#attempt(account, content, route, node, context);
-      const sent = { ...attempt, attempts: attempts + attempt.attempts - 1 };
+      const sent = { ...attempt, account: account.address, attempts: attempts + attempt.attempts - 1 };
       if (sent.code !== "nonce" || context.remainingMs() < minAttemptMs) {
         return sent;
       }

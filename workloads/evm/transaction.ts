@@ -1,5 +1,6 @@
 import { keccak_256 } from "@noble/hashes/sha3.js";
 import { pointFromScalar, signRecoverable } from "tiny-secp256k1";
+import { encodeList, numberBytes, type RlpItem } from "./rlp.ts";
 
 /** The fees of a transaction, in wei per gas. */
 export interface Fees {
@@ -48,8 +49,11 @@ export function signPrivateTransaction(transaction: Transaction, key: Uint8Array
 export function addressOf(key: Uint8Array): string {
   const publicKey = pointFromScalar(key, false);
   if (publicKey === null) throw new RangeError("the key is not a secp256k1 private key");
-  return toHex(keccak_256(publicKey.subarray(1)).subarray(-20));
+  return addressOfPublicKey(publicKey);
 }
+
+/** Returns the address of an uncompressed public key. */
+export const addressOfPublicKey = (key: Uint8Array): string => toHex(keccak_256(key.subarray(1)).subarray(-20));
 
 /** Returns the address of the contract that an account creates with the given nonce. */
 export function contractAddressOf(creator: string, nonce: number): string {
@@ -95,38 +99,6 @@ const withHash = (encoded: Uint8Array): SignedTransaction => ({
   raw: toHex(encoded),
   hash: toHex(keccak_256(encoded)),
 });
-
-type RlpItem = Uint8Array | readonly RlpItem[];
-
-/** Encodes a list in RLP (Ethereum yellow paper, appendix B). */
-function encodeList(items: readonly RlpItem[]): Uint8Array {
-  const body = Buffer.concat(
-    items.flatMap((item) => (item instanceof Uint8Array ? encodeString(item) : encodeList(item))),
-  );
-  return Buffer.concat([header(0xc0, body.length), body]);
-}
-
-function encodeString(bytes: Uint8Array): Uint8Array[] {
-  const [first] = bytes;
-  return bytes.length === 1 && first !== undefined && first < 0x80 ? [bytes] : [header(0x80, bytes.length), bytes];
-}
-
-function header(offset: number, length: number): Uint8Array {
-  if (length <= 55) {
-    return Uint8Array.of(offset + length);
-  }
-  const size = numberBytes(BigInt(length));
-  return Uint8Array.of(offset + 55 + size.length, ...size);
-}
-
-/** Encodes a number as big-endian bytes without leading zeros. Zero is encoded as no bytes. */
-function numberBytes(value: bigint): Uint8Array {
-  if (value === 0n) {
-    return emptyBytes;
-  }
-  const hex = value.toString(16);
-  return new Uint8Array(Buffer.from(hex.length % 2 === 0 ? hex : `0${hex}`, "hex"));
-}
 
 function withoutLeadingZeros(bytes: Uint8Array): Uint8Array {
   const start = bytes.findIndex((byte) => byte !== 0);

@@ -65,15 +65,14 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
         return outcome.ok ? { ...outcome, read: { key, value: readValueOf(asked.attempt) } } : outcome;
       },
       /** Reads one member's local value, which may be stale. */
-      get_local: async (context) =>
-        outcomeOf(
-          await sendOperation(
-            members,
-            { method: "GET", path: `${pathOf(guarded.forRead(keyOf(context)))}?local=true` },
-            context,
-          ),
-        ),
+      get_local: async (context) => {
+        const key = guarded.forRead(keyOf(context));
+        const asked = await sendOperation(members, { method: "GET", path: `${pathOf(key)}?local=true` }, context);
+        const outcome = outcomeOf(asked);
+        return outcome.ok ? { ...outcome, staleRead: { key, value: readValueOf(asked.attempt) } } : outcome;
+      },
     },
+    targetsEndpoints: true,
     requests: {
       put: { method: "PUT", path: "/kv/{key}" },
       delete: { method: "DELETE", path: "/kv/{key}" },
@@ -101,8 +100,11 @@ function createMemberPool({ endpoints, seed }: RunSpec, worker: number, valueByt
 const sendOperation = (
   members: Members,
   request: MemberRequest,
-  { headers, remainingMs }: OperationContext,
-): Promise<Asked> => members.request({ ...request, headers }, remainingMs);
+  { headers, endpoint, remainingMs }: OperationContext,
+): Promise<Asked> =>
+  endpoint === undefined
+    ? members.request({ ...request, headers }, remainingMs)
+    : members.probe(endpoint, request, remainingMs());
 
 /** @param value The value written, or null for a delete */
 function writeOutcome(chosen: ChosenKey, value: string | null, asked: Asked): Outcome {
@@ -117,13 +119,15 @@ function writeOutcome(chosen: ChosenKey, value: string | null, asked: Asked): Ou
 const pathOf = (key: string): string => `/kv/${encodeURIComponent(key)}`;
 
 /** @param mayBeAbsent Whether 404 counts as a success, meaning that the key has no value. It is false for a put. */
-function outcomeOf({ attempt, member, attempts }: Asked, mayBeAbsent = true): Outcome {
+function outcomeOf({ attempt, member, attempts, failedAt }: Asked, mayBeAbsent = true): Outcome {
   const endpoint = member.endpoint.ordinal;
   if (attempt.kind === "failure") {
     return { ok: false, code: attempt.code, endpoint, attempts };
   }
   const ok = attempt.status === 200 || (attempt.status === 404 && mayBeAbsent);
-  return ok ? { ok, endpoint, attempts } : { ok, code: errorCodeOf(attempt), answer: attempt.body, endpoint, attempts };
+  return ok
+    ? { ok, endpoint, attempts, ...(failedAt !== undefined && { failedAt }) }
+    : { ok, code: errorCodeOf(attempt), answer: attempt.body, endpoint, attempts };
 }
 
 /** Returns the value in a GET response, or null if the key does not exist. */

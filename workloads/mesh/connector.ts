@@ -67,7 +67,8 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
 
   const written = new SampledKeys(spec, (place) => `w${worker}-sampled-${place}`);
   const makeValue = createValueGenerator(worker, spec.run, probeBytes);
-  const next = (): MemberClient => peers[turn++ % peers.length] as MemberClient;
+  const next = ({ endpoint }: OperationContext): MemberClient =>
+    peers[endpoint ?? turn++ % peers.length] as MemberClient;
   const keyAt = (peer: MemberClient): string => `w${worker}-${peer.endpoint.ordinal}`;
   const ask = async (
     peer: MemberClient,
@@ -87,7 +88,7 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
    * Writes each key on one peer only, because after concurrent writes on two peers the document may keep either value.
    */
   const write = async (context: OperationContext): Promise<Outcome> => {
-    const peer = next();
+    const peer = next(context);
     const { key, ...chosen } = written.forWrite(keyAt(peer), context);
     const peerKey = chosen.sampled ? `${key}-${peer.endpoint.ordinal}` : key;
     const value = makeValue(context.sequence);
@@ -97,11 +98,12 @@ export async function connect(spec: RunSpec, { worker }: ConnectOptions): Promis
   return {
     operations: {
       read: (context) => {
-        const peer = next();
+        const peer = next(context);
         return ask(peer, { method: "GET", path: pathOf(keyAt(peer)) }, context);
       },
       write,
     },
+    targetsEndpoints: true,
     requests: { read: { method: "GET", path: "/entries/{key}" }, write: { method: "PUT", path: "/entries/{key}" } },
     readBackAt: (key, member) => readBackAt(peers, key, member),
     ...(worker > 0

@@ -8,9 +8,10 @@ const limitMs = 5_000;
 
 /** Reads the chain through Ethereum's JSON-RPC API. The finality depth comes from the run specification. */
 export function blocks(): BlockReader {
-  const reader = compileBlockReader({ ...evmRequests(), final: "head" }, { ports: {} });
+  const reader = compileBlockReader({ ...evmRequests(), final: "head" }, { ports: {} }, true);
   return {
     ...reader,
+    validator: async ({ attributes }) => attributes?.address ?? "",
     head: async (member) => {
       if (member.twin !== undefined) await requireSigning(member);
       return await reader.head(member);

@@ -83,6 +83,7 @@ export async function connect(spec: RunSpec, { worker, credentials }: ConnectOpt
         private_transfer: (context) => client.privateCall(context),
         deploy: (context) => client.deploy(context),
       },
+      targetsEndpoints: true,
       requests: {
         transfer: { method: "POST", path: "/eth_sendRawTransaction" },
         contract_call: { method: "POST", path: "/eth_sendRawTransaction" },
@@ -174,7 +175,8 @@ class QuorumClient {
   }
 
   async read(context: OperationContext): Promise<Outcome> {
-    const node = this.#session.sender.node(context.sequence);
+    const { nodes, sender } = this.#session;
+    const node = nodes.find(({ endpoint }) => endpoint.ordinal === context.endpoint) ?? sender.node(context.sequence);
     const { ordinal: endpoint } = node.endpoint;
     try {
       await this.#get(node, context.random.below(this.#keys), context.remainingMs());
@@ -191,7 +193,8 @@ class QuorumClient {
 
   /** Writes a value to a private contract that only two nodes share. */
   async privateCall(context: OperationContext): Promise<Outcome> {
-    const { node, contract } = this.#pairs[context.sequence % this.#pairs.length] as PrivatePair;
+    const probed = this.#pairs.find(({ node }) => node.node.endpoint.ordinal === context.endpoint);
+    const { node, contract } = probed ?? (this.#pairs[context.sequence % this.#pairs.length] as PrivatePair);
     const content = putContent(contract, context.random.below(this.#keys), this.#createValue(context.sequence));
     try {
       const data = await node.store(content.data, context.remainingMs());

@@ -108,7 +108,7 @@ export function topologyFigure(all: readonly (MemberIdentity & MemberHistory)[],
       ? "No leader was observed."
       : `${leader.pod} ${leader.role === "leader" ? "leads" : "led at the end"}.`,
     hit.length === 0
-      ? "No member was hit by a fault."
+      ? "No member fault was injected."
       : members.length > maxListedMembers
         ? `Faults hit ${formatNameList(hit.map(({ pod }) => pod))}.`
         : hit.map((one) => `${one.pod}: ${describeMemberHistory(one, measureFromMs)}.`).join(" "),

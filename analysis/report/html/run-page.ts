@@ -12,7 +12,7 @@ import { failureAdvice, orderedReasons } from "../advice.ts";
 import { distributionFigure, type NamedOverlay, timeFigures, timelineEndMs } from "../charts/run-charts.ts";
 import { traceFigures } from "../charts/trace-waterfall.ts";
 import { versionFigure } from "../charts/versions.ts";
-import { conclusion } from "../conclusion.ts";
+import { blindSpotsText, conclusion } from "../conclusion.ts";
 import { failureRows } from "../failures.ts";
 import { describeFaults } from "../fault-narrative.ts";
 import { formatCount, formatMs, formatRatio, plural, upperFirst } from "../format.ts";
@@ -90,7 +90,7 @@ function tracesSection(traces: OptionalResult<TracesFile>, run: CompleteRun): Se
 function verdictHeader(summary: Summary): Html {
   const { verdict } = summary;
   const { sign, word } = verdictLabels[verdict];
-  const advice = failureAdvice(summary);
+  const advice = failureAdvice(summary) || blindSpotsText(summary);
   return html`<header class="verdict ${verdict}">
 <p class="origin">${runOriginText(summary)}</p>
 <h1><span class="sign" aria-hidden="true"><span>${sign}</span></span> ${word}</h1>

@@ -6,7 +6,7 @@ const format =
   ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope;
 
 /** Longer lines are truncated. Such long types describe experiments, summaries and other files with their own tests. */
-const maxLineLength = 300;
+const maxLineLength = 340;
 
 /**
  * Lists each module's name followed by its exports, one per line, as `name: type`. For this project's classes and

@@ -1,5 +1,7 @@
+import { decideVerdict } from "../../../analysis/verdict.ts";
 import { sleepUntil } from "../../../workloads/core/clock.ts";
 import { type BlockReader, NoBlockError, UnreadableResponseError } from "../../../workloads/core/connector.ts";
+import { judgeService } from "../recovery/simulated-service.ts";
 import { VirtualClock } from "../virtual-clock.ts";
 import {
   judgeObserved,
@@ -32,6 +34,8 @@ export interface Shape {
   readonly prunes: boolean;
   /** The delay until a new block can be read: a number of milliseconds, or "block" to wait for the next block. */
   readonly indexLag: "block" | number;
+  /** The validators that a block names: its rotating proposer, or also the members whose votes arrived in time. */
+  readonly names?: "proposer" | "signers";
 }
 
 export const defects = {
@@ -43,6 +47,11 @@ export const defects = {
   "stuck member": "catch-up",
   "dropped transaction": "inclusion",
   "duplicated transaction": "uniqueness",
+  "empty blocks for good": "recovery",
+  "locked-out account": "recovery",
+  "slow member": "catch-up",
+  "silent validator": "participation",
+  "hung container": "readiness",
 } as const;
 export type Defect = keyof typeof defects;
 
@@ -77,6 +86,7 @@ export function randomShape(seed: number): Shape {
     hasEmptyBlocks: random() < 0.7,
     prunes: random() < 0.3,
     indexLag: oneOf<Shape["indexLag"]>(0, 0, "block", 600),
+    ...(random() < 0.6 && { names: oneOf("proposer", "signers") }),
   };
 }
 
@@ -173,7 +183,11 @@ function finalCount({ depth, epochMs }: Shape, { branch, atMs, finalAtMs = atMs 
 interface Simulation {
   view(member: number, ms: number): View | undefined;
   isAcknowledged(sentMs: number): boolean;
+  /** The validator that takes no part in the blocks from a given time on. */
+  readonly silent?: { readonly member: number; readonly fromMs: number };
 }
+
+const accountOf = (sentMs: number): string => `account-${Math.floor(sentMs / 250) % 4}`;
 
 /** Returns the time by which a branch's block is final and has been readable for several polls. */
 function visibleAtMs(shape: Shape, branch: Branch, index: number): number {
@@ -257,6 +271,18 @@ function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simul
       ms < atMs ? correctView(victim, ms) : isSilent ? undefined : { branch: prefix, atMs };
     return { view: (member, ms) => (member === victim ? stuck(ms) : correctView(member, ms)), isAcknowledged: always };
   }
+  if (defect === "empty blocks for good" || defect === "locked-out account") {
+    const isShutOut = (timeMs: number) =>
+      timeMs >= atMs && (defect === "empty blocks for good" || accountOf(timeMs) === accountOf(sentMs));
+    const jammed = branches.grow("main", [], beginMs, (timeMs) => Number(!isShutOut(timeMs)));
+    return { view: (member, ms) => viewOf(jammed, member, ms), isAcknowledged: always };
+  }
+  if (defect === "slow member") {
+    const slowMs = (ms: number) => (ms < atMs ? ms : atMs + 0.6 * (ms - atMs));
+    return { view: (member, ms) => correctView(member, member === victim ? slowMs(ms) : ms), isAcknowledged: always };
+  }
+  if (defect === "silent validator")
+    return { view: correctView, isAcknowledged: always, silent: { member: victim, fromMs: atMs } };
   // A block is final only `depth` blocks later, so a correct member may follow a side branch for that many blocks.
   const side = branches.grow("side", prefix, atMs, (timeMs) => (timeMs === sentMs ? copies : 1));
   const returnsMs = side[prefix.length + shape.depth]?.atMs ?? 0;
@@ -269,9 +295,17 @@ function simulate(shape: Shape, defect: Defect | undefined, seed: number): Simul
 /** Selects how a request fails, if at all. `height` is absent in a request for the head or the final height. */
 export type Disturbance = (member: number, ms: number, height?: number) => "silent" | "refused" | "absent" | undefined;
 
+/** Returns the validators of the block at an index. Every seventh vote is too late for its block. */
+function validatorsOf({ members, names }: Shape, index: number, atMs: number, silent: Simulation["silent"]) {
+  const all = Array.from({ length: members }, (_, member) => member);
+  const active = all.filter((member) => member !== silent?.member || atMs < silent.fromMs);
+  const signers = active.filter((member) => (index + 3 * member) % 7 !== 0).map((member) => `v${member}`);
+  return { proposer: `v${active[index % active.length]}`, ...(names === "signers" && { signers }) };
+}
+
 function readerOf(
   shape: Shape,
-  { view }: Simulation,
+  { view, silent }: Simulation,
   clock: VirtualClock,
   disturb: Disturbance | undefined,
 ): BlockReader {
@@ -308,7 +342,12 @@ function readerOf(
       const isRepeated = emptyHeights === "previous" && index < indexed - 1;
       if (block === undefined || isPruned || (block.height !== height && !isRepeated))
         throw emptyHeights === "error" ? new UnreadableResponseError("error -32007") : new NoBlockError("status 404");
-      return { hash: block.hash, transactions: block.transactions, ...(shape.hasParents && { parent: block.parent }) };
+      return {
+        hash: block.hash,
+        transactions: block.transactions,
+        ...(shape.hasParents && { parent: block.parent }),
+        ...(shape.names && { validators: () => validatorsOf(shape, index, block.atMs, silent) }),
+      };
     },
   };
 }
@@ -318,7 +357,11 @@ export async function observeShape(shape: Shape, defect: Defect | undefined, see
   const clock = new VirtualClock();
   const simulation = simulate(shape, defect, seed);
   const spec = specOf(shape.members, shape.depth);
-  const send = (sentMs: number) => ({ transaction: `tx-${sentMs}`, ok: simulation.isAcknowledged(sentMs) });
+  const send = (sentMs: number) => ({
+    transaction: `tx-${sentMs}`,
+    ok: simulation.isAcknowledged(sentMs),
+    sender: accountOf(sentMs),
+  });
   const recordings = await recordLoad(spec, clock, readerOf(shape, simulation, clock, disturb), shape.workers, send);
   return { spec, observations: await readRecordings(spec, recordings) };
 }
@@ -328,4 +371,34 @@ export const withLossObjective = { faults: [], objectives: [{ metric: "lost_tran
 export async function judgeShape(...args: Parameters<typeof observeShape>) {
   const { spec, observations } = await observeShape(...args);
   return judgeObserved(spec, observations, withLossObjective);
+}
+
+/**
+ * Returns a random chain on which a defect can occur. A chain that stops after the load gives a slow member the time to
+ * catch up, and a silent validator needs blocks that name it.
+ */
+export function shapeFor(defect: Defect | undefined, seed: number): Shape {
+  const shape = randomShape(seed);
+  if (defect === "slow member") return { ...shape, hasEmptyBlocks: true };
+  return defect === "silent validator" ? { names: "signers", ...shape, hasEmptyBlocks: true } : shape;
+}
+
+/**
+ * Judges a chain and the containers that run it. Without that defect, a container is unready for up to 40 s. Only
+ * some runs have an objective on lost transactions, because the other defects must be found without one.
+ */
+export async function judgeNetwork(shape: Shape, defect: Defect | undefined, seed: number) {
+  const { between, oneOf } = randomOf(seed + 29);
+  const { spec, observations } = await observeShape(shape, defect, seed);
+  const hasObjective = defect === "dropped transaction" || oneOf(true, false);
+  const chain = judgeObserved(spec, observations, hasObjective ? withLossObjective : { faults: [], objectives: [] });
+  const from = between(1_000, 29_000);
+  const to = defect === "hung container" ? Number.POSITIVE_INFINITY : from + between(0, 40_000);
+  const pods = await judgeService({ members: shape.members, perSecond: 2, fault: null, unready: { from, to } });
+  return {
+    verdict: decideVerdict({ failures: [], objectives: [], properties: [...chain.properties, ...pods.properties] })
+      .verdict,
+    states: { ...chain.states, ...pods.states },
+    texts: { ...chain.texts, ...pods.texts },
+  };
 }

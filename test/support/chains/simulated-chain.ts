@@ -13,7 +13,12 @@ import { validatorFields } from "../../../schema/network/validators.ts";
 import type { Objective } from "../../../schema/objectives/objectives.ts";
 import type { Endpoint, FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
 import { sleepUntil } from "../../../workloads/core/clock.ts";
-import { type BlockReader, NoBlockError, UnreadableResponseError } from "../../../workloads/core/connector.ts";
+import {
+  type BlockReader,
+  type BlockValidators,
+  NoBlockError,
+  UnreadableResponseError,
+} from "../../../workloads/core/connector.ts";
 import type { BuiltInRecording } from "../../../workloads/core/recorder.ts";
 import { uniformRandom } from "../random.ts";
 import { VirtualClock } from "../virtual-clock.ts";
@@ -56,6 +61,9 @@ export interface SimulatedChain {
   view(member: number, ms: number): View | undefined;
   hashOf(height: number, branch: string): string;
   parentOf?(height: number, member: number): string;
+  /** Returns the validators that a block names. Member `n` is the validator `v<n>`, unless `hidesIdentities` is set. */
+  validatorsIn?(height: number, member: number): BlockValidators;
+  hidesIdentities?: true;
   idOf?(sentMs: number): string;
   /** Returns the heights of the blocks that contain a transaction. */
   inclusionHeights(id: string, sentMs: number): number[];
@@ -68,6 +76,7 @@ export interface SimulatedChain {
   faults: Partial<FaultEvidence>[];
   objectives: Partial<Objective>[];
   recover?: number;
+  quorum?: string;
   waive?: string[];
   /** The operations that count as transactions. @default the one operation of the load */
   operations?: string[];
@@ -159,6 +168,7 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
     if (view === undefined) throw new Error("connection refused");
     return view;
   };
+  const { validatorsIn } = chain;
   const reader: BlockReader = {
     head: async ({ ordinal }) => (await viewFor(ordinal)).head,
     ...(chain.reportsFinal && {
@@ -189,8 +199,10 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
         hash: chain.hashOf(height, name),
         ...(parent && { parent }),
         transactions: hasOnlyHeaders ? [] : transactions,
+        ...(validatorsIn && { validators: () => validatorsIn(height, ordinal) }),
       };
     },
+    ...(!chain.hidesIdentities && { validator: async ({ ordinal, twin = ordinal }) => `v${Math.min(ordinal, twin)}` }),
   };
   const spec = specOf(chain.members, chain.reportsFinal ? 0 : chain.depth, chain.twins);
   for (const pod of chain.groupPods ?? [])
@@ -201,6 +213,8 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
       groupOrdinal: 0,
       url: "",
     });
+  spec.faults = chain.faults as RunSpec["faults"];
+  if (chain.waive?.includes("participation")) spec.chain.allowsSilence = true;
   if (chain.isLog) spec.chain.isLog = true;
   const send = (sentMs: number) => {
     const transaction = chain.idOf?.(sentMs) ?? `tx-${sentMs}`;
@@ -209,7 +223,7 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
     return { transaction, ok: chain.isAcknowledged?.(sentMs) ?? true };
   };
   if (chain.operations) spec.chain.operations = chain.operations;
-  return await judgeRecordings(spec, await recordLoad(spec, clock, reader, chain.workers, send), chain);
+  return await judgeRecordings(spec, await recordLoad(spec, clock, reader, chain.workers, send, chain.faults), chain);
 }
 
 /** Returns the times at which a worker sends a transaction. */
@@ -222,16 +236,19 @@ export async function recordLoad(
   clock: VirtualClock,
   reader: BlockReader,
   workers: number,
-  send: (sentMs: number) => { readonly transaction: string; readonly ok: boolean },
+  send: (sentMs: number) => { readonly transaction: string; readonly ok: boolean; readonly sender?: string },
+  faults: readonly Partial<FaultEvidence>[] = [],
 ): Promise<BuiltInRecording[]> {
   const { signal } = new AbortController();
   const work = Array.from({ length: workers }, async (_, index) => {
-    const recorder = record({ spec, index, clock, stop: signal, over: signal }, spec.chain, reader);
+    const status = async () => ({ faults: faults.map((fault) => ({ members: [], ...fault })) as FaultEvidence[] });
+    const worker = { spec, index, clock, startUs: loadFromMs * 1000, stop: signal, over: signal, status };
+    const recorder = record(worker, spec.chain, reader);
     for (const sentMs of sendTimes(index)) {
       await sleepUntil(clock, sentMs * 1000);
-      const { transaction, ok } = send(sentMs);
+      const { ok, ...transaction } = send(sentMs);
       const times = { intendedUs: sentMs * 1000, sentUs: sentMs * 1000, completedUs: sentMs * 1000 };
-      const sent = { endpoint: 0, attempts: 1, transaction };
+      const sent = { endpoint: 0, attempts: 1, ...transaction };
       const outcome = ok ? { ok, ...sent } : { ok, code: "timeout", ...sent };
       recorder.completed?.({ operation: "send", ...times, outcome }, true);
     }
@@ -246,6 +263,7 @@ export async function recordLoad(
 export const specOf = (members: number, depth: number, twins: readonly number[] = []) =>
   ({
     timeoutMs: 5_000,
+    faults: [] as RunSpec["faults"],
     phases: { warmupMs: 0, measureMs: loadToMs - loadFromMs, cooldownMs: 0 },
     endpoints: Array.from({ length: members }, (_, ordinal) => ({
       ordinal,
@@ -274,7 +292,10 @@ export async function readRecordings(spec: RunSpec, recordings: BuiltInRecording
   }
 }
 
-type Conditions = Pick<SimulatedChain, "faults" | "objectives" | "recover" | "waive">;
+type Conditions = Pick<SimulatedChain, "faults" | "objectives" | "recover" | "waive" | "validatorsIn" | "quorum">;
+
+/** The fields of `chain.block` that make the properties of validators apply. */
+const namingBlock = { signers: "json.signers", evidence: "json.evidence" };
 
 /** Evaluates observations with the chain checker, and adds the verdict and the state of each property. */
 export function judgeObserved(
@@ -285,7 +306,11 @@ export function judgeObserved(
   const { recover, waive } = conditions;
   const objectives = conditions.objectives as Objective[];
   const experiment = {
-    network: { system: "custom", replicas: spec.endpoints.length },
+    network: {
+      system: "custom",
+      replicas: spec.endpoints.length,
+      chain: { block: conditions.validatorsIn ? namingBlock : {}, quorum: conditions.quorum },
+    },
     objectives,
     recover,
     waive,
@@ -305,6 +330,7 @@ export function judgeObserved(
   const { properties } = evaluateChecker(chainChecker, judgement, experiment);
   return {
     ...judgement,
+    properties,
     verdict: decideVerdict({ failures: [], objectives: [], properties }).verdict,
     states: Object.fromEntries(properties.map(({ name, state }) => [name, state])),
     texts: Object.fromEntries(properties.map(({ name, text }) => [name, text])),

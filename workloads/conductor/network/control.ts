@@ -19,6 +19,13 @@ import { ProbeSample } from "./probe-sample.ts";
 const tickMs = 500;
 /** The desired state is resent to the agents after this many ticks, because a pod's network may have been recreated. */
 const resyncTicks = 10;
+/**
+ * kube-proxy keeps sending a UDP flow to a deleted pod until the replacement is ready and the proxy has noticed that.
+ * Until this long afterward, probes therefore go to the pod's own address instead of its stable one.
+ */
+const proxySyncMs = 3_000;
+
+type ProbedPod = PlacedPod & { readonly probedAddress: string };
 
 export interface LinkDependencies {
   readonly spec: RunSpec;
@@ -56,7 +63,7 @@ export class LinkControl {
   readonly #cleared: Promise<unknown>;
   readonly #following: Promise<void>;
   /** The members' pods from the latest listing. */
-  #pods = new Map<string, PlacedPod>();
+  #pods = new Map<string, ProbedPod>();
   /** The time since which listing the pods has failed. */
   #unlistedSinceMs: number | undefined;
   /** The UIDs of the pods that an agent manages. The links of all other pods are unmodified. */
@@ -224,7 +231,12 @@ export class LinkControl {
     this.#unlistedSinceMs = undefined;
     const placed = found
       .filter(({ name }) => members.has(name))
-      .map((pod) => ({ ...pod, stableAddress: members.get(pod.name)?.attributes?.stableAddress }));
+      .map(({ startedAtMs, ...pod }): ProbedPod => {
+        const stableAddress = members.get(pod.name)?.attributes?.stableAddress;
+        const isRouted =
+          startedAtMs === undefined || (startedAtMs !== null && this.#dependencies.now() >= startedAtMs + proxySyncMs);
+        return { ...pod, stableAddress, probedAddress: (isRouted && stableAddress) || pod.address };
+      });
     // Agents that only measure run inside each pod and report the pod's name as their node name.
     const pods = new Map(placed.map((pod) => [pod.name, agents.changedBy ? { ...pod, node: pod.name } : pod]));
     const before = this.#pods;
@@ -260,7 +272,7 @@ export class LinkControl {
     const to = period?.probesFrom(pod).flatMap((link) => {
       const receiver = this.#pods.get(link.to);
       if (receiver === undefined) return [];
-      return { address: receiver.stableAddress ?? receiver.address, trainBytes: link.trainBytes };
+      return { address: receiver.probedAddress, trainBytes: link.trainBytes };
     });
     const isOpen = period?.isOpen === true && to !== undefined;
     const perSecond = isOpen ? probeRate(period, this.#dependencies.now()) : 0;

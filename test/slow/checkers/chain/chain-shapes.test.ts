@@ -1,17 +1,28 @@
 import { describe, expect, test } from "vitest";
-import { type Defect, defects, judgeShape, plainShape, randomShape } from "../../../support/chains/chain-shapes.ts";
+import {
+  type Defect,
+  defects,
+  judgeNetwork,
+  judgeShape,
+  observeShape,
+  plainShape,
+  randomShape,
+  shapeFor,
+  withLossObjective,
+} from "../../../support/chains/chain-shapes.ts";
+import { judgeObserved } from "../../../support/chains/simulated-chain.ts";
 import { caseCount } from "../../../support/slice.ts";
 
 const kinds = [undefined, ...(Object.keys(defects) as Defect[])];
 
-const combinations = caseCount({ full: 2_250, slice: 63 });
+const combinations = caseCount({ full: 2_800, slice: 70 });
 
 test(`no defective chain passes and no correct chain fails in ${combinations} combinations of chain designs and defects`, async () => {
   const counts = { correct: 0, correctPassed: 0, defective: 0, detected: 0 };
   for (let seed = 0; seed < combinations; seed += 1) {
     const defect = kinds[seed % kinds.length];
-    const shape = randomShape(seed);
-    const { verdict, states, texts } = await judgeShape(shape, defect, seed);
+    const shape = shapeFor(defect, seed);
+    const { verdict, states, texts } = await judgeNetwork(shape, defect, seed);
     const label = `seed ${seed}, ${defect ?? "correct"}: ${JSON.stringify({ shape, texts })}`;
     expect(verdict, label).not.toBe(defect === undefined ? "fail" : "pass");
     if (defect === undefined) {
@@ -58,14 +69,27 @@ describe("heights without a block", () => {
     expect((await judgeShape({ ...errors, hasParents: true }, undefined, 1)).verdict).toBe("pass");
   });
 
-  test("are distinguished from a gap in the storage of one member", async () => {
-    const { verdict, warnings = [] } = await judgeShape(slots, undefined, 1, (member, _, height) =>
+  test("are distinguished from a gap in the storage of one member, which only a fault can explain", async () => {
+    const { spec, observations } = await observeShape(slots, undefined, 1, (member, _, height) =>
       member === 1 && height !== undefined && height >= 18 && height <= 23 ? "absent" : undefined,
     );
-    expect(verdict).toBe("pass");
-    expect(warnings[0]?.text).toMatch(
-      /^member-1 returned no block at heights 1\d to 2\d, although its later blocks build on/,
-    );
+    const hole = /member-1 returned no block at heights 1\d to 2\d/;
+    expect(judgeObserved(spec, observations, withLossObjective)).toMatchObject({
+      verdict: "invalid",
+      texts: { retention: expect.stringMatching(hole) },
+    });
+    const faults = [
+      {
+        kind: "partition" as const,
+        links: [{ from: "member-0", to: "member-1" }],
+        actedAtMs: 3_000,
+        healedAtMs: 6_000,
+      },
+    ];
+    expect(judgeObserved(spec, observations, { ...withLossObjective, faults })).toMatchObject({
+      verdict: "pass",
+      texts: { agreement: expect.stringMatching(hole) },
+    });
   });
 });
 

@@ -8,20 +8,21 @@ import type { CompleteRun } from "../../../../analysis/measured-run.ts";
 import { parseExperiment } from "../../../../schema/load.ts";
 import type { PodRecord } from "../../../../schema/network/member-pods.ts";
 import { experiments, withOverrides } from "../../../support/mistakes.ts";
-import { analyseSimulatedRun, shortRun, warningChecks } from "../../../support/results/analysed-run.ts";
+import { analyseSimulatedRun, shortRun } from "../../../support/results/analysed-run.ts";
 import { podRecord } from "../../../support/results/conductor-results.ts";
 import { startAtMs } from "../../../support/results/operation-results.ts";
+import type { RunOptions } from "../../../support/results/results.ts";
 
 const atMs = startAtMs + 2_000;
 
-async function causesWarning(text: string, ends: PodRecord["ends"] = []): Promise<boolean> {
+async function invalidatesRun(text: string, ends: PodRecord["ends"] = [], options: RunOptions = {}): Promise<boolean> {
   const members = { pods: [podRecord("kv-0", { ends }), podRecord("kv-1"), podRecord("kv-2")] };
   const analysis = await analyseSimulatedRun(
-    { ...shortRun, editConductor: (conductor) => ({ ...conductor, members, logs: {} }) },
+    { ...shortRun, ...options, editConductor: (conductor) => ({ ...conductor, members, logs: {} }) },
     (folder) =>
       writeFile(join(folder, "logs.jsonl"), `${JSON.stringify({ atMs, pod: "kv-0", container: "kv", text })}\n`),
   );
-  return warningChecks(analysis).includes("hidden-restarts");
+  return analysis.summary.reasons.some(({ check }) => check === "hidden-restarts");
 }
 
 test.each([
@@ -31,11 +32,18 @@ test.each([
   ["Aborted transaction 7", false],
 ])(
   "checks whether the log line %j suggests that a process restarted inside its container (expected: %s)",
-  async (text, warns) => expect(await causesWarning(text)).toBe(warns),
+  async (text, expected) => expect(await invalidatesRun(text)).toBe(expected),
 );
 
-test("a crash message in the log causes no warning about a hidden restart if the container itself also exited", async () => {
-  expect(await causesWarning("Killed", [{ container: "kv", atMs: atMs + 900, exitCode: 137, reason: "Error" }])).toBe(
+test.each([
+  { metric: "restarts", max: 1 },
+  { log: "^Killed", max: 1 },
+])("a crash inside a container does not invalidate the run if the objective %j judges it", async (objective) => {
+  expect(await invalidatesRun("Killed", [], { objectives: [objective] })).toBe(false);
+});
+
+test("a crash message in the log is no hidden restart if the container itself also exited", async () => {
+  expect(await invalidatesRun("Killed", [{ container: "kv", atMs: atMs + 900, exitCode: 137, reason: "Error" }])).toBe(
     false,
   );
 });

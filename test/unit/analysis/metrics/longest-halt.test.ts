@@ -86,14 +86,15 @@ describe("the longest halt", () => {
   });
 });
 
-test("a halt causes a warning and can fail an objective on the halt metric", async () => {
+test("a halt appears in the evidence and can fail an objective on the halt metric", async () => {
   const { summary } = await analyseSimulatedRun({
+    measureMs: 15_000,
     outage: { fromMs: 2_002, forMs: 6_000, manner: "refused" },
     objectives: [{ metric: "halt", max: "5s" }],
   });
   expect(summary.metrics.halt).toBeGreaterThanOrEqual(6_000);
   expect(summary.verdict).toBe("fail");
-  const warning = summary.warnings.find(({ check }) => check === "halt");
-  expect(warning?.text).toMatch(/halted for 6(\.\d+)? s, starting 2(\.\d+)? s into the measure phase/);
+  const service = summary.properties?.find(({ name }) => name === "service");
+  expect(service?.text).toMatch(/no write succeeded for 6(\.\d+)? s, starting 2(\.\d+)? s into the measure phase/);
   expect((await analyseSimulatedRun()).summary.metrics.halt).toBe(0);
 });

@@ -68,17 +68,14 @@ test("the member grid has a separate row for operations that no member answered"
   expect(memberGrid(run).rows[0]).toMatchObject({ pod: "no member", count: 1, failed: 1 });
 });
 
-test.each([
-  ["during the load causes a warning", 3_000, [expect.stringMatching(/Container kv of kv-2 stopped being ready/)]],
-  ["after the load causes no warning", 60_000, []],
-])("a container that stops being ready %s", async (_, afterMs, expected) => {
+test("a container that is not ready when the run ends, but only for some seconds, makes the run invalid", async () => {
   const folder = await temporaryFolder();
   const editConductor: RunOptions["editConductor"] = (conductor) => {
     const [container] = conductor.members?.pods.find(({ pod }) => pod === "kv-2")?.containers ?? [];
-    Object.assign(container ?? {}, { unreadySinceMs: (conductor.startAtMs ?? 0) + afterMs });
+    Object.assign(container ?? {}, { unreadySinceMs: (conductor.startAtMs ?? 0) + 3_000 });
     return conductor;
   };
   await makeRunFolder(folder, { ...shortRun, editConductor });
   const { summary } = await analyseRun(folder);
-  expect(summary.warnings.filter(({ check }) => check === "members").map(({ text }) => text)).toEqual(expected);
+  expect(summary.reasons).toMatchObject([{ text: expect.stringMatching(/^Container kv of kv-2 was not ready when/) }]);
 });

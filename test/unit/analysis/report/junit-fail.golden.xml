@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="orrery kv 20260115-120000-ab12" tests="30" failures="1" errors="0" skipped="7" time="12">
+<testsuites name="orrery kv 20260115-120000-ab12" tests="31" failures="1" errors="0" skipped="7" time="12">
 <testsuite name="kv validity" tests="24" failures="0" errors="0" skipped="7" time="12" timestamp="2026-01-15T12:00:00">
 <properties>
 <property name="conclusion" value="The run failed because get.latency.p50 was 2.4 ms (wanted: at most 2 ms)."/>
@@ -31,7 +31,7 @@
 <testcase name="durability-unread: Were enough acknowledged writes read back to detect a loss?" classname="kv validity" time="0"><system-out>Of 322 acknowledged writes, 322 were read back; enough to detect a loss of 0.4 % or more.</system-out></testcase>
 <testcase name="history-unchecked: Could the history of every key be checked for linearizability?" classname="kv validity" time="0"><system-out>878 operations on 878 keys were checked.</system-out></testcase>
 <testcase name="replication: Was every acknowledged write tracked to every member?" classname="kv validity" time="0"><skipped message="Not applicable to this run."/></testcase>
-<testcase name="service-recovery: If operations failed after the last fault, was the network the cause?" classname="kv validity" time="0"><system-out>280 operations (put, get) succeeded after the last fault.</system-out></testcase>
+<testcase name="service-recovery: Did the run last long enough to show whether the network recovered?" classname="kv validity" time="0"><system-out>The end of the run was compared with its start.</system-out></testcase>
 </testsuite>
 <testsuite name="kv objectives" tests="2" failures="1" errors="0" skipped="0" time="12" timestamp="2026-01-15T12:00:00">
 <properties>
@@ -44,7 +44,7 @@
 <testcase name="success_ratio at least 90 %" classname="kv objectives" time="0"><system-out>measured 100 %</system-out></testcase>
 <testcase name="get.latency.p50 at most 2 ms" classname="kv objectives" time="0"><failure message="measured 2.4 ms" type="orrery">2.4 ms is more than 2 ms</failure></testcase>
 </testsuite>
-<testsuite name="kv properties" tests="4" failures="0" errors="0" skipped="0" time="12" timestamp="2026-01-15T12:00:00">
+<testsuite name="kv properties" tests="5" failures="0" errors="0" skipped="0" time="12" timestamp="2026-01-15T12:00:00">
 <properties>
 <property name="conclusion" value="The run failed because get.latency.p50 was 2.4 ms (wanted: at most 2 ms)."/>
 <property name="run" value="20260115-120000-ab12"/>
@@ -55,6 +55,7 @@
 <testcase name="durability: Acknowledged writes are kept" classname="kv properties" time="0"><system-out>held: 322 of 322 acknowledged writes were read back</system-out></testcase>
 <testcase name="convergence: No member lacks writes that others have" classname="kv properties" time="0"><system-out>held: 322 keys were compared at 3 members</system-out></testcase>
 <testcase name="linearizability: Reads and writes are linearizable" classname="kv properties" time="0"><system-out>held: 878 operations on 878 keys were checked</system-out></testcase>
-<testcase name="service: The network serves again after the last fault" classname="kv properties" time="0"><system-out>held: 280 operations (put, get) succeeded after the last fault</system-out></testcase>
+<testcase name="service: Operations succeed at the end as they did at the start" classname="kv properties" time="0"><system-out>held: 200 of the last 200 succeeded (put, get at 3 pods)</system-out></testcase>
+<testcase name="readiness: Every container is ready at the end" classname="kv properties" time="0"><system-out>held: 3 containers in 3 pods</system-out></testcase>
 </testsuite>
 </testsuites>

@@ -15,7 +15,7 @@ const lossObjective = [{ metric: "lost_transactions", max: 0 }];
 
 describe("chain metrics", () => {
   test("a healthy chain passes with the expected block time, and each transaction is final with the next block", async () => {
-    const { metrics, texts, verdict, warnings } = await judgeSimulated(plainChain());
+    const { metrics, texts, verdict } = await judgeSimulated(plainChain());
     expect(metrics).toMatchObject({
       block_time: 1_000,
       finality_gap: 1_000,
@@ -33,7 +33,6 @@ describe("chain metrics", () => {
       inclusion: "of 48 acknowledged transactions, none was lost",
       uniqueness: "48 transactions were found, each once",
     });
-    expect(warnings).toEqual([]);
   });
 
   test("with a finality depth of 3, a transaction is final three blocks after its inclusion", async () => {
@@ -47,7 +46,7 @@ describe("chain metrics", () => {
         member === 1 && ms >= 4_000 && ms < 7_500
           ? { head: heightAt(ms) + 1, branch: { name: "side", from: 10 } }
           : { head: heightAt(ms) },
-      { depth: 6 },
+      { depth: 6, contentsOf: (height, branch, planned) => (branch === "side" ? [] : planned(height)) },
     );
     expect(metrics).toMatchObject({ reorgs: 1, reorg_depth: 4 });
     expect(violations).toEqual([]);
@@ -104,16 +103,33 @@ describe("chain metrics", () => {
     expect(judgement.violations).toMatchObject([{ kind: "stalled-chain", cause: "the chain halted at height 16" }]);
   });
 
-  test("a lost transaction is listed, with a warning if no objective covers it", async () => {
+  test("a lost transaction is listed, and makes the run invalid unless a fault or an objective covers it", async () => {
     const chain = plainChain({ depth: 3 });
     const withLostTransaction = {
       ...chain,
       inclusionHeights: (id: string, ms: number) => (id === "tx-5000" ? [] : chain.inclusionHeights(id, ms)),
     };
-    const { metrics, tables, warnings } = await judgeSimulated(withLostTransaction);
+    const { metrics, tables, verdict, texts } = await judgeSimulated(withLostTransaction);
     expect(metrics.lost_transactions).toBe(1);
     expect(tables?.at(-1)?.rows).toEqual([["tx-5000", "send", "member-0", "4 s", "no block"]]);
-    expect(textsOf(warnings)).toBe("1 of 48 acknowledged transactions did not reach the final chain.");
+    expect([verdict, texts.inclusion]).toEqual([
+      "invalid",
+      "the chain lost 1 of 48 acknowledged transactions, and no fault explains that",
+    ]);
+    const faults = [
+      {
+        kind: "partition" as const,
+        links: [{ from: "member-0", to: "member-1" }],
+        actedAtMs: 4_000,
+        healedAtMs: 6_000,
+      },
+    ];
+    expect(await judgeSimulated({ ...withLostTransaction, faults })).toMatchObject({
+      verdict: "pass",
+      states: { inclusion: "not-checked" },
+    });
+    const objectives = [{ metric: "lost_transactions", max: 1 }];
+    expect((await judgeSimulated({ ...withLostTransaction, objectives })).verdict).toBe("pass");
   });
 });
 
@@ -148,13 +164,28 @@ test("transactions are not judged after a fork", async () => {
   expect(explain?.("lost_transactions")).toBe("the chain forked");
 });
 
-test("a member that returns only block headers causes a warning, but no lost transactions", async () => {
-  const { metrics, warnings } = await judgeWith(({ heightAt }, member, ms) => ({
+test("a member that returns only block headers makes agreement unknown, but loses no transactions", async () => {
+  const { metrics, states, texts } = await judgeWith(({ heightAt }, member, ms) => ({
     head: heightAt(ms),
     hasOnlyHeaders: member === 0,
   }));
   expect(metrics).toMatchObject({ lost_transactions: 0, duplicate_transactions: 0 });
-  expect(textsOf(warnings)).toContain("for block 7, member-0 returned 0 transactions and member-1 returned 4");
+  expect(states.agreement).toBe("unknown");
+  expect(texts.agreement).toContain("for block 7, member-0 returned 0 transactions and member-1 returned 4");
+});
+
+test("members that list different transactions for one hash violate agreement", async () => {
+  const { verdict, violations = [] } = await judgeWith(
+    ({ heightAt }, member, ms) => ({
+      head: heightAt(ms),
+      ...(member === 2 && { branch: { name: "altered", from: 9 } }),
+    }),
+    {
+      hashOf: (height) => `block-${height}`,
+      contentsOf: (height, branch, planned) => planned(height).slice(Number(branch === "altered")),
+    },
+  );
+  expect([verdict, violations[0]?.kind]).toEqual(["fail", "different-blocks"]);
 });
 
 test("the coverage text names a member from which few blocks were read", async () => {

@@ -14,10 +14,12 @@ import {
 import { judgeObserved } from "../../../support/chains/simulated-chain.ts";
 import { sliceOf } from "../../../support/slice.ts";
 
-const shapes: Shape[] = [plainShape, { ...plainShape, emptyHeights: "absent", depth: 2 }];
-const cases = shapes.flatMap((shape, shapeIndex) =>
-  (Object.keys(defects) as Defect[]).map((defect) => ({ shape, shapeIndex, defect })),
-);
+const shapes: Shape[] = [
+  { ...plainShape, names: "signers" },
+  { ...plainShape, names: "proposer", emptyHeights: "absent", depth: 2 },
+];
+const chainDefects = (Object.keys(defects) as Defect[]).filter((defect) => defect !== "hung container");
+const cases = shapes.flatMap((shape, shapeIndex) => chainDefects.map((defect) => ({ shape, shapeIndex, defect })));
 const members = [0, 1, 2];
 
 type Removal = (row: { readonly member: number | undefined; readonly atMs: number | undefined }) => boolean;

@@ -22,9 +22,8 @@ function judgeWith(
 test.each([1, 3])(
   "with %i workers, compares the blocks of groups that follow the chain and ignores other groups",
   async (workers) => {
-    const { verdict, texts, warnings } = await judgeWith(() => ({}), { workers });
+    const { verdict, texts } = await judgeWith(() => ({}), { workers });
     expect(verdict).toBe("pass");
-    expect(warnings).toEqual([]);
     expect(texts.agreement).toMatch(/compared at 4 members and 1 other pod$/);
     expect(texts["catch-up"]).toMatch(/^4 members and 1 other pod reached/);
   },

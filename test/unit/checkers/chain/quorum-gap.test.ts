@@ -16,9 +16,13 @@ const cut = (from: readonly number[], to: readonly number[]): Partial<FaultEvide
 });
 
 /** Judges four members whose chain halts from 4 s to 10 s. */
-const judgeHalt = (faults: Partial<FaultEvidence>[]) =>
+const judgeHalt = (faults: Partial<FaultEvidence>[], quorum = "over 2/3") =>
   judgeSimulated(
-    plainChain({ faults, heightAt: (ms) => 5 + Math.floor((ms < 10_000 ? Math.min(ms, 4_000) : ms - 5_000) / 1_000) }),
+    plainChain({
+      faults,
+      quorum,
+      heightAt: (ms) => 5 + Math.floor((ms < 10_000 ? Math.min(ms, 4_000) : ms - 5_000) / 1_000),
+    }),
   );
 
 test.each([
@@ -42,4 +46,13 @@ test("quorum_gap has no value if the run never had a quorum", async () => {
   const { metrics, explain } = await judgeHalt([{ ...cut([0, 1], [2, 3]), actedAtMs: 0, healedAtMs: null }]);
   expect(metrics).not.toHaveProperty("quorum_gap");
   expect(explain?.("quorum_gap")).toContain("no quorum");
+});
+
+test.each([
+  ["at least 3/4", [3], 6],
+  ["over 3/4", [3], 1],
+  ["at least 1/2", [2, 3], 6],
+])("with a quorum of %s and the members %j down, quorum_gap is %d s", async (quorum, ordinals, seconds) => {
+  const { metrics } = await judgeHalt([down(...ordinals)], quorum);
+  expect(Number(metrics?.quorum_gap) / 1_000).toBeCloseTo(seconds, 0);
 });

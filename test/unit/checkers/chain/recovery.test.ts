@@ -34,7 +34,7 @@ describe("the recovery property is violated", () => {
 
   test("by a halt of a chain that receives no transactions", async () => {
     const { states } = await judgeSimulated(halting(8_000, Infinity, { operations: [] }));
-    expect(states).toEqual({ agreement: "held", retention: "held", recovery: "violated", "catch-up": "held" });
+    expect(states).toEqual({ agreement: "held", retention: "held", recovery: "violated", "catch-up": "not-checked" });
   });
 
   test("by blocks that never become final", async () => {

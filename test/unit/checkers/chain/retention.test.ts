@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { judgeShape, plainShape } from "../../../support/chains/chain-shapes.ts";
 import { judgeSimulated, plainChain, type SimulatedChain } from "../../../support/chains/simulated-chain.ts";
 
 const objectives = [{ metric: "lost_transactions", max: 0 }];
@@ -54,7 +55,7 @@ test("a final height that decreases on all members and does not recover prevents
 test("the run waits for members to finalize their blocks again", async () => {
   const { verdict, texts } = await judgeSimulated(withRevertedFinality(20_000));
   expect(verdict).toBe("pass");
-  expect(texts["catch-up"]).toContain("4 members reached height 25");
+  expect(texts["catch-up"]).toContain("4 members reached height 45");
 });
 
 test("a run is invalid if members still report the same height after the load but no longer return the blocks", async () => {
@@ -87,4 +88,27 @@ test("after a fork heals, the report lists each reversed transaction and whether
     ["tx-3000", "9", "at height 14"],
   ]);
   expect([metrics.lost_transactions, states.recovery, states["catch-up"]]).toEqual([1, "held", "held"]);
+});
+
+describe("final blocks that a member returned earlier but not after the load", () => {
+  const lacks = (isMissing: (height: number) => boolean, answer: "absent" | "refused") =>
+    judgeShape(plainShape, undefined, 1, (member, ms, height) =>
+      member === 1 && ms > 10_000 && height !== undefined && isMissing(height) ? answer : undefined,
+    );
+
+  test("violate retention if the member denies having them and still returns older ones", async () => {
+    const { verdict, texts } = await lacks((height) => height >= 14 && height <= 18, "absent");
+    expect([verdict, texts.retention]).toEqual([
+      "fail",
+      expect.stringContaining("member-1 no longer returns 5 final blocks"),
+    ]);
+  });
+
+  test("are unknown if the member only returns errors for them", async () => {
+    expect((await lacks((height) => height >= 14 && height <= 18, "refused")).states.retention).toBe("unknown");
+  });
+
+  test("may have been pruned if they are the oldest", async () => {
+    expect((await lacks((height) => height <= 18, "absent")).verdict).toBe("pass");
+  });
 });

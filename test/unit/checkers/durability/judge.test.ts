@@ -28,6 +28,8 @@ test("the evidence of a passing run states how many writes, keys, members and op
     { name: "durability", state: "held", text: expect.stringMatching(/^(\d+) of \1 acknowledged writes were read/) },
     { name: "convergence", state: "held", text: expect.stringMatching(/^\d+ keys were compared at 3 members$/) },
     { name: "linearizability", state: "held", text: expect.stringMatching(/^\d+ operations on \d+ keys were/) },
+    { name: "service", state: "held", text: expect.stringMatching(/^(\d+) of the last \1 succeeded/) },
+    { name: "readiness", state: "held", text: "3 containers in 3 pods" },
   ]);
 });
 
@@ -139,7 +141,12 @@ describe("the convergence property, when a member returns no keys in the read-ba
 
 describe("runs in which durability cannot be checked", () => {
   test("a read-only workload omits the durability and convergence properties", async () => {
-    expect(await states({ operations: { get: 1 } })).toEqual({ verdict: "pass", linearizability: "held" });
+    expect(await states({ operations: { get: 1 } })).toEqual({
+      verdict: "pass",
+      linearizability: "held",
+      service: "held",
+      readiness: "held",
+    });
   });
 
   test("a system whose writes are not read back omits the durability and convergence properties", async () => {
@@ -198,7 +205,7 @@ describe("a pod in an additional group that is included in the read-back", () =>
     }));
     const { summary } = await run({ editSpec, editWorker: firstWorker(withMissingWrites) });
     expect(summary.checkers?.[0]?.violations).toMatchObject([
-      { cause: expect.stringMatching(/missing at member 2; member 2 is member-cache-0$/) },
+      { cause: expect.stringMatching(/missing at member-cache-0$/) },
     ]);
   });
 

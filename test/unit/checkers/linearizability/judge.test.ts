@@ -203,7 +203,13 @@ describe("a run with a stale read", () => {
 describe("runs in which linearizability cannot be checked", () => {
   test("a workload without reads omits the property", async () => {
     const states = statesOf(await run(undefined, { operations: { put: 1 }, killAtMs: null }));
-    expect(states).toEqual({ verdict: "pass", durability: "held", convergence: "held" });
+    expect(states).toEqual({
+      verdict: "pass",
+      durability: "held",
+      convergence: "held",
+      service: "held",
+      readiness: "held",
+    });
   });
 
   test("the property is not checked if no read returned a value", async () => {

@@ -161,17 +161,28 @@ describe("time to replicate", () => {
     expect(nodeOf(summary, 0)?.replicated_ratio).toBeCloseTo(1 - missed / events, 9);
     expect(nodeOf(summary, 1)?.replicated_ratio).toBe(1);
     expect(summary.valid).toBe(true);
-    const warnings = summary.warnings.filter(({ check }) => check === "replication").map(({ text }) => text);
-    expect(warnings).toEqual([
-      `${missed} writes of ${events} did not appear at kv-0 within 1 s. It was killed 4 s into the measure phase, ready again 3.2 s later; ${missed} of them were acknowledged during that time.`,
-    ]);
+    expect(summary.checkers?.find(({ name }) => name === "replication")?.text).toBe(
+      `${missed} writes of ${events} did not appear at kv-0 within 1 s. It was killed 4 s into the measure phase, ready again 3.2 s later; ${missed} of them were acknowledged during that time`,
+    );
   });
 
   test("does not attribute missed writes to a fault if the member was never down", async () => {
     const { summary } = await analyseSimulatedRun({
       replication: simulatedReplication({ delayMs: (_, member) => (member === 1 ? Number.POSITIVE_INFINITY : 2) }),
     });
-    expect(summary.warnings.filter(({ check }) => check === "replication")).toEqual([]);
+    expect(summary.checkers?.find(({ name }) => name === "replication")?.text).toBeUndefined();
+  });
+
+  test("makes the run invalid if a member stops receiving writes and no objective judges replication", async () => {
+    const delayMs = (write: number, member: number) => (member === 1 && write > 100 ? Number.POSITIVE_INFINITY : 2);
+    const { summary } = await analyseSimulatedRun({
+      killAtMs: null,
+      objectives: [],
+      replication: simulatedReplication({ delayMs }),
+    });
+    expect(summary.reasons).toMatchObject([
+      { text: expect.stringContaining("appeared at kv-1 within 1 s, although earlier ones did") },
+    ]);
   });
 
   test("is the latest possible time if a write's arrival time is uncertain, and is unknown if the write may have missed the deadline", async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { faultPeriods } from "../../../../checkers/service-recovery/fault-periods.ts";
-import type { ConductorResult } from "../../../../schema/results/run-files.ts";
+import { faultPeriods } from "../../../../checkers/shared/fault-periods.ts";
+import type { FaultEvidence } from "../../../../schema/run/spec.ts";
 
 test.each([
   ["pause", { goneAtMs: 1_100, paused: true }, 4_000],
@@ -10,6 +10,6 @@ test.each([
   "a %s fault whose effect was not confirmed gets an end time only if it cannot still be active",
   (kind, member, toMs) => {
     const fault = { kind, applied: false, actedAtMs: 1_000, forMs: 3_000, members: [{ ...member, readyAtMs: null }] };
-    expect(faultPeriods({ faults: [fault] } as ConductorResult)).toMatchObject([{ toMs }]);
+    expect(faultPeriods([fault as FaultEvidence], [])).toMatchObject([{ toMs }]);
   },
 );

@@ -39,12 +39,12 @@ test.each(["refused", "hung"] as const)("the run fails if the network never reco
   expect(await serviceResult(outageOf(600_000, manner))).toMatchObject({
     verdict: "fail",
     state: "violated",
-    text: expect.stringMatching(/^no put succeeded for 37\.\d s after the last fault was over$/),
+    text: expect.stringMatching(/^no put succeeded for the last \d\d\.\d s \((no_leader|timeout)\)$/),
   });
 });
 
 test("the service property holds after a slow recovery, unless recovery takes longer than the `recover` timeout", async () => {
-  expect(await serviceResult(outageOf(38_000))).toMatchObject({ verdict: "pass", state: "held" });
+  expect(await serviceResult(outageOf(30_000))).toMatchObject({ verdict: "pass", state: "held" });
   expect(await serviceResult(outageOf(7_000), within5s)).toMatchObject({ verdict: "pass", state: "held" });
   expect(await serviceResult(outageOf(10_000), within5s)).toMatchObject({ verdict: "fail", state: "violated" });
   const slow = { timeoutMs: 20_000 };
@@ -54,8 +54,8 @@ test("the service property holds after a slow recovery, unless recovery takes lo
   });
 });
 
-test("the service property does not apply to a run without faults, and an experiment can waive it", async () => {
-  expect(await serviceResult({ killAtMs: null })).toMatchObject({ verdict: "pass", state: undefined });
+test("the service property also applies to a run without faults, and an experiment can waive it", async () => {
+  expect(await serviceResult({ killAtMs: null })).toMatchObject({ verdict: "pass", state: "held" });
   expect(await serviceResult(permanentOutage, withFields({ waive: ["service"] }))).toMatchObject({
     verdict: "pass",
     state: "not-checked",
@@ -66,8 +66,8 @@ test("a fault counts as over even if the killed member never becomes ready, but 
   expect(await serviceResult(permanentOutage, withVictim({ readyAtMs: null }))).toMatchObject({ state: "violated" });
   const keptDown = withVictim({ readyAtMs: null, down: { fromMs: startAtMs + 6_100, untilMs: null } });
   expect(await serviceResult(permanentOutage, keptDown)).toMatchObject({
-    state: "not-checked",
-    text: "a fault lasted until the end of the load",
+    state: "unknown",
+    text: "the end of a fault was not observed",
   });
 });
 
@@ -76,11 +76,11 @@ test("operations that succeed while a member's start is delayed prove that the n
   expect(await serviceResult(permanentOutage, lateStart)).toMatchObject({ state: "violated" });
 });
 
-test("the service property is not checked if the load continues for only 10 s after the last fault", async () => {
+test("the service property is unknown if a run without probes has only 10 s of load after the last fault", async () => {
   expect(await serviceResult(permanentOutage, { measureMs: 17_000 })).toMatchObject({
-    verdict: "pass",
-    state: "not-checked",
-    text: expect.stringContaining("too little load"),
+    verdict: "invalid",
+    state: "unknown",
+    text: expect.stringContaining("too short to rule out a recovery"),
   });
 });
 
@@ -89,7 +89,7 @@ test("the service property is not checked if the failing operation never succeed
     operations.map((operation) => (operation.operation === "put" ? { ...operation, outcome: "refused" } : operation));
   expect(await serviceResult({ editOperations })).toMatchObject({
     state: "not-checked",
-    text: "no put succeeded before the first fault either",
+    text: "no put succeeded at the start of the run either",
   });
 });
 
@@ -112,19 +112,20 @@ describe("on a blockchain", () => {
   async function kindsAfter(outage: RunOptions, settleMs: number, recover?: number) {
     const { completeRun } = await analyseSimulatedRun({ ...base, ...outage, timeoutMs: 1_000 });
     if (completeRun === null) throw new Error("the run is damaged");
-    const spec = { ...completeRun.spec, chain: { depth: 0, settleMs, operations: ["put"] } };
-    return judge({ ...completeRun, spec, experiment: { ...completeRun.experiment, recover } })?.violations?.map(
-      ({ kind }) => kind,
-    );
+    const recovery = { outageMs: Math.max(30_000, settleMs), unreadyMs: 60_000, waived: [] };
+    const spec = { ...completeRun.spec, recovery, chain: { depth: 0, settleMs, operations: ["put"] } };
+    const experiment = { ...completeRun.experiment, recover };
+    const recorded = { faults: completeRun.conductor.faults, observations: [], operations: () => [] };
+    return judge({ ...completeRun, ...recorded, spec, experiment }).violations?.map(({ kind }) => kind);
   }
 
   test("an outage is tolerated if it is shorter than the time allowed for the chain to settle", async () => {
-    expect(await kindsAfter(permanentOutage, 60_000)).toBeUndefined();
+    expect(await kindsAfter(permanentOutage, 60_000)).toEqual([]);
     expect(await kindsAfter(permanentOutage, 20_000)).toEqual(["no-recovery"]);
   });
 
   test("a chain that halted during a fault is allowed twice the length of that halt to recover", async () => {
-    expect(await kindsAfter(outageOf(3_200 + 7_000), 60_000, 5_000)).toBeUndefined();
+    expect(await kindsAfter(outageOf(3_200 + 7_000), 60_000, 5_000)).toEqual([]);
     expect(await kindsAfter(outageOf(3_200 + 9_000), 60_000, 5_000)).toEqual(["no-recovery"]);
   });
 });
@@ -142,16 +143,17 @@ describe.each([
   test("is never reported as held, even if some or all operations are removed from the results", async () => {
     expect(await stateWithout(() => false)).toBe("violated");
     expect(await stateWithout(({ endpoint }) => endpoint === 1)).toBe("violated");
-    expect(await stateWithout(({ operation }) => operation === "put")).toBe("not-checked");
-    expect(await stateWithout(({ outcome }) => outcome !== "ok")).toBe("not-checked");
-    expect(await stateWithout(() => true)).toBe("not-checked");
+    const undecided = ["unknown", "not-checked"];
+    expect(undecided).toContain(await stateWithout(({ operation }) => operation === "put"));
+    expect(undecided).toContain(await stateWithout(({ outcome }) => outcome !== "ok"));
+    expect(undecided).toContain(await stateWithout(() => true));
   });
 
   test("is never reported as held, even if the operations in a random time range are removed from the results", async () => {
     const time = fc.integer({ min: 0, max: 47_000 });
     const neverHolds = fc.asyncProperty(time, time, async (fromMs, forMs) => {
       const state = await stateWithout(({ intendedMs }) => intendedMs >= fromMs && intendedMs < fromMs + forMs);
-      expect(["violated", "not-checked"]).toContain(state);
+      expect(["violated", "unknown", "not-checked"]).toContain(state);
     });
     const examples: [number, number][] = [
       [0, 6_000],

@@ -67,7 +67,7 @@ describe("endpoints", () => {
 
   test.each([
     [[undefined], [0, 1, 2, 3]],
-    [["sentry"], [4, 5]],
+    [["sentry"], [0, 1, 2, 3, 4, 5]],
     [
       [undefined, "sentry"],
       [0, 1, 2, 3, 4, 5],

@@ -113,7 +113,7 @@ describe("the block reader", () => {
     );
     const reader = quorumBlocks();
     const expected = { hash: "0xab", parent: "0xaa", transactions: ["0xcd"] };
-    expect(await reader.block(node, await reader.head(node))).toEqual(expected);
+    expect(await reader.block(node, await reader.head(node))).toMatchObject(expected);
     await expect(reader.block(node, 256)).rejects.toThrow(NoBlockError);
   });
 

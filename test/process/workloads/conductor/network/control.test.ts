@@ -274,3 +274,18 @@ test("a link fault also applies to packets from the sender's Service address, an
   const probed = agent.state.flatMap(({ probes }) => probes?.to.map(({ address }) => address) ?? []);
   expect(new Set(probed)).toEqual(new Set(["198.19.0.0", "198.19.0.1", "198.19.0.2"]));
 });
+
+test("a replacement pod is probed at its own address until its stable address leads to it", async () => {
+  await control.end();
+  const endpoints = spec.endpoints.map((endpoint) => ({
+    ...endpoint,
+    attributes: { stableAddress: `198.19.0.${endpoint.ordinal}` },
+  }));
+  const agents = { host: "127.0.0.1", port: (agent.server.address() as { port: number }).port };
+  const probed = () => agent.state.flatMap(({ probes }) => probes?.to.map(({ address }) => address) ?? []);
+  pods = [pod(0), { ...pod(1, "7"), startedAtMs: null }, pod(2)];
+  control = new LinkControl({ spec: { ...spec, endpoints }, agents, placedPods, ...dependencies });
+  await until(() => new Set(probed())).toEqual(new Set(["198.19.0.0", "198.18.0.7", "198.19.0.2"]));
+  pods = [pod(0), { ...pod(1, "7"), startedAtMs: performance.now() - 3_000 }, pod(2)];
+  await until(() => new Set(probed())).toEqual(new Set(["198.19.0.0", "198.19.0.1", "198.19.0.2"]));
+});

@@ -143,7 +143,6 @@ export const protocolCases: Cases = {
         },
       ],
       ["the member was down much longer than planned", keptDown(2_001 + validityThresholds.downtimeOverrunMs)],
-      ["the killed pod never became ready again", { editConductor: member({ readyAtMs: null }) }],
     ],
     passes: [
       [

@@ -92,7 +92,7 @@ describe("the HTML report", () => {
     expect(map).toContain('stroke="var(--bad)"');
     expect(map.match(/<title>kv-\d: \d+ operations answered/g)).toHaveLength(3);
     const withoutFaults = renderReport(await analyseSimulatedRun({ killAtMs: null }));
-    expect(withoutFaults).toContain("No leader was observed. No member was hit by a fault.");
+    expect(withoutFaults).toContain("No leader was observed. No member fault was injected.");
     expect(withoutFaults).not.toContain("hit, until back");
   });
 

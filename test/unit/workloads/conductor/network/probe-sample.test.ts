@@ -105,6 +105,8 @@ test("the compact, grouped link state that agents receive expands to exactly the
         }
       },
     ),
+    // These ends overlap, have the same size and start with the same pod.
+    { examples: [[4, false, [{ between: [{ ordinals: [0, 2] }, { ordinals: [0, 1] }] }]]] },
   );
 });
 

@@ -1,0 +1,148 @@
+import { formatNames, formatTenths, plural } from "../../analysis/report/format.ts";
+import { significanceLevel } from "../shared/failure-shares.ts";
+import {
+  appearances,
+  departureOf,
+  type OverdueDuty,
+  overdueDuties,
+  proposersRotate,
+  type SignedBlock,
+  unnamedAbsentees,
+} from "./duties.ts";
+import { faultEndTimesOf, type RecoveryLimits } from "./recovery.ts";
+import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
+import { whyWaitIsInconclusive } from "./settle-period.ts";
+import { validatorName } from "./signed-blocks.ts";
+import type { exemptValidators } from "./validator-watch.ts";
+
+/** A validator that is silent for less time may still be starting. */
+const minSilenceMs = 30_000;
+/** A validator that signs is suspected of failing to propose if its absence is less likely than this. */
+const suspicionLevel = 0.05;
+
+/** What the experiment says about the validators. */
+export interface ExpectedValidators {
+  readonly weights: readonly number[];
+  readonly exempt: ReturnType<typeof exemptValidators>;
+}
+
+/** Checks that every validator signs and proposes at the end of the run. */
+export function judgeParticipation(
+  run: ChainRun,
+  blocks: readonly SignedBlock[],
+  expected: ExpectedValidators,
+  limits: RecoveryLimits,
+  findings: ChainFindings,
+): void {
+  const hasSigners = blocks.some(({ signers }) => signers.length > 0);
+  if (!hasSigners && !proposersRotate(blocks)) {
+    findings.notChecked.participation = blocks.some(({ proposer }) => proposer !== undefined)
+      ? "the proposer does not rotate, and the blocks name no signers"
+      : "the blocks of the run name no proposer or signers";
+    return;
+  }
+  const { hasFaults, readyMs } = faultEndTimesOf(run);
+  const { weights, exempt } = expected;
+  const positive = weights.filter((weight) => weight > 0);
+  const overdue = overdueDuties(blocks, {
+    faultsEndMs: hasFaults ? readyMs : Number.NEGATIVE_INFINITY,
+    loadEndMs: run.measureFromMs + run.spec.phases.measureMs,
+    lightestWeight: (Math.min(...positive) * positive.length) / positive.reduce((sum, weight) => sum + weight, 0),
+  });
+  const mayChangeSet = run.faults.some(({ answers }) => answers !== undefined);
+  const isExcused = ({ validator, isSecondary, chance }: OverdueDuty): boolean => {
+    const departure = departureOf(validator, blocks);
+    const hasLeft = departure === "replaced" || (departure === "dropped" && mayChangeSet);
+    return hasLeft || exempt.names.includes(validator) || (isSecondary && chance > suspicionLevel);
+  };
+  const absent = [...overdue.filter((duty) => !isExcused(duty)), ...unnamedAbsentees(blocks, positive.length)];
+  const minMs = Math.max(minSilenceMs, limits.recoverMs ?? 0);
+  const proved = absent.filter((duty) => duty.chance < significanceLevel && durationOf(duty) >= minMs);
+  if (validatorsOf(absent).length <= exempt.unnamed) {
+    findings.held.participation = describeEvidence(blocks, absent, hasFaults);
+  } else if (mayChangeSet && blocks.every(({ validators }) => validators === undefined)) {
+    findings.notChecked.participation = `${describe(run, absent)}, but a request may have changed the validator set, which the blocks do not show`;
+  } else if (validatorsOf(proved).length > exempt.unnamed && whyWaitIsInconclusive(run) === undefined) {
+    reportSilence(run, proved, limits, findings);
+  } else {
+    const text = `${describe(run, absent)}; that is too little to show whether it takes part.`;
+    findings.unknown.push({ text, fix: fixes.turn, property: "participation" });
+  }
+}
+
+const validatorsOf = (duties: readonly OverdueDuty[]): string[] => [
+  ...new Set(duties.map(({ validator }) => validator)),
+];
+const durationOf = ({ missed }: OverdueDuty): number => (missed.at(-1)?.atMs ?? 0) - (missed[0]?.atMs ?? 0);
+
+function describe(run: ChainRun, duties: readonly OverdueDuty[]): string {
+  const [{ duty, missed, streaks }] = duties as [OverdueDuty];
+  const names = validatorsOf(duties.filter((one) => one.duty === duty)).map((one) => validatorName(run, one));
+  const subject = `${names.length === 1 ? "validator" : "validators"} ${formatNames(names)}`;
+  if (streaks !== undefined)
+    return `${subject} missed ${plural(missed.length, "block")} in ${plural(streaks, "streak")} without a fault`;
+  if (missed.length === 0) return `${subject} had no block to ${duty} after the last fault`;
+  return `${subject} did not ${duty} any of the last ${plural(missed.length, "block")}`;
+}
+
+function reportSilence(run: ChainRun, duties: readonly OverdueDuty[], limits: RecoveryLimits, findings: ChainFindings) {
+  const [first] = duties as [OverdueDuty];
+  const cause = describe(run, duties);
+  const fromMs = first.missed[0]?.atMs ?? run.measureFromMs;
+  if (limits.wasShortOfCpu(fromMs, run.all.endMs)) {
+    const text = `${cause}, but CPU was short.`;
+    findings.unknown.push({ text, fix: fixes.again, property: "participation", machine: true });
+    return;
+  }
+  findings.violations.push({
+    kind: "silent-validator",
+    cause,
+    text: `${cause}, in ${formatTenths(durationOf(first))}`,
+    atMs: Math.round((first.last?.atMs ?? fromMs) - run.measureFromMs),
+    proof: {
+      caption: "Silent validators",
+      heads: ["validator", "did not", "last did at height:", "time:", "blocks since:"],
+      rows: duties.map(({ validator, duty, last, missed }) => [
+        validatorName(run, validator),
+        duty,
+        last === undefined ? "never" : String(last.height),
+        last === undefined ? "–" : formatRunTime(run, last.atMs),
+        String(missed.length),
+      ]),
+    },
+  });
+}
+
+function describeEvidence(blocks: readonly SignedBlock[], absent: readonly OverdueDuty[], hasFaults: boolean): string {
+  const signers = appearances(blocks, (block) => block.signers);
+  const active = signers.size > 0 ? signers : appearances(blocks, ({ proposer }) => (proposer ? [proposer] : []));
+  const present = [...active.keys()].filter(
+    (name) => departureOf(name, blocks) === undefined && absent.every(({ validator }) => validator !== name),
+  );
+  const others = active.size - present.length;
+  const rest = others === 0 ? "" : `; ${plural(others, "other")} left the set or are not judged`;
+  const when = hasFaults ? "after the last fault" : "at the end of the load";
+  return `${plural(present.length, "validator")} ${signers.size > 0 ? "signed" : "proposed"} ${when}${rest}`;
+}
+
+/** Checks that no block has evidence of double signing against a validator without a twin. */
+export function judgeEquivocation(
+  run: ChainRun,
+  blocks: readonly SignedBlock[],
+  { exempt }: ExpectedValidators,
+  findings: ChainFindings,
+): void {
+  const accused = appearances(blocks, (block) => block.accused);
+  const honest = [...accused].filter(([validator]) => !exempt.names.includes(validator));
+  const first = blocks[honest[0]?.[1][0] ?? -1];
+  if (first !== undefined && honest.length > exempt.unnamed) {
+    const cause = `${formatNames(honest.map(([validator]) => validatorName(run, validator)))} signed conflicting votes`;
+    const text = `${cause}; the first evidence is in block ${first.height}`;
+    findings.violations.push({ kind: "double-signing", cause, text, atMs: Math.round(first.atMs - run.measureFromMs) });
+  } else if (blocks.length === 0) {
+    findings.notChecked.equivocation = "no block of the run was read";
+  } else {
+    const ofTwins = accused.size === 0 ? "" : `, except against ${plural(accused.size, "validator")} with a twin`;
+    findings.held.equivocation = `${plural(blocks.length, "block")} had none${ofTwins}`;
+  }
+}

@@ -1,0 +1,50 @@
+import type { EvidenceGap, Violation } from "../../analysis/checkers/judgement.ts";
+import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/cpu-starvation.ts";
+import type { MeasuredRun } from "../../analysis/measured-run.ts";
+import { podChanges } from "../../schema/results/pod-changes.ts";
+
+export const fixes = {
+  quieter: "Run again on a machine with more free CPU, or with fewer members.",
+  undisturbed: "Run again when the cluster is healthy and nothing else changes the network's pods or links.",
+  longer:
+    "Let the faults start later and end earlier, measure longer, or raise the rate. If the network only needs more time, increase `recover`.",
+  expected: "If this response is normal, accept it with the operation's `ok`. Otherwise, read the members' logs.",
+  unready: "Read the container's log. If it only starts slowly, let the faults end earlier or increase `recover`.",
+} as const;
+
+/** Something that did not work for long enough to count as permanent. Times are in Unix milliseconds. */
+export interface Damage {
+  /** A clause that completes "the run failed because". */
+  readonly text: string;
+  readonly sinceMs: number;
+  readonly untilMs: number;
+}
+
+/** The result for one property. */
+export interface Finding {
+  readonly held?: string;
+  readonly notChecked?: string;
+  readonly violation?: Violation;
+  readonly unknown?: EvidenceGap;
+}
+
+/** The CPU supply is known only for the measure phase, so its last seconds stand for the time after it. */
+const lastSupplyMs = 10_000;
+
+/**
+ * Reports damage as a violation, or as unknown if the machine or the cluster may have caused it. A violation would
+ * override the validity checks that detect such causes.
+ */
+export function reportDamage(run: MeasuredRun, kind: string, { text, sinceMs, untilMs }: Damage): Finding {
+  const loadEndMs = run.measureFromMs + run.spec.phases.measureMs;
+  if (wasShortOfCpu(run, Math.min(sinceMs, loadEndMs - lastSupplyMs), untilMs, haltingStolenShare))
+    return { unknown: { text: `${text}, but the machine was short of CPU.`, fix: fixes.quieter, machine: true } };
+  const change = podChanges(run).find(({ by, atMs }) => by === "others" && atMs <= untilMs);
+  if (change !== undefined)
+    return {
+      unknown: { text: `${text}, but pod ${change.pod} was disturbed: ${change.what}.`, fix: fixes.undisturbed },
+    };
+  if (run.conductor.network?.undisturbed === false)
+    return { unknown: { text: `${text}, but not all links were confirmed to be restored.`, fix: fixes.undisturbed } };
+  return { violation: { kind, text, cause: text, atMs: Math.round(sinceMs - run.measureFromMs) } };
+}

@@ -1,0 +1,45 @@
+import type { MeasuredRun } from "../../analysis/measured-run.ts";
+import { formatMs, formatNames, plural } from "../../analysis/report/format.ts";
+import { exemptPods } from "../../schema/run/spec.ts";
+import { type Finding, fixes, reportDamage } from "./damage.ts";
+import { type UnreadyPod, unreadyPodsOf } from "./unready-pods.ts";
+
+/**
+ * Checks that every container of the network was ready when the run ended.
+ *
+ * @param limitMs The time for which a container may stay unready after the faults
+ */
+export function judgeReadiness(run: MeasuredRun, faultsEndMs: number, limitMs: number): Finding {
+  const { spec, conductor } = run;
+  if (conductor.members === undefined) return { notChecked: "the pods were not watched" };
+  const { pods, problem } = conductor.members;
+  if (problem !== undefined)
+    return { unknown: { text: "the state of the pods at the end is unknown.", fix: fixes.undisturbed } };
+  const unready = unreadyPodsOf(spec, pods, faultsEndMs);
+  const [first] = unready;
+  if (first === undefined) {
+    const exempt = exemptPods(spec);
+    const present = pods.filter(({ pod, goneAtMs }) => goneAtMs === null && !exempt.includes(pod));
+    const containers = present.reduce((sum, record) => sum + record.containers.length, 0);
+    return { held: `${plural(containers, "container")} in ${plural(present.length, "pod")}` };
+  }
+  const untilMs = Math.max(...conductor.workers.map(({ doneAtMs }) => doneAtMs ?? 0));
+  const stuck = unready.filter(({ sinceMs }) => untilMs - sinceMs >= limitMs);
+  if (stuck.length === 0) {
+    const why = first.sinceMs > untilMs ? "a fault had not ended" : `only for ${formatMs(untilMs - first.sinceMs)}`;
+    return { unknown: { text: `${describe(unready)} not ready when the run ended, but ${why}.`, fix: fixes.unready } };
+  }
+  const after = first.sinceMs === faultsEndMs ? " after the last fault" : "";
+  const text = `${describe(stuck)} still not ready ${formatMs(untilMs - first.sinceMs)}${after || " after becoming unready"}`;
+  return reportDamage(run, "unready-container", { text, sinceMs: first.sinceMs, untilMs });
+}
+
+/** Returns a subject with its verb, such as `container validator of member-0 and member-1 was`. */
+function describe(unready: readonly UnreadyPod[]): string {
+  const containers = [...new Set(unready.flatMap(({ containers }) => containers))];
+  const pods = formatNames(unready.map(({ pod }) => pod));
+  if (containers.length === 0) return `${pods} ${unready.length === 1 ? "was" : "were"}`;
+  return containers.length === 1
+    ? `container ${containers[0]} of ${pods} was`
+    : `containers ${formatNames(containers)} of ${pods} were`;
+}

@@ -1,0 +1,25 @@
+import { isReadyPod, type PodRecord } from "../../schema/network/member-pods.ts";
+import { exemptPods, type RunSpec } from "../../schema/run/spec.ts";
+
+/** A pod that is not ready. */
+export interface UnreadyPod {
+  readonly pod: string;
+  /** Empty if Kubernetes has not reported on the pod's containers. */
+  readonly containers: readonly string[];
+  /** The time from which neither the pod was ready nor a fault lasted. Infinity if a fault still lasts. */
+  readonly sinceMs: number;
+}
+
+/** Returns the pods that exist and are not ready although they should be, the longest first. */
+export function unreadyPodsOf(spec: RunSpec, records: readonly PodRecord[], faultsEndMs: number): UnreadyPod[] {
+  const exempt = exemptPods(spec);
+  return records
+    .filter((record) => record.goneAtMs === null && !isReadyPod(record) && !exempt.includes(record.pod))
+    .map(({ pod, containers, seenAtMs }) => {
+      const unready = containers.filter(({ unreadySinceMs }) => unreadySinceMs !== undefined);
+      const timesMs = unready.flatMap(({ unreadySinceMs }) => unreadySinceMs ?? []);
+      const sinceMs = Math.max(faultsEndMs, timesMs.length === 0 ? seenAtMs : Math.min(...timesMs));
+      return { pod, containers: unready.map(({ name }) => name), sinceMs };
+    })
+    .sort((one, other) => one.sinceMs - other.sinceMs);
+}
