@@ -282,6 +282,13 @@ export const suites = {
     setup: ["cluster"],
     covers: ["components/kubernetes", "cli/{stages,pulumi,journal,studies}", "stacks", "targets"],
   },
+  /** Runs and searches in which the user's connector throws, or a driver is killed. */
+  "driver-failures": {
+    level: "all",
+    include: e2e("driver-failures"),
+    setup: ["cluster"],
+    covers: ["workloads/core/uncaught-exceptions.ts", "cli/studies/fault-search.ts"],
+  },
   /** The `evm` preset on geth: nonces under faults, and a member that serves wrong state. */
   evm: {
     level: "all",

@@ -11,7 +11,7 @@ export interface HeightSample {
 }
 
 /** Returns the first index for which the predicate holds, using binary search, or `length` if there is none. */
-function firstIndex(length: number, predicate: (index: number) => boolean): number {
+export function firstIndex(length: number, predicate: (index: number) => boolean): number {
   let low = 0;
   let high = length;
   while (low < high) {
@@ -22,13 +22,19 @@ function firstIndex(length: number, predicate: (index: number) => boolean): numb
   return low;
 }
 
+/** An increase of the network's greatest height. */
+export interface HeightStep {
+  readonly atMs: number;
+  readonly height: number;
+}
+
 /** The greatest height that any member has reported, as a function of time. */
 export class PeakHeight {
   /**
    * The increases of the height. `isLive` is false if the member had only just started responding, so the block may be
    * much older.
    */
-  readonly steps: { readonly atMs: number; readonly height: number; readonly isLive: boolean }[] = [];
+  readonly steps: (HeightStep & { readonly isLive: boolean })[] = [];
 
   constructor(tables: readonly ChainTable<"chain_heads">[], column: "head" | "final") {
     const rises = tables.flatMap(({ rows, data }) => {

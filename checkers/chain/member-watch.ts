@@ -35,6 +35,9 @@ export interface WatchContext extends BlocksContext {
   readonly signal: AbortSignal;
 }
 
+/** The heights of the blocks to reread, highest first, each with the height of the preceding block. */
+type Samples = Map<number, number | undefined>;
+
 type MemberState = "ok" | "silent" | "unreadable" | "no-final";
 
 /** Polls the heights of one member and reads its blocks in the background. */
@@ -128,15 +131,15 @@ export class MemberWatch implements WatchedMember {
     await this.#rereadLatest(blocks);
     await this.#readBlocks();
     const step = Math.max(1, Math.ceil((this.final - blocks.base) / samples));
-    const sampled = new Set<number>();
+    const sampled: Samples = new Map();
     for (let height = this.final - step; height >= blocks.base; height -= step) {
       const sample = blocks.blockBelow(height + 1);
       if (sample === undefined) continue;
-      sampled.add(sample);
+      sampled.set(sample, blocks.blockBelow(sample));
       blocks.queue.add(sample);
     }
     await this.#readBlocks();
-    await this.#findVanished(blocks, [...sampled]);
+    await this.#findVanished(blocks, sampled);
   }
 
   /** A denial is retried, because a load balancer may have chosen a backend that does not have the block yet. */
@@ -157,12 +160,15 @@ export class MemberWatch implements WatchedMember {
     }
   }
 
-  /** Pruning removes only the oldest blocks, so a block above one that the member still returns must be there too. */
-  async #findVanished(blocks: MemberBlocks, sampled: readonly number[]): Promise<void> {
+  /**
+   * Pruning removes the oldest blocks, but may keep single ones, such as checkpoints. A block above two consecutive
+   * blocks that the member still returns must therefore be there too.
+   */
+  async #findVanished(blocks: MemberBlocks, sampled: Samples): Promise<void> {
     const { clock, signal } = this.#context;
-    const oldest = Math.min(...sampled.filter((height) => blocks.repeated.has(height)));
+    const oldest = await this.#startOfHistory(blocks, sampled);
     const answers = new Map<number, BlockResponse>();
-    let heights = sampled.filter((height) => height > oldest && !blocks.repeated.has(height));
+    let heights = [...sampled.keys()].filter((height) => height > oldest && !blocks.repeated.has(height));
     const limitUs = clock.nowUs() + finalReadRetry.limitUs;
     while (heights.length > 0 && clock.nowUs() < limitUs) {
       await sleepUntil(clock, clock.nowUs() + finalReadRetry.everyUs, signal);
@@ -172,6 +178,17 @@ export class MemberWatch implements WatchedMember {
     }
     const isDenied = heights.some((height) => answers.get(height) === "absent");
     if (heights.length > 0) this.vanished = { heights: heights.toReversed(), isDenied };
+  }
+
+  /** Returns the lowest sampled height whose block and preceding block the member returns, or infinity. */
+  async #startOfHistory(blocks: MemberBlocks, sampled: Samples): Promise<number> {
+    const highestMissing = Math.max(...[...sampled.keys()].filter((height) => !blocks.repeated.has(height)));
+    for (const [height, previous] of [...sampled].reverse()) {
+      if (height > highestMissing || !this.canRead) break;
+      if (previous === undefined || !blocks.repeated.has(height)) continue;
+      if (blocks.repeated.has(previous) || typeof (await blocks.request(previous)) === "object") return height;
+    }
+    return Number.POSITIVE_INFINITY;
   }
 
   async #readBlocks(): Promise<void> {

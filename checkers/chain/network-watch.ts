@@ -3,6 +3,7 @@ import { honestMembers, isExempt } from "../../schema/network/validators.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import type { DriverWorker } from "../../workloads/core/recorder.ts";
 import { BlockIndex } from "./block-index.ts";
+import type { HeightStep } from "./heights.ts";
 import { LagWatch } from "./lag-watch.ts";
 import { noBlock } from "./member-blocks.ts";
 import { MemberWatch, type WatchContext } from "./member-watch.ts";
@@ -37,8 +38,8 @@ export class NetworkWatch {
   /** The highest final height that any member has reported, and the time at which it last increased. */
   peak = -1;
   progressAtUs = 0;
-  /** The times at which that height increased. */
-  readonly progressTimesMs: number[] = [];
+  /** The increases of the greatest head and of that final height. */
+  readonly steps: Readonly<Record<"head" | "final", HeightStep[]>> = { head: [], final: [] };
   readonly lags: LagWatch;
   readonly #context: WatchContext;
   readonly #validators: ValidatorWatch | undefined;
@@ -116,11 +117,13 @@ export class NetworkWatch {
       await member.poll();
       if (member.state === "ok") await this.#validators?.identify(member.endpoint);
       const highest = { head: this.highest("head"), final: this.highest("final") };
-      if (!isExempt(member.endpoint)) this.lags.observe(member, highest, clock.nowUs() / 1000);
+      const atMs = clock.nowUs() / 1000;
+      if (highest.head > (this.steps.head.at(-1)?.height ?? -1)) this.steps.head.push({ atMs, height: highest.head });
+      if (!isExempt(member.endpoint)) this.lags.observe(member, highest, atMs);
       if (member.blocks === undefined) this.#startReading();
       else if (!isExempt(member.endpoint) && member.final > this.peak) {
         this.peak = member.final;
-        this.progressTimesMs.push(clock.nowUs() / 1000);
+        this.steps.final.push({ atMs, height: member.final });
         if (clock.nowUs() >= member.stateSinceUs + rejoinGraceMs * 1000) this.progressAtUs = clock.nowUs();
       }
     }

@@ -7,6 +7,7 @@ import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorde
 import { endOfFaults, faultPeriods } from "../shared/fault-periods.ts";
 import { endOfStart } from "../shared/operation-history.ts";
 import { BlockIndex } from "./block-index.ts";
+import { findTrailingFinality } from "./finality-lag.ts";
 import { rereadEntries } from "./log-reread.ts";
 import type { MemberWatch } from "./member-watch.ts";
 import { NetworkWatch } from "./network-watch.ts";
@@ -191,7 +192,11 @@ class ChainRecorder implements BuiltInRecorder {
       (this.#settings.depth > 0 || member.final >= Math.max(goal.peak, Math.min(goal.final, final)));
     const nowMs = this.#worker.clock.nowUs() / 1000;
     if (!members.every(hasReached) || !network.lags.areAllKeepingUp(this.#waitFromUs / 1000, nowMs)) return false;
-    const halts = recurringHalts(network.progressTimesMs, this.#settings.depth, network.lags.steadyFromMs, nowMs);
+    const isFinalityBehind = (): boolean =>
+      final < network.peak || findTrailingFinality(network.steps.head, network.steps.final) !== undefined;
+    if (this.#settings.depth === 0 && isFinalityBehind()) return false;
+    const timesMs = network.steps.final.map(({ atMs }) => atMs);
+    const halts = recurringHalts(timesMs, this.#settings.depth, network.lags.steadyFromMs, nowMs);
     return halts.length === 0 && !this.#awaitsValidator(isFinal);
   }
 

@@ -2,12 +2,17 @@ import { median } from "../../analysis/metrics/numbers.ts";
 import { formatTenths, plural } from "../../analysis/report/format.ts";
 import { endOfFault } from "../../schema/run/spec.ts";
 import { endOfStart } from "../shared/operation-history.ts";
-import { type Episode, minRelapses, spanOf } from "../shared/relapses.ts";
 import { heightTable } from "./height-table.ts";
+import {
+  describeRecurringHalts,
+  describeShutOut,
+  describeTrailingFinality,
+  type LastingDamage,
+} from "./lasting-damage.ts";
 import { haltIntervals, recurringHalts } from "./recurring-halts.ts";
 import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
 import { faultReleaseTimes, never, settleMidpointMs } from "./settle-period.ts";
-import { findShutOut, minPendingTransactions, type ShutOut } from "./shut-out-transactions.ts";
+import { findShutOut, minPendingTransactions } from "./shut-out-transactions.ts";
 import type { TransactionLookup } from "./transaction-lookup.ts";
 
 /** The minimum length of a halt that counts as a violation if the experiment does not set `recover`. */
@@ -81,9 +86,9 @@ export function judgeRecovery(
   );
   const loadEndMs = measureFromMs + run.spec.phases.measureMs;
   const steadyFromMs = Math.max(end.readyMs, endOfStart(measureFromMs - run.spec.phases.warmupMs, loadEndMs));
-  // Older recorders did not wait to see whether a halt recurs.
-  const halts =
-    run.all.lags === undefined ? [] : recurringHalts(timesMs, run.settings.depth, steadyFromMs, run.all.endMs);
+  const halts = recurringHalts(timesMs, run.settings.depth, steadyFromMs, run.all.endMs);
+  // Older recorders did not wait to see whether such damage lasts.
+  const damage = run.all.lags && (describeRecurringHalts(run, halts) ?? describeTrailingFinality(run));
   const outlastsLoad = end.releasedMs >= loadEndMs;
   if (recoverMs !== undefined && end.hasFaults && resumedMs !== undefined && isTooLong(haltedMs, resumedMs)) {
     const cause = `the ${terms.chain} recovered too late`;
@@ -97,10 +102,12 @@ export function judgeRecovery(
       ? "that is too little to prove a halt"
       : "the members that were ahead did not answer";
     findings.unknown.push({ text: `${silence}; ${why}.`, fix: fixes.halt, property: "recovery" });
+  } else if (shutOut?.whyUnproved !== undefined && shutOut.haveFailed) {
+    findings.notChecked.recovery = `${shutOut.cause}, but ${shutOut.whyUnproved}`;
   } else if (shutOut !== undefined) {
-    reportShutOut(run, shutOut, limits, findings);
-  } else if (halts.length > 0) {
-    reportRecurringHalts(run, halts, limits, findings);
+    reportDamage(run, describeShutOut(run, shutOut), limits, findings);
+  } else if (damage !== undefined) {
+    reportDamage(run, damage, limits, findings);
   } else if (resumedMs === undefined) {
     const sentAfter = transactions.includedDueMs.all.some((dueMs) => dueMs > end.releasedMs);
     findings.notChecked.recovery = sentAfter
@@ -177,55 +184,14 @@ function reportHalt(
   return true;
 }
 
-/** Reports halts that no fault explains, if the chain did not run steadily after the last one. */
-function reportRecurringHalts(
-  run: ChainRun,
-  halts: readonly Episode[],
-  limits: RecoveryLimits,
-  findings: ChainFindings,
-): void {
-  const fromMs = halts[0]?.fromMs ?? 0;
-  const cause = `the ${run.terms.chain} halted ${plural(halts.length, "time")} in ${formatTenths(spanOf(halts))} without a fault`;
+/** Reports damage as a violation, unless the evidence is too weak or a CPU shortage may have caused it. */
+function reportDamage(run: ChainRun, damage: LastingDamage, limits: RecoveryLimits, findings: ChainFindings): void {
+  const { cause, fromMs, text = cause, doubt } = damage;
+  const property = "recovery";
   if (limits.wasShortOfCpu(fromMs, run.all.endMs))
-    findings.unknown.push({
-      text: `${cause}, but CPU was short.`,
-      fix: fixes.again,
-      property: "recovery",
-      machine: true,
-    });
-  else if (halts.length < minRelapses)
-    findings.unknown.push({
-      text: `${cause}, and the wait ended too soon afterward.`,
-      fix: fixes.halt,
-      property: "recovery",
-    });
-  else
-    findings.violations.push({
-      kind: "stalled-chain",
-      cause,
-      text: cause,
-      atMs: Math.round(fromMs - run.measureFromMs),
-    });
-}
-
-/** Reports transactions that wait while the chain grows without them. An empty block is no progress for them. */
-function reportShutOut(run: ChainRun, shutOut: ShutOut, limits: RecoveryLimits, findings: ChainFindings): void {
-  const { cause, fromMs, whyUnproved, haveFailed } = shutOut;
-  if (whyUnproved !== undefined && haveFailed) {
-    findings.notChecked.recovery = `${cause}, but ${whyUnproved}`;
-  } else if (whyUnproved !== undefined) {
-    findings.unknown.push({ text: `${cause}, but ${whyUnproved}.`, fix: fixes.backlog, property: "recovery" });
-  } else if (limits.wasShortOfCpu(fromMs, run.all.endMs)) {
-    findings.unknown.push({
-      text: `${cause}, but CPU was short.`,
-      fix: fixes.again,
-      property: "recovery",
-      machine: true,
-    });
-  } else {
-    const text = `${cause}, although it grew to ${run.terms.finalHeight} ${run.finals.at(never)}`;
-    findings.violations.push({ kind: "stalled-chain", cause, text, atMs: Math.round(fromMs - run.measureFromMs) });
-  }
+    findings.unknown.push({ text: `${cause}, but CPU was short.`, fix: fixes.again, property, machine: true });
+  else if (doubt !== undefined) findings.unknown.push({ text: `${cause}, ${doubt.text}.`, fix: doubt.fix, property });
+  else findings.violations.push({ kind: "stalled-chain", cause, text, atMs: Math.round(fromMs - run.measureFromMs) });
 }
 
 /**

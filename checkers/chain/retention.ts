@@ -157,8 +157,11 @@ function describeDeepReorg(run: ChainRun): string | undefined {
  * Describes a final height that decreased on all members and did not recover. The members may still have the blocks,
  * but could now replace them. With depth-based finality, a shorter branch can lower the final height legitimately.
  */
-function describeRevertedFinality({ settings, all, timelines }: ChainRun): string | undefined {
+function describeRevertedFinality(run: ChainRun): string | undefined {
+  const { settings, all, timelines } = run;
   if (settings.depth > 0 || settings.isLog) return undefined;
+  // The wait ends early only at the peak. A final height that steps back and forth may have fallen in the last poll.
+  if (all.lags !== undefined && !all.isInterrupted && !hasWaitedInFull(run, all)) return undefined;
   // `run.finals` includes the other workers, which may have watched the chain for longer than the timelines cover.
   const peak = new PeakHeight([all.chain_heads], "final").at(never);
   const last = Math.max(...timelines.map((timeline) => timeline.at().final));

@@ -9,7 +9,7 @@ export const durability: BuiltInChecker = {
   properties: {
     durability: { title: "Acknowledged writes are kept" },
     convergence: { title: "No member lacks writes that others have" },
-    integrity: { title: "No read returns the value of another key" },
+    integrity: { title: "No read returns an altered value or another key's" },
   },
   metrics: {
     lost_writes: {
@@ -33,7 +33,7 @@ export const durability: BuiltInChecker = {
       max: 0,
     },
     "foreign-values": {
-      description: "Reads returned the values of other keys.",
+      description: "Reads returned altered values, or the values of other keys.",
       property: "integrity",
       sharesName: true,
     },

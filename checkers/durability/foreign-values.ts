@@ -1,5 +1,6 @@
 import { z } from "zod";
 import type { Completed } from "../../workloads/core/load.ts";
+import { writeIdOf } from "../../workloads/core/values.ts";
 import { fingerprint } from "./write-log.ts";
 
 /** The number of recent writes whose key is remembered. */
@@ -7,34 +8,46 @@ const maxWrites = 100_000;
 /** Shorter values may be equal by chance. */
 const minValueLength = 8;
 
+/** The key of each value's fingerprint, and the beginnings by which the values identify their writes. */
+const newGeneration = () => ({ keys: new Map<string | null, string>(), ids: new Set<string | undefined>() });
+
 export const foreignValuesSchema = z.strictObject({
   /** The number of reads that may be stale and returned a value. */
   reads: z.int().min(0),
-  /** The number of those whose value was written to another key. */
+  /** The number of those whose value was written to another key, or was altered. */
   foreign: z.int().min(0),
-  example: z.strictObject({ key: z.string(), writtenTo: z.string(), endpoint: z.int(), atMs: z.number() }).optional(),
+  /** `writtenTo` is absent if the value is an altered copy of a written one. */
+  example: z
+    .strictObject({ key: z.string(), writtenTo: z.string().optional(), endpoint: z.int(), atMs: z.number() })
+    .optional(),
 });
 
-/** Finds reads that return the value of another key. A read that may be stale can return any other value. */
+/**
+ * Finds reads that return the value of another key, or an altered value. A read that may be stale can return any other
+ * value, such as one from an earlier run.
+ */
 export class ForeignValues {
   readonly found: z.output<typeof foreignValuesSchema> = { reads: 0, foreign: 0 };
-  /** The key of each value, oldest first, in two generations. The older one is dropped when the newer one is full. */
-  #keys = [new Map<string | null, string>(), new Map<string | null, string>()] as const;
+  /** The recent writes in two generations. The older one is dropped when the newer one is full. */
+  #writes = [newGeneration(), newGeneration()] as const;
   #hasStaleReads = false;
 
   completed({ outcome: { write, staleRead, endpoint }, completedUs }: Completed): void {
     this.#hasStaleReads ||= staleRead !== undefined;
-    const [older, newer] = this.#keys;
+    const [older, newer] = this.#writes;
     if (this.#hasStaleReads && write?.value != null && write.value.length >= minValueLength) {
-      newer.set(fingerprint(write.value), write.key);
-      if (newer.size >= maxWrites / 2) this.#keys = [newer, new Map()];
+      newer.keys.set(fingerprint(write.value), write.key);
+      newer.ids.add(writeIdOf(write.value));
+      if (newer.keys.size >= maxWrites / 2) this.#writes = [newer, newGeneration()];
     }
     if (staleRead?.value == null) return;
     const { key } = staleRead;
     const value = fingerprint(staleRead.value);
-    const writtenTo = newer.get(value) ?? older.get(value) ?? key;
+    const writtenTo = newer.keys.get(value) ?? older.keys.get(value);
+    const id = writeIdOf(staleRead.value);
+    const isAltered = writtenTo === undefined && id !== undefined && (newer.ids.has(id) || older.ids.has(id));
     this.found.reads += 1;
-    if (writtenTo === key) return;
+    if ((writtenTo ?? key) === key && !isAltered) return;
     this.found.foreign += 1;
     this.found.example ??= { key, writtenTo, endpoint, atMs: completedUs / 1000 };
   }

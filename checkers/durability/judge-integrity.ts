@@ -13,11 +13,13 @@ export function withIntegrity(judgement: BuiltInJudgement, run: AnalyzedRun): Bu
   if (example === undefined)
     return {
       ...judgement,
+      blindSpots: [...(judgement.blindSpots ?? []), "how far members lag during the load: some reads may be stale"],
       held: { ...judgement.held, integrity: `${plural(reads, "read")} that may be stale returned a value` },
     };
   const pod = run.spec.endpoints.find(({ ordinal }) => ordinal === example.endpoint)?.pod;
-  const cause = `${formatCount(foreign)} of ${plural(reads, "read")} returned the value of another key`;
-  const text = `${cause}; first, ${pod} returned the value of ${example.writtenTo} for ${example.key}`;
+  const cause = `${formatCount(foreign)} of ${plural(reads, "read")} returned a value that was never written to their key`;
+  const what = example.writtenTo === undefined ? "an altered value" : `the value of ${example.writtenTo}`;
+  const text = `${cause}; first, ${pod} returned ${what} for ${example.key}`;
   const violation = { kind: "foreign-values", cause, text, atMs: Math.round(example.atMs - run.measureFromMs) };
   return { ...judgement, violations: [...(judgement.violations ?? []), violation] };
 }

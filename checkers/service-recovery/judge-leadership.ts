@@ -18,7 +18,7 @@ export function judgeLeadership(run: MeasuredRun, report: LeaderReport, limitMs:
     first.leader === undefined
       ? "reported no role"
       : first.leader === null
-        ? "knew no leader"
+        ? "knew no leader, or several,"
         : `followed ${first.leader}`;
   const others = leader === null ? "" : `, while other members followed ${leader}`;
   const text = `${formatNames(alike)} still ${answer} ${formatMs(untilMs - sinceMs)} after the load${others}`;

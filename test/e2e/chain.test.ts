@@ -64,7 +64,8 @@ describe.skipIf(!cluster.available)("blockchains defined in an experiment file",
     ]);
     expect(outcome.summary.objectives[0]).toMatchObject({ metric: "lost_transactions", met: true });
     const chainProperties = outcome.summary.properties?.filter(({ checker }) => checker === "chain");
-    expect(chainProperties?.map(({ state }) => state)).toEqual(Array(6).fill("held"));
+    expect(chainProperties?.map(({ state }) => state)).toEqual(Array(8).fill("held"));
+    expect(chainProperties?.find(({ name }) => name === "participation")?.text).toContain("4 validators");
     expect(outcome.summary.properties?.filter(({ checker }) => checker === "state")).toMatchObject([
       { name: "state", state: "held", text: expect.stringContaining("after 1 of 1 restart") },
     ]);

@@ -77,9 +77,9 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
     }
   });
 
-  test("the chain halts while two validators are paused, and the run passes with a warning about the halt", () => {
+  test("the chain halts while two validators are paused, and the run passes when they have resumed", () => {
     expectVerdict(run, "pass");
-    const { metrics, warnings, faults } = run.summary;
+    const { metrics, properties = [], faults } = run.summary;
     expect(faults).toMatchObject([
       { kind: "pause", applied: true, failover: { state: "recovered" } },
       { kind: "request", applied: true, answers: [{ ok: true, text: expect.stringContaining('"result":null') }] },
@@ -88,7 +88,10 @@ describe.skipIf(!cluster.available)("quorum on the local cluster", () => {
     expect(wanted).toBeGreaterThanOrEqual(early.number + 5);
     expect(seen).toBeGreaterThanOrEqual(wanted);
     expect(metrics.halt).toBeGreaterThan(8_000);
-    expect(warnings.map(({ text }) => text).join()).toMatch(/The network halted for/);
+    expect(properties.find(({ name }) => name === "participation")).toMatchObject({
+      state: "held",
+      text: expect.stringContaining("4 validators"),
+    });
   });
 
   test("the chain checker compares the blocks of all nodes, and finds the acknowledged transfers and contract calls in them", () => {

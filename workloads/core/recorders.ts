@@ -43,9 +43,18 @@ export async function startRecorders(checkers: readonly RecordingChecker[], work
         const recording = await recorder.finish();
         Object.assign(result, recording.result);
         Object.assign(files, recording.files);
-        if (recording.observations !== undefined) Object.assign(observations, { [name]: recording.observations });
+        if (recording.observations !== undefined)
+          Object.assign(observations, { [name]: withoutUndefined(recording.observations) });
       }
       return { result: { ...result, ...(Object.keys(observations).length > 0 && { observations }) }, files };
     },
   };
+}
+
+/** Removes fields whose value is undefined, which the schema of a worker's result rejects. */
+function withoutUndefined(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(withoutUndefined);
+  if (typeof value !== "object" || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
+  const fields = Object.entries(value).filter(([, field]) => field !== undefined);
+  return Object.fromEntries(fields.map(([name, field]) => [name, withoutUndefined(field)]));
 }

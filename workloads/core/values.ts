@@ -22,11 +22,15 @@ export function createValueGenerator(worker: number, run: string, sizes: ValueSi
   };
 }
 
+/** Returns the beginning of a generated value that names its write and its run, unless the value is too short for that. */
+export const writeIdOf = (value: string): string | undefined =>
+  /^[0-9a-z]+-[0-9a-z]+\.[0-9a-z]+\./.exec(value.slice(0, 64))?.[0];
+
 /**
  * Returns whether {@link createValueGenerator} generated a value in a different run. Returns false if the value is too short to
  * decide.
  */
 export function isFromEarlierRun(value: string | null, run: string): boolean {
-  const [, hash] = /^[0-9a-z]+-[0-9a-z]+\.([0-9a-z]+)\./.exec(value?.slice(0, 64) ?? "") ?? [];
+  const hash = writeIdOf(value ?? "")?.split(".")[1];
   return hash !== undefined && hash !== hashOf(run);
 }

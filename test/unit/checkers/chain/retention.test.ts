@@ -52,6 +52,19 @@ test("a final height that decreases on all members and does not recover prevents
   expect(texts.retention).toContain("the final height fell from 18 to 9");
 });
 
+test.each([0, 1, 2, 3, 4])(
+  "a final height that steps back at every fifth block passes, with offset %i",
+  async (offset) => {
+    const chain = plainChain({ objectives, reportsFinal: true });
+    chain.view = (_, ms) => {
+      const head = chain.heightAt(ms);
+      return { head, final: head - (head % 5 === offset ? 4 : 2) };
+    };
+    const { verdict, texts } = await judgeSimulated(chain);
+    expect(verdict, JSON.stringify(texts)).toBe("pass");
+  },
+);
+
 test("the run waits for members to finalize their blocks again", async () => {
   const { verdict, texts } = await judgeSimulated(withRevertedFinality(20_000));
   expect(verdict).toBe("pass");
@@ -110,5 +123,10 @@ describe("final blocks that a member returned earlier but not after the load", (
 
   test("may have been pruned if they are the oldest", async () => {
     expect((await lacks((height) => height <= 18, "absent")).verdict).toBe("pass");
+  });
+
+  test("may have been pruned if only checkpoints remain between them", async () => {
+    const { verdict, texts } = await lacks((height) => height <= 18 && height % 4 !== 0, "absent");
+    expect(verdict, JSON.stringify(texts)).toBe("pass");
   });
 });

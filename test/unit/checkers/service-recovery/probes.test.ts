@@ -204,7 +204,10 @@ describe("the leader", () => {
   });
 
   test.each([
-    [[0, 0, null], "member-2 still knew no leader 30 s after the load, while other members followed member-0"],
+    [
+      [0, 0, null],
+      "member-2 still knew no leader, or several, 30 s after the load, while other members followed member-0",
+    ],
     [[1, 1, 2], "member-2 still followed member-2 30 s after the load, while other members followed member-1"],
     [[0, 0, undefined], "member-2 still reported no role 30 s after the load, while other members followed member-0"],
   ])("must be the same at all members, and %j fails", async (leaders, leadership) => {
