@@ -1,3 +1,4 @@
+import { connectorExceptionCode } from "../../schema/results/connector-exceptions.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { formatCount, formatMs, formatNames, plural } from "../../analysis/report/format.ts";
 import { forEachOperation } from "../../analysis/results/events.ts";
@@ -81,8 +82,11 @@ const isTargeted = ({ pod, account }: Problem): boolean => (pod ?? account) !== 
 const isDataDependent = ({ sent, failed, codes }: Problem): boolean =>
   failed > 0 && failed < sent && codes.every((code) => dataDependentCodes.includes(code));
 
+const isCausedByConnector = ({ codes }: Problem): boolean =>
+  codes.length > 0 && codes.every((code) => code === connectorExceptionCode);
+
 function isPermanent(problem: OperationProblem): boolean {
-  if (isOpen(problem)) return false;
+  if (isOpen(problem) || isCausedByConnector(problem)) return false;
   if (problem.relapses !== undefined) return true;
   if (isTargeted(problem) && problem.failed === problem.sent) return problem.failed >= minTargetFailures;
   return !isDataDependent(problem) && chanceOfFailures(problem.start, problem) < significanceLevel;
@@ -127,6 +131,7 @@ function whyUndecided(problem: OperationProblem, run: AnalyzedRun) {
     return { text: `no ${operation} was sent${target} at the end of the run.`, fix: fixes.longer };
   }
   const text = describe(problem, [problem], run);
+  if (isCausedByConnector(problem)) return { text: `${text}.`, fix: "Catch the exception in network.connector." };
   if (isDataDependent(problem)) return { text: `${text}; that may be normal.`, fix: fixes.expected };
   const why = isOpen(problem) ? "too short to rule out a recovery" : "too few to rule out chance";
   return { text: `${text}; that is ${why}.`, fix: fixes.longer };

@@ -1,5 +1,6 @@
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
+import { connectorExceptionCode } from "../../schema/results/connector-exceptions.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import type { Completed } from "../../workloads/core/load.ts";
 import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
@@ -49,7 +50,7 @@ class RecoveryRecorder implements BuiltInRecorder {
   }
 
   completed({ operation, outcome, intendedUs, completedUs }: Completed): void {
-    if (this.#removed.includes(outcome.endpoint)) return;
+    if (this.#removed.includes(outcome.endpoint) || outcome.code === connectorExceptionCode) return;
     this.#histories.get(operation)?.add(attemptOf(outcome, intendedUs / 1000, completedUs / 1000));
   }
 
@@ -92,11 +93,11 @@ class RecoveryRecorder implements BuiltInRecorder {
     const probe = async (recovery: OperationRecovery): Promise<OperationReport> => {
       let round = recovery.nextRound();
       while (round !== undefined && !probes.isOver) {
-        const attempts = await probes.send(recovery.operation, round);
-        recovery.addRound(
-          round,
-          attempts.filter(({ endpoint }) => !this.#removed.includes(endpoint)),
-        );
+        const sent = await probes.send(recovery.operation, round);
+        const attempts = sent.filter(({ endpoint }) => !this.#removed.includes(endpoint));
+        // An exception in the user's connector says nothing about the network, but many of them leave no evidence.
+        const answered = attempts.filter(({ outcome }) => outcome !== connectorExceptionCode);
+        recovery.addRound(round, 2 * answered.length > attempts.length ? answered : attempts);
         round = recovery.nextRound();
         if (round !== undefined) await sleepUntil(clock, clock.nowUs() + roundPauseUs, stop);
       }

@@ -11,3 +11,6 @@ export type ConnectorException = z.output<typeof connectorExceptionSchema>;
 
 /** Returns the key under which `environment.json` stores the source location of an exception. */
 export const framesKey = ({ frames }: Pick<ConnectorException, "frames">): string => frames.join(" ");
+
+/** The outcome of the calls that were in progress when the connector threw. */
+export const connectorExceptionCode = "connector_exception";

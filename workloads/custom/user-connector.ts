@@ -1,3 +1,4 @@
+import { connectorExceptionCode } from "../../schema/results/connector-exceptions.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { stringifyExactJson } from "../../schema/files/exact-numbers.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
@@ -46,7 +47,7 @@ export class UserConnectorClient {
     const onException = (error: unknown): void => {
       this.#module.discard(instance);
       if (this.#connection?.calls === calls) this.#connection = undefined;
-      for (const fail of calls) fail(Object.assign(new Error(messageOf(error)), { code: "connector_exception" }));
+      for (const fail of calls) fail(Object.assign(new Error(messageOf(error)), { code: connectorExceptionCode }));
     };
     const client = runUserCode(onException, async () => await this.#connect(await instance));
     this.#connection = { instance, client, calls, onException };

@@ -59,7 +59,7 @@ function columnsIn(page: string): string[] {
   return page.split("\n").flatMap((line) => {
     const [, column, type = ""] = /^\| `(\w+)` \| ([^|]+) \|/.exec(line) ?? [];
     if (column !== undefined) return [/^[A-Z][A-Z\d_ ()]+$/.test(type) ? `${table} ${column} ${type}` : column];
-    table = /^###? (\w+)|^`([^`]+)`, one row/.exec(line)?.slice(1).join("") ?? table;
+    table = /^###? (\w+)|^`([^`]+\.parquet)`, /.exec(line)?.slice(1).join("") ?? table;
     return [];
   });
 }

@@ -90,9 +90,10 @@ test.each([
   const { summary, warnings } = await runWith(sources);
   // The second exception occurs only if the module was reloaded after the first.
   expect(warnings).toEqual([
+    "The connector threw an uncaught exception at client.ts:6, 2 times in a driver and the conductor: role was cut short.",
     `The connector threw an uncaught exception at ${location}, 2 times in a driver: bad frame.`,
-    "The connector threw an uncaught exception at client.ts:6, 1 time in the conductor: role was cut short.",
   ]);
+  expect(summary.properties?.find(({ name }) => name === "service")?.state).toBe("held");
   expect(summary.operations.ping?.errors_by_code).toEqual({ connector_exception: 2 });
   expect(summary.faults[0]?.members).toMatchObject([{ pod: "kv-0", role: "leader" }]);
 });
