@@ -14,6 +14,9 @@ export interface BlockGap {
   readonly isProved: boolean;
 }
 
+/** The number of links between blocks that show a pattern. */
+const minLinks = 5;
+
 /** Receives a block with its canonical hash. `isNew` is true the first time that any member returns the block. */
 type BlockListener = (member: Endpoint, height: number, block: Block, isNew: boolean) => void;
 
@@ -63,6 +66,24 @@ export class BlockIndex {
 
   hasFinal(height: number): boolean {
     return this.#finals.has(height);
+  }
+
+  /**
+   * Returns the lowest of the latest final blocks whose parents are not the final blocks below them. Returns undefined
+   * unless the first blocks were linked, because `parent` may use another hash than `hash`, or be one of several.
+   */
+  firstOrphan(): { readonly height: number; readonly blocks: number } | undefined {
+    const links = [...this.#finals]
+      .sort(([one], [other]) => one - other)
+      .flatMap(([height, hash]) => {
+        const below = this.#finals.get(height - 1);
+        const parent = this.#blocks.get(normalizeHex(hash))?.parent;
+        return below && below !== hash && parent ? { height, isLinked: parent === normalizeHex(below) } : [];
+      });
+    const linked = links.findIndex(({ isLinked }) => !isLinked);
+    const orphans = links.slice(linked);
+    if (linked < minLinks || orphans.length < minLinks || orphans.some(({ isLinked }) => isLinked)) return undefined;
+    return { height: orphans[0]?.height ?? 0, blocks: orphans.length };
   }
 
   /** Records that, on some member, the closest block below the block `hash` was at `height`. */

@@ -75,7 +75,7 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
       sharesName: true,
     },
     "different-blocks": {
-      description: "Members returned different contents for one block.",
+      description: "Members returned blocks that contradict each other.",
       property: "agreement",
       sharesName: true,
     },

@@ -1,7 +1,7 @@
 import type { BuiltInJudgement } from "../../analysis/checkers/judgement.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/cpu-starvation.ts";
-import { formatCount, formatMs, formatTenths } from "../../analysis/report/format.ts";
+import { formatCount, formatMs, formatNames, formatTenths } from "../../analysis/report/format.ts";
 import type { MeasuredSystem } from "../../schema/checkers/measured-system.ts";
 import { comparedPods, podsWithChain, withoutGroupPods } from "../../schema/network/groups.ts";
 import { isTwin } from "../../schema/network/validators.ts";
@@ -21,7 +21,7 @@ import type { ChainObservations } from "./read-observations.ts";
 import { judgeRecovery } from "./recovery.ts";
 import { chainSection } from "./report-section.ts";
 import { judgeRetention } from "./retention.ts";
-import { type ChainFindings, type ChainRun, emptyFindings, fixes } from "./run.ts";
+import { type ChainFindings, type ChainRun, emptyFindings, fixes, podNameOf } from "./run.ts";
 import { signedBlocksOf } from "./signed-blocks.ts";
 import { type ChainProperty, propertyTitles, termsOf } from "./terms.ts";
 import { TransactionLookup } from "./transaction-lookup.ts";
@@ -58,6 +58,9 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
   if (!finality?.hasEvidence) findings.notApplicable.push("equivocation");
   if (!settings.isLog)
     findings.blindSpots.push(...blindSpotsOf(system, namesValidators, finality?.hasEvidence === true));
+  const pruning = (run.all.pruningMembers ?? []).map((ordinal) => podNameOf(run, ordinal));
+  if (pruning.length > 0)
+    findings.blindSpots.push(`the loss of old blocks at ${formatNames(pruning)}, which may have been pruned`);
   const misread = whyTablesIncomplete(run.workers) ?? whyMisconfigured(run.all);
   if (misread !== undefined) return { ...findings, titles, unknown: [misread], coverage: "", section: () => null };
 

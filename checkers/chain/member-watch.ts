@@ -52,6 +52,8 @@ export class MemberWatch implements WatchedMember {
   blocks: MemberBlocks | undefined;
   /** The sampled final blocks that the member no longer returns. `isDenied` if it said that it has no such block. */
   vanished: { readonly heights: number[]; readonly isDenied: boolean } | undefined;
+  /** True if the member no longer returned the oldest sampled block. */
+  hasPruned = false;
   readonly #context: WatchContext;
   #gaps: GapProofs | undefined;
   #problem: string | null = null;
@@ -139,6 +141,8 @@ export class MemberWatch implements WatchedMember {
       blocks.queue.add(sample);
     }
     await this.#readBlocks();
+    const oldest = [...sampled.keys()].at(-1);
+    this.hasPruned = oldest !== undefined && this.canRead && !blocks.repeated.has(oldest);
     await this.#findVanished(blocks, sampled);
   }
 

@@ -47,6 +47,10 @@ const watchSummarySchema = z.strictObject({
     .optional(),
   /** The final blocks that a member no longer returned after the load, although it returned an earlier one. */
   vanished: z.array(z.strictObject({ member: z.int(), heights: z.array(z.int()), isDenied: z.boolean() })).optional(),
+  /** The first of the latest final blocks whose parents are not the blocks below them, and their number. */
+  orphans: z.strictObject({ height: z.int(), blocks: z.int() }).optional(),
+  /** The members that no longer returned the oldest final block that they had returned during the run. */
+  pruningMembers: z.array(z.int()).optional(),
   /** The validator that each member reported to be, by ordinal. Older recorders omit it, and write no `chain_validators`. */
   identities: z.record(z.string(), z.string()).optional(),
   /** The first error from reading the validators of a block. */

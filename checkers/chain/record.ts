@@ -121,6 +121,8 @@ class ChainRecorder implements BuiltInRecorder {
       vanished && !isLog ? { member: endpoint.ordinal, ...vanished } : [],
     );
     const tables = Object.entries(this.#log);
+    const orphans = this.#index.firstOrphan();
+    const hasPruned = members.filter((member) => member.hasPruned).map(({ endpoint }) => endpoint.ordinal);
     const unreadHeight = this.#network.highestUnread();
     const observations: WatchSummary = {
       startHeight: this.#network.startHeight,
@@ -143,6 +145,8 @@ class ChainRecorder implements BuiltInRecorder {
       ...(hole && { hole: { member: hole.member, from: hole.from, to: hole.to } }),
       lags: this.#network.lags.summary(endUs / 1000),
       ...(vanished.length > 0 && { vanished }),
+      ...(orphans && { orphans }),
+      ...(hasPruned.length > 0 && !isLog && { pruningMembers: hasPruned }),
       identities: this.#validators?.identities ?? {},
       ...(this.#validators?.problem !== undefined && { validatorProblem: this.#validators.problem }),
       ...(unlinked && { unlinkedHeight: unlinked.to + 1 }),

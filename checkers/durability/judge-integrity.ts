@@ -13,7 +13,6 @@ export function withIntegrity(judgement: BuiltInJudgement, run: AnalyzedRun): Bu
   if (example === undefined)
     return {
       ...judgement,
-      blindSpots: [...(judgement.blindSpots ?? []), "how far members lag during the load: some reads may be stale"],
       held: { ...judgement.held, integrity: `${plural(reads, "read")} that may be stale returned a value` },
     };
   const pod = run.spec.endpoints.find(({ ordinal }) => ordinal === example.endpoint)?.pod;

@@ -10,11 +10,17 @@ export const serviceRecovery: BuiltInChecker = {
     service: { title: "Operations succeed at the end as they did at the start" },
     readiness: { title: "Every container is ready at the end" },
     leadership: { title: "Members agree on a leader at the end" },
+    freshness: { title: "Reads are about as fresh at the end as at the start" },
   },
   metrics: {},
   violations: {
     "no-recovery": { description: "An operation did not succeed again.", property: "service" },
     "no-leader": { description: "Members did not agree on a leader again.", property: "leadership", sharesName: true },
+    "growing-staleness": {
+      description: "A replica fell further and further behind.",
+      property: "freshness",
+      sharesName: true,
+    },
     "unready-container": {
       description: "A container did not become ready again.",
       property: "readiness",

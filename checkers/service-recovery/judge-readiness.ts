@@ -1,8 +1,9 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatMs, formatNames, plural } from "../../analysis/report/format.ts";
 import { exemptPods } from "../../schema/run/spec.ts";
+import { minRelapses, spanOf } from "../shared/relapses.ts";
 import { type Finding, fixes, reportDamage } from "./damage.ts";
-import { type UnreadyPod, unreadyPodsOf } from "./unready-pods.ts";
+import { flappingPodsOf, type UnreadyPod, unreadyPodsOf } from "./unready-pods.ts";
 
 /**
  * Checks that every container of the network was ready when the run ended.
@@ -15,6 +16,16 @@ export function judgeReadiness(run: MeasuredRun, faultsEndMs: number, limitMs: n
   const { pods, problem } = conductor.members;
   if (problem !== undefined)
     return { unknown: { text: "the state of the pods at the end is unknown.", fix: fixes.undisturbed } };
+  const untilMs = Math.max(...conductor.workers.map(({ doneAtMs }) => doneAtMs ?? 0));
+  const [flapping] = flappingPodsOf(spec, pods, faultsEndMs, untilMs);
+  // The drivers wait for a recovery to hold, so a single relapse happened after they had finished.
+  if (flapping !== undefined && flapping.relapses.length > 1) {
+    const { pod, relapses } = flapping;
+    const text = `${pod} became unready ${plural(relapses.length, "time")} in ${formatMs(spanOf(relapses))} without a fault`;
+    if (relapses.length >= minRelapses)
+      return reportDamage(run, "unready-container", { text, sinceMs: relapses[0]?.fromMs ?? 0, untilMs });
+    return { unknown: { text: `${text}, and the wait ended too soon afterward.`, fix: fixes.unready } };
+  }
   const unready = unreadyPodsOf(spec, pods, faultsEndMs);
   const [first] = unready;
   if (first === undefined) {
@@ -23,7 +34,6 @@ export function judgeReadiness(run: MeasuredRun, faultsEndMs: number, limitMs: n
     const containers = present.reduce((sum, record) => sum + record.containers.length, 0);
     return { held: `${plural(containers, "container")} in ${plural(present.length, "pod")}` };
   }
-  const untilMs = Math.max(...conductor.workers.map(({ doneAtMs }) => doneAtMs ?? 0));
   const stuck = unready.filter(({ sinceMs }) => untilMs - sinceMs >= limitMs);
   if (stuck.length === 0) {
     const why = first.sinceMs > untilMs ? "a fault had not ended" : `only for ${formatMs(untilMs - first.sinceMs)}`;

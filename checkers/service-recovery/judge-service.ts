@@ -1,8 +1,8 @@
-import { connectorExceptionCode } from "../../schema/results/connector-exceptions.ts";
 import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { formatCount, formatMs, formatNames, plural } from "../../analysis/report/format.ts";
 import { forEachOperation } from "../../analysis/results/events.ts";
 import type { WorkerData } from "../../analysis/results/read-run.ts";
+import { connectorExceptionCode } from "../../schema/results/connector-exceptions.ts";
 import { chanceOfFailures, type Sample, significanceLevel, totalOf } from "../shared/failure-shares.ts";
 import { endOfFaults, type FaultPeriod } from "../shared/fault-periods.ts";
 import { OperationHistory } from "../shared/operation-history.ts";

@@ -3,6 +3,7 @@ import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { endOfFaults, faultPeriods } from "../shared/fault-periods.ts";
 import type { Finding } from "./damage.ts";
+import { judgeFreshness } from "./judge-freshness.ts";
 import { judgeLeadership } from "./judge-leadership.ts";
 import { judgeReadiness } from "./judge-readiness.ts";
 import { judgeService } from "./judge-service.ts";
@@ -20,6 +21,9 @@ export function judge(run: AnalyzedRun): BuiltInJudgement {
   ];
   const { leaders } = observationsSchema.parse(run.observations[0]);
   if (leaders !== undefined) findings.push(["leadership", judgeLeadership(run, leaders, outageMs)]);
+  const staleness = run.observations.flatMap((one) => observationsSchema.parse(one).staleness ?? []);
+  if (staleness.length > 0)
+    findings.push(["freshness", judgeFreshness(run, staleness, endOfFaults(periods), outageMs)]);
   const missesLeader = leaders === undefined && spec.recovery?.hasLeader === true;
   const textsOf = (state: "held" | "notChecked") =>
     Object.fromEntries(findings.flatMap(([name, { [state]: text }]) => (text === undefined ? [] : [[name, text]])));
@@ -29,7 +33,7 @@ export function judge(run: AnalyzedRun): BuiltInJudgement {
     notChecked: textsOf("notChecked"),
     violations: findings.flatMap(([, { violation }]) => violation ?? []),
     unknown: findings.flatMap(([property, { unknown }]) => (unknown === undefined ? [] : { ...unknown, property })),
-    notApplicable: leaders === undefined ? ["leadership"] : [],
+    notApplicable: ["leadership", "freshness"].filter((property) => findings.every(([name]) => name !== property)),
     blindSpots: [
       ...(spec.faults.length > 0 ? [] : ["recovery from faults: the experiment has none"]),
       ...(missesLeader ? ["whether members agree on a leader: they did not at the start"] : []),

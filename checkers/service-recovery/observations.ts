@@ -46,8 +46,24 @@ const leaderReportSchema = z.strictObject({
 });
 export type LeaderReport = z.output<typeof leaderReportSchema>;
 
+/** How stale the reads of one worker were at one pod. */
+const stalenessReportSchema = z.strictObject({
+  pod: z.int(),
+  /** The greatest staleness at the start of the load. */
+  usualMs: z.number(),
+  /** The first and the stalest read of the latest period of unusually stale reads, and the times of the last such reads. */
+  sinceMs: z.number(),
+  worst: z.strictObject({ atMs: z.number(), staleMs: z.number() }),
+  latestMs: z.array(z.number()),
+});
+export type StalenessReport = z.output<typeof stalenessReportSchema>;
+
 /** The observations of one worker. Only the first has `leaders`, and only if the members agreed at the start. */
 export const observationsSchema = z
-  .strictObject({ operations: z.array(operationReportSchema).optional(), leaders: leaderReportSchema.optional() })
+  .strictObject({
+    operations: z.array(operationReportSchema).optional(),
+    leaders: leaderReportSchema.optional(),
+    staleness: z.array(stalenessReportSchema).optional(),
+  })
   .default({});
 export type RecoveryObservations = z.output<typeof observationsSchema>;

@@ -5,14 +5,16 @@ import { sleepUntil } from "../../workloads/core/clock.ts";
 import type { Completed } from "../../workloads/core/load.ts";
 import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
 import { endOfFaults, faultPeriods } from "../shared/fault-periods.ts";
-import { OperationHistory } from "../shared/operation-history.ts";
+import { endOfStart, OperationHistory } from "../shared/operation-history.ts";
+import { minRelapses } from "../shared/relapses.ts";
 import { LeaderWatch, type RoleQuery } from "./leader-watch.ts";
 import { probingLimitMs, type RecoveryLimits, readinessWaitLimitMs } from "./limits.ts";
 import type { OperationReport, RecoveryObservations } from "./observations.ts";
 import { OperationRecovery } from "./operation-recovery.ts";
 import { attemptOf, Probes } from "./probes.ts";
+import { StaleReads } from "./stale-reads.ts";
 import type { RecoveryContext } from "./target-problems.ts";
-import { unreadyPodsOf } from "./unready-pods.ts";
+import { flappingPodsOf, unreadyPodsOf } from "./unready-pods.ts";
 
 const pollEveryUs = 1_000_000;
 const roundPauseUs = 1_000_000;
@@ -32,6 +34,8 @@ class RecoveryRecorder implements BuiltInRecorder {
   readonly #limits: RecoveryLimits;
   readonly #startMs: number;
   readonly #histories: ReadonlyMap<string, OperationHistory>;
+  readonly #staleReads: StaleReads;
+  readonly #loadEndMs: number;
   readonly #leaders: LeaderWatch | undefined;
   /** The ordinals of the members that the experiment takes out of service. Their failures are expected. */
   readonly #removed: readonly number[];
@@ -43,18 +47,22 @@ class RecoveryRecorder implements BuiltInRecorder {
     this.#removed = worker.spec.endpoints.flatMap(({ ordinal, removed }) => (removed ? ordinal : []));
     this.#limits = limits;
     this.#startMs = (worker.startUs ?? 0) / 1000;
+    this.#loadEndMs = this.#startMs + worker.spec.phases.warmupMs + worker.spec.phases.measureMs;
+    this.#staleReads = new StaleReads(endOfStart(this.#startMs, this.#loadEndMs));
     this.#histories = new Map(
       Object.keys(worker.spec.operations).map((name) => [name, new OperationHistory(this.#startMs)]),
     );
     this.#readinessWaitLeftUs = limits.waived.includes("readiness") ? 0 : 1000 * readinessWaitLimitMs(limits);
   }
 
-  completed({ operation, outcome, intendedUs, completedUs }: Completed): void {
+  completed(completed: Completed): void {
+    const { operation, outcome, intendedUs, completedUs } = completed;
     if (this.#removed.includes(outcome.endpoint) || outcome.code === connectorExceptionCode) return;
+    this.#staleReads.completed(completed);
     this.#histories.get(operation)?.add(attemptOf(outcome, intendedUs / 1000, completedUs / 1000));
   }
 
-  /** Waits until the faults have ended, and every pod is ready or has been unready for too long. */
+  /** Waits until the faults have ended, and every pod has stayed ready, has been unready for too long, or keeps relapsing. */
   async awaitRecovery(): Promise<void> {
     const { spec, clock, stop } = this.#worker;
     const untilUs = clock.nowUs() + this.#readinessWaitLeftUs;
@@ -64,7 +72,10 @@ class RecoveryRecorder implements BuiltInRecorder {
       const faultsEndMs = endOfFaults(state.periods);
       const latest = unreadyPodsOf(spec, state.unreadyPods, faultsEndMs).at(-1);
       const neededMs = latest === undefined ? faultsEndMs : latest.sinceMs + this.#limits.unreadyMs;
-      if (clock.nowUs() / 1000 >= neededMs) break;
+      const nowMs = clock.nowUs() / 1000;
+      const flapping = flappingPodsOf(spec, state.unreadyPods, faultsEndMs, nowMs);
+      if (flapping.some(({ relapses }) => relapses.length >= minRelapses)) break;
+      if (nowMs >= neededMs && flapping.length === 0) break;
       await sleepUntil(clock, clock.nowUs() + pollEveryUs, stop);
     }
     this.#readinessWaitLeftUs = untilUs - clock.nowUs();
@@ -72,17 +83,16 @@ class RecoveryRecorder implements BuiltInRecorder {
 
   /** Probing happens here because the other recorders have finished by now, so that probes cannot disturb them. */
   async finish(): Promise<{ observations: RecoveryObservations }> {
-    const { spec, stop } = this.#worker;
+    const { stop } = this.#worker;
     const { outageMs, waived } = this.#limits;
     const state = stop.aborted ? undefined : await this.#readState();
     if (state === undefined || endOfFaults(state.periods) === Number.POSITIVE_INFINITY) return { observations: {} };
-    const loadEndMs = this.#startMs + spec.phases.warmupMs + spec.phases.measureMs;
     const [operations, leaders] = await Promise.all([
       waived.includes("service") ? undefined : this.#probeOperations(state),
-      this.#leaders?.awaitAgreement(Math.max(loadEndMs, endOfFaults(state.periods)), outageMs),
+      this.#leaders?.awaitAgreement(Math.max(this.#loadEndMs, endOfFaults(state.periods)), outageMs),
     ]);
     await this.awaitRecovery(); // A container may have become unready since the load.
-    return { observations: { operations, leaders } };
+    return { observations: { operations, leaders, staleness: this.#staleReads.reports } };
   }
 
   async #probeOperations(state: Pick<RecoveryContext, "faults" | "periods">): Promise<OperationReport[]> {

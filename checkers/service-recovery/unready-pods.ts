@@ -1,5 +1,6 @@
 import { isReadyPod, type PodRecord } from "../../schema/network/member-pods.ts";
 import { exemptPods, type RunSpec } from "../../schema/run/spec.ts";
+import { type Episode, openRelapses } from "../shared/relapses.ts";
 
 /** A pod that is not ready. */
 export interface UnreadyPod {
@@ -22,4 +23,19 @@ export function unreadyPodsOf(spec: RunSpec, records: readonly PodRecord[], faul
       return { pod, containers: unready.map(({ name }) => name), sinceMs };
     })
     .sort((one, other) => one.sinceMs - other.sinceMs);
+}
+
+/** Returns the pods that became unready after the faults and ready again, but have not stayed ready for long since. */
+export function flappingPodsOf(
+  spec: RunSpec,
+  records: readonly PodRecord[],
+  faultsEndMs: number,
+  untilMs: number,
+): { readonly pod: string; readonly relapses: readonly Episode[] }[] {
+  const exempt = exemptPods(spec);
+  return records
+    .filter(({ pod, goneAtMs }) => goneAtMs === null && !exempt.includes(pod))
+    .map(({ pod, unreadyPeriods = [] }) => ({ pod, relapses: openRelapses(unreadyPeriods, faultsEndMs, untilMs) }))
+    .filter(({ relapses }) => relapses.length > 0)
+    .sort((one, other) => other.relapses.length - one.relapses.length);
 }

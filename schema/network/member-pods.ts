@@ -36,6 +36,8 @@ export const podRecordSchema = z.strictObject({
       unreadySinceMs: z.number().optional(),
     }),
   ),
+  /** The latest periods in which a container of a pod that had been ready was not. Absent if there was none. */
+  unreadyPeriods: z.array(z.strictObject({ fromMs: z.number(), toMs: z.number() })).optional(),
   seenAtMs: z.number(),
   /** The time when the pod was first observed to be ready, or null if it never was. */
   readyAtMs: z.number().nullable(),

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { networkComponent, type PodRecord, type WatchedPods } from "../../schema/network/member-pods.ts";
+import { isReadyPod, networkComponent, type PodRecord, type WatchedPods } from "../../schema/network/member-pods.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { PlacedPod } from "./kubernetes-objects.ts";
@@ -219,12 +219,16 @@ function newRecord(pod: PodObject, isFirst: boolean, nowMs: number): PodRecord {
   };
 }
 
+const maxUnreadyPeriods = 8;
+
 /** Updates the record of a pod from its current state. */
 function updatePodRecord(record: PodRecord, pod: PodObject, isDeleted: boolean, nowMs: number): void {
   const { metadata, spec, status = {} } = pod;
   const statuses = longRunningStatuses(pod).filter(isMemberContainer);
   record.node ??= spec.nodeName ?? null;
   if (record.unschedulable !== undefined && record.node !== null) record.unschedulable.untilMs ??= nowMs;
+  const wasReady = record.readyAtMs !== null;
+  const unreadySinceMs = Math.min(...record.containers.flatMap((container) => container.unreadySinceMs ?? []));
   if (isReady(pod)) record.readyAtMs ??= nowMs;
   if (isDeleted || metadata.deletionTimestamp !== undefined || status.phase === "Failed") {
     record.goneAtMs ??= nowMs;
@@ -244,6 +248,10 @@ function updatePodRecord(record: PodRecord, pod: PodObject, isDeleted: boolean, 
     for (let missed = restartCount + (isDown ? 1 : 0) - known; missed > 0; missed -= 1) {
       record.ends.push({ container: name, atMs: nowMs, exitCode, reason });
     }
+  }
+  if (wasReady && unreadySinceMs <= nowMs && isReadyPod(record)) {
+    const period = { fromMs: unreadySinceMs, toMs: nowMs };
+    record.unreadyPeriods = [...(record.unreadyPeriods ?? []), period].slice(-maxUnreadyPeriods);
   }
 }
 

@@ -212,9 +212,11 @@ export class Run {
     };
   }
 
-  /** Returns the records of the network's pods that exist and are not ready. */
+  /** Returns the records of the network's pods that exist and are not ready, or at some time were not. */
   unreadyPods(): PodRecord[] {
-    return this.#state.pods.filter((record) => record.goneAtMs === null && !isReadyPod(record));
+    return this.#state.pods.filter(
+      (record) => record.goneAtMs === null && (!isReadyPod(record) || record.unreadyPeriods !== undefined),
+    );
   }
 
   /** Resumes the run from its persisted state after a conductor restart. */

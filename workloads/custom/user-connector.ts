@@ -1,6 +1,6 @@
-import { connectorExceptionCode } from "../../schema/results/connector-exceptions.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { stringifyExactJson } from "../../schema/files/exact-numbers.ts";
+import { connectorExceptionCode } from "../../schema/results/connector-exceptions.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type {
   CustomClient,

@@ -42,6 +42,8 @@ export interface SimulatedService {
   readonly removed?: number;
   /** The period in which a second container of member 1 is not ready. */
   readonly unready?: { readonly from: number; readonly to: number };
+  /** The times at which member 1 becomes unready for 5 s. The pod watch reports each period once it has ended. */
+  readonly flapsAtMs?: readonly number[];
 }
 
 function connectorOf(service: SimulatedService, clock: VirtualClock): Connector {
@@ -69,7 +71,8 @@ function connectorOf(service: SimulatedService, clock: VirtualClock): Connector 
   return { operations: { put }, ...(targetsEndpoints && { targetsEndpoints }), close: async () => undefined };
 }
 
-function podsAt({ members = 3, unready }: SimulatedService, ms: number): PodRecord[] {
+function podsAt({ members = 3, unready, flapsAtMs = [] }: SimulatedService, ms: number): PodRecord[] {
+  const unreadyPeriods = flapsAtMs.map((fromMs) => ({ fromMs, toMs: fromMs + 5_000 })).filter(({ toMs }) => toMs <= ms);
   return Array.from({ length: members }, (_, ordinal) => {
     const isUnready = ordinal === 1 && unready !== undefined && ms >= unready.from && ms < unready.to;
     const container = { image: "node:1", digest: null, endedBefore: 0 };
@@ -85,6 +88,7 @@ function podsAt({ members = 3, unready }: SimulatedService, ms: number): PodReco
       revision: "1",
       containers,
       ...times,
+      ...(ordinal === 1 && unreadyPeriods.length > 0 && { unreadyPeriods }),
       ends: [],
     };
   });
@@ -116,7 +120,8 @@ export async function judgeService(service: SimulatedService) {
     recovery,
   } as unknown as RunSpec;
   const connector = connectorOf(service, clock);
-  const unreadyPods = () => podsAt(service, clock.nowUs() / 1000).filter((pod) => !isReadyPod(pod));
+  const unreadyPods = () =>
+    podsAt(service, clock.nowUs() / 1000).filter((pod) => !isReadyPod(pod) || pod.unreadyPeriods);
   const status = async () => ({ faults, unreadyPods: unreadyPods() });
   const role = async ({ pod, ordinal }: Endpoint) => {
     const leader = service.leaderOf?.(ordinal, clock.nowUs() / 1000);

@@ -25,11 +25,22 @@ async function start(
       rpcMember(member, ({ method, params }) => {
         const height = Number(Object(params).height);
         if (network.isDown && ++network.refused > 0) return disconnect;
-        if (method === "status") return { sync_info: { latest_block_height: String(network.head) }, validator_info: { address: `V${member}` } };
+        if (method === "status")
+          return {
+            sync_info: { latest_block_height: String(network.head) },
+            validator_info: { address: `V${member}` },
+          };
         if (method === "grow") return ++network.head;
         if (method === "block") {
-          const header = { height: String(height), last_block_id: { hash: `block ${height - 1}` }, proposer_address: "V0" };
-          const commit = { last_commit: { signatures: [{ block_id_flag: 2, validator_address: "V0" }] }, evidence: { evidence: [] } };
+          const header = {
+            height: String(height),
+            last_block_id: { hash: `block ${height - 1}` },
+            proposer_address: "V0",
+          };
+          const commit = {
+            last_commit: { signatures: [{ block_id_flag: 2, validator_address: "V0" }] },
+            evidence: { evidence: [] },
+          };
           return { block_id: { hash: `block ${height}` }, block: { header, data: { txs: ["tx"] }, ...commit } };
         }
         network.queried.add(`${member} ${height}`);

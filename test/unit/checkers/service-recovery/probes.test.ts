@@ -166,6 +166,14 @@ describe("a container that is not ready when the load ends", () => {
   });
 });
 
+test("a pod that keeps becoming unready fails the run, and one that does so once passes after 20 s", async () => {
+  expect(await judgeService({ flapsAtMs: [20_000, 36_000, 52_000, 68_000] })).toMatchObject({
+    verdict: "fail",
+    texts: { readiness: "member-1 became unready 3 times in 37 s without a fault" },
+  });
+  expect(await judgeService({ flapsAtMs: [20_000] })).toMatchObject({ verdict: "pass", waitedMs: 15_000 });
+});
+
 describe("failures that come and go", () => {
   const inCycles = (cycles: number) => (ms: number) =>
     ms >= 14_000 && ms < 14_000 + 11_000 * cycles && (ms - 14_000) % 11_000 < 4_000;

@@ -167,4 +167,5 @@ test("records when a container became unready, and clears the time when it recov
   const sinceAfter = async (count: number) =>
     (await watchPods(states.slice(0, count))).pods[0]?.containers[0]?.unreadySinceMs;
   expect([await sinceAfter(3), await sinceAfter(4)]).toEqual([2000, undefined]);
+  expect((await watchPods(states)).pods[0]?.unreadyPeriods).toEqual([{ fromMs: 2000, toMs: 4000 }]);
 });

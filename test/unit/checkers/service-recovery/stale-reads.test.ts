@@ -1,0 +1,48 @@
+import { expect, test } from "vitest";
+import type { MeasuredRun } from "../../../../analysis/measured-run.ts";
+import { judgeFreshness } from "../../../../checkers/service-recovery/judge-freshness.ts";
+import { StaleReads } from "../../../../checkers/service-recovery/stale-reads.ts";
+import type { Outcome } from "../../../../workloads/core/connector.ts";
+import { createValueGenerator } from "../../../../workloads/core/values.ts";
+
+const makeValue = createValueGenerator(0, "run", 64);
+
+/** Writes and reads one key every 500 ms. The replica returns the value of the time that `timeOf` gives, or none. */
+function judgeReplica(loadMs: number, timeOf: (ms: number) => number | null) {
+  const reads = new StaleReads(loadMs / 3);
+  const complete = (ms: number, outcome: Partial<Outcome>) => {
+    const times = { intendedUs: 1000 * ms, sentUs: 1000 * ms, completedUs: 1000 * ms };
+    reads.completed({ operation: "any", ...times, outcome: { ok: true, endpoint: 1, attempts: 1, ...outcome } });
+  };
+  for (let ms = 0; ms < loadMs; ms += 500) {
+    complete(ms, { write: { key: "a", value: makeValue(ms / 500), lingering: false } });
+    const seenMs = timeOf(ms);
+    const value = seenMs === null || seenMs < 0 ? null : makeValue(Math.floor(seenMs / 500));
+    complete(ms + 100, { staleRead: { key: "a", value } });
+  }
+  const spec = { phases: { measureMs: loadMs }, endpoints: [{ ordinal: 1, pod: "member-1" }], faults: [] };
+  const run = { spec, measureFromMs: 0, workers: [], faults: [], conductor: { faults: [], workers: [] } };
+  return judgeFreshness(run as unknown as MeasuredRun, reads.reports, Number.NEGATIVE_INFINITY, 30_000);
+}
+
+test.each([
+  ["is always 10 s behind", (ms: number) => ms - 10_000],
+  ["falls behind and catches up", (ms: number) => (ms > 30_000 && ms < 60_000 ? 30_000 : ms)],
+])("a replica that %s is as fresh as at the start", (_, timeOf) => {
+  expect(judgeReplica(90_000, timeOf)).toHaveProperty("held");
+});
+
+test.each([
+  ["stops applying writes", (ms: number) => Math.min(ms, 35_000)],
+  ["applies them at half their rate", (ms: number) => Math.min(ms, 17_500 + ms / 2)],
+  ["denies having the key in every other read", (ms: number) => (ms > 35_000 && ms % 1_000 === 0 ? null : ms)],
+])("a replica that %s violates freshness", (_, timeOf) => {
+  expect(judgeReplica(90_000, timeOf).violation?.text).toMatch(/^reads at member-1 were up to .* out of date/);
+});
+
+test.each([
+  ["has been behind only briefly", (ms: number) => Math.min(ms, 75_000)],
+  ["is gaining", (ms: number) => (ms < 35_000 ? ms : Math.max(35_000, 35_000 + 1.3 * (ms - 60_000)))],
+])("the freshness of a replica that %s is unknown", (_, timeOf) => {
+  expect(judgeReplica(90_000, timeOf)).toHaveProperty("unknown");
+});
