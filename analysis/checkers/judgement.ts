@@ -55,7 +55,7 @@ export interface EvidenceGap {
 export interface BuiltInJudgement extends Judgement {
   /** Replaces the titles of properties with those in the terms of this network. */
   readonly titles?: Readonly<Record<string, string>>;
-  /** What the design of the experiment hides from this checker, such as `state: the chain has no state request`. */
+  /** The defects that this checker cannot detect in this experiment, such as `state: the chain has no state request`. */
   readonly blindSpots?: readonly string[];
   /** Explains why a metric has no value, or why its value proves nothing. */
   explain?(metric: string): string | undefined;

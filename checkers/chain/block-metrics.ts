@@ -1,7 +1,8 @@
 import { median } from "../../analysis/metrics/numbers.ts";
 import { formatTenths, plural } from "../../analysis/report/format.ts";
+import { podNameOf } from "../shared/pod-names.ts";
 import type { FinalBlocks } from "./final-blocks.ts";
-import { type ChainFindings, type ChainRun, formatRunTime, podNameOf } from "./run.ts";
+import { type ChainFindings, type ChainRun, formatRunTime } from "./run.ts";
 import { faultReleaseTimes, never } from "./settle-period.ts";
 
 /** A gap is reported above this multiple of the usual interval. With finality by depth, long gaps occur by chance. */

@@ -156,6 +156,12 @@ export function departureOf(validator: string, blocks: readonly SignedBlock[]): 
   return left - last <= removalBlocks && sizeAt(-1) >= sizeAt(last) ? "replaced" : "dropped";
 }
 
+/** Returns true if a validator was replaced, or was dropped in a run whose requests may change the validator set. */
+export function hasLeftByDesign(validator: string, blocks: readonly SignedBlock[], mayChangeSet: boolean): boolean {
+  const departure = departureOf(validator, blocks);
+  return departure === "replaced" || (departure === "dropped" && mayChangeSet);
+}
+
 /**
  * Finds the validators that are in the set but never appear by name. A set with more validators than the network has
  * members includes some that are offline by design.

@@ -6,7 +6,7 @@ const baseline = { advances: 3, ms: 5_000 };
 const tolerance = 2;
 const slack = { blocks: 2, ms: 2_000 };
 
-/** How far the final height was behind the head, right after it had advanced. */
+/** The distance from the final height to the head, right after the final height advanced. */
 export interface FinalityLag {
   readonly atMs: number;
   readonly blocks: number;

@@ -20,7 +20,7 @@ const verifyIntervalUs = 2_000_000;
  * that read.
  */
 const finalReadRetry = { everyUs: 250_000, limitUs: 7_000_000 };
-/** How often a member must deny having its latest final block before that answer is recorded. */
+/** The number of times that a member must deny having its latest final block before that answer is recorded. */
 const maxFinalReadDenials = 8;
 
 /** The number of missing blocks that are requested again at each retry. */

@@ -3,8 +3,10 @@ import { significanceLevel } from "../shared/failure-shares.ts";
 import {
   appearances,
   departureOf,
+  hasLeftByDesign,
   type OverdueDuty,
   overdueDuties,
+  proposerIn,
   proposersRotate,
   type SignedBlock,
   unnamedAbsentees,
@@ -20,7 +22,7 @@ const minSilenceMs = 30_000;
 /** A validator that signs is suspected of failing to propose if its absence is less likely than this. */
 const suspicionLevel = 0.05;
 
-/** What the experiment says about the validators. */
+/** The validators' weights and exemptions, from the experiment. */
 export interface ExpectedValidators {
   readonly weights: readonly number[];
   readonly exempt: ReturnType<typeof exemptValidators>;
@@ -51,8 +53,7 @@ export function judgeParticipation(
   });
   const mayChangeSet = run.faults.some(({ answers }) => answers !== undefined);
   const isExcused = ({ validator, isSecondary, chance }: OverdueDuty): boolean => {
-    const departure = departureOf(validator, blocks);
-    const hasLeft = departure === "replaced" || (departure === "dropped" && mayChangeSet);
+    const hasLeft = hasLeftByDesign(validator, blocks, mayChangeSet);
     return hasLeft || exempt.names.includes(validator) || (isSecondary && chance > suspicionLevel);
   };
   const absent = [...overdue.filter((duty) => !isExcused(duty)), ...unnamedAbsentees(blocks, positive.length)];
@@ -115,7 +116,7 @@ function reportSilence(run: ChainRun, duties: readonly OverdueDuty[], limits: Re
 
 function describeEvidence(blocks: readonly SignedBlock[], absent: readonly OverdueDuty[], hasFaults: boolean): string {
   const signers = appearances(blocks, (block) => block.signers);
-  const active = signers.size > 0 ? signers : appearances(blocks, ({ proposer }) => (proposer ? [proposer] : []));
+  const active = signers.size > 0 ? signers : appearances(blocks, proposerIn);
   const present = [...active.keys()].filter(
     (name) => departureOf(name, blocks) === undefined && absent.every(({ validator }) => validator !== name),
   );

@@ -1,18 +1,11 @@
 import type { Violation } from "../../analysis/checkers/judgement.ts";
 import { formatCount, formatNames, plural, upperFirst } from "../../analysis/report/format.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
+import { podNameOf } from "../shared/pod-names.ts";
 import type { MemberProgress } from "./catch-up.ts";
 import { type FinalBlocks, shortHash } from "./final-blocks.ts";
 import { PeakHeight } from "./heights.ts";
-import {
-  type ChainFindings,
-  type ChainRun,
-  fixes,
-  formatPodCount,
-  formatRunTime,
-  lastErrorClause,
-  podNameOf,
-} from "./run.ts";
+import { type ChainFindings, type ChainRun, fixes, formatPodCount, formatRunTime, lastErrorClause } from "./run.ts";
 import { hasWaitedInFull, never, whyWaitIsInconclusive } from "./settle-period.ts";
 
 const maxRows = 10;

@@ -79,9 +79,6 @@ export const fixes = {
     "Check with `orrery conformance` that `transaction` and `chain.block.transactions` produce the same strings. If they do, the chain accepts transactions without including them.",
 } as const;
 
-export const podNameOf = ({ spec }: ChainRun, ordinal: number): string =>
-  spec.endpoints.find((one) => one.ordinal === ordinal)?.pod ?? `member ${ordinal}`;
-
 export function formatPodCount(pods: readonly { readonly endpoint: Endpoint }[]): string {
   const members = withoutGroupPods(pods.map(({ endpoint }) => endpoint)).length;
   return formatMembersAndOthers(members, pods.length - members);

@@ -1,7 +1,9 @@
 /** Finds transactions that no longer get into blocks, although the chain keeps growing. */
+
 import { formatCount, formatTenths, plural } from "../../analysis/report/format.ts";
 import { chanceOfFailures, type Sample, significanceLevel } from "../shared/failure-shares.ts";
-import { type ChainRun, podNameOf } from "./run.ts";
+import { podNameOf } from "../shared/pod-names.ts";
+import type { ChainRun } from "./run.ts";
 import { hasWaitedInFull, never, settleMidpointMs, whyWaitIsInconclusive } from "./settle-period.ts";
 import { type OutstandingTransaction, sourcesOf, type TransactionLookup } from "./transaction-lookup.ts";
 

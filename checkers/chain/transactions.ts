@@ -1,8 +1,9 @@
 import { nearestRank } from "../../analysis/metrics/numbers.ts";
 import { formatCount, plural, upperFirst } from "../../analysis/report/format.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
+import { podNameOf } from "../shared/pod-names.ts";
 import { faultEndTimesOf } from "./recovery.ts";
-import { type ChainFindings, type ChainRun, fixes, formatRunTime, podNameOf } from "./run.ts";
+import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
 import { never } from "./settle-period.ts";
 import type { OutstandingTransaction, TransactionLookup } from "./transaction-lookup.ts";
 

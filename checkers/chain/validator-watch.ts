@@ -3,7 +3,7 @@ import { isGroupPod } from "../../schema/network/groups.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { Block, BlockReader, BlockValidators } from "../../workloads/core/connector.ts";
 import { normalizeHex } from "../../workloads/core/hex.ts";
-import { type DutyTimes, departureOf, overdueDuties, type SignedBlock, unnamedAbsentees } from "./duties.ts";
+import { type DutyTimes, hasLeftByDesign, overdueDuties, type SignedBlock, unnamedAbsentees } from "./duties.ts";
 import type { ChainLog } from "./observation-log.ts";
 
 /** The number of times that a member is asked for its validator. */
@@ -80,14 +80,13 @@ export class ValidatorWatch {
     { endpoints, faults }: Pick<RunSpec, "endpoints" | "faults">,
   ): boolean {
     const mayChangeSet = faults.some((fault) => "request" in fault);
-    const hasLeft = (departure?: string) => departure === "replaced" || (departure === "dropped" && mayChangeSet);
     const excused = exemptValidators(endpoints, this.identities);
     const members = endpoints.filter((pod) => !isGroupPod(pod) && pod.ordinal <= (pod.twin ?? pod.ordinal)).length;
     const blocks = [...this.#blocks.values()].filter(isFinal).sort((one, other) => one.height - other.height);
     const isIdle = times.nowMs - (blocks.at(-1)?.atMs ?? 0) > idleMs;
     const awaited = [...overdueDuties(blocks, times), ...unnamedAbsentees(blocks, members)]
       .filter(({ validator, isSecondary }) => !(isSecondary && isIdle) && !excused.names.includes(validator))
-      .filter(({ validator }) => !hasLeft(departureOf(validator, blocks)));
+      .filter(({ validator }) => !hasLeftByDesign(validator, blocks, mayChangeSet));
     return new Set(awaited.map(({ validator }) => validator)).size > excused.unnamed;
   }
 

@@ -1,9 +1,8 @@
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
 import { formatMs, formatNames, plural } from "../../analysis/report/format.ts";
-import { exemptPods } from "../../schema/run/spec.ts";
 import { minRelapses, spanOf } from "../shared/relapses.ts";
 import { type Finding, fixes, reportDamage } from "./damage.ts";
-import { flappingPodsOf, type UnreadyPod, unreadyPodsOf } from "./unready-pods.ts";
+import { flappingPodsOf, judgedPods, type UnreadyPod, unreadyPodsOf } from "./unready-pods.ts";
 
 /**
  * Checks that every container of the network was ready when the run ended.
@@ -29,8 +28,7 @@ export function judgeReadiness(run: MeasuredRun, faultsEndMs: number, limitMs: n
   const unready = unreadyPodsOf(spec, pods, faultsEndMs);
   const [first] = unready;
   if (first === undefined) {
-    const exempt = exemptPods(spec);
-    const present = pods.filter(({ pod, goneAtMs }) => goneAtMs === null && !exempt.includes(pod));
+    const present = judgedPods(spec, pods);
     const containers = present.reduce((sum, record) => sum + record.containers.length, 0);
     return { held: `${plural(containers, "container")} in ${plural(present.length, "pod")}` };
   }

@@ -6,6 +6,7 @@ import { connectorExceptionCode } from "../../schema/results/connector-exception
 import { chanceOfFailures, type Sample, significanceLevel, totalOf } from "../shared/failure-shares.ts";
 import { endOfFaults, type FaultPeriod } from "../shared/fault-periods.ts";
 import { OperationHistory } from "../shared/operation-history.ts";
+import { podNameOf } from "../shared/pod-names.ts";
 import { type Damage, type Finding, fixes, reportDamage } from "./damage.ts";
 import { type OperationReport, observationsSchema, type Problem } from "./observations.ts";
 import { isOpen, OperationRecovery } from "./operation-recovery.ts";
@@ -91,9 +92,6 @@ function isPermanent(problem: OperationProblem): boolean {
   if (isTargeted(problem) && problem.failed === problem.sent) return problem.failed >= minTargetFailures;
   return !isDataDependent(problem) && chanceOfFailures(problem.start, problem) < significanceLevel;
 }
-
-const podNameOf = ({ spec }: AnalyzedRun, ordinal: number): string =>
-  spec.endpoints.find((endpoint) => endpoint.ordinal === ordinal)?.pod ?? `member ${ordinal}`;
 
 /** Describes the first problem, together with the other pods or accounts that have it. */
 function damageOf(problems: readonly OperationProblem[], run: AnalyzedRun): Damage | undefined {

@@ -18,7 +18,7 @@ const problemSchema = sampleSchema.extend({
 });
 export type Problem = z.output<typeof problemSchema>;
 
-/** How one operation of one worker ended, compared with its start. */
+/** The results of one operation of one worker at the start and at the end of the run. */
 const operationReportSchema = z.strictObject({
   operation: z.string(),
   /** Null if the operation did not succeed before the end of the load. */
@@ -46,7 +46,7 @@ const leaderReportSchema = z.strictObject({
 });
 export type LeaderReport = z.output<typeof leaderReportSchema>;
 
-/** How stale the reads of one worker were at one pod. */
+/** The staleness of one worker's reads at one pod. */
 const stalenessReportSchema = z.strictObject({
   pod: z.int(),
   /** The greatest staleness at the start of the load. */

@@ -11,11 +11,16 @@ export interface UnreadyPod {
   readonly sinceMs: number;
 }
 
+/** Returns the pods that exist and should be ready. */
+export function judgedPods(spec: RunSpec, records: readonly PodRecord[]): PodRecord[] {
+  const exempt = exemptPods(spec);
+  return records.filter(({ pod, goneAtMs }) => goneAtMs === null && !exempt.includes(pod));
+}
+
 /** Returns the pods that exist and are not ready although they should be, the longest first. */
 export function unreadyPodsOf(spec: RunSpec, records: readonly PodRecord[], faultsEndMs: number): UnreadyPod[] {
-  const exempt = exemptPods(spec);
-  return records
-    .filter((record) => record.goneAtMs === null && !isReadyPod(record) && !exempt.includes(record.pod))
+  return judgedPods(spec, records)
+    .filter((record) => !isReadyPod(record))
     .map(({ pod, containers, seenAtMs }) => {
       const unready = containers.filter(({ unreadySinceMs }) => unreadySinceMs !== undefined);
       const timesMs = unready.flatMap(({ unreadySinceMs }) => unreadySinceMs ?? []);
@@ -32,9 +37,7 @@ export function flappingPodsOf(
   faultsEndMs: number,
   untilMs: number,
 ): { readonly pod: string; readonly relapses: readonly Episode[] }[] {
-  const exempt = exemptPods(spec);
-  return records
-    .filter(({ pod, goneAtMs }) => goneAtMs === null && !exempt.includes(pod))
+  return judgedPods(spec, records)
     .map(({ pod, unreadyPeriods = [] }) => ({ pod, relapses: openRelapses(unreadyPeriods, faultsEndMs, untilMs) }))
     .filter(({ relapses }) => relapses.length > 0)
     .sort((one, other) => other.relapses.length - one.relapses.length);

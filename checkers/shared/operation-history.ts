@@ -1,6 +1,6 @@
-import { type Sample, totalOf } from "../shared/failure-shares.ts";
-import type { Episode } from "../shared/relapses.ts";
+import { type Sample, totalOf } from "./failure-shares.ts";
 import { PodHistory } from "./pod-history.ts";
+import type { Episode } from "./relapses.ts";
 
 /** One operation of the load, or one probe. Times are in Unix milliseconds. */
 export interface Attempt {
@@ -25,7 +25,7 @@ export interface Results extends Sample {
   readonly lastFailedMs: number;
 }
 
-/** How an operation behaved at the start of a run. */
+/** The results of an operation at the start of a run. */
 export interface Baseline extends Sample {
   /** The number of successes that needed more than one pod. */
   readonly retried: number;

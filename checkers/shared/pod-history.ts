@@ -1,5 +1,5 @@
-import { type Sample, totalOf } from "../shared/failure-shares.ts";
-import { holdMs } from "../shared/relapses.ts";
+import { type Sample, totalOf } from "./failure-shares.ts";
+import { holdMs } from "./relapses.ts";
 
 /** The results of one operation at one pod. Times are those at which the operations were due. */
 export class PodHistory {

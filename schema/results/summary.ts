@@ -156,7 +156,7 @@ export const summarySchema = z.strictObject({
   checks: z.array(checkResultSchema),
   /** The result of each property that applies to the run; absent in older summaries, and when results are damaged. */
   properties: z.array(propertyResultSchema).optional(),
-  /** What the design of the experiment cannot show, each with the reason. Absent where `properties` is, and in older summaries. */
+  /** The defects that the experiment cannot detect, each with the reason. Absent where `properties` is, and in older summaries. */
   blind_spots: z.array(z.string()).optional(),
   objectives: z.array(objectiveResultSchema),
   /** Every metric that has a value, in the unit of its kind. */

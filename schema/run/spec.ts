@@ -257,7 +257,7 @@ export const runSpecSchema = z.strictObject({
   /** Present if the state that members serve is checked. Waived properties neither stop nor prolong the run. */
   state: z.strictObject({ properties: z.array(z.string()), waived: z.array(z.string()) }).optional(),
   /**
-   * How long operations may fail and containers may be unready at the end of a run, before that counts as permanent.
+   * The times for which operations may fail and containers may be unready at the end of a run, before that counts as permanent.
    * Waived properties do not prolong the run. Absent in older specs.
    */
   recovery: z
@@ -407,7 +407,7 @@ export const runStatusSchema = z.strictObject({
   problem: z.string().optional(),
   /** Evictions, pods without a node and other events that the user should see at once; absent if there are none. */
   notices: z.array(z.string()).optional(),
-  /** The network's pods that exist and are not ready. Present only with `?pods`. */
+  /** The network's pods that exist and are or were not ready. Present only with `?pods`. */
   unreadyPods: z.array(podRecordSchema).optional(),
 });
 export type RunStatus = z.output<typeof runStatusSchema>;
