@@ -4,7 +4,7 @@ import { minRelapses } from "../shared/relapses.ts";
 import { heightTable } from "./height-table.ts";
 import type { HeightSample, HeightTimeline } from "./heights.ts";
 import { keepUpWindowMs, pollIntervalMs } from "./poll-timing.ts";
-import type { RecoveryLimits } from "./recovery.ts";
+import type { RecoveryLimits } from "./run.ts";
 import { type ChainFindings, type ChainRun, fixes, formatPodCount } from "./run.ts";
 import { faultReleaseTimes, hasWaitedInFull, never, settleMidpointMs, whyWaitIsInconclusive } from "./settle-period.ts";
 

@@ -153,13 +153,15 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
         : [];
     }),
   plan: ({ network, waive = [] }, system) => {
-    const { depth = 0, settle: settleMs = defaultSettleMs } = system.finality?.(network) ?? {};
+    const { depth = 0, settle: settleMs = defaultSettleMs, isArchive } = system.finality?.(network) ?? {};
     const log = system.judged?.lost_entries && ({ isLog: true } as const);
     const waived =
       ["agreement", "retention"].some((name) => waive.includes(name)) && ({ allowsConflicts: true } as const);
     const silence = waive.includes("participation") && ({ allowsSilence: true } as const);
     const operations = [...transactionOperationsOf(system)];
-    const spec = { chain: { depth, settleMs, operations, ...log, ...waived, ...silence } };
+    const spec = {
+      chain: { depth, settleMs, operations, ...log, ...waived, ...silence, ...(isArchive && { isArchive }) },
+    };
     return { spec, afterLoadMs: settleMs + finishLimitMs };
   },
   record: async (worker) => {

@@ -61,7 +61,9 @@ export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): Bui
     findings.blindSpots.push(...blindSpotsOf(system, namesValidators, finality?.hasEvidence === true));
   const pruning = (run.all.pruningMembers ?? []).map((ordinal) => podNameOf(run, ordinal));
   if (pruning.length > 0)
-    findings.blindSpots.push(`the loss of old blocks at ${formatNames(pruning)}, which may have been pruned`);
+    findings.blindSpots.push(
+      `the loss of old blocks at ${formatNames(pruning)}, which may have been pruned: \`chain.archive\` is not set`,
+    );
   const misread = whyTablesIncomplete(run.workers) ?? whyMisconfigured(run.all);
   if (misread !== undefined) return { ...findings, titles, unknown: [misread], coverage: "", section: () => null };
 

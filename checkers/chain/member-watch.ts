@@ -3,30 +3,20 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
 import { UnreadableResponseError } from "../../workloads/core/connector.ts";
 import { GapProofs } from "./gap-proofs.ts";
-import {
-  type BlockResponse,
-  type BlocksContext,
-  MemberBlocks,
-  maxGapLength,
-  noBlock,
-  type WatchedMember,
-} from "./member-blocks.ts";
+import { type HistoryContext, KeptHistory, type VanishedBlocks } from "./kept-history.ts";
+import { type BlocksContext, MemberBlocks, maxGapLength, noBlock, type WatchedMember } from "./member-blocks.ts";
 import type { ChainLog } from "./observation-log.ts";
+import { finalReadRetry } from "./poll-timing.ts";
 
 /** The interval at which the latest block is reread while the head does not change. */
 const verifyIntervalUs = 2_000_000;
-/**
- * The retry interval and time limit for rereading the latest final block after the last poll. A rate limit can delay
- * that read.
- */
-const finalReadRetry = { everyUs: 250_000, limitUs: 7_000_000 };
 /** The number of times that a member must deny having its latest final block before that answer is recorded. */
 const maxFinalReadDenials = 8;
 
-/** The number of missing blocks that are requested again at each retry. */
-const maxVanishedReads = 8;
+/** The number of polls whose lowest head stands for the slowest backend of a load balancer. */
+const recentPolls = 25;
 
-export interface WatchContext extends BlocksContext {
+export interface WatchContext extends BlocksContext, HistoryContext {
   /** The number of confirmations that make a block final, if the reader cannot query the final height. */
   readonly depth: number;
   /** Gaps are verified only if the log has a table for them. */
@@ -34,9 +24,6 @@ export interface WatchContext extends BlocksContext {
   /** Aborts when no more blocks may be read. */
   readonly signal: AbortSignal;
 }
-
-/** The heights of the blocks to reread, highest first, each with the height of the preceding block. */
-type Samples = Map<number, number | undefined>;
 
 type MemberState = "ok" | "silent" | "unreadable" | "no-final";
 
@@ -50,8 +37,7 @@ export class MemberWatch implements WatchedMember {
   stateSinceUs = 0;
   /** Undefined until {@link readFrom} is called. */
   blocks: MemberBlocks | undefined;
-  /** The sampled final blocks that the member no longer returns. `isDenied` if it said that it has no such block. */
-  vanished: { readonly heights: number[]; readonly isDenied: boolean } | undefined;
+  vanished: VanishedBlocks | undefined;
   /** True if the member no longer returned the oldest sampled block. */
   hasPruned = false;
   readonly #context: WatchContext;
@@ -65,6 +51,7 @@ export class MemberWatch implements WatchedMember {
   #provedFinal = -1;
   /** The recently reported head heights. Each has a block, even if the member cannot return it yet. */
   readonly #heads = new Set<number>();
+  readonly #recentHeads: number[] = [];
   #verifyAtUs = 0;
   #isPolled = true;
   #reading: Promise<void> | undefined;
@@ -111,6 +98,7 @@ export class MemberWatch implements WatchedMember {
     if (this.state !== before.state) this.stateSinceUs = clock.nowUs();
     if (this.state !== before.state || this.head < before.head) this.#verifyAtUs = 0;
     else if (this.head > before.head) this.#verifyAtUs = clock.nowUs() + verifyIntervalUs;
+    if (this.#recentHeads.push(this.head) > recentPolls) this.#recentHeads.shift();
     if (depth > 0) this.#heads.add(this.head);
     if (this.#heads.size > depth + 1) this.#heads.delete(this.#heads.values().next().value ?? 0);
     this.#logHeights();
@@ -132,18 +120,10 @@ export class MemberWatch implements WatchedMember {
     blocks.logsRepeats = true;
     await this.#rereadLatest(blocks);
     await this.#readBlocks();
-    const step = Math.max(1, Math.ceil((this.final - blocks.base) / samples));
-    const sampled: Samples = new Map();
-    for (let height = this.final - step; height >= blocks.base; height -= step) {
-      const sample = blocks.blockBelow(height + 1);
-      if (sample === undefined) continue;
-      sampled.set(sample, blocks.blockBelow(sample));
-      blocks.queue.add(sample);
-    }
+    const history = new KeptHistory(this, blocks, this.final, samples, this.#context);
     await this.#readBlocks();
-    const oldest = [...sampled.keys()].at(-1);
-    this.hasPruned = oldest !== undefined && this.canRead && !blocks.repeated.has(oldest);
-    await this.#findVanished(blocks, sampled);
+    this.hasPruned = history.hasPruned;
+    this.vanished = await history.findVanished(Math.min(...this.#recentHeads));
   }
 
   /** A denial is retried, because a load balancer may have chosen a backend that does not have the block yet. */
@@ -162,37 +142,6 @@ export class MemberWatch implements WatchedMember {
       if (isLast) return;
       await sleepUntil(clock, clock.nowUs() + finalReadRetry.everyUs, signal);
     }
-  }
-
-  /**
-   * Pruning removes the oldest blocks, but may keep single ones, such as checkpoints. A block above two consecutive
-   * blocks that the member still returns must therefore be there too.
-   */
-  async #findVanished(blocks: MemberBlocks, sampled: Samples): Promise<void> {
-    const { clock, signal } = this.#context;
-    const oldest = await this.#startOfHistory(blocks, sampled);
-    const answers = new Map<number, BlockResponse>();
-    let heights = [...sampled.keys()].filter((height) => height > oldest && !blocks.repeated.has(height));
-    const limitUs = clock.nowUs() + finalReadRetry.limitUs;
-    while (heights.length > 0 && clock.nowUs() < limitUs) {
-      await sleepUntil(clock, clock.nowUs() + finalReadRetry.everyUs, signal);
-      if (!this.canRead) return;
-      for (const height of heights.slice(0, maxVanishedReads)) answers.set(height, await blocks.request(height));
-      heights = heights.filter((height) => typeof answers.get(height) !== "object");
-    }
-    const isDenied = heights.some((height) => answers.get(height) === "absent");
-    if (heights.length > 0) this.vanished = { heights: heights.toReversed(), isDenied };
-  }
-
-  /** Returns the lowest sampled height whose block and preceding block the member returns, or infinity. */
-  async #startOfHistory(blocks: MemberBlocks, sampled: Samples): Promise<number> {
-    const highestMissing = Math.max(...[...sampled.keys()].filter((height) => !blocks.repeated.has(height)));
-    for (const [height, previous] of [...sampled].reverse()) {
-      if (height > highestMissing || !this.canRead) break;
-      if (previous === undefined || !blocks.repeated.has(height)) continue;
-      if (blocks.repeated.has(previous) || typeof (await blocks.request(previous)) === "object") return height;
-    }
-    return Number.POSITIVE_INFINITY;
   }
 
   async #readBlocks(): Promise<void> {

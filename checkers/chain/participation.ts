@@ -11,8 +11,8 @@ import {
   type SignedBlock,
   unnamedAbsentees,
 } from "./duties.ts";
-import { faultEndTimesOf, type RecoveryLimits } from "./recovery.ts";
-import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
+import { faultEndTimesOf } from "./recovery.ts";
+import { type ChainFindings, type ChainRun, fixes, formatRunTime, type RecoveryLimits, unknownForCpu } from "./run.ts";
 import { whyWaitIsInconclusive } from "./settle-period.ts";
 import { validatorName } from "./signed-blocks.ts";
 import type { exemptValidators } from "./validator-watch.ts";
@@ -91,8 +91,7 @@ function reportSilence(run: ChainRun, duties: readonly OverdueDuty[], limits: Re
   const cause = describe(run, duties);
   const fromMs = first.missed[0]?.atMs ?? run.measureFromMs;
   if (limits.wasShortOfCpu(fromMs, run.all.endMs)) {
-    const text = `${cause}, but CPU was short.`;
-    findings.unknown.push({ text, fix: fixes.again, property: "participation", machine: true });
+    findings.unknown.push(unknownForCpu("participation", cause));
     return;
   }
   findings.violations.push({

@@ -45,8 +45,17 @@ const watchSummarySchema = z.strictObject({
       z.strictObject({ keptUpAtMs: z.number(), behindIn: z.enum(["head", "final"]), relapses: z.int() }),
     )
     .optional(),
-  /** The final blocks that a member no longer returned after the load, although it returned an earlier one. */
-  vanished: z.array(z.strictObject({ member: z.int(), heights: z.array(z.int()), isDenied: z.boolean() })).optional(),
+  /** The final blocks that a member no longer returned reliably after the load, and cannot have pruned. */
+  vanished: z
+    .array(
+      z.strictObject({
+        member: z.int(),
+        heights: z.array(z.int()),
+        isDenied: z.boolean(),
+        isIntermittent: z.literal(true).optional(),
+      }),
+    )
+    .optional(),
   /** The first of the latest final blocks whose parents are not the blocks below them, and their number. */
   orphans: z.strictObject({ height: z.int(), blocks: z.int() }).optional(),
   /** The members that no longer returned the oldest final block that they had returned during the run. */

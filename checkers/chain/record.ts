@@ -68,7 +68,8 @@ class ChainRecorder implements BuiltInRecorder {
     });
     const signal = AbortSignal.any([over, this.#readsEnded.signal]);
     const heightTerm = termsOf(settings).height;
-    const context = { reader, clock, depth: settings.depth, heightTerm, log: this.#log, index: this.#index, signal };
+    const { depth, isArchive } = settings;
+    const context = { reader, clock, depth, isArchive, heightTerm, log: this.#log, index: this.#index, signal };
     this.#network = new NetworkWatch(worker, context, settings.isLog === true, this.#validators);
   }
 
@@ -146,7 +147,7 @@ class ChainRecorder implements BuiltInRecorder {
       lags: this.#network.lags.summary(endUs / 1000),
       ...(vanished.length > 0 && { vanished }),
       ...(orphans && { orphans }),
-      ...(hasPruned.length > 0 && !isLog && { pruningMembers: hasPruned }),
+      ...(hasPruned.length > 0 && !isLog && !this.#settings.isArchive && { pruningMembers: hasPruned }),
       identities: this.#validators?.identities ?? {},
       ...(this.#validators?.problem !== undefined && { validatorProblem: this.#validators.problem }),
       ...(unlinked && { unlinkedHeight: unlinked.to + 1 }),

@@ -10,19 +10,13 @@ import {
   type LastingDamage,
 } from "./lasting-damage.ts";
 import { haltIntervals, recurringHalts } from "./recurring-halts.ts";
-import { type ChainFindings, type ChainRun, fixes, formatRunTime } from "./run.ts";
+import { type ChainFindings, type ChainRun, fixes, formatRunTime, type RecoveryLimits, unknownForCpu } from "./run.ts";
 import { faultReleaseTimes, never, settleMidpointMs } from "./settle-period.ts";
 import { findShutOut, minPendingTransactions } from "./shut-out-transactions.ts";
 import type { TransactionLookup } from "./transaction-lookup.ts";
 
 /** The minimum length of a halt that counts as a violation if the experiment does not set `recover`. */
 const minHaltMs = 10_000;
-
-export interface RecoveryLimits {
-  /** The experiment's time limit for the first final block after the last fault, in milliseconds. */
-  readonly recoverMs: number | undefined;
-  wasShortOfCpu(fromMs: number, toMs: number): boolean;
-}
 
 /** Evidence that the chain should have finalized another block after its last one. */
 interface PendingWork {
@@ -89,6 +83,7 @@ export function judgeRecovery(
   const halts = recurringHalts(timesMs, run.settings.depth, steadyFromMs, run.all.endMs);
   // Older recorders did not wait to see whether such damage lasts.
   const damage = run.all.lags && (describeRecurringHalts(run, halts) ?? describeTrailingFinality(run));
+  const isLeftToProbes = shutOut?.whyUnproved !== undefined && shutOut.haveFailed;
   const outlastsLoad = end.releasedMs >= loadEndMs;
   if (recoverMs !== undefined && end.hasFaults && resumedMs !== undefined && isTooLong(haltedMs, resumedMs)) {
     const cause = `the ${terms.chain} recovered too late`;
@@ -102,12 +97,12 @@ export function judgeRecovery(
       ? "that is too little to prove a halt"
       : "the members that were ahead did not answer";
     findings.unknown.push({ text: `${silence}; ${why}.`, fix: fixes.halt, property: "recovery" });
-  } else if (shutOut?.whyUnproved !== undefined && shutOut.haveFailed) {
-    findings.notChecked.recovery = `${shutOut.cause}, but ${shutOut.whyUnproved}`;
-  } else if (shutOut !== undefined) {
+  } else if (shutOut !== undefined && !isLeftToProbes) {
     reportDamage(run, describeShutOut(run, shutOut), limits, findings);
   } else if (damage !== undefined) {
     reportDamage(run, damage, limits, findings);
+  } else if (shutOut !== undefined) {
+    findings.notChecked.recovery = `${shutOut.cause}, but ${shutOut.whyUnproved}`;
   } else if (resumedMs === undefined) {
     const sentAfter = transactions.includedDueMs.all.some((dueMs) => dueMs > end.releasedMs);
     findings.notChecked.recovery = sentAfter
@@ -161,12 +156,7 @@ function reportHalt(
   const after = end.hasFaults && halt.fromMs <= end.readyMs ? " after the last fault" : "";
   const text = `${run.terms.noProgress} for ${formatTenths(untilMs - fromMs)}${after}, ${halt.detail}`;
   if (limits.wasShortOfCpu(fromMs, untilMs)) {
-    findings.unknown.push({
-      text: `${text}, but CPU was short.`,
-      fix: fixes.again,
-      property: "recovery",
-      machine: true,
-    });
+    findings.unknown.push(unknownForCpu("recovery", text));
     return false;
   }
   const members = run.timelines.map((timeline, memberIndex) => ({
@@ -188,8 +178,7 @@ function reportHalt(
 function reportDamage(run: ChainRun, damage: LastingDamage, limits: RecoveryLimits, findings: ChainFindings): void {
   const { cause, fromMs, text = cause, doubt } = damage;
   const property = "recovery";
-  if (limits.wasShortOfCpu(fromMs, run.all.endMs))
-    findings.unknown.push({ text: `${cause}, but CPU was short.`, fix: fixes.again, property, machine: true });
+  if (limits.wasShortOfCpu(fromMs, run.all.endMs)) findings.unknown.push(unknownForCpu(property, cause));
   else if (doubt !== undefined) findings.unknown.push({ text: `${cause}, ${doubt.text}.`, fix: doubt.fix, property });
   else findings.violations.push({ kind: "stalled-chain", cause, text, atMs: Math.round(fromMs - run.measureFromMs) });
 }

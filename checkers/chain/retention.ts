@@ -43,15 +43,20 @@ export function judgeRetention(
   return new Set(lost);
 }
 
-/** Reports a member that lost blocks from the middle of its chain. One whose disk was erased may skip them when it syncs. */
+/** Reports a member that lost blocks which it cannot have pruned. One whose disk was erased may skip them when it syncs. */
 function judgeVanishedBlocks(run: ChainRun, findings: ChainFindings): void {
   const erased = run.faults.flatMap(({ kind, members }) => (faultTraits[kind]?.erases === "volumes" ? members : []));
-  const found = run.all.vanished?.find(({ member }) => erased.every(({ ordinal }) => ordinal !== member));
+  const { isArchive } = run.settings;
+  const found = run.all.vanished?.find(({ member }) => isArchive || erased.every(({ ordinal }) => ordinal !== member));
   if (found === undefined) return;
-  const { member, heights, isDenied } = found;
-  const cause = `${podNameOf(run, member)} no longer returns ${plural(heights.length, "final block")} that it had, from height ${heights[0]} on`;
-  const text = `${cause}, although it returns earlier and later ones`;
-  if (isDenied) findings.violations.push({ kind: "vanished-blocks", cause, text });
+  const { member, heights, isDenied, isIntermittent } = found;
+  const action = isIntermittent ? "sometimes denies" : "no longer returns";
+  const cause = `${podNameOf(run, member)} ${action} ${plural(heights.length, "final block")} that it had, from height ${heights[0]} on`;
+  const expectation = isArchive ? "`chain.archive` is set" : "it returns earlier and later ones";
+  const text = `${cause}, although ${isIntermittent ? "other requests return them" : expectation}`;
+  // The member may be a load balancer in front of the erased pod.
+  const isExplained = isIntermittent && erased.length > 0;
+  if (isDenied && !isExplained) findings.violations.push({ kind: "vanished-blocks", cause, text });
   else findings.unknown.push({ text: `${text}.`, fix: fixes.hole, property: "retention" });
 }
 

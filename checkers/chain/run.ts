@@ -51,6 +51,20 @@ export const emptyFindings = (): ChainFindings => ({
   tables: [],
 });
 
+export interface RecoveryLimits {
+  /** The experiment's time limit for the first final block after the last fault, in milliseconds. */
+  readonly recoverMs: number | undefined;
+  wasShortOfCpu(fromMs: number, toMs: number): boolean;
+}
+
+/** Returns the finding for damage that a CPU shortage may have caused. */
+export const unknownForCpu = (property: ChainProperty, damage: string): ChainFindings["unknown"][number] => ({
+  text: `${damage}, but CPU was short.`,
+  fix: fixes.again,
+  property,
+  machine: true,
+});
+
 /** Suggested fixes for a run that could not be evaluated. */
 export const fixes = {
   section: "Check the `chain` section against one node with `orrery conformance`.",

@@ -1,15 +1,13 @@
 import { z } from "zod";
 import type { Completed } from "../../workloads/core/load.ts";
 import { writeIdOf } from "../../workloads/core/values.ts";
+import { RecentEntries } from "../shared/recent-entries.ts";
 import { fingerprint } from "./write-log.ts";
 
 /** The number of recent writes whose key is remembered. */
 const maxWrites = 100_000;
 /** Shorter values may be equal by chance. */
 const minValueLength = 8;
-
-/** The key of each value's fingerprint, and the beginnings by which the values identify their writes. */
-const newGeneration = () => ({ keys: new Map<string | null, string>(), ids: new Set<string | undefined>() });
 
 export const foreignValuesSchema = z.strictObject({
   /** The number of reads that may be stale and returned a value. */
@@ -28,24 +26,22 @@ export const foreignValuesSchema = z.strictObject({
  */
 export class ForeignValues {
   readonly found: z.output<typeof foreignValuesSchema> = { reads: 0, foreign: 0 };
-  /** The recent writes in two generations. The older one is dropped when the newer one is full. */
-  #writes = [newGeneration(), newGeneration()] as const;
+  /** The key of each value's fingerprint, and the beginnings by which the values identify their writes. */
+  readonly #keys = new RecentEntries<string | null, string>(maxWrites / 2);
+  readonly #ids = new RecentEntries<string | undefined, true>(maxWrites / 2);
   #hasStaleReads = false;
 
   completed({ outcome: { write, staleRead, endpoint }, completedUs }: Completed): void {
     this.#hasStaleReads ||= staleRead !== undefined;
-    const [older, newer] = this.#writes;
     if (this.#hasStaleReads && write?.value != null && write.value.length >= minValueLength) {
-      newer.keys.set(fingerprint(write.value), write.key);
-      newer.ids.add(writeIdOf(write.value));
-      if (newer.keys.size >= maxWrites / 2) this.#writes = [newer, newGeneration()];
+      this.#keys.set(fingerprint(write.value), write.key);
+      this.#ids.set(writeIdOf(write.value), true);
     }
     if (staleRead?.value == null) return;
     const { key } = staleRead;
-    const value = fingerprint(staleRead.value);
-    const writtenTo = newer.keys.get(value) ?? older.keys.get(value);
+    const writtenTo = this.#keys.get(fingerprint(staleRead.value));
     const id = writeIdOf(staleRead.value);
-    const isAltered = writtenTo === undefined && id !== undefined && (newer.ids.has(id) || older.ids.has(id));
+    const isAltered = writtenTo === undefined && id !== undefined && this.#ids.get(id) === true;
     this.found.reads += 1;
     if ((writtenTo ?? key) === key && !isAltered) return;
     this.found.foreign += 1;

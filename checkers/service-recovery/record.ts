@@ -86,13 +86,15 @@ class RecoveryRecorder implements BuiltInRecorder {
     const { stop } = this.#worker;
     const { outageMs, waived } = this.#limits;
     const state = stop.aborted ? undefined : await this.#readState();
-    if (state === undefined || endOfFaults(state.periods) === Number.POSITIVE_INFINITY) return { observations: {} };
+    const staleness = this.#staleReads.reports;
+    if (state === undefined || endOfFaults(state.periods) === Number.POSITIVE_INFINITY)
+      return { observations: { staleness } };
     const [operations, leaders] = await Promise.all([
       waived.includes("service") ? undefined : this.#probeOperations(state),
       this.#leaders?.awaitAgreement(Math.max(this.#loadEndMs, endOfFaults(state.periods)), outageMs),
     ]);
     await this.awaitRecovery(); // A container may have become unready since the load.
-    return { observations: { operations, leaders, staleness: this.#staleReads.reports } };
+    return { observations: { operations, leaders, staleness } };
   }
 
   async #probeOperations(state: Pick<RecoveryContext, "faults" | "periods">): Promise<OperationReport[]> {

@@ -1,5 +1,6 @@
 import type { Completed } from "../../workloads/core/load.ts";
 import { writeIdOf } from "../../workloads/core/values.ts";
+import { RecentEntries } from "../shared/recent-entries.ts";
 import type { StalenessReport } from "./observations.ts";
 
 /** The number of keys, and of overwritten values, that are remembered. */
@@ -26,28 +27,30 @@ interface KeyState {
 export class StaleReads {
   readonly #baselineEndMs: number;
   readonly #keys = new Map<string, KeyState>();
-  /** The time at which each value was overwritten, in two generations. The older one is dropped when the newer is full. */
-  #overwritten = [new Map<string, number>(), new Map<string, number>()] as const;
+  /** The time at which each value was overwritten. */
+  readonly #overwritten = new RecentEntries<string, number>(maxEntries);
   readonly #pods = new Map<number, StalenessReport>();
   #hasDeletes = false;
+  #hasStaleReads = false;
 
   constructor(baselineEndMs: number) {
     this.#baselineEndMs = baselineEndMs;
   }
 
-  /** Returns one report for each pod that served such a read. */
+  /** Returns one report for each pod that served a key that had been written. Other reads show nothing. */
   get reports(): StalenessReport[] {
     return [...this.#pods.values()];
   }
 
   completed({ outcome: { ok, write, staleRead, endpoint }, sentUs, completedUs }: Completed): void {
     this.#hasDeletes ||= write?.value === null;
+    this.#hasStaleReads ||= staleRead !== undefined;
     // A write with an unanswered attempt may take effect again later.
-    if (write !== undefined && ok && this.#pods.size > 0) {
+    if (write !== undefined && ok && this.#hasStaleReads) {
       const id = write.value === null || write.lingering ? undefined : writeIdOf(write.value);
       this.#addWrite(write.key, id, sentUs / 1000, completedUs / 1000);
     }
-    if (staleRead !== undefined) {
+    if (staleRead !== undefined && this.#keys.has(staleRead.key)) {
       const atMs = sentUs / 1000;
       this.#addRead(endpoint, atMs, atMs - (this.#overwrittenAtMs(staleRead.key, staleRead.value) ?? atMs));
     }
@@ -59,18 +62,15 @@ export class StaleReads {
       if (this.#keys.size < maxEntries) this.#keys.set(key, { firstMs: acknowledgedMs, id, acknowledgedMs });
       return;
     }
-    const [, newer] = this.#overwritten;
     // Concurrent writes may take effect in either order.
-    if (previous.id !== undefined && previous.acknowledgedMs <= sentMs) newer.set(previous.id, acknowledgedMs);
-    if (newer.size >= maxEntries) this.#overwritten = [newer, new Map()];
+    if (previous.id !== undefined && previous.acknowledgedMs <= sentMs)
+      this.#overwritten.set(previous.id, acknowledgedMs);
     Object.assign(previous, { id, acknowledgedMs });
   }
 
   #overwrittenAtMs(key: string, value: string | null): number | undefined {
     if (value === null) return this.#hasDeletes ? undefined : this.#keys.get(key)?.firstMs;
-    const id = writeIdOf(value) ?? "";
-    const [older, newer] = this.#overwritten;
-    return newer.get(id) ?? older.get(id);
+    return this.#overwritten.get(writeIdOf(value) ?? "");
   }
 
   #addRead(pod: number, atMs: number, staleMs: number): void {

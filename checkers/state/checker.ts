@@ -11,6 +11,7 @@ function applicableProperties({ workload }: Experiment, { servesState }: Measure
     balances: sends(servesState?.ledgerOperations),
     receipts: sends(servesState?.ledgerOperations),
     tokens: sends(servesState?.tokenOperations),
+    history: servesState?.isArchive && (servesState.hasRequest || sends(servesState.ledgerOperations)),
   };
   return propertyNames.filter((name) => applies[name]);
 }

@@ -7,7 +7,7 @@ import type { RunSpec } from "../../schema/run/spec.ts";
 import { measureBlockUsage, sumOf } from "./block-usage.ts";
 import { compareAnswers } from "./compare-answers.ts";
 import { type Comparison, coversLoad, observationsSchema, type StateObservations } from "./observations.ts";
-import { propertyNames, type StateProperty, stateProperties } from "./properties.ts";
+import { isLedgerProperty, propertyNames, type StateProperty, stateProperties } from "./properties.ts";
 import { stateSection } from "./report-section.ts";
 import { violationOf } from "./violations.ts";
 
@@ -62,7 +62,7 @@ function ledgerGap(
 ): EvidenceGap | undefined {
   if (end === undefined)
     return { text: "the run ended before the last comparison of the state.", fix: "Run the experiment again." };
-  if (property === "state") return undefined;
+  if (!isLedgerProperty(property)) return undefined;
   const reached = blocks.at(-1)?.height;
   if (reached === undefined ? ledgerProblem !== undefined : reached < end.height) {
     const reason = ledgerProblem ?? `the driver had read the blocks only up to ${reached}`;
@@ -129,6 +129,7 @@ function evidenceOf(
   const values = sumOf(comparisons, "values");
   const sent = plural(sumOf(blocks, "sent"), "transaction");
   if (property === "state") return `${pods} agreed at ${formatHeights(comparisons)}`;
+  if (property === "history") return `${pods} still returned ${plural(values, "sampled state")} after the load`;
   if (property === "receipts") return `${plural(values, "receipt")} from ${pods} match ${sent}`;
   const applied = property === "tokens" ? plural(sumOf(blocks, "tokenTransfers"), "token transfer") : sent;
   return `${plural(values, "value")} from ${pods} at ${formatHeights(comparisons)} match ${applied}`;

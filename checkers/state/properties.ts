@@ -24,10 +24,19 @@ export const stateProperties = {
     description: "A member served a token balance or a supply that the transactions do not imply.",
     values: "token balances",
   },
+  history: {
+    title: "Archive nodes keep their earlier state",
+    violation: "lost-history",
+    description: "An archive node did not serve the state of an earlier height.",
+    values: "earlier state",
+  },
 } as const;
 
 export type StateProperty = keyof typeof stateProperties;
 export const propertyNames = Object.keys(stateProperties) as StateProperty[];
+
+/** Returns true for a property that compares members with the state that the transactions imply. */
+export const isLedgerProperty = (name: string): boolean => ["balances", "receipts", "tokens"].includes(name);
 
 /** The longest wait for the last comparisons. It begins when the chain checker has waited for the members to catch up. */
 export const lastCheckLimitMs = 30_000;

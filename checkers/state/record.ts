@@ -6,11 +6,12 @@ import type { LedgerConnector, LedgerReader } from "../../workloads/core/ledger-
 import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
 import { AccountCheck } from "./account-check.ts";
 import { AnswerCheck } from "./answer-check.ts";
+import { HistoryCheck, type StateProbe } from "./history-check.ts";
 import { LedgerFollower } from "./ledger-follower.ts";
 import type { MemberCheck } from "./member-check.ts";
 import { MemberVisits } from "./member-visits.ts";
 import { newObservations } from "./observations.ts";
-import { finishLimitMs, lastCheckLimitMs } from "./properties.ts";
+import { finishLimitMs, isLedgerProperty, lastCheckLimitMs } from "./properties.ts";
 import { ReceiptCheck } from "./receipt-check.ts";
 
 /** Each member is polled twice a second, and less often in a large network. */
@@ -27,6 +28,11 @@ type Settings = NonNullable<RunSpec["state"]>;
 /** Checks the members in rounds during the load, and once more after it. Only the first worker does this. */
 export const record = (worker: Worker, settings: Settings, reader: BlockReader): BuiltInRecorder =>
   new StateRecorder(worker, settings, reader);
+
+const balanceProbe =
+  (ledger: LedgerReader): StateProbe =>
+  (member, height) =>
+    ledger.value(member, { field: "balance", account: ledger.accounts[0] ?? "" }, height);
 
 class StateRecorder implements BuiltInRecorder {
   readonly #worker: Worker;
@@ -53,8 +59,11 @@ class StateRecorder implements BuiltInRecorder {
     this.#answers = state && new AnswerCheck({ block: reader.block, state }, pods, this.#observed);
     if (this.#answers) this.#checks.push(this.#answers);
     // Reading blocks and receipts costs the members CPU, so waiving all their properties turns it off.
-    const needsLedger = settings.properties.some((name) => name !== "state" && !settings.waived.includes(name));
-    if (worker.connector.ledger && needsLedger) this.#followLedger(worker.connector.ledger);
+    const needsLedger = settings.properties.some((name) => isLedgerProperty(name) && !settings.waived.includes(name));
+    const { ledger } = worker.connector;
+    if (ledger && needsLedger) this.#followLedger(ledger);
+    const probe = state ?? (ledger && balanceProbe(ledger));
+    if (probe && settings.properties.includes("history")) this.#checks.push(new HistoryCheck(probe, this.#observed));
     this.#repeat(() => this.#startRoundIfDue());
     for (const member of this.#members) {
       this.#repeat(() => this.#poll(member), 0);

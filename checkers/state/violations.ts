@@ -19,6 +19,10 @@ export function violationOf(differences: readonly Difference[], circumstances: C
   const [earliest] = sorted as [Difference];
   const { property, pod, height, subject, served, expected, witnesses } = earliest;
   const { violation: kind, values } = stateProperties[property];
+  if (property === "history") {
+    const cause = `${formatNames(differences.map((one) => one.pod).sort())} lost earlier state`;
+    return { kind, cause, text: `${cause}; for height ${height}, ${pod} answers: ${served}` };
+  }
   const source = witnesses.length === 0 ? "the transactions imply" : `${formatNames(witnesses)} served`;
   const clauses = [
     `at height ${height}, ${pod} served ${served} as ${subject}, but ${source} ${expected}`,

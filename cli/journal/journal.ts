@@ -3,7 +3,8 @@ import { join } from "node:path";
 import { uncollectedSuffix } from "../../analysis/results/run-folders.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { type JournalLine, journalVersion } from "../../schema/results/journal.ts";
-import type { RunSpec, RunStatus } from "../../schema/run/spec.ts";
+import type { RunStatus } from "../../schema/run/conductor-api.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import type { Console } from "../terminal/console.ts";
 import { markUncollected } from "./uncollected.ts";
 

@@ -9,7 +9,7 @@ import { EnvironmentError, messageOf, RunFailure } from "../../schema/errors.ts"
 import { exitCodes } from "../../schema/exit-codes.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import type { NodeObservations } from "../../schema/results/node-incidents.ts";
-import type { RunStatus } from "../../schema/run/spec.ts";
+import type { RunStatus } from "../../schema/run/conductor-api.ts";
 import { coreApi, kubeConfigOf } from "../../targets/kube-client.ts";
 import { fileError, requireWritable } from "../../toolchain/file-errors.ts";
 import { retryClusterRequest } from "../cluster/retry.ts";

@@ -5,7 +5,8 @@ import { formatCount, formatMs, formatRate, maxListedMembers, plural } from "../
 import { formatNameList } from "../../schema/errors.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
-import { endOfFault, type FaultEvidence, type RunSpec, type RunStatus, startOfFault } from "../../schema/run/spec.ts";
+import type { RunStatus } from "../../schema/run/conductor-api.ts";
+import { endOfFault, type FaultEvidence, type RunSpec, startOfFault } from "../../schema/run/spec.ts";
 
 /** A snapshot of a run in progress, derived from the conductor's status and the run's spec. */
 export type LiveView = ReturnType<typeof liveView>;

@@ -1,7 +1,8 @@
 import { type FileHandle, open, stat } from "node:fs/promises";
 import { messageOf } from "../../schema/errors.ts";
 import { type JournalLine, journalLineSchema, type MemberPod } from "../../schema/results/journal.ts";
-import type { RunSpec, RunStatus } from "../../schema/run/spec.ts";
+import type { RunStatus } from "../../schema/run/conductor-api.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import { ifMissing } from "../../toolchain/files.ts";
 import { createTimeSeries } from "./time-series.ts";
 

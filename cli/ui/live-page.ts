@@ -20,7 +20,8 @@ import {
 } from "../../analysis/report/html/members-section.ts";
 import { formatNameList } from "../../schema/errors.ts";
 import type { Summary } from "../../schema/results/summary.ts";
-import type { RunSpec, RunStatus } from "../../schema/run/spec.ts";
+import type { RunStatus } from "../../schema/run/conductor-api.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import { type LiveView, liveView, smoothRates } from "../terminal/live.ts";
 import type { JournalProgress, JournalReader } from "./follow-journal.ts";
 import { RenderThrottle } from "./render-throttle.ts";

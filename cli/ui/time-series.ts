@@ -1,6 +1,6 @@
 import type { TimePoint } from "../../analysis/metrics/merge-workers.ts";
 import type { HeightSample } from "../../analysis/report/charts/block-heights.ts";
-import type { Progress, RunStatus } from "../../schema/run/spec.ts";
+import type { Progress, RunStatus } from "../../schema/run/conductor-api.ts";
 
 const secondMs = 1_000;
 /** The maximum number of points in a chart. In longer runs, each point covers more time. */

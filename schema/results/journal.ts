@@ -1,5 +1,6 @@
 import { z } from "zod";
-import { runSpecSchema, runStatusSchema } from "../run/spec.ts";
+import { runStatusSchema } from "../run/conductor-api.ts";
+import { runSpecSchema } from "../run/spec.ts";
 
 /** The format version of the journal. The web UI reports that it cannot read a journal with another version. */
 export const journalVersion = "orrery/journal/v1";

@@ -1,7 +1,8 @@
 import { z } from "zod";
 import { networkEvidenceSchema } from "../links/links.ts";
 import { watchedPodsSchema } from "../network/member-pods.ts";
-import { faultEvidenceSchema, phaseNames } from "../run/spec.ts";
+import { phaseNames } from "../run/conductor-api.ts";
+import { faultEvidenceSchema } from "../run/spec.ts";
 import { connectorExceptionSchema } from "./connector-exceptions.ts";
 import { failureGroupSchema } from "./failures.ts";
 import { nodeIncidentSchema } from "./node-incidents.ts";

@@ -28,6 +28,14 @@ const writtenChain = z.strictObject({
     }),
   state: chainRequests.shape.state,
   validator: chainRequests.shape.validator,
+  archive: z
+    .boolean()
+    .optional()
+    .meta({
+      description:
+        "All members keep every block and its state, so that missing history is a violation. Default: false.",
+      examples: [true],
+    }),
   quorum: quorumSchema.optional(),
   settle: settleSchema.optional(),
   port: z

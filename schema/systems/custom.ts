@@ -124,7 +124,7 @@ export const custom = defineSystem({
     const reads = names(({ reads }) => reads !== undefined);
     const latest = names(({ reads, mayBeStale }) => reads !== undefined && mayBeStale === undefined);
     const signed = signedOperationsIn(section);
-    const { preset, state } = (chain ?? {}) as Partial<NonNullable<Section["chain"]>>;
+    const { preset, state, archive } = (chain ?? {}) as Partial<NonNullable<Section["chain"]>>;
     const hasRequest = state !== undefined || preset === "cometbft";
     return {
       operations: [...signed, ...names(() => true)],
@@ -143,6 +143,7 @@ export const custom = defineSystem({
       ...((hasRequest || signed.length > 0) && {
         servesState: {
           hasRequest,
+          ...(archive === true && { isArchive: true }),
           ledgerOperations: signed,
           tokenOperations: signed.filter((name) => name === "token_transfer"),
         },
@@ -218,6 +219,7 @@ export const custom = defineSystem({
     quorumRule: chain?.quorum,
     namesValidators: (chain?.block.proposer ?? chain?.block.signers) !== undefined,
     hasEvidence: chain?.block.evidence !== undefined,
+    isArchive: chain?.archive,
   }),
   members: podCount,
   groups: podGroupsOf,

@@ -161,6 +161,8 @@ export interface SystemDefinition<
     readonly namesValidators?: boolean;
     /** True if the blocks can contain evidence of double signing. */
     readonly hasEvidence?: boolean;
+    /** True if the members must keep every block. */
+    readonly isArchive?: boolean | undefined;
   };
   /** Lets faults select members by voting weight and as twins. `described` provides the values of an experiment. */
   readonly validators?: Validators;

@@ -7,7 +7,7 @@ import { namespaceOf } from "../../components/names.ts";
 import { planRun } from "../../components/workload/run-spec.ts";
 import { runToken } from "../../schema/derived-keys.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
-import { runStatusSchema, runTokenHeader } from "../../schema/run/spec.ts";
+import { runStatusSchema, runTokenHeader } from "../../schema/run/conductor-api.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { freePorts } from "../../test/support/ports.ts";
 import type { FakeCluster } from "../../test/support/stubs/fake-nodes.ts";

@@ -20,7 +20,7 @@ import { startServer } from "../../nodes/racecourse/server.ts";
 import { runToken } from "../../schema/derived-keys.ts";
 import { InputError } from "../../schema/errors.ts";
 import { loadExperiment, parseExperiment } from "../../schema/load.ts";
-import { runTokenHeader } from "../../schema/run/spec.ts";
+import { runTokenHeader } from "../../schema/run/conductor-api.ts";
 import { loadStudy } from "../../schema/study/load.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { RequestError } from "../../workloads/conductor/request-error.ts";

@@ -14,14 +14,8 @@ import {
   type WorkerResult,
   workerResultSchema,
 } from "../../schema/results/run-files.ts";
-import {
-  type RunSpec,
-  type RunStatus,
-  runSpecSchema,
-  runSpecVersion,
-  runStatusSchema,
-  runTokenHeader,
-} from "../../schema/run/spec.ts";
+import { type RunStatus, runStatusSchema, runTokenHeader } from "../../schema/run/conductor-api.ts";
+import { type RunSpec, runSpecSchema, runSpecVersion } from "../../schema/run/spec.ts";
 import { parseRunKey } from "../../workloads/conductor/token.ts";
 import { FakeKubernetes } from "./stubs/fake-kubernetes.ts";
 import { type StubMember, startStubNetwork } from "./stubs/stub-kv.ts";

@@ -5,7 +5,8 @@ import type { PlannedFaultEvent } from "../../schema/faults/sequences.ts";
 import type { BlockEvent } from "../../schema/faults/timing.ts";
 import { lineMatcher } from "../../schema/logs/line-matcher.ts";
 import type { LogLine } from "../../schema/logs/log-format.ts";
-import type { PlannedFault, Progress } from "../../schema/run/spec.ts";
+import type { Progress } from "../../schema/run/conductor-api.ts";
+import type { PlannedFault } from "../../schema/run/spec.ts";
 import { instantValues } from "./prometheus.ts";
 
 type AwaitedEvent = Exclude<NonNullable<PlannedFault["when"]>, BlockEvent | PlannedFaultEvent>;

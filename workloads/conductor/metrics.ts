@@ -1,4 +1,4 @@
-import type { RunStatus } from "../../schema/run/spec.ts";
+import type { RunStatus } from "../../schema/run/conductor-api.ts";
 import type { Run } from "./run.ts";
 
 type Progress = NonNullable<RunStatus["workers"][number]["progress"]>;

@@ -7,7 +7,7 @@ import { log } from "../../nodes/shared/log.ts";
 import { membersRequestSchema } from "../../schema/actions/membership-api.ts";
 import { messageOf } from "../../schema/errors.ts";
 import { withLinkList } from "../../schema/links/link-set.ts";
-import { endRequestSchema, joinRequestSchema, progressSchema, runTokenHeader } from "../../schema/run/spec.ts";
+import { endRequestSchema, joinRequestSchema, progressSchema, runTokenHeader } from "../../schema/run/conductor-api.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { MembershipController } from "./membership.ts";
 import { metricsText } from "./metrics.ts";

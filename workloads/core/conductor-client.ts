@@ -12,7 +12,7 @@ import {
   runStatusSchema,
   runTokenHeader,
   timeReplySchema,
-} from "../../schema/run/spec.ts";
+} from "../../schema/run/conductor-api.ts";
 import { systemClock } from "./clock.ts";
 
 /** The conductor rejected a request, or was unreachable until the retry deadline. */

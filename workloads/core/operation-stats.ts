@@ -1,6 +1,6 @@
 import type { Histogram } from "hdr-histogram-js";
 import type { OperationResult } from "../../schema/results/run-files.ts";
-import type { Progress } from "../../schema/run/spec.ts";
+import type { Progress } from "../../schema/run/conductor-api.ts";
 import type { EventLog } from "./event-log.ts";
 import { FailureTally } from "./failures.ts";
 import { emptyHistogram, encodeHistogram, recordUs, summaryMs } from "./histogram.ts";

@@ -1,6 +1,7 @@
 import type { Awaitable, RegisteredChecker } from "../../schema/checkers/definition.ts";
 import type { WorkerResult } from "../../schema/results/run-files.ts";
-import type { Progress, RunSpec, RunStatus } from "../../schema/run/spec.ts";
+import type { Progress, RunStatus } from "../../schema/run/conductor-api.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import type { Clock } from "./clock.ts";
 import type { LedgerConnector } from "./ledger-reader.ts";
 import type { Completed } from "./load.ts";

@@ -2,7 +2,8 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { registeredBuiltInCheckers } from "../../schema/checkers/registry.ts";
-import { checkerFile, type Progress, type RunSpec } from "../../schema/run/spec.ts";
+import type { Progress } from "../../schema/run/conductor-api.ts";
+import { checkerFile, type RunSpec } from "../../schema/run/spec.ts";
 import type { Completed } from "./load.ts";
 import type { BuiltInRecorder, BuiltInRecording, DriverWorker, RecordingChecker } from "./recorder.ts";
 

@@ -10,7 +10,8 @@ import {
   workerResultSchema,
   workerResultVersion,
 } from "../../schema/results/run-files.ts";
-import type { PhaseName, Progress, RunSpec } from "../../schema/run/spec.ts";
+import type { PhaseName, Progress } from "../../schema/run/conductor-api.ts";
+import type { RunSpec } from "../../schema/run/spec.ts";
 import { deliveryLimitMs, joinLimitMs } from "../../schema/run/time-limits.ts";
 import { type Clock, shiftedClock, sleepUntil, systemClock, wallClockOffsetMs } from "./clock.ts";
 import { type ClockOffset, ConductorClient } from "./conductor-client.ts";

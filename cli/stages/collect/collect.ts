@@ -3,7 +3,7 @@ import { writeAtomically } from "../../../analysis/write-atomically.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import type { NodeObservations } from "../../../schema/results/node-incidents.ts";
-import type { RunStatus } from "../../../schema/run/spec.ts";
+import type { RunStatus } from "../../../schema/run/conductor-api.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import { retryClusterRequest } from "../../cluster/retry.ts";
 import type { ConductorClient } from "../load/conductor-client.ts";

@@ -11,14 +11,8 @@ import { conductorKey } from "../../../components/kubernetes/identity.ts";
 import { namespaceOf } from "../../../components/names.ts";
 import { runToken } from "../../../schema/derived-keys.ts";
 import { RunFailure } from "../../../schema/errors.ts";
-import {
-  fileListSchema,
-  type RunSpec,
-  type RunStatus,
-  runSpecSchema,
-  runStatusSchema,
-  runTokenHeader,
-} from "../../../schema/run/spec.ts";
+import { fileListSchema, type RunStatus, runStatusSchema, runTokenHeader } from "../../../schema/run/conductor-api.ts";
+import { type RunSpec, runSpecSchema } from "../../../schema/run/spec.ts";
 import { kubeConfigOf } from "../../../targets/kube-client.ts";
 import {
   conductorServicePort,

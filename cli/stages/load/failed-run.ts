@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { messageOf, RunFailure } from "../../../schema/errors.ts";
-import type { RunStatus } from "../../../schema/run/spec.ts";
+import type { RunStatus } from "../../../schema/run/conductor-api.ts";
 import type { ExperimentStack } from "../../pulumi/stack.ts";
 import type { Session } from "../../terminal/session.ts";
 import type { ConductorClient } from "./conductor-client.ts";

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
-import type { RunSpec, RunStatus } from "../../../schema/run/spec.ts";
+import type { RunStatus } from "../../../schema/run/conductor-api.ts";
+import type { RunSpec } from "../../../schema/run/spec.ts";
 import { type Console, formatSeconds } from "../../terminal/console.ts";
 import { describeLive, liveView, smoothRates } from "../../terminal/live.ts";
 import type { ConductorClient } from "./conductor-client.ts";

@@ -3,7 +3,7 @@ import { conductorName, namespaceOf } from "../../../components/names.ts";
 import { runDeadlineSeconds } from "../../../components/workload/run-spec.ts";
 import { messageOf, RunFailure } from "../../../schema/errors.ts";
 import { incidentText } from "../../../schema/results/node-incidents.ts";
-import type { RunStatus } from "../../../schema/run/spec.ts";
+import type { RunStatus } from "../../../schema/run/conductor-api.ts";
 import { coreApi, kubeConfigOf } from "../../../targets/kube-client.ts";
 import { retryClusterRequest } from "../../cluster/retry.ts";
 import { journaledConductor, type RunJournal } from "../../journal/journal.ts";

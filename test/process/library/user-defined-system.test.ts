@@ -7,7 +7,7 @@ import { text as textOf } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { z } from "zod";
 import { summarySchema } from "../../../schema/results/summary.ts";
-import { fileListSchema } from "../../../schema/run/spec.ts";
+import { fileListSchema } from "../../../schema/run/conductor-api.ts";
 import { execute } from "../../support/cli.ts";
 import { ProcessHarness } from "../../support/process-harness.ts";
 

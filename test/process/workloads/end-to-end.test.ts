@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { fileListSchema } from "../../../schema/run/spec.ts";
+import { fileListSchema } from "../../../schema/run/conductor-api.ts";
 import { ProcessHarness, until } from "../../support/process-harness.ts";
 
 // The real driver and conductor run as separate processes. The network and the Kubernetes API server are stubs.

@@ -32,6 +32,8 @@ export interface Shape {
   readonly startsWithLoad: boolean;
   readonly hasEmptyBlocks: boolean;
   readonly prunes: boolean;
+  /** The experiment sets `chain.archive`. */
+  readonly isArchive?: true;
   /** The delay until a new block can be read: a number of milliseconds, or "block" to wait for the next block. */
   readonly indexLag: "block" | number;
   /** The validators that a block names: its rotating proposer, or also the members whose votes arrived in time. */
@@ -357,6 +359,7 @@ export async function observeShape(shape: Shape, defect: Defect | undefined, see
   const clock = new VirtualClock();
   const simulation = simulate(shape, defect, seed);
   const spec = specOf(shape.members, shape.depth);
+  if (shape.isArchive) spec.chain.isArchive = true;
   const send = (sentMs: number) => ({
     transaction: `tx-${sentMs}`,
     ok: simulation.isAcknowledged(sentMs),

@@ -2,7 +2,8 @@ import { appendFile, mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { journalPath } from "../../../cli/journal/journal.ts";
 import { type JournalLine, journalVersion } from "../../../schema/results/journal.ts";
-import type { FaultEvidence, RunSpec, RunStatus } from "../../../schema/run/spec.ts";
+import type { RunStatus } from "../../../schema/run/conductor-api.ts";
+import type { FaultEvidence, RunSpec } from "../../../schema/run/spec.ts";
 
 const startAtMs = 1_700_000_000_000;
 

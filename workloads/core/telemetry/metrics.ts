@@ -6,7 +6,7 @@ import {
   ATTR_ERROR_TYPE,
   METRIC_DB_CLIENT_OPERATION_DURATION,
 } from "@opentelemetry/semantic-conventions";
-import type { PhaseName } from "../../../schema/run/spec.ts";
+import type { PhaseName } from "../../../schema/run/conductor-api.ts";
 import type { Completed, LoadObserver } from "../load.ts";
 import type { TelemetryTask } from "./task.ts";
 

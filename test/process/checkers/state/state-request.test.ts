@@ -134,6 +134,20 @@ describe.concurrent("the state property", () => {
     expect((await check()).violations).toMatchObject([{ cause: "member-2 served wrong state" }]);
   });
 
+  test.for([
+    [true, 0, { state: "held", history: "held" }],
+    [true, 10, { state: "held", history: "violated" }],
+    [false, 10, { state: "held" }],
+  ] as const)(
+    "with archive: %s and a member that prunes below height %i, is %o",
+    async ([archive, oldest, states], context) => {
+      const results = ({ member, height, head }: Query) =>
+        member === 1 && head > 5 && height < oldest ? Promise.reject(new Error("pruned")) : resultsAt(height);
+      const { check } = await start(context, results, { chain: { archive } });
+      expect((await check()).states).toEqual(states);
+    },
+  );
+
   test("is not checked with one member", async (context) => {
     const { check } = await start(context, ({ height }) => resultsAt(height), { count: 1 });
     expect((await check()).states).toEqual({ state: "not-checked" });

@@ -3,7 +3,8 @@ import { mkdir, readdir, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { type PlannedFault, runTokenHeader, timeReplySchema } from "../../../../schema/run/spec.ts";
+import { runTokenHeader, timeReplySchema } from "../../../../schema/run/conductor-api.ts";
+import type { PlannedFault } from "../../../../schema/run/spec.ts";
 import { RunStore } from "../../../../workloads/conductor/result-store.ts";
 import { ProcessHarness, tokenOf, until } from "../../../support/process-harness.ts";
 

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { findTrailingFinality } from "../../../../checkers/chain/finality-lag.ts";
-import { judgeSimulated, plainChain } from "../../../support/chains/simulated-chain.ts";
+import { judgeSimulated, plainChain, type SimulatedChain } from "../../../support/chains/simulated-chain.ts";
 
 /** Judges a chain with two blocks per second, whose final height follows from its head. */
-function judgeFinality(finalOf: (head: number) => number) {
-  const chain = plainChain({ blockMs: 500, reportsFinal: true }, 50);
+function judgeFinality(finalOf: (head: number) => number, changes: Partial<SimulatedChain> = {}) {
+  const chain = plainChain({ blockMs: 500, reportsFinal: true, ...changes }, 50);
   const headAt = (ms: number) => 50 + Math.floor(ms / 500);
   return judgeSimulated({ ...chain, view: (_, ms) => ({ head: headAt(ms), final: finalOf(headAt(ms)) }) });
 }
@@ -23,6 +23,14 @@ test.each([
 ])("a final height that %s passes", async (_, finalOf) => {
   const { verdict, texts } = await judgeFinality(finalOf);
   expect(verdict, JSON.stringify(texts)).toBe("pass");
+});
+
+test("a short streak of failed transactions does not hide a trailing final height", async () => {
+  const { verdict, texts } = await judgeFinality((head) => Math.min(head, 33 + Math.floor(head / 2)) - 2, {
+    isAcknowledged: (sentMs) => sentMs < 11_000,
+    inclusionHeights: (_, sentMs) => (sentMs < 11_000 ? [51 + Math.floor(sentMs / 500)] : []),
+  });
+  expect([verdict, texts.recovery]).toEqual(["fail", expect.stringContaining("blocks behind the head")]);
 });
 
 test("faster blocks do not make a fixed delay look like trailing finality", () => {

@@ -125,6 +125,31 @@ describe("final blocks that a member returned earlier but not after the load", (
     expect((await lacks((height) => height <= 18, "absent")).verdict).toBe("pass");
   });
 
+  test("violate retention if they are the oldest and the members are archive nodes", async () => {
+    const { verdict, texts } = await judgeShape(
+      { ...plainShape, isArchive: true },
+      undefined,
+      1,
+      (member, ms, height) =>
+        member === 1 && ms > 10_000 && height !== undefined && height <= 18 ? "absent" : undefined,
+    );
+    expect([verdict, texts.retention]).toEqual(["fail", expect.stringContaining("`chain.archive` is set")]);
+  });
+
+  test.each([2, 3, 10])("violate retention if the member denies them at one in %i requests", async (period) => {
+    let requests = 0;
+    const { verdict, texts } = await lacks((height) => height <= 18 && ++requests % period === 0, "absent");
+    expect([verdict, texts.retention]).toEqual(["fail", expect.stringContaining("member-1 sometimes denies")]);
+  });
+
+  test("are kept if the member denies each of them only once", async () => {
+    const denied = new Set<number>();
+    const isFirstRequest = (height: number): boolean => denied.size < denied.add(height).size;
+    expect((await lacks((height) => height >= 14 && height <= 18 && isFirstRequest(height), "absent")).verdict).toBe(
+      "pass",
+    );
+  });
+
   test("may have been pruned if only checkpoints remain between them", async () => {
     const { verdict, texts } = await lacks((height) => height <= 18 && height % 4 !== 0, "absent");
     expect(verdict, JSON.stringify(texts)).toBe("pass");

@@ -46,3 +46,10 @@ test.each([
 ])("the freshness of a replica that %s is unknown", (_, timeOf) => {
   expect(judgeReplica(90_000, timeOf)).toHaveProperty("unknown");
 });
+
+test("reads of keys that were never written are no evidence of freshness", () => {
+  const reads = new StaleReads(0);
+  const outcome = { ok: true, endpoint: 1, attempts: 1, staleRead: { key: "a", value: null } } as const;
+  reads.completed({ operation: "get", intendedUs: 0, sentUs: 0, completedUs: 0, outcome });
+  expect(reads.reports).toEqual([]);
+});

@@ -8,7 +8,7 @@ import { findUncollected, markUncollected, unmarkUncollected } from "../../../..
 import { ConductorClient } from "../../../../cli/stages/load/conductor-client.ts";
 import { hasResults, mayHaveResults } from "../../../../cli/stages/load/failed-run.ts";
 import { loadExperiment } from "../../../../schema/load.ts";
-import type { RunStatus } from "../../../../schema/run/spec.ts";
+import type { RunStatus } from "../../../../schema/run/conductor-api.ts";
 import { stubApiServer } from "../../../support/stubs/https-server.ts";
 
 test("findUncollected returns a started run and its experiment until the run is marked as collected", async () => {

@@ -4,7 +4,8 @@ import { type Screen, watchRun } from "../../../../cli/commands/watch.ts";
 import { describeLive, type LiveStyle, liveView, renderLive, smoothRates } from "../../../../cli/terminal/live.ts";
 import { RunFailure } from "../../../../schema/errors.ts";
 import { unshapedLink } from "../../../../schema/links/links.ts";
-import type { FaultEvidence, Progress, RunSpec, RunStatus } from "../../../../schema/run/spec.ts";
+import type { Progress, RunStatus } from "../../../../schema/run/conductor-api.ts";
+import type { FaultEvidence, RunSpec } from "../../../../schema/run/spec.ts";
 
 const startAtMs = 1_000_000;
 

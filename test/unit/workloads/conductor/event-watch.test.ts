@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import type { Progress } from "../../../../schema/run/spec.ts";
+import type { Progress } from "../../../../schema/run/conductor-api.ts";
 import { afterLines, signal, watch } from "../../../support/event-watch.ts";
 
 test("a write count trigger sums the successful writes of all workers", async () => {

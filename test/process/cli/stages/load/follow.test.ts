@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { followRun } from "../../../../../cli/stages/load/follow.ts";
 import { createConsole } from "../../../../../cli/terminal/console.ts";
-import type { RunStatus } from "../../../../../schema/run/spec.ts";
+import type { RunStatus } from "../../../../../schema/run/conductor-api.ts";
 
 const running: RunStatus = { run: "r", state: "running", startAtMs: 1, nowMs: 2, workers: [], faults: [] };
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { stopFailedRun } from "../../../../../cli/stages/load/failed-run.ts";
-import type { RunStatus } from "../../../../../schema/run/spec.ts";
+import type { RunStatus } from "../../../../../schema/run/conductor-api.ts";
 
 const failed = new Error('Job "run-r" failed');
 

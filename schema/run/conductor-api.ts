@@ -1,0 +1,93 @@
+import { z } from "zod";
+import { faultEvidenceSchema } from "../faults/evidence.ts";
+import { podRecordSchema } from "../network/member-pods.ts";
+
+/**
+ * The header that carries the run token. The Kubernetes API server proxy strips `Authorization`, so a custom header is
+ * needed.
+ */
+export const runTokenHeader = "x-orrery-run-token";
+
+/** Phases of a run in order; offsets are milliseconds after the shared start instant. */
+export const phaseNames = ["warmup", "measure", "cooldown"] as const;
+export type PhaseName = (typeof phaseNames)[number];
+
+/**
+ * The conductor's HTTP API. Unless noted otherwise, paths are under `/v1/runs/<run>` and require the run token.
+ *
+ * - `GET  /v1/time` (no token): returns {@link timeReplySchema}, to measure the clock offset.
+ * - `GET  /v1/nodes` (no token): lists every kubelet in Prometheus's HTTP service discovery format. Returns 500 if
+ *   the conductor may not list nodes. It has that permission if the experiment enables Prometheus.
+ * - `POST workers/<i>/join` {@link joinRequestSchema}: waits for all workers, then returns {@link joinReplySchema}.
+ * - `POST workers/<i>/progress` {@link progressSchema}: sent about once per second. Returns 204, or 410 if the run is
+ *   over and the worker must exit.
+ * - `PUT  workers/<i>/files/<name>`: uploads a raw body with the header `x-orrery-sha256`. Returns 201 once the file
+ *   is stored and its checksum matches.
+ * - `POST workers/<i>/done`: reports that the worker has uploaded all its files. Returns 204.
+ * - `POST stop`: ends an abandoned run and its faults. Returns 204.
+ * - `POST end` {@link endRequestSchema}: ends the load of a run that is already invalid, and keeps its results.
+ *   Returns 204.
+ * - `GET  status`: returns {@link runStatusSchema}. With `?brief`, faults have `linkGroups` but no `links`.
+ *   With `?pods`, it also has `unreadyPods`.
+ * - `GET  files`: returns {@link fileListSchema}. `GET files/<path>` returns the raw file.
+ */
+export const joinRequestSchema = z.strictObject({ pod: z.string(), node: z.string() });
+export const joinReplySchema = z.strictObject({
+  /** The shared start time of the warm-up, in Unix milliseconds on the conductor's clock. */
+  startAtMs: z.number(),
+});
+export const endRequestSchema = z.strictObject({ reason: z.string().min(1) });
+export const timeReplySchema = z.strictObject({ receivedAtMs: z.number(), sentAtMs: z.number() });
+
+export const progressSchema = z.strictObject({
+  phase: z.enum(phaseNames),
+  /** Operations since the shared start. */
+  offered: z.int().min(0),
+  completed: z.int().min(0),
+  failed: z.int().min(0),
+  /** Operations of the measure phase that succeeded, by name; absent in older runs. */
+  succeeded: z.record(z.string(), z.int().min(0)).optional(),
+  inFlight: z.int().min(0),
+  /**
+   * The completed operations per second and the p99 latency, over the last second. `p99Ms` is null until an operation
+   * has completed.
+   */
+  ratePerSecond: z.number().min(0),
+  p99Ms: z.number().min(0).nullable(),
+  /**
+   * The block height of each member, or null while it does not respond. The first worker reports this if the network
+   * has blocks.
+   */
+  heights: z.array(z.number().nullable()).optional(),
+  /** A checker has seen a violation that no objective can allow. */
+  violation: z.literal(true).optional(),
+});
+export type Progress = z.output<typeof progressSchema>;
+
+export const runStatusSchema = z.strictObject({
+  run: z.string(),
+  state: z.enum(["waiting", "running", "collecting", "complete"]),
+  startAtMs: z.number().nullable(),
+  nowMs: z.number(),
+  workers: z.array(
+    z.strictObject({
+      index: z.int(),
+      joinedAtMs: z.number().nullable(),
+      lastSeenAtMs: z.number().nullable(),
+      doneAtMs: z.number().nullable(),
+      progress: progressSchema.nullable(),
+    }),
+  ),
+  faults: z.array(faultEvidenceSchema),
+  /** The reason why the run can no longer succeed, such as a full volume. Absent otherwise. */
+  problem: z.string().optional(),
+  /** Evictions, pods without a node and other events that the user should see at once; absent if there are none. */
+  notices: z.array(z.string()).optional(),
+  /** The network's pods that exist and are or were not ready. Present only with `?pods`. */
+  unreadyPods: z.array(podRecordSchema).optional(),
+});
+export type RunStatus = z.output<typeof runStatusSchema>;
+
+export const fileListSchema = z.strictObject({
+  files: z.array(z.strictObject({ path: z.string(), bytes: z.int(), sha256: z.string() })),
+});
