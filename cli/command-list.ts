@@ -37,6 +37,7 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, stri
   "Manage clusters and images:": {
     "local <command>": "manage the embedded Kubernetes cluster",
     "kind <command>": "manage the kind cluster that --target kind creates",
+    "eks <command>": "create, change and delete a cluster on Amazon EKS",
     "images <command>": "list, build, push and verify images (tagged by content hash)",
   },
   "Integrate with other tools:": {

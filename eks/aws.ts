@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { EnvironmentError } from "../schema/errors.ts";
 import { type ExecResult, exec, missingProgramHandler, tail, tryParseJson } from "../toolchain/exec.ts";
+import { clusterTag } from "./settings.ts";
 
 const awsCliInstallUrl = "https://docs.aws.amazon.com/cli/latest/userguide/getting-started-install.html";
 
@@ -15,15 +16,23 @@ const runAws = async (args: readonly string[], signal?: AbortSignal): Promise<Ex
 /**
  * Returns the identity of the current AWS credentials.
  *
+ * @param region Selects the partition, such as GovCloud. Without it, the AWS CLI uses its own default.
  * @returns the account ID and the ARN of the user or role
  * @throws EnvironmentError if the credentials are missing or expired
  */
 export async function callerIdentity(
+  region: string | undefined,
   signal?: AbortSignal,
 ): Promise<{ readonly account: string; readonly arn: string }> {
-  const args = ["sts", "get-caller-identity", "--output", "json"];
+  const args = [
+    "sts",
+    "get-caller-identity",
+    ...(region === undefined ? [] : ["--region", region]),
+    "--output",
+    "json",
+  ];
   const result = await runAws(args, signal);
-  if (result.code !== 0) throw credentialsError(result);
+  if (result.code !== 0) throw credentialsError(args, result);
   const { Account, Arn } = parseAwsOutput(z.object({ Account: z.string(), Arn: z.string() }), result, args);
   return { account: Account, arn: Arn };
 }
@@ -63,7 +72,7 @@ export async function serviceQuota(
  * @throws EnvironmentError listing the remaining volumes
  */
 export async function requireNoVolumes(cluster: string, region: string): Promise<void> {
-  const filters = [`Name=tag:orrery.dev/cluster,Values=${cluster}`, "Name=tag:ebs.csi.aws.com/cluster,Values=true"];
+  const filters = [`Name=tag:${clusterTag},Values=${cluster}`, "Name=tag:ebs.csi.aws.com/cluster,Values=true"];
   const query = ["--query", "Volumes[].VolumeId", "--output", "json"];
   const args = ["ec2", "describe-volumes", "--region", region, "--filters", ...filters, ...query];
   const volumes = parseAwsOutput(z.array(z.string()), await runAwsOrThrow(args), args);
@@ -93,7 +102,7 @@ async function runAwsOrThrow(args: readonly string[], signal?: AbortSignal): Pro
 const credentialsHint =
   "aws configure sso && aws sso login, or AWS_PROFILE, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
 
-function credentialsError(result: ExecResult): EnvironmentError {
+function credentialsError(args: readonly string[], result: ExecResult): EnvironmentError {
   const text = result.stderr;
   if (/ExpiredToken|expired/i.test(text)) {
     return new EnvironmentError(
@@ -113,13 +122,16 @@ function credentialsError(result: ExecResult): EnvironmentError {
       `Provide valid credentials: ${credentialsHint}.`,
     );
   }
-  return awsCommandError(["sts", "get-caller-identity"], result);
+  return awsCommandError(args, result);
 }
 
 function awsCommandError(args: readonly string[], result: ExecResult): EnvironmentError {
+  const isUnreachable = result.stderr.includes("Could not connect to the endpoint URL");
   return new EnvironmentError(
     `aws ${args.join(" ")} exited with ${result.code}: ${tail(result, 2)}`,
-    "Check network access and the permissions of these credentials.",
+    isUnreachable
+      ? "Check that the region exists, and that this machine can reach AWS."
+      : "Check network access and the permissions of these credentials.",
   );
 }
 

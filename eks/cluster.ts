@@ -8,23 +8,26 @@ import { Role } from "@pulumi/aws/iam/role.js";
 import { RolePolicyAttachment } from "@pulumi/aws/iam/rolePolicyAttachment.js";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
-import type { AwsAccountInfo } from "./account.ts";
+import { repositoryNameOf } from "./image-contexts.ts";
 import { EksIngress } from "./ingress.ts";
 import type { EksNetwork } from "./network.ts";
-import { architectureOf, type ClusterSettings, supportTierOf, tagsOf } from "./settings.ts";
+import type { AddonVersions, ClusterPlan } from "./plan.ts";
+import { type ClusterSettings, nodeArchitectureOf, tagsOf } from "./settings.ts";
 
 /** The name of the StorageClass that experiments use. */
 export const storageClass = "gp3";
 const managedPolicy = ({ partition }: ClusterScope, name: string) => `arn:${partition}:iam::aws:policy/${name}`;
 const csiAccount = "system:serviceaccount:kube-system:ebs-csi-controller-sa";
 
-export interface EksClusterArgs extends Pick<AwsAccountInfo, "partition"> {
+export interface EksClusterArgs extends Pick<ClusterPlan, "partition" | "version" | "support"> {
   readonly settings: ClusterSettings;
+  /** The versions of the add-ons that fit `version`. */
+  readonly addons: AddonVersions;
   readonly network: EksNetwork;
   /** The names of the images that need an ECR repository. */
   readonly images: readonly string[];
   /** A hook that runs before the EBS CSI driver is deleted. It can throw to block the deletion. */
-  readonly beforeDeletion?: pulumi.ResourceHook;
+  readonly beforeDeletion?: pulumi.ResourceHook | undefined;
 }
 
 /**
@@ -37,7 +40,7 @@ export interface EksClusterArgs extends Pick<AwsAccountInfo, "partition"> {
  * repository per image. Cost: see cost.ts.
  *
  * ```ts
- * const args = {settings, network, partition: "aws", images: ["kv", "driver"]};
+ * const args = {settings, network, ...plan, addons, images: ["kv", "driver"]};
  * const cluster = new EksCluster("cluster", args, {provider: aws});
  * ```
  */
@@ -56,7 +59,7 @@ export class EksCluster extends pulumi.ComponentResource {
       configurationValues: JSON.stringify({ enableNetworkPolicy: "true" }),
     });
     const nodes = createNodes(scope, controlPlane, [network]);
-    for (const addon of ["coredns", "kube-proxy"]) createAddon(scope, controlPlane, addon, [nodes]);
+    for (const addon of ["coredns", "kube-proxy"] as const) createAddon(scope, controlPlane, addon, [nodes]);
     const volumes = createVolumeDriver(scope, controlPlane, nodes);
     this.kubeconfig = kubeconfigOf(args.settings, controlPlane);
     const kubernetes = new k8s.Provider(`${name}-kubernetes`, { kubeconfig: this.kubeconfig }, { parent: this });
@@ -105,9 +108,9 @@ function createControlPlane(scope: ClusterScope): Cluster {
     name,
     {
       name: settings.name,
-      version: settings.kubernetes,
-      // EKS upgrades the cluster when standard support ends.
-      upgradePolicy: { supportType: supportTierOf(settings.kubernetes) },
+      version: scope.version,
+      // With STANDARD, EKS upgrades the control plane when standard support ends.
+      upgradePolicy: { supportType: scope.support },
       roleArn: role.arn,
       accessConfig: { authenticationMode: "API", bootstrapClusterCreatorAdminPermissions: true },
       kubernetesNetworkConfig: { serviceIpv4Cidr: "172.20.0.0/16" }, // This must match `serviceCidr` in target.ts.
@@ -121,7 +124,7 @@ function createControlPlane(scope: ClusterScope): Cluster {
     {
       parent,
       dependsOn: [...attached, ...network.ready],
-      // Clusters created by earlier Orrery versions keep their control plane in the node subnets.
+      // EKS cannot move a control plane to other zones, and earlier Orrery versions put it into the node subnets.
       ignoreChanges: ["vpcConfig.subnetIds"],
     },
   );
@@ -135,7 +138,9 @@ function createNodes(scope: ClusterScope, cluster: Cluster, needed: readonly pul
     "AmazonEKS_CNI_Policy",
     "AmazonEC2ContainerRegistryPullOnly",
   ]);
-  const isArm = architectureOf(settings.instanceTypes[0] ?? "") === "arm64";
+  const isArm = nodeArchitectureOf(settings) === "arm64";
+  // The tags of a node cannot change without replacing it, and an outdated lifetime could get it deleted.
+  const { "orrery.dev/ttl": _, ...tags } = tagsOf(settings);
   const template = new LaunchTemplate(
     `${name}-template`,
     {
@@ -149,15 +154,17 @@ function createNodes(scope: ClusterScope, cluster: Cluster, needed: readonly pul
       metadataOptions: { httpTokens: "required", httpPutResponseHopLimit: 1 },
       tagSpecifications: ["instance", "volume", "network-interface"].map((resourceType) => ({
         resourceType,
-        tags: tagsOf(settings), // Resources created from a launch template do not get the provider's default tags.
+        tags, // Resources created from a launch template do not get the provider's default tags.
       })),
     },
-    { parent },
+    // Every new version of the template replaces all nodes.
+    { parent, ignoreChanges: ["tagSpecifications"] },
   );
   return new NodeGroup(
     name,
     {
       clusterName: cluster.name,
+      version: cluster.version,
       nodeRoleArn: role.arn,
       subnetIds: [...network.privateSubnets],
       instanceTypes: settings.instanceTypes,
@@ -170,9 +177,9 @@ function createNodes(scope: ClusterScope, cluster: Cluster, needed: readonly pul
 }
 
 function createAddon(
-  { name, parent }: ClusterScope,
+  { name, addons, parent }: ClusterScope,
   cluster: Cluster,
-  addonName: string,
+  addonName: keyof AddonVersions,
   needed: readonly pulumi.Resource[],
   settings: { readonly configurationValues?: string; readonly serviceAccountRoleArn?: pulumi.Output<string> } = {},
   hooks: pulumi.ResourceHookBinding = {},
@@ -181,7 +188,7 @@ function createAddon(
   const conflicts = { resolveConflictsOnCreate: "OVERWRITE", resolveConflictsOnUpdate: "OVERWRITE" };
   return new Addon(
     `${name}-${addonName}`,
-    { clusterName: cluster.name, addonName, ...conflicts, ...settings },
+    { clusterName: cluster.name, addonName, addonVersion: addons[addonName], ...conflicts, ...settings },
     options,
   );
 }
@@ -285,7 +292,7 @@ function createRepositories({ name, settings, images, parent }: ClusterScope): R
     const repository = new Repository(
       `${name}-image-${image}`,
       {
-        name: `${settings.name}/${image.replaceAll("__", "/")}`, // Older ECR clients reject consecutive separators.
+        name: repositoryNameOf(settings, image),
         // Pods reference images by digest, and a different compiler can produce different binaries from the same
         // sources.
         imageTagMutability: "MUTABLE",

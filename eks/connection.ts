@@ -4,9 +4,12 @@ import { imagesNotLoadableError, requireImages } from "../targets/images.ts";
 import { kubeConfigOf, serverVersion } from "../targets/kube-client.ts";
 import type { TargetModule } from "../targets/module.ts";
 import { clusterOptions } from "../targets/options.ts";
-import { callerIdentity, clusterStatus, updateKubeconfig } from "./aws.ts";
+import { callerIdentity, updateKubeconfig } from "./aws.ts";
+import { type ClusterState, clusterState } from "./cluster-state.ts";
 import { eksPreflight } from "./doctor.ts";
-import { eksLocationOf } from "./location.ts";
+import { type EksLocation, eksLocationOf } from "./location.ts";
+import { requirePublishedImages, withPublishedImages } from "./published-images.ts";
+import { regionSchema } from "./settings.ts";
 
 /**
  * The CLI side of the `eks` target. The stack in this folder creates the cluster. It is never created on demand,
@@ -15,8 +18,12 @@ import { eksLocationOf } from "./location.ts";
 export const eksModule: TargetModule = {
   takesImages: false,
   options: z.strictObject({
-    cluster: z.string().optional().describe("cluster name (default: orrery)"),
-    region: z.string().optional().describe("AWS region of the cluster (default: AWS_REGION)"),
+    cluster: z
+      .string()
+      .regex(/^[0-9A-Za-z][\w-]{0,99}$/, "is not the name of an EKS cluster")
+      .optional()
+      .describe("cluster name (default: orrery)"),
+    region: regionSchema.optional().describe("AWS region of the cluster (default: AWS_REGION or AWS_DEFAULT_REGION)"),
     ...clusterOptions,
   }),
   managesContext: true,
@@ -25,29 +32,36 @@ export const eksModule: TargetModule = {
     return options.region === undefined ? [{ path: "--target-option", rule: "eks needs a region.", fix }] : [];
   },
   complete: (settings) => {
-    const region = settings.options.region ?? process.env.AWS_REGION;
-    return region === undefined ? settings : { ...settings, options: { ...settings.options, region } };
+    const region = settings.options.region ?? (process.env.AWS_REGION || process.env.AWS_DEFAULT_REGION || undefined);
+    if (region === undefined) return settings;
+    return withPublishedImages({ ...settings, options: { ...settings.options, region } });
   },
   find: async (settings) => {
-    const { cluster, region, connection } = eksLocationOf(settings);
-    await callerIdentity();
-    if ((await clusterStatus(cluster, region))?.status !== "ACTIVE") return undefined;
+    const location = eksLocationOf(settings);
+    const { cluster, region, connection } = location;
+    await callerIdentity(region);
+    const state = await clusterState(cluster, region);
+    if (state.kind === "broken") throw unusableClusterError(location, state);
+    if (state.kind !== "usable") return undefined;
     await updateKubeconfig({ cluster, region, ...connection });
     return connection;
   },
   prepare: async (settings, deployment, { signal }) => {
     // Missing image references are reported before any AWS call.
+    await requirePublishedImages(settings, deployment.images);
     await requireImages(eksModule, settings, deployment.images);
-    const { cluster, region, connection } = eksLocationOf(settings);
-    await callerIdentity(signal);
-    const version = await requireCluster(cluster, region, signal);
+    const location = eksLocationOf(settings);
+    const { cluster, region, connection } = location;
+    await callerIdentity(region, signal);
+    const state = await clusterState(cluster, region, signal);
+    if (state.kind !== "usable") throw unusableClusterError(location, state);
     await updateKubeconfig({ cluster, region, ...connection }, signal);
     await serverVersion(kubeConfigOf(connection));
     return {
       connection,
       networkPolicyEnforced: true,
-      versions: { eks: version },
-      afterwards: `the cluster ${cluster} is still running and costs money; \`pulumi -C eks destroy --run-program\` deletes it`,
+      versions: { eks: state.version },
+      afterwards: `the cluster ${cluster} is still running and costs money; \`npx orrery eks down\` deletes it`,
     };
   },
   load: async (_settings, names) => {
@@ -56,16 +70,7 @@ export const eksModule: TargetModule = {
   preflight: eksPreflight,
 };
 
-async function requireCluster(cluster: string, region: string, signal: AbortSignal): Promise<string> {
-  const found = await clusterStatus(cluster, region, signal);
-  if (found === undefined) {
-    throw new EnvironmentError(
-      `There is no EKS cluster ${cluster} in ${region}.`,
-      "Review its cost, then create it: pulumi -C eks preview && pulumi -C eks up (eks/README.md)",
-    );
-  }
-  if (found.status !== "ACTIVE") {
-    throw new EnvironmentError(`The EKS cluster ${cluster} is ${found.status}.`, "Wait until it is ACTIVE.");
-  }
-  return found.version;
-}
+const unusableClusterError = (
+  { cluster, region }: EksLocation,
+  { text, fix }: Exclude<ClusterState, { readonly kind: "usable" }>,
+): EnvironmentError => new EnvironmentError(`The EKS cluster ${cluster} in ${region} ${text}.`, fix);

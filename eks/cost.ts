@@ -1,5 +1,6 @@
 import type { Footprint } from "../schema/results/preview.ts";
-import { type ClusterSettings, clusterSettingsSchema, supportTierOf } from "./settings.ts";
+import type { ClusterPlan } from "./plan.ts";
+import { type ClusterSettings, clusterSettingsSchema } from "./settings.ts";
 
 /**
  * List prices in US dollars, excluding tax, discounts and data transfer, from AWS's public price pages:
@@ -40,19 +41,23 @@ export interface CostLine {
   readonly perHour?: number;
 }
 
+type PricedPlan = Pick<ClusterPlan, "support" | "zones">;
+
+/** The first word of the estimate, by which `orrery eks up` finds it in the output of the program. */
+export const costPrefix = "estimate:";
+
 /** Returns the itemized hourly cost of a cluster, based on the price table. Experiment volumes are not included. */
-export function estimateHourlyCost(settings: ClusterSettings): CostLine[] {
-  const { kubernetes, instanceTypes, nodes, disk, ingressAccess } = settings;
+export function estimateHourlyCost(settings: ClusterSettings, { support, zones }: PricedPlan): CostLine[] {
+  const { instanceTypes, nodes, disk, ingressAccess } = settings;
   // A load balancer has one public address per zone.
-  const addresses = 1 + (ingressAccess.length > 0 ? (settings.zones?.length ?? 2) : 0);
+  const addresses = 1 + (ingressAccess.length > 0 ? zones.length : 0);
   const known = instanceTypes.map((type) => prices.instancesPerHour[type]);
   const highestPrice = known.some((price) => price === undefined)
     ? undefined
     : Math.max(...known.map((price) => price ?? 0));
-  const support = supportTierOf(kubernetes);
   return [
     {
-      what: support === "STANDARD" ? "control plane" : `control plane in extended support of Kubernetes ${kubernetes}`,
+      what: support === "STANDARD" ? "control plane" : "control plane in extended support",
       perHour: prices.controlPlanePerHour[support],
     },
     { what: "NAT gateway", perHour: prices.natGatewayPerHour },
@@ -84,16 +89,17 @@ export function stackCost({ cpu, memory, pods, storage }: Footprint): number {
   const settings = clusterSettingsSchema.parse({ region: prices.region, owner: "estimate", ttl: "1h", private: true });
   const needed = [cpu / freePerNode.cpu, memory / freePerNode.memory, pods / freePerNode.pods];
   const nodes = Math.max(settings.nodes, ...needed.map(Math.ceil));
-  const cluster = estimateHourlyCost({ ...settings, nodes }).reduce((sum, line) => sum + (line.perHour ?? 0), 0);
+  const lines = estimateHourlyCost({ ...settings, nodes }, { support: "STANDARD", zones: [] });
+  const cluster = lines.reduce((sum, line) => sum + (line.perHour ?? 0), 0);
   return cluster + ((storage / 2 ** 30) * prices.gp3PerGibMonth) / hoursPerMonth;
 }
 
 /** Formats the cost estimate as one human-readable line. */
-export function describeCost(settings: ClusterSettings): string {
-  const lines = estimateHourlyCost(settings);
+export function describeCost(settings: ClusterSettings, plan: PricedPlan): string {
+  const lines = estimateHourlyCost(settings, plan);
   const sum = lines.reduce((all, line) => all + (line.perHour ?? 0), 0);
   const unknown = lines.filter((line) => line.perHour === undefined).map((line) => line.what);
   const parts = lines.map((line) => `${line.what} ${line.perHour === undefined ? "?" : `$${line.perHour.toFixed(3)}`}`);
   const without = unknown.length === 0 ? "" : ` without ${unknown.join(", ")}, whose price is not in eks/cost.ts`;
-  return `estimate: $${sum.toFixed(2)} an hour${without} (${parts.join(", ")}); list prices of ${prices.region}, ${prices.asOf}, excluding data transfer, load balancers and volumes; tagged with a TTL of ${settings.ttl}`;
+  return `${costPrefix} $${sum.toFixed(2)} an hour${without} (${parts.join(", ")}); list prices of ${prices.region}, ${prices.asOf}, excluding data transfer and the volumes of experiments; tagged with a TTL of ${settings.ttl}`;
 }

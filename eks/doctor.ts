@@ -2,22 +2,25 @@ import type { TargetSettings } from "../targets/module.ts";
 import { runCheck } from "../targets/run-check.ts";
 import { type Check, doctor } from "../toolchain/doctor.ts";
 import { OrreryHome } from "../toolchain/home.ts";
-import { callerIdentity, clusterStatus, serviceQuota } from "./aws.ts";
+import { callerIdentity, serviceQuota } from "./aws.ts";
+import { clusterState } from "./cluster-state.ts";
 import { eksLocationOf } from "./location.ts";
 
 /** Checks this machine, the AWS credentials and the cluster status. */
 export async function eksPreflight(settings: TargetSettings): Promise<readonly Check[]> {
   const machine = await doctor(OrreryHome.fromEnvironment(), { target: "context" });
-  const credentials = await runCheck("credentials", "valid AWS credentials", async () => (await callerIdentity()).arn);
+  const identify = async () => (await callerIdentity(settings.options.region)).arn;
+  const credentials = await runCheck("credentials", "valid AWS credentials", identify);
   const { cluster: name, region } = eksLocationOf(settings);
   if (credentials.status === "fail" || region === "") return [...machine, credentials];
-  const cluster = await runCheck("cluster", "an EKS cluster that is ACTIVE", async () => {
-    const found = await clusterStatus(name, region);
-    const state = found === undefined ? "none" : `${found.status}, Kubernetes ${found.version}`;
-    const text = `${name} in ${region}: ${state}`;
-    return found?.status === "ACTIVE" ? text : { found: text, fix: "Create it: pulumi -C eks up (eks/README.md)" };
+  let isAbsent = false;
+  const cluster = await runCheck("cluster", "an EKS cluster that is ACTIVE or UPDATING", async () => {
+    const state = await clusterState(name, region);
+    isAbsent = state.kind === "absent";
+    const found = `${name} in ${region} ${state.text}`;
+    return state.kind === "usable" ? found : { found, fix: state.fix };
   });
-  return [...machine, credentials, cluster, ...(cluster.status === "fail" ? await quotaChecks(region) : [])];
+  return [...machine, credentials, cluster, ...(isAbsent ? await quotaChecks(region) : [])];
 }
 
 /**

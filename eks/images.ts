@@ -1,14 +1,7 @@
 import { Image } from "@pulumi/docker-build/image.js";
 import * as pulumi from "@pulumi/pulumi";
 import type { ContextList } from "../images/contexts.ts";
-import { type ImageSpec, images } from "../images/table.ts";
-import { architectureOf, type ClusterSettings } from "./settings.ts";
-
-/** Returns the names of the images that get a repository: the built-in images, and every image that has a build context. */
-export function repositoryNames(contexts: ContextList): string[] {
-  const builtIn = Object.entries<ImageSpec>(images).filter(([name, { internal }]) => !internal || name === "base");
-  return [...new Set([...builtIn.map(([name]) => name), ...contexts.map(({ name }) => name)])];
-}
+import { type ClusterSettings, nodeArchitectureOf } from "./settings.ts";
 
 export interface PublishedImagesArgs {
   readonly settings: ClusterSettings;
@@ -39,13 +32,9 @@ export class PublishedImages extends pulumi.ComponentResource {
   constructor(name: string, args: PublishedImagesArgs, opts?: pulumi.ComponentResourceOptions) {
     super("orrery:eks:PublishedImages", name, {}, opts);
     const { login } = args;
-    const nodes = architectureOf(args.settings.instanceTypes[0] ?? "");
+    const nodes = nodeArchitectureOf(args.settings);
     const references: Record<string, pulumi.Output<string>> = {};
-    for (const { name: image, tag, arch, base, compiles } of args.contexts) {
-      if (compiles !== true && arch !== nodes) {
-        const fix = `write the build contexts with --platform linux/${nodes}, or choose other instance types`;
-        throw new pulumi.RunError(`${name}: ${image} holds programs for ${arch}, and the nodes are ${nodes}; ${fix}`);
-      }
+    for (const { name: image, tag, base } of args.contexts) {
       const repository = args.repositories[image];
       if (repository === undefined) throw new pulumi.RunError(`${name}: there is no repository for the image ${image}`);
       const location = `${args.folder}/${image}`;

@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { TargetConnection } from "../components/cluster-target.ts";
 import type { TargetSettings } from "../targets/module.ts";
 import { OrreryHome } from "../toolchain/home.ts";
+import { defaultClusterName } from "./settings.ts";
 
 /**
  * The EKS cluster that the target settings select, and Orrery's kubeconfig for it. The user's kubeconfig is not
@@ -29,8 +30,8 @@ export function withoutProfile(text: string): string {
   return stringify(config);
 }
 
-export function eksLocationOf({ options }: TargetSettings): EksLocation {
-  const { cluster = "orrery", region = "" } = options;
+export function eksLocationOf({ options }: Pick<TargetSettings, "options">): EksLocation {
+  const { cluster = defaultClusterName, region = "" } = options;
   const kubeconfig = join(OrreryHome.fromEnvironment().root, "eks", region, cluster, "kubeconfig");
   return { cluster, region, connection: { name: "eks", kubeconfig, context: `eks-${cluster}` } };
 }

@@ -7,17 +7,21 @@ import { RouteTableAssociation } from "@pulumi/aws/ec2/routeTableAssociation.js"
 import { Subnet } from "@pulumi/aws/ec2/subnet.js";
 import { Vpc } from "@pulumi/aws/ec2/vpc.js";
 import * as pulumi from "@pulumi/pulumi";
-import type { AwsAccountInfo } from "./account.ts";
-import { controlPlaneSubnet, vpcCidr } from "./addresses.ts";
+import { subnetRanges, vpcCidr } from "./addresses.ts";
+import type { ClusterPlan, PlannedZone } from "./plan.ts";
 
 const anywhere = "0.0.0.0/0";
 
-export interface EksNetworkArgs extends Pick<AwsAccountInfo, "zones"> {
+export interface EksNetworkArgs extends Pick<ClusterPlan, "zones" | "nodeZones"> {
   readonly region: string;
 }
 
+interface ZoneSubnet extends PlannedZone {
+  readonly id: pulumi.Output<string>;
+}
+
 /** The tags that load balancer controllers use to select subnets. */
-const subnetTags = {
+export const subnetTags = {
   public: { "kubernetes.io/role/elb": "1" },
   private: { "kubernetes.io/role/internal-elb": "1" },
   control: {},
@@ -32,33 +36,33 @@ const subnetTags = {
  * failure ends an experiment anyway.
  *
  * ```ts
- * const network = new EksNetwork("network", {region: "eu-west-1", zones: ["a", "b"]}, {provider: aws});
+ * const network = new EksNetwork("network", {region: "eu-west-1", ...plan}, {provider: aws});
  * ```
  */
 export class EksNetwork extends pulumi.ComponentResource {
+  /** The private subnets of the zones that get nodes. */
   readonly privateSubnets: readonly pulumi.Output<string>[];
   /** The subnets dedicated to the control plane, so that NetworkPolicies can distinguish the API server from pods. */
   readonly controlSubnets: readonly pulumi.Output<string>[];
   /** The routing resources that must exist before a node has network access. */
   readonly ready: readonly pulumi.Resource[];
 
-  constructor(name: string, { region, zones }: EksNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
+  constructor(name: string, { region, zones, nodeZones }: EksNetworkArgs, opts?: pulumi.ComponentResourceOptions) {
     super("orrery:eks:EksNetwork", name, {}, opts);
     const child = { parent: this };
     const vpc = new Vpc(`${name}-vpc`, { cidrBlock: vpcCidr, enableDnsHostnames: true }, child);
     const gateway = new InternetGateway(`${name}-gateway`, { vpcId: vpc.id }, child);
-    const subnets = (kind: keyof typeof subnetTags, range: (index: number) => string) =>
-      zones.map((zone, index) => {
-        const place = { vpcId: vpc.id, availabilityZone: `${region}${zone}`, cidrBlock: range(index) };
-        return new Subnet(
-          `${name}-${kind}-${zone}`,
-          { ...place, mapPublicIpOnLaunch: false, tags: subnetTags[kind] },
-          child,
-        );
+    const subnets = (kind: keyof typeof subnetTags): ZoneSubnet[] =>
+      zones.map(({ letter, slot }) => {
+        const place = { vpcId: vpc.id, availabilityZone: `${region}${letter}`, cidrBlock: subnetRanges[kind](slot) };
+        const args = { ...place, mapPublicIpOnLaunch: false, tags: subnetTags[kind] };
+        return { letter, slot, id: new Subnet(`${name}-${kind}-${letter}`, args, child).id };
       });
-    const publicSubnets = subnets("public", (index) => `10.0.${index}.0/24`);
-    const privateSubnets = subnets("private", (index) => `10.0.${64 + index * 32}.0/19`);
-    const controlSubnets = subnets("control", controlPlaneSubnet); // These subnets need no outbound route.
+    const publicSubnets = subnets("public");
+    const privateSubnets = subnets("private");
+    const controlSubnets = subnets("control"); // These subnets need no outbound route.
+    const ofNodeZones = (all: readonly ZoneSubnet[]) =>
+      all.filter(({ letter }) => nodeZones.includes(letter)).map(({ id }) => id);
     const address = new Eip(`${name}-nat-address`, { domain: "vpc" }, { ...child, dependsOn: gateway });
     const [first] = publicSubnets;
     if (first === undefined) throw new Error("EksNetwork: no zones");
@@ -68,8 +72,8 @@ export class EksNetwork extends pulumi.ComponentResource {
       ...this.#route(`${name}-public`, vpc, publicSubnets, { gatewayId: gateway.id }),
       ...this.#route(`${name}-private`, vpc, privateSubnets, { natGatewayId: nat.id }),
     ];
-    this.privateSubnets = privateSubnets.map((one) => one.id);
-    this.controlSubnets = controlSubnets.map((one) => one.id);
+    this.privateSubnets = ofNodeZones(privateSubnets);
+    this.controlSubnets = ofNodeZones(controlSubnets);
     this.ready = routes;
     this.registerOutputs({ privateSubnets: this.privateSubnets });
   }
@@ -77,15 +81,15 @@ export class EksNetwork extends pulumi.ComponentResource {
   #route(
     name: string,
     vpc: Vpc,
-    subnets: readonly Subnet[],
+    subnets: readonly ZoneSubnet[],
     via: { readonly gatewayId: pulumi.Output<string> } | { readonly natGatewayId: pulumi.Output<string> },
   ): pulumi.Resource[] {
     const child = { parent: this };
     const table = new RouteTable(`${name}-routes`, { vpcId: vpc.id }, child);
     const route = new Route(`${name}-route`, { routeTableId: table.id, destinationCidrBlock: anywhere, ...via }, child);
     const associations = subnets.map(
-      (subnet, index) =>
-        new RouteTableAssociation(`${name}-routes-${index}`, { routeTableId: table.id, subnetId: subnet.id }, child),
+      ({ slot, id }) =>
+        new RouteTableAssociation(`${name}-routes-${slot}`, { routeTableId: table.id, subnetId: id }, child),
     );
     return [route, ...associations];
   }

@@ -3,37 +3,46 @@ import { Provider } from "@pulumi/aws/provider.js";
 import type { Region } from "@pulumi/aws/types/enums/index.js";
 import * as pulumi from "@pulumi/pulumi";
 import { readContexts } from "../images/contexts.ts";
-import { fetchAccountInfo } from "./account.ts";
-import { requireNoVolumes } from "./aws.ts";
+import { EnvironmentError, InputError } from "../schema/errors.ts";
+import { fetchAccountState, fetchAddonVersions } from "./account.ts";
 import { EksCluster } from "./cluster.ts";
 import { describeCost } from "./cost.ts";
-import { PublishedImages, repositoryNames } from "./images.ts";
+import { registerVolumeGuard } from "./deletion-guard.ts";
+import { checkContexts, repositoryNames } from "./image-contexts.ts";
+import { PublishedImages } from "./images.ts";
 import { EksNetwork } from "./network.ts";
-import { clusterSettingsSchema, tagsOf } from "./settings.ts";
+import { planCluster } from "./plan.ts";
+import { parseClusterSettings, tagsOf } from "./settings.ts";
 
 /**
  * The Pulumi program of the cluster stack. It creates one EKS cluster from the `orrery-eks:cluster` configuration
  * object.
  */
-const parsed = clusterSettingsSchema.safeParse(new pulumi.Config("orrery-eks").requireObject("cluster"));
-if (!parsed.success) {
-  const problems = parsed.error.issues.map((issue) => `orrery-eks:cluster.${issue.path.join(".")}: ${issue.message}`);
-  throw new pulumi.RunError(problems.join("\n"));
+const { settings, contexts, provider, plan, addons } = await prepare().catch((error: unknown) => {
+  const isExpected = error instanceof InputError || error instanceof EnvironmentError;
+  throw isExpected ? new pulumi.RunError(error.message) : error;
+});
+
+/** Validates every setting, first alone and then against the account, before any resource exists. */
+async function prepare() {
+  const settings = parseClusterSettings(new pulumi.Config("orrery-eks").requireObject("cluster"));
+  const contexts = settings.contexts === undefined ? [] : await readContexts(settings.contexts);
+  checkContexts(settings, settings.contexts ?? "", contexts);
+  const provider = new Provider("aws", {
+    region: settings.region as Region,
+    defaultTags: { tags: tagsOf(settings) }, // These tags apply to every resource that supports tags.
+  });
+  const plan = planCluster(settings, await fetchAccountState(settings, { provider }));
+  return { settings, contexts, provider, plan, addons: await fetchAddonVersions(plan.version, { provider }) };
 }
 
-await pulumi.log.info(describeCost(parsed.data));
-const provider = new Provider("aws", {
-  region: parsed.data.region as Region,
-  defaultTags: { tags: tagsOf(parsed.data) }, // These tags apply to every resource that supports tags.
-});
-const { name, region, contexts: folder } = parsed.data;
-const contexts = folder === undefined ? [] : await readContexts(folder);
-const { zones, partition } = await fetchAccountInfo(parsed.data, { provider });
-const network = new EksNetwork("network", { region, zones }, { provider });
-const beforeDeletion = new pulumi.ResourceHook("no-volumes-left", () => requireNoVolumes(name, region));
+await pulumi.log.info(describeCost(settings, plan));
+const { region, contexts: folder } = settings;
+const network = new EksNetwork("network", { region, ...plan }, { provider });
+const beforeDeletion = await registerVolumeGuard();
 const cluster = new EksCluster(
   "cluster",
-  { settings: parsed.data, network, partition, images: repositoryNames(contexts), beforeDeletion },
+  { settings, network, ...plan, addons, images: repositoryNames(contexts), beforeDeletion },
   { provider },
 );
 
@@ -44,7 +53,7 @@ const published =
     : new PublishedImages(
         "images",
         {
-          settings: parsed.data,
+          settings,
           repositories,
           login: getAuthorizationTokenOutput({}, { provider }),
           folder,

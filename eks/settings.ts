@@ -1,51 +1,73 @@
 import { z } from "zod";
+import { InputError } from "../schema/errors.ts";
+import { admitsInternet, isPublicRange, rangeSchema } from "./address-ranges.ts";
 
-const cidr = z.string().regex(/^\d+\.\d+\.\d+\.\d+\/\d+$/, "is not an address range, e.g. 203.0.113.0/24");
+/** The key of the settings in the stack configuration. */
+export const settingsKey = "orrery-eks:cluster";
+/** The tag that names the cluster on each of its resources. */
+export const clusterTag = "orrery.dev/cluster";
+export const defaultClusterName = "orrery";
 
-/**
- * The oldest Kubernetes minor version in standard support, until 27 March 2027 (EKS User Guide, release calendar of
- * October 2026).
- */
-const oldestStandardMinor = 35;
+export const regionSchema = z.string().regex(/^[a-z]{2,4}(-[a-z]+)+-\d$/, "is not an AWS region, such as eu-west-1");
+
+const hasNoDuplicates = (values: readonly string[]): boolean => new Set(values).size === values.length;
 
 /** The settings of an EKS cluster, which are the `orrery-eks:cluster` object in the stack configuration. */
 export const clusterSettingsSchema = z
   .strictObject({
+    /** The name is also the first part of the name of each ECR repository. */
     name: z
       .string()
-      .regex(/^[a-z][a-z0-9-]{0,38}$/)
-      .default("orrery"),
-    region: z.string().regex(/^[a-z]{2}(-[a-z]+)+-\d$/),
+      .regex(
+        /^[a-z]([a-z0-9-]{0,37}[a-z0-9])?$/,
+        "must have at most 39 lowercase letters, digits and hyphens, start with a letter and not end with a hyphen",
+      )
+      .default(defaultClusterName),
+    region: regionSchema,
     /**
      * The letters of at least two availability zones. The default is the first two that the account can use for EKS.
      */
     zones: z
-      .array(z.string().regex(/^[a-f]$/))
+      .array(z.string().regex(/^[a-f]$/, "is not the letter of a zone, from a to f"))
       .min(2)
       .max(3)
+      .refine(hasNoDuplicates, "lists a zone twice")
       .optional(),
+    /** The default is the version of the existing cluster, or else the default version of EKS. */
     kubernetes: z
-      .string()
-      .regex(/^1\.\d+$/)
-      // A cluster created with an earlier default can only be upgraded one minor version at a time.
-      .default(`1.${oldestStandardMinor}`),
+      .string({ error: 'must be a quoted string, such as "1.35"' })
+      .regex(/^1\.[1-9]\d*$/, "is not a Kubernetes minor version, such as 1.35")
+      .optional(),
     /**
      * The EC2 instance types. They must share one architecture, so Graviton types (`m7g`) cannot be mixed with others.
      */
     instanceTypes: z
-      .array(z.string().regex(/^[a-z0-9-]+\.[a-z0-9]+$/))
+      .array(z.string().regex(/^[a-z0-9-]+\.[a-z0-9-]+$/, "is not an instance type, such as m7i.xlarge"))
       .min(1)
+      .max(20)
+      .refine(hasNoDuplicates, "lists a type twice")
       .default(["m7i.xlarge"]),
     nodes: z.int().min(1).max(100).default(3),
     /** The size of each node's encrypted disk, in GiB. */
     disk: z.int().min(20).max(1000).default(50),
     /** The person or team responsible for the cost. Every resource is tagged with this value. */
-    owner: z.string().min(1),
+    owner: z
+      .string()
+      .max(256)
+      .regex(
+        /^[\p{L}\p{Z}\p{N}_.:/=+@-]+$/u,
+        "must consist of letters, digits, spaces and _ . : / = + - @, as IAM tags do",
+      ),
     /** The planned lifetime, such as `8h`. Every resource is tagged with this value to support account cleanup. */
-    ttl: z.string().regex(/^\d+[hd]$/, "is not a time to live, e.g. 8h or 2d"),
+    ttl: z
+      .string()
+      .max(256)
+      .regex(/^\d+[hd]$/, "is not a time to live, e.g. 8h or 2d"),
     /** The address ranges that may reach the API server. They must include the machine that creates the cluster. */
     apiAccess: z
-      .array(cidr.refine((range) => !range.endsWith("/0"), "opens the API server to the whole internet"))
+      .array(rangeSchema.refine(isPublicRange, "is a private range, but EKS needs the public address of your network"))
+      .max(40)
+      .refine((ranges) => !admitsInternet(ranges), "opens the API server to the whole internet")
       .default([]),
     /**
      * If true, the API server is reachable only inside the VPC, so the cluster must be created and used from a machine
@@ -57,14 +79,19 @@ export const clusterSettingsSchema = z
      * deployed.
      */
     ingressAccess: z
-      .array(cidr.refine((range) => !range.endsWith("/0"), "opens web apps to the whole internet"))
+      .array(rangeSchema)
+      .refine((ranges) => !admitsInternet(ranges), "opens web apps to the whole internet")
       .default([]),
     /** The folder that `orrery images context` wrote. Its images are built and pushed to the cluster's repositories. */
     contexts: z.string().min(1).optional(),
   })
-  .refine(({ instanceTypes }) => new Set(instanceTypes.map(architectureOf)).size === 1, {
+  .refine(({ instanceTypes }) => new Set(instanceTypes.map(architectureOf)).size <= 1, {
     path: ["instanceTypes"],
     error: "mixes processor architectures",
+  })
+  .refine(({ owner, ingressAccess }) => ingressAccess.length === 0 || !owner.includes("="), {
+    path: ["owner"],
+    error: 'must not contain "=", which separates keys and values in the tags of the load balancer',
   })
   .refine(({ apiAccess, private: isPrivate }) => isPrivate === (apiAccess.length === 0), {
     // Without this check, an unreachable API server would fail the deployment only after billable resources exist.
@@ -75,19 +102,34 @@ export const clusterSettingsSchema = z
 
 export type ClusterSettings = z.output<typeof clusterSettingsSchema>;
 
+/**
+ * Validates the settings as far as that is possible without AWS.
+ *
+ * @throws InputError that lists every invalid setting
+ */
+export function parseClusterSettings(written: unknown): ClusterSettings {
+  const parsed = clusterSettingsSchema.safeParse(written, {
+    error: ({ input }) => (input === undefined ? "is required" : undefined),
+  });
+  if (parsed.success) return parsed.data;
+  throw new InputError(
+    parsed.error.issues.map(({ path, message }) => ({ path: [settingsKey, ...path].join("."), rule: `${message}.` })),
+  );
+}
+
 /** Returns the architecture of an instance type. Graviton families have a `g` after the generation number. */
 export function architectureOf(instanceType: string): "amd64" | "arm64" {
   return /^(a1|[a-z]+\d+g)/.test(instanceType) ? "arm64" : "amd64";
 }
 
-/** Returns the EKS support tier of a Kubernetes version. Extended support costs more. */
-export const supportTierOf = (kubernetes: string): "STANDARD" | "EXTENDED" =>
-  Number(kubernetes.split(".")[1]) < oldestStandardMinor ? "EXTENDED" : "STANDARD";
+/** Returns the architecture of the nodes. */
+export const nodeArchitectureOf = ({ instanceTypes }: ClusterSettings): "amd64" | "arm64" =>
+  architectureOf(instanceTypes[0] ?? "");
 
 /** Returns the tags for every resource: the cluster name, the owner, the lifetime and the managing tool. */
-export function tagsOf({ name, owner, ttl }: ClusterSettings): Record<string, string> {
+export function tagsOf({ name, owner, ttl }: ClusterSettings) {
   return {
-    "orrery.dev/cluster": name,
+    [clusterTag]: name,
     "orrery.dev/owner": owner,
     "orrery.dev/ttl": ttl,
     "app.kubernetes.io/managed-by": "orrery",

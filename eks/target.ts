@@ -5,6 +5,7 @@ import { managedKubeconfigProvider } from "../targets/providers.ts";
 import { apiServerRange, controlPlaneCidr } from "./addresses.ts";
 import { stackCost } from "./cost.ts";
 import { eksLocationOf, withoutProfile } from "./location.ts";
+import { withPublishedImages } from "./published-images.ts";
 
 const traits: TargetProgram["traits"] = (options): TargetTraits => ({
   name: "eks",
@@ -29,7 +30,7 @@ export const eksProgram: TargetProgram = {
       // In clusters created by earlier Orrery versions, the API server shares subnets with the pods.
       apiServerCidr: apiServerRange(await apiServerAddresses(connection)),
       provider,
-      images: await requireImages({ takesImages: false }, settings, names),
+      images: await requireImages({ takesImages: false }, withPublishedImages(settings), names),
     };
   },
 };

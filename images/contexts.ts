@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { cp, mkdir, readFile, realpath, rm, writeFile } from "node:fs/promises";
 import { join, relative, sep } from "node:path";
 import { z } from "zod";
@@ -34,13 +35,16 @@ export type ContextList = z.output<typeof contextListSchema>;
 /**
  * Writes the Docker or BuildKit build context of each image to a folder: `<image>/Containerfile` with its files, and an
  * index in `contexts.json`. Existing contexts are replaced.
+ *
+ * @param kept The contexts in the folder that stay in the index, unless they are replaced
  */
 export async function writeContexts(
   names: readonly ImageName[],
   folder: string,
   work: ImageBuildContext,
+  kept: ContextList = [],
 ): Promise<ContextList> {
-  const list: ContextList = [];
+  const list = kept.filter(({ name }) => !names.some((replaced) => replaced === name));
   const arch = work.architecture ?? hostArchitecture();
   for (const { context } of names.map(recipeOf)) {
     if (context === undefined || relative(context, folder).split(sep)[0] === "..") continue;
@@ -76,6 +80,8 @@ async function copyContext(context: string, folder: string): Promise<void> {
   await rm(join(folder, "Containerfile"), { force: true });
   await writeFile(join(folder, "Containerfile"), await readFile(findDockerfile(context)));
 }
+
+export const hasContexts = (folder: string): boolean => existsSync(join(folder, listFile));
 
 /**
  * Reads the list of build contexts in a folder.

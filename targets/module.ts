@@ -88,7 +88,10 @@ export interface TargetModule {
   readonly managesContext: boolean;
   /** Returns a problem for each required setting that is missing. It is absent if all settings have defaults. */
   readonly missing?: (settings: TargetSettings) => readonly Problem[];
-  /** Fills in the settings that the stack configuration must record, such as the context of a minikube profile. */
+  /**
+   * Fills in the settings that the stack configuration must record, such as the context of a minikube profile, and the
+   * images that are published for the cluster.
+   */
   readonly complete: (settings: TargetSettings) => TargetSettings;
   /**
    * Returns the connection to the running cluster, or undefined if the cluster is absent or stopped. Changes nothing

@@ -6,15 +6,15 @@ export interface Suite {
   readonly level: Level;
   /** Glob patterns of the test files. A file belongs to exactly one suite. */
   readonly include: readonly string[];
-  /** The suite needs the shared cluster, a browser or Docker; see test/support/*-setup.ts. */
-  readonly setup?: readonly ("cluster" | "browser" | "docker")[];
+  /** The suite needs the shared cluster, a browser, Docker or the AWS emulator; see test/support/*-setup.ts. */
+  readonly setup?: readonly ("cluster" | "browser" | "docker" | "aws")[];
   /** The suite's files run on all processors, and `npm run test:changed` selects them individually by their imports. */
   readonly isIndependent?: true;
   /** Number of files that run concurrently; default 1. Only for tests that judge no run. */
   readonly concurrency?: number;
   /** The suite runs a short slice with a daily seed, and its full length with `--full-length`. */
   readonly isEndurance?: true;
-  /** Folders and files for whose changes `npm run test:changed` runs the suite. */
+  /** Folders and files for whose changes `npm run test:changed` runs the suite. `node_modules/<name>` is a dependency. */
   readonly covers: readonly string[];
 }
 
@@ -185,7 +185,7 @@ export const suites = {
     include: integration("native", "native-lint"),
     covers: [
       ...["nodes/kv", "nodes/mesh", "nodes/fault-agent", "nodes/quorum", "nodes/dht", "toolchain/cmd", "test/tools"],
-      ...["**/*.{rs,go}", ".github", "action.yml", "ci/*.yml"],
+      ...["**/*.{rs,go,py}", ".github", "action.yml", "ci/*.yml"],
     ],
   },
 
@@ -334,6 +334,13 @@ export const suites = {
     include: e2e("observability"),
     setup: ["cluster"],
     covers: ["components/observability", "workloads/core/telemetry", "toolchain/{jaeger,otel-collector}"],
+  },
+  /** The cluster stack and the target, against an AWS emulator. */
+  eks: {
+    level: "all",
+    include: integration("eks/*"),
+    setup: ["cluster", "aws"],
+    covers: ["eks", "cli/eks", "cli/commands/eks.ts", "test/support/eks", "node_modules/@pulumi/aws"],
   },
   images: {
     level: "all",

@@ -1,10 +1,10 @@
-import { createInterface } from "node:readline/promises";
 import { kubeConfigOf } from "../../targets/kube-client.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { backendUrl } from "../../toolchain/pulumi.ts";
 import { deleteLeftover, findLeftovers, type Leftover } from "../cluster/leftovers.ts";
 import { stackRecords } from "../pulumi/known-namespaces.ts";
 import { chooseTarget } from "../stages/prepare/target.ts";
+import { confirm } from "../terminal/confirm.ts";
 import { type CommonOptions, openSession, type Session, targetCommand } from "../terminal/session.ts";
 
 interface CleanupOptions extends CommonOptions {
@@ -53,18 +53,8 @@ export const command = targetCommand()
 const formatLeftover = ({ experiment, why, volumes, stays }: Leftover): string =>
   `${experiment}: ${why}; volumes: ${volumes}. ${stays === undefined ? "It can be deleted." : `It is kept: ${stays}.`}`;
 
-/** Prompts the user for confirmation. Without a terminal it returns false, so scripts must pass `--yes`. */
-async function confirmDeletion({ console, signals }: Session): Promise<boolean> {
-  if (!process.stdin.isTTY || !console.terminal) {
-    console.info("nothing is deleted without --yes");
-    return false;
-  }
-  const prompt = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    return /^y(es)?$/i.test(
-      await prompt.question("Delete these networks, except those that are kept? [y/N] ", { signal: signals.command }),
-    );
-  } finally {
-    prompt.close();
-  }
+async function confirmDeletion(session: Session): Promise<boolean> {
+  const answer = await confirm("Delete these networks, except those that are kept?", session);
+  if (answer === undefined) session.console.info("nothing is deleted without --yes");
+  return answer === true;
 }

@@ -19,20 +19,31 @@ export function packageFolder(start: string): string {
   return start;
 }
 
+/** The Pulumi projects, with their folders in a checkout and in a project that has Orrery installed as a package. */
+const projects = {
+  orrery: { description: "Stacks of Orrery", checkout: ".", installed: "stacks", program: "orrery/program" },
+  "orrery-eks": {
+    description: "EKS clusters",
+    checkout: "eks",
+    installed: "stacks/eks",
+    program: "orrery/eks-program",
+  },
+} as const;
+
 /**
- * The Pulumi project files for an installed package. They live in `stacks/`, because the project folder may hold the
+ * Returns the Pulumi project files for an installed package. They live below `stacks/`, because the project folder may hold the
  * user's own Pulumi project. The package.json makes the program an ES module regardless of the user's settings.
  */
-const pulumiFiles = {
+const pulumiFiles = (name: keyof typeof projects) => ({
   "Pulumi.yaml": stringify({
-    name: "orrery",
-    description: "Stacks of Orrery; written by `npx orrery`",
+    name,
+    description: `${projects[name].description}; written by \`npx orrery\``,
     main: "main.js",
     runtime: { name: "nodejs", options: { typescript: false } },
   }),
-  "main.js": 'export * from "orrery/program";\n',
+  "main.js": `export * from "${projects[name].program}";\n`,
   "package.json": `${JSON.stringify({ type: "module", private: true })}\n`,
-};
+});
 
 /**
  * Checks that stack settings can be written, so that a slow command fails before it does its work.
@@ -46,11 +57,11 @@ export const requireWritableProject = (): Promise<void> =>
  * Returns the folder that contains Pulumi.yaml. If Orrery is installed as a package, the folder and its files are
  * created as needed.
  */
-export async function pulumiFolder(): Promise<string> {
-  if (!isInstalled) return projectFolder;
-  const folder = join(projectFolder, "stacks");
+export async function pulumiFolder(project: keyof typeof projects = "orrery"): Promise<string> {
+  if (!isInstalled) return join(projectFolder, projects[project].checkout);
+  const folder = join(projectFolder, projects[project].installed);
   await mkdir(folder, { recursive: true });
-  for (const [name, text] of Object.entries(pulumiFiles)) {
+  for (const [name, text] of Object.entries(pulumiFiles(project))) {
     const file = join(folder, name);
     const current = existsSync(file) ? await readFile(file, "utf8") : undefined;
     if (current !== text) await writeFile(file, text);

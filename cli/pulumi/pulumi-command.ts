@@ -13,6 +13,8 @@ export interface PulumiSettings {
   readonly env: Readonly<Record<string, string>>;
   /** A short description of the Kubernetes plugin. */
   readonly pluginText: string;
+  /** The folder of the Pulumi project, if it is not the project of the experiments. */
+  readonly folder?: string;
 }
 
 /** Thrown when a pulumi command fails. */
@@ -44,17 +46,17 @@ interface PulumiOptions {
  * @throws PulumiFailure if the command fails
  */
 export async function runPulumi(
-  { env }: Pick<PulumiSettings, "env">,
+  settings: Pick<PulumiSettings, "env" | "folder">,
   args: readonly string[],
   { onEvent, ...options }: PulumiOptions = {},
 ): Promise<string> {
-  if (onEvent === undefined) return await spawnPulumi(env, args, options);
+  if (onEvent === undefined) return await spawnPulumi(settings, args, options);
   const folder = await mkdtemp(join(tmpdir(), "orrery-pulumi-"));
   const file = join(folder, "events");
   const ended = new AbortController();
   const reading = readEvents(file, onEvent, ended.signal);
   try {
-    return await spawnPulumi(env, [...args, "--event-log", file], options);
+    return await spawnPulumi(settings, [...args, "--event-log", file], options);
   } finally {
     ended.abort();
     await reading;
@@ -63,14 +65,14 @@ export async function runPulumi(
 }
 
 async function spawnPulumi(
-  env: PulumiSettings["env"],
+  { env, folder }: Pick<PulumiSettings, "env" | "folder">,
   args: readonly string[],
   { signal, input = "" }: PulumiOptions,
 ): Promise<string> {
   // Ignore SIGHUP: closing the terminal would kill pulumi and leave its state locked. It receives SIGINT instead, as
   // for other interrupts.
   const child = spawn("sh", ["-c", 'trap "" HUP; exec pulumi "$@"', "pulumi", ...args, "--non-interactive"], {
-    cwd: await pulumiFolder(),
+    cwd: folder ?? (await pulumiFolder()),
     env: { ...process.env, ...env, PULUMI_DEBUG_COMMANDS: "true" }, // Debug commands must be enabled for `--event-log`.
   });
   const interrupt = () => child.kill("SIGINT");

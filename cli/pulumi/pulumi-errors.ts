@@ -29,7 +29,7 @@ function parseFileError(text: string): Error | undefined {
 }
 
 /** Pulumi warns about a plugin on PATH, assuming a development build. Orrery always provides the plugin that way. */
-const pluginWarning = /^.*warning: using pulumi-resource-kubernetes from \$PATH.*\n/gm;
+const pluginWarning = /^.*warning: using pulumi-resource-\S+ from \$PATH.*\n/gm;
 
 /**
  * Extracts the relevant part of pulumi's output after a failure: the diagnostics, the errors below a preview's plan, or

@@ -60,6 +60,7 @@
       subnetIds: [network-control-a-id, network-control-b-id]
 - orrery:eks:EksCluster$aws:eks/addon:Addon::cluster-vpc-cni:
     addonName: vpc-cni
+    addonVersion: v1.35.0-eksbuild.1
     clusterName: orrery
     configurationValues: '{"enableNetworkPolicy":"true"}'
     resolveConflictsOnCreate: OVERWRITE
@@ -73,12 +74,10 @@
     blockDeviceMappings: [{deviceName: /dev/xvda, ebs: {deleteOnTermination: "true", encrypted: "true", volumeSize: 50, volumeType: gp3}}]
     metadataOptions: {httpPutResponseHopLimit: 1, httpTokens: required}
     tagSpecifications:
-      - resourceType: instance
-        tags: {app.kubernetes.io/managed-by: orrery, orrery.dev/cluster: orrery, orrery.dev/owner: sample, orrery.dev/ttl: 8h}
-      - resourceType: volume
-        tags: {app.kubernetes.io/managed-by: orrery, orrery.dev/cluster: orrery, orrery.dev/owner: sample, orrery.dev/ttl: 8h}
+      - {resourceType: instance, tags: {app.kubernetes.io/managed-by: orrery, orrery.dev/cluster: orrery, orrery.dev/owner: sample}}
+      - {resourceType: volume, tags: {app.kubernetes.io/managed-by: orrery, orrery.dev/cluster: orrery, orrery.dev/owner: sample}}
       - resourceType: network-interface
-        tags: {app.kubernetes.io/managed-by: orrery, orrery.dev/cluster: orrery, orrery.dev/owner: sample, orrery.dev/ttl: 8h}
+        tags: {app.kubernetes.io/managed-by: orrery, orrery.dev/cluster: orrery, orrery.dev/owner: sample}
 - orrery:eks:EksCluster$aws:eks/nodeGroup:NodeGroup::cluster-nodes:
     amiType: AL2023_x86_64_STANDARD
     clusterName: orrery
@@ -87,14 +86,26 @@
     nodeRoleArn: arn:aws:sample:aws:iam/role:Role
     scalingConfig: {desiredSize: 3, maxSize: 3, minSize: 3}
     subnetIds: [network-private-a-id, network-private-b-id]
-- orrery:eks:EksCluster$aws:eks/addon:Addon::cluster-coredns: {addonName: coredns, clusterName: orrery, resolveConflictsOnCreate: OVERWRITE, resolveConflictsOnUpdate: OVERWRITE}
-- orrery:eks:EksCluster$aws:eks/addon:Addon::cluster-kube-proxy: {addonName: kube-proxy, clusterName: orrery, resolveConflictsOnCreate: OVERWRITE, resolveConflictsOnUpdate: OVERWRITE}
+    version: "1.35"
+- orrery:eks:EksCluster$aws:eks/addon:Addon::cluster-coredns:
+    addonName: coredns
+    addonVersion: v1.35.0-eksbuild.1
+    clusterName: orrery
+    resolveConflictsOnCreate: OVERWRITE
+    resolveConflictsOnUpdate: OVERWRITE
+- orrery:eks:EksCluster$aws:eks/addon:Addon::cluster-kube-proxy:
+    addonName: kube-proxy
+    addonVersion: v1.35.0-eksbuild.1
+    clusterName: orrery
+    resolveConflictsOnCreate: OVERWRITE
+    resolveConflictsOnUpdate: OVERWRITE
 - orrery:eks:EksCluster$aws:iam/openIdConnectProvider:OpenIdConnectProvider::cluster-oidc: {clientIdLists: [sts.amazonaws.com], url: https://oidc.sample.eks.amazonaws.com/id/SAMPLE}
 - orrery:eks:EksCluster$aws:iam/role:Role::cluster-volumes-role:
     assumeRolePolicy: '{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"sts:AssumeRoleWithWebIdentity","Principal":{"Federated":"arn:aws:sample:aws:iam/openIdConnectProvider:OpenIdConnectProvider"},"Condition":{"StringEquals":{"oidc.sample.eks.amazonaws.com/id/SAMPLE:sub":"system:serviceaccount:kube-system:ebs-csi-controller-sa","oidc.sample.eks.amazonaws.com/id/SAMPLE:aud":"sts.amazonaws.com"}}}]}'
 - orrery:eks:EksCluster$aws:iam/rolePolicyAttachment:RolePolicyAttachment::cluster-volumes-policy: {policyArn: arn:aws:iam::aws:policy/service-role/AmazonEBSCSIDriverPolicy}
 - orrery:eks:EksCluster$aws:eks/addon:Addon::cluster-aws-ebs-csi-driver:
     addonName: aws-ebs-csi-driver
+    addonVersion: v1.35.0-eksbuild.1
     clusterName: orrery
     resolveConflictsOnCreate: OVERWRITE
     resolveConflictsOnUpdate: OVERWRITE

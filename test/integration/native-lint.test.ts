@@ -6,6 +6,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { run } from "../../toolchain/exec.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { lintNative } from "../support/native-lint.ts";
+import { pythonPrograms } from "../support/python.ts";
 
 /** The Rust and Go files of release 20dcbb3, which predate the lint check. No file is ever added to this list. */
 const exempt = readFileSync("test/integration/native-lint-exempt.txt", "utf8").trim().split("\n");
@@ -14,6 +15,15 @@ test("new Rust and Go files pass clippy, rustfmt, go vet and gofmt", async () =>
   const targets = join(OrreryHome.fromEnvironment().cache, "cargo");
   const findings = await lintNative({ root: resolve("."), exempt: new Set(exempt), targets });
   expect(findings.map(({ file, tool, message }) => `${file}: ${tool}: ${message}`)).toEqual([]);
+});
+
+test("Python files pass ruff", async () => {
+  const ruff = join(await pythonPrograms(["ruff==0.17.8"]), "ruff");
+  const options = ["--no-cache", "--line-length", "120", "--target-version", "py311"];
+  // These programs of test networks predate the check.
+  const folders = ["test", "--exclude", "test/e2e,test/releases"];
+  await run(ruff, ["check", ...options, "--select", "E,F,I,B,ANN,UP", "--ignore", "ANN401", ...folders]);
+  expect(await run(ruff, ["format", "--check", ...options, ...folders])).toMatch(/already formatted/);
 });
 
 test("the exempt list does not grow and contains no deleted files", () => {

@@ -49,7 +49,8 @@ export async function chooseTarget(options: CommonOptions, needsCluster = true) 
   const missing = needsCluster ? (module.missing?.(settings) ?? []) : [];
   const problems = [...settingsProblems(name, module, settings), ...missing];
   if (problems.length > 0) throw new InputError(problems);
-  return { name, module, settings, config: configOf(name, settings) };
+  // Images that the target supplied are not stored, because they would then override newer ones.
+  return { name, module, settings, config: configOf(name, { ...settings, images: options.image ?? {} }) };
 }
 
 /**

@@ -4,6 +4,7 @@ import { delimiter, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { requireNoVolumes } from "../../../eks/aws.ts";
 import { eksModule } from "../../../eks/connection.ts";
+import { refuseWhileVolumesExist } from "../../../eks/deletion-guard.ts";
 import { EnvironmentError } from "../../../schema/errors.ts";
 import { loadExperiment } from "../../../schema/load.ts";
 import type { TargetSettings } from "../../../targets/module.ts";
@@ -58,7 +59,7 @@ describe("the eks target fails early with a clear error", () => {
       "cluster-active",
       /AWS rejected the credentials: .*InvalidClientTokenId/,
     ],
-    ["a missing cluster", "identity", "cluster-none", /no EKS cluster orrery in eu-west-1.*pulumi -C eks preview/s],
+    ["a missing cluster", "identity", "cluster-none", /cluster orrery in eu-west-1 does not exist.*orrery eks up/s],
     ["a cluster that is not ready", "identity", "cluster-creating", /is CREATING.*ACTIVE/s],
   ])("reports %s", async (_, identity, cluster, message) => {
     const calls = await fakeAws(identity, cluster);
@@ -100,7 +101,7 @@ describe("the eks target fails early with a clear error", () => {
   });
 });
 
-test("finds a cluster only if it is ACTIVE, and writes a separate kubeconfig for it", async () => {
+test("finds an ACTIVE cluster but not one that is being created, and writes a separate kubeconfig for it", async () => {
   const calls = await fakeAws("identity", "cluster-active");
   const found = await eksModule.find(settings);
   const kubeconfig = join(OrreryHome.fromEnvironment().root, "eks/eu-west-1/orrery/kubeconfig");
@@ -110,6 +111,49 @@ test("finds a cluster only if it is ACTIVE, and writes a separate kubeconfig for
   );
   await fakeAws("identity", "cluster-creating");
   expect(await eksModule.find(settings)).toBeUndefined();
+});
+
+describe("the status of a cluster", () => {
+  const clusterCheck = async () => (await eksModule.preflight(settings)).find(({ name }) => name === "cluster");
+
+  test("UPDATING is usable", async () => {
+    await fakeAws("identity", "cluster-updating");
+    expect(await eksModule.find(settings)).toMatchObject({ context: "eks-orrery" });
+    expect(await clusterCheck()).toMatchObject({ status: "ok" });
+  });
+
+  test("FAILED is an error, because the cluster may still hold networks", async () => {
+    await fakeAws("identity", "cluster-failed");
+    await expect(eksModule.find(settings)).rejects.toThrow(/is FAILED.*describe-cluster/s);
+  });
+
+  test("CREATING makes doctor advise to wait, not to create a cluster", async () => {
+    await fakeAws("identity", "cluster-creating");
+    expect(await clusterCheck()).toMatchObject({ status: "fail", fix: "Wait until it is ACTIVE." });
+  });
+});
+
+test("every AWS call names the region", async () => {
+  const calls = await fakeAws("identity", "cluster-none");
+  await eksModule.find(settings);
+  await eksModule.preflight(settings);
+  expect((await calls()).filter((call) => !call.includes("--region eu-west-1"))).toEqual([]);
+});
+
+test.each([
+  [{ region: "eu-west" }, '"eu-west" is not an AWS region, such as eu-west-1.'],
+  [{ region: "eu-west-1", cluster: "../other" }, '"../other" is not the name of an EKS cluster.'],
+])("the options %o are rejected without calling AWS", (options, rule) => {
+  expect(settingsProblems("eks", eksModule, { images: {}, options })).toMatchObject([{ rule }]);
+});
+
+test("the deletion hook checks the cluster and the region of the deleted add-on", async () => {
+  const pattern = "ec2 describe-volumes --region us-east-2 --filters Name=tag:orrery.dev/cluster,Values=old *";
+  await fakeTool(folder, "aws", [{ pattern, answers: [{ code: 0, stdout: '["vol-1"]', stderr: "" }] }]);
+  const oldOutputs = { arn: "arn:aws:eks:us-east-2:123456789012:addon/old/aws-ebs-csi-driver/1" };
+  await expect(refuseWhileVolumesExist({ urn: "", id: "", name: "driver", type: "", oldOutputs })).rejects.toThrow(
+    "The cluster old still has volumes",
+  );
 });
 
 test("refuses to delete a cluster that still has volumes of experiments", async () => {

@@ -33,7 +33,7 @@ describe("the table of suites", () => {
   test("names only folders and files that exist", () => {
     const patterns = new Set(suiteNames.flatMap((name) => [...suiteOf(name).covers, ...suiteOf(name).include]));
     const matches = (pattern: string) =>
-      files.some((file) => matchesGlob(file, pattern) || matchesGlob(file, `${pattern}/**`));
+      existsSync(pattern) || files.some((file) => matchesGlob(file, pattern) || matchesGlob(file, `${pattern}/**`));
     expect([...patterns].filter((pattern) => !matches(pattern))).toEqual([]);
   });
 
@@ -118,6 +118,16 @@ describe("test:changed", () => {
     for (const name of ["edited", "untracked"]) await writeFile(join(cwd, name), "new");
     expect((await changedFiles(undefined, cwd)).sort()).toEqual(["after", "before", "edited", "untracked"]);
     expect((await changedFiles("HEAD", cwd)).sort()).toEqual(["edited", "untracked"]);
+
+    await writeFile(join(cwd, "package.json"), '{\n  "@pulumi/aws": "7.49.0"\n}\n');
+    await git("add", "package.json");
+    const changed = await changedFiles("HEAD", cwd);
+    expect([
+      ...selectTests(
+        changed.filter((file) => file.includes("pulumi")),
+        files,
+      ).keys(),
+    ]).toContain("eks");
   });
 });
 

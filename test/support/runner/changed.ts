@@ -6,6 +6,7 @@ import { isModule, References } from "./references.ts";
 
 /**
  * Lists the files that differ from the point where HEAD branched off a commit, including uncommitted and untracked files.
+ * A dependency whose version changed is listed as `node_modules/<name>`.
  *
  * @param since Default: `origin/main`, or `main` in a repository without that remote branch
  */
@@ -15,7 +16,9 @@ export async function changedFiles(since: string | undefined, cwd = "."): Promis
   const base = (await git("merge-base", "HEAD", since ?? (hasRemote ? "origin/main" : "main"))).trim();
   const tracked = await git("diff", "--name-only", "--no-renames", "-z", base);
   const untracked = await git("ls-files", "--others", "--exclude-standard", "-z");
-  return `${tracked}${untracked}`.split("\0").filter((file) => file !== "");
+  const versions = (await git("diff", "--unified=0", base, "--", "package.json")).matchAll(/^\+\s*"([^"]+)": "\d/gm);
+  const dependencies = [...versions].map(([, name]) => `node_modules/${name}`);
+  return [...`${tracked}${untracked}`.split("\0").filter((file) => file !== ""), ...dependencies];
 }
 
 /** Lists the tracked and untracked files of the project. */

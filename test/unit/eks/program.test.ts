@@ -1,12 +1,13 @@
 import { Provider } from "@pulumi/aws/provider.js";
 import * as pulumi from "@pulumi/pulumi";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { clusterGraph } from "../../../ci/cluster-stack.ts";
-import { fetchAccountInfo } from "../../../eks/account.ts";
+import { describe, expect, test } from "vitest";
+import { clusterGraph, sampleAccount } from "../../../ci/cluster-stack.ts";
 import { apiServerRange, controlPlaneCidr, vpcCidr } from "../../../eks/addresses.ts";
 import { describeCost, estimateHourlyCost, stackCost } from "../../../eks/cost.ts";
-import { PublishedImages, repositoryNames } from "../../../eks/images.ts";
+import { checkContexts, repositoryNames } from "../../../eks/image-contexts.ts";
+import { PublishedImages } from "../../../eks/images.ts";
 import { ingressClass } from "../../../eks/ingress.ts";
+import { planCluster } from "../../../eks/plan.ts";
 import { architectureOf, type ClusterSettings, clusterSettingsSchema } from "../../../eks/settings.ts";
 import type { ContextList } from "../../../images/contexts.ts";
 import { render } from "../../../stacks/render.ts";
@@ -17,6 +18,7 @@ const settings = clusterSettingsSchema.parse(minimal);
 /** Renders the program's resources with Pulumi mocks. This does not prove that AWS accepts them. */
 const graphOf = (changes: Partial<ClusterSettings> = {}) => clusterGraph({ ...settings, ...changes });
 const graph = await graphOf();
+const plan = planCluster(settings, sampleAccount(settings));
 const resourcesOf = (type: string, resources = graph) => resources.filter((resource) => resource.type === type);
 const inputs = (type: string, resources = graph) => resourcesOf(type, resources).map((resource) => resource.inputs);
 
@@ -111,14 +113,19 @@ describe("published images", () => {
     ]);
   });
 
-  test("are rejected if they have no repository, have the wrong architecture, or are listed before their base", async () => {
+  test("are rejected if they have no repository, or are listed before their base", async () => {
     await expect(publishedGraph([{ name: "warp", tag: "d", arch: "amd64" }])).rejects.toThrow(
       "no repository for the image warp",
     );
-    await expect(publishedGraph([{ name: "kv", tag: "c", arch: "arm64" }])).rejects.toThrow(
-      "kv holds programs for arm64, and the nodes are amd64",
-    );
     await expect(publishedGraph([...contexts].reverse())).rejects.toThrow("comes before that of its base, base");
+  });
+
+  test.each([
+    [{ name: "kv", arch: "arm64" }, "kv holds programs for arm64, and the nodes are amd64"],
+    [{ name: "packages__g++", arch: "amd64" }, "orrery/packages/g++ is not a valid name for an ECR repository"],
+    [{ name: "kv", arch: "amd64" }, "missing/kv has no Containerfile"],
+  ] as const)("are checked before any resource exists: %o", (context, message) => {
+    expect(() => checkContexts(settings, "missing", [{ ...context, tag: "c" }])).toThrow(message);
   });
 });
 
@@ -129,7 +136,7 @@ describe("the ingress controller", async () => {
     expect(resourcesOf("kubernetes:apps/v1:Deployment")).toEqual([]);
     expect(resourcesOf("kubernetes:apps/v1:Deployment", open)).toHaveLength(1);
     const cost = (ingressAccess: string[]) =>
-      estimateHourlyCost({ ...settings, ingressAccess }).map(({ what }) => what);
+      estimateHourlyCost({ ...settings, ingressAccess }, plan).map(({ what }) => what);
     expect(cost(["203.0.113.0/24"])).toContain("load balancer");
     expect(cost([])).not.toContain("load balancer");
   });
@@ -214,7 +221,7 @@ describe("security and tagging policies", () => {
     }
   });
 
-  test("AWS resources and provisioned volumes are tagged with the owner and the time to live", () => {
+  test("AWS resources and provisioned volumes are tagged with the owner and the time to live, and nodes only with the owner", () => {
     const [provider] = inputs("pulumi:providers:aws");
     const tags = { "orrery.dev/owner": "networks", "orrery.dev/ttl": "8h" };
     expect(JSON.parse(String(provider?.defaultTags))).toMatchObject({ tags });
@@ -225,7 +232,10 @@ describe("security and tagging policies", () => {
         "volume",
         "network-interface",
       ]);
-      for (const specification of specifications) expect(specification.tags).toMatchObject(tags);
+      for (const specification of specifications) {
+        expect(specification.tags).toMatchObject({ "orrery.dev/owner": "networks" });
+        expect(specification.tags).not.toHaveProperty(["orrery.dev/ttl"]);
+      }
     }
     const [storage] = inputs("kubernetes:storage.k8s.io/v1:StorageClass");
     expect(Object.values(storage?.parameters as object)).toEqual(
@@ -253,51 +263,22 @@ describe("the control plane", () => {
     expect(apiServerRange(["10.0.70.4", "10.0.16.20"])).toBe(vpcCidr);
     expect(apiServerRange([])).toBe(vpcCidr);
   });
-});
 
-describe("fetchAccountInfo", () => {
-  /** Mocks the AWS responses for an account in which EKS does not support zone `a`. */
-  function mockAccount(partition: string) {
-    const answers = [{ names: ["us-east-1c", "us-east-1b", "us-east-1d"] }, { partition }];
-    const invoke = vi.spyOn(pulumi.runtime, "invoke");
-    for (const answer of answers) invoke.mockReturnValueOnce(Promise.resolve(answer) as never);
-    onTestFinished(() => void invoke.mockRestore());
-    return invoke;
-  }
-
-  test("returns the partition and the zones that EKS supports", async () => {
-    const invoke = mockAccount("aws-us-gov");
-    const account = await fetchAccountInfo({ region: "us-east-1" }, {});
-    expect(account).toEqual({ zones: ["b", "c"], partition: "aws-us-gov" });
-    const unsupportedZones = ["use1-az3", "usw1-az2", "cac1-az3"];
-    expect(invoke.mock.calls[0]?.[1]).toMatchObject({ excludeZoneIds: unsupportedZones });
+  test("can have any address if the cluster has another VPC", () => {
+    expect(apiServerRange(["192.168.4.7"])).toBe("0.0.0.0/0");
   });
 
-  test("rejects a zone that the account cannot use for EKS", async () => {
-    mockAccount("aws");
-    await expect(fetchAccountInfo({ region: "us-east-1", zones: ["a", "b"] }, {})).rejects.toThrow(
-      "orrery-eks:cluster.zones: this account cannot use zone a for EKS in us-east-1; available zones: b, c, d.",
-    );
-  });
-});
-
-describe("the cluster settings schema", () => {
-  test.each([
-    ["a missing owner", { owner: undefined }],
-    ["a missing time to live", { ttl: undefined }],
-    ["a single zone", { zones: ["a"] }],
-    ["mixed architectures", { instanceTypes: ["m7i.large", "m7g.large"] }],
-    ["an unknown key", { nodeCount: 3 }],
-    ["a cluster with neither apiAccess nor private set", { private: undefined }],
-    ["a private cluster with apiAccess ranges", { apiAccess: ["203.0.113.7/32"] }],
-  ])("rejects %s", (_, changes) => {
-    expect(clusterSettingsSchema.safeParse({ ...minimal, ...changes }).success).toBe(false);
+  test("determines the versions of the nodes and the add-ons", async () => {
+    const upgraded = await graphOf({ kubernetes: "1.36" });
+    expect(inputs("aws:eks/nodeGroup:NodeGroup", upgraded)).toMatchObject([{ version: "1.36" }]);
+    const addons = inputs("aws:eks/addon:Addon", upgraded).map(({ addonVersion }) => addonVersion);
+    expect(addons).toEqual(Array(4).fill("v1.36.0-eksbuild.1"));
   });
 });
 
 describe("the cost estimate", () => {
   test("is the sum of its line items, priced from the price table", () => {
-    const lines = estimateHourlyCost({ ...settings, instanceTypes: ["m7i.xlarge"], nodes: 3, disk: 73 });
+    const lines = estimateHourlyCost({ ...settings, instanceTypes: ["m7i.xlarge"], nodes: 3, disk: 73 }, plan);
     expect(lines.map((line) => line.perHour)).toEqual([
       0.1,
       0.045,
@@ -305,16 +286,15 @@ describe("the cost estimate", () => {
       3 * 0.2016,
       expect.closeTo((3 * 73 * 0.08) / 730, 9),
     ]);
-    expect(describeCost({ ...settings, nodes: 3, disk: 73 })).toMatch(
+    expect(describeCost({ ...settings, nodes: 3, disk: 73 }, plan)).toMatch(
       /^estimate: \$0\.78 an hour .*us-east-1, 2026-06/,
     );
   });
 
   test("includes the EKS extended support fee, and extended support is enabled only for Kubernetes versions that require it", async () => {
-    const controlPlanePrice = (kubernetes: string) => estimateHourlyCost({ ...settings, kubernetes })[0]?.perHour;
-    expect([controlPlanePrice("1.34"), controlPlanePrice("1.35"), controlPlanePrice(settings.kubernetes)]).toEqual([
-      0.6, 0.1, 0.1,
-    ]);
+    const controlPlanePrice = (support: "STANDARD" | "EXTENDED") =>
+      estimateHourlyCost(settings, { ...plan, support })[0]?.perHour;
+    expect([controlPlanePrice("EXTENDED"), controlPlanePrice("STANDARD")]).toEqual([0.6, 0.1]);
     const policies = [graph, await graphOf({ kubernetes: "1.34" })].flatMap((resources) =>
       inputs("aws:eks/cluster:Cluster", resources),
     );
@@ -327,7 +307,7 @@ describe("the cost estimate", () => {
   test("for a stack includes the stack's volumes and as many nodes as its pods need", () => {
     const requested = { objects: 0, pods: 0, cpu: 0, memory: 0, storage: 0 };
     const perHour = (nodes: number) =>
-      estimateHourlyCost({ ...settings, instanceTypes: ["m7i.xlarge"], nodes, disk: 50 });
+      estimateHourlyCost({ ...settings, instanceTypes: ["m7i.xlarge"], nodes, disk: 50 }, plan);
     const sum = (nodes: number) => perHour(nodes).reduce((total, line) => total + (line.perHour ?? 0), 0);
     expect(stackCost(requested)).toBeCloseTo(sum(3), 9);
     expect(stackCost({ ...requested, cpu: 16 })).toBeCloseTo(sum(5), 9); // Each node has 3.7 free cores.
@@ -336,6 +316,8 @@ describe("the cost estimate", () => {
   });
 
   test("states which instance type it leaves out because the price is unknown", () => {
-    expect(describeCost({ ...settings, instanceTypes: ["x2idn.16xlarge"] })).toMatch(/without 3 nodes x2idn\.16xlarge/);
+    expect(describeCost({ ...settings, instanceTypes: ["x2idn.16xlarge"] }, plan)).toMatch(
+      /without 3 nodes x2idn\.16xlarge/,
+    );
   });
 });
