@@ -42,3 +42,8 @@ test("removes AWS_PROFILE from the kubeconfig in the state, so that each user's 
   const text = withoutProfile(JSON.stringify({ users: [{ name: "a", user: { exec } }] }));
   expect(parse(text)).toEqual({ users: [{ name: "a", user: { exec: { command: "aws", args: exec.args } } }] });
 });
+
+test("accepts the kubeconfig that the AWS CLI writes without a profile", () => {
+  const config = { users: [{ name: "a", user: { exec: { command: "aws" } } }] };
+  expect(parse(withoutProfile(JSON.stringify(config)))).toEqual(config);
+});
