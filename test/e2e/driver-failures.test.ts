@@ -23,6 +23,7 @@ export const connect = async ({ host, port }) => ({
       globalThis.hasThrown = true;
       setTimeout(() => { throw new Error("the role could not be parsed"); }, 10);
     }
+    await (await fetch("http://" + host + ":" + port + "/")).text();
     return /^member-0/.test(host) ? "leader" : "follower";
   },
 });
