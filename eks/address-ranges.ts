@@ -10,12 +10,14 @@ interface AddressRange {
 const addressCount = 2 ** 32;
 /** The ranges that are never the source of a connection from the internet. */
 const nonPublicRanges = [
+  "0.0.0.0/8",
   "10.0.0.0/8",
   "100.64.0.0/10",
   "127.0.0.0/8",
   "169.254.0.0/16",
   "172.16.0.0/12",
   "192.168.0.0/16",
+  "224.0.0.0/3",
 ];
 
 const formatAddress = (address: number): string => [24, 16, 8, 0].map((bits) => (address >>> bits) & 255).join(".");

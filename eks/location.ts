@@ -17,7 +17,9 @@ export interface EksLocation {
 }
 
 const kubeconfigSchema = z.looseObject({
-  users: z.array(z.looseObject({ user: z.looseObject({ exec: z.looseObject({ env: z.unknown().optional() }).optional() }) })),
+  users: z.array(
+    z.looseObject({ user: z.looseObject({ exec: z.looseObject({ env: z.unknown().optional() }).optional() }) }),
+  ),
 });
 
 /**

@@ -10,6 +10,12 @@ export const defaultClusterName = "orrery";
 
 export const regionSchema = z.string().regex(/^[a-z]{2,4}(-[a-z]+)+-\d$/, "is not an AWS region, such as eu-west-1");
 
+const wholeNumber = (min: number, max: number, unit: string) =>
+  z
+    .int({ error: `must be a whole number of ${unit} from ${min} to ${max}` })
+    .min(min)
+    .max(max);
+
 const hasNoDuplicates = (values: readonly string[]): boolean => new Set(values).size === values.length;
 
 /** The settings of an EKS cluster, which are the `orrery-eks:cluster` object in the stack configuration. */
@@ -47,9 +53,9 @@ export const clusterSettingsSchema = z
       .max(20)
       .refine(hasNoDuplicates, "lists a type twice")
       .default(["m7i.xlarge"]),
-    nodes: z.int().min(1).max(100).default(3),
+    nodes: wholeNumber(1, 100, "nodes").default(3),
     /** The size of each node's encrypted disk, in GiB. */
-    disk: z.int().min(20).max(1000).default(50),
+    disk: wholeNumber(20, 1000, "GiB").default(50),
     /** The person or team responsible for the cost. Every resource is tagged with this value. */
     owner: z
       .string()
@@ -65,7 +71,12 @@ export const clusterSettingsSchema = z
       .regex(/^\d+[hd]$/, "is not a time to live, e.g. 8h or 2d"),
     /** The address ranges that may reach the API server. They must include the machine that creates the cluster. */
     apiAccess: z
-      .array(rangeSchema.refine(isPublicRange, "is a private range, but EKS needs the public address of your network"))
+      .array(
+        rangeSchema.refine(isPublicRange, {
+          error: ({ input }) =>
+            `"${input}" is a private or reserved range, but EKS needs the public address of your network`,
+        }),
+      )
       .max(40)
       .refine((ranges) => !admitsInternet(ranges), "opens the API server to the whole internet")
       .default([]),
@@ -73,7 +84,7 @@ export const clusterSettingsSchema = z
      * If true, the API server is reachable only inside the VPC, so the cluster must be created and used from a machine
      * in the VPC.
      */
-    private: z.boolean().default(false),
+    private: z.boolean({ error: "must be true or false" }).default(false),
     /**
      * The address ranges that may reach web apps through an ingress controller. If the list is empty, no controller is
      * deployed.
@@ -87,13 +98,17 @@ export const clusterSettingsSchema = z
   })
   .refine(({ instanceTypes }) => new Set(instanceTypes.map(architectureOf)).size <= 1, {
     path: ["instanceTypes"],
-    error: "mixes processor architectures",
+    error: "mixes processor architectures; types with a g after the generation, such as m7g, are arm64",
   })
   .refine(({ owner, ingressAccess }) => ingressAccess.length === 0 || !owner.includes("="), {
     path: ["owner"],
     error: 'must not contain "=", which separates keys and values in the tags of the load balancer',
   })
-  .refine(({ apiAccess, private: isPrivate }) => isPrivate === (apiAccess.length === 0), {
+  .refine(({ apiAccess, private: isPrivate }) => !isPrivate || apiAccess.length === 0, {
+    path: ["apiAccess"],
+    error: "must be empty if private is set; remove one of the two",
+  })
+  .refine(({ apiAccess, private: isPrivate }) => isPrivate || apiAccess.length > 0, {
     // Without this check, an unreachable API server would fail the deployment only after billable resources exist.
     path: ["apiAccess"],
     error:
@@ -109,7 +124,10 @@ export type ClusterSettings = z.output<typeof clusterSettingsSchema>;
  */
 export function parseClusterSettings(written: unknown): ClusterSettings {
   const parsed = clusterSettingsSchema.safeParse(written, {
-    error: ({ input }) => (input === undefined ? "is required" : undefined),
+    error: (issue) => {
+      if (issue.code !== "unrecognized_keys") return issue.input === undefined ? "is required" : undefined;
+      return `has no setting ${issue.keys.join(", ")}; it has ${Object.keys(clusterSettingsSchema.shape).join(", ")}`;
+    },
   });
   if (parsed.success) return parsed.data;
   throw new InputError(

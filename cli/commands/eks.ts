@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError } from "commander";
+import { fileInputError } from "../../schema/errors.ts";
 import type { EksOptions } from "../eks/approval.ts";
 import { openSession, setOption } from "../terminal/session.ts";
 
@@ -26,7 +27,11 @@ const up = subcommand("up", "show the changes and the hourly cost, then create o
   .option("--region <region>", "AWS region, such as eu-west-1")
   .option("--owner <name>", "person or team that pays, as a tag on the resources")
   .option("--ttl <time>", "planned lifetime, such as 8h, as a tag; nothing is deleted automatically")
-  .option("--api-access <ranges>", "address ranges that may reach the API server, separated by commas")
+  .option(
+    "--api-access <ranges>",
+    "address ranges that may reach the API server, separated by commas (repeatable)",
+    (ranges, earlier?: string) => (earlier === undefined ? ranges : `${earlier},${ranges}`),
+  )
   .option(
     "-s, --set <setting=value>",
     "change another setting, such as nodes=5 or zones=a,b (repeatable)",
@@ -37,6 +42,9 @@ const up = subcommand("up", "show the changes and the hourly cost, then create o
     const named = Object.entries({ region, owner, ttl, apiAccess }).flatMap(([key, value]) =>
       value === undefined ? [] : [[key, value] as const],
     );
+    const [repeated] = named.find(([key]) => key in (options.set ?? {})) ?? [];
+    if (repeated !== undefined)
+      throw fileInputError("--set", `${repeated} is also given by its own option.`, "Give it once.");
     const { eksUp } = await import("../eks/up.ts");
     await eksUp(files, { ...options.set, ...Object.fromEntries(named) }, options, openSession(options));
   });

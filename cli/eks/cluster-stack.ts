@@ -44,7 +44,23 @@ export class ClusterStack {
     await this.#query(["stack", "init", this.name]);
   }
 
-  /** The state is refreshed first, because EKS upgrades a control plane by itself when its support ends. */
+  /**
+   * Reads the control plane into the state, because EKS upgrades it by itself when its support ends. A full refresh
+   * would need the API server, which is unreachable if `apiAccess` is what has to change.
+   */
+  async refreshCluster(): Promise<void> {
+    const args = [
+      "refresh",
+      "--yes",
+      "--skip-preview",
+      "--target",
+      "**$aws:eks/cluster:Cluster::*",
+      "--stack",
+      this.name,
+    ];
+    await runTask(this.#session.console.progress, "read the cluster", () => this.#query(args));
+  }
+
   async preview(): Promise<StackPreview> {
     const changes = { create: [] as string[], update: [] as string[], replace: [] as string[], delete: [] as string[] };
     let cost = "";
@@ -56,13 +72,13 @@ export class ClusterStack {
         changes[op as keyof typeof changes].push(urn.split("::").at(-1) ?? urn);
     };
     await runTask(this.#session.console.progress, `preview stack ${this.name}`, () =>
-      this.#query(["preview", "--refresh", "--stack", this.name], onEvent),
+      this.#query(["preview", "--stack", this.name], onEvent),
     );
     return { changes, cost };
   }
 
   async update(): Promise<z.output<typeof outputsSchema>> {
-    await this.#change(["up", "--refresh"], "up");
+    await this.#change(["up"], "up");
     return outputsSchema.parse(JSON.parse(await this.#query(["stack", "output", "--json", "--stack", this.name])));
   }
 
@@ -87,7 +103,7 @@ export class ClusterStack {
     const onEvent = (event: EngineEvent): void => {
       track(event);
       const { op = "same", urn = "" } = event.resOutputsEvent?.metadata ?? {};
-      if (!console.terminal && op !== "same" && op !== "refresh") console.info(`${op} ${urn.split("::").at(-1)}: done`);
+      if (!console.terminal && op !== "same") console.info(`${op} ${urn.split("::").at(-1)}: done`);
     };
     const command = [...args, "--yes", "--skip-preview", "--stack", this.name];
     await runPulumi(this.#pulumi, command, { signal: signals.command, onEvent }).catch((error: unknown) => {

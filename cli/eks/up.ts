@@ -1,5 +1,6 @@
 import { join, resolve } from "node:path";
 import { imagesOf } from "../../components/images.ts";
+import { containsAll } from "../../eks/address-ranges.ts";
 import { callerIdentity, requireNoVolumes } from "../../eks/aws.ts";
 import { clusterState } from "../../eks/cluster-state.ts";
 import { recordPublishedImages } from "../../eks/published-images.ts";
@@ -12,7 +13,7 @@ import {
 import { hasContexts, readContexts, writeContexts } from "../../images/contexts.ts";
 import { imageSource } from "../../images/source.ts";
 import { type ImageName, isImageName } from "../../images/table.ts";
-import { EnvironmentError, formatNameList } from "../../schema/errors.ts";
+import { EnvironmentError, fileInputError, formatNameList } from "../../schema/errors.ts";
 import type { Changes } from "../../schema/load.ts";
 import { OrreryHome } from "../../toolchain/home.ts";
 import { runTask } from "../../toolchain/progress.ts";
@@ -23,6 +24,9 @@ import type { Session } from "../terminal/session.ts";
 import { type EksOptions, requireApproval } from "./approval.ts";
 import { ClusterStack, type StackPreview } from "./cluster-stack.ts";
 import { changeSettings, SettingsFile } from "./settings-file.ts";
+
+/** The ranges of RFC 5737, which the documentation uses as placeholders. */
+const documentationRanges = ["192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24"];
 
 /**
  * Creates or changes a cluster, and publishes the images of the experiments in `files`. The settings are stored only
@@ -35,7 +39,14 @@ export async function eksUp(files: readonly string[], changes: Changes, options:
   const images = await imagesToPublish(files, session);
   const defaults = images.length > 0 ? { contexts: join(".contexts", options.stack) } : {};
   const written = changeSettings({ ...defaults, ...before }, changes);
+  if (before === undefined && Object.keys(changes).length === 0) {
+    const fix = "Give --region, --owner, --ttl and --api-access, or select another stack with --stack.";
+    throw fileInputError(`stack ${options.stack}`, "it has no settings yet.", fix);
+  }
   const settings = parseClusterSettings(written);
+  const example = settings.apiAccess.find((range) => documentationRanges.some((one) => containsAll(one, [range])));
+  if (example !== undefined)
+    session.console.warn(`${example} is reserved for examples, so no machine can reach the API server from it`);
   const { name, region } = settings;
   const { account } = await callerIdentity(region, session.signals.command);
 
@@ -54,6 +65,7 @@ export async function eksUp(files: readonly string[], changes: Changes, options:
   if (resources === undefined) await stack.create();
   await file.write(written);
   try {
+    if (existing !== undefined) await stack.refreshCluster();
     await approve(await stack.preview(), `cluster ${name} in ${region}, account ${account}`, options, session);
   } catch (error) {
     await file.write(before);

@@ -42,6 +42,7 @@ test.each([
   ["apiAccess", { apiAccess: [] }],
   ["apiAccess", { private: true }],
   ["apiAccess", { apiAccess: ["192.168.1.20/32"] }],
+  ["apiAccess", { apiAccess: ["224.0.0.0/4"] }],
   ["apiAccess", { apiAccess: Array.from({ length: 41 }, (_, host) => `203.0.113.${host}/32`) }],
   ["undefined", { nodeCount: 3 }],
 ])("the setting %s is the only problem of %j", (setting, changes) => {
