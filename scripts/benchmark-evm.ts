@@ -12,7 +12,7 @@ import { checkState, loopbackSpec } from "../test/support/chains/rpc-network.ts"
 import { median } from "../workloads/core/median.ts";
 import { seededRandom } from "../workloads/core/random.ts";
 import { connect } from "../workloads/custom/connector.ts";
-import { EvmLedgerReader } from "../workloads/evm/ledger-reader.ts";
+import { EvmLedgerReader, openMemberCalls } from "../workloads/evm/ledger-reader.ts";
 import { NodeRpc } from "../workloads/evm/rpc.ts";
 import { deadlineIn } from "../workloads/evm/sender.ts";
 
@@ -79,7 +79,8 @@ async function compareSenders(endpoint: Endpoint, credentials: string): Promise<
 }
 
 async function checkTransfers(members: readonly Endpoint[], accounts: readonly string[]): Promise<void> {
-  const ledger = new EvmLedgerReader(accounts, "0x", ({ url }) => url);
+  const reads = openMemberCalls(({ url }) => url);
+  const ledger = new EvmLedgerReader(accounts, "0x", reads.call);
   const node = new NodeRpc(members[0] as Endpoint);
   const before = cpuSeconds();
   let grownAtMs = 0;
@@ -91,7 +92,7 @@ async function checkTransfers(members: readonly Endpoint[], accounts: readonly s
   const seconds = (performance.now() - grownAtMs) / 1000;
   console.log(`reading and judging the state: ${(cpuSeconds() - before).toFixed(1)} CPU s, ${seconds.toFixed(1)} s`);
   for (const { name, state, text } of properties) console.log(`  ${name} ${state}: ${text}`);
-  await Promise.all([ledger.close(), node.close()]);
+  await Promise.all([reads.close(), node.close()]);
 }
 
 const stubs = fork(new URL("benchmark-evm/stubs.ts", import.meta.url));

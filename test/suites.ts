@@ -294,7 +294,7 @@ export const suites = {
     level: "all",
     include: e2e("evm"),
     setup: ["cluster"],
-    covers: ["workloads/evm", "checkers/state", "components/custom/evm-accounts.ts", "examples/{,setup/}geth-clique.*"],
+    covers: ["workloads/evm", "checkers/state", "components/custom/evm-accounts.ts", "examples/{,setup/}geth-*"],
   },
   /** The proof-of-stake example: two containers in each member, one of them built from npm. */
   ethereum: {

@@ -1,5 +1,6 @@
 import type { PercentileName } from "../../schema/objectives/metric-names.ts";
 import { quantiles } from "../../schema/objectives/sample-requirements.ts";
+import { driverQueueCode } from "../../schema/results/driver-queue.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import { scheduleOf } from "../../schema/workload/rate-over-time.ts";
 import type { CompleteRun } from "../measured-run.ts";
@@ -31,6 +32,14 @@ export const saturationCheck: ValidityCheck<CompleteRun> = (run, found) => {
     found.failure(text, tooSlow);
   } else if (offered > 0 && sent / offered < validityThresholds.minOfferedShare) {
     found.failure(`only ${formatRatio(sent / offered)} of the operations due were sent.`, relieve);
+  }
+  const queued = all.reduce((sum, operation) => sum + (operation.errorsByCode[driverQueueCode] ?? 0), 0);
+  if (queued > 0) {
+    const text = `${formatCount(queued)} operations timed out while they waited for one of the driver's connections.`;
+    found.failure(
+      text,
+      "Add workers or lower the rate. Each worker keeps at most 256 submissions in flight at each member.",
+    );
   }
   const late = workers.map((worker) => ({ worker, byMs: sendDelaysMs(worker) }));
   for (const { worker, byMs } of late) checkDriverDelay(worker, byMs, run, found);

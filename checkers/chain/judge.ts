@@ -141,7 +141,9 @@ function blindSpotsOf({ servesState }: MeasuredSystem, namesValidators: boolean,
   return [
     ...(namesValidators ? [] : ["validator participation: `chain.block` has no `signers` or `proposer`"]),
     ...(namesValidators && !hasEvidence ? ["double signing: `chain.block` has no `evidence`"] : []),
-    ...(servesState === undefined ? ["application state: only blocks are compared"] : []),
+    ...(servesState?.hasRequest || servesState?.ledgerOperations.length
+      ? []
+      : ["application state: only blocks are compared"]),
   ];
 }
 

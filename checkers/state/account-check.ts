@@ -1,11 +1,18 @@
 import type { LedgerKey, LedgerReader } from "../../workloads/core/ledger-reader.ts";
-import { type LedgerAccess, LedgerCheck, type LedgerVisit, requireAll, resultsOf } from "./ledger-check.ts";
+import {
+  type LedgerAccess,
+  LedgerCheck,
+  type LedgerVisit,
+  requireAll,
+  requireState,
+  resultsOf,
+} from "./ledger-check.ts";
 import type { Difference } from "./observations.ts";
 
 /** The number of values that a routine visit reads. Successive visits rotate through all of them. */
 const sampledKeys = 16;
 
-const keysOf = {
+export const keysOf = {
   balances: ({ accounts }: LedgerReader): LedgerKey[] =>
     accounts.flatMap((account) => (["balance", "nonce"] as const).map((field) => ({ field, account }))),
   tokens: ({ accounts, token }: LedgerReader): LedgerKey[] => [
@@ -76,6 +83,7 @@ export class AccountCheck extends LedgerCheck {
   async #read({ member, ledger }: LedgerVisit, key: LedgerKey, height: number): Promise<Reading> {
     const expected = ledger.valueAt(key, height);
     const served = await this.access.reader.value(member, key, height);
+    if (!served && served !== expected) await requireState(this.access.reader, member, height);
     return { key, height, expected, served };
   }
 

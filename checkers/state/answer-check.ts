@@ -3,7 +3,7 @@ import type { Endpoint } from "../../schema/run/spec.ts";
 import type { BlockReader } from "../../workloads/core/connector.ts";
 import { normalizeHex } from "../../workloads/core/hex.ts";
 import type { MemberCheck, Visit } from "./member-check.ts";
-import { coversLoad, type StateAnswer, type StateObservations } from "./observations.ts";
+import { coversLoad, hasDifferentValues, type StateAnswer, type StateObservations } from "./observations.ts";
 
 const maxValueLength = 160;
 /** The number of heights below a difference that are read to find the first one. */
@@ -68,21 +68,24 @@ export class AnswerCheck implements MemberCheck {
     });
   }
 
+  /** Returns the answer's first part. */
   async #read({ member, atMs }: Pick<Visit, "member" | "atMs">, height: number): Promise<StateAnswer> {
     const readHash = async () => normalizeHex((await this.#reader.block(member, height)).hash);
     const block = await readHash();
-    const value = shorten(normalizeHex(await this.#reader.state(member, height)));
+    const parts = [await this.#reader.state(member, height)].flat().map((part) => shorten(normalizeHex(part)));
     if ((await readHash()) !== block) throw new Error(`it replaced block ${height} while its state was read`);
-    const answer = { pod: member.pod, height, atMs, block, value };
-    this.#observed.answers.push(answer);
-    this.#answersByHeight.set(height, [...(this.#answersByHeight.get(height) ?? []), answer]);
-    return answer;
+    const answers = parts.flatMap((value, part): StateAnswer[] =>
+      value === "" && part > 0 ? [] : [{ pod: member.pod, height, atMs, block, value, ...(part > 0 && { part }) }],
+    );
+    this.#observed.answers.push(...answers);
+    this.#answersByHeight.set(height, [...(this.#answersByHeight.get(height) ?? []), ...answers]);
+    return answers[0] as StateAnswer;
   }
 
   /** Reads earlier heights from the members that disagree with each other, before they prune that state. */
   async #traceConflict({ height, block, atMs }: StateAnswer): Promise<void> {
     const answers = (this.#answersByHeight.get(height) ?? []).filter((other) => other.block === block);
-    if (new Set(answers.map(({ value }) => value)).size === 1) return;
+    if (!hasDifferentValues(answers)) return;
     this.hasConflict = true;
     const members = this.#members.filter(({ pod }) => !this.#traced.has(pod) && answers.some((one) => one.pod === pod));
     for (const { pod } of members) this.#traced.add(pod);

@@ -11,6 +11,8 @@ function applicableProperties({ workload }: Experiment, { servesState }: Measure
     balances: sends(servesState?.ledgerOperations),
     receipts: sends(servesState?.ledgerOperations),
     tokens: sends(servesState?.tokenOperations),
+    answers: servesState?.hasWholeAnswers,
+    tags: sends(servesState?.ledgerOperations),
     history: servesState?.isArchive && (servesState.hasRequest || sends(servesState.ledgerOperations)),
   };
   return propertyNames.filter((name) => applies[name]);

@@ -9,7 +9,7 @@ const rereadHeights = 16;
 const minMisses = 3;
 
 /** Reads any part of the state at a height. It throws if the member does not return it. */
-export type StateProbe = (member: Endpoint, height: number) => Promise<unknown>;
+type StateProbe = (member: Endpoint, height: number) => Promise<unknown>;
 
 interface MemberHistory {
   /** The height that the member did not return at the latest visits, and the number of those visits. */

@@ -6,7 +6,14 @@ import { comparedPods } from "../../schema/network/groups.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
 import { measureBlockUsage, sumOf } from "./block-usage.ts";
 import { compareAnswers } from "./compare-answers.ts";
-import { type Comparison, coversLoad, observationsSchema, type StateObservations } from "./observations.ts";
+import {
+  type Comparison,
+  coversLoad,
+  type Difference,
+  hasDifferentValues,
+  observationsSchema,
+  type StateObservations,
+} from "./observations.ts";
 import { isLedgerProperty, propertyNames, type StateProperty, stateProperties } from "./properties.ts";
 import { stateSection } from "./report-section.ts";
 import { violationOf } from "./violations.ts";
@@ -27,16 +34,21 @@ export function judge(run: JudgedRun, settings: NonNullable<RunSpec["state"]>): 
   for (const property of properties) {
     const source = property === "state" ? answers : observed;
     const comparisons = source.comparisons.filter((one) => one.property === property);
-    const differences = source.differences.filter((one) => one.property === property);
+    const differences = firstOfEachPod(source.differences.filter((one) => one.property === property));
     const gap = ledgerGap(property, observed) ?? memberGap(property, observed, comparisons, pods);
-    if (differences.length > 0)
+    if (property === "balances" && observed.feeMismatch !== undefined)
+      unknown.push({ ...feeGap(observed.feeMismatch), property });
+    else if (differences.length > 0)
       violations.push(violationOf(differences, { ...run, memberCount: pods.length, isDisputed: source.isDisputed }));
-    else if (property === "state" && pods.length === 1) notChecked.state = "there is no second member to compare with";
+    else if (["state", "answers"].includes(property) && pods.length === 1)
+      notChecked[property] = "there is no second member to compare with";
     else if (gap !== undefined) unknown.push({ ...gap, property });
     else held[property] = evidenceOf(property, observed, comparisons) + restartClause(run, comparisons, pods);
     if (property in held) warnings.push(...lateWarnings(property, observed, comparisons, pods));
   }
   if ("state" in held) warnings.push(...constantStateWarnings(observed));
+  if ("balances" in held) warnings.push(...priceWarnings(observed));
+  const { rejectedForms = [] } = observed;
   const usage = measureBlockUsage(observed, run);
   const all = [...answers.comparisons, ...observed.comparisons];
   const coverage = `${plural(sumOf(all, "values"), "value")} at ${formatHeights(all)} were compared.`;
@@ -48,11 +60,36 @@ export function judge(run: JudgedRun, settings: NonNullable<RunSpec["state"]>): 
     violations,
     unknown,
     warnings,
+    blindSpots:
+      rejectedForms.length === 0 ? [] : [`transactions that the chain did not accept: ${rejectedForms.join(", ")}`],
     coverage,
     tables: usage.tables,
     explain: (metric) => (metric in usage.metrics ? undefined : "the final blocks of the measure phase were not read"),
     section: (summary) => stateSection(run, observed, { violations, coverage, tables: usage.tables }, summary),
   };
+}
+
+const firstOfEachPod = (differences: readonly Difference[]): Difference[] =>
+  [
+    ...Map.groupBy(
+      differences.toSorted((one, other) => one.height - other.height),
+      ({ pod }) => pod,
+    ).values(),
+  ].flatMap(([first]) => first ?? []);
+
+const feeGap = (mismatch: string): EvidenceGap => ({
+  text: `the chain's fees differ from those that Orrery knows, so the expected balances are unknown: before the load, ${mismatch} at every member.`,
+  fix: "If the chain has fees or refunds that its receipts do not show, add balances to `waive`.",
+});
+
+function priceWarnings({ pricesAboveHeader }: StateObservations): EvidenceGap[] {
+  if (pricesAboveHeader === undefined) return [];
+  return [
+    {
+      text: `The price in ${plural(pricesAboveHeader, "receipt")} is above the block's base fee plus the tip, so it was checked only against the signed maximum.`,
+      fix: "That is normal if a header shows the base fee of the next block, as on Frontier.",
+    },
+  ];
 }
 
 /** Explains why the expected state does not cover the load. */
@@ -129,6 +166,16 @@ function evidenceOf(
   const values = sumOf(comparisons, "values");
   const sent = plural(sumOf(blocks, "sent"), "transaction");
   if (property === "state") return `${pods} agreed at ${formatHeights(comparisons)}`;
+  if (property === "answers") {
+    const blocks = [...Map.groupBy(comparisons, ({ pod }) => pod).values()].map((own) =>
+      own.reduce((sum, one) => sum + (one.blocks ?? 0), 0),
+    );
+    return `${pods} agreed on ${plural(values, "answer")} about ${plural(Math.max(...blocks), "final block")}`;
+  }
+  if (property === "tags") {
+    const tags = [...new Set(comparisons.flatMap(({ tags }) => tags ?? []))];
+    return `${plural(values, "value")} from ${pods} at ${formatNames(tags)} match a recent height`;
+  }
   if (property === "history") return `${pods} still returned ${plural(values, "sampled state")} after the load`;
   if (property === "receipts") return `${plural(values, "receipt")} from ${pods} match ${sent}`;
   const applied = property === "tokens" ? plural(sumOf(blocks, "tokenTransfers"), "token transfer") : sent;
@@ -157,7 +204,7 @@ function restartClause({ faults }: JudgedRun, comparisons: readonly Comparison[]
 
 /** A constant, such as a supply, is a valid value, but an expression that reads the wrong field gives one too. */
 function constantStateWarnings({ answers }: StateObservations): EvidenceGap[] {
-  if (new Set(answers.map(({ value }) => value)).size > 1) return [];
+  if (hasDifferentValues(answers)) return [];
   return [
     {
       text: `The state was ${answers[0]?.value} at every sampled height, so a member with stale state would not have been detected.`,

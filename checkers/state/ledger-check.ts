@@ -61,6 +61,16 @@ export abstract class LedgerCheck implements MemberCheck {
   }
 }
 
+/**
+ * Checks that a member has the state of a height. Some clients answer zero instead of an error for state that they lack,
+ * but the load's accounts have funds.
+ */
+export async function requireState(reader: LedgerReader, member: Endpoint, height: number): Promise<void> {
+  for (const account of reader.accounts.slice(0, 2))
+    if (await reader.value(member, { field: "balance", account }, height)) return;
+  throw new Error(`it reports no funds at height ${height}, so it lacks that state`);
+}
+
 /** Throws the error of the first request that failed. */
 export function requireAll(results: readonly PromiseSettledResult<unknown>[]): void {
   const failed = results.find((one) => one.status === "rejected");

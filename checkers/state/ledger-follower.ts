@@ -9,6 +9,7 @@ import type {
   LedgerTransaction,
 } from "../../workloads/core/ledger-reader.ts";
 import { type ImpliedReceipt, Ledger } from "./ledger.ts";
+import { requireState } from "./ledger-check.ts";
 import { rankAnswers, type StateObservations } from "./observations.ts";
 
 /** A member's version of a block and its receipts. */
@@ -31,6 +32,8 @@ export interface FollowerSetup {
   readonly reader: LedgerReader;
   readonly keys: readonly LedgerKey[];
   readonly memberCount: number;
+  /** The fields of a receipt in which members may differ. */
+  readonly mayDiffer: readonly (keyof LedgerReceipt)[];
   /** Returns the members that respond and have a final block at a height. */
   readonly membersAt: (height: number) => readonly Endpoint[];
   readonly observed: StateObservations;
@@ -69,10 +72,11 @@ export class LedgerFollower {
   async #readStartingState(height: number): Promise<Ledger> {
     const { reader, keys, membersAt } = this.#setup;
     const problems: string[] = [];
-    const states = await readFromEach(membersAt(height), problems, async (member) => ({
-      hash: await reader.blockHash(member, height),
-      values: await Promise.all(keys.map((key) => reader.value(member, key, height))),
-    }));
+    const states = await readFromEach(membersAt(height), problems, async (member) => {
+      await requireState(reader, member, height);
+      const hash = await reader.blockHash(member, height);
+      return { hash, values: await Promise.all(keys.map((key) => reader.value(member, key, height))) };
+    });
     const [sameBlock = []] = rankAnswers(states, ({ hash }) => hash);
     const [[chosen, ...agreeing] = [], runnerUp = []] = rankAnswers(sameBlock, ({ values }) => values.join());
     if (chosen === undefined || sameBlock.length < this.#witnessesNeeded)
@@ -90,7 +94,12 @@ export class LedgerFollower {
     const [{ block, receipts }] = agreeing as [CompleteVersion];
     const implied = ledger.apply(block, receipts);
     const { height, gasUsed, gasLimit, transactionCount, transactions } = block;
-    this.#setup.observed.blocks.push({
+    const { observed } = this.#setup;
+    const aboveHeader = transactions.filter(
+      ({ from, gasPrice }, place) => ledger.tracks(from) && (receipts[place]?.effectiveGasPrice ?? 0n) > gasPrice,
+    );
+    if (aboveHeader.length > 0) observed.pricesAboveHeader = (observed.pricesAboveHeader ?? 0) + aboveHeader.length;
+    observed.blocks.push({
       height,
       gasUsed,
       gasLimit,
@@ -119,10 +128,11 @@ export class LedgerFollower {
     const inTurn = members.map((_, place) => members[(height + place) % members.length] as Endpoint);
     const problems: string[] = [];
     const versions = await readFromEach(inTurn.slice(0, 2), problems, read);
-    let ranked = rankVersions(versions);
+    const rank = () => rankVersions(versions, this.#setup.mayDiffer);
+    let ranked = rank();
     if ((ranked[0]?.length ?? 0) < this.#witnessesNeeded) {
       versions.push(...(await readFromEach(inTurn.slice(2), problems, read)));
-      ranked = rankVersions(versions);
+      ranked = rank();
     }
     const [agreeing = [], runnerUp = []] = ranked;
     // If all members have answered, waiting cannot produce a second witness.
@@ -142,11 +152,17 @@ const isOperation = ({ from, to, value, tokenCall }: LedgerTransaction): boolean
 type CompleteVersion = BlockVersion & { readonly receipts: readonly LedgerReceipt[] };
 
 /** Groups the versions that have all receipts, starting with the most common one. */
-function rankVersions(versions: readonly BlockVersion[]): BlockVersion[][] {
+function rankVersions(versions: readonly BlockVersion[], mayDiffer: FollowerSetup["mayDiffer"]): BlockVersion[][] {
+  const blank = Object.fromEntries(mayDiffer.map((field) => [field, undefined]));
   const complete = versions.filter(({ receipts }) => !receipts.includes(null));
-  return rankAnswers(complete, ({ block, receipts }) =>
-    complete.find((other) => isDeepStrictEqual(other.block, block) && isDeepStrictEqual(other.receipts, receipts)),
-  );
+  const contents = complete.map(({ block, receipts }) => ({
+    block,
+    receipts: receipts.map((one) => ({ ...one, ...blank })),
+  }));
+  return rankAnswers(complete, (version) => {
+    const own = contents[complete.indexOf(version)];
+    return contents.find((other) => isDeepStrictEqual(other, own));
+  });
 }
 
 /** Returns the results of the members that respond, and adds the errors of the others to `problems`. */

@@ -1,4 +1,10 @@
-import type { LedgerBlock, LedgerKey, LedgerReceipt, LedgerTransaction } from "../../workloads/core/ledger-reader.ts";
+import {
+  feeOf,
+  type LedgerBlock,
+  type LedgerKey,
+  type LedgerReceipt,
+  type LedgerTransaction,
+} from "../../workloads/core/ledger-reader.ts";
 
 /** The number of heights for which the expected state is kept. By default, geth keeps the state of 128. */
 const keptHeights = 256;
@@ -95,16 +101,14 @@ export class Ledger {
   }
 
   #execute(transaction: LedgerTransaction, receipt: LedgerReceipt): ImpliedReceipt {
-    const { from, to, value, gasPrice, tokenCall } = transaction;
-    // Some rollups charge less than a transaction offers, but no chain may charge more.
-    const reportedPrice = receipt.effectiveGasPrice ?? gasPrice;
-    const isOvercharged = reportedPrice > gasPrice && this.tracks(from);
+    const { from, to, value, maxGasPrice, tokenCall } = transaction;
+    const isOvercharged = (receipt.effectiveGasPrice ?? 0n) > maxGasPrice && this.tracks(from);
     this.#add("nonce", from, 1n);
-    this.#add("balance", from, -(receipt.gasUsed * (isOvercharged ? gasPrice : reportedPrice) + receipt.l1Fee));
+    this.#add("balance", from, -feeOf(transaction, receipt));
     const status = this.#impliedStatus(transaction, receipt);
     const implied = {
       ...(status !== undefined && { status }),
-      ...(isOvercharged && { effectiveGasPrice: gasPrice }),
+      ...(isOvercharged && { effectiveGasPrice: maxGasPrice }),
       tokenLogs: "none",
     };
     if ((status ?? receipt.status) !== 1) return implied;

@@ -1,16 +1,25 @@
 import { z } from "zod";
+import type { Replay } from "../../workloads/core/whole-answers.ts";
 import { propertyNames } from "./properties.ts";
 
 /** Members are named by their pods. Times are Unix milliseconds, taken before the first request was sent. */
 const reading = { pod: z.string(), height: z.int(), atMs: z.number() };
 const property = z.enum(propertyNames);
 
-/** A member's answer to `chain.state`, with the hash of its block at that height. Long values end with a digest. */
-const answerSchema = z.strictObject({ ...reading, block: z.string(), value: z.string() });
+/** A member's answer to `chain.state`, with the hash of its block at that height. Long values end with a digest. An answer with several parts has one entry for each. */
+const answerSchema = z.strictObject({ ...reading, block: z.string(), value: z.string(), part: z.int().optional() });
 export type StateAnswer = z.output<typeof answerSchema>;
 
 /** A comparison in which a member returned every requested value. */
-const comparisonSchema = z.strictObject({ ...reading, property, values: z.int().min(1) });
+const comparisonSchema = z.strictObject({
+  ...reading,
+  property,
+  values: z.int().min(1),
+  /** For `answers`: the number of blocks that the values belong to. */
+  blocks: z.int().optional(),
+  /** For `tags`: the tags at which the member served state. */
+  tags: z.array(z.string()).optional(),
+});
 export type Comparison = z.output<typeof comparisonSchema>;
 
 /** The first wrong value of a property that was seen at a member. */
@@ -25,8 +34,24 @@ const differenceSchema = z.strictObject({
   witnesses: z.array(z.string()),
   /** The lowest height with a wrong value. It is exact if the member returned the correct value for the height below. */
   first: z.strictObject({ height: z.int(), isExact: z.boolean() }),
+  /** True if the members that returned the expected value may be the wrong ones. */
+  isDisputed: z.boolean().optional(),
+  /** True if the member's own answers show the error. `served` then describes it. */
+  isContradiction: z.literal(true).optional(),
+  /** For a receipt that was looked up by its hash: the field that differs from the receipts of the block. */
+  lookedUpField: z.string().optional(),
+  /** The transaction that the value belongs to, and a JSON-RPC request that executes it again. */
+  transaction: z.strictObject({ hash: z.string(), request: z.string().optional() }).optional(),
 });
 export type Difference = z.output<typeof differenceSchema>;
+
+/** A longer request is not recorded. The hash of the transaction then leads to it. */
+const maxRequestLength = 20_000;
+
+export function replayText(replay: Replay | undefined): { readonly request?: string } {
+  const request = replay && JSON.stringify({ jsonrpc: "2.0", id: 1, ...replay.request });
+  return request === undefined || request.length > maxRequestLength ? {} : { request };
+}
 
 /** A final block whose transactions were applied to the expected state. */
 const blockSchema = z.strictObject({
@@ -51,6 +76,12 @@ export const observationsSchema = z.strictObject({
   problems: z.record(z.string(), z.partialRecord(property, z.string())),
   /** The reason why the expected state could not be advanced to the next block. */
   ledgerProblem: z.string().optional(),
+  /** Describes a transaction before the load whose cost differed from its receipt at all members. */
+  feeMismatch: z.string().optional(),
+  /** The number of receipts whose price exceeded the base fee in the block's header plus the tip. */
+  pricesAboveHeader: z.int().optional(),
+  /** The forms of unusual transactions that the chain did not accept. */
+  rejectedForms: z.array(z.string()).optional(),
   /** True if members disagreed about the starting state or a receipt, and no answer had a majority. */
   isDisputed: z.boolean(),
   /** The time at which the last comparisons began, and the final height that they must reach. */
@@ -73,6 +104,12 @@ export const coversLoad = (
   { height, atMs }: Pick<Comparison, "height" | "atMs">,
   end: StateObservations["end"],
 ): boolean => end !== undefined && atMs >= end.atMs && height >= end.height;
+
+/** Returns true if any part has more than one value. */
+export const hasDifferentValues = (answers: readonly StateAnswer[]): boolean =>
+  [...Map.groupBy(answers, ({ part }) => part).values()].some((same) =>
+    same.some(({ value }) => value !== same[0]?.value),
+  );
 
 /** Groups answers by their values, starting with the most common value. */
 export const rankAnswers = <Answer>(answers: readonly Answer[], valueIn: (answer: Answer) => unknown): Answer[][] =>

@@ -24,6 +24,19 @@ export const stateProperties = {
     description: "A member served a token balance or a supply that the transactions do not imply.",
     values: "token balances",
   },
+  answers: {
+    title: "Members serve the same answers about final blocks",
+    violation: "different-answer",
+    description:
+      "Members served different answers about a final block, lacked one, or executed a transaction differently.",
+    values: "answers",
+  },
+  tags: {
+    title: "State at block tags is that of a recent height",
+    violation: "wrong-tagged-state",
+    description: "A member served state at a tag such as `latest` that it has at none of the heights of that tag.",
+    values: "values at block tags",
+  },
   history: {
     title: "Archive nodes keep their earlier state",
     violation: "lost-history",

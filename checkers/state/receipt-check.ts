@@ -19,10 +19,21 @@ const fieldNames: Readonly<Record<keyof LedgerReceipt, string>> = {
   cumulativeGasUsed: "cumulative gas",
   effectiveGasPrice: "gas price",
   l1Fee: "L1 fee",
+  operatorFee: "operator fee",
   tokenLogs: "token's logs",
   otherLogs: "logs",
 };
 const fields = Object.keys(fieldNames) as (keyof LedgerReceipt)[];
+
+/** Returns the fields of a receipt that a list of JSON-RPC field names covers. */
+export function receiptFieldsIn(names: readonly string[]): (keyof LedgerReceipt)[] {
+  const rpcNames: Partial<Record<keyof LedgerReceipt, RegExp>> = {
+    tokenLogs: /^logs$/,
+    otherLogs: /^logs$/,
+    operatorFee: /^operatorFee/,
+  };
+  return fields.filter((field) => names.some((name) => rpcNames[field]?.test(name) ?? name === field));
+}
 
 interface KeptBlock extends AppliedBlock {
   /** The pods that have returned the receipts of the entire block. */
@@ -34,7 +45,7 @@ interface Place {
   readonly kept: KeptBlock;
   readonly index: number;
 }
-type ServedReceipt = Place & { readonly receipt: LedgerReceipt | null };
+type ServedReceipt = Place & { readonly receipt: LedgerReceipt | null; readonly isLookedUp?: true };
 
 /** Compares a member's receipts with what the transactions imply, and their other fields with those of other members. */
 export class ReceiptCheck extends LedgerCheck {
@@ -45,8 +56,11 @@ export class ReceiptCheck extends LedgerCheck {
   /** The time until which a pod has used up its rate of receipts. */
   readonly #spentUntilMs = new Map<string, number>();
 
-  constructor(access: LedgerAccess) {
+  readonly #fields: readonly (keyof LedgerReceipt)[];
+
+  constructor(access: LedgerAccess, mayDiffer: readonly (keyof LedgerReceipt)[]) {
     super("receipts", access);
+    this.#fields = fields.filter((field) => !mayDiffer.includes(field));
   }
 
   /** Keeps the expected receipts of a block, and compares the versions that have already been read. */
@@ -80,7 +94,7 @@ export class ReceiptCheck extends LedgerCheck {
       return receipts.map((receipt, index) => ({ kept, index, receipt }));
     };
     const lookUp = async (place: Place): Promise<ServedReceipt[]> => [
-      { ...place, receipt: await reader.receipt(member, transactionAt(place).hash) },
+      { ...place, receipt: await reader.receipt(member, transactionAt(place).hash), isLookedUp: true },
     ];
     const places = blocks.flatMap((kept) => kept.receipts.map((_, index) => ({ kept, index })));
     const stride = Math.ceil(places.length / (visit.isThorough ? lookups.thorough : lookups.routine));
@@ -121,7 +135,9 @@ export class ReceiptCheck extends LedgerCheck {
   #compareAll(member: Endpoint, served: readonly ServedReceipt[], atMs: number): void {
     const { pod } = member;
     this.#compared.set(pod, (this.#compared.get(pod) ?? 0) + served.length);
-    const [wrong] = served.flatMap((one) => differenceIn(one) ?? []).sort((one, other) => one.height - other.height);
+    const [wrong] = served
+      .flatMap((one) => differenceIn(one, this.#fields) ?? [])
+      .sort((one, other) => one.height - other.height);
     if (wrong === undefined || this.hasDifference(member)) return;
     // Receipts are sampled, so an earlier one may be wrong too.
     const first = { height: wrong.height, isExact: false };
@@ -131,12 +147,12 @@ export class ReceiptCheck extends LedgerCheck {
 
 const transactionAt = ({ kept, index }: Place) => kept.block.transactions[index] as LedgerTransaction;
 
-function differenceIn(served: ServedReceipt) {
-  const { kept, index, receipt } = served;
+function differenceIn(served: ServedReceipt, compared: readonly (keyof LedgerReceipt)[]) {
+  const { kept, index, receipt, isLookedUp } = served;
   const expectedOf = (field: keyof LedgerReceipt) => kept.implied[index]?.[field] ?? kept.receipts[index]?.[field];
   const isWrong = (field: keyof LedgerReceipt) =>
     receipt === null || (receipt[field] !== undefined && (expectedOf(field) ?? receipt[field]) !== receipt[field]);
-  const field = fields.find(isWrong);
+  const field = compared.find(isWrong);
   if (field === undefined) return undefined;
   const { hash, from } = transactionAt(served);
   return {
@@ -145,5 +161,6 @@ function differenceIn(served: ServedReceipt) {
     served: String(receipt?.[field] ?? "no receipt").slice(0, 400),
     expected: String(expectedOf(field)).slice(0, 400),
     witnesses: kept.implied[index]?.[field] === undefined ? [...kept.witnesses] : [],
+    ...(isLookedUp && kept.implied[index]?.[field] === undefined && { lookedUpField: field }),
   };
 }

@@ -1,18 +1,23 @@
 import { comparedPods } from "../../schema/network/groups.ts";
-import type { RunSpec } from "../../schema/run/spec.ts";
+import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import { sleepUntil } from "../../workloads/core/clock.ts";
-import type { BlockReader } from "../../workloads/core/connector.ts";
 import type { LedgerConnector, LedgerReader } from "../../workloads/core/ledger-reader.ts";
+import { seededRandom, shuffled } from "../../workloads/core/random.ts";
 import type { BuiltInRecorder, DriverWorker } from "../../workloads/core/recorder.ts";
-import { AccountCheck } from "./account-check.ts";
+import type { PresetBlockReader } from "../../workloads/core/whole-answers.ts";
+import { AccountCheck, keysOf } from "./account-check.ts";
 import { AnswerCheck } from "./answer-check.ts";
-import { HistoryCheck, type StateProbe } from "./history-check.ts";
+import { DivergenceWatch } from "./divergence-watch.ts";
+import { HistoryCheck } from "./history-check.ts";
+import { requireState } from "./ledger-check.ts";
 import { LedgerFollower } from "./ledger-follower.ts";
 import type { MemberCheck } from "./member-check.ts";
 import { MemberVisits } from "./member-visits.ts";
 import { newObservations } from "./observations.ts";
 import { finishLimitMs, isLedgerProperty, lastCheckLimitMs } from "./properties.ts";
-import { ReceiptCheck } from "./receipt-check.ts";
+import { ReceiptCheck, receiptFieldsIn } from "./receipt-check.ts";
+import { TagCheck } from "./tag-check.ts";
+import { WholeAnswerCheck } from "./whole-answer-check.ts";
 
 /** Each member is polled twice a second, and less often in a large network. */
 const pollIntervalMs = (members: number): number => Math.max(500, 40 * members);
@@ -21,18 +26,13 @@ const pollsPerRound = 4;
 const maxRounds = 300;
 
 type Worker = Pick<DriverWorker, "spec" | "clock" | "startUs" | "stop" | "over"> & {
-  readonly connector: Pick<LedgerConnector, "ledger">;
+  readonly connector: Pick<LedgerConnector, "ledger" | "chainTraits">;
 };
 type Settings = NonNullable<RunSpec["state"]>;
 
 /** Checks the members in rounds during the load, and once more after it. Only the first worker does this. */
-export const record = (worker: Worker, settings: Settings, reader: BlockReader): BuiltInRecorder =>
+export const record = (worker: Worker, settings: Settings, reader: PresetBlockReader): BuiltInRecorder =>
   new StateRecorder(worker, settings, reader);
-
-const balanceProbe =
-  (ledger: LedgerReader): StateProbe =>
-  (member, height) =>
-    ledger.value(member, { field: "balance", account: ledger.accounts[0] ?? "" }, height);
 
 class StateRecorder implements BuiltInRecorder {
   readonly #worker: Worker;
@@ -40,6 +40,8 @@ class StateRecorder implements BuiltInRecorder {
   readonly #observed = newObservations();
   readonly #checks: MemberCheck[] = [];
   readonly #answers: AnswerCheck | undefined;
+  #wholeAnswers: WholeAnswerCheck | undefined;
+  #divergence: DivergenceWatch | undefined;
   readonly #members: readonly MemberVisits[];
   readonly #pollMs: number;
   readonly #ended = new AbortController();
@@ -48,7 +50,7 @@ class StateRecorder implements BuiltInRecorder {
   #round = 0;
   #nextRoundAtMs = 0;
 
-  constructor(worker: Worker, settings: Settings, reader: BlockReader) {
+  constructor(worker: Worker, settings: Settings, reader: PresetBlockReader) {
     const pods = comparedPods(worker.spec.endpoints);
     const setup = { reader, depth: worker.spec.chain?.depth ?? 0, checks: this.#checks, observed: this.#observed };
     this.#worker = worker;
@@ -58,12 +60,20 @@ class StateRecorder implements BuiltInRecorder {
     const { state } = reader;
     this.#answers = state && new AnswerCheck({ block: reader.block, state }, pods, this.#observed);
     if (this.#answers) this.#checks.push(this.#answers);
-    // Reading blocks and receipts costs the members CPU, so waiving all their properties turns it off.
-    const needsLedger = settings.properties.some((name) => isLedgerProperty(name) && !settings.waived.includes(name));
-    const { ledger } = worker.connector;
-    if (ledger && needsLedger) this.#followLedger(ledger);
-    const probe = state ?? (ledger && balanceProbe(ledger));
-    if (probe && settings.properties.includes("history")) this.#checks.push(new HistoryCheck(probe, this.#observed));
+    // The other checks cost the members CPU, so waiving their properties turns them off.
+    const needed = settings.properties.filter((name) => !settings.waived.includes(name));
+    const { ledger, chainTraits } = worker.connector;
+    Object.assign(this.#observed, JSON.parse(JSON.stringify(chainTraits ?? {})));
+    if (needed.includes("answers")) this.#compareWholeAnswers(reader);
+    if (ledger && needed.some(isLedgerProperty)) this.#followLedger(ledger, reader.wholeAnswers?.mayDiffer ?? []);
+    if (ledger && needed.includes("tags")) {
+      const tokens = settings.properties.includes("tokens") ? keysOf.tokens(ledger) : [];
+      this.#checks.push(
+        new TagCheck(ledger, shuffled([...keysOf.balances(ledger), ...tokens], seededRandom(0)), this.#observed),
+      );
+    }
+    const probe = state ?? (ledger && ((member: Endpoint, height: number) => requireState(ledger, member, height)));
+    if (probe && needed.includes("history")) this.#checks.push(new HistoryCheck(probe, this.#observed));
     this.#repeat(() => this.#startRoundIfDue());
     for (const member of this.#members) {
       this.#repeat(() => this.#poll(member), 0);
@@ -72,7 +82,10 @@ class StateRecorder implements BuiltInRecorder {
   }
 
   progress(): ReturnType<NonNullable<BuiltInRecorder["progress"]>> {
-    const violated: string[] = this.#observed.differences.map(({ property }) => property);
+    const isExpected = (property: string) => property === "balances" && this.#observed.feeMismatch !== undefined;
+    const violated: string[] = this.#observed.differences
+      .map(({ property }) => property)
+      .filter((one) => !isExpected(one));
     if (this.#answers?.hasConflict) violated.push(this.#answers.property);
     return violated.some((property) => !this.#settings.waived.includes(property)) ? { violation: true } : {};
   }
@@ -94,12 +107,30 @@ class StateRecorder implements BuiltInRecorder {
     const idle = new AbortController();
     await Promise.race([Promise.all(this.#loops), this.#sleep(finishLimitMs, idle.signal)]);
     idle.abort();
-    return { observations: structuredClone(this.#observed) };
+    const differences = [...(this.#divergence?.differences ?? []), ...this.#observed.differences];
+    return { observations: structuredClone({ ...this.#observed, differences }) };
   }
 
-  #followLedger(reader: LedgerReader): void {
+  #compareWholeAnswers(blocks: PresetBlockReader): void {
+    const reader = blocks.wholeAnswers;
+    if (reader === undefined) return;
+    const pods = this.#members.map(({ member }) => member);
+    const isArchive = this.#worker.spec.chain?.isArchive === true;
+    this.#wholeAnswers = new WholeAnswerCheck({ blocks, reader, isArchive }, pods, this.#observed);
+    this.#checks.push(this.#wholeAnswers);
+    if (reader.execution === undefined) return;
+    const divergence = new DivergenceWatch(blocks, reader.execution, this.#members);
+    this.#divergence = divergence;
+    this.#repeat(async () => {
+      await divergence.update(this.#nowMs);
+      await this.#sleep((pollsPerRound - 1) * this.#pollMs, this.#ended.signal);
+    });
+  }
+
+  #followLedger(reader: LedgerReader, fieldNames: readonly string[]): void {
+    const mayDiffer = receiptFieldsIn(fieldNames);
     const access = { reader, observed: this.#observed, ledger: () => follower.ledger };
-    const receipts = new ReceiptCheck(access);
+    const receipts = new ReceiptCheck(access, mayDiffer);
     const accounts = (["balances", "tokens"] as const)
       .filter((property) => this.#settings.properties.includes(property))
       .map((property) => new AccountCheck(property, access));
@@ -107,6 +138,7 @@ class StateRecorder implements BuiltInRecorder {
       ...access,
       keys: accounts.flatMap(({ keys }) => keys),
       memberCount: this.#members.length,
+      mayDiffer,
       membersAt: (height) => this.#members.filter(({ final }) => final >= height).map(({ member }) => member),
       applied: (block, versions) => receipts.add(block, versions, this.#nowMs),
     });
@@ -126,6 +158,7 @@ class StateRecorder implements BuiltInRecorder {
     const { warmupMs, measureMs } = this.#worker.spec.phases;
     this.#nextRoundAtMs = this.#nowMs + Math.max(pollsPerRound * this.#pollMs, (warmupMs + measureMs) / maxRounds);
     this.#answers?.sample(this.#sharedFinal);
+    this.#wholeAnswers?.samples.advanceTo(this.#sharedFinal, this.#nowMs, this.#observed.end !== undefined);
     this.#round += 1;
   }
 

@@ -23,19 +23,48 @@ export function violationOf(differences: readonly Difference[], circumstances: C
     const cause = `${formatNames(differences.map((one) => one.pod).sort())} lost earlier state`;
     return { kind, cause, text: `${cause}; for height ${height}, ${pod} answers: ${served}` };
   }
+  if (property === "tags") {
+    const cause = `${formatNames(differences.map((one) => one.pod).sort())} served wrong ${values}`;
+    return {
+      kind,
+      cause,
+      text: `${pod} served ${served} as ${subject}, but ${expected}`,
+      atMs: timeOf(differences, circumstances),
+    };
+  }
+  if (earliest.isContradiction) {
+    const cause = `${formatNames(differences.map((one) => one.pod).sort())} served contradictory ${values}`;
+    return { kind, cause, text: `at height ${height} of ${pod}, ${served}`, atMs: timeOf(differences, circumstances) };
+  }
+  const { lookedUpField: field } = earliest;
+  if (
+    field !== undefined &&
+    differences.length === circumstances.memberCount &&
+    differences.every((one) => one.lookedUpField === field)
+  ) {
+    const cause = `every member contradicts itself about ${field}`;
+    const answers = `eth_getTransactionReceipt gives ${served} as ${subject}, and eth_getBlockReceipts gives ${expected}`;
+    return {
+      kind,
+      cause,
+      text: `${cause}: ${answers}. To accept this defect of the API, add ${field} to network.chain.mayDiffer`,
+    };
+  }
+  const isDisputed = property === "answers" ? earliest.isDisputed === true : circumstances.isDisputed;
   const source = witnesses.length === 0 ? "the transactions imply" : `${formatNames(witnesses)} served`;
   const clauses = [
     `at height ${height}, ${pod} served ${served} as ${subject}, but ${source} ${expected}`,
     `they first differ at height ${formatFirstHeight(earliest)}`,
-    ...caveatsOf(sorted, circumstances),
+    ...caveatsOf(sorted, { ...circumstances, isDisputed }),
+    ...transactionClauses(earliest),
   ];
   return {
     kind,
-    cause: circumstances.isDisputed
+    cause: isDisputed
       ? `members served different ${values}`
       : `${formatNames(differences.map((one) => one.pod).sort())} served wrong ${values}`,
     text: clauses.join("; "),
-    atMs: Math.round(Math.min(...differences.map(({ atMs }) => atMs)) - circumstances.measureFromMs),
+    atMs: timeOf(differences, circumstances),
     proof: {
       caption: `${upperFirst(values)}: the first difference at each member`,
       heads: ["member", "height:", "value", "served", "expected", "first differs at"],
@@ -46,8 +75,22 @@ export function violationOf(differences: readonly Difference[], circumstances: C
   };
 }
 
+const timeOf = (differences: readonly Difference[], { measureFromMs }: Circumstances): number =>
+  Math.round(Math.min(...differences.map(({ atMs }) => atMs)) - measureFromMs);
+
+function transactionClauses({ transaction }: Difference): string[] {
+  if (transaction === undefined) return [];
+  const again = transaction.request === undefined ? "" : `, which this request executes again: ${transaction.request}`;
+  return [`the transaction is ${transaction.hash}${again}`];
+}
+
 function caveatsOf(differences: readonly Difference[], { memberCount, isDisputed }: Circumstances): string[] {
-  if (isDisputed) return ["no answer had a majority, so the other members may be the wrong ones"];
+  if (isDisputed)
+    return [
+      differences[0]?.property === "answers"
+        ? "either side may be the wrong one"
+        : "no answer had a majority, so the other members may be the wrong ones",
+    ];
   if (differences.length < memberCount || differences[0]?.property !== "balances") return [];
-  return ["every member differs, so check whether the chain has fees or rewards that its receipts do not show"];
+  return ["every member differs, so check whether the chain has rewards or fees that a plain transfer does not show"];
 }

@@ -34,5 +34,8 @@ export const command = new Command()
 /** Reads an experiment file and returns its system name and the client parameters that its runs would use. */
 async function readSystemParameters(file: string, session: Session, options: CommonOptions) {
   const { network, workload } = (await readExperiment([file], session, options)).experiment;
-  return { name: network.system, parameters: { ...systemOf(network).client?.(network), timeoutMs: workload.timeout } };
+  return {
+    name: network.system,
+    parameters: { ...systemOf(network).client?.(network), timeoutMs: workload.timeout, section: network },
+  };
 }

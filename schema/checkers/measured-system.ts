@@ -26,6 +26,8 @@ export interface MeasuredSystem {
   readonly servesState?: {
     /** The block reader has the function `state`. */
     readonly hasRequest: boolean;
+    /** The block reader of a built-in system has `wholeAnswers`. */
+    readonly hasWholeAnswers?: true;
     /** The members must keep the state of every height. */
     readonly isArchive?: true;
     /** The operations that change the accounts in the connector's `ledger`, and those of them that transfer its token. */

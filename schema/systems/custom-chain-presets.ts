@@ -31,11 +31,11 @@ export const evmFinalizedRequest = (api: ApiLocation): ChainRequests["final"] =>
   height: "json.result.number",
 });
 
-/** Logs and events may differ between correct nodes. Versions before 0.38 return no application hash. */
-const deterministicResults = `{
-  'app_hash': dyn(has(json.result.app_hash) ? json.result.app_hash : ''),
-  'results': dyn(json.result.txs_results == null ? [] : json.result.txs_results.map(r, [r.code, r.data, r.gas_wanted, r.gas_used]))
-}`.replaceAll(/\s+/g, " ");
+/** Logs and events may differ between correct nodes. */
+const deterministicResults =
+  "json.result.txs_results == null ? [] : json.result.txs_results.map(r, [r.code, r.data, r.gas_wanted, r.gas_used])";
+/** The field is absent before 0.38, null until 0.38.9, and empty for results that an older version stored. */
+const applicationHash = "has(json.result.app_hash) && json.result.app_hash != null ? json.result.app_hash : ''";
 
 const commitVotes = "(has(json.result.block.last_commit) ? json.result.block.last_commit.signatures : [])";
 const evidenceItems =
@@ -62,5 +62,9 @@ export const cometbftRequests = (api: ApiLocation): ChainRequests => ({
   },
   validator: { ...rpcRequest(api, "status", {}), id: "json.result.validator_info.address" },
   final: "head",
-  state: { ...rpcRequest(api, "block_results", { height: "{string(height)}" }), value: deterministicResults },
+  state: {
+    ...rpcRequest(api, "block_results", { height: "{string(height)}" }),
+    value: deterministicResults,
+    optionalValue: applicationHash,
+  },
 });

@@ -5,6 +5,7 @@ import { quorumSchema } from "../network/quorum-share.ts";
 import { type ChainRequests, chainRequests, depthSchema, heightRequest, settleSchema } from "./custom-chain.ts";
 import { cometbftRequests, evmFinalizedRequest, evmRequests } from "./custom-chain-presets.ts";
 import { defaultAccounts, type EvmSettings, evmFields, privateKeyPattern } from "./custom-evm.ts";
+import { mayDifferSchema } from "./custom-whole-answers.ts";
 
 const presets = { evm: evmRequests, cometbft: cometbftRequests };
 
@@ -36,6 +37,7 @@ const writtenChain = z.strictObject({
         "All members keep every block and its state, so that missing history is a violation. Default: false.",
       examples: [true],
     }),
+  mayDiffer: mayDifferSchema.optional(),
   quorum: quorumSchema.optional(),
   settle: settleSchema.optional(),
   port: z
@@ -103,7 +105,9 @@ export function presetProblems(chain: ChainSection | undefined): ValidationFindi
       .filter((field) => chain[field] !== undefined)
       .map((field) => ({ path: `network.chain.${field}`, rule, fix: { [`network.chain.${field}`]: null } }));
   return collectFindings(
-    ...(chain.preset === undefined ? unused(["port", "path"], "it applies only to the requests of a preset.") : []),
+    ...(chain.preset === undefined
+      ? unused(["port", "path", "mayDiffer"], "it applies only to the requests of a preset.")
+      : []),
     ...(chain.evm === undefined ? unused(["accounts", "fundFrom", "to"], "it needs the evm preset.") : []),
     chain.preset === "cometbft" &&
       isDeepStrictEqual(chain.final, evmFinalizedRequest(chain)) && {

@@ -101,6 +101,13 @@ const stateRequest = z
       description: "Expression for the part of the response that must be the same at all members.",
       examples: ["json.result"],
     }),
+    optionalValue: expressionField(responseLanguage, "string")
+      .optional()
+      .meta({
+        description:
+          "Expression for a further value that only some versions return. It is compared among the members for which it is not empty.",
+        examples: ["has(json.root) ? json.root : ''"],
+      }),
     absent: expressionField(responseLanguage, "bool")
       .optional()
       .meta({

@@ -6,7 +6,7 @@ import { secretValue } from "./custom-pods.ts";
 import type { Load, NeededSecret } from "./system.ts";
 
 /** The signed operations of the `evm` preset. */
-export const evmOperations = ["transfer", "token_transfer", "call"] as const;
+export const evmOperations = ["transfer", "token_transfer", "call", "unusual"] as const;
 export type EvmOperation = (typeof evmOperations)[number];
 
 export const defaultAccounts = 64;

@@ -25,6 +25,7 @@ import { builtImageName, cpuLimitOf, environment, image, podFields, portsFor, pr
 import { operationSchema, prepareSchema, type Request, roleSchema } from "./custom-requests.ts";
 import { afterStartSchema, setupImagesIn, setupProblems, setupSchema } from "./custom-setup.ts";
 import { membersSchema, twinProblems, twinsSchema, validatorsIn } from "./custom-twins.ts";
+import { hasWholeAnswers, wholeAnswersOf } from "./custom-whole-answers.ts";
 import { defineSystem, keyDistribution, nodeSelectorTerms, secretPath } from "./system.ts";
 
 const operationName = z.string().regex(/^[a-z][a-z0-9_]{0,31}$/, {
@@ -140,9 +141,10 @@ export const custom = defineSystem({
         }),
       },
       ...(chain !== undefined && { hasBlocks: true }),
-      ...((hasRequest || signed.length > 0) && {
+      ...((hasRequest || preset !== undefined) && {
         servesState: {
           hasRequest,
+          ...(hasWholeAnswers(section as Partial<Section>) && { hasWholeAnswers: true }),
           ...(archive === true && { isArchive: true }),
           ledgerOperations: signed,
           tokenOperations: signed.filter((name) => name === "token_transfer"),
@@ -195,7 +197,7 @@ export const custom = defineSystem({
     })
     .prefault({})
     .meta({ description: "The keys and values that operations use." }),
-  client: ({ operations, ports, containers, ready, role, connector, chain, prepare }) => ({
+  client: ({ operations, ports, containers, ready, role, connector, chain, groups, prepare }) => ({
     operations,
     ports: portsFor("TCP", podPortsOf({ ports, containers })),
     ready,
@@ -212,6 +214,7 @@ export const custom = defineSystem({
       },
     }),
     ...(chain?.evm && { evm: evmClientOf(chain.evm) }),
+    ...(hasWholeAnswers({ chain, groups }) && { wholeAnswers: wholeAnswersOf({ chain, groups }) }),
   }),
   finality: ({ chain }) => ({
     depth: typeof chain?.final === "object" && "depth" in chain.final ? chain.final.depth : 0,

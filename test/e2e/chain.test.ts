@@ -68,6 +68,7 @@ describe.skipIf(!cluster.available)("blockchains defined in an experiment file",
     expect(chainProperties?.find(({ name }) => name === "participation")?.text).toContain("4 validators");
     expect(outcome.summary.properties?.filter(({ checker }) => checker === "state")).toMatchObject([
       { name: "state", state: "held", text: expect.stringContaining("after 1 of 1 restart") },
+      { name: "answers", state: "held" },
     ]);
   });
 

@@ -41,7 +41,7 @@ describe.skipIf(!cluster.available)("the proof-of-stake example", () => {
   test("the chain survives a killed execution client and a partitioned minority", async () => {
     const outcome = await run();
     expectVerdict(outcome, "pass");
-    expect(chainStates(outcome)).toEqual(Array(9).fill("held"));
+    expect(chainStates(outcome)).toEqual(Array(11).fill("held"));
   });
 
   test("finality stops while half of the stake is partitioned, and resumes afterward", async () => {
@@ -56,6 +56,6 @@ describe.skipIf(!cluster.available)("the proof-of-stake example", () => {
       expect.stringMatching(/^a block became final .+ after the last fault/),
       expect.stringMatching(/no block became final for \d/),
     ]);
-    expect(chainStates(outcome)).toEqual(Array(9).fill("held"));
+    expect(chainStates(outcome)).toEqual(Array(11).fill("held"));
   });
 });

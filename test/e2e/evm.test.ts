@@ -13,7 +13,7 @@ const statesOf = ({ summary }: Run) =>
   Object.fromEntries(
     summary.properties?.filter(({ checker }) => checker === "state").map(({ name, state }) => [name, state]) ?? [],
   );
-const allHeld = { balances: "held", receipts: "held", tokens: "held" };
+const allHeld = { balances: "held", receipts: "held", tokens: "held", answers: "held", tags: "held" };
 
 describe.skipIf(!cluster.available)("the evm preset on geth with Clique", () => {
   // Offline mode makes every machine test the image that is built from Go source, instead of a downloaded image.
@@ -92,16 +92,36 @@ describe.skipIf(!cluster.available)("the evm preset on geth with Clique", () => 
     ])("the run fails and names the member if the proxy injects the defect %s", async (defect, property, text) => {
       const outcome = await runThrough("proxy", defect);
       expectVerdict(outcome, "fail");
-      expect(statesOf(outcome)).toEqual({ ...allHeld, [property]: "violated" });
-      expect(outcome.summary.checkers?.flatMap(({ violations }) => violations)).toMatchObject([
-        { cause: expect.stringMatching(/^member-0 served wrong/), text: expect.stringMatching(text) },
-      ]);
+      expect(statesOf(outcome)[property]).toBe("violated");
+      expect(outcome.summary.checkers?.flatMap(({ violations }) => violations)[0]).toMatchObject({
+        cause: expect.stringMatching(/^member-0 served wrong/),
+        text: expect.stringMatching(text),
+      });
     });
 
     test("the same run passes without the proxy", async () => {
       const outcome = await runThrough("rpc", "stale-balance");
       expectVerdict(outcome, "pass");
       expect(statesOf(outcome)).toEqual(allHeld);
+    });
+  });
+
+  describe("with geth 1.10.7 and 1.10.8", () => {
+    const runSplit = (...settings: string[]) =>
+      runExperiment(
+        ["examples/geth-split.yaml", "--results", results, "--destroy", ...overrides(...settings)],
+        environment(),
+      );
+
+    test("unusual transactions split the chain, and the violation names the transaction", async () => {
+      const outcome = await runSplit();
+      expectVerdict(outcome, "fail");
+      const texts = outcome.summary.checkers?.flatMap(({ violations }) => violations.map(({ text }) => text));
+      expect(texts).toContainEqual(expect.stringMatching(/0x\w{64}.*eth_call/s));
+    });
+
+    test.each(["actions=[]", "workload.operations={transfer: 1}"])("the run passes with %s", async (setting) => {
+      expectVerdict(await runSplit(setting), "pass");
     });
   });
 });

@@ -24,8 +24,9 @@ experiment:
       state:
         headers: {}
         json: {id: 1, jsonrpc: "2.0", method: block_results, params: {height: "{string(height)}"}}
+        optionalValue: "has(json.result.app_hash) && json.result.app_hash != null ? json.result.app_hash : ''"
         post: /
-        value: "{ 'app_hash': dyn(has(json.result.app_hash) ? json.result.app_hash : ''), 'results': dyn(json.result.txs_results == null ? [] : json.result.txs_results.map(r, [r.code, r.data, r.gas_wanted, r.gas_used])) }"
+        value: "json.result.txs_results == null ? [] : json.result.txs_results.map(r, [r.code, r.data, r.gas_wanted, r.gas_used])"
       validator: {headers: {}, id: json.result.validator_info.address, json: {id: 1, jsonrpc: "2.0", method: status, params: {}}, post: /}
     command: [cometbft, node, --proxy_app=persistent_kvstore, --rpc.laddr=tcp://0.0.0.0:26657]
     cpu: 0.15
@@ -595,8 +596,9 @@ graph:
               state:
                 headers: {}
                 json: {id: 1, jsonrpc: "2.0", method: block_results, params: {height: "{string(height)}"}}
+                optionalValue: "has(json.result.app_hash) && json.result.app_hash != null ? json.result.app_hash : ''"
                 post: /
-                value: "{ 'app_hash': dyn(has(json.result.app_hash) ? json.result.app_hash : ''), 'results': dyn(json.result.txs_results == null ? [] : json.result.txs_results.map(r, [r.code, r.data, r.gas_wanted, r.gas_used])) }"
+                value: "json.result.txs_results == null ? [] : json.result.txs_results.map(r, [r.code, r.data, r.gas_wanted, r.gas_used])"
               validator: {headers: {}, id: json.result.validator_info.address, json: {id: 1, jsonrpc: "2.0", method: status, params: {}}, post: /}
             distribution: uniform
             keys: 100
@@ -609,13 +611,24 @@ graph:
                 transaction: (key + '=' + value).base64()
             ports: {p2p: 26656, rpc: 26657}
             valueSize: 32
+            wholeAnswers:
+              mayDiffer:
+                - txs_results.log
+                - txs_results.info
+                - txs_results.codespace
+                - txs_results.events
+                - begin_block_events
+                - end_block_events
+                - finalize_block_events
+                - block_results.app_hash
+              preset: cometbft
           phases: {cooldownMs: 2000, measureMs: 60000, warmupMs: 5000}
           pods: {namespace: orrery-cometbft, selector: {app.kubernetes.io/instance: cometbft, app.kubernetes.io/name: custom}}
           recovery: {outageMs: 120000, unreadyMs: 60000, waived: []}
           run: sample
           schema: orrery/run/v1
           seed: 1
-          state: {properties: [state], waived: []}
+          state: {properties: [state, answers], waived: []}
           system: custom
           timeoutMs: 60000
           workers: 1

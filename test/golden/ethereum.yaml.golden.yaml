@@ -886,7 +886,7 @@ graph:
         spec.json:
           afterLoadMs: 801000
           arrival: {kind: open, process: uniform, ratePerSecond: 5}
-          chain: {depth: 0, operations: [transfer, token_transfer, call], settleMs: 180000}
+          chain: {depth: 0, operations: [transfer, token_transfer, call, unusual], settleMs: 180000}
           conductorUrl: http://conductor.orrery-ethereum.svc.cluster.local:8070
           endpoints:
             - {group: member, ordinal: 0, pod: member-0, url: http://member-0.member.orrery-ethereum.svc.cluster.local:8545}
@@ -926,13 +926,14 @@ graph:
             operations: {}
             ports: {beacon: 9596, libp2p: 9000, p2p: 30303, rpc: 8545}
             valueSize: 32
+            wholeAnswers: {mayDiffer: [totalDifficulty, size, miner, chainId, v], preset: evm}
           phases: {cooldownMs: 2000, measureMs: 90000, warmupMs: 5000}
           pods: {namespace: orrery-ethereum, selector: {app.kubernetes.io/instance: ethereum, app.kubernetes.io/name: custom}}
           recovery: {outageMs: 240000, unreadyMs: 180000, waived: []}
           run: sample
           schema: orrery/run/v1
           seed: 1
-          state: {properties: [balances, receipts, tokens], waived: []}
+          state: {properties: [balances, receipts, tokens, answers, tags], waived: []}
           system: custom
           timeoutMs: 60000
           workers: 1

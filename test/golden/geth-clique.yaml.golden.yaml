@@ -598,7 +598,7 @@ graph:
         spec.json:
           afterLoadMs: 351000
           arrival: {kind: open, process: uniform, ratePerSecond: 20}
-          chain: {depth: 6, operations: [transfer, token_transfer, call], settleMs: 60000}
+          chain: {depth: 6, operations: [transfer, token_transfer, call, unusual], settleMs: 60000}
           conductorUrl: http://conductor.orrery-geth-clique.svc.cluster.local:8070
           endpoints:
             - {group: member, ordinal: 0, pod: member-0, url: http://member-0.member.orrery-geth-clique.svc.cluster.local:8545}
@@ -634,13 +634,14 @@ graph:
             operations: {}
             ports: {p2p: 30303, rpc: 8545}
             valueSize: 32
+            wholeAnswers: {mayDiffer: [totalDifficulty, size, miner, chainId, v], preset: evm}
           phases: {cooldownMs: 2000, measureMs: 45000, warmupMs: 10000}
           pods: {namespace: orrery-geth-clique, selector: {app.kubernetes.io/instance: geth-clique, app.kubernetes.io/name: custom}}
           recovery: {outageMs: 90000, unreadyMs: 60000, waived: []}
           run: sample
           schema: orrery/run/v1
           seed: 1
-          state: {properties: [balances, receipts, tokens], waived: []}
+          state: {properties: [balances, receipts, tokens, answers, tags], waived: []}
           system: custom
           timeoutMs: 30000
           workers: 1

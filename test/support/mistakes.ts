@@ -157,6 +157,7 @@ export const mistakes: readonly Mistake[] = [
   ["custom", chain({ quorum: "over 3/3" })],
   ["custom", { actions: [{ at: "1s", request: { target: { ordinals: [0] }, post: "/leave" }, removes: [99] }] }],
   ["custom", chain({ preset: "evm", fundFrom: "0x12" })],
+  ["custom", chain({ preset: "evm", mayDiffer: ["logs[0]"] })],
   ["custom", chain({ preset: "evm", block: { get: "/{height}", hash: "body" } })],
   ["custom", { ...chain({ preset: "evm", accounts: 1 }), "workload.workers": 2 }],
   ["custom", { ...chain({}), ...sentries({ chain: { state: { get: "/{height}", value: "body" } } }) }],

@@ -314,8 +314,11 @@ export interface BlockReader {
   final?(member: Endpoint): Promise<number>;
   /** @throws NoBlockError if the member has no block at that height */
   block(member: Endpoint, height: number): Promise<Block>;
-  /** Returns application state at a height, in a form that is the same at all correct members. */
-  state?(member: Endpoint, height: number): Promise<string>;
+  /**
+   * Returns application state at a height, in a form that is the same at all correct members. The parts of a list are
+   * compared separately, and an empty string stands for a part that the member does not report.
+   */
+  state?(member: Endpoint, height: number): Promise<string | readonly string[]>;
   /** Returns the name under which a member appears in {@link BlockValidators}. */
   validator?(member: Endpoint): Promise<string>;
 }

@@ -27,8 +27,10 @@ export interface LedgerTransaction {
   readonly createsContract: boolean;
   readonly value: bigint;
   readonly gasLimit: bigint;
-  /** The price per gas that the transaction's fees allow in its block. */
+  /** The price per gas that follows from the transaction's fees and the base fee in the header of its block. */
   readonly gasPrice: bigint;
+  /** The highest price per gas that the sender signed. */
+  readonly maxGasPrice: bigint;
   readonly tokenCall: TokenCall | undefined;
 }
 
@@ -52,12 +54,22 @@ export interface LedgerReceipt {
   readonly cumulativeGasUsed: number;
   /** Undefined if the member does not report it. */
   readonly effectiveGasPrice: bigint | undefined;
-  /** The additional fee of a rollup. */
+  /** The additional fees of a rollup. */
   readonly l1Fee: bigint;
+  readonly operatorFee: bigint;
   /** The logs of the token, and those of other contracts, as text. An empty list is `none`. */
   readonly tokenLogs: string;
   readonly otherLogs: string;
 }
+
+/** Returns what a transaction cost its sender. A chain may charge less than the sender signed, but not more. */
+export function feeOf({ gasPrice, maxGasPrice }: LedgerTransaction, receipt: LedgerReceipt): bigint {
+  const price = receipt.effectiveGasPrice ?? gasPrice;
+  return receipt.gasUsed * (price > maxGasPrice ? maxGasPrice : price) + receipt.l1Fee + receipt.operatorFee;
+}
+
+export const blockTags = ["latest", "safe", "finalized"] as const;
+export type BlockTag = (typeof blockTags)[number];
 
 /** Reads the accounts of the load from one member at a time. Each function throws if the member cannot return the data. */
 export interface LedgerReader {
@@ -65,6 +77,9 @@ export interface LedgerReader {
   readonly accounts: readonly string[];
   /** The address of the token, which may not exist yet. */
   readonly token: string;
+  head(member: Endpoint): Promise<number>;
+  /** Returns the height of the block with a tag. */
+  tagHeight(member: Endpoint, tag: BlockTag): Promise<number>;
   blockHash(member: Endpoint, height: number): Promise<string>;
   block(member: Endpoint, height: number): Promise<LedgerBlock>;
   /** Returns the receipts of `block.transactions`, with null for each one that the member's list omits. */
@@ -72,10 +87,17 @@ export interface LedgerReader {
   /** Looks up one receipt by the hash of its transaction. */
   receipt(member: Endpoint, transaction: string): Promise<LedgerReceipt>;
   /** Returns a value after the block at a height, or null for a value of the token while it does not exist. */
-  value(member: Endpoint, key: LedgerKey, height: number): Promise<bigint | null>;
+  value(member: Endpoint, key: LedgerKey, height: number | BlockTag | "pending"): Promise<bigint | null>;
 }
 
 /** The connector of a built-in system. It has a ledger if the workload has operations that `servesState` lists. */
 export interface LedgerConnector extends Connector {
   readonly ledger?: LedgerReader;
+  /** What the connector learned about the chain before the load. */
+  readonly chainTraits?: {
+    /** Describes a transaction whose cost differed from its receipt at all members. */
+    readonly feeMismatch?: string | undefined;
+    /** The forms of unusual transactions that the chain did not accept. */
+    readonly rejectedForms?: readonly string[] | undefined;
+  };
 }

@@ -13,6 +13,7 @@ import {
 } from "../core/connector.ts";
 import type { MemberResponse } from "../core/exchange.ts";
 import { compileExcerpt } from "../core/failures.ts";
+import type { PresetBlockReader } from "../core/whole-answers.ts";
 import { createSealReader } from "../evm/seals.ts";
 import { clientSchema } from "./parameters.ts";
 import {
@@ -26,22 +27,31 @@ import {
 } from "./parse-response.ts";
 import { secretHeaderValues } from "./requests.ts";
 import { findRpcError } from "./rpc-errors.ts";
-import { compileSingleRequest } from "./single-request.ts";
+import { compileSingleRequest, type RequestCompiler } from "./single-request.ts";
+import { compileWholeAnswers } from "./whole-answers.ts";
 
 const requestTimeoutMs = 5_000;
+
+export const chainRequestCompiler =
+  (client: Parameters<typeof compileSingleRequest>[1]): RequestCompiler =>
+  (request, language) =>
+    compileSingleRequest(request, client, requestTimeoutMs, language);
 
 /**
  * Returns the reader for the `chain` section of an experiment, if it has one. The pods of a group are read with the
  * group's own requests.
+ *
+ * @param transport Replaces the network, for example with recorded responses
  */
-export function blocks(parameters: RunSpec["parameters"]): BlockReader | undefined {
+export function blocks(parameters: RunSpec["parameters"], transport?: RequestCompiler): PresetBlockReader | undefined {
   const { chain, ...client } = clientSchema.parse(parameters);
   if (chain === undefined) return undefined;
-  const members = compileBlockReader(chain, client, client.evm !== undefined);
+  const compile = transport ?? chainRequestCompiler(client);
+  const members = compileBlockReader(chain, compile, client.evm !== undefined);
   const groups = new Map(
     Object.entries(client.groups ?? {}).map(([name, own]) => [
       name,
-      own.chain && compileBlockReader(own.chain, client),
+      own.chain && compileBlockReader(own.chain, compile),
     ]),
   );
   const readerOf = ({ group }: Endpoint): BlockReader => groups.get(group) ?? members;
@@ -50,6 +60,7 @@ export function blocks(parameters: RunSpec["parameters"]): BlockReader | undefin
     head: (endpoint) => readerOf(endpoint).head(endpoint),
     ...(final && { final: (endpoint: Endpoint) => (readerOf(endpoint).final ?? final)(endpoint) }),
     ...(validator && { validator }),
+    ...(client.wholeAnswers && { wholeAnswers: compileWholeAnswers(client.wholeAnswers, compile) }),
     block: (endpoint, height) => readerOf(endpoint).block(endpoint, height),
     ...(state && {
       state: (endpoint: Endpoint, height: number) => (readerOf(endpoint).state ?? state)(endpoint, height),
@@ -64,11 +75,11 @@ export function blocks(parameters: RunSpec["parameters"]): BlockReader | undefin
  */
 export function compileBlockReader(
   { head, block, final, state, validator }: ChainRequests,
-  client: Parameters<typeof compileSingleRequest>[1],
+  compileRequest: RequestCompiler,
   readsSeals = false,
 ): BlockReader {
   const compile = <Value>(request: Request, language: ExpressionLanguage, read: ResponseReader<Value>) => {
-    const ask = compileSingleRequest(request, client, requestTimeoutMs, language);
+    const ask = compileRequest(request, language);
     const excerpt = compileExcerpt(secretHeaderValues(request));
     return async (endpoint: Endpoint, height?: number): Promise<Value> => {
       const answer = await ask(endpoint, { key: "", value: "", ...(height !== undefined && { height }) });
@@ -158,14 +169,19 @@ function sealsInResult(): ValidatorsParser {
 }
 
 /** Errors and empty values are unreadable, because members that all lack the state would otherwise agree. */
-function readState({ value, absent }: NonNullable<ChainRequests["state"]>): ResponseReader<string> {
+function readState({
+  value,
+  optionalValue,
+  absent,
+}: NonNullable<ChainRequests["state"]>): ResponseReader<string | string[]> {
   const isAbsent = absent === undefined ? undefined : compileCondition(absent);
   const valueIn = compileCanonicalText(value);
+  const optionalIn = optionalValue === undefined ? undefined : compileValue(optionalValue);
   return (answer, variables) => {
     requireSuccess(answer);
     if (findRpcError(variables.json) !== undefined || isNullResult(variables.json) || isAbsent?.(variables))
       throw new Error("the member has no state at this height");
-    return valueIn(variables);
+    return optionalIn === undefined ? valueIn(variables) : [valueIn(variables), optionalIn(variables)];
   };
 }
 

@@ -6,7 +6,7 @@ import type { Operation } from "../../schema/systems/custom-requests.ts";
 import { type Block, type BlockReader, NoBlockError, UnreadableResponseError } from "../core/connector.ts";
 import type { MemberResponse } from "../core/exchange.ts";
 import { normalizeHex } from "../core/hex.ts";
-import { compileBlockReader } from "./blocks.ts";
+import { chainRequestCompiler, compileBlockReader } from "./blocks.ts";
 import type { clientSchema } from "./parameters.ts";
 import { compileResponseParser, compileTransaction } from "./parse-response.ts";
 
@@ -28,7 +28,7 @@ export function chainRules(
   send: Send,
 ): Record<string, () => Promise<void>> {
   if (client.chain === undefined) return {};
-  const reader = compileBlockReader(client.chain, client);
+  const reader = compileBlockReader(client.chain, chainRequestCompiler(client));
   const { head, final, state, validator } = reader;
   const { proposer, signers } = client.chain.block;
   const chain = new NodeChain(reader, node);
@@ -67,9 +67,9 @@ export function chainRules(
     ...(state && {
       "chain.state gives the same value for a height after the chain has grown": async () => {
         const [, { height }] = await chain.latestTwo(grow);
-        const before = await state(node, height);
+        const before = String(await state(node, height));
         await chain.awaitNewBlock(grow);
-        const after = await state(node, height);
+        const after = String(await state(node, height));
         if (before !== after)
           throw new Error(`height ${height} gave ${before.slice(0, 200)}, and then ${after.slice(0, 200)}`);
       },

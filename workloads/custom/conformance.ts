@@ -7,7 +7,7 @@ import { type CheckServer, checkRules } from "../core/conformance.ts";
 import type { MemberResponse } from "../core/exchange.ts";
 import { compileExcerpt } from "../core/failures.ts";
 import { chainRules } from "./chain-rules.ts";
-import { clientSchema } from "./parameters.ts";
+import { clientSchema, evmUrlOf } from "./parameters.ts";
 import { compileResponseParser, isRedirect, statusText } from "./parse-response.ts";
 import { prepareNetwork } from "./prepare.ts";
 import { secretHeaderValues } from "./requests.ts";
@@ -18,7 +18,11 @@ import { compileRoleDescription } from "./trial-requests.ts";
 /** The minimum request timeout. A member that has just started may need longer than the experiment's timeout. */
 const minTimeoutMs = 5_000;
 const maxProblemLength = 500;
-const parametersSchema = clientSchema.extend({ timeoutMs: z.number().default(0) });
+const parametersSchema = clientSchema.extend({
+  timeoutMs: z.number().default(0),
+  /** The key that funds the accounts is not among the parameters of a run. */
+  section: z.object({ chain: z.object({ fundFrom: z.unknown().optional() }).optional() }).optional(),
+});
 
 /** Sends an operation once and returns the value read, if any. Throws an Error if the operation fails. */
 type OperationAttempt = (key: string, value?: string) => Promise<string | null | undefined>;
@@ -100,6 +104,14 @@ export const checkServer: CheckServer = async (address, progress, parameters) =>
     } else if (operation.reads === undefined) {
       rules[`${name} succeeds`] = async () => void (await attempt(key, "tried"));
     }
+  }
+  if (client.evm !== undefined) {
+    const { evmRules } = await import("../evm/conformance-rules.ts");
+    const key = client.section?.chain?.fundFrom;
+    Object.assign(
+      rules,
+      evmRules({ ...endpoint, url: evmUrlOf(localClient, endpoint) }, typeof key === "string" ? key : undefined),
+    );
   }
   Object.assign(rules, chainRules(localClient, endpoint, sendOnce));
   return checkRules(rules, endpoint, progress);

@@ -4,6 +4,7 @@ import { chainRequests } from "../../schema/systems/custom-chain.ts";
 import { evmClientSchema } from "../../schema/systems/custom-evm.ts";
 import { portOf } from "../../schema/systems/custom-pods.ts";
 import { plannedOperationSchema, prepareSchema, roleSchema } from "../../schema/systems/custom-requests.ts";
+import { wholeAnswersSchema } from "../../schema/systems/custom-whole-answers.ts";
 import { urlWithPort } from "./requests.ts";
 
 /** The settings in which a group can differ from the members. See schema/systems/custom-groups.ts. */
@@ -19,6 +20,7 @@ export const clientSchema = podClientSchema.extend({
   prepare: prepareSchema.optional(),
   role: roleSchema.optional(),
   evm: evmClientSchema.optional(),
+  wholeAnswers: wholeAnswersSchema.optional(),
   connector: z.string().optional(),
   /** Present if the pods of groups are endpoints. */
   groups: z.record(z.string(), podClientSchema).optional(),

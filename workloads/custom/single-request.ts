@@ -21,6 +21,9 @@ export type SingleRequestSender = (
   values: Omit<CustomRequest, "signal">,
 ) => Promise<MemberResponse>;
 
+/** {@link compileSingleRequest} for one network and time limit. */
+export type RequestCompiler = (definition: Request, language?: ExpressionLanguage) => SingleRequestSender;
+
 /** Compiles a request that is sent to one member once, outside the load. */
 export function compileSingleRequest(
   definition: Request,

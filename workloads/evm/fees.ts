@@ -33,11 +33,15 @@ async function readFees(node: NodeRpc): Promise<Fees & { readonly height: number
   const header = await node.call("eth_getBlockByNumber", ["latest", false], requestLimitMs);
   const { number: height, baseFeePerGas: baseFee } = headerSchema.parse(header);
   if (baseFee == null) return { height, gasPrice: await ask("eth_gasPrice"), tip: undefined };
-  const tip = await ask("eth_maxPriorityFeePerGas").catch(async (error: unknown) => {
-    if (!(error instanceof RpcError)) throw error;
-    const price = await ask("eth_gasPrice");
-    return price > baseFee ? price - baseFee : 0n;
-  });
+  const [price, suggestedTip] = await Promise.all([
+    ask("eth_gasPrice"),
+    ask("eth_maxPriorityFeePerGas").catch((error: unknown) => {
+      if (!(error instanceof RpcError)) throw error;
+      return 0n;
+    }),
+  ]);
+  // Only the suggested price includes a node's minimum price.
+  const tip = price > baseFee + suggestedTip ? price - baseFee : suggestedTip;
   // The second tip is headroom for a base fee that starts near zero.
   return { height, gasPrice: baseFeeHeadroom * baseFee + 2n * tip, tip };
 }

@@ -1,11 +1,18 @@
+import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
 import type { Block, BlockSink, BlockSource } from "./blocks.ts";
-import type { NodeRpc } from "./rpc.ts";
+import { availableNode, type NodeRpc } from "./rpc.ts";
 
-const receiptSchema = z.object({ status: z.string().transform(Number) });
+/** The status of a receipt from before the Byzantium fork, which has a state root instead. */
+export const noStatus = -1;
+
+const receiptSchema = z.union([
+  z.object({ status: z.string().transform(Number) }),
+  z.object({ root: z.string() }).transform(() => ({ status: noStatus })),
+]);
 
 /** Receipt of a transaction in a block. */
 export interface Receipt {
@@ -24,15 +31,12 @@ interface PendingTransaction {
   includedAtMs: number | undefined;
 }
 
-/**
- * The stream fails over to the next node if the current one reports no block for this long while transactions are
- * pending and another node is ahead. The timeout doubles with each failover until a block arrives, because all nodes
- * may be slow on a busy machine.
- */
-const minSilenceMs = 2_000;
-const maxSilenceMs = 16_000;
-/** The time allowed for a block to propagate between nodes. */
-const propagationMs = 250;
+/** While transactions are pending, the heights of this many nodes are read at this interval, in rotation. */
+const survey = { nodes: 3, everyMs: 500 };
+/** The time allowed for a block to reach the followed node, and then for that node to report its height. */
+const maxLagMs = 500;
+/** The further time allowed for the stream to deliver a block that its node has. The driver itself may be busy. */
+const maxSilenceMs = 3_000;
 const reopenPauseMs = 200;
 const receiptLimitMs = 5_000;
 const statusesAttempts = 6;
@@ -51,8 +55,10 @@ export class InclusionTracker {
   readonly #closed = new AbortController();
   readonly #ended: Promise<void>;
   #stream: AbortController | undefined;
-  #lastBlockMs = performance.now();
-  #silenceMs = minSilenceMs;
+  #followed: NodeRpc | undefined;
+  /** The node that is ahead of the one that was followed. */
+  #ahead: NodeRpc | undefined;
+  #surveyed = 0;
   #last: number | null = null;
 
   /** @param first The index of the node to follow first. */
@@ -70,9 +76,6 @@ export class InclusionTracker {
    * @param node The only node to query for the receipt. By default, any node is used.
    */
   expect(hash: string, limitMs: number, node?: NodeRpc): Promise<Receipt | undefined> {
-    if (this.#waiting.size === 0) {
-      this.#lastBlockMs = performance.now(); // The silence timeout starts only once a transaction is pending.
-    }
     return new Promise((resolve) => {
       const timer = setTimeout(() => this.forget(hash), Math.max(0, limitMs));
       this.#waiting.set(hash, { node, resolve, timer, includedAtMs: undefined });
@@ -102,17 +105,20 @@ export class InclusionTracker {
   }
 
   async #follow(first: number): Promise<void> {
-    const watch = setInterval(() => this.#failOverIfSilent(), minSilenceMs / 4);
+    const watch = setInterval(() => this.#failOverIfBehind(), survey.everyMs);
     for (let turn = first; !this.#closed.signal.aborted; turn += 1) {
+      if (this.#ahead !== undefined) turn = this.#nodes.indexOf(this.#ahead);
+      this.#ahead = undefined;
       await this.#followNode(this.#nodes[turn % this.#nodes.length] as NodeRpc);
-      await sleep(reopenPauseMs);
+      if (this.#ahead === undefined) await sleep(reopenPauseMs);
     }
     clearInterval(watch);
   }
 
   async #followNode(node: NodeRpc): Promise<void> {
     this.#stream = new AbortController();
-    this.#lastBlockMs = performance.now();
+    this.#followed = node;
+    const { signal } = this.#stream;
     const sink: BlockSink = {
       opened: (_isComplete, base) => {
         this.#last = base;
@@ -120,7 +126,9 @@ export class InclusionTracker {
       block: (block) => this.#block(block, node),
     };
     try {
-      await this.#source.follow(node, this.#last, sink, this.#stream.signal);
+      // A request to a node that is cut off would delay the change until it times out.
+      const following = this.#source.follow(node, this.#last, sink, signal);
+      await Promise.race([following, once(signal, "abort").then(() => signal.throwIfAborted())]);
     } catch (error) {
       if (!this.#closed.signal.aborted) {
         log("warn", "a node's blocks can no longer be followed", {
@@ -131,38 +139,34 @@ export class InclusionTracker {
     }
   }
 
-  /**
-   * Fails over if the current node is silent while another node is ahead. If no node advances, the chain itself has
-   * halted.
-   */
-  #failOverIfSilent(): void {
-    if (this.#waiting.size === 0 || performance.now() - this.#lastBlockMs < this.#silenceMs) {
-      return;
-    }
-    this.#lastBlockMs = performance.now(); // The next check happens after another full timeout.
+  /** Moves to a node that is ahead, whether the current one is silent or is catching up. If none is, the chain has halted. */
+  #failOverIfBehind(): void {
+    if (this.#waiting.size === 0 || this.#nodes.length === 1) return;
+    for (let count = 0; count < Math.min(survey.nodes, this.#nodes.length); count += 1)
+      void this.#failOverTo(availableNode(this.#nodes, this.#surveyed++));
+  }
+
+  async #failOverTo(node: NodeRpc): Promise<void> {
     const stream = this.#stream;
-    const silenceMs = this.#silenceMs;
-    for (const node of this.#nodes) {
-      void heightOf(node).then(async (height) => {
-        await sleep(propagationMs);
-        if (height <= (this.#last ?? -1) || stream?.signal.aborted !== false) return;
-        this.#silenceMs = Math.min(2 * silenceMs, maxSilenceMs);
-        stream.abort(
-          new Error(`it has reported no block for ${silenceMs} ms, and ${node.endpoint.pod} is ahead of it`),
-        );
-      });
-    }
+    const followed = this.#followed;
+    if (followed === undefined || node === followed) return;
+    const height = await heightOf(node, receiptLimitMs);
+    const isBehind = (): boolean => height > (this.#last ?? -1) && stream?.signal.aborted === false;
+    if (isBehind()) await sleep(maxLagMs);
+    if (isBehind() && (await heightOf(followed, maxLagMs)) >= height) await sleep(maxSilenceMs);
+    if (!isBehind()) return;
+    this.#ahead = node;
+    stream?.abort(new Error(`${node.endpoint.pod} is ahead of it`));
   }
 
   #block({ number, hash: block, transactions }: Block, sourceNode: NodeRpc): void {
-    this.#lastBlockMs = performance.now();
-    this.#silenceMs = minSilenceMs;
+    const nowMs = performance.now();
     this.#last = number;
     const publicHashes: string[] = [];
     for (const hash of transactions) {
       const waiting = this.#waiting.get(hash);
       if (waiting === undefined || waiting.includedAtMs !== undefined) continue;
-      waiting.includedAtMs = this.#lastBlockMs;
+      waiting.includedAtMs = nowMs;
       if (waiting.node === undefined) publicHashes.push(hash);
       // Other nodes do not know the result of a private transaction.
       else void this.#settleOne(hash, waiting.node, sourceNode);
@@ -215,7 +219,7 @@ export class InclusionTracker {
 }
 
 /** Returns a node's latest block number, or -1 if the node does not respond. */
-async function heightOf(node: NodeRpc): Promise<number> {
-  const response = await node.call("eth_blockNumber", [], receiptLimitMs).catch(() => "-1");
+async function heightOf(node: NodeRpc, limitMs: number): Promise<number> {
+  const response = await node.call("eth_blockNumber", [], limitMs).catch(() => "-1");
   return Number(response);
 }

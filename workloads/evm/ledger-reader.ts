@@ -1,8 +1,16 @@
 import { z } from "zod";
 import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
-import type { LedgerBlock, LedgerKey, LedgerReader, LedgerReceipt, LedgerTransaction } from "../core/ledger-reader.ts";
-import { hexNumber, NodeRpc, quantity, RpcError, smallQuantity } from "./rpc.ts";
+import type {
+  BlockTag,
+  LedgerBlock,
+  LedgerKey,
+  LedgerReader,
+  LedgerReceipt,
+  LedgerTransaction,
+} from "../core/ledger-reader.ts";
+import type { MemberCall } from "../core/whole-answers.ts";
+import { hexNumber, hexOf, NodeRpc, quantity, RpcError, smallQuantity } from "./rpc.ts";
 import { balanceCall, decodeTokenCall, logsText, supplyCall } from "./token-contract.ts";
 import { contractAddressOf } from "./transaction.ts";
 
@@ -25,6 +33,7 @@ const transactionSchema = z.object({
   input: hexData.nullish(),
 });
 const headerSchema = z.object({ hash: hexData });
+const numberedSchema = z.object({ number: smallQuantity });
 const blockSchema = headerSchema.extend({
   parentHash: hexData,
   gasUsed: smallQuantity,
@@ -43,6 +52,9 @@ const receiptSchema = z.object({
   cumulativeGasUsed: hexNumber,
   effectiveGasPrice: hexNumber.nullish(),
   l1Fee: hexNumber.nullish(),
+  operatorFeeScalar: hexNumber.nullish(),
+  operatorFeeConstant: hexNumber.nullish(),
+  daFootprintGasScalar: hexNumber.nullish(),
   logs: z.array(z.object({ address: hexData, topics: z.array(z.string()), data: z.string() })).nullable(),
 });
 /** Some clients return an empty list for pruned receipts. */
@@ -50,21 +62,48 @@ const receiptsSchema = z.array(receiptSchema).min(1);
 /** A call to an address without code returns no data. */
 const callResultSchema = z.union([quantity, z.literal("0x").transform(() => null)]);
 
-const hexOf = (height: number): string => `0x${height.toString(16)}`;
+/** Returns the operator fee of the OP Stack. The Jovian fork changed its formula, and added `daFootprintGasScalar`. */
+function operatorFeeOf(receipt: z.output<typeof receiptSchema>): bigint {
+  const scaled = BigInt(receipt.gasUsed) * BigInt(receipt.operatorFeeScalar ?? 0);
+  return (
+    (receipt.daFootprintGasScalar == null ? scaled / 1_000_000n : scaled * 100n) +
+    BigInt(receipt.operatorFeeConstant ?? 0)
+  );
+}
 
-/** Reads accounts through Ethereum's JSON-RPC API, on connections that the load does not use. */
+/** Opens batching connections to the members, which the load does not use. */
+export function openMemberCalls(urlOf: (endpoint: Endpoint) => string): { call: MemberCall; close(): Promise<void> } {
+  const nodes = new Map<string, NodeRpc>();
+  return {
+    call(member, method, params) {
+      const node = nodes.get(member.pod) ?? new NodeRpc({ ...member, url: urlOf(member) });
+      nodes.set(member.pod, node);
+      return node.call(method, params, silenceMs, patienceMs);
+    },
+    close: async () => void (await Promise.all([...nodes.values()].map((node) => node.close()))),
+  };
+}
+
+/** Reads accounts through Ethereum's JSON-RPC API. */
 export class EvmLedgerReader implements LedgerReader {
   readonly accounts: readonly string[];
   readonly token: string;
   readonly #involved: ReadonlySet<string>;
-  readonly #urlOf: (endpoint: Endpoint) => string;
-  readonly #nodes = new Map<string, NodeRpc>();
+  readonly #send: MemberCall;
 
-  constructor(accounts: readonly string[], token: string, urlOf: (endpoint: Endpoint) => string) {
+  constructor(accounts: readonly string[], token: string, send: MemberCall) {
     this.accounts = accounts;
     this.token = token;
     this.#involved = new Set([...accounts, token]);
-    this.#urlOf = urlOf;
+    this.#send = send;
+  }
+
+  head(member: Endpoint): Promise<number> {
+    return this.#call(member, smallQuantity, "eth_blockNumber");
+  }
+
+  async tagHeight(member: Endpoint, tag: BlockTag): Promise<number> {
+    return (await this.#call(member, numberedSchema, "eth_getBlockByNumber", tag, false)).number;
   }
 
   async blockHash(member: Endpoint, height: number): Promise<string> {
@@ -97,16 +136,16 @@ export class EvmLedgerReader implements LedgerReader {
     return this.#receiptOf(await this.#call(member, receiptSchema, "eth_getTransactionReceipt", transaction));
   }
 
-  value(member: Endpoint, { field, account }: LedgerKey, height: number): Promise<bigint | null> {
-    const block = hexOf(height);
+  value(
+    member: Endpoint,
+    { field, account }: LedgerKey,
+    height: number | BlockTag | "pending",
+  ): Promise<bigint | null> {
+    const block = typeof height === "number" ? hexOf(height) : height;
     if (field === "balance") return this.#call(member, quantity, "eth_getBalance", account, block);
     if (field === "nonce") return this.#call(member, quantity, "eth_getTransactionCount", account, block);
     const call = field === "token supply" ? supplyCall(this.token) : balanceCall(this.token, account);
     return this.#call(member, callResultSchema, "eth_call", call, block);
-  }
-
-  async close(): Promise<void> {
-    await Promise.all([...this.#nodes.values()].map((node) => node.close()));
   }
 
   #transactionOf(transaction: z.output<typeof transactionSchema>, index: number, baseFee: bigint): LedgerTransaction {
@@ -123,6 +162,7 @@ export class EvmLedgerReader implements LedgerReader {
       value,
       gasLimit: BigInt(transaction.gas ?? 0),
       gasPrice: tip != null && price < maxPrice ? price : maxPrice,
+      maxGasPrice: maxPrice,
       tokenCall: to === this.token && value === 0n ? decodeTokenCall(to, from, input ?? "") : undefined,
     };
   }
@@ -138,6 +178,7 @@ export class EvmLedgerReader implements LedgerReader {
       cumulativeGasUsed: Number(receipt.cumulativeGasUsed),
       effectiveGasPrice: receipt.effectiveGasPrice == null ? undefined : BigInt(receipt.effectiveGasPrice),
       l1Fee: BigInt(receipt.l1Fee ?? 0),
+      operatorFee: operatorFeeOf(receipt),
       tokenLogs: logsText(logs.filter(({ address }) => address === this.token)),
       otherLogs: logsText(logs.filter(({ address }) => address !== this.token)),
     };
@@ -149,9 +190,7 @@ export class EvmLedgerReader implements LedgerReader {
     method: string,
     ...params: unknown[]
   ): Promise<Result> {
-    const node = this.#nodes.get(member.pod) ?? new NodeRpc({ ...member, url: this.#urlOf(member) });
-    this.#nodes.set(member.pod, node);
-    const result = await node.call(method, params, silenceMs, patienceMs).catch((error: unknown) => {
+    const result = await this.#send(member, method, params).catch((error: unknown) => {
       const message = `${method}: ${messageOf(error)}`;
       throw error instanceof RpcError ? new RpcError(error.code, message) : new Error(message);
     });

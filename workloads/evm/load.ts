@@ -1,4 +1,5 @@
 import { accountKey } from "../../schema/derived-keys.ts";
+import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import { type EvmOperation, privateKeyPattern } from "../../schema/systems/custom-evm.ts";
 import type { ConnectOptions, OperationContext, Outcome } from "../core/connector.ts";
@@ -6,18 +7,20 @@ import type { LedgerConnector } from "../core/ledger-reader.ts";
 import { seededRandom } from "../core/random.ts";
 import { createValueGenerator } from "../core/values.ts";
 import { Account, readAccountKeys, readCredential, workerKeys } from "./accounts.ts";
+import { findFeeMismatch } from "./fee-model.ts";
 import { watchFees } from "./fees.ts";
 import { InclusionTracker } from "./inclusions.ts";
-import { EvmLedgerReader } from "./ledger-reader.ts";
+import { EvmLedgerReader, openMemberCalls } from "./ledger-reader.ts";
 import { repairNonces } from "./nonce-repair.ts";
 import { polledBlocks } from "./polled-blocks.ts";
 import { contractsOf, Preparation, transferContent } from "./preparation.ts";
 import { NodeRpc } from "./rpc.ts";
-import { publicRoute, Sender, type TransactionContent } from "./sender.ts";
+import { type Chain, publicRoute, Sender, type TransactionContent } from "./sender.ts";
 import { SentHistory } from "./sent-history.ts";
 import { putContent } from "./storage-contract.ts";
 import { tokenContent } from "./token-contract.ts";
 import { addressOf, type Fees, fromHex } from "./transaction.ts";
+import { UnusualOperation } from "./unusual/operation.ts";
 
 /** The number of transactions that a worker keeps for resending. They take about 25 MB. */
 const historyLength = 50_000;
@@ -40,42 +43,93 @@ export interface EvmLoad {
 export async function connectEvm(spec: RunSpec, options: ConnectOptions, load: EvmLoad): Promise<LedgerConnector> {
   const wallet = await openWallet(spec, options, load);
   const nodes = load.endpoints.map((endpoint) => new NodeRpc({ ...endpoint, url: load.urlOf(endpoint) }));
-  const ledger = new EvmLedgerReader(wallet.addresses, wallet.contracts.token, load.urlOf);
+  const reads = openMemberCalls(load.urlOf);
+  const ledger = new EvmLedgerReader(wallet.addresses, wallet.contracts.token, reads.call);
   const closed = new AbortController();
-  const open: { close(): Promise<void> }[] = [...nodes, ledger];
+  const open: { close(): Promise<void> }[] = [...nodes, reads];
   const close = async (): Promise<void> => {
     closed.abort();
     await Promise.all(open.map((one) => one.close()));
   };
   try {
-    const chain = await watchFees(nodes, closed.signal);
+    const chain = await watchFees(nodes, closed.signal).catch((error: unknown) => {
+      throw noApiError(nodes, error);
+    });
     const inclusions = new InclusionTracker(nodes, options.worker, polledBlocks(chain.height));
     open.unshift(inclusions);
     const route = publicRoute(chain);
-    const preparation = new Preparation(nodes, route, (account) => new Sender(chain, nodes, [account], inclusions));
+    const senderOf = (account: Account, fees: Chain = chain) => new Sender(fees, nodes, [account], inclusions);
+    const preparation = new Preparation(nodes, route, senderOf);
     const [first] = wallet.accounts as [Account];
     const transferGas = await preparation.gasFor(wallet.funder ?? first, transferContent(first.address, 0n));
     await preparation.readNonces(wallet.signers);
     repairNonces({ chain, nodes, transferGas }, wallet.signers, closed.signal);
     await prepare(preparation, wallet, chain, load);
 
+    const probe = options.worker === 0 ? await preparation.sendEmptyTransfer(first, transferGas) : undefined;
+    const feeMismatch = probe && (await findFeeMismatch(ledger, load.endpoints, probe));
+
     const sender = new Sender(chain, nodes, wallet.accounts, inclusions);
+    const operations: Record<string, Operation> = {};
     const contents = contentGenerators(spec, options, load, wallet);
-    const operations: Record<string, (context: OperationContext) => Promise<Outcome>> = {};
-    for (const name of load.operations) {
-      const gas = await preparation.gasFor(first, contents[name]({ sequence: 0, random: seededRandom(spec.seed, 0) }));
-      operations[name] = async (context) => {
-        // The chain checker measures the time to inclusion, for the block that becomes final.
-        const { earlierMs: _, ...outcome } = await sender.send({ ...contents[name](context), gas }, route, context);
-        return outcome;
-      };
+    for (const name of load.operations.filter((one) => one !== "unusual")) {
+      const estimate = () =>
+        preparation.gasFor(first, contents[name]({ sequence: 0, random: seededRandom(spec.seed, 0) }));
+      const send = (gas: number, context: OperationContext) =>
+        sender.send({ ...contents[name](context), gas }, route, context);
+      operations[name] = withoutEarlierTimes(await withEstimatedGas(estimate, send));
+    }
+    let rejectedForms: readonly string[] | undefined;
+    if (load.operations.includes("unusual")) {
+      const keySeed = Buffer.concat([first.key, Buffer.from(spec.run)]);
+      const { factory } = wallet.contracts;
+      const unusual = new UnusualOperation({ chain, sender, senderOf, factory, transferGas, seed: spec.seed, keySeed });
+      rejectedForms = await unusual.findAcceptedForms();
+      operations.unusual = withoutEarlierTimes((context) => unusual.send(context));
     }
     const request = { method: "POST", path: "/eth_sendRawTransaction" };
-    return { operations, requests: Object.fromEntries(load.operations.map((name) => [name, request])), ledger, close };
+    const requests = Object.fromEntries(load.operations.map((name) => [name, request]));
+    return { operations, requests, ledger, chainTraits: { feeMismatch, rejectedForms }, close };
   } catch (error) {
     await close();
     throw error;
   }
+}
+
+function noApiError([node]: readonly NodeRpc[], cause: unknown): Error {
+  const place = `${node?.endpoint.pod} at ${node?.endpoint.url}`;
+  return new Error(
+    `no member serves Ethereum's JSON-RPC API; ${place} answered: ${messageOf(cause).trim()}. Check network.chain.path and network.chain.port.`,
+  );
+}
+
+type Operation = (context: OperationContext) => Promise<Outcome>;
+
+/** The chain checker measures the time to inclusion, for the block that becomes final. */
+const withoutEarlierTimes =
+  (operation: Operation): Operation =>
+  async (context) => {
+    const { earlierMs: _, ...outcome } = await operation(context);
+    return outcome;
+  };
+
+/** Estimates the gas again after a rejection for too little, because a rollup's gas follows the price of its base chain. */
+async function withEstimatedGas(
+  estimate: () => Promise<number>,
+  send: (gas: number, context: OperationContext) => Promise<Outcome>,
+): Promise<Operation> {
+  let gas = await estimate();
+  let estimating: Promise<number> | undefined;
+  return async (context) => {
+    const offered = gas;
+    const outcome = await send(offered, context);
+    if (outcome.code !== "gas") return outcome;
+    // If no node responds, the operation keeps its rejection.
+    estimating ??= estimate().catch(() => offered);
+    gas = await estimating;
+    estimating = undefined;
+    return gas > offered && context.remainingMs() > 0 ? await send(gas, context) : outcome;
+  };
 }
 
 type Wallet = Awaited<ReturnType<typeof openWallet>>;
@@ -112,8 +166,9 @@ async function prepare(
   if (funder && deployer) await preparation.fund(funder, [...addresses, deployer.address]);
   await preparation.requireFunds(wallet.signers, gasPrice, hasFunder);
   if (operations.every((name) => name === "transfer")) return;
-  if (deployer) await preparation.deployContracts(deployer);
-  await preparation.awaitContracts(Object.values(contracts));
+  const needsFactory = operations.includes("unusual");
+  if (deployer) await preparation.deployContracts(deployer, needsFactory);
+  await preparation.awaitContracts([contracts.token, contracts.storage, ...(needsFactory ? [contracts.factory] : [])]);
   if (operations.includes("token_transfer")) await preparation.mintTokens(contracts.token, accounts);
 }
 
@@ -125,7 +180,7 @@ function contentGenerators(
   { worker }: ConnectOptions,
   { keys }: EvmLoad,
   { addresses, contracts }: Wallet,
-): Record<EvmOperation, (draw: Draw) => TransactionContent> {
+): Record<Exclude<EvmOperation, "unusual">, (draw: Draw) => TransactionContent> {
   const recipient = ({ random }: Draw) => addresses[random.below(addresses.length)] as string;
   const amount = ({ random }: Draw) => BigInt(1 + random.below(maxAmount));
   const createValue = createValueGenerator(worker, spec.run, storedValueBytes);

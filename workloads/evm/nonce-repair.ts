@@ -6,8 +6,9 @@
  */
 import type { Account } from "./accounts.ts";
 import { everySecond } from "./periodic.ts";
+import { rpcErrorCode } from "./rejections.ts";
 import { askAll, availableNode, type NodeRpc, RpcError } from "./rpc.ts";
-import { type Chain, rpcErrorCode } from "./sender.ts";
+import type { Chain } from "./sender.ts";
 import type { SentHistory } from "./sent-history.ts";
 import { fromHex, signTransaction } from "./transaction.ts";
 

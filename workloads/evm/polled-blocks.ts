@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { BlockCursor, type BlockSource, blockSchema } from "./blocks.ts";
+import { noStatus } from "./inclusions.ts";
 import { RpcError, smallQuantity } from "./rpc.ts";
 
 const pollMs = 100;
 const requestLimitMs = 2_000;
 
-const receiptsSchema = z.array(z.object({ transactionHash: z.string(), status: smallQuantity }));
+const receiptsSchema = z.array(z.object({ transactionHash: z.string(), status: smallQuantity.default(noStatus) }));
 
 /**
  * Follows the blocks above a height with standard JSON-RPC calls over HTTP. All nodes share one cursor, so a switch to a

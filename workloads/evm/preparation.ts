@@ -8,12 +8,13 @@ import { deadlineIn, type Sender, type TransactionContent, type TransactionRoute
 import { deployCode, deployment } from "./storage-contract.ts";
 import { balanceCall, tokenCode, tokenContent } from "./token-contract.ts";
 import { contractAddressOf, fromHex, toHex } from "./transaction.ts";
+import { factoryCode } from "./unusual/shared-contracts.ts";
 
 const requestLimitMs = 5_000;
 const pollMs = 250;
 /** The longest wait for the transactions of an earlier run, and for nodes that are behind. */
 const catchUpLimitMs = 40_000;
-/** Transaction pools limit the pending transactions of one account. */
+/** Transaction pools limit the pending transactions of one account, some to five. A rejection lowers this window. */
 const fundedAtOnce = 100;
 const mintedTokens = 10n ** 24n;
 
@@ -21,6 +22,7 @@ const mintedTokens = 10n ** 24n;
 export const contractsOf = (deployer: string) => ({
   token: contractAddressOf(deployer, 0),
   storage: contractAddressOf(deployer, 1),
+  factory: contractAddressOf(deployer, 2),
 });
 
 export const transferContent = (to: string, value: bigint): TransactionContent => ({
@@ -64,12 +66,25 @@ export class Preparation {
       );
     const poor = await waitForAll(addresses, async (address) => 2n * (await this.#balanceOf(address)) >= share, 0);
     const gas = await this.gasFor(funder, transferContent(addresses[0] ?? funder.address, 1n));
-    for (let start = 0; start < poor.length; start += fundedAtOnce) {
-      const transfers = poor
-        .slice(start, start + fundedAtOnce)
-        .map((address) => ({ ...transferContent(address, share), gas }));
-      await Promise.all(transfers.map((transfer) => this.#send(funder, transfer, `funding ${poor.length} accounts`)));
+    const step = `funding ${poor.length} accounts`;
+    let open = poor.map((address) => ({ ...transferContent(address, share), gas }));
+    for (let window = fundedAtOnce; open.length > 0; ) {
+      const transfers = open.slice(0, window);
+      const results = await Promise.allSettled(transfers.map((transfer) => this.#send(funder, transfer, step)));
+      const rejected = transfers.filter((_, index) => results[index]?.status === "rejected");
+      const [failure] = results.filter((one) => one.status === "rejected");
+      if (failure !== undefined && (transfers.length === 1 || this.#deadline.remainingMs() < pollMs))
+        throw failure.reason;
+      if (failure !== undefined) window = transfers.length - rejected.length || Math.ceil(transfers.length / 2);
+      open = [...rejected, ...open.slice(transfers.length)];
     }
+  }
+
+  /** Sends an empty transfer from an account to itself, and returns its hash once the nodes have its block. */
+  async sendEmptyTransfer(account: Account, gas: number): Promise<string> {
+    const hash = await this.#send(account, { ...transferContent(account.address, 0n), gas }, "a first transfer");
+    await this.#awaitNodes();
+    return hash;
   }
 
   /** @param isFunded True if the first worker funds the accounts, in which case this method waits for it */
@@ -87,10 +102,10 @@ export class Preparation {
   }
 
   /** Creates the contracts that do not exist yet, with the nonces that {@link contractsOf} assumes. */
-  async deployContracts(deployer: Account): Promise<void> {
+  async deployContracts(deployer: Account, needsFactory: boolean): Promise<void> {
     const next = deployer.takeNonce();
     deployer.releaseNonce(next);
-    for (const content of [tokenCode, deployCode].slice(next).map(deployment))
+    for (const content of [tokenCode, deployCode, ...(needsFactory ? [factoryCode] : [])].slice(next).map(deployment))
       await this.#send(deployer, { ...content, gas: await this.gasFor(deployer, content) }, "deploying a contract");
   }
 
@@ -157,11 +172,16 @@ export class Preparation {
     return values.toSorted((one, other) => Number(other - one))[0] ?? 0n;
   }
 
-  /** Sends a transaction and waits for its block. The transaction is sent again while the pool is full. */
-  async #send(account: Account, content: TransactionContent, step: string): Promise<void> {
+  /** Sends a transaction, waits for its block, and returns its hash. The transaction is sent again while the pool is full. */
+  async #send(account: Account, content: TransactionContent, step: string): Promise<string> {
     for (;;) {
-      const { ok, code, message = code } = await this.#senderOf(account).send(content, this.#route, this.#deadline);
-      if (ok) return;
+      const outcome = await this.#senderOf(account).send(content, this.#route, this.#deadline);
+      const { ok, code, message = code, transaction = "" } = outcome;
+      if (ok) return transaction;
+      if (code === "no_status")
+        throw new Error(
+          "the chain's receipts have no status. The evm preset needs the Byzantium fork: activate it in the genesis.",
+        );
       if (code === "timeout" || this.#deadline.remainingMs() < pollMs)
         throw new Error(
           `${step} did not finish within ${setUpLimitMs / 1000} s. Check that the chain produces blocks, or lower network.chain.accounts.`,

@@ -2,12 +2,15 @@ import { z } from "zod";
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { type Attempt, type Exchange, parseJsonOrText } from "../core/exchange.ts";
 import { MemberClient } from "../core/member-client.ts";
+import { CallQueue, maxConcurrentBatches, maxSingleCalls } from "./call-queue.ts";
 
 export const hexNumber = z.string().regex(/^0x[\da-f]+$/i);
 /** A number in a response, such as an amount of wei. */
 export const quantity = hexNumber.transform((text) => BigInt(text));
 /** A number in a response that is below 2^53, such as a height or a nonce. */
 export const smallQuantity = hexNumber.transform(Number);
+
+export const hexOf = (height: number): string => `0x${height.toString(16)}`;
 
 /** A JSON-RPC error that a node returned instead of a result. */
 export class RpcError extends Error {
@@ -29,11 +32,17 @@ export class RpcTransportError extends Error {
   /** False if the request definitely never reached the node. */
   readonly sent: boolean;
   readonly timedOut: boolean;
+  /** True if the time ran out while the call waited for a connection, although the node was responding. */
+  readonly wasQueued: boolean;
 
-  constructor(message: string, details: { readonly sent: boolean; readonly timedOut: boolean }) {
+  constructor(
+    message: string,
+    details: { readonly sent: boolean; readonly timedOut: boolean; readonly wasQueued?: boolean },
+  ) {
     super(message);
     this.sent = details.sent;
     this.timedOut = details.timedOut;
+    this.wasQueued = details.wasQueued === true;
   }
 }
 
@@ -68,13 +77,8 @@ interface Call {
   readonly untilMs: number;
 }
 
-/**
- * The maximum number of in-flight batches per node. Further calls accumulate in the next batch, so batches grow with
- * the load.
- */
-const maxConcurrentBatches = 4;
-const maxBatchCalls = 100;
-const maxBatchBytes = 1_000_000;
+/** A node counts as responding if its last response is no older than this. */
+const respondingMs = 1_000;
 
 /**
  * A batching JSON-RPC client for one node over HTTP. It reconnects after a pod restart, which changes the pod's
@@ -83,8 +87,9 @@ const maxBatchBytes = 1_000_000;
 export class NodeRpc {
   readonly endpoint: Endpoint;
   readonly #client: MemberClient;
-  readonly #waiting: Call[] = [];
-  #batchesInFlight = 0;
+  /** Reads have their own connections, so that slow submissions cannot delay them. */
+  readonly #reads = new CallQueue<Call>((batch) => this.#send(batch));
+  readonly #submissions = new CallQueue<Call>((batch) => this.#send(batch));
   #lastId = 0;
   #closed = false;
   #lastResponseMs = Number.NEGATIVE_INFINITY;
@@ -92,7 +97,7 @@ export class NodeRpc {
   constructor(endpoint: Endpoint) {
     this.endpoint = endpoint;
     // The extra connection is for GraphQL status queries.
-    this.#client = new MemberClient(endpoint, { connections: maxConcurrentBatches + 1 });
+    this.#client = new MemberClient(endpoint, { connections: maxConcurrentBatches + maxSingleCalls + 1 });
   }
 
   /**
@@ -102,7 +107,7 @@ export class NodeRpc {
    * @throws RpcError if the node returned an error.
    * @throws RpcTransportError if there was no response in time.
    */
-  async call(method: string, params: readonly unknown[], limitMs: number, patienceMs = limitMs): Promise<unknown> {
+  async call(method: string, params: unknown, limitMs: number, patienceMs = limitMs): Promise<unknown> {
     if (this.#closed) {
       throw new RpcTransportError("the client was closed", { sent: false, timedOut: false });
     }
@@ -111,10 +116,8 @@ export class NodeRpc {
     const text = JSON.stringify({ jsonrpc: "2.0", id, method, params });
     return await new Promise((resolve, reject) => {
       const sinceMs = performance.now();
-      this.#waiting.push({ id, text, resolve, reject, sinceMs, silenceMs: limitMs, untilMs: sinceMs + patienceMs });
-      if (this.#waiting.length === 1) {
-        setImmediate(() => this.#send()); // Other calls made in the same event loop iteration join the batch.
-      }
+      const queue = method.startsWith("eth_sendRaw") ? this.#submissions : this.#reads;
+      queue.add({ id, text, resolve, reject, sinceMs, silenceMs: limitMs, untilMs: sinceMs + patienceMs });
     });
   }
 
@@ -145,31 +148,14 @@ export class NodeRpc {
     await this.#client.close();
   }
 
-  #send(): void {
-    while (this.#batchesInFlight < maxConcurrentBatches && this.#waiting.length > 0) {
-      const batch = this.#takeBatch();
-      this.#batchesInFlight += 1;
-      this.#exchange(batch)
-        .catch((error: Error) => batch.map(({ reject }) => reject(error)))
-        .finally(() => {
-          this.#batchesInFlight -= 1;
-          this.#send();
-        });
-    }
-  }
-
-  #takeBatch(): Call[] {
-    let bytes = 0;
-    const end = this.#waiting.findIndex(({ text }, index) => {
-      bytes += text.length;
-      return index > 0 && (index === maxBatchCalls || bytes > maxBatchBytes);
-    });
-    return this.#waiting.splice(0, end === -1 ? this.#waiting.length : end);
+  async #send(batch: readonly Call[]): Promise<void> {
+    await this.#exchange(batch).catch((error: Error) => batch.map(({ reject }) => reject(error)));
   }
 
   async #exchange(batch: readonly Call[]): Promise<void> {
     if (batch.every((call) => this.#remainingMs(call) <= 0)) {
-      throw new RpcTransportError("no time was left to send the request", { sent: false, timedOut: true });
+      const wasQueued = this.#submissions.isSingle && performance.now() - this.#lastResponseMs < respondingMs;
+      throw new RpcTransportError("no time was left to send the request", { sent: false, timedOut: true, wasQueued });
     }
     const exchange = this.#client.send({
       method: "POST",
@@ -188,6 +174,8 @@ export class NodeRpc {
     }
     this.#lastResponseMs = performance.now();
     settle(batch, responses);
+    // The batches that a stall delayed end together, and are not slow by themselves.
+    if (performance.now() - exchange.beganMs < respondingMs) this.#submissions.noteResponse();
   }
 
   #remainingMs({ sinceMs, silenceMs, untilMs }: Call): number {

@@ -2,7 +2,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../schema/errors.ts";
 import type { OperationContext, Outcome } from "../core/connector.ts";
 import type { Account } from "./accounts.ts";
-import type { InclusionTracker, Receipt } from "./inclusions.ts";
+import { type InclusionTracker, noStatus, type Receipt } from "./inclusions.ts";
+import { classifyRejection, type Rejection, rpcErrorCode } from "./rejections.ts";
 import { availableNode, type NodeRpc, RpcError, RpcTransportError } from "./rpc.ts";
 import { type Fees, type SignedTransaction, signTransaction, type Transaction } from "./transaction.ts";
 
@@ -22,7 +23,7 @@ const retryDelayMs = 20;
 const firstRebroadcastMs = 4_000;
 
 /** The content of a transaction, without the nonce and the gas price. */
-export type TransactionContent = Pick<Transaction, "to" | "value" | "data" | "gas">;
+export type TransactionContent = Pick<Transaction, "to" | "value" | "data" | "gas" | "envelope">;
 
 /** Defines how a transaction is signed and submitted to a node. */
 export interface TransactionRoute {
@@ -33,8 +34,13 @@ export interface TransactionRoute {
   readonly node?: NodeRpc;
 }
 
+interface Submission extends SignedTransaction {
+  readonly account: Account;
+  readonly nonce: number;
+}
+
 type Deadline = Pick<OperationContext, "remainingMs">;
-type SendContext = Pick<OperationContext, "remainingMs" | "endpoint" | "account">;
+export type SendContext = Pick<OperationContext, "remainingMs" | "endpoint" | "account">;
 
 /** Returns a deadline that expires `limitMs` from now. */
 export function deadlineIn(limitMs: number): Deadline {
@@ -55,21 +61,6 @@ export function publicRoute({ id }: Pick<Chain, "id">): TransactionRoute {
     parameters: ({ raw }) => [raw],
   };
 }
-
-/** Maps the error messages of transaction pools to codes. The first alternative of each pattern is geth's. */
-const rejectionPatterns: readonly (readonly [RegExp, "known" | "low" | "taken" | string])[] = [
-  [/already ?known|\bknown transaction|already imported|already in mempool/i, "known"],
-  [/nonce too low|OldNonce/i, "low"],
-  [/replacement transaction underpriced|ReplacementNotAllowed/i, "taken"],
-  [/txpool is full/i, "txpool_full"],
-  [/insufficient ?funds/i, "insufficient_funds"],
-  [/exceeds block gas limit|intrinsic gas too low/i, "gas"],
-  [/oversized data|exceeds max/i, "too_large"],
-  [/transaction underpriced|gas price|less than block base fee/i, "underpriced"],
-];
-
-const classifyRejection = (refusal: RpcError): string =>
-  rejectionPatterns.find(([pattern]) => pattern.test(refusal.message))?.[1] ?? "refused";
 
 /** Sends transactions from a worker's accounts and waits for their receipts. */
 export class Sender {
@@ -139,7 +130,7 @@ export class Sender {
     const signed = route.sign({ ...content, nonce, gasPrice, tip }, account);
     account.sending(nonce, signed);
     const receipt = this.#inclusions.expect(signed.hash, context.remainingMs(), route.node);
-    const submitted = await this.#submit(signed, route, first, context);
+    const submitted = await this.#submit({ ...signed, account, nonce }, route, first, context);
     const { endpoint, attempts } = submitted;
     account.history?.add(nonce, submitted.surelyNot ? undefined : { raw: signed.raw, gasPrice });
     if (submitted.code !== undefined) {
@@ -160,9 +151,8 @@ export class Sender {
     account.settled(nonce);
     const earlierMs = { inclusion: performance.now() - found.includedAtMs };
     const details = { endpoint, attempts, earlierMs, transaction: signed.hash };
-    return found.status === 1
-      ? { ok: true, event: signed.hash, ...details }
-      : { ok: false, code: "reverted", ...details };
+    if (found.status === 1) return { ok: true, event: signed.hash, ...details };
+    return { ok: false, code: found.status === noStatus ? "no_status" : "reverted", ...details };
   }
 
   /**
@@ -193,7 +183,7 @@ export class Sender {
    *
    * @returns `code` if no node accepted the transaction, and `surelyNot`, which is true if no node can have it
    */
-  async #submit(signed: SignedTransaction, route: TransactionRoute, first: NodeRpc, { remainingMs }: Deadline) {
+  async #submit(signed: Submission, route: TransactionRoute, first: NodeRpc, { remainingMs }: Deadline) {
     let surelyNot = true;
     let node = first;
     for (let attempts = 1; ; attempts += 1) {
@@ -205,7 +195,8 @@ export class Sender {
         return { endpoint, attempts, code: undefined, surelyNot: false };
       } catch (error) {
         if (error instanceof RpcError) {
-          const reason = classifyRejection(error);
+          const classified = classifyRejection(error);
+          const reason = classified === "refused" ? await findReason(signed, node, remainingMs()) : classified;
           const distributed = reason === "refused" && route.node !== undefined; // Tessera accepts a payload only once.
           if (reason === "known" || ((reason === "low" || distributed) && !surelyNot)) {
             // An earlier attempt already delivered the transaction.
@@ -225,6 +216,21 @@ export class Sender {
   }
 }
 
+/** Asks a node whether it has a transaction or has used its nonce, after a rejection in words that are not known. */
+async function findReason(
+  { hash, account, nonce }: Submission,
+  node: NodeRpc,
+  remainingMs: number,
+): Promise<Rejection> {
+  const limitMs = Math.min(attemptLimitMs, remainingMs);
+  const [found, next] = await Promise.allSettled([
+    node.call("eth_getTransactionByHash", [hash], limitMs),
+    account.countAt(node, "latest", limitMs),
+  ]);
+  if (found.status === "fulfilled" && found.value != null) return "known";
+  return next.status === "fulfilled" && next.value > nonce ? "low" : "refused";
+}
+
 /**
  * Returns true if a promise resolves within the time limit. It avoids an abort signal, because creating an abort error
  * for every transaction costs a tenth of the driver's CPU time.
@@ -237,15 +243,4 @@ async function resolvesWithin(promise: Promise<unknown>, limitMs: number): Promi
   const ended = await Promise.race([promise.then(() => true), late]);
   clearTimeout(timer);
   return ended;
-}
-
-/** Returns a short, stable code for an RPC error. Other errors are rethrown. */
-export function rpcErrorCode(error: unknown): string {
-  if (error instanceof RpcError) {
-    return classifyRejection(error);
-  }
-  if (error instanceof RpcTransportError) {
-    return error.timedOut ? "timeout" : error.sent ? "reset" : "unreachable";
-  }
-  throw error;
 }

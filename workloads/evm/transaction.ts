@@ -1,6 +1,7 @@
 import { keccak_256 } from "@noble/hashes/sha3.js";
 import { pointFromScalar, signRecoverable } from "tiny-secp256k1";
 import { encodeList, numberBytes, type RlpItem } from "./rlp.ts";
+import { blobFields, blobSidecar } from "./zero-blob.ts";
 
 /** The fees of a transaction, in wei per gas. */
 export interface Fees {
@@ -10,7 +11,25 @@ export interface Fees {
   readonly tip?: bigint | undefined;
 }
 
+export type AccessList = readonly (readonly [address: Uint8Array, slots: readonly Uint8Array[]])[];
+
+/** The type of a transaction (EIP-2718), and the fields that only some types have. Type 3 carries one blob of zeros. */
+export interface Envelope {
+  readonly type: 0 | 1 | 2 | 3 | 4;
+  readonly accessList?: AccessList;
+  /** For type 3: the blob has the proofs that the Osaka fork requires (EIP-7594). */
+  readonly hasCellProofs?: boolean;
+  /** For type 4: the accounts that delegate to the code at an address (EIP-7702). */
+  readonly authorizations?: readonly {
+    readonly key: Uint8Array;
+    readonly nonce: number;
+    readonly address: Uint8Array;
+  }[];
+}
+
 export interface Transaction extends Fees {
+  /** The default is type 2 if the fees have a tip, and otherwise type 0. */
+  readonly envelope?: Envelope | undefined;
   readonly nonce: number;
   readonly gas: number;
   /** The recipient's 20-byte address, or empty to create a contract. */
@@ -27,13 +46,14 @@ export interface SignedTransaction {
 }
 
 /**
- * Signs a public transaction (EIP-155 or EIP-1559).
+ * Signs a public transaction.
  *
  * @param key The 32-byte private key.
  * @param chainId Must not be 1 on a GoQuorum network, which treats a `v` of 37 or 38 as private.
  */
 export function signTransaction(transaction: Transaction, key: Uint8Array, chainId: number): SignedTransaction {
-  if (transaction.tip !== undefined) return signWithTip(transaction, transaction.tip, key, chainId);
+  const { envelope = { type: transaction.tip === undefined ? 0 : 2 } } = transaction;
+  if (envelope.type !== 0) return signTyped(transaction, envelope, key, chainId);
   const fields = fieldsOf(transaction);
   const unsigned = encodeList([...fields, numberBytes(BigInt(chainId)), emptyBytes, emptyBytes]);
   return withHash(encodeList([...fields, ...signatureFields(unsigned, key, 2 * chainId + 35)]));
@@ -72,17 +92,31 @@ export const toHex = (bytes: Uint8Array): string => `0x${Buffer.from(bytes).toSt
 export const fromHex = (text: string): Uint8Array => new Uint8Array(Buffer.from(text.replace(/^0x/, ""), "hex"));
 
 const emptyBytes = new Uint8Array();
+const authorizationMagic = 5;
 
 function fieldsOf({ nonce, gasPrice, gas, to, value, data }: Transaction): Uint8Array[] {
   return [numberBytes(BigInt(nonce)), numberBytes(gasPrice), numberBytes(BigInt(gas)), to, numberBytes(value), data];
 }
 
-/** Signs an EIP-1559 transaction, which has type 2, with an empty access list. */
-function signWithTip(transaction: Transaction, tip: bigint, key: Uint8Array, chainId: number): SignedTransaction {
+const withType = (type: number, items: readonly RlpItem[]): Uint8Array =>
+  Buffer.concat([Uint8Array.of(type), encodeList(items)]);
+
+function signTyped(transaction: Transaction, envelope: Envelope, key: Uint8Array, chainId: number): SignedTransaction {
+  const { type, accessList = [], authorizations = [] } = envelope;
+  const chain = numberBytes(BigInt(chainId));
   const [nonce = emptyBytes, ...others] = fieldsOf(transaction);
-  const fields = [numberBytes(BigInt(chainId)), nonce, numberBytes(tip), ...others, []];
-  const encode = (items: readonly RlpItem[]) => Buffer.concat([Uint8Array.of(2), encodeList(items)]);
-  return withHash(encode([...fields, ...signatureFields(encode(fields), key, 0)]));
+  const tip = type === 1 ? [] : [numberBytes(transaction.tip ?? transaction.gasPrice)];
+  const authorize = (authority: (typeof authorizations)[number]): RlpItem => {
+    const message = [chain, authority.address, numberBytes(BigInt(authority.nonce))];
+    return [...message, ...signatureFields(withType(authorizationMagic, message), authority.key, 0)];
+  };
+  const own = type === 3 ? blobFields : type === 4 ? [authorizations.map(authorize)] : [];
+  const fields = [chain, nonce, ...tip, ...others, accessList, ...own];
+  const signed = [...fields, ...signatureFields(withType(type, fields), key, 0)];
+  const result = withHash(withType(type, signed));
+  return type === 3
+    ? { ...result, raw: toHex(withType(type, [signed, ...blobSidecar(envelope.hasCellProofs === true)])) }
+    : result;
 }
 
 /** Returns the fields `v`, `r` and `s` of a deterministic signature (RFC 6979). */

@@ -1,14 +1,14 @@
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { evmRequests } from "../../schema/systems/custom-chain-presets.ts";
 import { type BlockReader, UnreadableResponseError } from "../core/connector.ts";
-import { compileBlockReader } from "../custom/blocks.ts";
+import { chainRequestCompiler, compileBlockReader } from "../custom/blocks.ts";
 import { NodeRpc } from "../evm/rpc.ts";
 
 const limitMs = 5_000;
 
 /** Reads the chain through Ethereum's JSON-RPC API. The finality depth comes from the run specification. */
 export function blocks(): BlockReader {
-  const reader = compileBlockReader({ ...evmRequests(), final: "head" }, { ports: {} }, true);
+  const reader = compileBlockReader({ ...evmRequests(), final: "head" }, chainRequestCompiler({ ports: {} }), true);
   return {
     ...reader,
     validator: async ({ attributes }) => attributes?.address ?? "",

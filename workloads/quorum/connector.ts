@@ -10,15 +10,9 @@ import { seededRandom } from "../core/random.ts";
 import { createValueGenerator } from "../core/values.ts";
 import { Account, readAccountKeys, workerKeys } from "../evm/accounts.ts";
 import { InclusionTracker } from "../evm/inclusions.ts";
+import { rpcErrorCode } from "../evm/rejections.ts";
 import { NodeRpc, quantity } from "../evm/rpc.ts";
-import {
-  deadlineIn,
-  publicRoute,
-  rpcErrorCode,
-  Sender,
-  type TransactionContent,
-  type TransactionRoute,
-} from "../evm/sender.ts";
+import { deadlineIn, publicRoute, Sender, type TransactionContent, type TransactionRoute } from "../evm/sender.ts";
 import {
   decodeGet,
   deployCode,

@@ -154,14 +154,24 @@ function optionsOf({ x, y, series, marks = [], bands = [] }: Chart, size: Size):
       type: "line",
       step: level === true ? "middle" : false,
       silent: true,
-      showSymbol: dots === true,
-      ...(dots === true ? { symbol: "circle", symbolSize: 7, itemStyle: { color, opacity: 0.75 } } : {}),
+      ...symbolsOf(points, color, dots === true),
       emphasis: { disabled: true },
       lineStyle: { color, width: dots === true ? 0 : (width ?? 1.5), type: dash ?? "solid" },
       data: points.map(([at, value]) => [at, value]),
       ...(index === 0 ? { markLine: markLine(marks), markArea: markArea(bands) } : {}),
     })),
   };
+}
+
+/** A line cannot show a point without neighbors, so such a point gets a small dot. */
+function symbolsOf(points: Series["points"], color: string, isDotted: boolean): Options {
+  if (isDotted) return { showSymbol: true, symbol: "circle", symbolSize: 7, itemStyle: { color, opacity: 0.75 } };
+  const hasValue = (index: number): boolean => (points[index]?.[1] ?? null) !== null;
+  const isIsolated = (index: number): boolean => hasValue(index) && !hasValue(index - 1) && !hasValue(index + 1);
+  if (!points.some((_, index) => isIsolated(index))) return { showSymbol: false };
+  const symbol = (_: unknown, { dataIndex }: { readonly dataIndex: number }) =>
+    isIsolated(dataIndex) ? "circle" : "none";
+  return { showSymbol: true, symbol, symbolSize: 4, itemStyle: { color } };
 }
 
 const ticksOf = ({ ticks }: Axis): Options => (ticks === undefined ? {} : { customValues: ticks });

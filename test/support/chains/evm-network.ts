@@ -7,16 +7,17 @@ import { seededRandom } from "../../../workloads/core/random.ts";
 import { connect } from "../../../workloads/custom/connector.ts";
 import { deadlineIn } from "../../../workloads/evm/sender.ts";
 import { addressOf, fromHex } from "../../../workloads/evm/transaction.ts";
-import { startChain } from "./anvil.ts";
+import { type Chain, startChain } from "./anvil.ts";
 import { loopbackSpec, type RpcCall, rpcMember } from "./rpc-network.ts";
 
-const funderKey = "11".repeat(32);
+export const funderKey = "11".repeat(32);
 export const funderAddress = addressOf(fromHex(funderKey));
 
 /** Intercepts a call to a member. `forward` passes the call to the chain, optionally with different parameters. */
 export type Interceptor = (
   call: RpcCall & { readonly member: number },
   forward: (params?: readonly unknown[]) => Promise<unknown>,
+  chain: Chain,
 ) => unknown;
 
 export interface EvmNetworkOptions {
@@ -25,6 +26,8 @@ export interface EvmNetworkOptions {
   readonly workers?: number;
   readonly hardfork?: string;
   readonly hasFunder?: boolean;
+  /** Further fields of `network.chain`. */
+  readonly section?: object;
   readonly operations?: Readonly<Record<string, number>>;
 }
 
@@ -38,7 +41,7 @@ export async function evmNetwork({ onTestFinished }: TestContext, options: EvmNe
   const proxies = await Promise.all(
     Array.from({ length: members }, (_, member) =>
       rpcMember(member, (call) =>
-        interceptor({ ...call, member }, (params = call.params) => chain.call(call.method, ...params)),
+        interceptor({ ...call, member }, (params = call.params) => chain.call(call.method, ...params), chain),
       ),
     ),
   );
@@ -46,7 +49,13 @@ export async function evmNetwork({ onTestFinished }: TestContext, options: EvmNe
   const files = { "accounts-key": "07".repeat(32), accounts: String(accounts), "funder-key": funderKey };
   for (const [name, text] of Object.entries(files)) await writeFile(join(credentials, name), text);
   // Anvil reports a block shortly before it has stored the block's state, so the latest blocks do not count as final.
-  const section = { preset: "evm", final: { depth: 2 }, accounts, ...(hasFunder && { fundFrom: funderKey }) };
+  const section = {
+    preset: "evm",
+    final: { depth: 2 },
+    accounts,
+    ...(hasFunder && { fundFrom: funderKey }),
+    ...options.section,
+  };
   const spec = loopbackSpec(
     { chain: section },
     { operations, workers },

@@ -83,7 +83,7 @@ export function judgeState(spec: RunSpec, observations: unknown, measureFromMs =
  */
 export async function checkState(
   spec: RunSpec,
-  connector: Pick<LedgerConnector, "ledger">,
+  connector: Pick<LedgerConnector, "ledger" | "chainTraits">,
   load: () => Promise<unknown>,
   waitMs = 60_000,
 ) {

@@ -1,51 +1,20 @@
-import { describe, expect, type TestContext, test, vi } from "vitest";
+import { describe, expect, test } from "vitest";
 import { observationsSchema, type StateObservations } from "../../../../checkers/state/observations.ts";
 import {
-  type EvmNetworkOptions,
-  evmNetwork,
-  funderAddress,
-  type Interceptor,
-} from "../../../support/chains/evm-network.ts";
-import { checkState, disconnect, judgeState } from "../../../support/chains/rpc-network.ts";
+  changing,
+  checkEvm as check,
+  hex,
+  honest,
+  inReceipts,
+  plusOne,
+  type Scenario,
+} from "../../../support/chains/evm-defects.ts";
+import { funderAddress, type Interceptor } from "../../../support/chains/evm-network.ts";
+import { disconnect, judgeState } from "../../../support/chains/rpc-network.ts";
 
 const allHeld = { balances: "held", receipts: "held", tokens: "held" };
 const allUnknown = { balances: "unknown", receipts: "unknown", tokens: "unknown" };
-const hex = (value: bigint | number): string => `0x${value.toString(16)}`;
-const plusOne = (value: unknown) => (value === "0x" ? value : hex(BigInt(String(value)) + 1n));
-const honest: Interceptor = (_, forward) => forward();
 
-interface Scenario extends EvmNetworkOptions {
-  /** If true, the defect applies from the start instead of after the initial state has been read. */
-  readonly isFromStart?: boolean;
-  readonly waitMs?: number;
-}
-
-/** Runs a workload and the state checker on a real EVM whose responses pass through `defect`. */
-async function check(context: TestContext, defect: Interceptor, { isFromStart, waitMs, ...options }: Scenario = {}) {
-  const network = await evmNetwork(context, options);
-  const { connector, sendAll } = await network.connect();
-  let isFollowing = false;
-  network.intercept((call, forward) => {
-    isFollowing ||= call.method === "eth_getBlockByNumber" && call.params[1] === true;
-    return isFollowing || isFromStart ? defect(call, forward) : forward();
-  });
-  const load = async () => {
-    await vi.waitUntil(() => isFollowing, 30_000);
-    await sendAll();
-    await sendAll();
-    await network.chain.call("anvil_mine", 3);
-  };
-  return { ...(await checkState(network.spec, connector, load, waitMs)), spec: network.spec };
-}
-
-/** Returns an interceptor that changes the results of the matching methods at the given members. */
-const changing =
-  (methods: RegExp, change: (result: unknown, params: readonly unknown[]) => unknown, members = [1]): Interceptor =>
-  async ({ method, params, member }, forward) =>
-    members.includes(member) && methods.test(method) ? change(await forward(), params) : await forward();
-
-const inReceipts = (fields: object) => (result: unknown) =>
-  Array.isArray(result) ? result.map((receipt) => ({ ...receipt, ...fields })) : result && { ...result, ...fields };
 const inCalls = (selector: string) => (result: unknown, params: readonly unknown[]) =>
   Object(params[0]).data.startsWith(selector) ? plusOne(result) : result;
 const staleBalance: Interceptor = ({ method, member, params: [account, height] }, forward) =>
@@ -136,9 +105,9 @@ describe.concurrent("the violation identifies the member that serves", () => {
 describe.concurrent("a violation", () => {
   test("reports the first height at which the values differ", async (context) => {
     let from: number | undefined;
-    const defect: Interceptor = (call, forward) => {
+    const defect: Interceptor = (call, forward, chain) => {
       from ??= Number(call.params[0]) + 1;
-      return Number(call.params[1]) >= from ? changing(/Balance/, plusOne)(call, forward) : forward();
+      return Number(call.params[1]) >= from ? changing(/Balance/, plusOne)(call, forward, chain) : forward();
     };
     const { violations } = await check(context, defect);
     expect(violations[0]?.text).toMatch(new RegExp(`first differ at height ${from}$`));

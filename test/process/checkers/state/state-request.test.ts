@@ -56,6 +56,8 @@ async function start(
     { operations: { grow: 1 } },
     endpoints,
   );
+  // These stubs answer every request with the results of a block, so their whole answers are not compared.
+  spec.state = { properties: spec.state?.properties.filter((name) => name !== "answers") ?? [], waived: [] };
   const load = async () => {
     await vi.waitUntil(() => network.queried.size >= count, 30_000);
     network.head = 20;
@@ -75,6 +77,13 @@ describe.concurrent("the state property", () => {
       "the CometBFT version returns no application hash",
       ({ height }) => ({ ...resultsAt(height, { data: height }), app_hash: undefined }),
     ],
+    [
+      "the members run 0.37 without an application hash, 0.38.9 with null, and a later version with the hash",
+      ({ member, height }) => ({
+        ...resultsAt(height, { data: height }),
+        app_hash: [undefined, null, `state ${height}`][member],
+      }),
+    ],
   ])("holds for CometBFT if %s", async ([, results], context) => {
     const { states, judgement } = await (await start(context, results)).check();
     expect([states, judgement.warnings]).toEqual([{ state: "held" }, []]);
@@ -91,7 +100,7 @@ describe.concurrent("the state property", () => {
       );
       const { violations, progress } = await check();
       expect(violations).toMatchObject([{ kind: "different-state", cause: "member-0 served wrong state" }]);
-      expect(violations[0]?.text).toMatch(/member-1 and member-2 served .*"state 12".*first differ at height 12$/);
+      expect(violations[0]?.text).toMatch(/member-1 and member-2 served .*first differ at height 12$/);
       expect(progress).toEqual({ violation: true });
     },
   );

@@ -25,10 +25,11 @@ describe.concurrent("the load of the evm preset", () => {
   test("a second run reuses the funds, the contracts and the tokens", async (context) => {
     const network = await evmNetwork(context);
     await (await network.connect()).sendAll();
-    const methods = new Set<string>();
-    network.intercept(({ method }, forward) => methods.add(method) && forward());
+    const methods: string[] = [];
+    network.intercept(({ method }, forward) => methods.push(method) && forward());
     const second = await network.connect();
-    expect(methods).not.toContain("eth_sendRawTransaction");
+    // The one transaction checks the fee model.
+    expect(methods.filter((method) => method === "eth_sendRawTransaction")).toHaveLength(1);
     expect(failuresIn(await second.sendAll())).toEqual([]);
   });
 
@@ -74,7 +75,7 @@ describe.concurrent("an account recovers", () => {
     network.intercept((_, forward) => forward());
     const { transaction } = await send("transfer");
     expect(await network.chain.call("eth_getTransactionByHash", transaction)).toMatchObject({
-      nonce: "0x1",
+      nonce: "0x2",
       blockHash: expect.any(String),
     });
   });
@@ -118,7 +119,7 @@ describe.concurrent("an account recovers", () => {
     });
     expect(await send("transfer", 1_000)).toMatchObject({ code: "timeout" });
     expect(await send("transfer")).toMatchObject({ ok: true });
-    expect(await network.chain.call("eth_getTransactionCount", connector.ledger?.accounts[0], "latest")).toBe("0x2");
+    expect(await network.chain.call("eth_getTransactionCount", connector.ledger?.accounts[0], "latest")).toBe("0x3");
   });
 
   test("without reusing nonces when a member has restarted at an older block", async (context) => {

@@ -106,6 +106,13 @@ test("a run fails if it misses an objective on a machine with spare CPU", async 
   expect(summary.verdict).toBe("fail");
 });
 
+test("a run is invalid if operations time out in the driver's own queue", async () => {
+  const editWorker = counters((get) => ({ succeeded: get.succeeded - 3, errors: { driver_queue: 3 } }));
+  const { summary } = await analyseSimulatedRun({ ...longOutage, editWorker });
+  expect(summary.verdict).toBe("invalid");
+  expect(JSON.stringify(summary.reasons)).toContain("waited for one of the driver's connections");
+});
+
 test.each([
   ["the machine was busy", withCpuSamples({ nodeBusy: 1 })],
   ["the driver dropped operations", counters((get) => ({ offered: get.offered + 9, dropped: 9 }))],

@@ -19,8 +19,8 @@ test("explicit requests and operations override those of a preset", () => {
     block: { post: "/rpc" },
     final: { json: { params: ["finalized", false] } },
   });
-  expect(spec.chain?.operations).toEqual(["transfer", "token_transfer"]);
-  expect(spec.state?.properties).toEqual(["balances", "receipts"]);
+  expect(spec.chain?.operations).toEqual(["transfer", "token_transfer", "unusual"]);
+  expect(spec.state?.properties).toEqual(["balances", "receipts", "answers", "tags"]);
 });
 
 test("an unquoted hexadecimal fundFrom key is parsed as a string, and is left out of the run specification", () => {
