@@ -6,6 +6,8 @@ export interface ValidityFailure extends Reason {
   readonly property?: string;
   /** Set if the problem is only that an event never came. What the run measured without it is still valid. */
   readonly missesEvent?: true;
+  /** Set if a mistake in the experiment damaged the network, so that no violation says anything about it. */
+  readonly explainsDamage?: true;
 }
 
 /** Everything that the verdict of a run depends on. */
@@ -36,7 +38,7 @@ const contradictionCheck = "events-disagree";
 /**
  * Decides the verdict. The first rule that applies wins:
  *
- * 1. invalid, if the result files contradict each other;
+ * 1. invalid, if the result files contradict each other, or a mistake in the experiment explains any damage;
  * 2. fail, if a property was violated and no objective allows that;
  * 3. invalid, if a validity check failed for a reason other than a property's missing evidence or a missing event;
  * 4. fail, if an objective was missed whose metric has all of its evidence;
@@ -56,7 +58,8 @@ export function decideVerdict({ failures, properties, objectives }: VerdictInput
       ? { verdict, reasons: relevant, irrelevant, overruled: [] }
       : { verdict, reasons: [], irrelevant, overruled: relevant };
 
-  if (failures.some(({ check }) => check === contradictionCheck)) return decision("invalid");
+  if (failures.some(({ check, explainsDamage }) => check === contradictionCheck || explainsDamage))
+    return decision("invalid");
   if (properties.some(isFailingProperty)) return decision("fail");
   if (!failures.every(isEvidenceGap)) return decision("invalid");
   if (isCertainlyMissed) return decision("fail");

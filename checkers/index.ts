@@ -3,6 +3,7 @@ import { chain } from "./chain/checker.ts";
 import type { BuiltInChecker } from "./checker.ts";
 import { delivery } from "./delivery/checker.ts";
 import { durability } from "./durability/checker.ts";
+import { historyReplay } from "./history-replay/checker.ts";
 import { linearizability } from "./linearizability/checker.ts";
 import { replication } from "./replication/checker.ts";
 import { serviceRecovery } from "./service-recovery/checker.ts";
@@ -12,6 +13,7 @@ import { state } from "./state/checker.ts";
 export const builtInCheckers: readonly BuiltInChecker[] = [
   chain,
   state,
+  historyReplay,
   durability,
   linearizability,
   replication,

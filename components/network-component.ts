@@ -18,6 +18,8 @@ export interface ProgramPlace {
   readonly images: ClusterTarget["images"];
   /** The name of the container, if the upgrade names one. */
   readonly container?: string | undefined;
+  /** The name of the group, if the upgrade is not one of the members. */
+  readonly group?: string | undefined;
 }
 
 /** The Pulumi side of a system, which deploys its network. `Described` is the type of the system's experiments. */

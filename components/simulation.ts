@@ -145,6 +145,7 @@ export class Simulation extends pulumi.ComponentResource {
         holds,
         holdsContainers: holdsContainers(experiment),
         upgrades: upgradesMembers(experiment),
+        replays: systemOf(experiment.network).replaysHistory === true,
         readsNodes: readsZoneLabels(experiment),
       },
       inside,

@@ -109,7 +109,7 @@ export const createClusterScopedObjects = (
  */
 export function upgradePatchBuilder(experiment: Experiment, place: ProgramPlace): RunDeployment["programOf"] {
   const { program } = componentOf(experiment);
-  return program && ((network, container) => program(experiment, network, { ...place, container }));
+  return program && ((network, container, group) => program(experiment, network, { ...place, container, group }));
 }
 
 /** Returns the strictest Pod Security Standard that all pods of an experiment meet. */

@@ -1,5 +1,6 @@
 import { actionProblems, resizeActions } from "./actions/actions.ts";
 import { requestProblems } from "./actions/request-problems.ts";
+import { upgradeProblems } from "./actions/upgrade-problems.ts";
 import { collectFindings, measureBeyond, orLess, orMore, type ValidationFinding } from "./advice/fixes.ts";
 import { toProblem } from "./advice/format-fix.ts";
 import { experimentRulesOf } from "./checkers/experiment-rules.ts";
@@ -54,13 +55,8 @@ export function crossFieldProblems(written: Experiment): Problem[] {
       ...targetProblems(experiment, system, pods, index),
     ]),
     ...faultContainerProblems(written.faults, (group) => system.containers?.(network, group)),
-    ...actionProblems({
-      network,
-      actions,
-      members: system.members(network),
-      containers: system.containers?.(network) ?? [],
-      resizable: system.resizable,
-    }),
+    ...actionProblems({ actions, members: system.members(network), resizable: system.resizable }),
+    ...upgradeProblems(written, supportsFault(network, "disk")),
     ...actions.flatMap((action, index) => timeProblems(action, `actions[${index}]`, workload.phases)),
     ...sequenceProblems(written, system),
     ...blockTriggerProblems(experiment, system),

@@ -10,7 +10,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { keysOf } from "../checkers/state/account-check.ts";
-import { readAnswers } from "../checkers/state/read-answers.ts";
 import type { Endpoint } from "../schema/run/spec.ts";
 import {
   type Recording,
@@ -19,6 +18,7 @@ import {
   recordingFile,
   specOfPreset,
 } from "../test/support/chains/recorded-answers.ts";
+import { readAnswers } from "../workloads/core/read-answers.ts";
 import "../test/support/register-checkers.ts";
 import { seededRandom } from "../workloads/core/random.ts";
 import { connect } from "../workloads/custom/connector.ts";

@@ -91,12 +91,7 @@ export const suites = {
     level: "ci",
     include: e2e("upgrade"),
     setup: ["cluster"],
-    covers: [
-      "workloads/conductor/faults/upgrade.ts",
-      "schema/actions/upgrades.ts",
-      "components/kv",
-      "components/systems.ts",
-    ],
+    covers: ["workloads/conductor/upgrades", "schema/actions/upgrade*.ts", "components/kv", "components/systems.ts"],
   },
   custom: {
     level: "ci",
@@ -295,6 +290,13 @@ export const suites = {
     include: e2e("evm"),
     setup: ["cluster"],
     covers: ["workloads/evm", "checkers/state", "components/custom/evm-accounts.ts", "examples/{,setup/}geth-*"],
+  },
+  /** Coordinated upgrades, hard forks and the replay of the history. */
+  "chain-upgrades": {
+    level: "all",
+    include: e2e("chain-upgrades"),
+    setup: ["cluster"],
+    covers: ["workloads/conductor/{upgrades,replay}", "checkers/history-replay", "examples/geth-hard-fork.yaml"],
   },
   /** The proof-of-stake example: two containers in each member, one of them built from npm. */
   ethereum: {

@@ -34,6 +34,10 @@ export const reasons = {
     look: "Look at the observations of the fault in conductor.json, then run again.",
     request: "Correct the request of the action or its `ok`, raise its `timeout`, or send it to members that are up.",
     crashPoint: "Choose a `call` and a `file` among the operations seen, lower `nth`, or raise `within`.",
+    image: "Correct the image, the command or the settings of the upgrade, so that the new version can start.",
+    rollout: "Start the upgrade earlier or measure longer. If a member is not ready, read its log.",
+    upgradeHeight:
+      "Choose a height that a new network reaches early in the measure phase, and check that the old version gives the signal in `switch` there.",
     heightAtStart:
       "Count from the start of the measure phase with `at: {blocks: N}`, or choose a greater height. If no height could be read, check that the members serve their head.",
     event:

@@ -2,29 +2,23 @@ import { crashPointWaitMs } from "../../schema/faults/crash-points.ts";
 import { containerDowntimeMs } from "../../schema/faults/evidence.ts";
 import { faultTraits, targetMemberCount } from "../../schema/faults/faults.ts";
 import { runRolesIn } from "../../schema/faults/sequences.ts";
-import { hasUnknownStart, isBlockEvent } from "../../schema/faults/timing.ts";
+import { type BlockEvent, hasUnknownStart, isBlockEvent } from "../../schema/faults/timing.ts";
 import { linksOf } from "../../schema/links/link-set.ts";
 import { isTopologySelector } from "../../schema/placement/zones.ts";
-import type {
-  FaultEvidence,
-  PlannedFault,
-  PlannedLinkFault,
-  PlannedMemberFault,
-  PlannedUpgrade,
-} from "../../schema/run/spec.ts";
+import type { FaultEvidence, PlannedFault, PlannedLinkFault, PlannedMemberFault } from "../../schema/run/spec.ts";
 import type { RunExecution } from "../measured-run.ts";
 import { faultName, faultTargetText, formatMs, plural } from "../report/format.ts";
 import type { CheckFindings, ValidityCheck } from "./check.ts";
 import { reasons } from "./check-texts.ts";
 import { validityThresholds } from "./thresholds.ts";
+import { checkUpgrade, checkVersionsCanStart } from "./upgrades.ts";
 
 const fixes = reasons.faults;
 
 /** Checks that every planned fault was applied to its target at the planned time. */
 export const faultsCheck: ValidityCheck<RunExecution> = ({ spec, conductor }, found) => {
-  if (spec.faults.length === 0) {
-    return null;
-  }
+  checkVersionsCanStart({ spec, conductor }, found);
+  if (spec.faults.length === 0) return found.all.length === 0 ? null : "";
   for (const planned of spec.faults) {
     const evidence = conductor.faults.find((fault) => fault.index === planned.index);
     if (evidence === undefined) found.failure(`${faultName(planned)}: there is no evidence of it.`, fixes.look);
@@ -54,14 +48,15 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
     const usual = evidence.answers === undefined ? ofFault : fixes.request;
     const hasWaited = hasUnknownStart(planned.when) && evidence.plannedAtMs >= measureFromMs + planned.atMs;
     const text = `${name} was not applied: ${evidence.reason ?? "the conductor gives no reason"}.`;
-    if (hasWaited && actedAtMs === null) found.missingEvent(text, missed);
+    if (hasWaited && actedAtMs === null && !("switch" in planned)) found.missingEvent(text, missed);
+    else if ("program" in planned) found.missingEvent(text, "switch" in planned ? fixes.upgradeHeight : fixes.rollout);
     else found.failure(text, usual);
     return;
   }
   if ("links" in planned) {
     checkLinks(planned, evidence, found);
   } else if ("program" in planned) {
-    checkVersions(planned, evidence, run, found);
+    checkUpgrade(planned, evidence, run, found);
   } else if ("request" in planned) {
     const wanted = targetMemberCount(targetOf(planned, evidence));
     const ok = evidence.answers?.filter((one) => one.ok).length ?? 0;
@@ -80,7 +75,7 @@ function checkFault(planned: PlannedFault, evidence: FaultEvidence, run: RunExec
       fixes.event,
     );
   }
-  if (isBlockEvent(planned.when)) checkHeight(evidence, found);
+  if (isBlockEvent(planned.when) && !("switch" in planned)) checkHeight(evidence, planned.when, found);
   if (isResolvedAtRunTime(planned)) checkCollisions(evidence, run, found);
   const delayMs = actedAtMs - evidence.plannedAtMs;
   const lastAtMs = Math.max(actedAtMs, ...evidence.members.map(({ secondCrash }) => secondCrash?.atMs ?? 0));
@@ -105,11 +100,12 @@ const isResolvedAtRunTime = (fault: PlannedFault): boolean =>
   ("target" in fault && (isTopologySelector(fault.target) || runRolesIn(fault.target).length > 0));
 
 /** Checks that a fault started within one block of its height. */
-function checkHeight(fault: FaultEvidence, found: CheckFindings): void {
+function checkHeight(fault: FaultEvidence, { delay }: BlockEvent, found: CheckFindings): void {
   const name = faultName(fault);
   const { wanted = 0, seen = null } = fault.height ?? {};
   if (seen === null || seen < wanted) found.failure(`${name} has no evidence that its height was reached.`, fixes.look);
-  else if (seen > wanted + 1) found.warning(`${name} acted at height ${seen} instead of ${wanted}.`, fixes.heightLate);
+  else if (seen > wanted + 1 && !delay)
+    found.warning(`${name} acted at height ${seen} instead of ${wanted}.`, fixes.heightLate);
 }
 
 function checkCollisions(fault: FaultEvidence, { spec, conductor }: RunExecution, found: CheckFindings): void {
@@ -146,28 +142,6 @@ function checkLinks(planned: PlannedLinkFault, evidence: FaultEvidence, found: C
     const text = `${name} lasted ${formatMs(lastedMs)} instead of ${formatMs(planned.forMs)}.`;
     found.warning(text, fixes.overran);
   }
-}
-
-/** Checks against the pod records that the upgraded members run the requested image. */
-function checkVersions(
-  planned: PlannedUpgrade,
-  { members }: FaultEvidence,
-  { conductor }: RunExecution,
-  found: CheckFindings,
-): void {
-  const name = faultName(planned);
-  const { image, name: upgraded } = planned.program;
-  const isNew = (container: { name: string; image: string }) =>
-    container.image === image && container.name === (upgraded ?? container.name);
-  const pods = conductor.members?.pods ?? [];
-  for (const { pod, uid, replacementUid } of members) {
-    const [before, after] = [uid, replacementUid].map((one) => pods.find((record) => record.uid === one));
-    const isSeen = after?.readyAtMs != null && after.containers.some(isNew);
-    if (!isSeen || after.revision === before?.revision) {
-      found.failure(`${name}: ${pod} was not seen to serve with ${image}.`, fixes.look);
-    }
-  }
-  if (members.length === 0) found.failure(`${name} replaced no member.`, fixes.look);
 }
 
 /** Checks the number, role and ordinals of the affected members. */

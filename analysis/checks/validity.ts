@@ -97,7 +97,7 @@ const afterFailure = (failure: ValidityFailure): ValidityFailure =>
     ? failure
     : { ...failure, fix: "The failure may have destroyed this evidence, so fix the failure first." };
 
-const toReason = ({ property: _, missesEvent: __, ...reason }: ValidityFailure): Reason => reason;
+const toReason = ({ property: _, missesEvent: __, explainsDamage: ___, ...reason }: ValidityFailure): Reason => reason;
 
 function toCheckResult({ check, title, text, isSkipped, failures, warnings }: CheckOutcome): CheckResult {
   const findingsText = [...failures, ...warnings].map((finding) => finding.text).join(" ");
@@ -170,13 +170,14 @@ function runCheck<Run extends RunExecution>(
   const findingsOf = (severity: "failure" | "warning"): ValidityFailure[] =>
     found.all
       .filter((finding) => finding.severity === severity)
-      .map(({ text, fix, machine, property, missesEvent, check = name }) => ({
+      .map(({ text, fix, machine, property, missesEvent, explainsDamage, check = name }) => ({
         check,
         text: upperFirst(text),
         fix,
         ...(machine && { machine }),
         ...(property !== undefined && { property }),
         ...(missesEvent && { missesEvent }),
+        ...(explainsDamage && { explainsDamage }),
       }));
   const skipped = run === null ? "Not checked, because the results are incomplete." : "Not applicable to this run.";
   return {

@@ -11,7 +11,7 @@ import type { WrittenFault } from "../../schema/study/fault-choices.ts";
 import type { FaultSearchRange } from "../../schema/study/load.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { metricSlug } from "./run-findings.ts";
-import { type BaseExperiment, toSecondsString } from "./schedule.ts";
+import { type BaseExperiment, toSecondsString, toYamlList } from "./schedule.ts";
 
 /** An objective in the form in which it is written in an experiment file. */
 type WrittenObjective = Readonly<Record<string, string | number>>;
@@ -101,9 +101,6 @@ function smallerNetwork(experiment: Experiment): Pick<BaseExperiment, "smaller">
   const needsAll = crossFieldProblems(smaller).some(({ path }) => !/^(faults|actions|objectives)/.test(path));
   return needsAll ? {} : { smaller: { path: `network.${field}`, members: minMembers } };
 }
-
-const toYamlList = (items: readonly WrittenObjective[]): string =>
-  items.length === 0 ? "[]" : items.map((item) => `- ${yamlText(item)}\n`).join("");
 
 function faultIndependentObjectives(experiment: Experiment): Objective[] {
   const isStrict = (metric: string): boolean =>

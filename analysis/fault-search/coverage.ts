@@ -1,4 +1,4 @@
-import { type RunFindings, survived, tookEffect } from "../../schema/study/fault-search.ts";
+import { isUpgrade, type RunFindings, survived, tookEffect } from "../../schema/study/fault-search.ts";
 import { type StudyRecord, searchRunsOf } from "../../schema/study/record.ts";
 import { formatRatio } from "../report/format.ts";
 
@@ -13,7 +13,7 @@ export interface FaultCoverage {
   readonly broke: number;
 }
 
-const nameOf = ({ kind, whom }: RunFindings["faults"][number]): string => `${kind} ${whom}`;
+const nameOf = ({ kind, whom }: RunFindings["faults"][number]): string => `${kind} ${whom}`.trim();
 
 /** Lists all faults of a search, the most frequent first. */
 export function faultCoverageOf(record: Pick<StudyRecord, "runs">): FaultCoverage[] {
@@ -31,8 +31,23 @@ export function faultCoverageOf(record: Pick<StudyRecord, "runs">): FaultCoverag
   return tried.sort((a, b) => b.acted - a.acted);
 }
 
-/** Lists each value of `vary` with the number of runs that the network survived with it. */
-export const settingCoverageOf = (record: Pick<StudyRecord, "runs" | "vary">) =>
+/** Lists each variation of the upgrade with the number of runs that proved it and that the network survived. */
+export const variationCoverageOf = (record: Pick<StudyRecord, "runs" | "upgradeVariations">) =>
+  (record.upgradeVariations ?? []).map((name) => {
+    const runs = searchRunsOf(record).filter(
+      ({ upgradeVariations, seen }) =>
+        upgradeVariations?.includes(name) && survived(seen) && seen?.faults.filter(isUpgrade).every(tookEffect),
+    );
+    return [name, runs.length] as const;
+  });
+
+/** Lists each value of `vary` and each variation of the upgrade, with the number of runs that the network survived. */
+export const settingCoverageOf = (record: Pick<StudyRecord, "runs" | "vary" | "upgradeVariations">) => [
+  ...valueCoverageOf(record),
+  ...variationCoverageOf(record).map(([name, runs]) => [`upgrade varied by ${name}`, runs] as const),
+];
+
+const valueCoverageOf = (record: Pick<StudyRecord, "runs" | "vary">) =>
   Object.entries(record.vary).flatMap(([path, values]) =>
     values.map((value) => {
       const runs = searchRunsOf(record).filter(({ settings, seen }) => settings[path] === value && survived(seen));

@@ -1,8 +1,9 @@
 import { crashPointChoices, surveyChoices } from "./crash-point-choices.ts";
 import type { SearchHistory } from "./history.ts";
 import type { SearchPlan } from "./plan.ts";
-import type { FaultSchedule, TimedFault } from "./schedule.ts";
-import { firstFaultAtMs, ScheduleBuilder } from "./schedule-builder.ts";
+import { type FaultSchedule, firstFaultAtMs, type TimedFault } from "./schedule.ts";
+import { ScheduleBuilder } from "./schedule-builder.ts";
+import { generateUpgradeSchedule } from "./upgrade-schedule.ts";
 import { drawVariant } from "./variants.ts";
 
 /** Half of the runs crash members at disk operations. They do not alternate, because the runs with actions do. */
@@ -10,7 +11,10 @@ const isCrashPointRun = (index: number): boolean => [1, 3, 4].includes(index % 6
 
 /** Generates the next run of a search: a variant of the experiment, its faults and its load. */
 export function generateSchedule(plan: SearchPlan, history: SearchHistory, random: () => number): FaultSchedule {
-  const { variant, choices, load } = drawVariant(plan, history, random);
+  const draw = drawVariant(plan, history, random);
+  const { variant, choices, load } = draw;
+  if (variant.hasActions && plan.upgrade !== undefined)
+    return generateUpgradeSchedule(plan, draw, { upgrade: plan.upgrade, history, choices, random });
   const crashPoints =
     plan.hasCrashPoints && isCrashPointRun(history.runs.length) ? crashPointChoices(choices, history) : [];
   const isSurveyed = plan.hasCrashPoints && (history.runs.length === 0 || crashPoints.length > 0);

@@ -10,9 +10,10 @@ import {
   type SearchRun,
 } from "./history.ts";
 import type { SearchPlan } from "./plan.ts";
-import type { FaultSchedule, TimedFault } from "./schedule.ts";
-import { erasesData, firstFaultAtMs, startsLate } from "./schedule-builder.ts";
+import { type FaultSchedule, firstFaultAtMs, type TimedFault } from "./schedule.ts";
+import { erasesData, startsLate } from "./schedule-builder.ts";
 import {
+  variationRemovals,
   withDefault,
   withFewerMembers,
   withoutActions,
@@ -21,6 +22,7 @@ import {
   withTightSpans,
 } from "./simplifications.ts";
 import { suspectSequences } from "./suspects.ts";
+import { upgradeMeasureMs } from "./upgrade-schedule.ts";
 
 /**
  * A generator that yields the schedules to run, one at a time, and receives the result of each run before it yields the
@@ -42,6 +44,8 @@ export interface SearchFinding {
   readonly run: string;
   /** The runs of the schedule against the control. Any kind of failure counts. */
   readonly control?: ReproductionCount;
+  /** The same for each version alone, if the schedule has an upgrade. */
+  readonly alone?: Readonly<Record<"old" | "new", ReproductionCount>>;
 }
 
 type Simplification = (schedule: FaultSchedule) => FaultSchedule;
@@ -138,8 +142,10 @@ export class ScheduleMinimizer {
 
   /** Returns a short schedule that reproduces the finding in most runs, if necessary by repeating its faults. */
   *#findCause(failingRun: ScheduledRun): SearchSteps<FaultSchedule | undefined> {
-    const narrowed = yield* this.#narrowDown(failingRun);
     const none = this.#excerptOf([], failingRun);
+    // An upgrade is a likelier cause than any of the faults around it.
+    if (none.upgrade !== undefined && (yield* this.#reproduces(none, reproductionRules.always))) return none;
+    const narrowed = yield* this.#narrowDown(failingRun);
     if (yield* this.#reproduces(none, reproductionRules.always)) return none;
     for (const { schedule } of narrowed.toReversed()) {
       if (yield* this.#reproduces(schedule, reproductionRules.likely)) return schedule;
@@ -193,9 +199,12 @@ export class ScheduleMinimizer {
   }
 
   /** Returns the simplifications other than removing faults. */
-  #simplifications({ faults, settings = {} }: FaultSchedule): Simplification[] {
+  #simplifications(from: FaultSchedule): Simplification[] {
+    const { faults, settings = {} } = from;
     const steps: Simplification[] = [
-      withoutActions,
+      // Without its coordinated upgrade, a chain can halt by design.
+      ...(this.#plan.upgrade?.isCoordinated ? [] : [withoutActions]),
+      ...variationRemovals(from),
       ...Object.keys(settings).map((path) => (one: FaultSchedule) => withDefault(one, path)),
       (one) => ({ ...one, faults: withTightSpans(one.faults, this.#history) }),
       ...faults.map((_, index) => (one: FaultSchedule) => withShorterFault(one, index)),
@@ -279,6 +288,8 @@ export class ScheduleMinimizer {
    * their distance from actions.
    */
   #scheduleOf(faults: readonly TimedFault[], like: FaultSchedule): FaultSchedule {
+    if (like.upgrade !== undefined)
+      return { ...like, faults, measureMs: upgradeMeasureMs(faults, like.upgrade, this.#plan, this.#history) };
     const earlier = like.hasActions ? 0 : (faults[0]?.atMs ?? firstFaultAtMs) - firstFaultAtMs;
     const moved = faults.map(({ anchors: _, ...fault }) => ({ ...fault, atMs: fault.atMs - earlier }));
     const measureMs = measureDurationMs(

@@ -1,5 +1,6 @@
 import type { FaultChoice } from "../../schema/study/fault-choices.ts";
 import type { Settings } from "../../schema/study/record.ts";
+import type { SearchedUpgrade } from "../../schema/study/searched-upgrade.ts";
 import type { TimedFault, Variant } from "./schedule.ts";
 
 /** The parameters of a fault search: which faults it may inject, and its time budget. */
@@ -19,6 +20,7 @@ export interface SearchPlan {
   readonly choicesWith?: (settings: Settings) => readonly FaultChoice[];
   /** The time by which the experiment's actions are over. Absent if it has none that a search can include. */
   readonly actionsEndMs?: number | undefined;
+  readonly upgrade?: SearchedUpgrade | undefined;
   /** True if the search also crashes members at disk operations. */
   readonly hasCrashPoints?: boolean;
   /** How long a spanning fault must last without other faults, so that an objective can reveal a halt during it. */

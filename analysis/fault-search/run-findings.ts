@@ -8,6 +8,7 @@ import type { ObservedFailure, RunFindings } from "../../schema/study/fault-sear
 import { CheckFindings } from "../checks/check.ts";
 import { wasShortOfCpu } from "../checks/cpu-starvation.ts";
 import { faultsCheck } from "../checks/faults.ts";
+import { findUnusableVersion } from "../checks/upgrades.ts";
 import type { CompleteRun } from "../measured-run.ts";
 import { unexpectedExits } from "../metrics/pod-changes.ts";
 import { isCountExceeded } from "../objectives.ts";
@@ -21,7 +22,8 @@ const beforeCrashMs = 10_000;
 
 /** Derives the findings of a run from the results that decided its verdict, and lists what its faults did. */
 export function runFindingsOf({ summary, completeRun }: Pick<Analysis, "summary" | "completeRun">): RunFindings {
-  if (completeRun === null) return { conclusive: false, broken: [], faults: [] };
+  if (completeRun === null || findUnusableVersion(completeRun) !== undefined)
+    return { conclusive: false, broken: [], faults: [] };
   const since = (atMs: number | null): number | null =>
     atMs === null ? null : Math.round(atMs - completeRun.measureFromMs);
   const isComplete = completeRun.workers.every(({ result }) => result.phases.some(({ name }) => name === "cooldown"));

@@ -3,11 +3,9 @@ import type { FaultChoice } from "../../schema/study/fault-choices.ts";
 import { Attempts, type ScheduleStep } from "./attempts.ts";
 import type { SearchHistory } from "./history.ts";
 import type { SearchPlan } from "./plan.ts";
-import { faultTimings, openSpanOf, type TimedFault, toTenths, type Variant } from "./schedule.ts";
+import { faultTimings, firstFaultAtMs, openSpanOf, type TimedFault, toTenths, type Variant } from "./schedule.ts";
 import { hasUntriedValue, pick } from "./variants.ts";
 
-/** The start time of the first fault, which leaves time to write data that could be lost. */
-export const firstFaultAtMs = 3_000;
 /** The latest start time of a fault. The first run of a network is short, because most bugs need only one or two faults. */
 const lastFaultAtMs = { first: 30_000, newValue: 55_000, usual: 110_000 };
 /**
@@ -87,8 +85,13 @@ export class ScheduleBuilder {
     const laterRun = hasUntriedValue(this.#variant, this.#history) ? "newValue" : "usual";
     const run = this.#history.runs.length === 0 ? "first" : laterRun;
     const lastAtMs = lastFaultAtMs[run] * this.#history.slowdown + (this.#survey?.forMs ?? 0);
+    return this.buildUntil(lastAtMs, run === "usual");
+  }
+
+  /** Adds faults that start by `lastAtMs`. */
+  buildUntil(lastAtMs: number, hasSpans = false): TimedFault[] {
     for (;;) {
-      const wantsSpan = run === "usual" && this.#plan.atOnce > 1 && this.#random() < spanShare;
+      const wantsSpan = hasSpans && this.#plan.atOnce > 1 && this.#random() < spanShare;
       const fault = (wantsSpan ? this.#nextSpan() : undefined) ?? this.#nextFault();
       if (fault === undefined || fault.atMs > lastAtMs) return this.#faults;
       this.#add(fault);

@@ -2,6 +2,14 @@ import { yamlText } from "../../schema/advice/format-fix.ts";
 import type { PlannedFaultEvent } from "../../schema/faults/sequences.ts";
 import type { FaultChoice, WrittenFault } from "../../schema/study/fault-choices.ts";
 import { type Settings, settingsText } from "../../schema/study/record.ts";
+import {
+  describeVariation,
+  newVersionSettings,
+  shiftBlock,
+  type UpgradeVariation,
+  variedActions,
+  type WrittenUpgrade,
+} from "./upgrade-variation.ts";
 
 /**
  * When a fault starts relative to the previous one: right after its recovery (`back`), while it is active (`during`),
@@ -9,6 +17,11 @@ import { type Settings, settingsText } from "../../schema/study/record.ts";
  */
 export const faultTimings = ["back", "during", "later"] as const;
 export type FaultTiming = (typeof faultTimings)[number];
+
+/** The start time of the first fault, which leaves time to write data that could be lost. */
+export const firstFaultAtMs = 3_000;
+/** In a run with an upgrade, the first fault starts this far ahead of it. */
+const upgradeLead = { ms: 2_000, blocks: 2 };
 
 /** A fault with its start time, in milliseconds since the start of the measure phase. */
 export interface TimedFault {
@@ -46,8 +59,12 @@ export interface Variant {
   readonly settings?: Settings;
   /** True if the run includes the experiment's actions. */
   readonly hasActions?: true;
-  /** True if the run uses the control. */
+  /** Present if the run varies the experiment's upgrade. The times of its faults are then relative to that upgrade. */
+  readonly upgrade?: UpgradeVariation;
+  /** True if the run uses a control: `alone`, or else the study's. */
   readonly isControl?: true;
+  /** The version that runs from start to end in place of the upgrade. */
+  readonly alone?: "old" | "new";
 }
 
 /** The faults of one run, and its load. */
@@ -76,6 +93,7 @@ export interface BaseExperiment {
   readonly smaller?: { readonly path: string; readonly members: number };
   /** The settings that select the control. */
   readonly control?: Settings;
+  readonly upgrade?: WrittenUpgrade | undefined;
 }
 
 /** Rounds milliseconds to tenths of a second, as they are written in found experiments. */
@@ -111,33 +129,59 @@ export function writtenFault(
 }
 
 /** Returns the experiment fields that implement a variant, each with its value as YAML. */
-export function variantSettings({ members, settings, hasActions, isControl }: Variant, base: BaseExperiment): Settings {
+export function variantSettings(variant: Variant, base: BaseExperiment): Settings {
+  const { members, settings, hasActions, isControl, alone } = variant;
   const { actions: _, ...withActions } = base.settings;
   return {
     ...(hasActions ? withActions : base.settings),
     ...settings,
     ...(members !== undefined && base.smaller && { [base.smaller.path]: String(members) }),
-    ...(isControl && base.control),
+    ...upgradeSettings(variant, base),
+    ...(isControl && alone === undefined && base.control),
   };
+}
+
+export const toYamlList = (items: readonly object[]): string =>
+  items.length === 0 ? "[]" : items.map((item) => `- ${yamlText(item)}\n`).join("");
+
+function upgradeSettings({ upgrade: variation, alone }: Variant, { upgrade }: BaseExperiment): Settings {
+  if (variation === undefined || upgrade === undefined) return {};
+  if (alone === undefined) return { actions: toYamlList(variedActions(upgrade, variation)) };
+  const actions = toYamlList(upgrade.actions.filter((action) => action.upgrade === undefined));
+  return { actions, ...(alone === "new" && newVersionSettings(upgrade)) };
+}
+
+/** Returns the faults of a schedule as they are written in an experiment file. */
+function writtenFaults({ faults, repeat, upgrade }: FaultSchedule, base: BaseExperiment): WrittenFault[] {
+  const boundary = upgrade && base.upgrade?.boundary;
+  return faults.map((fault) => {
+    if (boundary === undefined) return writtenFault(fault, repeat);
+    const delayMs = fault.atMs - firstFaultAtMs;
+    const at =
+      typeof boundary === "number"
+        ? toSecondsString(Math.max(firstFaultAtMs, boundary - upgradeLead.ms) + delayMs)
+        : { ...shiftBlock(boundary, -upgradeLead.blocks), delay: toSecondsString(delayMs) };
+    return { ...writtenFault(fault), at };
+  });
 }
 
 /** Returns the experiment fields that implement a schedule. */
 export function scheduleSettings(schedule: FaultSchedule, base: BaseExperiment): Settings {
-  const { faults, measureMs, load, repeat } = schedule;
+  const { faults, measureMs, load } = schedule;
   const { path, amount, unit } = base.load ?? { path: "", amount: 0, unit: "" };
   return {
     // The load comes first, so that a drawn arrival replaces it.
     ...(load === 1 || path === "" ? {} : { [path]: `${Math.max(1, Math.round(amount * load))}${unit}` }),
     ...variantSettings(schedule, base),
-    faults: faults.length === 0 ? "[]" : faults.map((fault) => `- ${yamlText(writtenFault(fault, repeat))}\n`).join(""),
+    faults: toYamlList(writtenFaults(schedule, base)),
     ...(base.waive && { waive: yamlText(base.waive(faults.map(({ choice }) => choice.fault))) }),
     "workload.phases.measure": `${Math.ceil(measureMs / 1000)}s`,
   };
 }
 
 /** Returns a key that is the same for variants that deploy the same network. */
-export const networkKey = ({ members, settings, isControl }: Variant): string =>
-  JSON.stringify([members, settings, isControl]);
+export const networkKey = ({ members, settings, isControl, alone }: Variant): string =>
+  JSON.stringify([members, settings, isControl, alone]);
 
 /** Returns a key that identifies a schedule. The duration of the run is omitted, because it follows from the faults. */
 export const scheduleKey = ({ faults, load, repeat, ...variant }: FaultSchedule): string =>
@@ -146,27 +190,30 @@ export const scheduleKey = ({ faults, load, repeat, ...variant }: FaultSchedule)
     load,
     repeat?.times,
     variant.hasActions,
+    variant.upgrade,
     networkKey(variant),
   ]);
 
-function describeFault({ choice, atMs, forMs, anchors, ordinal }: TimedFault): string {
+function describeFault({ choice, atMs, forMs, anchors, ordinal }: TimedFault, isRelative: boolean): string {
   const name = ordinal === undefined ? choice.name : choice.name.replace(/^\S+ \S+/, `$& ${ordinal}`);
   const describe = ({ after, event, delayMs }: FaultAnchor) =>
     `${toSecondsString(delayMs)} after fault ${after + 1} ${event}`;
-  const start = anchors?.start ? describe(anchors.start) : `at ${toSecondsString(atMs)}`;
+  const time = isRelative ? `+${toSecondsString(atMs - firstFaultAtMs)}` : toSecondsString(atMs);
+  const start = anchors?.start ? describe(anchors.start) : `at ${time}`;
   if (anchors?.until) return `${name} ${start} until ${describe(anchors.until)}`;
   return `${name} ${start}${forMs === undefined ? "" : ` for ${toSecondsString(forMs)}`}`;
 }
 
 /** Describes a schedule, such as `kill leader at 4s, pause leader at 9.2s for 6s; 3 times`. */
 export function describeSchedule(schedule: Pick<FaultSchedule, "faults" | "repeat"> & Variant): string {
-  const { faults, repeat, settings, hasActions, isControl } = schedule;
+  const { faults, repeat, settings, hasActions, isControl, upgrade, alone } = schedule;
+  const actions = upgrade === undefined ? "with the experiment's actions" : describeVariation(upgrade);
   const parts = [
-    faults.map(describeFault).join(", ") || "no fault",
+    faults.map((fault) => describeFault(fault, upgrade !== undefined)).join(", ") || "no fault",
     repeat && `${repeat.times} times`,
     settings && `with ${settingsText(settings)}`,
-    hasActions && "with the experiment's actions",
-    isControl && "on the control",
+    alone === undefined ? hasActions && actions : undefined,
+    isControl && (alone === undefined ? "on the control" : `on the ${alone} version alone`),
   ];
   return parts.filter((part) => part !== undefined).join("; ");
 }

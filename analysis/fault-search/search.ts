@@ -1,9 +1,15 @@
 import { createHash } from "node:crypto";
 import { generateSchedule } from "./generate-schedule.ts";
-import { isFullyConclusive, isSameSchedule, type ScheduledRun, SearchHistory, type SearchRun } from "./history.ts";
+import {
+  isFullyConclusive,
+  type ReproductionCount,
+  type ScheduledRun,
+  SearchHistory,
+  type SearchRun,
+} from "./history.ts";
 import { ScheduleMinimizer, type SearchFinding, type SearchSteps } from "./minimize.ts";
 import type { SearchPlan } from "./plan.ts";
-import { type FaultSchedule, networkKey } from "./schedule.ts";
+import { type FaultSchedule, networkKey, scheduleKey } from "./schedule.ts";
 
 /** The number of conclusive runs that the control must pass, and of inconclusive ones after which it is given up. */
 const controlRuns = 3;
@@ -18,6 +24,7 @@ export class FaultSearch {
   readonly findings = new Map<string, SearchFinding>();
   /** The findings whose minimization has started. */
   readonly #minimized = new Set<string>();
+  readonly #controls = new Map<string, Record<keyof ReproductionCount, number>>();
   readonly #plan: SearchPlan;
   readonly #steps: SearchSteps<void>;
   #last: ScheduledRun | undefined;
@@ -64,30 +71,51 @@ export class FaultSearch {
         this.#minimized.add(open.what);
         const report = (finding: SearchFinding) => void findings.set(finding.what, finding);
         yield* new ScheduleMinimizer(open.what, this.#plan, pastRuns, report).minimize(open.sight);
-        if (this.#plan.hasControl) yield* this.#runControl(findings.get(open.what) as SearchFinding);
+        yield* this.#runControls(findings.get(open.what) as SearchFinding);
         continue;
       }
       const schedule = generateSchedule(this.#plan, pastRuns, random);
       const isOver = pastRuns.spentMs + schedule.measureMs + pastRuns.overheadMs > this.#plan.forMs;
-      if (schedule.faults.length === 0 || (isOver && pastRuns.runs.length > 0)) return;
+      const isEmpty = schedule.faults.length === 0 && schedule.upgrade === undefined;
+      if (isEmpty || (isOver && pastRuns.runs.length > 0)) return;
       pastRuns.add(schedule, yield schedule);
     }
   }
 
   /**
-   * Runs the schedule of a finding against the control. These runs are not part of the history, so they use none of the
-   * search's time and their failures are not findings. They last long enough to show that the control recovers.
+   * Runs the schedule of a finding on each version alone, and against the study's control. These runs are not part of the
+   * history, so they use none of the search's time and their failures are not findings.
    */
-  *#runControl(finding: SearchFinding): SearchSteps<void> {
-    const measureMs = finding.schedule.measureMs + this.#plan.recoverMs;
-    const schedule: FaultSchedule = { ...finding.schedule, measureMs, isControl: true };
-    const same = [...this.findings.values()].find(
-      (other) => other.control && isSameSchedule(other.schedule, finding.schedule),
-    );
-    const control = { broke: 0, of: 0, inconclusive: 0, ...same?.control };
-    this.findings.set(finding.what, { ...finding, control });
+  *#runControls(finding: SearchFinding): SearchSteps<void> {
+    const { hasControl, recoverMs } = this.#plan;
+    const { schedule, counted } = finding;
+    // A minimized run can be too short to show that the control recovers.
+    const fixed: FaultSchedule = { ...schedule, measureMs: schedule.measureMs + recoverMs, isControl: true };
+    const aloneOn = (alone: "old" | "new"): FaultSchedule => ({ ...schedule, isControl: true, alone });
+    const alone = schedule.upgrade && { old: this.#countOf(aloneOn("old")), new: this.#countOf(aloneOn("new")) };
+    this.findings.set(finding.what, {
+      ...finding,
+      ...(alone && { alone }),
+      ...(hasControl && { control: this.#countOf(fixed) }),
+    });
+    // One pass is enough against a failure that occurred in every run.
+    for (const version of alone === undefined ? [] : (["old", "new"] as const))
+      yield* this.#runControl(aloneOn(version), counted.broke === counted.of ? 1 : controlRuns);
+    if (hasControl) yield* this.#runControl(fixed, controlRuns);
+  }
+
+  /** Returns the live count of a control's runs. Findings with the same faults share it. */
+  #countOf(schedule: FaultSchedule) {
+    const key = scheduleKey(schedule.alone === undefined ? schedule : { ...schedule, upgrade: {} });
+    const count = this.#controls.get(key) ?? { broke: 0, of: 0, inconclusive: 0 };
+    this.#controls.set(key, count);
+    return count;
+  }
+
+  *#runControl(schedule: FaultSchedule, passes: number): SearchSteps<void> {
+    const control = this.#countOf(schedule);
     if (!this.#plan.allows(schedule.faults, schedule)) return;
-    while (control.broke === 0 && Math.max(control.of, control.inconclusive) < controlRuns) {
+    while (control.broke === 0 && control.of < passes && control.inconclusive < controlRuns) {
       const result = yield schedule;
       const hasFailed = result.seen.broken.length > 0;
       control.broke += Number(hasFailed);

@@ -25,12 +25,27 @@ export function withDefault({ settings = {}, ...from }: FaultSchedule, path: str
   return { ...from, ...(others.length > 0 && { settings: Object.fromEntries(others) }) };
 }
 
-export const withoutActions = ({ hasActions: _, ...from }: FaultSchedule): FaultSchedule => from;
+export const withoutActions = ({ hasActions: _, upgrade: __, ...from }: FaultSchedule): FaultSchedule => from;
 
-/** Faults that select members by ordinal or by weight depend on the network size, and so can drawn settings. */
+/** Returns a function for each variation of the upgrade that removes it, and one for each crash and each set of late members. */
+export function variationRemovals({ upgrade = {} }: FaultSchedule): ((from: FaultSchedule) => FaultSchedule)[] {
+  const { crash = [], late = [], ...others } = upgrade;
+  return [...Object.values(others), ...crash, ...late].map((part) => (from) => {
+    if (from.upgrade === undefined) return from;
+    const kept = Object.entries(from.upgrade).flatMap(([name, value]) => {
+      const rest = Array.isArray(value) && value.includes(part) ? value.filter((item) => item !== part) : value;
+      return value === part || rest.length === 0 ? [] : [[name, rest]];
+    });
+    return { ...from, upgrade: Object.fromEntries(kept) };
+  });
+}
+
+/** Faults that select members by ordinal or by weight depend on the network size, and so can drawn settings and upgrades. */
 export function withFewerMembers(from: FaultSchedule, members: number | undefined): FaultSchedule {
   const isNamed = from.faults.some(({ choice }) => /"(ordinals|weight)"/.test(JSON.stringify(choice.fault)));
-  return members === undefined || isNamed || from.settings !== undefined ? from : { ...from, members };
+  return members === undefined || isNamed || (from.settings ?? from.upgrade) !== undefined
+    ? from
+    : { ...from, members };
 }
 
 /** Removes the idle time that removed faults have left within each spanning fault. */

@@ -2,7 +2,7 @@ import { violationName } from "../../schema/results/violation-names.ts";
 import { survived } from "../../schema/study/fault-search.ts";
 import { type Found, type StudyRecord, type StudyRun, searchRunsOf } from "../../schema/study/record.ts";
 import { plural } from "../report/format.ts";
-import { countFaultPairs, faultCoverageOf, ruledOutText, settingCoverageOf } from "./coverage.ts";
+import { countFaultPairs, faultCoverageOf, ruledOutText, settingCoverageOf, variationCoverageOf } from "./coverage.ts";
 
 export const confidenceText = "Failure rates are ruled out with 95 % confidence; each run is one trial.";
 
@@ -29,6 +29,10 @@ export function faultSearchHeadline(record: StudyRecord): string {
   return [
     `No failure was found: ${effort}.`,
     ...listSentence("Not checked", unchecked),
+    ...listSentence(
+      "Variations of the upgrade without a complete run",
+      variationCoverageOf(record).flatMap(([name, count]) => (count === 0 ? name : [])),
+    ),
     ...listSentence("Not supported by the cluster", record.omittedFaults),
     ...listSentence("Excluded", record.excludedFaults),
   ].join(" ");
@@ -46,8 +50,22 @@ export function inconclusiveText({ seen, against, objectives }: StudyRun): strin
 }
 
 /** Formats a reproduction rate, such as `in 7 of 8 runs`. */
-export const formatReproductionRate = ({ broke, of, control }: Pick<Found, "broke" | "of" | "control">): string =>
-  `in ${broke} of ${plural(of, "run")}${control === undefined ? "" : ` (${controlText(control)})`}`;
+export function formatReproductionRate(found: Pick<Found, "broke" | "of" | "control" | "upgrade">): string {
+  const { broke, of, control, upgrade } = found;
+  const notes = [upgrade && upgradeText(upgrade), control && controlText(control)].flatMap((note) => note ?? []);
+  return `in ${broke} of ${plural(of, "run")}${notes.length === 0 ? "" : ` (${notes.join("; ")})`}`;
+}
+
+function upgradeText({ alone, isCoordinated }: NonNullable<Found["upgrade"]>): string {
+  if (alone === undefined) return "it does not need the upgrade";
+  const results = Object.entries(alone).map(([version, { broke, of }]) => {
+    const result = broke > 0 ? "failed" : of === 0 ? "has no conclusive run" : `passed ${plural(of, "run")}`;
+    return `the ${version} version alone ${result}`;
+  });
+  const isNeeded = Object.values(alone).every(({ broke, of }) => broke === 0 && of > 0);
+  const caveat = isCoordinated && alone.old.broke > 0 ? ", as it must if it stops at the upgrade's height" : "";
+  return `it ${isNeeded ? "needs" : "may not need"} the upgrade: ${results[0]}${caveat}, and ${results[1]}`;
+}
 
 function controlText({ broke, of }: NonNullable<Found["control"]>): string {
   if (of === 0) return "unconfirmed: the control has no conclusive run";

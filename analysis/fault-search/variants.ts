@@ -1,5 +1,7 @@
 /** Swarm testing: each deployment of a search gets its own settings, kinds of faults and load. */
+
 import type { FaultChoice } from "../../schema/study/fault-choices.ts";
+import { survived } from "../../schema/study/fault-search.ts";
 import type { Settings } from "../../schema/study/record.ts";
 import type { SearchHistory } from "./history.ts";
 import type { SearchPlan } from "./plan.ts";
@@ -11,7 +13,7 @@ const loadFactors = [0.5, 1, 1, 2];
 /** A bug can stay hidden while some other fault keeps repairing its precondition, so each kind is sometimes omitted. */
 const omittedKindShare = 0.2;
 
-interface Draw {
+export interface Draw {
   readonly variant: Variant;
   readonly choices: readonly FaultChoice[];
   readonly load: number;
@@ -23,17 +25,27 @@ export const pick = <Item>(items: readonly Item[], random: () => number): Item =
 /** Chooses the variant of the experiment for the next run, with its faults and its load. */
 export function drawVariant(plan: SearchPlan, history: SearchHistory, random: () => number): Draw {
   const settings = drawSettings(plan, history, random);
-  const hasActions = plan.actionsEndMs !== undefined && history.runs.length % 2 === 1;
+  const hasActions = includesActions(plan, history);
   const variant = { ...(settings && { settings }), ...(hasActions && { hasActions }) };
   // An upgrade can take a member down while another one has lost its data.
   const all = ((settings && plan.choicesWith?.(settings)) ?? plan.choices).filter(
     ({ forgets }) => !(hasActions && forgets),
   );
-  if (all.length === 0) return { variant: {}, choices: plan.choices, load: 1 };
+  if (all.length === 0 && !(hasActions && plan.upgrade)) return { variant: {}, choices: plan.choices, load: 1 };
   if (settings === undefined || hasUntriedValue(variant, history)) return { variant, choices: all, load: 1 };
   const kinds = [...new Set(all.map(({ fault }) => fault.kind))].filter(() => random() >= omittedKindShare);
   const choices = all.filter(({ fault }) => kinds.length === 0 || kinds.includes(fault.kind));
   return { variant, choices, load: pick(loadFactors, random) };
+}
+
+/**
+ * Every second run has the actions. An upgrade is in every run, except in a few for the faults that erase data. These need an
+ * old version that does not halt, and come only after the upgrade has been survived, so that a pass covers it.
+ */
+function includesActions({ actionsEndMs, upgrade, choices }: SearchPlan, { runs }: SearchHistory): boolean {
+  if (upgrade === undefined) return actionsEndMs !== undefined && runs.length % 2 === 1;
+  const canOmit = !upgrade.isCoordinated && choices.some(({ forgets }) => forgets);
+  return !(canOmit && runs.length % 5 === 4 && runs.some(({ seen }) => survived(seen)));
 }
 
 /** Returns each value and each pair of values. */

@@ -30,10 +30,12 @@ export function downtimes(run: MeasuredRun, { inputs }: Evaluation): Downtime[] 
   const faults = conductor.faults.flatMap(({ kind, actedAtMs, members }) =>
     actedAtMs === null || !faultTraits[kind].isAway
       ? []
-      : members.map(({ pod, goneAtMs, readyAtMs }, index) => {
+      : members.map(({ pod, dueAtMs, goneAtMs, readyAtMs }, index) => {
           // An upgrade replaces the members one at a time.
           const fromMs =
-            faultTraits[kind].changes === "version" ? (members[index - 1]?.readyAtMs ?? actedAtMs) : actedAtMs;
+            faultTraits[kind].changes === "version"
+              ? (dueAtMs ?? members[index - 1]?.readyAtMs ?? actedAtMs)
+              : actedAtMs;
           return { pod, fromMs: Math.min(fromMs, goneAtMs ?? never), toMs: readyAtMs ?? never };
         }),
   );

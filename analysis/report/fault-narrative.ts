@@ -34,7 +34,8 @@ function describeAction(fault: Fault): string {
   const { members, target, kind, replicas, image, answers, forMs, leaderBefore, container } = fault;
   const isOfGroup = placesText({ target }).startsWith("group ");
   const role = target !== undefined && "role" in target ? target.role : isOfGroup ? "pod" : "member";
-  if (image !== undefined) return `${countWithVerb(members.length, "member")} switched to ${image}`;
+  if (image !== undefined)
+    return `${countWithVerb(members.length, "member")} switched to ${fault.versionName ?? image}`;
   if (replicas !== undefined) return `the network was scaled to ${plural(replicas, "member")}`;
   if (answers !== undefined) return `a request was sent to ${plural(answers.length, role)}`;
   const place = placesText(fault) && ` of ${placesText(fault)}`;

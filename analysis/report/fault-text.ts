@@ -27,10 +27,13 @@ export const formatAspect = (aspect: LinkAspect, value: number): string => aspec
  * `clock 5 min behind` or `disk, syncs fail`.
  */
 export function faultText(
-  fault: Pick<FaultEvidence, "kind" | "shape" | "replicas" | "image" | "container" | keyof typeof storedParameters>,
+  fault: Pick<
+    FaultEvidence,
+    "kind" | "shape" | "replicas" | "image" | "versionName" | "container" | keyof typeof storedParameters
+  >,
 ): string {
   const { kind, shape, replicas, image, container } = fault;
-  if (image !== undefined) return `${kind} to ${image}:`;
+  if (image !== undefined) return `${kind} to ${fault.versionName ?? image}:`;
   if (replicas !== undefined) return `${kind} to ${plural(replicas, "member")}`;
   if (shape !== undefined && !shape.cut) return `${kind} ${shapeText(shape)}`;
   const points = crashPointsText(fault).trim();

@@ -7,6 +7,7 @@ import { comparedPods, podsWithChain, withoutGroupPods } from "../../schema/netw
 import { isTwin } from "../../schema/network/validators.ts";
 import { splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
+import { executedUpgrades } from "../../schema/results/upgrades.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { podNameOf } from "../shared/pod-names.ts";
 import { judgeAgreement } from "./agreement.ts";
@@ -35,7 +36,8 @@ const maxMemberRows = 12;
 type JudgeInput = Pick<
   AnalyzedRun<ChainObservations | null>,
   "spec" | "experiment" | "faults" | "measureFromMs" | "startAtMs" | "workers" | "objectives" | "observations"
->;
+> &
+  Partial<Pick<AnalyzedRun, "conductor">>;
 
 /** Evaluates each property of a chain or a replicated log. */
 export function judge(analyzed: JudgeInput, settings: ChainRun["settings"]): BuiltInJudgement {
@@ -155,7 +157,7 @@ function whyValidatorsAreUnjudged({ terms }: ChainRun, isSplit: boolean, finding
 }
 
 function createChainRun(
-  { spec, faults, measureFromMs, objectives, observations }: JudgeInput,
+  { spec, faults, measureFromMs, objectives, observations, conductor }: JudgeInput,
   settings: ChainRun["settings"],
 ): ChainRun {
   const workers = observations.filter((one) => one !== null);
@@ -175,6 +177,7 @@ function createChainRun(
     objectives,
     settings,
     terms: termsOf(settings),
+    upgrades: conductor === undefined ? [] : executedUpgrades(spec, conductor),
     workers,
     all,
     heads: new PeakHeight(heights, "head"),

@@ -9,6 +9,7 @@ import type { SignedBlock } from "./duties.ts";
 import { HeightTimeline } from "./heights.ts";
 import { participationChart } from "./participation-chart.ts";
 import type { ChainFindings, ChainRun } from "./run.ts";
+import { switchTable, upgradeSeries } from "./upgrade-report.ts";
 
 const chartPoints = 300;
 
@@ -43,7 +44,9 @@ export function chainSection(
   const forks = violations.flatMap(({ kind, atMs }) =>
     kind === "forked-chain" && atMs !== undefined ? { at: atMs / 1000, label: "fork", color: "var(--ink)" } : [],
   );
-  return html`${chartFigure({ ...chart, marks: [...(chart.marks ?? []), ...forks] })}
-${participationChart(run, signedBlocks)}${proofs}<p>${upperFirst(text)}.</p>
+  const { upgrades } = run;
+  const series = [...chart.series, ...upgradeSeries(run, upgrades, chart)];
+  return html`${chartFigure({ ...chart, series, marks: [...(chart.marks ?? []), ...forks] })}
+${switchTable(run, upgrades)}${participationChart(run, signedBlocks)}${proofs}<p>${upperFirst(text)}.</p>
 ${tables.map(renderTable)}`;
 }

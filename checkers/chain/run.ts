@@ -3,6 +3,7 @@ import type { AnalyzedRun } from "../../analysis/checkers/recorded-run.ts";
 import { formatMembersAndOthers, formatTenths } from "../../analysis/report/format.ts";
 import { withoutGroupPods } from "../../schema/network/groups.ts";
 import type { TextTable } from "../../schema/results/summary.ts";
+import type { ExecutedUpgrade } from "../../schema/results/upgrades.ts";
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { HeightTimeline, PeakHeight } from "./heights.ts";
 import type { ChainObservations } from "./read-observations.ts";
@@ -15,6 +16,7 @@ import type { ChainProperty, ChainTerms } from "./terms.ts";
 export interface ChainRun extends Pick<AnalyzedRun, "spec" | "faults" | "measureFromMs" | "objectives"> {
   readonly settings: NonNullable<RunSpec["chain"]>;
   readonly terms: ChainTerms;
+  readonly upgrades: readonly ExecutedUpgrade[];
   /** The observations of each worker. */
   readonly workers: readonly ChainObservations[];
   /** The observations of the first worker, which watches all members. */

@@ -11,6 +11,7 @@ export const serviceRecovery: BuiltInChecker = {
     readiness: { title: "Every container is ready at the end" },
     leadership: { title: "Members agree on a leader at the end" },
     freshness: { title: "Reads are about as fresh at the end as at the start" },
+    upgrade: { title: "New versions start on the data of their members" },
   },
   metrics: {},
   violations: {
@@ -19,6 +20,11 @@ export const serviceRecovery: BuiltInChecker = {
     "growing-staleness": {
       description: "A replica fell further and further behind.",
       property: "freshness",
+      sharesName: true,
+    },
+    "failed-upgrade": {
+      description: "A new version did not start on the data of its member.",
+      property: "upgrade",
       sharesName: true,
     },
     "unready-container": {

@@ -1,7 +1,6 @@
 import type { EvidenceGap, Violation } from "../../analysis/checkers/judgement.ts";
 import { haltingStolenShare, wasShortOfCpu } from "../../analysis/checks/cpu-starvation.ts";
 import type { MeasuredRun } from "../../analysis/measured-run.ts";
-import { faultTraits } from "../../schema/faults/faults.ts";
 import { podChanges } from "../../schema/results/pod-changes.ts";
 
 export const fixes = {
@@ -10,7 +9,8 @@ export const fixes = {
   longer:
     "Let the faults start later and end earlier, measure longer, or raise the rate. If the network only needs more time, increase `recover`.",
   expected: "If this response is normal, accept it with the operation's `ok`. Otherwise, read the members' logs.",
-  upgrade: "Check that the new version starts.",
+  upgrade: "Let the load continue well beyond the upgrade and its height. If a member did not follow, read its log.",
+  secondStart: "Add a `kill` fault on that pod after the upgrade, and read its log.",
   stale: "Measure longer. If such stale reads are normal, add freshness to `waive`.",
   unready: "Read the container's log. If it only starts slowly, let the faults end earlier or increase `recover`.",
 } as const;
@@ -35,7 +35,7 @@ export interface Finding {
 const lastSupplyMs = 10_000;
 
 /**
- * Reports damage as a violation, or as unknown if the machine, the cluster or an unusable image may have caused it. A violation would
+ * Reports damage as a violation, or as unknown if the machine or the cluster may have caused it. A violation would
  * override the validity checks that detect such causes.
  */
 export function reportDamage(run: MeasuredRun, kind: string, { text, sinceMs, untilMs }: Damage): Finding {
@@ -47,11 +47,6 @@ export function reportDamage(run: MeasuredRun, kind: string, { text, sinceMs, un
     return {
       unknown: { text: `${text}, but pod ${change.pod} was disturbed: ${change.what}.`, fix: fixes.undisturbed },
     };
-  // The new image may be unable to start at all, which says nothing about the network.
-  const hasUpgradeStopped = run.conductor.faults.some(
-    ({ kind, actedAtMs, applied }) => faultTraits[kind].changes === "version" && actedAtMs !== null && !applied,
-  );
-  if (hasUpgradeStopped) return { unknown: { text: `${text}, but an upgrade did not complete.`, fix: fixes.upgrade } };
   if (run.conductor.network?.undisturbed === false)
     return { unknown: { text: `${text}, but not all links were confirmed to be restored.`, fix: fixes.undisturbed } };
   return { violation: { kind, text, cause: text, atMs: Math.round(sinceMs - run.measureFromMs) } };

@@ -1,5 +1,6 @@
 import type { Experiment } from "../../schema/experiment.ts";
 import type { RunSpec } from "../../schema/run/spec.ts";
+import { versionChangeLimitMs } from "../../schema/run/time-limits.ts";
 import type { AnySystem } from "../../schema/systems/index.ts";
 import { holdMs } from "../shared/relapses.ts";
 import { defaultSettleMs } from "../shared/settle-limit.ts";
@@ -36,12 +37,14 @@ export const probingLimitMs = ({ outageMs }: RecoveryLimits, pods: number): numb
 /** Returns the total time that a worker may wait for unready containers. The margin covers the end of a fault. */
 export const readinessWaitLimitMs = ({ unreadyMs }: RecoveryLimits): number => unreadyMs + 10_000;
 
-/** Returns the checker's part of the run specification, and the time that its recorder may need. */
+/** Returns the checker's part of the run specification, and the time that it may need after the load. */
 export function planRecovery(experiment: Experiment, system: AnySystem) {
-  const { network, workload } = experiment;
+  const { network, workload, actions } = experiment;
   const recovery = recoveryLimitsOf(experiment, system);
   const groupPods = (system.groups?.(network) ?? []).reduce((sum, { replicas }) => sum + replicas, 0);
   const probingMs = probingLimitMs(recovery, system.members(network) + groupPods);
   // The last probe and its follow-up operations may both time out.
-  return { spec: { recovery }, afterLoadMs: readinessWaitLimitMs(recovery) + probingMs + 2 * workload.timeout };
+  const recordingMs = readinessWaitLimitMs(recovery) + probingMs + 2 * workload.timeout;
+  const trialStartMs = actions.some(({ upgrade }) => upgrade !== undefined) ? versionChangeLimitMs : 0;
+  return { spec: { recovery }, afterLoadMs: recordingMs + trialStartMs };
 }

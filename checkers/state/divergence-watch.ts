@@ -1,8 +1,8 @@
 import type { Endpoint } from "../../schema/run/spec.ts";
 import type { BlockReader } from "../../workloads/core/connector.ts";
 import { normalizeHex } from "../../workloads/core/hex.ts";
+import { formatValue } from "../../workloads/core/json-difference.ts";
 import type { Replay, WholeAnswerReader } from "../../workloads/core/whole-answers.ts";
-import { formatValue } from "./json-difference.ts";
 import { resultsOf } from "./ledger-check.ts";
 import { type Difference, rankAnswers, replayText } from "./observations.ts";
 

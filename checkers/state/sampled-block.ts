@@ -1,13 +1,14 @@
+import {
+  canonicalText,
+  firstDifference,
+  formatPath,
+  formatValue,
+  type JsonPath,
+  valueAt,
+} from "../../workloads/core/json-difference.ts";
+import { type Answer, describeRequest, hasContent } from "../../workloads/core/read-answers.ts";
 import type { BlockRequest } from "../../workloads/core/whole-answers.ts";
-import { canonicalText, firstDifference, formatPath, formatValue, type JsonPath, valueAt } from "./json-difference.ts";
 import { type Difference, rankAnswers } from "./observations.ts";
-
-/** A member's result as JSON, or the reason why it has none. */
-export type Answer = { readonly json: string } | { readonly error: string };
-
-/** Members return null or an empty list for data that they do not have. */
-export const hasContent = (answer: Answer): answer is { readonly json: string } =>
-  "json" in answer && !["null", "[]"].includes(answer.json);
 
 /** The answers of all members to one request. */
 export class RequestAnswers {
@@ -81,9 +82,6 @@ export class RequestAnswers {
     return { differences, transaction: transactionAt(variants[0]?.document, path) };
   }
 }
-
-export const describeRequest = ({ method, params }: BlockRequest): string =>
-  `${method}(${JSON.stringify(params).replace(/^\[(.*)\]$/, "$1")})`;
 
 /** Returns the hash of the transaction that a field belongs to. */
 function transactionAt(document: unknown, path: JsonPath): string | undefined {

@@ -1,13 +1,13 @@
 import type { Endpoint } from "../../schema/run/spec.ts";
 import { type BlockReader, UnreadableResponseError } from "../../workloads/core/connector.ts";
 import { normalizeHex } from "../../workloads/core/hex.ts";
+import { type JsonPath, matchesAnyField } from "../../workloads/core/json-difference.ts";
+import { describeRequest, hasContent, readAnswer, readAnswers } from "../../workloads/core/read-answers.ts";
 import type { WholeAnswerReader } from "../../workloads/core/whole-answers.ts";
 import { BlockSamples } from "./block-samples.ts";
-import { type JsonPath, matchesAnyField } from "./json-difference.ts";
 import type { MemberCheck, Visit } from "./member-check.ts";
 import { coversLoad, type Difference, replayText, type StateObservations } from "./observations.ts";
-import { readAnswer, readAnswers } from "./read-answers.ts";
-import { describeRequest, hasContent, type RequestAnswers, type SampledBlock } from "./sampled-block.ts";
+import type { RequestAnswers, SampledBlock } from "./sampled-block.ts";
 
 /** The numbers of heights that one visit reads for the first time, reads again, and examines for missing data. */
 const perVisit = { unread: 24, reread: 8, lacking: 4 };

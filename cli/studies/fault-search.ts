@@ -3,7 +3,12 @@ import { join } from "node:path";
 import { reproducerObjectives } from "../../analysis/fault-search/base-experiment.ts";
 import type { SearchFinding } from "../../analysis/fault-search/minimize.ts";
 import { renderReproducerFile } from "../../analysis/fault-search/reproducer-file.ts";
-import { type BaseExperiment, describeSchedule, scheduleSettings } from "../../analysis/fault-search/schedule.ts";
+import {
+  type BaseExperiment,
+  describeSchedule,
+  scheduleSettings,
+  type Variant,
+} from "../../analysis/fault-search/schedule.ts";
 import { FaultSearch } from "../../analysis/fault-search/search.ts";
 import { writeAtomically } from "../../analysis/write-atomically.ts";
 import { RunFailure } from "../../schema/errors.ts";
@@ -11,7 +16,7 @@ import { violationName } from "../../schema/results/violation-names.ts";
 import type { LoadedStudy } from "../../schema/study/load.ts";
 import type { Found, StudyRecord, StudyRun } from "../../schema/study/record.ts";
 import { formatSeconds } from "../terminal/console.ts";
-import { RecordedRuns, type StudyDependencies } from "./recorded-runs.ts";
+import { RecordedRuns, type SearchMarks, type StudyDependencies } from "./recorded-runs.ts";
 import { baseExperimentOf, type FaultStudy, searchPlanOf } from "./search-plan.ts";
 
 export const isFaultStudy = (study: LoadedStudy): study is FaultStudy => study.break !== undefined;
@@ -28,6 +33,13 @@ const toSearchRun = ({ run, seen, tookMs }: StudyRun) => ({
   tookMs,
   seen: seen ?? { conclusive: false, broken: [], faults: [] },
 });
+
+const marksOf = ({ isControl, upgrade, alone }: Variant = {}): SearchMarks => ({
+  ...(isControl && { isControl }),
+  ...(upgrade && alone === undefined && { upgradeVariations: Object.keys(upgrade) }),
+});
+
+const countOf = ({ broke = 0, of = 0 } = {}) => ({ broke, of });
 
 interface SearchDependencies extends StudyDependencies {
   /** The output folder for the experiments that reproduce the findings. */
@@ -64,9 +76,9 @@ export async function runSearch(
       const name = search.findings.has(violationName(finding.what)) ? finding.what : violationName(finding.what);
       found.push(await writeFinding(finding, study, frame, { folder, name, file }));
     }
-    await runs.update({ found });
+    await runs.update({ found, ...(frame.upgrade && { upgradeVariations: [...frame.upgrade.variations] }) });
   };
-  const recovered = await runs.recover(search.next?.isControl);
+  const recovered = await runs.recover(marksOf(search.next));
   if (recovered !== undefined) await accept(recovered);
   let hasPreviousRunFailed = false;
   for (let next = search.next; next !== undefined; next = search.next) {
@@ -78,7 +90,7 @@ export async function runSearch(
     const text = `${formatSeconds(leftMs / 1000)} left: ${describeSchedule(next)}`;
     const needsNewNetwork: boolean = hasPreviousRunFailed || search.needsNewNetwork;
     const run: StudyRun | undefined = await runs
-      .execute(scheduleSettings(next, frame), text, needsNewNetwork, next.isControl)
+      .execute(scheduleSettings(next, frame), text, needsNewNetwork, marksOf(next))
       .catch((error: unknown) => {
         if (!(error instanceof RunFailure) || signal?.aborted || hasPreviousRunFailed) throw error;
         dependencies.console.warn(
@@ -93,7 +105,7 @@ export async function runSearch(
 }
 
 async function writeFinding(
-  { what, text, run, schedule, counted, control }: SearchFinding,
+  { what, text, run, schedule, counted, control, alone }: SearchFinding,
   study: FaultStudy,
   frame: BaseExperiment,
   { folder, name, file }: { readonly folder: string; readonly name: string; readonly file: string },
@@ -107,7 +119,13 @@ async function writeFinding(
     faults: describeSchedule(schedule),
     broke: counted.broke,
     of: counted.of,
-    ...(study.break.control && { control: { broke: control?.broke ?? 0, of: control?.of ?? 0 } }),
+    ...(study.break.control && { control: countOf(control) }),
+    ...(frame.upgrade && {
+      upgrade: {
+        isCoordinated: frame.upgrade.isCoordinated,
+        ...(schedule.upgrade && { alone: { old: countOf(alone?.old), new: countOf(alone?.new) } }),
+      },
+    }),
   };
   const path = join(folder, `${name}.yaml`);
   await mkdir(folder, { recursive: true });

@@ -16,6 +16,9 @@ export interface StudyStep {
   readonly needsNewNetwork?: boolean;
 }
 
+/** The fields of a run that only a fault search knows. */
+export type SearchMarks = Pick<StudyRun, "isControl" | "upgradeVariations">;
+
 /** Executes the runs of a study. */
 export interface StudyRunner {
   execute(step: StudyStep): Promise<StudyRun>;
@@ -54,14 +57,14 @@ export class RecordedRuns {
   }
 
   /** Recovers and records the run that was in progress when the previous command stopped, if any. */
-  async recover(isControl?: true): Promise<StudyRun | undefined> {
+  async recover(marks: SearchMarks = {}): Promise<StudyRun | undefined> {
     if (this.#record.current === null) return undefined;
     const { run, settings } = this.#record.current;
     const text = settingsText(settings).replaceAll(/\s*\n\s*/g, " ");
     this.#dependencies.console.info(`${run} was in progress when the previous command stopped: ${text}`);
     const loaded = this.#study.experimentWith(settings);
     const result = await this.#dependencies.runner.recover({ run, settings, loaded });
-    await this.#add(result, isControl);
+    await this.#add(result, marks);
     return result;
   }
 
@@ -70,21 +73,21 @@ export class RecordedRuns {
    *
    * @param text A description of the run, printed before it starts
    */
-  async execute(settings: Settings, text: string, needsNewNetwork = false, isControl?: true): Promise<StudyRun> {
+  async execute(settings: Settings, text: string, needsNewNetwork = false, marks: SearchMarks = {}): Promise<StudyRun> {
     const { runner, console, now } = this.#dependencies;
     const run = newRunId(now());
     await this.update({ current: { run, settings, begun: now().toISOString() } });
     console.info(`run ${this.#record.runs.length + 1}, ${text}`);
     const loaded = this.#study.experimentWith(settings);
     const result = await runner.execute({ run, settings, loaded, needsNewNetwork });
-    await this.#add(result, isControl);
+    await this.#add(result, marks);
     return result;
   }
 
-  async #add(run: StudyRun | undefined, isControl?: true): Promise<void> {
+  async #add(run: StudyRun | undefined, marks: SearchMarks): Promise<void> {
     if (run !== undefined) this.#dependencies.console.info(`  ${resultText(run)}`);
     await this.update({
-      runs: [...this.#record.runs, ...(run === undefined ? [] : [{ ...run, ...(isControl && { isControl }) }])],
+      runs: [...this.#record.runs, ...(run === undefined ? [] : [{ ...run, ...marks }])],
       current: null,
     });
   }

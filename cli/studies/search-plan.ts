@@ -6,6 +6,8 @@ import {
   variantSettings,
   writtenFault,
 } from "../../analysis/fault-search/schedule.ts";
+import { addedDurationMs } from "../../analysis/fault-search/upgrade-schedule.ts";
+import { writtenUpgradeOf } from "../../analysis/fault-search/written-upgrade.ts";
 import { InputError } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { withoutExcluded } from "../../schema/study/excluded-faults.ts";
@@ -17,6 +19,7 @@ import {
 } from "../../schema/study/fault-choices.ts";
 import { defaultRecoverMs } from "../../schema/study/fault-search.ts";
 import type { FaultSearchRange, LoadedStudy } from "../../schema/study/load.ts";
+import { searchesActions } from "../../schema/study/searched-upgrade.ts";
 
 /** A study that searches for faults. */
 export type FaultStudy = LoadedStudy & { readonly break: FaultSearchRange };
@@ -25,6 +28,7 @@ export type FaultStudy = LoadedStudy & { readonly break: FaultSearchRange };
 export const baseExperimentOf = ({ base, break: range }: FaultStudy): BaseExperiment => ({
   ...baseExperiment(base.experiment, range),
   ...(range.control && { control: range.control }),
+  upgrade: writtenUpgradeOf(base, range),
 });
 
 /**
@@ -39,9 +43,6 @@ export function searchPlanOf(study: FaultStudy): SearchPlan {
   const { experiment } = study.base;
   const base = baseExperimentOf(study);
   const experimentOf = variantLoader(study, base);
-  // Links cannot be faulted while the set of members changes.
-  const includesActions =
-    experiment.actions.length > 0 && experiment.actions.every(({ reconfigure }) => reconfigure === undefined);
   return {
     seed,
     vary,
@@ -50,7 +51,8 @@ export function searchPlanOf(study: FaultStudy): SearchPlan {
     atOnce: range.atOnce,
     choices: range.choices,
     fewerMembers: base.smaller?.members,
-    actionsEndMs: includesActions ? experiment.workload.phases.measure : undefined,
+    actionsEndMs: searchesActions(experiment) ? experiment.workload.phases.measure : undefined,
+    upgrade: base.upgrade,
     hasCrashPoints: triesCrashPoints(range),
     quietMs: quietMsOf(experiment),
     hasControl: range.control !== undefined,
@@ -72,12 +74,14 @@ export function searchPlanOf(study: FaultStudy): SearchPlan {
 
 /** Returns a function that loads a variant without faults. It returns undefined if the settings contradict each other. */
 function variantLoader(
-  { experimentWith }: FaultStudy,
+  { experimentWith, base: { experiment } }: FaultStudy,
   base: BaseExperiment,
 ): (variant: Variant) => Experiment | undefined {
   const loaded = new Map<string, Experiment | undefined>();
   return (variant) => {
-    const settings = { ...variantSettings(variant, base), faults: "[]", objectives: "[]" };
+    const addedMs = variant.upgrade && base.upgrade && addedDurationMs(variant.upgrade, base.upgrade);
+    const longer = addedMs ? { "workload.phases.measure": `${experiment.workload.phases.measure + addedMs}ms` } : {};
+    const settings = { ...variantSettings(variant, base), ...longer, faults: "[]", objectives: "[]" };
     const key = JSON.stringify(settings);
     try {
       if (!loaded.has(key)) loaded.set(key, experimentWith(settings).experiment);

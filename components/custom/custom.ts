@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { versionsOf } from "../../schema/actions/upgrades.ts";
 import type { ExperimentOf } from "../../schema/experiment.ts";
 import type { PlannedUpgrade } from "../../schema/run/spec.ts";
-import { variableSecretsIn } from "../../schema/systems/custom-containers.ts";
+import { memberGroup, variableSecretsIn } from "../../schema/systems/custom-containers.ts";
 import { portOf, portsFor } from "../../schema/systems/custom-pods.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { copySecret } from "../kubernetes/copy-secret.ts";
@@ -148,25 +148,25 @@ function copyPullSecret(name: string, { pullSecret }: CustomNetworkSection, prog
 }
 
 /**
- * Returns the container patch that upgrades a member to another `network` section. It replaces the image, command,
+ * Returns the container patch that upgrades a pod to another `network` section. It replaces the image, command,
  * arguments and environment completely. Init containers follow the first container, whose variables they have.
  */
 export function customUpgradePatch(
   experiment: ExperimentOf<"custom">,
   network: CustomNetworkSection,
-  { namespace, images, container }: ProgramPlace,
+  { namespace, images, container, group = memberGroup }: ProgramPlace,
 ): PlannedUpgrade["program"] {
-  const [members] = planGroups(network, namespace, images) as [GroupPlan];
+  const upgraded = planGroups(network, namespace, images).find((one) => one.group === group) as GroupPlan;
   const patchOf = (plan: ContainerPlan) => {
-    const { image, command = null, args = null, env } = programOf(plan, members, secretCopies(experiment));
+    const { image, command = null, args = null, env } = programOf(plan, upgraded, secretCopies(experiment));
     return { image, command, args, env: [{ $patch: "replace" }, ...env] };
   };
   const namedPatchOf = (plan: ContainerPlan) => ({ name: plan.name, ...patchOf(plan) });
-  const further = members.further.find(({ name }) => name === container);
+  const further = upgraded.further.find(({ name }) => name === container);
   if (further !== undefined) return namedPatchOf(further);
   return {
-    ...(members.further.length === 0 ? patchOf(members) : namedPatchOf(members)),
-    ...(members.init.length > 0 && { initContainers: members.init.map(namedPatchOf) }),
+    ...(upgraded.further.length === 0 ? patchOf(upgraded) : namedPatchOf(upgraded)),
+    ...(upgraded.init.length > 0 && { initContainers: upgraded.init.map(namedPatchOf) }),
   };
 }
 

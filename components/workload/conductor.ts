@@ -2,7 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import type { Resizable } from "../../schema/actions/membership-api.ts";
 import { dataRecordName } from "../../schema/actions/upgrades.ts";
-import { holdName } from "../../schema/run/spec.ts";
+import { holdName, replayClaimName } from "../../schema/run/spec.ts";
 import type { ClusterTarget } from "../cluster-target.ts";
 import { replacedOnChange } from "../kubernetes/await.ts";
 import { grantInCluster } from "../kubernetes/cluster-role.ts";
@@ -49,6 +49,8 @@ export interface ConductorArgs {
   readonly holdsContainers?: boolean;
   /** True if the conductor may upgrade members to another version. @default false */
   readonly upgrades?: boolean;
+  /** True if the conductor may start a pod on an empty volume to replay the history. @default false */
+  readonly replays?: boolean;
   /** True if the conductor reads the nodes' zone labels, which requires a ClusterRole. @default false */
   readonly readsNodes?: boolean;
 }
@@ -114,7 +116,8 @@ export class Conductor extends pulumi.ComponentResource {
         ? [{ apiGroups: [""], resources: ["configmaps"], resourceNames: [holdName], verbs: ["patch"] }]
         : []),
       ...(args.holdsContainers === true ? [{ apiGroups: [""], resources: ["pods"], verbs: ["patch"] }] : []),
-      ...(args.upgrades === true ? upgradeRules : []),
+      ...(args.upgrades === true || args.replays === true ? upgradeRules : []),
+      ...(args.replays === true ? [replayRule] : []),
       ...(args.keepsLogs === true ? [{ apiGroups: [""], resources: ["pods/log"], verbs: ["get"] }] : []),
     ];
     const binding = grantInNamespace(name, program.metadata(conductorName), rules, this.account, { parent: this });
@@ -195,7 +198,16 @@ const scalingRules = ({ set, record }: Resizable): k8s.types.input.rbac.v1.Polic
 const upgradeRules: k8s.types.input.rbac.v1.PolicyRule[] = [
   { apiGroups: ["apps"], resources: ["statefulsets"], verbs: ["get", "patch"] },
   { apiGroups: [""], resources: ["configmaps"], resourceNames: [dataRecordName], verbs: ["patch"] },
+  { apiGroups: [""], resources: ["pods"], verbs: ["patch"] }, // A new pod waits until its scheduling gate is removed.
+  { apiGroups: [""], resources: ["pods/log"], verbs: ["get"] }, // Logs signal a planned stop, and explain a crash.
 ];
+
+const replayRule: k8s.types.input.rbac.v1.PolicyRule = {
+  apiGroups: [""],
+  resources: ["persistentvolumeclaims"],
+  resourceNames: [replayClaimName],
+  verbs: ["get", "create", "patch", "delete"],
+};
 
 /** The permissions to watch the namespace's pods and to inject faults into them. */
 const faultRules: k8s.types.input.rbac.v1.PolicyRule[] = [

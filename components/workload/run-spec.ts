@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
 import { peakMemberCount, removedMembers, resizeActions, sortActionsByTime } from "../../schema/actions/actions.ts";
 import type { Resizable } from "../../schema/actions/membership-api.ts";
-import { applyUpgrade, versionText } from "../../schema/actions/upgrades.ts";
 import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
 import { addedCheckersOf } from "../../schema/checkers/registry.ts";
 import type { Experiment } from "../../schema/experiment.ts";
@@ -13,26 +12,19 @@ import { type AwaitedEvent, faultOccurrences } from "../../schema/faults/timing.
 import { planProfile } from "../../schema/links/profiles.ts";
 import { relayGroupsOf } from "../../schema/links/relays.ts";
 import { keepsLogs, logLimitBytes } from "../../schema/logs/log-format.ts";
-import { withoutGroupPods } from "../../schema/network/groups.ts";
 import { promqlExpressionsOf } from "../../schema/observe/observe.ts";
 import { withOrdinals } from "../../schema/placement/declared-zones.ts";
 import { clientParameters, type ExperimentWithOrdinals } from "../../schema/placement/endpoint-groups.ts";
-import {
-  type Endpoint,
-  type PlannedFault,
-  type PlannedUpgrade,
-  type RunSpec,
-  runSpecVersion,
-} from "../../schema/run/spec.ts";
+import { type Endpoint, type PlannedFault, type RunSpec, runSpecVersion } from "../../schema/run/spec.ts";
 import { overheadLimitMs } from "../../schema/run/time-limits.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { levelsOf } from "../../schema/workload/rate-over-time.ts";
 import { prometheusUrl } from "../observability/names.ts";
+import { planUpgrades, type UpgradeDeployment } from "./upgrade-plan.ts";
 
 /** The addresses and members of the deployment that a run executes in. */
-export interface RunDeployment {
+export interface RunDeployment extends UpgradeDeployment {
   readonly namespace: string;
-  readonly endpoints: readonly Endpoint[];
   readonly podSelector: Readonly<Record<string, string>>;
   readonly conductorUrl: string;
   /**
@@ -42,8 +34,6 @@ export interface RunDeployment {
   readonly linkAgents?: Omit<NonNullable<RunSpec["linkAgents"]>, "profile"> | undefined;
   /** The address of the agents that inject member faults, if any. */
   readonly memberAgents?: RunSpec["memberAgents"];
-  /** Returns the members' container patch for another `network` section. If omitted, upgrades change only the image. */
-  readonly programOf?: ((network: Experiment["network"], container?: string) => PlannedUpgrade["program"]) | undefined;
   /** The collector that receives the drivers' OpenTelemetry data, if any. */
   readonly telemetry?: Pick<NonNullable<RunSpec["telemetry"]>, "endpoint" | "sampleRatio"> | undefined;
 }
@@ -59,6 +49,14 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
   const relayGroups = cutsLinks ? relayGroupsOf(written) : [];
   const removed = removedMembers(actions);
   const readBackFrom = systemOf(written.network).readBackFrom?.(written.network);
+  const upgrades = planUpgrades(written, place);
+  const plannedFaults = [
+    ...faults.map((fault, index) => planFault(fault, index, experiment)),
+    ...planActions(experiment, upgrades, faults.length),
+  ];
+  const upgradesBeforeLoad = [...upgrades]
+    .filter(([action]) => actions[action]?.precedesLoad)
+    .map(([, upgrade], position) => ({ ...upgrade, index: plannedFaults.length + position, atMs: 0 }));
   return {
     schema: runSpecVersion,
     run,
@@ -80,10 +78,8 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
       removed.includes(endpoint.ordinal) ? { ...endpoint, removed: true } : endpoint,
     ),
     pods: { namespace: place.namespace, selector: { ...place.podSelector } },
-    faults: [
-      ...faults.map((fault, index) => planFault(fault, index, experiment)),
-      ...planActions(experiment, place, faults.length),
-    ],
+    faults: plannedFaults,
+    ...(upgradesBeforeLoad.length > 0 && { upgradesBeforeLoad }),
     ...(resizeActions(actions).length === 0
       ? {}
       : { members: systemOf(experiment.network).members(experiment.network) }),
@@ -103,20 +99,14 @@ export function planRun(written: Experiment, run: string, place: RunDeployment):
   };
 }
 
-/** Converts the experiment's actions to the form that the conductor executes, in execution order. */
+/** Converts the actions during the load to the form that the conductor executes, in execution order. */
 function planActions(
   experiment: ExperimentWithOrdinals,
-  { endpoints, programOf }: RunDeployment,
+  upgrades: ReturnType<typeof planUpgrades>,
   firstIndex: number,
 ): PlannedFault[] {
-  const { network, actions } = experiment;
-  const { isOtherProgram = () => false } = systemOf(network);
-  const pods = withoutGroupPods(endpoints)
-    .filter((member) => !isOtherProgram(member))
-    .map(({ pod }) => pod);
-  const before = [versionText(network)];
-  let section = network;
-  return sortActionsByTime(actions).map(({ at: atMs, when, reconfigure, upgrade, request }, place) => {
+  const actions = sortActionsByTime(experiment.actions).filter(({ precedesLoad }) => !precedesLoad);
+  return actions.map(({ index, at: atMs, when, reconfigure, request }, place) => {
     const start = { index: firstIndex + place, atMs, ...(when && { when }) };
     if (request !== undefined) {
       const { target, timeout: timeoutMs, ...sent } = request;
@@ -128,22 +118,8 @@ function planActions(
         timeoutMs,
       };
     }
-    if (upgrade === undefined) return { kind: "reconfigure", ...start, replicas: reconfigure?.replicas ?? 0 };
-    const { members, oneWay } = upgrade;
-    section = applyUpgrade(network, upgrade, section);
-    const version = versionText(section);
-    const earlier = before.filter((one) => one !== version);
-    before.push(version);
-    return {
-      kind: "upgrade",
-      ...start,
-      pods: pods.toReversed(),
-      oneWay,
-      version,
-      before: earlier,
-      program: programOf?.(section, upgrade.container) ?? { image: String(upgrade.image) },
-      ...(members !== undefined && { members }),
-    };
+    const upgrade = upgrades.get(index);
+    return upgrade ? { ...start, ...upgrade } : { kind: "reconfigure", ...start, replicas: reconfigure?.replicas ?? 0 };
   });
 }
 

@@ -3,7 +3,7 @@ import { orMore, type ValidationFinding, valueRange } from "../advice/fixes.ts";
 import { blockEvents, normalizeTrigger } from "../faults/timing.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
 import { durationSchema } from "../units.ts";
-import { type Upgrade, versionsOf, versionText } from "./upgrades.ts";
+import type { Upgrade } from "./upgrades.ts";
 
 const reconfigureSchema = z
   .strictObject({
@@ -28,11 +28,13 @@ export const actionSchema = <Request extends z.ZodType>(upgrade: z.ZodType<Upgra
   z
     .strictObject({
       at: z
-        .union([durationSchema({ max: "24h" }), ...blockEvents], {
-          error: "an action starts at a time, such as 20s, or at a block, such as {height: 20} or {blocks: 20}",
+        .union([durationSchema({ max: "24h" }), z.literal("start"), ...blockEvents], {
+          error:
+            'an action starts at a time, such as 20s, at "start", or at a block, such as {height: 20} or {blocks: 20}',
         })
         .meta({
-          description: "Start time, relative to the start of the measure phase, or a block.",
+          description:
+            "Start time, relative to the start of the measure phase, or a block. An upgrade at `start` precedes the load.",
           examples: ["20s"],
         }),
       reconfigure: reconfigureSchema.optional(),
@@ -45,7 +47,7 @@ export const actionSchema = <Request extends z.ZodType>(upgrade: z.ZodType<Upgra
         .optional()
         .meta({
           description:
-            "For a request: the ordinals of the members that it takes out of service for good. They are not judged.",
+            "The ordinals of the members that a request takes out of service for good, or that an upgrade leaves behind. They are not judged.",
           examples: [[2]],
         }),
     })
@@ -56,16 +58,20 @@ export const actionSchema = <Request extends z.ZodType>(upgrade: z.ZodType<Upgra
       description: "A planned change to the network; it is verified and judged like a fault.",
       examples: [{ at: "20s", upgrade: { image: "registry.example/node:1.3" } }],
     })
-    .transform(normalizeTrigger);
+    .transform(({ at, ...action }) =>
+      normalizeTrigger({ at: at === "start" ? 0 : at, ...action, ...(at === "start" && { precedesLoad: true }) }),
+    );
 
-type Action = z.output<ReturnType<typeof actionSchema<z.ZodType>>>;
+export type Action = z.output<ReturnType<typeof actionSchema<z.ZodType>>>;
 
 /** The minimum gap between two membership changes. A new member needs at least this long to start and sync. */
 const minResizeGapMs = 5_000;
 
+const startOf = ({ at, precedesLoad }: Action): number => (precedesLoad ? -1 : at);
+
 /** Returns the actions sorted by start time, each with its index in the experiment file. */
 export const sortActionsByTime = <One extends Action>(actions: readonly One[]) =>
-  actions.map((action, index) => ({ ...action, index })).sort((one, other) => one.at - other.at);
+  actions.map((action, index) => ({ ...action, index })).sort((one, other) => startOf(one) - startOf(other));
 
 /** Returns the actions that change the number of members, sorted by start time. */
 export const resizeActions = (actions: readonly Action[]) =>
@@ -79,11 +85,8 @@ export const peakMemberCount = (members: number, actions: readonly Action[]): nu
 
 /** The actions to validate and the network that they apply to. */
 interface ActionContext {
-  readonly network: object;
   readonly actions: readonly Action[];
   readonly members: number;
-  /** The names of the members' containers. Empty if upgrades cannot name a container. */
-  readonly containers: readonly string[];
   /** The minimum and maximum number of members. Undefined if the network cannot be resized while it is serving. */
   readonly resizable: { readonly least: number; readonly most: number } | undefined;
 }
@@ -91,19 +94,19 @@ interface ActionContext {
 /** Returns a problem for each action that cannot be executed or would have no effect. */
 export const actionProblems = (changed: ActionContext): ValidationFinding[] => [
   ...resizeProblems(changed),
-  ...upgradeProblems(changed),
   ...removalProblems(changed),
 ];
 
-/** Returns the ordinals of the members that requests take out of service. */
+/** Returns the ordinals of the members that actions take out of service. */
 export const removedMembers = (actions: readonly Action[]): number[] => actions.flatMap(({ removes = [] }) => removes);
 
 function removalProblems({ actions, members }: ActionContext): ValidationFinding[] {
   const leavesNone = new Set(removedMembers(actions)).size >= members;
-  return actions.flatMap(({ removes, request }, index) => {
+  return actions.flatMap(({ removes, reconfigure }, index) => {
     const path = `actions[${index}].removes`;
-    if (removes === undefined || (request !== undefined && !leavesNone && Math.max(...removes) < members)) return [];
-    const rule = `it needs a request, must name members from 0 to ${members - 1}, and must leave at least one.`;
+    if (removes === undefined || (reconfigure === undefined && !leavesNone && Math.max(...removes) < members))
+      return [];
+    const rule = `it needs a request or an upgrade, must name members from 0 to ${members - 1}, and must leave at least one.`;
     return { path, rule, fix: { [path]: null } };
   });
 }
@@ -143,40 +146,6 @@ function resizeProblems({ actions, members, resizable }: ActionContext): Validat
             fix: { [`actions[${index}].at`]: orMore(`${before.at + minResizeGapMs}ms`) },
           },
         ]
-      : [];
-  });
-}
-
-function upgradeProblems({ network, actions, containers, ...changed }: ActionContext): ValidationFinding[] {
-  const members = peakMemberCount(changed.members, actions);
-  const ordered = sortActionsByTime(actions).filter(({ upgrade }) => upgrade !== undefined);
-  const versions = versionsOf({ network, actions: ordered }).map(versionText);
-  const steps = ordered.map(({ index, upgrade }) => ({
-    path: `actions[${index}].upgrade`,
-    index,
-    container: upgrade?.container ?? containers[0],
-    count: upgrade?.members ?? members,
-  }));
-  return steps.flatMap(({ path, index, container, count }, position): ValidationFinding[] => {
-    if (container !== undefined && !containers.includes(container)) {
-      const fix = containers.map((name) => ({ [`${path}.container`]: name }));
-      return [{ path: `${path}.container`, rule: `the members have no container ${container} to upgrade.`, fix }];
-    }
-    if (count > members) {
-      const rule = `cannot upgrade ${count} members: the network has ${members}.`;
-      return [{ path: `${path}.members`, rule, fix: { [`${path}.members`]: valueRange(1, members) } }];
-    }
-    // Members share one pod template, so a replaced member gets the latest version of every container.
-    const latest = new Map(steps.slice(0, position).map((step) => [step.container, step]));
-    const partial = [...latest.values()].find((step) => step.container !== container && step.count < count);
-    if (partial !== undefined) {
-      const rule = `it would also upgrade container ${partial.container} in more members than actions[${partial.index}] does.`;
-      return [{ path, rule, fix: [{ [`${path}.members`]: partial.count }, { [`${partial.path}.members`]: count }] }];
-    }
-    const previouslyUpgraded = steps[position - 1]?.count ?? members;
-    const isSame = versions[position] === versions[position + 1] && count <= previouslyUpgraded;
-    return isSame
-      ? [{ path, rule: "the members already run this version at that time.", fix: { [`actions[${index}]`]: null } }]
       : [];
   });
 }

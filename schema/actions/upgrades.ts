@@ -1,23 +1,5 @@
 import { z } from "zod";
-
-/** The upgrade fields that all systems share. */
-const commonUpgradeFields = {
-  members: z
-    .int()
-    .min(1)
-    .max(9_999)
-    .optional()
-    .meta({
-      description:
-        "Number of members that run the new version afterwards, starting with the highest ordinals. Default: all.",
-      unit: "members",
-      examples: [1],
-    }),
-  oneWay: z.boolean().default(false).meta({
-    description:
-      "Marks the data as incompatible with earlier versions, which `orrery up` then refuses. The key-value store reports this automatically.",
-  }),
-};
+import { procedureSchema, type UpgradeProcedure } from "./upgrade-procedure.ts";
 
 /** The changes that an upgrade makes to the members' program. Omitted fields keep their value from `network`. */
 interface ProgramChange {
@@ -29,23 +11,23 @@ interface ProgramChange {
 }
 
 /** An upgrade of any system. */
-export type Upgrade = ProgramChange & {
+export interface Upgrade extends ProgramChange, Readonly<UpgradeProcedure> {
   /** The container to change. Default: the first. */
   readonly container?: string | undefined;
-  readonly members?: number | undefined;
-  readonly oneWay: boolean;
-};
+  /** The group whose pods are upgraded instead of the members. */
+  readonly group?: string | undefined;
+}
 
 /** The programs that a `network` section describes: that of the first container, and those of further containers. */
 interface Programs extends ProgramChange {
   readonly containers?: Readonly<Record<string, ProgramChange>> | undefined;
+  readonly groups?: Readonly<Record<string, Programs>> | undefined;
 }
 
 /** Returns an upgrade schema with the given system-specific fields. */
 export const createUpgradeSchema = <const Fields extends z.core.$ZodShape>(fields: Fields) =>
-  z.strictObject({ ...fields, ...commonUpgradeFields }).meta({
-    description:
-      "Rolling upgrade of the members while the network is serving. The new version stays deployed after the run.",
+  z.strictObject({ ...fields, ...procedureSchema.shape }).meta({
+    description: "Rolling or coordinated upgrade of the members. The new version stays deployed after the run.",
   });
 
 /** The upgrade schema for systems whose `network` section has an `image`. */
@@ -74,6 +56,19 @@ const withChange = <Program extends ProgramChange>(program: Program, change: Pro
   ...(change.env === undefined ? {} : { env: { ...program.env, ...change.env } }),
 });
 
+/** Returns the fields of an upgrade that describe the new version. */
+export function programChangeOf({
+  container: _,
+  group: __,
+  ...upgrade
+}: Omit<Upgrade, keyof UpgradeProcedure>): ProgramChange {
+  return Object.fromEntries(Object.entries(upgrade).filter(([field]) => !(field in procedureSchema.shape)));
+}
+
+/** Returns the section that describes the pods of a group, or the members. */
+const sectionOf = (network: Programs, group: string | undefined): Programs =>
+  group === undefined ? network : { image: network.image, ...network.groups?.[group] };
+
 /**
  * Returns the `network` section with an upgrade applied. The upgrade changes one container, relative to `network`.
  *
@@ -81,9 +76,15 @@ const withChange = <Program extends ProgramChange>(program: Program, change: Pro
  */
 export function applyUpgrade<Network extends object>(
   network: Network,
-  { members: _, oneWay, container = "", ...change }: Upgrade,
+  { group, ...upgrade }: Upgrade,
   current: Network = network,
 ): Network {
+  if (group !== undefined) {
+    const { groups }: Programs = current;
+    return { ...current, groups: { ...groups, [group]: applyUpgrade(sectionOf(network, group), upgrade) } };
+  }
+  const { container = "" } = upgrade;
+  const change = programChangeOf(upgrade);
   const containers = Object.fromEntries(furtherProgramsOf(current));
   const further = furtherProgramsOf(network).get(container);
   if (further !== undefined) {
@@ -123,4 +124,22 @@ export function programsInVersion(text: string): Map<string, ProgramChange> {
   const { containers = {}, ...first }: Programs = JSON.parse(text);
   const further = Object.entries(containers).map(([name, one]) => [`network.containers.${name}`, one] as const);
   return new Map([["network", first], ...further]);
+}
+
+/** Identifies the version that an upgrade gives its container. Returns undefined for the version in `network`. */
+export function changedVersionOf(network: object, upgrade: Upgrade): string | undefined {
+  const version = versionText(sectionOf(applyUpgrade(network, upgrade), upgrade.group));
+  return version === versionText(sectionOf(network, upgrade.group)) ? undefined : version;
+}
+
+/** Returns a short name for the version of an upgrade, such as `geth@v1.13.15 with new args`. */
+export function versionLabel({ image, command, args, env = {} }: Upgrade): string {
+  const { go, pull, build } = Object(image);
+  const name = typeof image === "object" ? (go?.split("/").at(-1) ?? pull ?? build ?? "a new image") : image;
+  const variables = Object.entries(env).map(([key, value]) =>
+    /^[\w.-]{1,12}$/.test(String(value)) ? `${key}=${value}` : `a new ${key}`,
+  );
+  const settings = [...(command ? ["a new command"] : []), ...(args ? ["new args"] : []), ...variables];
+  if (settings.length === 0) return String(name ?? "the original version");
+  return `${name ?? "the version"} with ${settings.join(", ")}`;
 }

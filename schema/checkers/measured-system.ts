@@ -22,6 +22,8 @@ export interface MeasuredSystem {
   readonly reportsDelivery?: true;
   /** The members keep a chain of blocks, and the connector's module exports `blocks`. */
   readonly hasBlocks?: true;
+  /** After the load, a node with an empty volume syncs the blocks of a system with `hasBlocks`. */
+  readonly replaysHistory?: true;
   /** The members of a system with `hasBlocks` return their state at a height. */
   readonly servesState?: {
     /** The block reader has the function `state`. */

@@ -1,4 +1,5 @@
-import { sortActionsByTime } from "../actions/actions.ts";
+import { isDeepStrictEqual } from "node:util";
+import { upgradeActions } from "../actions/upgrade-problems.ts";
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
 import type { ExperimentWithOrdinals } from "../placement/endpoint-groups.ts";
@@ -20,11 +21,17 @@ export function blockTriggerProblems({ faults, actions }: Experiment, { hasBlock
     ),
   );
   // Each upgrade is planned from the version that the previous upgrade installs, so their order must be known.
-  const upgrades = sortActionsByTime(actions).filter(({ upgrade }) => upgrade !== undefined);
-  const unordered = upgrades.flatMap(({ when, index }, place) => {
+  const upgrades = upgradeActions({ actions }).filter(({ precedesLoad }) => !precedesLoad);
+  const unordered = upgrades.flatMap(({ when, index, upgrade }, place) => {
     const before = upgrades[place - 1];
+    // Members and groups can share the block of a coordinated upgrade.
+    const concurrent = upgrades.slice(0, place).filter((other) => isDeepStrictEqual(other.when, when));
+    const sharesBlock =
+      concurrent.length > 0 &&
+      concurrent.every((other) => upgrade.switch && other.upgrade.switch && other.upgrade.group !== upgrade.group);
     return collectFindings(
       before !== undefined &&
+        !sharesBlock &&
         !isOrderedAfter(when, before.when) && {
           path: `actions[${index}].at`,
           rule: `this upgrade may be due before that of actions[${before.index}], which runs first.`,

@@ -7,7 +7,7 @@ export const maxFilePatternLength = 200;
 const call = z.enum(["sync", "write", "rename"]);
 const when = z.enum(["before", "after"]);
 
-const crashPointSchema = z.strictObject({
+export const crashPointSchema = z.strictObject({
   call: call.meta({ description: "The kind of system call.", examples: ["sync"] }),
   when: when.default("before").meta({ description: "Crash before the call is made, or after it has completed." }),
   file: z
@@ -36,7 +36,7 @@ export const crashPointFields = {
 };
 
 /** `within` is in milliseconds. */
-const storedCrashPoint = z.strictObject({ call, when, file: z.string(), nth: z.int(), within: z.number() });
+export const storedCrashPoint = z.strictObject({ call, when, file: z.string(), nth: z.int(), within: z.number() });
 export const storedCrashPoints = { crashPoint: storedCrashPoint.optional(), crashAgain: storedCrashPoint.optional() };
 export type CrashPoint = z.output<typeof storedCrashPoint>;
 
@@ -84,4 +84,11 @@ export function crashAgainProblems(
         },
     ),
   );
+}
+
+/** Lists the most frequent operations, so that the user can correct the crash point. */
+export function activityText({ diskActivity }: { readonly diskActivity?: DiskActivity | undefined }): string {
+  const frequent = (diskActivity?.operations ?? []).toSorted((one, other) => other.count - one.count).slice(0, 5);
+  const texts = frequent.map(({ call, file, count }) => `${call} ${file} (${count})`);
+  return `; operations seen: ${texts.join(", ") || "none"}`;
 }

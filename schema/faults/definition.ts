@@ -36,7 +36,7 @@ export interface FaultTraits {
   readonly startsLate?: boolean;
   /** A fault that replaces the member's pod may start during this one, and ends it. */
   readonly endsWithPod?: boolean;
-  /** The aspect that an action changes: the number of members, or their version (one member at a time). */
+  /** The aspect that an action changes: the number of members, or their version. */
   readonly changes?: "membership" | "version";
   /** Timestamps that members report are wrong during the fault. */
   readonly shiftsClocks?: boolean;

@@ -52,6 +52,8 @@ export const faultEvidenceSchema = z.strictObject({
   replicas: z.int().optional(),
   /** The requested image, for upgrades. */
   image: z.string().optional(),
+  /** The name of that version in reports, if it is not the image's reference. */
+  versionName: z.string().optional(),
   /**
    * The response of each member to a request action, truncated and with secrets redacted. `members` is empty for such
    * an action, since no member is disrupted.
@@ -80,6 +82,36 @@ export const faultEvidenceSchema = z.strictObject({
       secondCrash: z
         .strictObject({ uid: z.string(), path: z.string(), atMs: z.number(), crashed: z.boolean() })
         .nullable()
+        .optional(),
+      /** For an upgrade: the time at which the member was due to switch, before any delay. */
+      dueAtMs: z.number().optional(),
+      /** For an upgrade of a chain: the last height that the old version reported, and the first of the new version. */
+      switchHeight: z.int().optional(),
+      resumeHeight: z.int().optional(),
+      /** The time at which the new version was first seen above the upgrade's height. */
+      passedAtMs: z.number().optional(),
+      /**
+       * In a coordinated upgrade, the exits of this container of the old version are planned from this time on.
+       * `exitCode` is present if an exit was the signal to switch.
+       */
+      plannedStop: z
+        .strictObject({
+          fromMs: z.number(),
+          revision: z.string().nullable(),
+          container: z.string(),
+          exitCode: z.int().optional(),
+        })
+        .optional(),
+      /**
+       * The reason why the new version did not start. `hasRun` is false if its program was never executed, and
+       * `startsEmpty` is the result of starting it on an empty volume after the run.
+       */
+      startFailure: z
+        .strictObject({ text: z.string(), hasRun: z.boolean(), startsEmpty: z.boolean().optional() })
+        .optional(),
+      /** The result of restarting the new version on its data after the load. Only one pod of a StatefulSet has it. */
+      secondStart: z
+        .strictObject({ outcome: z.enum(["ready", "exited", "unobserved"]), detail: z.string().optional() })
         .optional(),
       /** The member's PersistentVolumeClaims before and after a wipe. `newUid` is null if no new claim was observed. */
       claims: z.array(z.strictObject({ name: z.string(), uid: z.string(), newUid: z.string().nullable() })).optional(),

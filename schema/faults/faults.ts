@@ -1,4 +1,5 @@
 import { z } from "zod";
+import type { UpgradeProcedure } from "../actions/upgrade-procedure.ts";
 import { groupSelectorSchema } from "../network/groups.ts";
 import { maxMemberPods } from "../network/member-pods.ts";
 import { type Validators, validatorTargets } from "../network/validators.ts";
@@ -121,7 +122,13 @@ export const faultNeeds = (fault: Parameters<typeof requiredKinds>[0], need: Fau
 export const faultKindsOf = (experiment: {
   readonly faults: readonly Parameters<typeof requiredKinds>[0][];
   readonly prepareFor?: readonly FaultKind[] | undefined;
-}): FaultKind[] => [...new Set([...experiment.faults.flatMap(requiredKinds), ...(experiment.prepareFor ?? [])])];
+  readonly actions: readonly { readonly upgrade?: UpgradeProcedure | undefined }[];
+}): FaultKind[] => {
+  const crashes = experiment.actions
+    .flatMap(({ upgrade }) => upgrade?.crashes ?? [])
+    .map(({ kind, ...crashPoint }) => ({ kind, crashPoint }));
+  return [...new Set([...[...experiment.faults, ...crashes].flatMap(requiredKinds), ...(experiment.prepareFor ?? [])])];
+};
 /** Returns true if a fault replaces the pods of its members. A single container restarts in the same pod. */
 export const replacesPods = (fault: { readonly kind: FaultKind; readonly container?: string | undefined }): boolean =>
   faultTraits[fault.kind].isReplaced === true && fault.container === undefined;

@@ -273,3 +273,13 @@ const corrupt = define({
 
 /** All fault kinds that target members. README.md describes how to add one. */
 export const memberFaults = { kill, pause, slow, rewire, wipe, power, clock, disk, memory, start, corrupt };
+
+type Definitions = typeof memberFaults;
+export type CrashKind = {
+  [Kind in keyof Definitions]: "crashPoint" extends keyof Definitions[Kind]["fields"] ? Kind : never;
+}[keyof Definitions];
+
+/** The kinds of faults that can crash a member at a disk operation. */
+export const crashKindSchema = z.enum(
+  Object.entries(memberFaults).flatMap(([kind, { fields }]) => ("crashPoint" in fields ? (kind as CrashKind) : [])),
+);

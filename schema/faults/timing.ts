@@ -34,7 +34,14 @@ export const blockEvents = [
   }),
 ] as const;
 
-export type BlockEvent = { readonly height: number } | { readonly blocks: number };
+const delay = durationSchema({ max: "1h" })
+  .optional()
+  .meta({ description: "Time to wait after the block.", examples: ["2s"] });
+
+/** `delay` is in milliseconds. */
+export type BlockEvent = ({ readonly height: number } | { readonly blocks: number }) & {
+  readonly delay?: number | undefined;
+};
 
 export const isBlockEvent = (when: object | undefined): when is BlockEvent =>
   when !== undefined && ("height" in when || "blocks" in when);
@@ -64,7 +71,8 @@ const events = [
     above: z.number().meta({ description: "Threshold for `promql`.", examples: [1000] }),
     by,
   }),
-  ...blockEvents,
+  blockEvents[0].extend({ delay }),
+  blockEvents[1].extend({ delay }),
   z.strictObject({
     ...faultEventFields,
     by: by.optional().meta({

@@ -90,7 +90,12 @@ function selectUnderWeight(numerator: number, denominator: number, validators: V
 
 const bounds = ["under 1/3", "over 1/3", "under 2/3", "over 2/3"] as const;
 
-function selectByWeight(bound: (typeof bounds)[number], validators: Validators): number[] {
+export const weightBoundSchema = z
+  .enum(bounds)
+  .meta({ description: "Members with just under or just over this share of the voting weight." });
+
+/** Returns the ordinals of the members with that share of the weight, and those of their twins. */
+export function selectByWeight(bound: (typeof bounds)[number], validators: Validators): number[] {
   const { weights, twins } = validators;
   const thirds = bound.endsWith("1/3") ? 1 : 2;
   const rest = selectUnderWeight(3 - thirds, 3, validators);
@@ -148,18 +153,10 @@ export function validatorTargets(validators: Validators | undefined, defaultCoun
         `the network has ${all.length} pods with the role ${role}, as set by network.twins`,
       );
     });
-  const weight = z
-    .strictObject({
-      weight: z
-        .enum(bounds)
-        .meta({ description: "Members with just under or just over this share of the voting weight." }),
-    })
-    .transform(({ weight }, context) => {
-      const ordinals = selectByWeight(weight, validators);
-      return ordinals.length > 0
-        ? { ordinals }
-        : addTargetIssue(context, `no member has ${weight} of the voting weight`);
-    });
+  const weight = z.strictObject({ weight: weightBoundSchema }).transform(({ weight }, context) => {
+    const ordinals = selectByWeight(weight, validators);
+    return ordinals.length > 0 ? { ordinals } : addTargetIssue(context, `no member has ${weight} of the voting weight`);
+  });
   return [role, weight];
 }
 

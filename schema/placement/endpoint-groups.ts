@@ -24,6 +24,7 @@ export function endpointGroups(experiment: Experiment): EndpointGroup[] {
 /** Decides whether the pods of groups are endpoints. */
 const usesGroups = (experiment: Experiment, groups: readonly PodGroup[]): boolean =>
   groups.some(({ followsChain, receivesLoad, relays }) => followsChain || receivesLoad || relays) ||
+  experiment.actions.some(({ upgrade }) => upgrade?.group !== undefined) ||
   groupSelectorsOf(experiment).length > 0;
 
 /** Returns the number of pods in the groups that are endpoints. */

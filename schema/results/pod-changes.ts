@@ -7,7 +7,7 @@ import type { PodChange } from "./summary.ts";
 /** The conductor's record of a run, which may still be in progress. */
 interface ConductorRecord {
   readonly spec: RunSpec;
-  readonly conductor: Pick<ConductorResult, "members" | "faults" | "startAtMs">;
+  readonly conductor: Pick<ConductorResult, "members" | "faults" | "startAtMs" | "upgradesBeforeLoad">;
 }
 
 /** The Kubernetes termination reasons for containers that were lost with their node or container runtime. */
@@ -33,10 +33,12 @@ const isEvictedOverLimit = (why: string | null): boolean => why !== null && /\be
  * ready when the load started, and containers that exited.
  */
 export function podChanges({ spec, conductor }: ConductorRecord): PodChange[] {
-  const { members, faults, startAtMs } = conductor;
+  const { members, faults, startAtMs, upgradesBeforeLoad = [] } = conductor;
   if (members === undefined || startAtMs === null) return [];
   const { pods } = members;
-  const late = faults.flatMap(({ kind, members: held }) => (faultTraits[kind].startsLate ? held : []));
+  const late = [...faults.filter(({ kind }) => faultTraits[kind].startsLate), ...upgradesBeforeLoad].flatMap(
+    (fault) => fault.members,
+  );
   const isHeld = ({ uid }: PodRecord): boolean => late.some(({ replacementUid }) => replacementUid === uid);
   // If a pod was deleted just before the start, the deletion explains why its replacement was not ready.
   const deletedBeforeStart = new Set(
@@ -78,10 +80,21 @@ function missingAtStart(
 const wasTarget = (member: FaultEvidence["members"][number], uid: string): boolean =>
   member.uid === uid || member.secondCrash?.uid === uid;
 
+/** Returns the exits that an upgrade asks for: the old version's planned stop, and an injected crash of the new one. */
+function plannedExits(members: FaultEvidence["members"], { pod, uid, revision, ends }: PodRecord) {
+  const { plannedStop: stop, secondCrash: crash } = members.find((member) => member.pod === pod) ?? {};
+  return ends.filter(
+    ({ container, atMs }) =>
+      (stop?.revision === revision && stop.container === container && atMs >= stop.fromMs) ||
+      (crash?.uid === uid && atMs >= crash.atMs),
+  );
+}
+
 /** Returns the container exits in a pod that are attributed to a fault. */
-function exitsCausedBy({ kind, container, actedAtMs, members }: FaultEvidence, { uid, ends }: PodRecord) {
+function exitsCausedBy({ kind, container, actedAtMs, members }: FaultEvidence, record: PodRecord) {
+  const { uid, ends } = record;
   const { changes, erases } = faultTraits[kind];
-  if (changes === "version") return []; // An upgrade does not excuse a crash of the new version.
+  if (changes === "version") return plannedExits(members, record);
   // A program may exit while it restarts, for example until its name resolves. But if it exits repeatedly and never
   // becomes ready, it has not survived the fault.
   const isRepeated = new Set(ends.map((end) => end.container)).size < ends.length;

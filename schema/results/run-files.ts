@@ -6,6 +6,7 @@ import { faultEvidenceSchema } from "../run/spec.ts";
 import { connectorExceptionSchema } from "./connector-exceptions.ts";
 import { failureGroupSchema } from "./failures.ts";
 import { nodeIncidentSchema } from "./node-incidents.ts";
+import { replayEvidenceSchema } from "./replay.ts";
 
 /**
  * The files of one run, in `results/<experiment>/<run-id>/`:
@@ -335,6 +336,10 @@ export const conductorResultSchema = z.strictObject({
     }),
   ),
   faults: z.array(faultEvidenceSchema),
+  /** The evidence for the field of the run specification that has the same name. */
+  upgradesBeforeLoad: z.array(faultEvidenceSchema).optional(),
+  /** One entry for each pod that replayed the history. */
+  replays: z.array(replayEvidenceSchema).optional(),
   /** Present if fault agents could shape the links between members. */
   network: networkEvidenceSchema.optional(),
   /** Absent in older results, and for runs that never started. */

@@ -81,6 +81,8 @@ export const runStatusSchema = z.strictObject({
   faults: z.array(faultEvidenceSchema),
   /** The reason why the run can no longer succeed, such as a full volume. Absent otherwise. */
   problem: z.string().optional(),
+  /** The conductor's work before or after the load, such as the progress of a replay. */
+  activity: z.string().optional(),
   /** Evictions, pods without a node and other events that the user should see at once; absent if there are none. */
   notices: z.array(z.string()).optional(),
   /** The network's pods that exist and are or were not ready. Present only with `?pods`. */

@@ -1,7 +1,9 @@
 import { z } from "zod";
+import { storedCrashPoint } from "../faults/crash-points.ts";
 import { faultForMs, faultTarget } from "../faults/evidence.ts";
 import { memberFaultKinds, storedParameters } from "../faults/faults.ts";
 import { linkFaultKinds } from "../faults/link-faults.ts";
+import { crashKindSchema } from "../faults/member-faults.ts";
 import { plannedFaultEventSchema } from "../faults/sequences.ts";
 import { externalLinkShaperSchema, linkChoiceSchema, linkProfileSchema, linkShapeSchema } from "../links/links.ts";
 import { isGroupPod } from "../network/groups.ts";
@@ -25,7 +27,7 @@ export const endpointSchema = z.strictObject({
   url: z.url(),
   /** The ordinal of the other pod with the same signing key, for a twin and for the member that it duplicates. */
   twin: z.int().min(0).optional(),
-  /** True for a member that a request action takes out of service for good. */
+  /** True for a member that an action takes out of service for good. */
   removed: z.literal(true).optional(),
   /** The voting weight in a network with twins; 0 for the additional pods. */
   weight: z.number().min(0).optional(),
@@ -92,6 +94,9 @@ export const podShell: PodCommand = { container: "shell", command: ["/bin/busybo
 /** The name of the init container that keeps a member down, and of the ConfigMap that lists such members. */
 export const holdName = "orrery-hold";
 
+/** The name of the PersistentVolumeClaim on which a node replays the history. */
+export const replayClaimName = "orrery-replay";
+
 const plannedTimingFields = {
   index: z.int().min(0),
   /** The offset from the start of the measure phase. */
@@ -105,8 +110,8 @@ const plannedTimingFields = {
       z.strictObject({ log: z.string() }),
       z.strictObject({ operations: z.array(z.string()), succeeded: z.int() }),
       z.strictObject({ promql: z.string(), above: z.number() }),
-      z.strictObject({ height: z.int() }),
-      z.strictObject({ blocks: z.int() }),
+      z.strictObject({ height: z.int(), delay: z.number().optional() }),
+      z.strictObject({ blocks: z.int(), delay: z.number().optional() }),
       plannedFaultEventSchema,
     ])
     .optional(),
@@ -141,7 +146,7 @@ const plannedResize = z.strictObject({
   replicas: z.int().min(1),
 });
 
-/** A rolling upgrade of members. */
+/** An upgrade of members, or of the pods of a group. */
 const plannedUpgrade = z.strictObject({
   ...plannedTimingFields,
   kind: z.literal("upgrade"),
@@ -164,6 +169,17 @@ const plannedUpgrade = z.strictObject({
   before: z.array(z.string()),
   /** True if the earlier versions cannot use the data after this upgrade. */
   oneWay: z.boolean(),
+  /** The name of the version in reports. Absent in older specs. */
+  label: z.string().optional(),
+  /** True if the container returns to the version that the stack deployed. */
+  isOriginal: z.literal(true).optional(),
+  intervalMs: z.number().optional(),
+  activatesAt: z.int().optional(),
+  /** The signal at which each pod of a coordinated upgrade switches. Absent for a rolling upgrade. */
+  switch: z.union([z.enum(["height", "exit"]), z.strictObject({ log: z.string() })]).optional(),
+  /** The delays of late pods, and the crashes of the new version, by pod. */
+  delaysMs: z.record(z.string(), z.number()).optional(),
+  crashes: z.record(z.string(), storedCrashPoint.extend({ kind: crashKindSchema })).optional(),
 });
 
 /** A request that is sent once to each target member. */
@@ -226,6 +242,12 @@ export const runSpecSchema = z.strictObject({
     selector: z.record(z.string(), z.string()),
   }),
   faults: z.array(plannedFaultSchema),
+  /** The upgrades that mix versions from the start. They disturb no load, so they are not among the faults. */
+  upgradesBeforeLoad: z.array(plannedUpgrade).optional(),
+  /** Present if a node syncs the history after the load. It may make no progress for `stallMs`. */
+  replay: z
+    .strictObject({ limitMs: z.number(), stallMs: z.number(), depth: z.int(), skipsOldVersions: z.boolean() })
+    .optional(),
   /** The number of members at the start and the end of the run. Present if the run changes the membership. */
   members: z.int().min(1).optional(),
   /** The values of `Endpoint.group` whose pods receive reads. Absent if only the members do. */
@@ -295,7 +317,19 @@ export type PlannedResize = z.output<typeof plannedResize>;
 export type PlannedUpgrade = z.output<typeof plannedUpgrade>;
 export type PlannedRequest = z.output<typeof plannedRequest>;
 
-/** Returns the pods that are not judged: both copies of each twin, and the members that a request removes. */
+/** Returns all upgrades of a run in the order of their execution. */
+export const plannedUpgrades = ({
+  faults,
+  upgradesBeforeLoad = [],
+}: Pick<RunSpec, "faults" | "upgradesBeforeLoad">): PlannedUpgrade[] => [
+  ...upgradesBeforeLoad,
+  ...faults.filter((fault) => "program" in fault),
+];
+
+/** Returns the name of an upgrade's version in messages and reports. */
+export const versionName = ({ label, program }: PlannedUpgrade): string => label ?? program.image;
+
+/** Returns the pods that are not judged: both copies of each twin, and the members that an action removes. */
 export const exemptPods = ({ endpoints }: Pick<RunSpec, "endpoints">): string[] =>
   endpoints.filter(isExempt).map(({ pod }) => pod);
 

@@ -10,6 +10,9 @@ export const barrierLimitMs = setUpLimitMs + 30_000;
 /** How long a worker waits for the other workers to join. */
 export const joinLimitMs = barrierLimitMs + 30_000;
 
+/** The limit for the upgrades before the load, and for each change of a pod's volume after the load. */
+export const versionChangeLimitMs = 120_000;
+
 /** The limit for reading back the writes after the load. The worker then uploads its results. */
 export const readBackLimitMs = 30_000;
 

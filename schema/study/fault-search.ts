@@ -1,10 +1,14 @@
 import { z } from "zod";
 import { diskActivitySchema } from "../faults/crash-points.ts";
-import { memberFaultKinds } from "../faults/faults.ts";
+import { faultKinds, faultTraits, memberFaultKinds } from "../faults/faults.ts";
 import { linkFaultKinds } from "../faults/link-faults.ts";
 import { durationSchema } from "../units.ts";
 
 const kinds = [...memberFaultKinds, ...linkFaultKinds] as const;
+
+/** The ways in which a search can vary an upgrade, in the order in which it first tries them. */
+export const upgradeVariations = ["crash", "late", "weight", "rollback", "order", "timing"] as const;
+export type UpgradeVariationName = (typeof upgradeVariations)[number];
 
 /** The `break` section of a study, which configures a search for faults that the network does not survive. */
 export const faultSearchSchema = z.strictObject({
@@ -27,6 +31,13 @@ export const faultSearchSchema = z.strictObject({
     description:
       "Also try `kill` and `power` at disk operations. Default: true if the search tries `disk`, which has the same requirements.",
   }),
+  upgrade: z
+    .array(z.enum(upgradeVariations))
+    .optional()
+    .meta({
+      description: "Ways to vary the experiment's last upgrade. Default: all that the upgrade allows.",
+      examples: [["late", "crash"]],
+    }),
   atOnce: z.int().min(1).max(4).default(2).meta({ description: "Maximum number of concurrent faults." }),
   for: durationSchema({ min: "1m", max: "168h" })
     .prefault("20m")
@@ -102,3 +113,6 @@ export const tookEffect = ({ atMs, isUnproved }: RunFindings["faults"][number]):
 /** Returns true if the network survived a run: the run is conclusive, found no failure, and a fault took effect. */
 export const survived = (seen: RunFindings | undefined): boolean =>
   seen?.conclusive === true && seen.broken.length === 0 && seen.faults.some(tookEffect);
+
+export const isUpgrade = ({ kind }: RunFindings["faults"][number]): boolean =>
+  faultKinds.some((one) => one === kind && faultTraits[one].changes === "version");

@@ -16,10 +16,17 @@ import { writtenJsonSchema } from "../json-schema.ts";
 import { type Changes, experimentLoader, type LoadedExperiment } from "../load.ts";
 import { systemOf } from "../systems/index.ts";
 import { validateExcluded, withoutExcluded } from "./excluded-faults.ts";
-import { type FaultChoice, faultChoices, recoveryWaitMs, variedFaultChoices } from "./fault-choices.ts";
+import {
+  type FaultChoice,
+  faultChoices,
+  recoveryWaitMs,
+  triesCrashPoints,
+  variedFaultChoices,
+} from "./fault-choices.ts";
 import { defaultRecoverMs, type FaultSearchSettings } from "./fault-search.ts";
 import { combinationsOf, type Settings, settingsText } from "./record.ts";
 import { type SearchRange, searchRange } from "./search-range.ts";
+import { searchedUpgradeOf } from "./searched-upgrade.ts";
 import { type Study, studySchema } from "./study.ts";
 
 /** One combination of the values that vary. */
@@ -115,6 +122,7 @@ export async function loadStudy(
     base.source,
     study.find ?? null,
     ...(study.break ? [searchVersion, study.break, study.seed, vary, control] : []),
+    ...(study.break && searchedUpgradeOf(base.experiment, false) ? [upgradeSearchVersion] : []),
   ]);
   return {
     name,
@@ -143,6 +151,8 @@ export function withoutFaults(study: LoadedStudy, omitted: readonly WrittenFault
  * version restarts from scratch.
  */
 const searchVersion = 6;
+/** The same for the part of the algorithm that varies upgrades. */
+const upgradeSearchVersion = 1;
 
 function faultsToTry(
   { with: kinds, control: _, ...range }: FaultSearchSettings,
@@ -155,6 +165,7 @@ function faultsToTry(
   try {
     const recover = range.recover ?? base.experiment.recover ?? recoveryWaitMs(base.experiment) ?? defaultRecoverMs;
     const choices = faultChoices(base.experiment, kinds);
+    validateVariations(range, base, triesCrashPoints({ ...range, choices }));
     if (range.without !== undefined) {
       const varied = points.flatMap(({ loaded }) => variedFaultChoices(loaded.experiment, choices));
       validateExcluded(range.without, choices, varied);
@@ -169,6 +180,20 @@ function faultsToTry(
     if (!(error instanceof InputError)) throw error;
     throw new InputError(error.problems.map((problem) => withSourceLocation(problem, document.locate)));
   }
+}
+
+function validateVariations(
+  { upgrade: wanted = [] }: Pick<FaultSearchSettings, "upgrade">,
+  { experiment }: LoadedExperiment,
+  hasCrashPoints: boolean,
+): void {
+  const allowed = searchedUpgradeOf(experiment, hasCrashPoints)?.variations ?? [];
+  const name = wanted.find((one) => !allowed.includes(one));
+  if (name === undefined) return;
+  const rule = `the experiment has no upgrade that this search can vary by ${name}.`;
+  const choose = allowed.length === 0 ? "Remove it" : `Choose among ${allowed.join(", ")}`;
+  const fix = `${choose}${name === "crash" && !hasCrashPoints ? ", or set break.crashPoints" : ""}.`;
+  throw new InputError([{ path: "break.upgrade", rule, fix }]);
 }
 
 /** Returns each value alone. A fault search deploys too few of the combinations to validate all of them in advance. */

@@ -37,6 +37,8 @@ const studyRunSchema = z.strictObject({
   seen: z.preprocess(withoutFormerName, runFindingsSchema).optional(),
   /** True for a run of a finding against the control. It is not part of what the search tried or found. */
   isControl: z.literal(true).optional(),
+  /** The ways in which the search varied the upgrade. Absent if the run had no upgrade. */
+  upgradeVariations: z.array(z.string()).optional(),
   /** Everything that comparisons need, so that run folders can be deleted. */
   record: runRecordSchema,
 });
@@ -48,6 +50,8 @@ export function failuresOf({ objectives, violations = [] }: Pick<StudyRun, "obje
   // The kind lost-writes, for example, only repeats the metric lost_writes.
   return [...unmet, ...violations.map(violationName).filter((kind) => !unmet.includes(kind.replaceAll("-", "_")))];
 }
+
+const controlCountSchema = z.strictObject({ broke: z.int(), of: z.int() });
 
 const searchFindingSchema = z.strictObject({
   what: z.string(),
@@ -61,7 +65,17 @@ const searchFindingSchema = z.strictObject({
   of: z.int(),
   file: z.string(),
   /** The control failed in `broke` out of `of` conclusive runs of the same faults. Present if the study has a control. */
-  control: z.strictObject({ broke: z.int(), of: z.int() }).optional(),
+  control: controlCountSchema.optional(),
+  /**
+   * Present if the experiment has an upgrade. `alone` has the runs of the same faults on each version alone, and is absent
+   * if the experiment in `file` has no upgrade.
+   */
+  upgrade: z
+    .strictObject({
+      isCoordinated: z.boolean(),
+      alone: z.strictObject({ old: controlCountSchema, new: controlCountSchema }).optional(),
+    })
+    .optional(),
 });
 /** A failure that a fault search has found. */
 export type Found = z.output<typeof searchFindingSchema>;
@@ -86,6 +100,8 @@ export const studyRecordSchema = z.strictObject({
   omittedFaults: z.array(z.string()).optional(),
   /** The names in `break.without`. */
   excludedFaults: z.array(z.string()).optional(),
+  /** The ways in which the search may vary the upgrade. Absent if the experiment has none. */
+  upgradeVariations: z.array(z.string()).optional(),
   runs: z.array(studyRunSchema),
   /**
    * True if the network existed before the first run, in which case the study does not destroy it. Absent until the

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import { quorumSchema } from "../network/quorum-share.ts";
+import { durationSchema } from "../units.ts";
 import { type ChainRequests, chainRequests, depthSchema, heightRequest, settleSchema } from "./custom-chain.ts";
 import { cometbftRequests, evmFinalizedRequest, evmRequests } from "./custom-chain-presets.ts";
 import { defaultAccounts, type EvmSettings, evmFields, privateKeyPattern } from "./custom-evm.ts";
@@ -35,6 +36,28 @@ const writtenChain = z.strictObject({
     .meta({
       description:
         "All members keep every block and its state, so that missing history is a violation. Default: false.",
+      examples: [true],
+    }),
+  replay: z
+    .union(
+      [
+        z.boolean(),
+        z.strictObject({
+          within: durationSchema({ min: "30s", max: "24h" })
+            .optional()
+            .meta({ description: "Time limit for the replay. Default: 10m.", examples: ["30m"] }),
+          versions: z.enum(["each", "latest"]).optional().meta({
+            description:
+              "The versions that sync the history: `each` up to its coordinated upgrade, or the `latest` alone. Default: each.",
+          }),
+        }),
+      ],
+      { error: "it is true, false, or settings such as {within: 30m}" },
+    )
+    .optional()
+    .meta({
+      description:
+        "After the load, a node with an empty volume syncs the whole history, and must reach the same blocks and state. Default: false.",
       examples: [true],
     }),
   mayDiffer: mayDifferSchema.optional(),

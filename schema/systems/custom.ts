@@ -125,7 +125,7 @@ export const custom = defineSystem({
     const reads = names(({ reads }) => reads !== undefined);
     const latest = names(({ reads, mayBeStale }) => reads !== undefined && mayBeStale === undefined);
     const signed = signedOperationsIn(section);
-    const { preset, state, archive } = (chain ?? {}) as Partial<NonNullable<Section["chain"]>>;
+    const { preset, state, archive, replay } = (chain ?? {}) as Partial<NonNullable<Section["chain"]>>;
     const hasRequest = state !== undefined || preset === "cometbft";
     return {
       operations: [...signed, ...names(() => true)],
@@ -141,6 +141,7 @@ export const custom = defineSystem({
         }),
       },
       ...(chain !== undefined && { hasBlocks: true }),
+      ...(replay && { replaysHistory: true }),
       ...((hasRequest || preset !== undefined) && {
         servesState: {
           hasRequest,
@@ -154,6 +155,9 @@ export const custom = defineSystem({
     };
   },
   upgrade: createUpgradeSchema({
+    group: z.string().min(1).optional().meta({
+      description: "Group whose pods are upgraded instead of the members. `members` then selects among its pods.",
+    }),
     container: z
       .string()
       .min(1)
@@ -223,6 +227,7 @@ export const custom = defineSystem({
     namesValidators: (chain?.block.proposer ?? chain?.block.signers) !== undefined,
     hasEvidence: chain?.block.evidence !== undefined,
     isArchive: chain?.archive,
+    replay: typeof chain?.replay === "object" ? chain.replay : {},
   }),
   members: podCount,
   groups: podGroupsOf,

@@ -163,6 +163,8 @@ export interface SystemDefinition<
     readonly hasEvidence?: boolean;
     /** True if the members must keep every block. */
     readonly isArchive?: boolean | undefined;
+    /** The settings for the replay of the history. The time limit is in milliseconds. */
+    readonly replay?: { readonly within?: number | undefined; readonly versions?: "each" | "latest" | undefined };
   };
   /** Lets faults select members by voting weight and as twins. `described` provides the values of an experiment. */
   readonly validators?: Validators;

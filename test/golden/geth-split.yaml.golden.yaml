@@ -417,6 +417,8 @@ graph:
         - {apiGroups: [""], resources: [configmaps], verbs: [get]}
         - {apiGroups: [apps], resources: [statefulsets], verbs: [get, patch]}
         - {apiGroups: [""], resourceNames: [stored-data], resources: [configmaps], verbs: [patch]}
+        - {apiGroups: [""], resources: [pods], verbs: [patch]}
+        - {apiGroups: [""], resources: [pods/log], verbs: [get]}
   - orrery:workload:Conductor$kubernetes:rbac.authorization.k8s.io/v1:RoleBinding::conductor-binding:
       metadata: {labels: {owner: conductor geth-split conductor}, name: conductor, namespace: orrery-geth-split}
       roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: conductor}
@@ -507,7 +509,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:core/v1:ConfigMap::run-spec:
       data:
         spec.json:
-          afterLoadMs: 351000
+          afterLoadMs: 471000
           arrival: {kind: open, process: uniform, ratePerSecond: 5}
           chain: {depth: 6, operations: [transfer, token_transfer, call, unusual], settleMs: 60000}
           conductorUrl: http://conductor.orrery-geth-split.svc.cluster.local:8070
@@ -524,6 +526,7 @@ graph:
                 - "{\"image\":{\"pull\":\"ethereum/client-go:v1.10.7\",\"go\":\"github.com/ethereum/go-ethereum/cmd/geth@v1.10.7\",\"cgo\":true},\"command\":[\"sh\",\"-c\",\"geth --cache 64 init --datadir /data /setup/shared/genesis.json && exec geth --datadir /data --networkid 1337 --syncmode full --gcmode archive --cache 64 --ipcdisable --config /setup/shared/peers.toml --nodekey /setup/member/nodekey --nodiscover --nat none --http --http.addr 0.0.0.0 --http.vhosts '*' --http.api eth --rpc.txfeecap 0 --keystore /setup/member/keystore --unlock 0 --password /dev/null --allow-insecure-unlock --mine --miner.gaslimit $GAS_LIMIT --miner.etherbase $(cat /setup/member/signer)\"],\"env\":{\"GAS_LIMIT\":\"30000000\"}}"
               index: 0
               kind: upgrade
+              label: geth@v1.10.8
               members: 2
               oneWay: false
               pods: [member-4, member-3, member-2, member-1, member-0]
@@ -593,7 +596,7 @@ graph:
   - orrery:workload:WorkloadRun$kubernetes:batch/v1:Job::run-driver:
       metadata: {labels: {orrery.dev/run-id: sample, owner: workload geth-split driver}, name: run-sample, namespace: orrery-geth-split}
       spec:
-        activeDeadlineSeconds: 728
+        activeDeadlineSeconds: 848
         backoffLimit: 0
         completionMode: Indexed
         completions: 1

@@ -53,6 +53,9 @@ const members = (...changes: readonly (readonly [string, number])[]) => ({
 const upgrades = (...changes: readonly object[]) => ({
   actions: changes.map((upgrade, index) => ({ at: `${5 + index}s`, upgrade })),
 });
+const coordinatedUpgrade = (fields: object) => ({
+  actions: [{ at: { height: 20 }, upgrade: { image: "node:2", switch: "height", ...fields } }],
+});
 const requestAction = (fields: object) => ({
   actions: [{ at: "8s", request: { target: { ordinals: [0] }, post: "/vote", ...fields } }],
 });
@@ -219,6 +222,22 @@ export const mistakes: readonly Mistake[] = [
   ["kv", upgrades({ image: "store:2", members: 4 })],
   ["kv", upgrades({ image: "store:2" }, { image: "store:2" })],
   ["custom", upgrades({ env: {} })],
+  // schema/actions/upgrade-problems.ts
+  ["kv", { actions: [{ at: "start", reconfigure: { replicas: 5 } }] }],
+  ["kv", { actions: [{ at: "start", upgrade: { image: "store:2", interval: "1s" } }] }],
+  ["kv", upgrades({ image: "store:2", members: { ordinals: [3] } })],
+  ["kv", upgrades({ image: "store:2", members: { weight: "under 1/3" } })],
+  ["kv", upgrades({ image: "store:2", switch: "exit" })],
+  ["kv", upgrades({ image: "store:2", late: [{ members: 1, delay: "1s" }] })],
+  ["kv", upgrades({ image: "store:2", members: 1, crashes: [{ members: 2, call: "sync" }] })],
+  ["mesh", upgrades({ image: "peer:2", crashes: [{ members: 1, call: "sync" }] })],
+  ["custom", upgrades({ image: "store:2", group: "sentry" })],
+  ["quorum", upgrades({ image: "node:2", switch: "exit" })],
+  ["kv", upgrades({ image: "store:2", members: "half" }), { "actions[0].upgrade.members": 2 }],
+  ["quorum", coordinatedUpgrade({ switch: true }), { "actions[0].upgrade.switch": "exit" }],
+  ["custom", chain({ replay: [] }), { "network.chain.replay": true }],
+  ["quorum", coordinatedUpgrade({ interval: "1s" })],
+  ["quorum", coordinatedUpgrade({ late: [{ members: 1, delay: "1h" }] })],
   // schema/faults/sequence-problems.ts
   ["custom", sequence({}, { name: "first" })],
   ["custom", sequence({}, { at: { after: "third" } })],
@@ -481,13 +500,6 @@ export const mistakes: readonly Mistake[] = [
     { "network.containers.side.volume.folder": "a" },
   ],
   ["custom", upgrades({ container: "side", image: "side:2" })],
-  [
-    "custom",
-    {
-      "network.containers": { side: {} },
-      ...upgrades({ image: "store:2", members: 1 }, { container: "side", image: "side:2" }),
-    },
-  ],
   // schema/systems/custom-groups.ts
   ["custom", { ...sentries(), ...request({ to: "rpc" }) }],
   ["custom", { ...sentries({ ports: { rpc: 8545 } }), ...request({ to: "sentry", port: "http" }) }],

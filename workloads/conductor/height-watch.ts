@@ -29,6 +29,7 @@ type SaveEvidence = FaultContext["save"];
 export class HeightWatch {
   /** Every increase of the height, oldest first. */
   readonly #heights: { readonly atMs: number; readonly height: number }[] = [];
+  readonly #latest = new Map<string, { readonly askedAtMs: number; readonly height: number }>();
   readonly #ended = new AbortController();
   readonly #signal: AbortSignal;
   readonly #now: () => number;
@@ -62,15 +63,12 @@ export class HeightWatch {
   trigger(event: BlockEvent, limitMs: number, stored: FaultEvidence, save: SaveEvidence) {
     let wanted = stored.height?.wanted;
     const refusal = (async () => {
-      const found = wanted ?? (await this.#resolve(event, limitMs));
+      const found = wanted ?? (await this.resolve(event, limitMs));
       if (typeof found === "string") return found;
       wanted = found;
       await save({ ...stored, plannedAtMs: limitMs, height: { wanted, seen: null } });
       return undefined;
     })().catch(messageOf);
-    const missing = () => (wanted ?? 0) - (this.#heightAt(this.#now()) ?? Number.NEGATIVE_INFINITY);
-    const recent = () =>
-      (this.#heightAt(this.#now()) ?? 0) - (this.#heightAt(this.#now() - leadMs) ?? this.#heights[0]?.height ?? 0);
     const waitFor = async (isDone: () => boolean) => {
       const refused = await refusal;
       if (refused !== undefined || (await this.#until(isDone, limitMs))) return refused;
@@ -78,8 +76,12 @@ export class HeightWatch {
     };
     const awaited: FaultTimes["event"] = {
       fromMs: this.#fromMs,
-      near: () => waitFor(() => missing() <= 2 + recent()),
-      come: () => waitFor(() => missing() <= 0),
+      near: () => waitFor(() => this.isNear(wanted ?? 0)),
+      come: async () => {
+        const missed = await waitFor(() => this.highest >= (wanted ?? 0));
+        if (missed === undefined && event.delay) await this.#pause(event.delay);
+        return missed;
+      },
     };
     const withHeight: SaveEvidence = (evidence) => {
       const seen = evidence.actedAtMs === null ? null : (this.#heightAt(evidence.actedAtMs) ?? null);
@@ -88,12 +90,31 @@ export class HeightWatch {
     return { event: awaited, save: withHeight };
   }
 
+  /** The highest height so far, or minus infinity if no member has answered. */
+  get highest(): number {
+    return this.#heights.at(-1)?.height ?? Number.NEGATIVE_INFINITY;
+  }
+
+  /** Returns the latest height that a pod reported, unless it was requested before `sinceMs`. */
+  heightOf(pod: string, sinceMs = 0): number | undefined {
+    const latest = this.#latest.get(pod);
+    return latest !== undefined && latest.askedAtMs >= sinceMs ? latest.height : undefined;
+  }
+
+  /** Returns true if the chain lacks at most two blocks to a height, plus as many as it made in the last `spanMs`. */
+  isNear(height: number, spanMs = leadMs): boolean {
+    const last = this.#heights.at(-1);
+    if (last === undefined) return false;
+    const recent = last.height - (this.#heightAt(last.atMs - spanMs) ?? this.#heights[0]?.height ?? 0);
+    return height - last.height <= 2 + recent;
+  }
+
   end(): void {
     this.#ended.abort();
   }
 
   /** Returns the absolute height of an event, or the reason why the fault cannot start at it. */
-  async #resolve(event: BlockEvent, limitMs: number): Promise<number | string> {
+  async resolve(event: BlockEvent, limitMs: number): Promise<number | string> {
     await this.#until(() => this.#now() >= this.#fromMs && this.#heights.length > 0, limitMs);
     const [first] = this.#heights;
     const unknown = `the height at the start of the measure phase could not be read (${this.#lastError})`;
@@ -119,7 +140,9 @@ export class HeightWatch {
     await this.#pause(firstMs);
     while (!this.#signal.aborted) {
       try {
+        const askedAtMs = this.#now();
         const height = await head();
+        this.#latest.set(pod, { askedAtMs, height });
         if (height > (this.#heights.at(-1)?.height ?? -1)) this.#heights.push({ atMs: this.#now(), height });
       } catch (error) {
         this.#lastError = `${pod}: ${messageOf(error)}`;

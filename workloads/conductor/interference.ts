@@ -24,8 +24,8 @@ export const podNoticesOf = ({ pods }: Pick<RunState, "pods">): string[] =>
  * Describes the first pod change from outside the experiment that makes the run invalid. The verdict applies the same
  * rules.
  */
-export function findExternalChange(spec: RunSpec, { pods, faults, startAtMs }: RunState): string | undefined {
+export function findExternalChange(spec: RunSpec, { pods, ...state }: RunState): string | undefined {
   if (pods.length === 0) return undefined; // The pods have not been listed yet.
-  const changes = podChanges({ spec, conductor: { members: { pods }, faults, startAtMs } });
+  const changes = podChanges({ spec, conductor: { ...state, members: { pods } } });
   return groupByMessage(changes.filter(({ by }) => by === "others"))[0];
 }

@@ -79,12 +79,26 @@ export const scaleSchema = z.object({
   metadata: z.object({ resourceVersion: z.string() }),
   spec: z.object({ replicas: z.int().default(0) }), // The API server omits the field if it is 0.
 });
-/** The parts of a StatefulSet that upgrades read. */
+const templateContainer = z.looseObject({
+  name: z.string(),
+  image: z.string(),
+  volumeMounts: z.array(z.looseObject({ name: z.string() })).optional(),
+});
+/** The parts of a StatefulSet that upgrades read. The pod spec keeps all its fields, because it is written back. */
 export const statefulSetSchema = z.object({
   metadata: z.object({ generation: z.int() }),
   spec: z.object({
-    replicas: z.int().default(1),
-    template: z.object({ spec: z.object({ containers: z.array(z.object({ name: z.string() })).min(1) }) }),
+    template: z.object({
+      metadata: z.object({ labels: z.record(z.string(), z.string()) }),
+      spec: z.looseObject({
+        containers: z.array(templateContainer).min(1),
+        initContainers: z.array(templateContainer).optional(),
+        volumes: z.array(z.looseObject({ name: z.string() })).optional(),
+      }),
+    }),
+    volumeClaimTemplates: z
+      .array(z.object({ metadata: z.object({ name: z.string() }), spec: z.looseObject({}) }))
+      .default([]),
   }),
   status: z.object({ observedGeneration: z.int().default(0), updateRevision: z.string().optional() }),
 });

@@ -23,7 +23,7 @@ import {
   type WatchEvent,
   watchEventSchema,
 } from "./kubernetes-objects.ts";
-import { type ContainerCpu, type Pod, type PodObject, podOf, podSchema } from "./pod.ts";
+import { type ContainerCpu, isGated, type Pod, type PodObject, podOf, podSchema, versionKey } from "./pod.ts";
 import { linesOf, loggedLines } from "./response-lines.ts";
 
 const networkChaosApi = "chaos-mesh.org/v1alpha1";
@@ -41,13 +41,28 @@ export class Kubernetes {
     this.#server = new ApiServer(access);
   }
 
-  /** Returns a pod, or undefined if it does not exist. */
+  /** Returns a pod, or undefined if it does not exist or still waits at the version gate. */
   async pod(namespace: string, name: string): Promise<Pod | undefined> {
     const response = await this.#call("GET", `/api/v1/namespaces/${namespace}/pods/${name}`);
     if (response.status === 404) {
       return undefined;
     }
-    return podOf(podSchema.parse(parseApiResponse(response, `pod ${name}`)));
+    const pod = podSchema.parse(parseApiResponse(response, `pod ${name}`));
+    return isGated(pod) ? undefined : podOf(pod);
+  }
+
+  /** Lists the pods that wait at the version gate. The list comes from the API server's cache, so it can be stale. */
+  async gatedPods(namespace: string): Promise<Pod[]> {
+    const query = new URLSearchParams({ fieldSelector: "spec.nodeName=", resourceVersion: "0" });
+    const response = await this.#call("GET", `/api/v1/namespaces/${namespace}/pods?${query}`);
+    return podListSchema.parse(parseApiResponse(response, "the unscheduled pods")).items.filter(isGated).map(podOf);
+  }
+
+  /** Removes the version gate, so that the pod can be scheduled. */
+  async admit(namespace: string, { name, uid }: Pod): Promise<void> {
+    const patch = { metadata: { uid }, spec: { schedulingGates: [{ name: versionKey, $patch: "delete" }] } };
+    const response = await this.#call("PATCH", `/api/v1/namespaces/${namespace}/pods/${name}`, patch, strategicMerge);
+    parseApiResponse(response, `removing the scheduling gate of pod ${name}`);
   }
 
   /**
@@ -132,13 +147,14 @@ export class Kubernetes {
    * replacement is then created only after all processes have exited and the volumes are free. With no grace period,
    * both pods could run at once.
    *
+   * @param isGraceful Use the pod's own grace period instead, as a rollout does
    * @returns false if the pod no longer exists, or a different pod has its name
    */
-  async delete(namespace: string, { name, uid }: Pod): Promise<boolean> {
+  async delete(namespace: string, { name, uid }: Pod, isGraceful = false): Promise<boolean> {
     const response = await this.#call("DELETE", `/api/v1/namespaces/${namespace}/pods/${name}`, {
       kind: "DeleteOptions",
       apiVersion: "v1",
-      gracePeriodSeconds: 1,
+      ...(!isGraceful && { gracePeriodSeconds: 1 }),
       preconditions: { uid },
     });
     if (response.status === 404 || response.status === 409) {
@@ -157,6 +173,13 @@ export class Kubernetes {
         .map((response) => claimSchema.parse(parseApiResponse(response, "a claim")).metadata)
         .map(({ name, uid }) => [name, uid]),
     );
+  }
+
+  /** Creates a PersistentVolumeClaim. Like {@link applySecret}, it uses PATCH. */
+  async applyClaim(namespace: string, name: string, spec: object): Promise<void> {
+    const body = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name }, spec };
+    const response = await this.#call("PATCH", `${claimPath(namespace, name)}?fieldManager=orrery`, body, applyPatch);
+    parseApiResponse(response, `creating the claim ${name}`);
   }
 
   /** Deletes a PersistentVolumeClaim. Kubernetes removes the claim and its data once no pod uses it. */
@@ -234,10 +257,10 @@ export class Kubernetes {
   async applySecret(namespace: string, name: string, data: Readonly<Record<string, string>>): Promise<void> {
     const path = `/api/v1/namespaces/${namespace}/secrets/${name}?fieldManager=orrery&force=true`;
     const body = { apiVersion: "v1", kind: "Secret", metadata: { name }, data };
-    parseApiResponse(await this.#call("PATCH", path, body, "application/apply-patch+yaml"), `writing Secret ${name}`);
+    parseApiResponse(await this.#call("PATCH", path, body, applyPatch), `writing Secret ${name}`);
   }
 
-  /** Returns a StatefulSet. Its template applies to the pods at or above its partition. */
+  /** Returns a StatefulSet. */
   async statefulSet(namespace: string, name: string): Promise<StatefulSet> {
     const response = await this.#call("GET", statefulSetPath(namespace, name));
     return statefulSetSchema.parse(parseApiResponse(response, `StatefulSet ${name}`));
@@ -350,6 +373,7 @@ const statefulSetPath = (namespace: string, set: string): string =>
   `/apis/apps/v1/namespaces/${namespace}/statefulsets/${set}`;
 const scalePath = (namespace: string, set: string): string => `${statefulSetPath(namespace, set)}/scale`;
 
+const applyPatch = "application/apply-patch+yaml";
 const mergePatch = "application/merge-patch+json";
 /** A strategic merge patch merges container lists by name. */
 const strategicMerge = "application/strategic-merge-patch+json";

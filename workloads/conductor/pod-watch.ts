@@ -6,6 +6,7 @@ import type { RunSpec } from "../../schema/run/spec.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { PlacedPod } from "./kubernetes-objects.ts";
 import {
+  isGated,
   isMemberContainer,
   isReady,
   longRunningContainers,
@@ -143,7 +144,7 @@ export class PodWatch {
   #record(pods: readonly PodObject[], isDeleted: boolean): void {
     const isFirst = this.#records.length === 0;
     const nowMs = this.#dependencies.now();
-    for (const pod of pods.filter((one) => isNetworkPod(one, this.#members))) {
+    for (const pod of pods.filter((one) => isNetworkPod(one, this.#members) && !isGated(one))) {
       const { name, uid } = pod.metadata;
       const known = this.#byUid.get(uid);
       const before = JSON.stringify(known);

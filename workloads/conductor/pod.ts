@@ -107,6 +107,7 @@ export const podSchema = z.object({
   }),
   spec: z.object({
     nodeName: z.string().optional(),
+    schedulingGates: z.array(z.object({ name: z.string() })).optional(),
     volumes: z
       .array(
         z.object({
@@ -164,9 +165,16 @@ export function longRunningStatuses<Status extends Named>(pod: {
 export const isReady = ({ status }: PodObject): boolean =>
   status?.conditions?.some(({ type, status: value }) => type === "Ready" && value === "True") === true;
 
-/** Returns the revision of a pod's template, from the label that its StatefulSet or Deployment sets. */
+/** The name of the scheduling gate and of the label with which the conductor controls the version of a pod. */
+export const versionKey = "orrery.dev/version";
+
+/** Returns true for a pod that may still be discarded because of its version. Nothing has run in it. */
+export const isGated = ({ spec }: PodObject): boolean =>
+  spec.schedulingGates?.some(({ name }) => name === versionKey) === true;
+
+/** Returns the revision of a pod's template, from the label that the conductor, its StatefulSet or its Deployment sets. */
 export const revisionOf = ({ metadata: { labels = {} } }: PodObject): string | null =>
-  labels["controller-revision-hash"] ?? labels["pod-template-hash"] ?? null;
+  labels[versionKey] ?? labels["controller-revision-hash"] ?? labels["pod-template-hash"] ?? null;
 
 /** The container waiting reasons that need intervention. The kubelet has already retried when it reports them. */
 const permanentWaitingReasons = [

@@ -12,6 +12,7 @@ import { faultEvidenceSchema, type RunSpec } from "../../schema/run/spec.ts";
 import { initialEvidence } from "./faults/execute-fault.ts";
 import { RequestError } from "./request-error.ts";
 import { SerialQueue } from "./serial-queue.ts";
+import { versionStateSchema } from "./upgrades/pod-versions.ts";
 
 const workerStateSchema = z.strictObject({
   pod: z.string().nullable(),
@@ -26,6 +27,9 @@ export const runStateSchema = z.strictObject({
   startAtMs: z.number().nullable(),
   workers: z.array(workerStateSchema),
   faults: z.array(faultEvidenceSchema),
+  /** State files from older conductors lack the next two fields. */
+  upgradesBeforeLoad: z.array(faultEvidenceSchema).default([]),
+  versions: versionStateSchema.prefault({ sets: {}, pods: {} }),
   /** The network's pods seen so far. State files from older conductors lack this field. */
   pods: z.array(podRecordSchema).default([]),
   /** Whether the run was aborted. State files from older conductors lack this field. */
@@ -42,6 +46,8 @@ export function initialRunState(spec: RunSpec): RunState {
     startAtMs: null,
     workers: Array.from({ length: spec.workers }, () => ({ pod: null, node: null, joinedAtMs: null, doneAtMs: null })),
     faults: spec.faults.map((fault) => initialEvidence(fault, 0)),
+    upgradesBeforeLoad: (spec.upgradesBeforeLoad ?? []).map((upgrade) => initialEvidence(upgrade, 0)),
+    versions: { sets: {}, pods: {} },
     pods: [],
     stopped: false,
     complete: false,

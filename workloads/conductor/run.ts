@@ -2,14 +2,13 @@ import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { log } from "../../nodes/shared/log.ts";
 import { messageOf } from "../../schema/errors.ts";
-import { withLinkList } from "../../schema/links/link-set.ts";
 import { isReadyPod, type PodRecord } from "../../schema/network/member-pods.ts";
-import { type ConductorResult, conductorResultSchema, conductorResultVersion } from "../../schema/results/run-files.ts";
 import type { Progress, RunStatus } from "../../schema/run/conductor-api.ts";
 import { type RunSpec, runSpecSchema } from "../../schema/run/spec.ts";
 import { barrierLimitMs } from "../../schema/run/time-limits.ts";
 import { recordUserExceptions } from "../core/uncaught-exceptions.ts";
 import { collectMemberLogs } from "./collect-member-logs.ts";
+import { conductorResultOf, type FinalObservations } from "./conductor-result.ts";
 import { EventWatch } from "./event-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
 import { findExternalChange, podNoticesOf } from "./interference.ts";
@@ -19,6 +18,7 @@ import { RequestError } from "./request-error.ts";
 import { initialRunState, type RunState, type RunStore } from "./result-store.ts";
 import { runDeadlineMs, runDurationMs } from "./run-times.ts";
 import { prepareFaults, type RunDependencies, ScheduledFaults } from "./scheduled-faults.ts";
+import { RunVersions } from "./upgrades/run-versions.ts";
 
 /**
  * The delay between the last worker joining and the start. Each worker needs it to learn the start time and measure its
@@ -54,8 +54,11 @@ export class Run {
   readonly #over = new AbortController();
   /** Cancels the faults of a run that ends in the warm-up. */
   readonly #noFaults = new AbortController();
-  /** Undefined until the run starts. */
+  /** Cancels the work after the load. */
+  readonly #stopped = new AbortController();
+  readonly #versions: RunVersions;
   readonly #userExceptions: ReturnType<typeof recordUserExceptions>;
+  /** Undefined until the run starts. */
   #faults: ScheduledFaults | undefined;
   #problem: string | undefined;
   /** Why the load is ending early. In contrast to `stop`, the workers still upload their results. */
@@ -70,6 +73,7 @@ export class Run {
     this.#state = state ?? initialRunState(this.spec);
     this.#activity = this.#state.workers.map(() => ({ lastSeenAtMs: null, progress: null }));
     this.#userExceptions = this.complete ? () => [] : recordUserExceptions();
+    this.#versions = new RunVersions(this.spec, this.#state, { ...dependencies, save: () => this.#save() });
     this.#started.promise.catch(() => undefined);
     this.#resume();
   }
@@ -179,6 +183,7 @@ export class Run {
     if (this.complete) return;
     this.fail(abortedReason);
     this.#state.stopped = true;
+    this.#stopped.abort();
     this.#over.abort();
     await this.#save().catch((error: unknown) =>
       log("error", "the conductor will resume this run after it restarts", {
@@ -209,6 +214,7 @@ export class Run {
       })),
       faults: this.#state.faults,
       ...(this.#problem === undefined ? {} : { problem: this.#problem }),
+      ...(this.#versions.activity !== undefined && { activity: this.#versions.activity }),
       ...(notices.length > 0 && { notices }),
     };
   }
@@ -256,6 +262,7 @@ export class Run {
     const notice = (text: string) => {
       this.#waitsFor = text;
     };
+    await this.#versions.beforeLoad(hooks.over);
     const refusal =
       (await checkPrometheus(this.spec, hooks.over)) ??
       (await awaitAgents(this.spec, this.#dependencies, { over: hooks.over, notice })) ??
@@ -286,6 +293,7 @@ export class Run {
     this.#faults = new ScheduledFaults(this.spec, this.#state, startAtMs, this.#dependencies, {
       over,
       events,
+      versions: this.#versions.pods,
       save: () => this.#save(),
       fail: (problem) => this.fail(problem),
     });
@@ -308,7 +316,11 @@ export class Run {
     if (!this.#endsEarly) await Promise.race([faults.done, sleep(faultGraceMs)]);
     this.#over.abort();
     const logs = await endLogs();
-    await this.#complete({ ...(await faults.end()), ...(logs && { logs }) });
+    const observed = await faults.end();
+    const { signal: stopped } = this.#stopped;
+    if (!this.#state.stopped) await this.#versions.examineStartFailure(stopped);
+    const replays = this.#endsEarly || this.#problem ? undefined : await this.#versions.afterLoad(stopped);
+    await this.#complete({ ...observed, ...(logs && { logs }), ...(replays && { replays }) });
   }
 
   async #abandonAtBarrier(atMs: number): Promise<void> {
@@ -334,19 +346,9 @@ export class Run {
     this.#started.resolve(undefined);
   }
 
-  async #complete(seen: Pick<ConductorResult, "members" | "network" | "logs"> = {}): Promise<void> {
-    const { startAtMs, workers, faults, endedInWarmUp } = this.#state;
-    const connectorExceptions = this.#userExceptions();
-    const result: ConductorResult = conductorResultSchema.parse({
-      schema: conductorResultVersion,
-      run: this.spec.run,
-      startAtMs,
-      workers: workers.map((worker, index) => ({ index, ...worker })),
-      faults: faults.map(withLinkList),
-      ...seen,
-      ...(endedInWarmUp !== undefined && { endedInWarmUp }),
-      ...(connectorExceptions.length > 0 && { connectorExceptions }),
-    });
+  async #complete(seen: FinalObservations = {}): Promise<void> {
+    await this.#versions.restore();
+    const result = conductorResultOf(this.spec, this.#state, seen, this.#userExceptions());
     try {
       await this.store.saveText("conductor.json", `${JSON.stringify(result, null, 2)}\n`);
       this.#state.complete = true;

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { log } from "../../nodes/shared/log.ts";
 import { linkAgentToken } from "../../schema/derived-keys.ts";
 import { messageOf } from "../../schema/errors.ts";
@@ -7,7 +8,13 @@ import { isBlockEvent } from "../../schema/faults/timing.ts";
 import type { NetworkEvidence } from "../../schema/links/links.ts";
 import { podsWithChain } from "../../schema/network/groups.ts";
 import type { WatchedPods } from "../../schema/network/member-pods.ts";
-import type { Endpoint, FaultEvidence, PlannedFault, RunSpec } from "../../schema/run/spec.ts";
+import {
+  type Endpoint,
+  type FaultEvidence,
+  type PlannedFault,
+  plannedUpgrades,
+  type RunSpec,
+} from "../../schema/run/spec.ts";
 import type { ConnectorModule } from "../core/connector.ts";
 import type { EventWatch } from "./event-watch.ts";
 import { FaultSequence } from "./fault-sequence.ts";
@@ -19,9 +26,7 @@ import { reconfigure, resizeTo } from "./faults/reconfigure.ts";
 import { createPlacementResolver } from "./faults/resolve-placement.ts";
 import { createRoleQuery } from "./faults/role-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
-import { executeUpgrade } from "./faults/upgrade.ts";
 import { HeightWatch } from "./height-watch.ts";
-import { IncompatibleVersions } from "./incompatible-versions.ts";
 import type { Kubernetes } from "./kubernetes.ts";
 import type { MembershipController } from "./membership.ts";
 import { ChaosMesh } from "./network/chaos-mesh.ts";
@@ -29,7 +34,9 @@ import { LinkControl } from "./network/control.ts";
 import { canReleaseLinks } from "./network/release.ts";
 import { PodWatch } from "./pod-watch.ts";
 import type { RunState } from "./result-store.ts";
-import { SerialQueue } from "./serial-queue.ts";
+import { executeUpgrade } from "./upgrades/execute-upgrade.ts";
+import { IncompatibleVersions } from "./upgrades/incompatible-versions.ts";
+import type { PodVersions } from "./upgrades/pod-versions.ts";
 
 /** How long before the start the link profile is applied. */
 const profileLeadMs = 1_000;
@@ -53,6 +60,7 @@ interface RunHooks {
   readonly over: AbortSignal;
   /** Detects the events that trigger faults. */
   readonly events: EventWatch;
+  readonly versions: PodVersions;
   /** Saves the state of the run. */
   readonly save: () => Promise<void>;
   /** Records why the run has failed. */
@@ -111,7 +119,7 @@ export class ScheduledFaults {
   async #executeAll(startAtMs: number): Promise<void> {
     const { phases, faults, system, parameters, endpoints } = this.#spec;
     const { kubernetes, now, members, connector } = this.#dependencies;
-    const { events, over } = this.#hooks;
+    const { events, over, versions } = this.#hooks;
     const { role, rewire, dataFormat, blocks } = await connector(system);
     const outgrown = new IncompatibleVersions(this.#spec, kubernetes, dataFormat);
     const shared = {
@@ -130,7 +138,7 @@ export class ScheduledFaults {
     const measureAtMs = startAtMs + phases.warmupMs;
     const reader = blocks?.(parameters);
     const head = reader && ((member: Endpoint) => reader.head(member));
-    const hasBlockEvents = faults.some(({ when }) => isBlockEvent(when));
+    const hasBlockEvents = faults.some(needsHeights);
     const heights =
       head && hasBlockEvents ? new HeightWatch(head, podsWithChain(endpoints), measureAtMs, shared) : undefined;
     const sequence = new FaultSequence({ ...shared, head, evidence: () => this.#state.faults });
@@ -146,18 +154,20 @@ export class ScheduledFaults {
         event: when && { fromMs: measureAtMs, come: () => events.until(when, measureAtMs, limitMs, over) },
       };
     };
-    const changes = new SerialQueue(); // Membership changes and upgrades run one at a time.
+    const inOrder = createChangeQueue();
     const running = faults.map(async (fault) => {
       const stored = this.#state.faults.find(({ index }) => index === fault.index) ?? initialEvidence(fault, 0);
       const earlier = stored.actedAtMs === null ? undefined : stored;
       // After a restart, a fault whose event has occurred must not wait for the deadline of that event.
       const plannedAtMs = (fault.when && earlier?.plannedAtMs) ?? measureAtMs + fault.atMs;
-      const { event, save } = triggerOf(earlier === undefined ? fault.when : undefined, plannedAtMs, stored);
+      const isAwaited = earlier === undefined && !isCoordinated(fault);
+      const { event, save } = triggerOf(isAwaited ? fault.when : undefined, plannedAtMs, stored);
       const times = { plannedAtMs, latestAtMs: measureAtMs + phases.measureMs, event };
       const context = { ...shared, save, sequence };
-      if ("replicas" in fault) await changes.run(() => reconfigure(fault, times, { ...context, members }, earlier));
+      if ("replicas" in fault) await inOrder(fault, () => reconfigure(fault, times, { ...context, members }, earlier));
       else if ("program" in fault) {
-        await changes.run(() => executeUpgrade(fault, times, { ...context, kubernetes, outgrown }, earlier));
+        const resumed = isCoordinated(fault) ? stored : earlier;
+        await inOrder(fault, () => executeUpgrade(fault, times, { ...context, outgrown, versions, heights }, resumed));
       } else if ("request" in fault) {
         // The import is lazy because it loads the expression library.
         const { sendRequest } = await import("./faults/request.ts");
@@ -168,7 +178,7 @@ export class ScheduledFaults {
         await executeFault(handler, fault, times, context, handler.holdBack ? stored : earlier);
       }
     });
-    const atBlocks = Promise.allSettled(running.filter((_, place) => isBlockEvent(faults[place]?.when)));
+    const atBlocks = Promise.allSettled(faults.map((fault, place) => needsHeights(fault) && running[place]));
     void canReleaseLinks(this.#spec, running, over).then((can) => (can ? this.endLinks() : undefined));
     await Promise.all([...running, atBlocks.then(() => heights?.end())]);
   }
@@ -206,6 +216,20 @@ export class ScheduledFaults {
   }
 }
 
+const isCoordinated = (fault: PlannedFault): boolean => "switch" in fault;
+const needsHeights = (fault: PlannedFault): boolean => isBlockEvent(fault.when) || "activatesAt" in fault;
+
+/** Runs membership changes and upgrades one at a time. Only coordinated upgrades at the same block run concurrently. */
+function createChangeQueue(): (fault: PlannedFault, change: () => Promise<void>) => Promise<void> {
+  const queued = new Map<PlannedFault, Promise<void>>();
+  return (fault, change) => {
+    const earlier = [...queued].filter(([{ when }]) => !(isCoordinated(fault) && isDeepStrictEqual(when, fault.when)));
+    const ended = Promise.allSettled(earlier.map(([, running]) => running)).then(change);
+    queued.set(fault, ended);
+    return ended;
+  };
+}
+
 function storeEvidence({ faults }: RunState, evidence: FaultEvidence): void {
   faults[faults.findIndex(({ index }) => index === evidence.index)] = structuredClone(evidence);
 }
@@ -222,7 +246,8 @@ export async function prepareFaults(
   { over, save: saveState }: Pick<RunHooks, "over" | "save">,
 ): Promise<string | undefined> {
   const faults = spec.faults.flatMap((fault) => ("target" in fault && !("request" in fault) ? fault : []));
-  const kinds = new Set(faults.map(({ kind }) => kind));
+  const crashes = plannedUpgrades(spec).flatMap(({ crashes = {} }) => Object.values(crashes));
+  const kinds = new Set([...faults, ...crashes].map(({ kind }) => kind));
   const save = async (evidence: FaultEvidence) => {
     storeEvidence(state, evidence);
     await saveState();

@@ -25,6 +25,14 @@ export async function followRun(
   let lastLineMs = 0;
   const shown = new Set<string>();
   const smooth = smoothRates();
+  const show = (line: string): void => {
+    if (console.terminal) {
+      console.live(line);
+    } else if (Date.now() - lastLineMs > 5_000) {
+      lastLineMs = Date.now();
+      console.info(line);
+    }
+  };
   for (;;) {
     // The conductor may be starting or restarting, so the next iteration retries.
     const status = await conductor.status().catch(() => undefined);
@@ -33,7 +41,8 @@ export async function followRun(
       shown.add(notice);
     }
     if (status?.state === "complete" && status.problem === undefined) return status;
-    if (status !== undefined && status.startAtMs !== null) {
+    if (status?.activity !== undefined && (hasStarted || status.startAtMs === null)) show(status.activity);
+    else if (status !== undefined && status.startAtMs !== null) {
       if (!hasStarted) {
         hasStarted = true;
         onStart();
@@ -43,13 +52,7 @@ export async function followRun(
         );
       }
       spec ??= await conductor.spec().catch(() => undefined); // If this request fails, the next iteration retries.
-      const line = spec === undefined ? "starting the load" : describeLive(smooth(liveView(status, spec)));
-      if (console.terminal) {
-        console.live(line);
-      } else if (Date.now() - lastLineMs > 5_000) {
-        lastLineMs = Date.now();
-        console.info(line);
-      }
+      show(spec === undefined ? "starting the load" : describeLive(smooth(liveView(status, spec))));
     }
     await delay(500, undefined, { signal: stop });
   }

@@ -10,7 +10,7 @@ async function checkersAfterImporting(file: string) {
 }
 
 test.each(["library/index.ts", "library/components.ts"])("%s registers the built-in checkers", async (file) => {
-  expect((await checkersAfterImporting(file)).stdout).toMatch(/^chain,state,durability,/);
+  expect((await checkersAfterImporting(file)).stdout).toMatch(/^chain,state,history-replay,durability,/);
 });
 
 test("a program that registers no checkers fails instead of checking nothing", async () => {

@@ -34,7 +34,8 @@ const reference = (expression: string): string => `\${${expression}}`;
 
 function newResource({ type: token, name, inputs }: MockResourceArgs) {
   if (token === "pulumi:providers:aws")
-    base.provider.aws = { region: inputs.region, default_tags: JSON.parse(inputs.defaultTags), max_retries: 1 };
+    // A connection to the emulator can break on a busy machine. The default of 25 attempts would make real errors slow.
+    base.provider.aws = { region: inputs.region, default_tags: JSON.parse(inputs.defaultTags), max_retries: 3 };
   if (!token.startsWith("aws:")) return { id: name, state: inputs };
   const type = terraformTypeOf(token);
   const label = name.replaceAll(/[^\w-]/g, "_");

@@ -3,7 +3,7 @@ import type { AddressInfo } from "node:net";
 import { WebSocketServer } from "ws";
 import { FakeStatefulSet } from "./fake-stateful-set.ts";
 
-interface FakePod {
+export interface FakePod {
   uid: string;
   ready: boolean;
   /** The CPU requests and limits of the pod's only container, `node`. */
@@ -15,6 +15,12 @@ interface FakePod {
   revision?: string;
   /** The reason that the kubelet reports for a container that cannot start. */
   waiting?: string;
+  image?: string;
+  /** The name of the pod's PersistentVolumeClaim. */
+  claim?: string;
+  /** True while the pod waits at the version gate. */
+  isGated?: boolean;
+  log?: readonly string[];
 }
 
 /**
@@ -67,19 +73,19 @@ export class FakeKubernetes {
         this.#watches.add(response);
         return;
       }
-      if (request.url === "/api/v1/namespaces/test/pods") {
+      const url = new URL(request.url ?? "", "http://fake");
+      if (url.pathname === "/api/v1/namespaces/test/pods") {
         const items = [...this.pods].map(([name, pod]) => podObject(name, pod));
         send(response, 200, { metadata: { resourceVersion: "1" }, items });
         return;
       }
-      const url = new URL(request.url ?? "", "http://fake");
       if (url.pathname === `/apis/apps/v1/namespaces/test/statefulsets/${this.statefulSet.name}`) {
         const body = Buffer.concat(chunks).toString();
         send(response, 200, this.statefulSet.handle(url, body === "" ? undefined : JSON.parse(body)));
         return;
       }
       const [, kind = "", name = ""] =
-        /^\/api\/v1\/namespaces\/test\/(pods|configmaps)\/([^/]+)(\/resize)?$/.exec(request.url ?? "") ?? [];
+        /^\/api\/v1\/namespaces\/test\/(pods|configmaps)\/([^/]+)(\/resize|\/log)?$/.exec(url.pathname) ?? [];
       if (kind === "configmaps") {
         const changes = request.method === "PATCH" ? JSON.parse(Buffer.concat(chunks).toString()).data : undefined;
         if (changes !== undefined) this.configMaps.set(name, { ...this.configMaps.get(name), ...changes });
@@ -96,7 +102,13 @@ export class FakeKubernetes {
         this.#delete(response, name, pod, JSON.parse(Buffer.concat(chunks).toString()));
         return;
       }
-      if (request.method === "PATCH") {
+      if (url.pathname.endsWith("/log")) {
+        response.end((pod.log ?? []).map((line) => `2026-01-01T00:00:00.000000000Z ${line}\n`).join(""));
+        return;
+      }
+      if (request.method === "PATCH" && pod.isGated) {
+        this.statefulSet.start(name);
+      } else if (request.method === "PATCH") {
         const body = JSON.parse(Buffer.concat(chunks).toString());
         this.resizes.push(body);
         if (!this.ignoreResizes) pod.cpu = body.spec.containers[0].resources;
@@ -176,13 +188,18 @@ export class FakeKubernetes {
 function podObject(name: string, pod: FakePod, exitCode?: number) {
   const { uid, ready, cpu, restarts = 0, lastTermination, revision = "one", waiting } = pod;
   const ownerReferences = [{ kind: "StatefulSet", name: "kv" }];
-  const node = { name: "node", image: `node:${revision}`, resources: cpu };
+  const node = { name: "node", image: pod.image ?? `node:${revision}`, resources: cpu };
   const alive = waiting === undefined ? { running: {} } : { waiting: { reason: waiting } };
   const state = exitCode === undefined ? alive : { terminated: { exitCode } };
   const lastState = lastTermination === undefined ? {} : { terminated: lastTermination };
   return {
     metadata: { name, uid, labels: { app: "kv", "controller-revision-hash": revision }, ownerReferences },
-    spec: { nodeName: "node-a", containers: [node] },
+    spec: {
+      nodeName: "node-a",
+      containers: [node],
+      volumes: pod.claim === undefined ? [] : [{ name: "data", persistentVolumeClaim: { claimName: pod.claim } }],
+      schedulingGates: pod.isGated ? [{ name: "orrery.dev/version" }] : [],
+    },
     status: {
       conditions: [{ type: "Ready", status: ready ? "True" : "False" }],
       containerStatuses: [{ ...node, state, lastState, restartCount: restarts }],

@@ -15,6 +15,7 @@ const busyGap = failure("chain", { property: "recovery", machine: true });
 /** The facts that a run can have, each as its part of the input. */
 const facts = {
   "contradicting files": { failures: [contradiction] },
+  "a mistake that explains the damage": { failures: [failure("faults", { explainsDamage: true })] },
   "a violation": { properties: [{ state: "violated" }] },
   "a failed validity check": { failures: [lostWorker] },
   "evidence that a busy machine cost": { failures: [busyGap], properties: [{ state: "unknown" }] },
@@ -32,6 +33,7 @@ type Fact = keyof typeof facts;
 /** The verdict of each fact, from the highest precedence to the lowest. */
 const precedence = [
   ["contradicting files", "invalid"],
+  ["a mistake that explains the damage", "invalid"],
   ["a violation", "fail"],
   ["a failed validity check", "invalid"],
   ["evidence that a busy machine cost", "invalid"],

@@ -40,7 +40,9 @@ test("service accounts have exactly the permissions that docs/access.md lists", 
   const graphOf = async (file: string, changes: Changes, target: Partial<ClusterTarget> = {}) =>
     await sampleGraph((await loadExperiment(`examples/${file}`, changes)).experiment, { run: "sample", target });
   const graphs = [
-    ...[...systemNames(), "custom-upgrade", "kv-observed"].map((name) => () => graphOf(`${name}.yaml`, {})),
+    ...[...systemNames(), "custom-upgrade", "geth-hard-fork", "kv-observed"].map(
+      (name) => () => graphOf(`${name}.yaml`, {}),
+    ),
     () => graphOf("kv.yaml", { faults: "[{at: 5s, kind: wipe, target: {role: follower}}]", "observe.logs": "true" }),
     () => graphOf("kv.yaml", { faults: "[{at: 5s, kind: kill, target: {zone: a}}]" }),
     () => graphOf("custom.yaml", { "network.setup": "{command: [init], startsIn: 30s}" }),

@@ -2,7 +2,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { messageOf } from "../../../schema/errors.ts";
-import { type CrashPoint, diskActivitySchema, operationText } from "../../../schema/faults/crash-points.ts";
+import {
+  activityText,
+  type CrashPoint,
+  diskActivitySchema,
+  operationText,
+} from "../../../schema/faults/crash-points.ts";
 import type { Pod } from "../pod.ts";
 import type { ActiveAgentFault } from "./agent-faults.ts";
 import { addObservation, type FaultContext, type MutableEvidence } from "./context.ts";
@@ -69,11 +74,4 @@ async function awaitCrashPoint(
     }
     await sleep(pollMs);
   }
-}
-
-/** Lists the most frequent operations, so that the user can correct the crash point. */
-function activityText({ diskActivity }: MutableEvidence): string {
-  const frequent = (diskActivity?.operations ?? []).toSorted((one, other) => other.count - one.count).slice(0, 5);
-  const texts = frequent.map(({ call, file, count }) => `${call} ${file} (${count})`);
-  return `; operations seen: ${texts.join(", ") || "none"}`;
 }

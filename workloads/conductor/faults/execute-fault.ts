@@ -85,7 +85,10 @@ export async function executeFault(
 
 /** Returns the fields of a planned fault that are copied into its evidence. */
 function plannedFieldsOf({ atMs: _atMs, when: _when, ...fault }: PlannedFault) {
-  if ("program" in fault) return { index: fault.index, kind: fault.kind, image: fault.program.image };
+  if ("program" in fault) {
+    const { index, kind, program, label = program.image } = fault;
+    return { index, kind, image: program.image, ...(label !== program.image && { versionName: label }) };
+  }
   // The request is omitted because its headers may contain secrets.
   if ("request" in fault) return { index: fault.index, kind: fault.kind, target: fault.target };
   if (!("links" in fault)) return fault;

@@ -1,15 +1,16 @@
 import type { MemberFaultKind } from "../../../schema/faults/faults.ts";
+import type { CrashKind } from "../../../schema/faults/member-faults.ts";
 import type { PlannedMemberFault } from "../../../schema/run/spec.ts";
 import { clockFault } from "./clock.ts";
 import type { FaultHandler } from "./context.ts";
 import { corruptFault } from "./corrupt.ts";
 import { diskFault } from "./disk.ts";
 import { withDowntime } from "./downtime.ts";
-import { killFault } from "./kill.ts";
+import { type CrashMethod, killFault, killProcesses } from "./kill.ts";
 import { killContainerFault } from "./kill-container.ts";
 import { memoryFault } from "./memory.ts";
 import { pauseFault } from "./pause.ts";
-import { powerFault } from "./power.ts";
+import { cutPower, powerFault } from "./power.ts";
 import { rewireFault } from "./rewire.ts";
 import { slowFault } from "./slow.ts";
 import { startFault } from "./start.ts";
@@ -30,6 +31,8 @@ export const faultHandlers: FaultHandlers = {
   memory: memoryFault,
   start: startFault,
 };
+
+export const crashMethods: Readonly<Record<CrashKind, CrashMethod>> = { kill: killProcesses, power: cutPower };
 
 /** The kinds that need another procedure for one container than for the whole pod. */
 const containerHandlers: Partial<FaultHandlers> = { kill: killContainerFault };

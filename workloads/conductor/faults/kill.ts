@@ -20,19 +20,20 @@ const maxPolledPods = 5;
  */
 export const crashTimeoutMs = (members: number): number => 10_000 + 2_000 * Math.max(0, members - 1);
 
+export const killProcesses: CrashMethod = async ({ kubernetes, spec, hit }, _, { name }, onStopped) =>
+  formatExecResult(
+    await kubernetes.exec(spec.pods.namespace, name, crashCommand, {
+      onOutput: onStopped,
+      limitMs: crashTimeoutMs(hit.size),
+    }),
+  );
+
 /**
  * Crashes members and deletes their pods. The fault is verified when every target pod has crashed and been replaced. It
  * ends when the replacements are ready and a leader is known.
  */
 export const killFault: FaultHandler = {
-  act: createKillAction(async ({ kubernetes, spec, hit }, _, { name }, onStopped) =>
-    formatExecResult(
-      await kubernetes.exec(spec.pods.namespace, name, crashCommand, {
-        onOutput: onStopped,
-        limitMs: crashTimeoutMs(hit.size),
-      }),
-    ),
-  ),
+  act: createKillAction(killProcesses),
   follow: createRecoveryFollower(recordReplacement),
   hit: ({ goneAtMs, replacementUid, crashed, secondCrash }) =>
     goneAtMs !== null &&
@@ -51,7 +52,7 @@ type Member = MutableEvidence["members"][number];
  *
  * @returns a description of the result
  */
-type CrashMethod = (context: FaultContext, member: Member, pod: Pod, onStopped: () => void) => Promise<string>;
+export type CrashMethod = (context: FaultContext, member: Member, pod: Pod, onStopped: () => void) => Promise<string>;
 
 /** Returns an `act` function that crashes members with the given method and deletes their pods. */
 export function createKillAction(crashBy: CrashMethod): FaultHandler["act"] {
@@ -101,7 +102,7 @@ async function deletePod(context: FaultContext, evidence: MutableEvidence, pod: 
  * to a deleted pod and waits two seconds even if the grace period is 0, and it restarts killed processes if the pod is
  * not deleted. The processes are therefore stopped first, and killed once the kubelet starts to terminate the pod.
  */
-async function crashAndDelete(
+export async function crashAndDelete(
   context: FaultContext,
   evidence: MutableEvidence,
   member: Member,

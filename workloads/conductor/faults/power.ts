@@ -2,9 +2,20 @@ import { z } from "zod";
 import { log } from "../../../nodes/shared/log.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import type { FaultContext, FaultHandler } from "./context.ts";
-import { createKillAction, killFault } from "./kill.ts";
+import { type CrashMethod, createKillAction, killFault } from "./kill.ts";
 
 const powerEffectsSchema = z.object({ volumes: z.array(z.strictObject({ name: z.string(), isCut: z.boolean() })) });
+
+export const cutPower: CrashMethod = async ({ byAgent }, member, pod, onStopped) => {
+  const hit = await byAgent(pod, "power");
+  onStopped();
+  const { volumes } = await hit.release(powerEffectsSchema);
+  member.volumes = volumes;
+  const volumeResults = volumes.map(
+    ({ name, isCut }) => `${name} ${isCut ? "was" : "was not"} shut down and mounted anew`,
+  );
+  return `killed; ${volumeResults.join(", ")}`;
+};
 
 /**
  * Simulates a power loss. The node's agent stops the member's processes and shuts down its volumes so that nothing more
@@ -13,16 +24,7 @@ const powerEffectsSchema = z.object({ volumes: z.array(z.strictObject({ name: z.
  */
 export const powerFault: FaultHandler = {
   prepare: syncAllVolumes,
-  act: createKillAction(async ({ byAgent }, member, pod, onStopped) => {
-    const hit = await byAgent(pod, "power");
-    onStopped();
-    const { volumes } = await hit.release(powerEffectsSchema);
-    member.volumes = volumes;
-    const volumeResults = volumes.map(
-      ({ name, isCut }) => `${name} ${isCut ? "was" : "was not"} shut down and mounted anew`,
-    );
-    return `killed; ${volumeResults.join(", ")}`;
-  }),
+  act: createKillAction(cutPower),
   follow: killFault.follow,
   hit: (member) =>
     killFault.hit(member) && member.volumes?.length !== 0 && member.volumes?.every(({ isCut }) => isCut) === true,

@@ -73,7 +73,8 @@ export async function awaitAgents(
 const mayNeedAgent = (ordinal: number, { faults }: RunSpec): boolean =>
   faults.some(
     (fault) =>
-      "target" in fault &&
-      faultNeeds(fault, "agents") &&
-      (!("ordinals" in fault.target) || fault.target.ordinals.includes(ordinal)),
+      "crashes" in fault ||
+      ("target" in fault &&
+        faultNeeds(fault, "agents") &&
+        (!("ordinals" in fault.target) || fault.target.ordinals.includes(ordinal))),
   );

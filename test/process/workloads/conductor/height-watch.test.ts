@@ -173,6 +173,7 @@ test("a restarted conductor resumes an injected fault immediately instead of wai
     over: new AbortController().signal,
     events: {} as never,
     save: async () => {},
+    versions: undefined as never,
     fail: expect.fail,
   };
   await new ScheduledFaults(

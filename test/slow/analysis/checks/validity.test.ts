@@ -50,7 +50,8 @@ const checkTexts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 
 test("every validity check has a passing case and a failing or warning case", () => {
   const known = [...[...executionChecks, ...dataChecks].map(([name]) => name), ...Object.keys(checkerTexts)];
-  const testedElsewhere = ["expressions", "log-lines", "hidden-restarts", "chain", "state", "service-recovery"];
+  const ofCheckers = ["chain", "state", "service-recovery", "history-replay"];
+  const testedElsewhere = ["expressions", "log-lines", "hidden-restarts", ...ofCheckers];
   expect([...cases.map((one) => one.check), ...testedElsewhere].sort()).toEqual(known.sort());
   expect(cases.filter((one) => one.passes.length === 0 || one.fails.length + one.warns.length === 0)).toEqual([]);
 });

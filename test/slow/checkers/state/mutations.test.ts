@@ -1,8 +1,8 @@
 /** Mutates every leaf of the recorded responses of real nodes at one of three members. */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { matchesAnyField } from "../../../../checkers/state/json-difference.ts";
 import { presetMayDiffer } from "../../../../schema/systems/custom-whole-answers.ts";
+import { matchesAnyField } from "../../../../workloads/core/json-difference.ts";
 import { judgeReplay, type Mutation, type Recording, readRecording } from "../../../support/chains/recorded-answers.ts";
 import { sliceOf } from "../../../support/slice.ts";
 

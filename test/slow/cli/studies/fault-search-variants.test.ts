@@ -1,77 +1,11 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { renderFaultSearch } from "../../../../analysis/fault-search/text.ts";
-import { isFaultStudy, runSearch } from "../../../../cli/studies/fault-search.ts";
-import type { StudyStep } from "../../../../cli/studies/recorded-runs.ts";
-import { isStudyComplete, newStudyRecord } from "../../../../cli/studies/study.ts";
-import type { ExperimentOf } from "../../../../schema/experiment.ts";
-import { type Changes, loadExperiment } from "../../../../schema/load.ts";
-import { loadStudy } from "../../../../schema/study/load.ts";
-import { type StudyRun, studyRecordSchema } from "../../../../schema/study/record.ts";
-import { runRecord } from "../../../support/results/run-records.ts";
-import { clock } from "../../../support/results/studies.ts";
+import type { Changes } from "../../../../schema/load.ts";
+import { type Experiment, kills, type Outcome, searchStudy, studyOf } from "../../../support/results/searched-study.ts";
 
-type Experiment = ExperimentOf<"kv">;
-const kills = { with: ["kill"], for: "30m" };
-
-async function studyOf(fields: object, control?: Changes) {
-  const folder = await mkdtemp(join(tmpdir(), "orrery-variants-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  const file = join(folder, "break.yaml");
-  await writeFile(
-    file,
-    JSON.stringify({ schema: "orrery/study/v1", experiment: resolve("examples/kv.yaml"), break: kills, ...fields }),
-  );
-  return { folder, study: await loadStudy(file, {}, control) };
-}
-
-/** Runs a simulated search. For each run with faults, `outcomeOf` returns a failure kind, "inconclusive" or false. */
-async function search(fields: object, outcomeOf: (experiment: Experiment) => string | false, control?: Changes) {
-  const { folder, study } = await studyOf(fields, control);
-  if (!isFaultStudy(study)) throw new Error("the study is not a fault search");
-  const steps: StudyStep[] = [];
-  const execute = async (step: StudyStep): Promise<StudyRun> => {
-    steps.push(step);
-    const { run, settings } = step;
-    const experiment = step.loaded.experiment as Experiment;
-    const outcome = experiment.faults.length > 0 && outcomeOf(experiment);
-    const findings = {
-      conclusive: outcome !== "inconclusive",
-      broken: outcome && outcome !== "inconclusive" ? [{ what: outcome, atMs: 3_000, text: outcome }] : [],
-      faults: experiment.faults.map(({ kind, at }) => ({
-        kind,
-        whom: "",
-        atMs: at,
-        backMs: at + 3_000,
-        leaderMs: null,
-      })),
-    };
-    const tookMs = experiment.workload.phases.measure + 15_000;
-    return {
-      run,
-      settings,
-      seen: findings,
-      tookMs,
-      verdict: "pass",
-      against: [],
-      objectives: [],
-      deployed: false,
-      record: runRecord(run, {}),
-    };
-  };
-  const record = await runSearch(study, newStudyRecord(study, new Date(0)), {
-    runner: { execute, recover: async () => undefined },
-    save: async () => undefined,
-    now: clock(),
-    console: { info: () => undefined, warn: () => undefined },
-    folder,
-    file: "break.yaml",
-  });
-  expect(isStudyComplete(study, studyRecordSchema.parse(JSON.parse(JSON.stringify(record))))).toBe(true);
-  return { record, steps, found: async () => (await loadExperiment(join(folder, "lost-writes.yaml"))).experiment };
-}
+/** Runs a simulated search in which every run without faults passes. */
+const search = (fields: object, outcomeOf: Outcome, control?: Changes) =>
+  searchStudy(fields, (experiment) => experiment.faults.length > 0 && outcomeOf(experiment), control);
 
 const vary = { "network.replicas": [3, 5], "workload.parameters.keys": [7, 8, 9], "workload.timeout": ["7s", "8s"] };
 
@@ -101,7 +35,7 @@ test("a reproducer keeps a setting that its fault depends on, and resets the oth
 });
 
 test("every second search run includes the experiment's actions, and a reproducer keeps the actions if the failure needs them", async () => {
-  const set = { actions: [{ at: "20s", upgrade: { image: "store:2" } }], faults: [] };
+  const set = { actions: [{ at: "20s", request: { target: { role: "leader" }, post: "/compact" } }], faults: [] };
   const { steps, found } = await search({ set }, ({ actions }) => actions.length > 0 && "lost-writes");
   expect(steps.slice(0, 2).map(({ loaded }) => loaded.experiment.actions.length)).toEqual([0, 1]);
   expect(await found()).toMatchObject({ actions: [{ at: 20_000 }], faults: [{ kind: "kill" }] });

@@ -1,13 +1,10 @@
 import { expect, test } from "vitest";
-import { versionFigure } from "../../../../analysis/report/charts/versions.ts";
 import { describeFaults } from "../../../../analysis/report/fault-narrative.ts";
 import { renderReport } from "../../../../analysis/report/html/run-page.ts";
 import { renderSummary } from "../../../../analysis/report/terminal.ts";
 import type { ConductorResult } from "../../../../schema/results/run-files.ts";
-import type { Summary } from "../../../../schema/results/summary.ts";
 import type { FaultEvidence } from "../../../../schema/run/spec.ts";
 import { analyseSimulatedRun } from "../../../support/results/analysed-run.ts";
-import { podRecord } from "../../../support/results/conductor-results.ts";
 
 /** Adds evidence that two members were added 4 s into the measure phase and were ready `readyAfterMs` later. */
 function withAddedMembers(conductor: ConductorResult, readyAfterMs: number | null): ConductorResult {
@@ -54,92 +51,6 @@ test("a scaling action that was not applied makes the run invalid and reports th
   const { summary } = await scaledRun(null);
   const text = "Fault 1 (reconfigure) was not applied: member 3 is not connected.";
   expect(summary.reasons).toMatchObject([{ check: "faults", text }]);
-});
-
-const newVersion = { image: "orrery/kv:2", revision: "kv-2" };
-
-/** Adds evidence of a 2 s upgrade of kv-2, 4 s into the measure phase, and a record of its replacement pod. */
-function withUpgrade(observed: typeof newVersion, conductor: ConductorResult): ConductorResult {
-  const actedAtMs = (conductor.startAtMs ?? 0) + 6_000;
-  const goneAtMs = actedAtMs + 100;
-  const readyAtMs = actedAtMs + 2_000;
-  const member = { pod: "kv-2", ordinal: 2, role: "follower", uid: "uid-kv-2", replacementUid: "new" };
-  const leader = { leaderBefore: "kv-0", leaderAfter: null, leaderAfterAtMs: null };
-  const fault = { index: 0, kind: "upgrade" as const, image: newVersion.image, applied: true, observations: [] };
-  const containers = [{ name: "kv", image: observed.image, digest: null, endedBefore: 0 }];
-  const { pods } = conductor.members ?? { pods: [] };
-  return {
-    ...conductor,
-    faults: [{ ...fault, ...leader, plannedAtMs: actedAtMs, actedAtMs, members: [{ ...member, goneAtMs, readyAtMs }] }],
-    members: {
-      pods: [
-        ...pods.map((pod) => (pod.uid === member.uid ? { ...pod, goneAtMs } : pod)),
-        podRecord("kv-2", { uid: "new", revision: observed.revision, containers, seenAtMs: goneAtMs, readyAtMs }),
-      ],
-    },
-  };
-}
-
-const upgradedRun = (observed: typeof newVersion, container?: string) =>
-  analyseSimulatedRun({
-    killAtMs: null,
-    editExperiment: (experiment) => ({
-      ...experiment,
-      actions: [{ at: "4s", upgrade: { image: newVersion.image, members: 1 } }],
-    }),
-    editSpec: (spec) => ({
-      ...spec,
-      faults: [
-        {
-          index: 0,
-          kind: "upgrade",
-          atMs: 4_000,
-          pods: ["kv-2", "kv-1", "kv-0"],
-          members: 1,
-          program: { image: newVersion.image, name: container },
-          version: "2",
-          before: ["1"],
-          oneWay: false,
-        },
-      ],
-    }),
-    editConductor: (conductor) => withUpgrade(observed, conductor),
-  });
-
-test("a pod replacement during an upgrade is attributed to the upgrade, and the report shows the member's images over time", async () => {
-  const analysis = await upgradedRun(newVersion);
-  const { summary } = analysis;
-  expect(summary).toMatchObject({ reasons: [], verdict: "pass", faults: [{ meanwhile: { lasted_ms: 2_000 } }] });
-  expect(summary.members?.changes).toMatchObject([{ pod: "kv-2", by: "fault" }]);
-  expect(describeFaults(summary)[0]).toContain("1 member was switched to orrery/kv:2 after 4 s");
-  expect(renderSummary(summary, { color: false, width: 120 })).toMatch(/upgrade to orrery\/kv:2: kv-2 +proved/);
-  expect(renderReport(analysis)).toContain("kv-2: orrery/kv:1 from -2 s, orrery/kv:2 from 6 s");
-});
-
-test.each([
-  ["the wrong image", { ...newVersion, image: "orrery/kv:1" }],
-  ["its previous revision", { ...newVersion, revision: "kv-1" }],
-])("an upgrade makes the run invalid if the replacement pod has %s", async (_, observed) => {
-  const { summary } = await upgradedRun(observed);
-  const text = "Fault 1 (upgrade): kv-2 was not seen to serve with orrery/kv:2.";
-  expect(summary.reasons).toMatchObject([{ check: "faults", text }]);
-});
-
-test("an upgrade makes the run invalid if the new image runs in a different container than the one requested", async () => {
-  expect((await upgradedRun(newVersion, "kv")).summary.reasons).toEqual([]);
-  const text = "Fault 1 (upgrade): kv-2 was not seen to serve with orrery/kv:2.";
-  expect((await upgradedRun(newVersion, "side")).summary.reasons).toMatchObject([{ check: "faults", text }]);
-});
-
-test("the version chart shows the image that changed, even if it is not in the first container", async () => {
-  const { summary } = await upgradedRun(newVersion);
-  const first = { name: "first", image: "unchanged:1", digest: null, endedBefore: 0 };
-  const pods = summary.members?.pods.map((pod) => ({ ...pod, containers: [first, ...pod.containers] }));
-  const figure = versionFigure({ ...summary, members: { ...summary.members, pods } } as Summary, 0, {
-    fromMs: 0,
-    toMs: 1,
-  });
-  expect(JSON.stringify(figure)).toMatch(/kv-2: orrery\/kv:1 from [^,]+, orrery\/kv:2 from/);
 });
 
 /** Analyses a run with a `request` action, which sends an HTTP request to two members 4 s into the measure phase. */

@@ -111,7 +111,7 @@ test("the custom system's definition takes all containers into account for conta
   expect([pull?.isUsable({ ".dockerconfigjson": "e30=" }), pull?.isUsable({ token: "e30=" })]).toEqual([true, false]);
 });
 
-test("rejects an upgrade that names an unknown container, changes nothing, or would spread an earlier upgrade to more members", () => {
+test("rejects an upgrade that names an unknown container or changes nothing", () => {
   const upgrades = (...changes: object[]) =>
     problemsOf(side({}), { actions: changes.map((upgrade, index) => ({ at: `${5 + index}s`, upgrade })) });
   const sideUpgrade = { container: "side", image: "side:2" };
@@ -119,7 +119,5 @@ test("rejects an upgrade that names an unknown container, changes nothing, or wo
   expect(upgrades({ image: "store:2", members: 1 }, { ...sideUpgrade, members: 1 })).toEqual([]);
   expect(upgrades({ ...sideUpgrade, container: "shell" })).toEqual([expect.stringContaining("no container shell")]);
   expect(upgrades({ container: "side" })).toEqual([expect.stringContaining("already run this version")]);
-  expect(upgrades({ image: "store:2", members: 1 }, sideUpgrade)).toEqual([
-    "actions[1].upgrade: it would also upgrade container member in more members than actions[0] does.",
-  ]);
+  expect(upgrades({ image: "store:2", members: 1 }, sideUpgrade)).toEqual([]);
 });

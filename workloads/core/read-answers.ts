@@ -1,8 +1,17 @@
 import { messageOf } from "../../schema/errors.ts";
 import type { Endpoint } from "../../schema/run/spec.ts";
-import type { Block } from "../../workloads/core/connector.ts";
-import type { BlockRequest, WholeAnswerReader } from "../../workloads/core/whole-answers.ts";
-import { type Answer, describeRequest } from "./sampled-block.ts";
+import type { Block } from "./connector.ts";
+import type { BlockRequest, WholeAnswerReader } from "./whole-answers.ts";
+
+/** A member's result as JSON, or the reason why it has none. */
+export type Answer = { readonly json: string } | { readonly error: string };
+
+/** Members return null or an empty list for data that they do not have. */
+export const hasContent = (answer: Answer): answer is { readonly json: string } =>
+  "json" in answer && !["null", "[]"].includes(answer.json);
+
+export const describeRequest = ({ method, params }: BlockRequest): string =>
+  `${method}(${JSON.stringify(params).replace(/^\[(.*)\]$/, "$1")})`;
 
 /** Sends one request. Returns undefined if the member need not answer it, and did not. */
 export async function readAnswer(reader: WholeAnswerReader, member: Endpoint, request: BlockRequest) {

@@ -1,8 +1,8 @@
-import { log } from "../../nodes/shared/log.ts";
-import { dataRecordName, incompatibleVersionsKey } from "../../schema/actions/upgrades.ts";
-import type { PlannedUpgrade, RunSpec } from "../../schema/run/spec.ts";
-import type { ConnectorModule } from "../core/connector.ts";
-import type { Kubernetes } from "./kubernetes.ts";
+import { log } from "../../../nodes/shared/log.ts";
+import { dataRecordName, incompatibleVersionsKey } from "../../../schema/actions/upgrades.ts";
+import type { PlannedUpgrade, RunSpec } from "../../../schema/run/spec.ts";
+import type { ConnectorModule } from "../../core/connector.ts";
+import type { Kubernetes } from "../kubernetes.ts";
 
 /** Records which member versions can no longer use the stored data, so that they are not deployed on it again. */
 export class IncompatibleVersions {
