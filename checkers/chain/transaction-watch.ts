@@ -24,6 +24,9 @@ type Block = { readonly height: number; readonly hash: string };
 
 type Body = { readonly member: Endpoint; readonly transactions: readonly string[] };
 
+const digestOf = ({ transactions }: Body): string =>
+  digest("sha1", [...new Set(transactions.map(transactionIdOf))].sort().join("\n"), "base64url");
+
 /**
  * Finds one worker's transactions in the blocks. A block can arrive before the response that contains the transaction's
  * ID.
@@ -34,6 +37,8 @@ export class TransactionWatch {
   differentBodies: string | undefined;
   conflictingBodies: string | undefined;
   readonly #bodies = new Map<string, Body>();
+  /** A digest of the first transaction list of every block, for comparing the blocks whose lists are no longer kept. */
+  readonly #digests = new Map<string, { readonly member: Endpoint; readonly digest: string }>();
   readonly #log: ChainLog;
   readonly #keepUs: number;
   /** The blocks that contain each of the worker's transactions. */
@@ -75,17 +80,21 @@ export class TransactionWatch {
   /** Receives every block that was read. A transaction is in a block if any member lists it there. */
   block(block: Block, { member, transactions }: Body, isNew: boolean, atUs: number): void {
     const known = this.#bodies.get(block.hash);
-    if (!isNew && known === undefined) return;
+    if (!isNew && known === undefined) {
+      this.#compareOldBlock(block, { member, transactions });
+      return;
+    }
     const body = { member, transactions: transactions.map(shortenTransaction) };
     if (isNew) {
       this.#bodies.set(block.hash, body);
+      if (transactions.length > 0) this.#digests.set(block.hash, { member, digest: digestOf(body) });
       if (this.#bodies.size > maxCachedBodies) this.#bodies.delete(this.#bodies.keys().next().value ?? "");
       this.#search(block, body.transactions, atUs);
     } else if (known !== undefined && !isDeepStrictEqual(known.transactions, body.transactions)) {
       const listed = new Set(known.transactions.map(transactionIdOf));
       const ids = new Set(body.transactions.map(transactionIdOf));
       if (isDeepStrictEqual(listed, ids)) return;
-      const text = `for block ${block.height}, ${known.member.pod} returned ${listed.size} transactions and ${member.pod} returned ${ids.size}`;
+      const text = `for block ${block.height}, ${known.member.pod} returned ${listed.size} transactions and ${member.pod} returned ${ids.size}${listed.size === ids.size ? " others" : ""}`;
       this.differentBodies ??= text;
       // A member may keep only headers, and the pods of a group may format transactions differently.
       if (listed.size > 0 && ids.size > 0 && known.member.group === member.group) this.conflictingBodies ??= text;
@@ -93,6 +102,14 @@ export class TransactionWatch {
       this.#bodies.set(block.hash, { ...known, transactions: [...known.transactions, ...added] });
       this.#search(block, added, atUs);
     }
+  }
+
+  /** An empty list is no conflict, because a member may keep only the headers of old blocks. */
+  #compareOldBlock({ hash, height }: Block, body: Body): void {
+    const { member, transactions } = body;
+    const first = this.#digests.get(hash);
+    if (first?.member.group !== member.group || transactions.length === 0 || first.digest === digestOf(body)) return;
+    this.conflictingBodies ??= `for block ${height}, ${member.pod} returned other transactions than ${first.member.pod} did when the block was new`;
   }
 
   #search(block: Block, transactions: readonly string[], atUs: number): void {

@@ -188,6 +188,22 @@ test("members that list different transactions for one hash violate agreement", 
   expect([verdict, violations[0]?.kind]).toEqual(["fail", "different-blocks"]);
 });
 
+test.each([
+  ["other transactions", "fail", (id: string) => [`${id}-altered`]],
+  ["no transactions", "pass", () => []],
+])("if all members later return old blocks with %s, the verdict is %s", async (_, expected, alter) => {
+  const chain = plainChain({ blockMs: 50, hashOf: (height) => `block-${height}` });
+  const isOld = (height: number) => height < chain.heightAt(loadToMs / 2);
+  let isChanged = false;
+  chain.view = (_member, ms) => {
+    isChanged = ms > loadToMs;
+    return { head: chain.heightAt(ms) };
+  };
+  chain.contentsOf = (height, _branch, planned) =>
+    isChanged && isOld(height) ? planned(height).flatMap(alter) : planned(height);
+  expect((await judgeSimulated(chain)).verdict).toBe(expected);
+});
+
 test("the coverage text names a member from which few blocks were read", async () => {
   const { coverage } = await judgeWith(({ heightAt }, member, ms) => ({
     head: heightAt(ms),
