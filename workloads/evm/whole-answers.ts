@@ -6,6 +6,7 @@ import { hexOf } from "./rpc.ts";
 import { encodeWord, toHex } from "./transaction.ts";
 
 const maxRangeBlocks = 5;
+const zeroTopic = toHex(encodeWord(0n));
 
 const receiptSchema = z.object({
   transactionHash: z.string(),
@@ -67,15 +68,24 @@ export function evmRequestsFor(height: number, block: Block, resultOf: ResultOf)
   ];
 }
 
+/** Returns a pattern with the other forms that a filter allows: a list of alternatives, and wildcards before the last topic. */
+const patternOf = ([first, ...others]: readonly string[]) => [
+  [zeroTopic, first],
+  ...others.map((topic, index) => (index === others.length - 1 ? topic : null)),
+];
+
 /** Returns filters that match a log of the receipt. */
 function filterRequests(height: number, blockHash: string, { logs }: Receipt, resultOf: ResultOf): BlockRequest[] {
   const [log] = logs ?? [];
   if (log === undefined) return [];
   const range = { fromBlock: hexOf(height), toBlock: hexOf(height) };
+  const address = log.address.toLowerCase();
+  const topics = log.topics.map((topic) => topic.toLowerCase());
   return [
     implied("eth_getLogs", { blockHash }),
-    implied("eth_getLogs", { ...range, address: log.address.toLowerCase() }),
-    ...log.topics.slice(0, 1).map((topic) => implied("eth_getLogs", { ...range, topics: [topic.toLowerCase()] })),
+    implied("eth_getLogs", { ...range, address }),
+    ...topics.slice(0, 1).map((topic) => implied("eth_getLogs", { ...range, topics: [topic] })),
+    ...(topics.length < 2 ? [] : [implied("eth_getLogs", { ...range, address: [address], topics: patternOf(topics) })]),
     ...rangeRequests(height, resultOf),
   ];
 }

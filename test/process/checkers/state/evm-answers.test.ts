@@ -94,6 +94,11 @@ describe.concurrent("answers are violated if", () => {
       /of member-1, .*"topics".* is \[\]/,
     ],
     [
+      "one member finds no logs for a pattern of topics with a wildcard",
+      changing(/getLogs/, (logs, [filter]) => (Object(filter).topics?.includes(null) ? [] : logs)),
+      /of member-1, .*"topics":.*null.* is \[\]/,
+    ],
+    [
       "no member finds logs by address",
       changing(/getLogs/, withoutLogsFor("address"), everywhere),
       /"address".* is \[\]/,
