@@ -90,10 +90,21 @@ export class PodWatch {
     return this.#current;
   }
 
-  /** Stops the watch, lists the pods one last time and returns the records. */
-  async end(): Promise<WatchedPods> {
+  /** Adds the pods that exist now to the records. If the request fails, a later watch adds them. */
+  static async recordOnce(...parameters: ConstructorParameters<typeof PodWatch>): Promise<void> {
+    const watch = new PodWatch(...parameters);
+    await watch.#listed.promise;
+    await watch.#stop();
+  }
+
+  async #stop(): Promise<void> {
     this.#over.abort();
     await this.#watching;
+  }
+
+  /** Stops the watch, lists the pods one last time and returns the records. */
+  async end(): Promise<WatchedPods> {
+    await this.#stop();
     let problem = "";
     for (let attempt = 0; attempt < finalListAttempts; attempt += 1) {
       try {

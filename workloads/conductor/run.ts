@@ -13,6 +13,7 @@ import { EventWatch } from "./event-watch.ts";
 import { releaseUnstarted } from "./faults/start.ts";
 import { findExternalChange, podNoticesOf } from "./interference.ts";
 import { awaitAgents } from "./network/await-agents.ts";
+import { PodWatch } from "./pod-watch.ts";
 import { checkPrometheus } from "./prometheus.ts";
 import { RequestError } from "./request-error.ts";
 import { initialRunState, type RunState, type RunStore } from "./result-store.ts";
@@ -272,6 +273,8 @@ export class Run {
       this.fail(refusal);
       return await this.stop();
     }
+    // On a busy machine, the watch can list the pods only after the start. They would then count as absent.
+    await PodWatch.recordOnce(this.spec.pods, this.#state.pods, { ...this.#dependencies, save: hooks.save });
     const leadMs = this.spec.linkAgents === undefined ? startLeadMs : startLeadWithLinksMs;
     const startAtMs = Math.ceil(this.#dependencies.now() + leadMs);
     this.#state.startAtMs = startAtMs;

@@ -1,5 +1,6 @@
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { WebSocketServer } from "ws";
 import { FakeStatefulSet } from "./fake-stateful-set.ts";
 
@@ -47,6 +48,8 @@ export class FakeKubernetes {
   readonly resizes: unknown[] = [];
   /** If true, CPU resize requests succeed but are never applied. */
   ignoreResizes = false;
+  /** The time that a request for the list of pods takes. */
+  listDelayMs = 0;
   /** The StatefulSet that owns the pods. */
   readonly statefulSet = new FakeStatefulSet(this);
   /** Open watches of all pods. */
@@ -75,6 +78,7 @@ export class FakeKubernetes {
       }
       const url = new URL(request.url ?? "", "http://fake");
       if (url.pathname === "/api/v1/namespaces/test/pods") {
+        if (this.listDelayMs > 0) await sleep(this.listDelayMs);
         const items = [...this.pods].map(([name, pod]) => podObject(name, pod));
         send(response, 200, { metadata: { resourceVersion: "1" }, items });
         return;

@@ -70,6 +70,17 @@ describe("the start barrier", () => {
     expect(conductor.output.match(/all workers have joined/g)).toHaveLength(1);
   });
 
+  test("records the pods before the start time, even if the API server lists them slowly", async () => {
+    const { run } = stage.publish({ workers: 1 });
+    const conductor = await stage.startConductor();
+    stage.kubernetes.listDelayMs = 3_000;
+    await join(run, 0);
+    await put(run, "worker.json", "{}");
+    await done(run, 0);
+    const { members, startAtMs } = await stage.untilComplete(run, conductor);
+    expect(members?.pods.map(({ seenAtMs }) => seenAtMs < (startAtMs ?? 0))).toEqual([true, true, true]);
+  });
+
   test("the time endpoint returns the times at which the conductor received and answered the request", async () => {
     await stage.startConductor();
     const reply = timeReplySchema.parse(await (await fetch(`${stage.url}/v1/time`)).json());
