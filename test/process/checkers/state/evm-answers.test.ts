@@ -72,7 +72,7 @@ describe.concurrent("whole answers", () => {
     const { properties } = await checkEvm(
       context,
       lackingReceipts(() => true),
-      { ...answers, waitMs: 5_000 },
+      { ...answers, waitMs: 15_000 },
     );
     expect(properties).toMatchObject([{ state: "unknown", text: expect.stringContaining("returned null") }]);
   });
