@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { z } from "zod";
 import { InputError, messageOf } from "../schema/errors.ts";
 import { addSystem, type Experiment } from "../schema/experiment.ts";
-import { importModule, moduleLoadError } from "../schema/load.ts";
+import { importModule, moduleLoadError } from "../schema/files/experiment-sources.ts";
 import { systemNames } from "../schema/systems/index.ts";
 import type { NetworkComponent } from "./network-component.ts";
 import { registerChecker } from "./workload/project-checkers.ts";

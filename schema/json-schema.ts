@@ -7,7 +7,7 @@ export type JsonSchema = Readonly<Record<string, unknown>>;
 /** Top-level `x-` keys, which exist only to define YAML anchors. */
 const extensionKeys = { "^x-": { description: "Values to reuse through aliases (*name) and merge keys (<<: *name)." } };
 
-/** Returns the JSON Schema (2020-12) of the experiment file for editors, with one alternative per system. */
+/** Returns the JSON Schema (2020-12) of the experiment file for editors, with two alternatives per system. */
 export function experimentJsonSchema(): JsonSchema {
   const systems = systemNames()
     .map((name) => experimentSchema(name))
@@ -16,7 +16,22 @@ export function experimentJsonSchema(): JsonSchema {
       return { ...system, patternProperties: extensionKeys };
     });
   const $schema = "https://json-schema.org/draft/2020-12/schema";
-  return { title: "Orrery experiment", $schema, ...withDefinitions({ anyOf: systems }) };
+  return {
+    title: "Orrery experiment",
+    $schema,
+    ...withDefinitions({ anyOf: [...systems, ...systems.map(asExtension)] }),
+  };
+}
+
+/** Returns the schema of a file with `extends`. Its mappings can be incomplete, so only its other fields are validated. */
+function asExtension(system: JsonSchema): JsonSchema {
+  const fields = Object.entries(asSchemaNode(system.properties)).map(([name, field]) => {
+    const { type, description } = asSchemaNode(field);
+    return [name, type === "array" || type === "string" ? field : { description }];
+  });
+  const description = "Path of the experiment that this file changes, relative to this file.";
+  const properties = { extends: { type: "string", description }, ...Object.fromEntries(fields) };
+  return { ...system, properties, required: ["extends"] };
 }
 
 /**

@@ -1,17 +1,13 @@
-import { resolve } from "node:path";
-import { pathToFileURL } from "node:url";
 import { z } from "zod";
 import { parseOptions, parsePath, pathText, zodErrorToProblems } from "./advice/zod-issues.ts";
-import { fileInputError, InputError, messageOf, type Problem } from "./errors.ts";
+import { fileInputError, InputError, type Problem } from "./errors.ts";
 import { type Experiment, schemaFor, type WrittenExperiment } from "./experiment.ts";
 import { crossFieldProblems, experimentWarnings } from "./experiment-problems.ts";
-import { stringifyExactJson, unsafeIntegersIn } from "./files/exact-numbers.ts";
+import { documentsIn, readSource, type Source } from "./files/experiment-sources.ts";
 import { checkNestingDepth, parseYaml } from "./files/parse-yaml.ts";
 import { preserveScalarSource } from "./files/preserve-scalars.ts";
 import { type Locate, withSourceLocation } from "./files/source-positions.ts";
-import { readTextFile } from "./files/text-file.ts";
-import { readDocuments, YamlDocument } from "./files/yaml-documents.ts";
-import { decodeText } from "./files/yaml-syntax-errors.ts";
+import { withoutExtensionKeys, type YamlDocument } from "./files/yaml-documents.ts";
 import { writtenJsonSchema } from "./json-schema.ts";
 import type { AssumedFields } from "./keramik/convert.ts";
 import { missingNetwork } from "./keramik/missing-network.ts";
@@ -24,7 +20,7 @@ import { builtInSystems, type SystemName, systemNames } from "./systems/index.ts
 export interface LoadedExperiment {
   readonly experiment: Experiment;
   /**
-   * The text of the file with overrides applied. For a TypeScript experiment, this is YAML generated from the object.
+   * The text of the file, merged with the file that it extends and with overrides applied. For a TypeScript experiment, this is YAML generated from the object.
    */
   readonly source: string;
   readonly warnings: readonly Problem[];
@@ -56,37 +52,13 @@ export async function loadExperiment(
 export async function experimentLoader(
   files: string | readonly string[],
 ): Promise<(changes: Changes) => LoadedExperiment> {
-  const sources = await Promise.all([files].flat().map(readSource));
+  const sources = await Promise.all([files].flat().map((file) => readSource(file)));
   return (changes) => readExperiment(sources, changes);
 }
 
 /** Parses the experiment files from a stack's configuration: one path, or a JSON array of paths. */
 export const experimentFiles = (text = ""): string[] =>
   text.startsWith('["') ? z.array(z.string()).parse(JSON.parse(text)) : text === "" ? [] : [text];
-
-interface Source {
-  /** Used in messages only. */
-  readonly file: string;
-  readonly text: string;
-  /** True if the text was generated, so its line numbers are meaningless to the user. */
-  readonly generated?: boolean;
-  readonly warnings?: readonly Problem[];
-}
-
-async function readSource(file: string): Promise<Source> {
-  if (!isModule(file)) return { file, text: decodeText(await readTextFile(file, example), file) };
-  const written = await importExperiment(file);
-  const text = `${stringifyExactJson(written, 2)}\n`;
-  const warnings = unsafeIntegersIn(written).map(([path, value]) => ({
-    at: file,
-    path: pathText(path),
-    rule: `${value} is above 2^53, so JavaScript may have rounded what you wrote.`,
-    fix: `Write it as a bigint, such as ${BigInt(value)}n.`,
-  }));
-  return { file, text, generated: true, warnings };
-}
-
-const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
 
 /**
  * Returns the name of the experiment in a file. The rest of the file need not be valid, so that a deployment can be
@@ -95,7 +67,10 @@ const isModule = (file: string): boolean => /\.[cm]?[jt]s$/.test(file);
  * @throws InputError if the experiment has no name
  */
 export async function nameOfExperiment(file: string): Promise<string> {
-  const { text } = await readSource(file);
+  return nameIn(await readSource(file)) ?? (await loadExperiment(file)).experiment.name;
+}
+
+function nameIn({ text, file, base }: Source): string | undefined {
   checkNestingDepth(text, file);
   const names = parseYaml(text).trees.map((document) =>
     document.get("kind") === "Network"
@@ -104,7 +79,7 @@ export async function nameOfExperiment(file: string): Promise<string> {
         ? undefined
         : document.get("name"),
   );
-  return names.find((name) => typeof name === "string") ?? (await loadExperiment(file)).experiment.name;
+  return names.find((name) => typeof name === "string") ?? (base && nameIn(base));
 }
 
 /**
@@ -113,40 +88,7 @@ export async function nameOfExperiment(file: string): Promise<string> {
  * @throws InputError if the Simulation does not name a network
  */
 export async function networkNeededBy(files: readonly string[]): Promise<string | undefined> {
-  return missingNetwork(resourcesIn((await Promise.all(files.map(readSource))).flatMap(documentsIn)));
-}
-
-const example = "examples/kv.yaml";
-
-async function importExperiment(file: string): Promise<unknown> {
-  await readTextFile(file, example);
-  const module = await importModule(file);
-  if ("experiment" in module) return module.experiment;
-  throw fileInputError(file, "the module exports no `experiment`.", "Write `export const experiment = {...}`.");
-}
-
-/**
- * Imports a user's module.
- *
- * @throws InputError with the reason if the module cannot be loaded
- */
-export async function importModule(file: string): Promise<Readonly<Record<string, unknown>>> {
-  try {
-    return await import(pathToFileURL(resolve(file)).href);
-  } catch (error) {
-    throw moduleLoadError(file, error);
-  }
-}
-
-/**
- * Returns the error for a user's module that failed to load. An InputError that the module threw is returned unchanged.
- */
-export function moduleLoadError(file: string, error: unknown): InputError {
-  if (error instanceof InputError) return error;
-  const rule = `the module cannot be loaded: ${messageOf(error)}.`;
-  const fix = 'Write "type": "module" in the nearest package.json.';
-  const isCommonJs = /outside a module|token 'export'/.test(rule);
-  return fileInputError(file, rule, isCommonJs ? fix : undefined);
+  return missingNetwork(resourcesIn((await Promise.all(files.map((file) => readSource(file)))).flatMap(documentsIn)));
 }
 
 /** Checks and resolves an experiment written as a TypeScript object. */
@@ -191,6 +133,12 @@ function readExperiment(sources: readonly Source[], changes: Changes, options: P
     throw fileInputError(document?.locate([]) ?? "", "this is a study, not an experiment.", fix);
   }
   for (const [path, text] of Object.entries(changes)) if (document !== undefined) changeField(document, path, text);
+  if (document?.valueAt(["extends"]) !== undefined) {
+    const fix = "Write it in a file, and load that file.";
+    throw new InputError([
+      withSourceLocation({ path: "extends", rule: "only a file can extend another.", fix }, document.locate),
+    ]);
+  }
   const locate = document?.locate ?? (() => sources[0]?.file);
   const texts = () => withoutExtensionKeys(document?.texts);
   const resolved = resolveExperiment(withoutExtensionKeys(document?.value), locate, { ...options, texts });
@@ -210,17 +158,6 @@ function changeField(document: YamlDocument, path: string, text: string): void {
     const fix = "Name a field, such as network.replicas.";
     throw new InputError([{ at: "--set", path, rule: "nothing in the file refers to it.", fix }]);
   }
-}
-
-function documentsIn({ text, file, generated }: Source): YamlDocument[] {
-  const documents = readDocuments(text, file);
-  return generated === true ? documents.map(({ tree }) => new YamlDocument(file, tree, () => file)) : documents;
-}
-
-/** Removes the top-level keys that exist only to define YAML anchors, such as `x-common: &common ...`. */
-function withoutExtensionKeys(written: unknown): unknown {
-  if (typeof written !== "object" || written === null || Array.isArray(written)) return written;
-  return Object.fromEntries(Object.entries(written).filter(([key]) => !key.startsWith("x-")));
 }
 
 interface ResolveOptions extends ParseOptions {

@@ -6,7 +6,7 @@ import { addChecker, addedCheckersOf, allCheckers } from "../../schema/checkers/
 import { InputError, messageOf } from "../../schema/errors.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { bundleModule } from "../../schema/files/bundled-module.ts";
-import { importModule } from "../../schema/load.ts";
+import { importModule } from "../../schema/files/experiment-sources.ts";
 import { metricKinds } from "../../schema/objectives/metric-names.ts";
 import { runMetricsOf } from "../../schema/objectives/metrics.ts";
 import { checkerFile } from "../../schema/run/spec.ts";
@@ -58,7 +58,8 @@ const checkerSchema = z.strictObject({
 export async function registerChecker(module: URL): Promise<void> {
   const file = fileURLToPath(module);
   if ([...modules.values()].includes(file)) return;
-  const refuse = (rule: string) => new InputError([{ at: file, path: "", rule, fix: "See docs/checkers.md." }]);
+  const refuse = (rule: string) =>
+    new InputError([{ at: file, path: "", rule, fix: "See docs/reference/checkers.md." }]);
   const checker: unknown = Object(await importModule(file)).default;
   const { data, error } = checkerSchema.safeParse(checker);
   if (data === undefined) throw refuse(`the default export is not a checker:\n${z.prettifyError(error)}`);

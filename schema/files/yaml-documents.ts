@@ -1,5 +1,5 @@
 import {
-  type Document,
+  Document,
   isAlias,
   isCollection,
   isMap,
@@ -14,6 +14,7 @@ import {
 import { type Path, pathText } from "../advice/zod-issues.ts";
 import { InputError, messageOf } from "../errors.ts";
 import { includeFiles } from "./included-files.ts";
+import { applyPatch, createPatch, isInherited, removalsIn } from "./merge-patch.ts";
 import { documentValue, parseYamlFile } from "./parse-yaml.ts";
 import { createLocator, type Locate } from "./source-positions.ts";
 
@@ -40,14 +41,21 @@ function keepLargeKeys(tree: Document): void {
 }
 
 /**
- * Returns a copy of a value whose numbers keep their source text. `texts` is the same value with each number as its
- * source text.
+ * Returns a copy of a value whose numbers and booleans keep their source text. `texts` is the same value with each of
+ * them as its source text.
  */
 function withSources(value: unknown, texts: unknown): unknown {
-  if (typeof value === "number") return Object.assign(new Scalar(value), { source: String(texts) });
+  if (typeof value === "number" || typeof value === "boolean")
+    return Object.assign(new Scalar(value), { source: String(texts) });
   if (typeof value !== "object" || value === null) return value;
   const entries = Object.entries(value).map(([key, inner]) => [key, withSources(inner, Object(texts)[key])] as const);
   return Array.isArray(value) ? entries.map(([, inner]) => inner) : Object.fromEntries(entries);
+}
+
+/** Removes the top-level keys that exist only to define YAML anchors, such as `x-common: &common ...`. */
+export function withoutExtensionKeys(written: unknown): unknown {
+  if (typeof written !== "object" || written === null || Array.isArray(written)) return written;
+  return Object.fromEntries(Object.entries(written).filter(([key]) => !key.startsWith("x-")));
 }
 
 /** The maximum length of a list that `--set` can create, including skipped entries. */
@@ -59,7 +67,7 @@ const options = { merge: true, prettyErrors: false, uniqueKeys: true, customTags
 export class YamlDocument {
   readonly file: string;
   readonly tree: Document;
-  /** True if included files were inlined or relative paths were resolved. */
+  /** True if other files were inlined or merged, or if relative paths were resolved. */
   readonly includes: boolean;
   readonly #locate: Locate;
   readonly #changed: Path[] = [];
@@ -86,6 +94,50 @@ export class YamlDocument {
       },
     });
     return copy.toJS();
+  }
+
+  get isMapping(): boolean {
+    return isMap(this.tree.contents);
+  }
+
+  /** The fields of the document, in which numbers and booleans keep their source text. */
+  get #fields(): unknown {
+    return withoutExtensionKeys(withSources(this.value, this.texts));
+  }
+
+  /**
+   * Returns the document that results from applying this one to the document that it extends.
+   *
+   * @throws InputError if a removal may be a mistake, because its key is blank or is not inherited
+   */
+  extending(base: YamlDocument): YamlDocument {
+    const inherited = base.#fields;
+    const { extends: _, ...own } = Object(this.#fields);
+    const problems = removalsIn(inherited, own).flatMap(({ path, exists }) => {
+      const node = this.tree.getIn(path, true);
+      const place = { at: this.locate(path) ?? this.file, path: pathText(path) };
+      if (isScalar(node) && node.source === "")
+        return {
+          ...place,
+          rule: "it has no value.",
+          fix: "Delete the key to inherit its value, or write null to remove that.",
+        };
+      return exists
+        ? []
+        : {
+            ...place,
+            rule: `null removes a key, but ${base.file} does not have it.`,
+            fix: "Correct the key, or delete it.",
+          };
+    });
+    if (problems.length > 0) throw new InputError(problems);
+    const locate: Locate = (path) => (isInherited(inherited, own, path) ? base : this).locate(path);
+    return new YamlDocument(this.file, new Document(applyPatch(inherited, own), options), locate, true);
+  }
+
+  /** Returns a document that extends `base`, which is stored at `path`, and results in this one. */
+  asExtensionOf(base: YamlDocument, path: string): Document {
+    return new Document({ extends: path, ...Object(createPatch(base.#fields, this.#fields)) }, options);
   }
 
   valueAt(path: Path): unknown {

@@ -4,7 +4,7 @@ import { namespaceOf } from "../../../components/names.ts";
 import { packageOf } from "../../../components/system-package.ts";
 import { messageOf } from "../../../schema/errors.ts";
 import type { Experiment } from "../../../schema/experiment.ts";
-import { importModule } from "../../../schema/load.ts";
+import { importModule } from "../../../schema/files/experiment-sources.ts";
 import { clientParameters } from "../../../schema/placement/endpoint-groups.ts";
 import { memberGroup } from "../../../schema/systems/custom-containers.ts";
 import type { Check } from "../../../toolchain/doctor.ts";

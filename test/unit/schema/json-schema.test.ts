@@ -10,5 +10,7 @@ test("the JSON Schema for editors matches each system's schema after its $refs a
   const systemSchemas = systemNames()
     .map((name) => experimentSchema(name))
     .map((schema) => writtenJsonSchema(schema));
-  expect(JSON.parse(resolved)).toMatchObject(systemSchemas.map(({ $schema: _, ...system }) => system));
+  expect(JSON.parse(resolved).slice(0, systemSchemas.length)).toMatchObject(
+    systemSchemas.map(({ $schema: _, ...system }) => system),
+  );
 });
