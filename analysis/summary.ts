@@ -73,14 +73,14 @@ export async function analyseRun(runFolder: string): Promise<Analysis> {
     (sum, { judgement }) => judgement.amend?.(sum) ?? sum,
     summarySchema.parse(summaryOf(data, whole)),
   );
-  const anew = summarySchema.parse(amended);
+  const recomputed = summarySchema.parse(amended);
   const found = await readSummary(runFolder);
-  const earlier = found !== undefined && isStoredVerdictValid(found, anew) ? found : undefined;
+  const earlier = found !== undefined && isStoredVerdictValid(found, recomputed) ? found : undefined;
   const summary =
-    earlier === undefined || haveSameOutcome(earlier, anew)
-      ? anew
-      : { ...(anew.checkers && { checkers: anew.checkers }), ...earlier };
-  return { data, completeRun: whole, summary, recomputed: anew, isFirst: earlier === undefined };
+    earlier === undefined || haveSameOutcome(earlier, recomputed)
+      ? recomputed
+      : { ...(recomputed.checkers && { checkers: recomputed.checkers }), ...earlier };
+  return { data, completeRun: whole, summary, recomputed, isFirst: earlier === undefined };
 }
 
 async function measureRun(data: RunData): Promise<CompleteRun | null> {
@@ -205,6 +205,7 @@ function disturbanceOf(whole: CompleteRun | null, position: number) {
     ...(clients && {
       clients: { state: clients.state, ms: clients.failoverMs, failed: clients.failed, delayed: clients.delayed },
     }),
+    during_fault: whole?.effects[position] ?? null,
     meanwhile: whole?.effects[position] ?? null,
   };
 }
@@ -250,9 +251,9 @@ function generalWarnings({ experiment, spec }: RunData): Reason[] {
   }
   if (spec?.arrival.kind === "closed") {
     const text =
-      "Arrival is closed: users wait for answers, so a slow network is sent less and its latencies look better than with open arrival.";
+      "The load is a closed loop: users wait for responses, so a slow network receives less load and its latencies look better than at a fixed rate.";
     const fix =
-      "Compare this run only with other closed-arrival runs; set a rate in arrival to measure under a fixed load.";
+      "Compare this run only with other closed-loop runs; set a rate in arrival to measure under a fixed load.";
     add("closed-arrival", text, fix);
   }
   return remarks;

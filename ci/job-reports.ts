@@ -89,9 +89,13 @@ function jobMarkdown(files: readonly FileResult[], limitBytes: number): string {
   return kept.join("");
 }
 
-/** Each file has a test case for its verdict, followed by the suites of its last run. */
+/** Each file has a test case for its verdict, followed by its scenarios or the suites of its last run. */
 function jobJunit(files: readonly FileResult[]): string {
-  const suites = files.flatMap((result) => [verdictSuite(result), ...(result.run ? junitSuites(result.run) : [])]);
+  const suites = files.flatMap((result) => [
+    verdictSuite(result),
+    ...(result.scenarios ? [result.scenarios] : []),
+    ...(result.run ? junitSuites(result.run) : []),
+  ]);
   const seconds = files.reduce((sum, { run }) => sum + (run ? loadSeconds(run) : 0), 0);
   return renderSuites("orrery", suites, seconds);
 }

@@ -1,3 +1,4 @@
+import type { JunitSuite } from "../analysis/report/junit.ts";
 import type { Summary } from "../schema/results/summary.ts";
 
 /** The first of these verdicts that any file has is the verdict of the job. `error` means that there is no result. */
@@ -15,6 +16,8 @@ export interface FileResult {
   readonly repeated: readonly Summary[];
   /** The last run of an experiment. */
   readonly run?: Summary | undefined;
+  /** The rows of a report card. */
+  readonly scenarios?: JunitSuite | undefined;
   /** Reports in Markdown. */
   readonly details: readonly string[];
   /** The exception behind the verdict `error`. */

@@ -1,6 +1,7 @@
 import { join, resolve } from "node:path";
 import { toLoadedRun } from "../analysis/compare/runs.ts";
 import { studyHeadline, studyOutcome } from "../analysis/study/outcome.ts";
+import { reportCardSuite } from "../analysis/study/report-card-formats.ts";
 import { renderStudyMarkdown } from "../analysis/study/reports.ts";
 import { checkExperiment, type ExperimentRunner } from "../ci/job-experiment.ts";
 import { matchFiles, readBaselines } from "../ci/job-inputs.ts";
@@ -114,6 +115,7 @@ async function checkStudy(
     verdict: studyOutcome(record),
     reason: studyHeadline(record),
     repeated: [],
+    scenarios: record.scenarios && reportCardSuite(record),
     details: [renderStudyMarkdown(record)],
   };
 }

@@ -9,8 +9,9 @@ export const commandGroups: Readonly<Record<string, Readonly<Record<string, stri
   },
   "Run experiments:": {
     "run [options] <experiment...>": "deploy, run and judge an experiment (exit code 0 pass, 1 fail, 2 invalid)",
+    "check [options] <experiment>": "run the standard scenarios on an experiment's network, and print a report card",
     "rerun [options] <run>": "repeat a run with the same seed and cluster, and list what differs",
-    "study [options] <file>": "sweep parameters, find the highest passing value, or search for faults (resumable)",
+    "study [options] <file>": "run scenarios, sweep parameters, find the highest passing value, or search for faults",
     "bisect [options] <experiment>": "find the first image that regressed (exit code 0 none, 1 found, 5 inconclusive)",
     "watch [options] [experiment]": "watch a run in progress; Ctrl-C does not stop the run",
     "collect [options] <run>": "collect and judge a run whose command was killed (same exit codes as run)",

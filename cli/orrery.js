@@ -6,7 +6,7 @@ import { constants, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-// Compiling all modules anew would take a third of a short command's CPU time. Programs that Pulumi starts do the same.
+// Recompiling all modules would take a third of a short command's CPU time. Programs that Pulumi starts do the same.
 process.env.NODE_COMPILE_CACHE ??= join(tmpdir(), "orrery-compile-cache");
 
 // npm and npx start a command through a shell, which does not forward their signals. If that shell dies, the command stops.

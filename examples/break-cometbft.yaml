@@ -6,4 +6,4 @@ set:
   network.twins: { of: [0, 1], share: [config/priv_validator_key.json] }
   # The kvstore application has no replay protection: a restarted validator accepts old transactions from a lagging twin.
   objectives: [{ metric: lost_transactions, max: 0 }, { metric: duplicate_transactions, max: 10000 }]
-break: { for: 10m }
+faultSearch: { for: 10m }

@@ -2,4 +2,4 @@
 # shortest experiment that reproduces it.
 schema: orrery/study/v1
 experiment: kv.yaml
-break: { with: [kill, pause, partition, delay], atOnce: 2, for: 15m }
+faultSearch: { with: [kill, pause, partition, delay], maxConcurrent: 2, for: 15m }

@@ -13,4 +13,4 @@ set:
   objectives:
     - {metric: success_ratio, min: 0.99}
     - {metric: transfer.finality.p95, max: 12s} # up to two blocks until inclusion, three on top, and a margin of one
-find: {most: workload.arrival.rate, from: 20/s, to: 80/s, precision: 0.4}
+find: {maximize: workload.arrival.rate, from: 20/s, to: 80/s, precision: 0.4}

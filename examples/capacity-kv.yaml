@@ -11,4 +11,4 @@ set:
   objectives:
     - {metric: achieved_ratio, min: 0.98}
     - {metric: put.latency.p50, max: 100ms}
-find: {most: workload.arrival.rate, from: 100/s, to: 16000/s, precision: 0.4}
+find: {maximize: workload.arrival.rate, from: 100/s, to: 16000/s, precision: 0.4}

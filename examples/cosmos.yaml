@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
 # A Cosmos SDK chain with five candidates for four seats. The load moves stake, so members 3 and 4 take turns.
-# Member 0 is down long enough to be jailed; it is then unjailed and must sign again. See docs/cosmos.md.
+# Member 0 is down long enough to be jailed; it is then unjailed and must sign again. See docs/guides/cosmos.md.
 schema: orrery/v1
 name: cosmos
 network:

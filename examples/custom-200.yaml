@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
 # 200 small members are split into halves, and later a tenth of them is killed. Each member is only a web server, so that two cores
-# can carry them. Use this experiment to check that a cluster is large enough before you try your own program: docs/large-networks.md.
+# can carry them. Use this experiment to check that a cluster is large enough before you try your own program: docs/guides/large-networks.md.
 schema: orrery/v1
 name: custom-200
 seed: 7

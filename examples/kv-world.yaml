@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../schema/experiment.schema.json
 # Five members on five continents, with the latencies between cloud regions. The leader is partitioned from all other members
-# for a while, and later a third of the links lose packets. See docs/network-faults.md.
+# for a while, and later a third of the links lose packets. See docs/reference/network-faults.md.
 schema: orrery/v1
 name: kv-world
 seed: 11

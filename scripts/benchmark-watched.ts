@@ -47,7 +47,7 @@ try {
     (isWatched ? watched : unwatched).push(await run(isWatched ? browser : undefined));
   }
   const sides = [unwatched.join(), watched.join()];
-  const { stdout, stderr } = await orrery(["compare", ...sides, "--leave-out-invalid"]);
+  const { stdout, stderr } = await orrery(["compare", ...sides, "--exclude-invalid"]);
   console.log(stdout || stderr);
 } finally {
   await browser.close();

@@ -5,7 +5,7 @@ import { metricForms } from "../schema/objectives/metrics.ts";
 import { systemNames, systems, withSectionOverrides } from "../schema/systems/index.ts";
 
 /**
- * Generates the pages in docs/fields/, keyed by path: one for the fields common to all experiments, and one for each
+ * Generates the pages in docs/reference/fields/, keyed by path: one for the fields common to all experiments, and one for each
  * system's additional fields.
  */
 export function fieldPages(): ReadonlyMap<string, string> {
@@ -19,11 +19,11 @@ export function fieldPages(): ReadonlyMap<string, string> {
     });
     const isDescribed = system.operations !== systems[name].operations;
     return [
-      `docs/fields/${name}.md`,
+      `docs/reference/fields/${name}.md`,
       `${generatedNotice}
 # Fields: ${title}
 An experiment with \`system: ${name}\` has these fields in addition to [the common fields](README.md);
-[\`examples/${name}.yaml\`](../../examples/${name}.yaml) is an example. Member roles: ${roles.map((role) => `\`${role}\``).join(", ")}.
+[\`examples/${name}.yaml\`](../../../examples/${name}.yaml) is an example. Member roles: ${roles.map((role) => `\`${role}\``).join(", ")}.
 
 ${table(own.filter((row) => !isShared(row)))}
 
@@ -38,7 +38,7 @@ ${metricForms(system).join("\n")}
   });
   return new Map([
     [
-      "docs/fields/README.md",
+      "docs/reference/fields/README.md",
       `${generatedNotice}
 # Fields of every experiment
 ${systemNames()

@@ -13,7 +13,7 @@ registerBuiltInPresets();
 const generated = new Map([
   ["schema/experiment.schema.json", `${JSON.stringify(experimentJsonSchema(), null, 2)}\n`],
   ...fieldPages(),
-  ["docs/results-reference.md", resultsReference()],
+  ["docs/reference/results-reference.md", resultsReference()],
   ["nodes/racecourse/contracts/Racecourse.json", await compileContract("nodes/racecourse/contracts/Racecourse.sol")],
   ["presets/evm/contracts/Storage.json", await compileContract("presets/evm/contracts/Storage.sol")],
   ["presets/evm/contracts/Token.json", await compileContract("presets/evm/contracts/Token.sol")],

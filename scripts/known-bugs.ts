@@ -1,5 +1,5 @@
 /**
- * Reproduces the table in docs/known-bugs.md. It runs the faulty and the fixed variant of each example, and then a
+ * Reproduces the table in docs/findings/known-bugs.md. It runs the faulty and the fixed variant of each example, and then a
  * fault search on the faulty variant. It exits with 1 unless every bug is reproduced. Studies in the results folder are
  * reused, so remove that folder to start from scratch.
  *

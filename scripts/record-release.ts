@@ -43,7 +43,9 @@ async function recordInterface(checkout: string, output: string): Promise<void> 
   for (const name of [...examples, "connectors", "setup"]) // The examples include files from the two folders.
     await cp(join(checkout, "examples", name), join(output, "examples", name), { recursive: true });
   // Older releases have the guide and the reference on one page.
-  const pages = (await readdir(join(checkout, "docs"))).filter((name) => /^results(-reference)?\.md$/.test(name));
+  const pages = (await readdir(join(checkout, "docs"), { recursive: true })).filter((name) =>
+    /^(reference\/)?results(-reference)?\.md$/.test(name),
+  );
   const pageTexts = await Promise.all(pages.map((name) => readFile(join(checkout, "docs", name), "utf8")));
   await writeFile(join(output, "results.md"), pageTexts.join("\n"));
   await writeFile(join(output, "commands.json"), await inspect("commands"));

@@ -34,8 +34,8 @@ try {
     if (start === null || end === null) throw new Error(`${name}: what it is to show is not on the page`);
     const y = Math.max(0, start.y - 24);
     const clip = { x: 0, y, width: 1_100, height: end.y + end.height + 20 - y };
-    await page.screenshot({ path: `docs/${name}.png`, fullPage: true, clip });
-    write(`docs/${name}.png`);
+    await page.screenshot({ path: `docs/images/${name}.png`, fullPage: true, clip });
+    write(`docs/images/${name}.png`);
   };
 
   await page.goto(`${served.url}${served.links.compare}?run=kv/${before}&run=kv/${last}`);

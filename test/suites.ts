@@ -269,7 +269,7 @@ export const suites = {
     level: "all",
     include: e2e("kv-members", "kv-demos", "ui"),
     setup: ["cluster", "browser"],
-    covers: [...system("kv"), "nodes/kv", "cli/kv", "cli/ui", "docs/kv.md"],
+    covers: [...system("kv"), "nodes/kv", "cli/kv", "cli/ui", "docs/reference/kv.md"],
   },
   deployments: {
     level: "all",
@@ -283,6 +283,18 @@ export const suites = {
     include: e2e("driver-failures"),
     setup: ["cluster"],
     covers: ["workloads/core/uncaught-exceptions.ts", "cli/studies/fault-search.ts"],
+  },
+  /** `orrery check` on a network with a known bug, and on its fixed side. */
+  "report-card": {
+    level: "all",
+    include: e2e("report-card"),
+    setup: ["cluster"],
+    covers: [
+      "schema/study/*scenario*",
+      "analysis/study/{report-card,scenario}*",
+      "cli/studies",
+      "cli/commands/check.ts",
+    ],
   },
   /** The `evm` preset on geth: nonces under faults, and a member that serves wrong state. */
   evm: {

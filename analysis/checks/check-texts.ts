@@ -1,7 +1,7 @@
 const driverOverloadFix = "Lower the rate, add workers (workload.workers), or use nodes with more free CPU.";
 
 /**
- * The title of each validity check, and the suggested fixes for its findings. docs/invalid.md explains when each one
+ * The title of each validity check, and the suggested fixes for its findings. docs/reference/invalid.md explains when each one
  * applies.
  */
 export const reasons = {
@@ -78,7 +78,7 @@ export const reasons = {
   },
   "own-metrics": {
     title: "Are the system-specific metrics as expected?",
-    logs: "See the workers' logs for details; `docs/fields/<system>.md` explains `workload.parameters`.",
+    logs: "See the workers' logs for details; `docs/reference/fields/<system>.md` explains `workload.parameters`.",
     define:
       "If you wrote the connector, give the metric the same name there and in `metrics` of the system's definition.",
   },

@@ -1,20 +1,24 @@
-import { yamlText } from "../../schema/advice/format-fix.ts";
+import { yamlList, yamlText } from "../../schema/advice/format-fix.ts";
 import type { ViolationKind } from "../../schema/checkers/definition.ts";
 import { experimentRulesOf } from "../../schema/checkers/experiment-rules.ts";
-import { checkersOf, strictViolationOf, violationKinds } from "../../schema/checkers/registry.ts";
+import { checkersOf, violationKinds } from "../../schema/checkers/registry.ts";
 import type { Experiment } from "../../schema/experiment.ts";
 import { crossFieldProblems } from "../../schema/experiment-problems.ts";
 import { faultTraits, memberFaultKinds } from "../../schema/faults/faults.ts";
 import { parseMetric } from "../../schema/objectives/metrics.ts";
-import type { Objective } from "../../schema/objectives/objectives.ts";
 import type { WrittenFault } from "../../schema/study/fault-choices.ts";
+import {
+  anySuccessRatio,
+  faultIndependentObjectives,
+  holdsDuringFaults,
+  minimalObserve,
+  type WrittenObjective,
+  writtenObjective,
+} from "../../schema/study/fault-objectives.ts";
 import type { FaultSearchRange } from "../../schema/study/load.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { metricSlug } from "./run-findings.ts";
-import { type BaseExperiment, toSecondsString, toYamlList } from "./schedule.ts";
-
-/** An objective in the form in which it is written in an experiment file. */
-type WrittenObjective = Readonly<Record<string, string | number>>;
+import { type BaseExperiment, toSecondsString } from "./schedule.ts";
 
 /** Returns the objective that a violation misses, as a user would write it. */
 function objectiveOf(
@@ -28,15 +32,11 @@ function objectiveOf(
 
 const lateStartKinds = memberFaultKinds.filter((kind) => faultTraits[kind].startsLate);
 
-/** Without this objective, a run in which most requests were sent during a fault would fail. */
-const anySuccessRatio: WrittenObjective = { metric: "success_ratio", min: 0 };
-
 /** The lowest `recover` that an experiment accepts. The search's default comes from a checker, and can be shorter. */
 const shortestRecoverMs = 5_000;
 
 /**
- * Returns the base experiment of a fault search. It keeps only the objectives that must hold despite faults. Objectives
- * on latencies, rates and success ratios are dropped, because a fault slows down any network.
+ * Returns the base experiment of a fault search. It keeps only the objectives that must hold despite faults.
  */
 export function baseExperiment(
   experiment: Experiment,
@@ -57,11 +57,10 @@ export function baseExperiment(
       ...(kinds.length > 0 && { prepareFor: yamlText([...new Set(kinds)]) }),
       "workload.phases.warmup": toSecondsString(Math.min(phases.warmup, 3_000)),
       ...(experiment.actions.length > 0 && { actions: "[]" }),
-      // Logs explain a failure that may not occur again. The other features would only slow down the runs.
-      observe: experiment.observe.logs === true ? "{logs: true}" : "{}",
+      observe: yamlText(minimalObserve(experiment)),
       stopOnViolation: "true",
       ...(recover !== undefined && { recover: `${Math.max(recover, shortestRecoverMs) / 1000}s` }),
-      objectives: toYamlList([...faultIndependentObjectives(experiment).map(writtenObjective), anySuccessRatio]),
+      objectives: yamlList([...faultIndependentObjectives(experiment).map(writtenObjective), anySuccessRatio]),
     },
     ...(load && { load }),
     ...waivers(experiment),
@@ -103,17 +102,6 @@ function smallerNetwork(experiment: Experiment): Pick<BaseExperiment, "smaller">
   return needsAll ? {} : { smaller: { path: `network.${field}`, members: minMembers } };
 }
 
-function faultIndependentObjectives(experiment: Experiment): Objective[] {
-  const isStrict = (metric: string): boolean =>
-    strictViolationOf(metric, checkersOf(systemOf(experiment.network))) !== undefined;
-  return experiment.objectives.filter(
-    ({ kind, metric }) => /count|value/.test(kind) || isStrict(metric) || holdsDuringFaults(metric, experiment),
-  );
-}
-
-const holdsDuringFaults = (metric: string, { network }: Experiment): boolean =>
-  checkersOf(systemOf(network)).some(({ metrics }) => metrics?.[metric]?.holdsDuringFaults);
-
 /** The time by which a halt should exceed its objective, because the search can only estimate when it begins. */
 const quietMarginMs = 4_000;
 
@@ -125,25 +113,12 @@ export function quietMsOf(experiment: Experiment): number | undefined {
   return limits.length === 0 ? undefined : Math.max(...limits) + quietMarginMs;
 }
 
-/** Converts an objective on a count, a value or a duration back to its written form. */
-function writtenObjective({ metric, kind, min, max, ...source }: Objective): WrittenObjective {
-  const { promql, log, during } = source as Readonly<Record<string, string | undefined>>;
-  const judged =
-    promql !== undefined ? { promql, ...(during && { during }) } : log !== undefined ? { log } : { metric };
-  const written = (bound: number) => (kind === "duration" ? `${bound}ms` : bound);
-  return {
-    ...judged,
-    ...(min !== undefined && { min: written(min) }),
-    ...(max !== undefined && { max: written(max) }),
-  };
-}
-
 /** Returns the objectives of the experiment that reproduces a finding: the one that it misses, if the finding has a metric. */
 export function reproducerObjectives(what: string, experiment: Experiment): string {
   const kinds = violationKinds(checkersOf(systemOf(experiment.network)));
   const kind = what === "crash" ? { metric: "restarts", max: 0 } : kinds.get(what);
   const name = metricSlug(kind?.metric ?? what);
   const own = faultIndependentObjectives(experiment).filter(({ metric }) => metricSlug(metric) === name);
-  if (own.length > 0 || kind?.metric === undefined) return toYamlList(own.map(writtenObjective));
-  return toYamlList([objectiveOf({ ...kind, metric: kind.metric }, experiment)]);
+  if (own.length > 0 || kind?.metric === undefined) return yamlList(own.map(writtenObjective));
+  return yamlList([objectiveOf({ ...kind, metric: kind.metric }, experiment)]);
 }

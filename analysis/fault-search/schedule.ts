@@ -1,4 +1,4 @@
-import { yamlText } from "../../schema/advice/format-fix.ts";
+import { yamlList, yamlText } from "../../schema/advice/format-fix.ts";
 import type { PlannedFaultEvent } from "../../schema/faults/sequences.ts";
 import type { FaultChoice, WrittenFault } from "../../schema/study/fault-choices.ts";
 import { type Settings, settingsText } from "../../schema/study/record.ts";
@@ -141,13 +141,10 @@ export function variantSettings(variant: Variant, base: BaseExperiment): Setting
   };
 }
 
-export const toYamlList = (items: readonly object[]): string =>
-  items.length === 0 ? "[]" : items.map((item) => `- ${yamlText(item)}\n`).join("");
-
 function upgradeSettings({ upgrade: variation, alone }: Variant, { upgrade }: BaseExperiment): Settings {
   if (variation === undefined || upgrade === undefined) return {};
-  if (alone === undefined) return { actions: toYamlList(variedActions(upgrade, variation)) };
-  const actions = toYamlList(upgrade.actions.filter((action) => action.upgrade === undefined));
+  if (alone === undefined) return { actions: yamlList(variedActions(upgrade, variation)) };
+  const actions = yamlList(upgrade.actions.filter((action) => action.upgrade === undefined));
   return { actions, ...(alone === "new" && newVersionSettings(upgrade)) };
 }
 
@@ -173,7 +170,7 @@ export function scheduleSettings(schedule: FaultSchedule, base: BaseExperiment):
     // The load comes first, so that a drawn arrival replaces it.
     ...(load === 1 || path === "" ? {} : { [path]: `${Math.max(1, Math.round(amount * load))}${unit}` }),
     ...variantSettings(schedule, base),
-    faults: toYamlList(writtenFaults(schedule, base)),
+    faults: yamlList(writtenFaults(schedule, base)),
     ...(base.waive && { waive: yamlText(base.waive(faults.map(({ choice }) => choice.fault))) }),
     "workload.phases.measure": `${Math.ceil(measureMs / 1000)}s`,
   };

@@ -1,9 +1,7 @@
 import type { Objective } from "../../schema/objectives/objectives.ts";
+import { minSuccessRatio } from "../../schema/objectives/sample-requirements.ts";
 import type { ObjectiveResult } from "../../schema/results/summary.ts";
 import { formatRatio } from "../report/format.ts";
-
-/** The success ratio that each operation needs for a run to pass, unless an objective allows a lower one. */
-export const minSuccessRatio = 0.5;
 
 /**
  * Returns the operations that mostly failed without an objective that allows it. Such an objective is on the success

@@ -46,12 +46,15 @@ export function faultText(
 export const heightText = ({ height }: Pick<FaultEvidence, "height">): string =>
   height?.seen == null ? "" : ` at height ${height.seen}`;
 
+export type ObservedLeaders = Pick<FaultEvidence, "leaderBefore" | "leaderAfter">;
+
 /** Returns true if a leader was observed before the fault and a different one after it. */
-export const hasNewLeader = ({
-  leaderBefore,
-  leaderAfter,
-}: Pick<FaultEvidence, "leaderBefore" | "leaderAfter">): boolean =>
+export const hasNewLeader = ({ leaderBefore, leaderAfter }: ObservedLeaders): boolean =>
   leaderBefore !== null && leaderAfter !== null && leaderAfter !== leaderBefore;
+
+/** Names the metric `failover` in reports. Without a leader, nothing fails over. */
+export const disruptionTerm = (faults: readonly ObservedLeaders[]): string =>
+  faults.some(({ leaderBefore, leaderAfter }) => (leaderBefore ?? leaderAfter) !== null) ? "failover" : "disruption";
 
 /** Describes the shape of a link that is not cut. */
 function shapeText(shape: LinkShape): string {

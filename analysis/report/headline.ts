@@ -1,5 +1,6 @@
 import { allCheckers } from "../../schema/checkers/registry.ts";
 import type { Summary, Verdict } from "../../schema/results/summary.ts";
+import { disruptionTerm, type ObservedLeaders } from "./fault-text.ts";
 import { formatMetric, formatMs, formatRate, formatRatio } from "./format.ts";
 
 /** The label of each verdict, with a symbol for readers who cannot distinguish its color. */
@@ -28,7 +29,12 @@ export const formatKeyFigure = ({ value, format }: KeyFigure): string =>
 
 /** Returns the five or six most important numbers of a run. Empty if the results are damaged. */
 export function keyFigures(
-  { metrics, operations, properties = [] }: Pick<Summary, "metrics" | "operations" | "properties">,
+  {
+    metrics,
+    operations,
+    properties = [],
+    faults,
+  }: Pick<Summary, "metrics" | "operations" | "properties"> & { readonly faults: readonly ObservedLeaders[] },
   maxOperations = 2,
 ): KeyFigure[] {
   const all = Object.entries(operations);
@@ -48,7 +54,7 @@ export function keyFigures(
     // The metric is 0 if no write was disturbed, which is not a measured time.
     failover !== undefined &&
       failover > 0 && {
-        name: "longest failover",
+        name: `longest ${disruptionTerm(faults)}`,
         value: failover,
         format: formatMs,
       },

@@ -1,4 +1,4 @@
-import type { Summary, TextTable } from "../../schema/results/summary.ts";
+import type { CheckerResult, Summary, TextTable } from "../../schema/results/summary.ts";
 import { failureAdvice, orderedReasons } from "./advice.ts";
 import { blindSpotsText, conclusion } from "./conclusion.ts";
 import { describeFaults } from "./fault-narrative.ts";
@@ -9,6 +9,7 @@ import {
   checkerText,
   faultsTable,
   operationsTable,
+  orderedCheckers,
   otherProofs,
   requirementsTable,
   type SummaryTable,
@@ -22,6 +23,12 @@ const verdictEmojis: Readonly<Record<Summary["verdict"], string>> = { pass: "✅
  * cell.
  */
 export function renderMarkdown(summary: Summary): string {
+  const { first, others } = orderedCheckers(summary);
+  const checkerSections = (checker: CheckerResult) => [
+    escapeMarkdown(checkerText(checker, summary)),
+    ...otherProofs(checker, summary).map(proofTable),
+    ...checker.tables.map(summaryTable),
+  ];
   const sections = [
     `## ${verdictEmojis[summary.verdict]} ${verdictLabels[summary.verdict].word}: ${escapeMarkdown(summary.experiment)}`,
     escapeMarkdown(upperFirst(conclusion(summary))),
@@ -32,16 +39,13 @@ export function renderMarkdown(summary: Summary): string {
     keyFigures(summary)
       .map((one) => `**${escapeMarkdown(formatKeyFigure(one))}** ${escapeMarkdown(one.name)}`)
       .join(" · "),
+    ...first.flatMap(checkerSections),
     summaryTable(operationsTable(summary)),
     describeFaults(summary)
       .map((story) => `- ${escapeMarkdown(story)}`)
       .join("\n"),
     summaryTable(faultsTable(summary)),
-    ...(summary.checkers ?? []).flatMap((checker) => [
-      escapeMarkdown(checkerText(checker, summary)),
-      ...otherProofs(checker, summary).map(proofTable),
-      ...checker.tables.map(summaryTable),
-    ]),
+    ...others.flatMap(checkerSections),
     checksSection(summary),
     `<sub>${escapeMarkdown(runOriginText(summary))}</sub>`,
   ];
@@ -90,7 +94,7 @@ export function markdownTable(heads: readonly string[], rows: readonly (readonly
 
 const statusEmojis = { good: "✅", bad: "❌", doubt: "⚠️", open: "–" } as const;
 
-const summaryTable = ({ heads, rows }: SummaryTable): string =>
+export const summaryTable = ({ heads, rows }: SummaryTable): string =>
   rows.length === 0
     ? ""
     : markdownTable(

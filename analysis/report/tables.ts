@@ -1,7 +1,8 @@
+import { allCheckers } from "../../schema/checkers/registry.ts";
 import { hasAffectedLinks } from "../../schema/links/link-set.ts";
 import type { CheckerResult, Summary, TextTable } from "../../schema/results/summary.ts";
 import { endOfFault } from "../../schema/run/spec.ts";
-import { faultText, faultVerificationOf, hasNewLeader, heightText } from "./fault-text.ts";
+import { disruptionTerm, faultText, faultVerificationOf, hasNewLeader, heightText } from "./fault-text.ts";
 import {
   affectedMembersText,
   disturbedWritesText,
@@ -56,7 +57,7 @@ export function faultsTable({ faults }: Summary): SummaryTable {
     heads: [
       "fault",
       "evidence",
-      "failover:",
+      `${disruptionTerm(faults)}:`,
       "longest gap:",
       ...ifLeaderChanged("new leader:"),
       "ended:",
@@ -80,6 +81,12 @@ export function faultsTable({ faults }: Summary): SummaryTable {
       ];
     }),
   };
+}
+
+/** Splits the results of the checkers into those that reports show before the operations, and the others. */
+export function orderedCheckers({ checkers = [] }: Summary): { first: CheckerResult[]; others: CheckerResult[] } {
+  const first = checkers.filter(({ name }) => allCheckers().some((one) => one.name === name && one.isShownFirst));
+  return { first, others: checkers.filter((result) => !first.includes(result)) };
 }
 
 /** Returns the proofs of a checker's violations, except the proof that is shown with the verdict. */

@@ -1,13 +1,21 @@
 import { stripVTControlCharacters, styleText } from "node:util";
-import type { Reason, Summary, TextTable, Verdict } from "../../schema/results/summary.ts";
+import type { CheckerResult, Reason, Summary, TextTable, Verdict } from "../../schema/results/summary.ts";
 import { failureAdvice, orderedReasons } from "./advice.ts";
 import { blindSpotsText, conclusion } from "./conclusion.ts";
 import { failureRows } from "./failures.ts";
 import { describeFaults } from "./fault-narrative.ts";
-import { plural } from "./format.ts";
+import { disruptionTerm } from "./fault-text.ts";
+import { plural, upperFirst } from "./format.ts";
 import { statusSymbols } from "./html/markup.ts";
 import { firstViolation, type Requirement, requirementsOf } from "./requirements.ts";
-import { checkerText, faultsTable, operationsTable, otherProofs, type SummaryTable } from "./tables.ts";
+import {
+  checkerText,
+  faultsTable,
+  operationsTable,
+  orderedCheckers,
+  otherProofs,
+  type SummaryTable,
+} from "./tables.ts";
 
 /** The options for terminal output. */
 export interface TerminalRenderOptions {
@@ -28,8 +36,8 @@ const maxExamples = 3;
 /** The maximum number of rows in the proof that follows the verdict. */
 const maxEvidenceRows = 8;
 
-const faultLegend =
-  "Failover and times with + count from the start of the fault, recovery from its end. Late writes were much slower than before the fault.";
+const faultLegend = ({ faults }: Summary): string =>
+  `${upperFirst(disruptionTerm(faults))} and times with + count from the start of the fault, recovery from its end. Late writes were much slower than before the fault.`;
 
 const verdictStyle: Readonly<Record<Verdict, Style>> = { pass: "green", fail: "red", invalid: "yellow" };
 
@@ -38,27 +46,29 @@ const verdictStyle: Readonly<Record<Verdict, Style>> = { pass: "green", fail: "r
  * first evidence are on the screen when the command ends.
  */
 export function renderSummary(summary: Summary, options: TerminalRenderOptions): string {
-  // The caller decides whether to use color, so that the environment cannot change the output of golden tests.
-  const paint: Paint = (style, text) => (options.color ? styleText(style, text, { validateStream: false }) : text);
+  const paint = painter(options);
   const wrap = (text: string, indent: number): string => wrapText(sanitizeForTerminal(text), options.width, indent);
   const [mainReason, ...otherReasons] = orderedReasons(summary);
+  const { first, others } = orderedCheckers(summary);
+  const checkerSections = (checker: CheckerResult) => [
+    wrap(checkerText(checker, summary), 0),
+    ...otherProofs(checker, summary).map((proof) => proofTable(proof, maxExamples, paint)),
+    ...checker.tables.map((one) => summaryTable(one, paint)),
+  ];
   const details = [
     heading(summary, paint),
+    ...first.flatMap(checkerSections),
     operationsSection(summary, paint, options.width),
     failuresSection(summary, paint, wrap),
     faultsSection(summary, paint, wrap),
-    ...(summary.checkers ?? []).flatMap((checker) => [
-      wrap(checkerText(checker, summary), 0),
-      ...otherProofs(checker, summary).map((proof) => proofTable(proof, maxExamples, paint)),
-      ...checker.tables.map((one) => summaryTable(one, paint)),
-    ]),
+    ...others.flatMap(checkerSections),
     reasonList("Warnings", summary.warnings, paint, wrap),
     reasonList("Other reasons why the run is invalid", otherReasons, paint, wrap),
   ];
   const proof = firstViolation(summary)?.violation.proof;
   const verdict = [
     verdictSentence(summary, options.width, paint),
-    requirementRows(requirementsOf(summary), options.width, paint),
+    requirementRows(requirementsOf(summary), options),
     proof === undefined ? "" : proofTable(proof, maxEvidenceRows, paint),
     reasonList("Why the run is invalid", mainReason === undefined ? [] : [mainReason], paint, wrap),
     wrap(blindSpotsText(summary), 0),
@@ -66,6 +76,12 @@ export function renderSummary(summary: Summary, options: TerminalRenderOptions):
   ];
   return `${[...details, ...verdict].filter((section) => section !== "").join("\n\n")}\n`;
 }
+
+/** The caller decides whether to use color, so that the environment cannot change the output of golden tests. */
+const painter =
+  ({ color }: TerminalRenderOptions): Paint =>
+  (style, text) =>
+    color ? styleText(style, text, { validateStream: false }) : text;
 
 const lines = (...parts: readonly string[]): string => parts.filter((part) => part !== "").join("\n");
 
@@ -97,10 +113,11 @@ function verdictSentence(summary: Summary, width: number, paint: Paint): string 
 }
 
 /** Lays out the result, the name and the evidence in columns. The last two wrap, and the name gets at most half of their space. */
-function requirementRows(requirements: readonly Requirement[], width: number, paint: Paint): string {
+export function requirementRows(requirements: readonly Requirement[], options: TerminalRenderOptions): string {
+  const paint = painter(options);
   const labelOf = ({ result }: Requirement): string => `${statusSymbols[result.state]} ${result.text}`;
   const labelWidth = Math.max(...requirements.map((one) => labelOf(one).length));
-  const textWidth = width - labelWidth - 2 * columnGap.length;
+  const textWidth = options.width - labelWidth - 2 * columnGap.length;
   const nameWidth = Math.min(Math.max(...requirements.map(({ name }) => name.length)), Math.floor(textWidth / 2));
   const rows = requirements.flatMap((one) => {
     const label = paint(resultStyles[one.result.state], labelOf(one).padEnd(labelWidth));
@@ -145,7 +162,7 @@ function faultsSection(summary: Summary, paint: Paint, wrap: Wrap): string {
   return lines(
     ...describeFaults(summary).map((story) => wrap(story, 2)),
     summaryTable(faultsTable(summary), paint),
-    paint("dim", wrap(faultLegend, 0)),
+    paint("dim", wrap(faultLegend(summary), 0)),
   );
 }
 

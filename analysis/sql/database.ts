@@ -311,5 +311,5 @@ const badQuery = (why: string): InputError =>
   fileInputError(
     "query",
     why,
-    `Tables are ${Object.keys(sqlTables()).join(", ")}; \`DESCRIBE events\` names columns, docs/results-reference.md explains them.`,
+    `Tables are ${Object.keys(sqlTables()).join(", ")}; \`DESCRIBE events\` names columns, docs/reference/results-reference.md explains them.`,
   );

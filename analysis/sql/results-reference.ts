@@ -20,7 +20,7 @@ const namedTable = (heads: readonly string[], rows: readonly (readonly string[])
     rows.map(([name = "", ...rest]) => [`\`${name}\``, ...rest].map((cell) => cell.replaceAll("|", "\\|"))),
   );
 
-/** Returns the content of docs/results-reference.md. */
+/** Returns the content of docs/reference/results-reference.md. */
 export function resultsReference(): string {
   const blocks = [
     "<!-- generated from schema/, checkers/ and analysis/sql/ by npm run generate -->\n# Results reference",

@@ -13,7 +13,10 @@ import {
 import { type SearchRange, searchRange } from "../../schema/study/search-range.ts";
 import { faultSearchHeadline, renderFaultSearch } from "../fault-search/text.ts";
 import { formatRatio, plural } from "../report/format.ts";
+import type { TerminalRenderOptions } from "../report/terminal.ts";
 import { type LimitSearchResult, limitConfidence, search, trialsOf } from "./limit-search.ts";
+import { reportCardHeadline, reportCardOutcome } from "./report-card.ts";
+import { reportCardText } from "./report-card-formats.ts";
 
 /**
  * The verdict of a study. `inconclusive` means that a limit search ended without a result, or that runs are missing.
@@ -79,6 +82,7 @@ export function limitCauseText({ state, broke, invalid }: StudyLimit): string {
 /** Returns the verdict of a study, based on its runs or its searches. */
 export function studyOutcome(record: StudyRecord): StudyOutcome {
   if (record.found !== undefined) return searchOutcome(record);
+  if (record.scenarios !== undefined) return reportCardOutcome(record);
   const groups = groupsOf(record);
   if (groups.some(({ runs }) => runs.length > 0 && runs.every(({ verdict }) => verdict === "invalid")))
     return "invalid";
@@ -99,6 +103,7 @@ function searchOutcome({ found = [], runs }: StudyRecord): StudyOutcome {
 /** Summarizes the result of a study in one sentence. */
 export function studyHeadline(record: StudyRecord): string {
   if (record.found !== undefined) return faultSearchHeadline(record);
+  if (record.scenarios !== undefined) return reportCardHeadline(record);
   const groups = groupsOf(record);
   const count = (wanted: StudyRun["verdict"]): number => record.runs.filter(({ verdict }) => verdict === wanted).length;
   const invalid = count("invalid") === 0 ? "" : `, ${count("invalid")} invalid`;
@@ -135,8 +140,9 @@ function twinSentences({ runs }: StudyRecord): string[] {
 export const limitConfidenceText = `A range contains the true limit in ${formatRatio(limitConfidence)} of searches; at the limit, half of all runs meet their objectives.`;
 
 /** Renders a study for a terminal, with one line per combination. */
-export function studyText(record: StudyRecord): string {
+export function studyText(record: StudyRecord, format: TerminalRenderOptions = { color: false, width: 100 }): string {
   if (record.found !== undefined) return renderFaultSearch(record);
+  if (record.scenarios !== undefined) return reportCardText(record, format);
   const lines = groupsOf(record).map(({ settings, runs, limit }) => {
     const signs = runs.map(({ verdict }) => verdict);
     const found =

@@ -6,20 +6,26 @@ import { parseAxisValues } from "../../schema/study/search-range.ts";
 import { faultCoverageOf, ruledOutText } from "../fault-search/coverage.ts";
 import { findingTitle, formatReproductionRate } from "../fault-search/text.ts";
 import { csvRow } from "../report/csv.ts";
-import { escapeMarkdown, markdownTable } from "../report/markdown.ts";
+import { renderSuites } from "../report/junit.ts";
+import { escapeMarkdown, markdownTable, summaryTable } from "../report/markdown.ts";
 import { readSummary } from "../stored-summary.ts";
 import { writeAtomically } from "../write-atomically.ts";
 import { pathToRuns, studyTableFile } from "./folders.ts";
 import { groupTable } from "./groups.ts";
 import { formatVerdictCounts, studyHeadline, studyOutcome } from "./outcome.ts";
 import { renderStudy } from "./page.ts";
+import { reportCardMarkdown, reportCardSuite } from "./report-card-formats.ts";
 import { varyingMetrics } from "./shown-metrics.ts";
 
-/** Writes `study.html`, `study.md`, `runs.csv` and `runs.parquet` into a study's folder, replacing existing files. */
+/** Writes `study.html`, `study.md`, `runs.csv` and `runs.parquet` into a study's folder, and `junit.xml` for a report card. */
 export async function writeStudyReports(folder: string, record: StudyRecord): Promise<void> {
   const columns = columnsOf(record);
   await writeAtomically(join(folder, "study.html"), renderStudy(record, await summariesOf(folder, record)));
   await writeAtomically(join(folder, "study.md"), renderStudyMarkdown(record));
+  if (record.scenarios !== undefined) {
+    const suite = reportCardSuite(record);
+    await writeAtomically(join(folder, "junit.xml"), renderSuites(`orrery ${suite.name}`, [suite], suite.seconds));
+  }
   await writeAtomically(join(folder, "runs.csv"), csvOf(columns));
   await parquetWriteFile({
     filename: join(folder, studyTableFile),
@@ -47,21 +53,15 @@ const signs = { pass: "✅", fail: "❌", invalid: "⚠️", inconclusive: "⚠�
 /** Renders a study as GitHub-flavored Markdown for a pull request, with one row per combination. */
 export function renderStudyMarkdown(record: StudyRecord): string {
   const title = `## ${signs[studyOutcome(record)]} ${escapeMarkdown(record.study)}`;
-  if (record.found !== undefined)
-    return `${[title, escapeMarkdown(studyHeadline(record)), searchTable(record)].join("\n\n")}\n`;
+  const table = record.found ? searchTable : record.scenarios ? reportCardMarkdown : combinationsTable;
+  return `${[title, escapeMarkdown(studyHeadline(record)), table(record)].join("\n\n")}\n`;
+}
+
+function combinationsTable(record: StudyRecord): string {
   const { caption, heads, rows } = groupTable(record, varyingMetrics(record).key, (runs) =>
     formatVerdictCounts(runs.map(({ verdict }) => verdict)),
   );
-  const sections = [
-    title,
-    escapeMarkdown(studyHeadline(record)),
-    markdownTable(
-      heads.map(escapeMarkdown),
-      rows.map((row) => row.map(escapeMarkdown)),
-    ),
-    `${caption}.`,
-  ];
-  return `${sections.join("\n\n")}\n`;
+  return `${summaryTable({ caption, heads, rows })}\n\n${caption}.`;
 }
 
 /** Renders a table of the findings of a fault search. If there are none, lists the faults that were tried. */

@@ -5,7 +5,7 @@ import type { FinalBlocks } from "./final-blocks.ts";
 import { type ChainFindings, type ChainRun, formatRunTime } from "./run.ts";
 import { faultReleaseTimes, never } from "./settle-period.ts";
 
-/** A gap is reported above this multiple of the usual interval. With finality by depth, long gaps occur by chance. */
+/** A gap is reported as a halt above this multiple of the usual interval. With finality by depth, long gaps occur by chance. */
 const unusualGapFactors = { usual: 3, byDepth: 5 };
 
 /** Returns the median without the longest interval, which may be a halt, or infinity if no other interval exists. */
@@ -19,7 +19,7 @@ function usualInterval(intervalsMs: readonly number[]): number {
  * counted in full.
  *
  * @param haltedUntilMs The end of the last gap, if the chain should have finalized another block but did not
- * @returns a clause that describes an unusually long gap. Operation metrics do not reveal such a gap if a mempool
+ * @returns a clause that describes the longest gap. Operation metrics do not reveal a halt if a mempool
  * acknowledges the operations.
  */
 export function measureBlockTimes(
@@ -29,7 +29,7 @@ export function measureBlockTimes(
   { metrics }: ChainFindings,
 ): string[] {
   const { heads, finals, terms, measureFromMs: fromMs } = run;
-  const toMs = fromMs + run.spec.phases.measureMs;
+  const toMs = Math.min(fromMs + run.spec.phases.measureMs, run.all.endMs); // A violation can end the run early.
   const times = finals.steps.map(({ atMs }) => atMs).filter((atMs) => atMs > fromMs);
   const within = [fromMs, ...times.filter((atMs) => atMs < toMs)];
   const nextMs = times.find((atMs) => atMs >= toMs) ?? Math.max(toMs, haltedUntilMs ?? 0);
@@ -49,7 +49,9 @@ export function measureBlockTimes(
   // If blocks become final in epochs, a halt can fill the measure phase, so the intervals around the phase count too.
   const usualMs = Math.min(usualInterval(gaps), usualInterval(finals.intervalsMs));
   const factor = run.settings.depth > 0 ? unusualGapFactors.byDepth : unusualGapFactors.usual;
-  return longestMs > Math.max(5_000, factor * usualMs) ? [`${terms.noProgress} for ${formatTenths(longestMs)}`] : [];
+  return longestMs > Math.max(5_000, factor * usualMs)
+    ? [`${terms.noProgress} for ${formatTenths(longestMs)}`]
+    : [`${terms.progress} at least every ${formatTenths(longestMs)}`];
 }
 
 /**

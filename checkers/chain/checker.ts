@@ -16,6 +16,7 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
   name: "chain",
   title: "Chain",
   check: { name: "chain", title: "Were enough blocks and transactions read to judge the chain?" },
+  isShownFirst: true,
   appliesTo: ({ hasBlocks }) => hasBlocks === true,
   properties: Object.fromEntries(Object.entries(propertyTitles(chainTerms)).map(([name, title]) => [name, { title }])),
   metrics: {
@@ -30,7 +31,12 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
     lost_entries: countMetric("acknowledged entries that are not in a replicated log after the load"),
     reorgs: { kind: "count", text: "largest number of times that one member replaced its latest blocks" },
     reorg_depth: { kind: "count", text: "largest number of blocks that a member replaced at once" },
-    finality_gap: { kind: "duration", text: "longest time without a new final block at any member", floor: 500 },
+    finality_gap: {
+      kind: "duration",
+      text: "longest time without a new final block at any member",
+      floor: 500,
+      keyFigure: { name: "longest halt or block interval" },
+    },
     quorum_gap: {
       kind: "duration",
       text: "longest time without a new final block during which one quorum had no fault",
@@ -124,6 +130,7 @@ export const chain: BuiltInChecker<ChainObservations | null> = {
   tables: chainTables,
   stall: {
     waitMs: ({ network }, system) => system.finality?.(network).settle ?? defaultSettleMs,
+    metric: "finality_gap",
   },
   waivedInSearch: ({ validators }, faults) =>
     validators?.twins.length && faults.every(({ links }) => links !== "twins") ? ["twins"] : [],

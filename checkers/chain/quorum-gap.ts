@@ -24,10 +24,10 @@ interface Disruption {
 export function longestQuorumGapMs(
   run: ChainRun,
   weightsAt: (atMs: number) => readonly number[],
-  rule = run.settings.isLog ? "over 1/2" : "over 2/3",
+  rule = "over 2/3",
 ): number | undefined {
   const disruptions = run.faults.flatMap(disruptionsOf);
-  const endMs = run.measureFromMs + run.spec.phases.measureMs;
+  const endMs = Math.min(run.measureFromMs + run.spec.phases.measureMs, run.all.endMs);
   const blocks = run.finals.steps.map(({ atMs }) => atMs).filter((atMs) => atMs > run.measureFromMs && atMs < endMs);
   const during = (fromMs: number, toMs: number) => disruptions.filter((one) => one.fromMs < toMs && one.toMs > fromMs);
   let longestMs = 0;

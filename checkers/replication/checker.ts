@@ -1,5 +1,6 @@
 import { resizeActions } from "../../schema/actions/actions.ts";
 import { collectFindings } from "../../schema/advice/fixes.ts";
+import type { FaultTraits } from "../../schema/faults/definition.ts";
 import { faultTraits } from "../../schema/faults/faults.ts";
 import { anyPercentile, splitMetric } from "../../schema/objectives/metric-names.ts";
 import type { BuiltInChecker } from "../checker.ts";
@@ -90,6 +91,12 @@ export const replication: BuiltInChecker<TrackedWrites | null> = {
         rule: `members of a ${system.title} do not report the writes they receive, so replication cannot be observed.`,
       },
     );
+  },
+  scenarioSettings: ({ observe: { replication: settings } }, kind, measureMs) => {
+    const { shiftsClocks, erases, startsLate }: Partial<FaultTraits> = kind === undefined ? {} : faultTraits[kind];
+    // A member with an empty disk can restore a snapshot, whose writes never appear in its feed.
+    if (settings === undefined || shiftsClocks || erases === "volumes" || startsLate) return null;
+    return { [settingPath]: `{deadline: ${Math.ceil((settings.deadline + measureMs) / 1000)}s}` };
   },
   plan: ({ observe: { replication: settings } }) =>
     settings && { spec: { replication: { deadlineMs: settings.deadline } }, afterLoadMs: settings.deadline },

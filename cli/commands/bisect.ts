@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
+import { Option } from "commander";
 import { type BisectResult, type BisectStep, bisect } from "../../analysis/compare/bisect.ts";
 import { parseThreshold } from "../../analysis/compare/metric-thresholds.ts";
 import { readRunRecord } from "../../analysis/compare/runs.ts";
@@ -19,7 +20,8 @@ interface BisectCommandOptions extends ResultsOptions {
   readonly bad: string;
   readonly candidates?: string;
   readonly runs: number;
-  readonly mostRuns: number;
+  readonly maxRuns: number;
+  readonly mostRuns?: number;
   readonly metric?: readonly string[];
   readonly threshold?: readonly string[];
   readonly destroy?: boolean;
@@ -43,7 +45,8 @@ export const command = targetCommand()
   .requiredOption("--bad <image>", "later version that may have regressed")
   .option("--candidates <list>", "versions in between, oldest first: comma-separated, or a file with one per line")
   .option("--runs <count>", "initial number of runs per version", parsePositiveInteger, 6)
-  .option("--most-runs <count>", "maximum number of runs per version", parsePositiveInteger, 20)
+  .option("--max-runs <count>", "maximum number of runs per version", parsePositiveInteger, 20)
+  .addOption(new Option("--most-runs <count>", "former name of --max-runs").argParser(parsePositiveInteger).hideHelp())
   .option("--metric <name>", "compare only these metrics; fewer metrics need fewer runs", parseListOption)
   .option(
     "--threshold <metric=change>",
@@ -61,7 +64,7 @@ export const command = targetCommand()
     try {
       const result = await bisect(versions, (version, count) => runVersion(loaded, version, count, stack, session), {
         runs: options.runs,
-        maxRuns: Math.max(options.runs, options.mostRuns),
+        maxRuns: Math.max(options.runs, options.mostRuns ?? options.maxRuns),
         thresholds,
         ...(options.metric === undefined ? {} : { metrics: options.metric }),
         onStep: (step) => session.console.info(stepText(step)),
@@ -160,10 +163,10 @@ function resultText({ outcome, among }: BisectResult, { good, bad }: BisectComma
     case "found":
       return `${among[0]} is the first bad version`;
     case "narrowed":
-      return `the first bad version is one of ${among.join(", ")}; they could not be distinguished from ${good} with these runs: raise --most-runs, or compare fewer metrics with --metric`;
+      return `the first bad version is one of ${among.join(", ")}; they could not be distinguished from ${good} with these runs: raise --max-runs, or compare fewer metrics with --metric`;
     case "none":
       return `${bad} is no worse than ${good}: no regression found`;
     case "inconclusive":
-      return `${bad} could not be distinguished from ${good} with these runs: raise --most-runs, or compare fewer metrics with --metric`;
+      return `${bad} could not be distinguished from ${good} with these runs: raise --max-runs, or compare fewer metrics with --metric`;
   }
 }

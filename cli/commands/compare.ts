@@ -1,6 +1,6 @@
 import { writeFile } from "node:fs/promises";
 import { join, relative, resolve } from "node:path";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { type CompareNamedOptions, compareNamed } from "../../analysis/compare/comparison-input.ts";
 import { renderComparison, renderComparisonMarkdown } from "../../analysis/compare/render-comparison.ts";
 import { compareStudies } from "../../analysis/study/compare.ts";
@@ -22,7 +22,7 @@ import { openSession, type ResultsOptions } from "../terminal/session.ts";
 interface CompareCommandOptions extends ResultsOptions, ComparisonOptions {
   readonly baselines: string;
   readonly baseline?: readonly string[];
-  readonly leaveOutInvalid?: boolean;
+  readonly excludeInvalid?: boolean;
   readonly markdown?: string;
   readonly output?: string;
 }
@@ -41,7 +41,10 @@ export const command = new Command()
   .option(...thresholdOption)
   .option(...metricOption)
   .option(...allowOption)
-  .option("--leave-out-invalid", "skip invalid runs")
+  .option("--exclude-invalid", "skip invalid runs")
+  .addOption(
+    new Option("--leave-out-invalid", "former name of --exclude-invalid").implies({ excludeInvalid: true }).hideHelp(),
+  )
   .option("--markdown <file>", "also write the comparison as Markdown")
   .option("--output <file>", "path of comparison.json (default: in the candidate's latest run folder)")
   .option("-o, --results <folder>", "results folder", "results")
@@ -105,5 +108,5 @@ function splitBaselineAndCandidate(
 
 const settingsOf = (options: CompareCommandOptions): CompareNamedOptions => ({
   ...comparisonSettings(options),
-  leaveOutInvalid: options.leaveOutInvalid === true,
+  leaveOutInvalid: options.excludeInvalid === true,
 });

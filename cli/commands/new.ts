@@ -68,7 +68,10 @@ export const command = new Command()
       for (const problem of await runnerProblems(project)) console.warn(problem);
     }
     const install = isNew ? "npm install && " : "";
-    console.result(`written: ${written.join(", ")}\nrun it: ${install}npx orrery run ${experiment}`, written);
+    console.result(
+      `written: ${written.join(", ")}\nrun it: ${install}npx orrery run ${experiment} --destroy\nthen get a report card: npx orrery check ${experiment}`,
+      written,
+    );
   });
 
 const isExperimentFile = (file: string): boolean =>

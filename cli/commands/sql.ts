@@ -26,7 +26,7 @@ Predefined queries: ${Object.entries(namedQueries)
   .join("")}
 
 Example: orrery sql kv "SELECT operation, quantile_disc(latency_us, 0.99) FROM events GROUP BY ALL"
-What each column means: docs/results-reference.md`;
+What each column means: docs/reference/results-reference.md`;
 
 /** `orrery sql <run...> "<query>"`: queries raw results with SQL. */
 export const command = new Command()

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { resolve } from "node:path";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { fileInputError } from "../../schema/errors.ts";
 import { openInBrowser } from "../terminal/browser.ts";
 import { openSession, type ResultsOptions } from "../terminal/session.ts";
@@ -10,7 +10,7 @@ import { serveUi } from "../ui/server.ts";
 
 interface UiOptions extends ResultsOptions {
   readonly port: string;
-  readonly open: boolean;
+  readonly browser: boolean;
 }
 
 /** `orrery ui`: serves the web UI for live and past runs. */
@@ -18,7 +18,8 @@ export const command = new Command()
   .argument("[run]", "experiment/run-id to open (default: the run in progress, or the list of runs)")
   .option("-o, --results <folder>", "results folder", "results")
   .option("-p, --port <number>", "local port to listen on; 0 picks a free port", "0")
-  .option("--no-open", "print the URL without opening a browser")
+  .option("--no-browser", "print the URL without opening a browser")
+  .addOption(new Option("--no-open", "former name of --no-browser").implies({ browser: false }).hideHelp())
   .option("--json", "print the URL as JSON")
   .action(async (run: string | undefined, options: UiOptions) => {
     const { console, signals } = openSession(options);
@@ -36,7 +37,7 @@ export const command = new Command()
     try {
       const url = `${page.url}${initialRun === undefined ? page.links.runs : page.links.now(initialRun.experiment, initialRun.run)}`;
       console.result(url, { url });
-      if (options.open && console.terminal) openInBrowser(url, console);
+      if (options.browser && console.terminal) openInBrowser(url, console);
       console.info("press Ctrl-C to stop; runs are not affected");
       // When this command runs as a child process (see cli/ui/serve-run.ts), it also stops when the parent disconnects.
       const stopEvents = [once(signals.command, "abort"), ...(process.connected ? [once(process, "disconnect")] : [])];

@@ -94,7 +94,8 @@ export class RecordedRuns {
 }
 
 function resultText(result: StudyRun): string {
-  const { run, verdict, against, seen } = result;
+  const { run, verdict, against, seen, conclusion } = result;
+  if (conclusion !== undefined) return `${run} ${verdict}: ${conclusion}`;
   const broken = seen?.broken.map(({ what }) => violationName(what).replaceAll("-", " "));
   if (broken !== undefined && broken.length > 0) return `${run} broke it: ${broken.join(", ")}`;
   if (seen !== undefined) return `${run} ${survived(seen) ? "held" : inconclusiveText(result)}`;

@@ -1,12 +1,13 @@
 import { resolve } from "node:path";
 import { findStudy, readStudy, studyFolder, writeStudy } from "../../analysis/study/folders.ts";
 import { writeStudyReports } from "../../analysis/study/reports.ts";
-import { hasTwins, type LoadedStudy } from "../../schema/study/load.ts";
+import { hasTwins, type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
 import type { StudyRecord } from "../../schema/study/record.ts";
 import type { ResultsOptions, Session } from "../terminal/session.ts";
 
 export interface StudyOptions extends ResultsOptions {
-  readonly found: string;
+  /** The folder for the experiments that a fault search finds. */
+  readonly found?: string;
   readonly restart?: boolean;
   readonly budget?: number;
   readonly destroy?: boolean;
@@ -24,14 +25,18 @@ export async function runOrResumeStudy(
   // Imported lazily, because it loads Pulumi, which is slow.
   const { runStudy, isStudyComplete, newStudyRecord } = await import("./study.ts");
   const { runSearch, isFaultStudy } = await import("./fault-search.ts");
+  const { runScenarios } = await import("./scenario-study.ts");
   const { StudyRuns } = await import("./study-runs.ts");
-  const { withSupportedFaults } = await import("./supported-search.ts");
+  const { withSupportedFaults } = await import("./supported-faults.ts");
   const study = await withSupportedFaults(written, options, session);
   const results = resolve(options.results);
   const earlier = await findResumableRecord(study, results, options);
   let record = earlier !== undefined && !isStudyComplete(study, earlier) ? earlier : newStudyRecord(study, new Date());
   const folder = studyFolder(results, record);
-  const runner = new StudyRuns(study, options, results, session, record === earlier ? earlier : undefined);
+  const runner: InstanceType<typeof StudyRuns> = new StudyRuns(study, options, results, session, {
+    isInherited: record.wasDeployed === false,
+    save: () => save(record),
+  });
   const save = async (changed: StudyRecord): Promise<void> => {
     const { wasDeployed = runner.wasDeployed } = changed;
     record = { ...changed, ...(wasDeployed === undefined ? {} : { wasDeployed }) };
@@ -41,10 +46,18 @@ export async function runOrResumeStudy(
     const { console } = session;
     const dependencies = { runner, save, console, now: () => new Date(), budgetMs: options.budget };
     if (isFaultStudy(study))
-      await runSearch(study, record, { ...dependencies, folder: options.found, file, signal: session.signals.command });
-    else await runStudy(study, record, dependencies);
-    // Fault searches and experiments with twins (duplicated members) leave the network damaged, so it is destroyed.
-    await runner.close(options.destroy === true || isFaultStudy(study) || hasTwins(study), record.wasDeployed === true);
+      await runSearch(study, record, {
+        ...dependencies,
+        folder: options.found ?? "found",
+        file,
+        signal: session.signals.command,
+      });
+    else await (study.scenarios ? runScenarios : runStudy)(study, record, dependencies);
+    // Twins (duplicated members) leave the network damaged too.
+    const destroys = options.destroy === true || needsOwnNetwork(study) || hasTwins(study);
+    await runner.close(destroys, record.wasDeployed === true);
+    // If a network of this name exists when the study continues, it is the user's.
+    if (destroys && record.wasDeployed === false) await writeStudy(folder, { ...record, wasDeployed: undefined });
   } finally {
     session.console.settle();
     if (record.runs.length > 0) await writeStudyReports(folder, record);

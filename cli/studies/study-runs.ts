@@ -2,12 +2,13 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { toLoadedRun } from "../../analysis/compare/runs.ts";
 import { runFindingsOf, violationFindings } from "../../analysis/fault-search/run-findings.ts";
+import { scenarioResultOf } from "../../analysis/study/scenario-runs.ts";
 import { fileInputError, type InputError } from "../../schema/errors.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { isTwin } from "../../schema/network/validators.ts";
 import { twinShare } from "../../schema/run/spec.ts";
-import type { LoadedStudy } from "../../schema/study/load.ts";
-import type { Settings, StudyRecord, StudyRun } from "../../schema/study/record.ts";
+import { type LoadedStudy, needsOwnNetwork } from "../../schema/study/load.ts";
+import type { Settings, StudyRun } from "../../schema/study/record.ts";
 import { systemOf } from "../../schema/systems/index.ts";
 import { ServiceUnreachable } from "../cluster/retry.ts";
 import { unmarkUncollected } from "../journal/uncollected.ts";
@@ -22,22 +23,34 @@ import type { CommonOptions, Session } from "../terminal/session.ts";
 import type { StudyRunner, StudyStep } from "./recorded-runs.ts";
 import { deploymentKeyOf, StackRuns } from "./stack-runs.ts";
 
+/** Connects the commands of one study, so that each knows whether a deployed network is the study's or the user's. */
+export interface NetworkOwnership {
+  /** True if an earlier command deployed a network for the study, and did not remove it. */
+  readonly isInherited: boolean;
+  /** Records whether the network was deployed before the study. It is called before the study deploys anything. */
+  save(): Promise<void>;
+}
+
 /** Executes the runs of a study on one stack. */
 export class StudyRuns extends StackRuns implements StudyRunner {
   readonly #study: LoadedStudy;
-  readonly #earlier: StudyRecord | undefined;
+  readonly #ownership: NetworkOwnership;
 
-  /** @param earlier The record of the study, if an earlier command started it and may have left its network deployed */
-  constructor(study: LoadedStudy, options: CommonOptions, results: string, session: Session, earlier?: StudyRecord) {
+  constructor(
+    study: LoadedStudy,
+    options: CommonOptions,
+    results: string,
+    session: Session,
+    ownership: NetworkOwnership,
+  ) {
     super(study.base, options, results, session);
     this.#study = study;
-    this.#earlier = earlier;
+    this.#ownership = ownership;
   }
 
   /** The study owns a network that this command or an earlier one deployed for it. */
   protected override get ownsData(): boolean {
-    const isResumedSearch = this.#earlier !== undefined && this.#study.break !== undefined;
-    return this.wasDeployed === false || this.#earlier?.wasDeployed === false || isResumedSearch;
+    return this.wasDeployed === false || this.#ownership.isInherited;
   }
 
   async execute({ settings, loaded, run, needsNewNetwork = false }: StudyStep): Promise<StudyRun> {
@@ -102,7 +115,9 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     const request = await super.prepareRun(loaded, run);
     if (!isFirst) return request;
     const { base, points } = this.#study;
-    if (this.#study.break && !this.ownsData) throw alreadyDeployedError(base.experiment.name, "a fault search");
+    if (needsOwnNetwork(this.#study) && !this.ownsData)
+      throw alreadyDeployedError(base.experiment.name, this.#study.break ? "a fault search" : "the scenarios");
+    await this.#ownership.save();
     const chosen = await chooseTarget(await withStoredOptions(base.experiment.name, this.options));
     const distinct = new Map(points.map((point) => [deploymentKeyOf(point.loaded), point.loaded]));
     for (const one of distinct.values())
@@ -118,6 +133,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
     const kinds = violationFindings(summary).map(({ what }) => what);
     const endpoints = analysis.data.spec?.endpoints ?? [];
     const count = endpoints.filter(isTwin).length / 2;
+    const scenario = this.#study.scenarios?.find(({ name }) => name === settings.scenario);
     return {
       run: summary.run,
       settings,
@@ -128,6 +144,7 @@ export class StudyRuns extends StackRuns implements StudyRunner {
       ...(kinds.length > 0 && { violations: kinds }),
       ...(count > 0 && { twins: { count, share: twinShare(endpoints) } }),
       ...(this.#study.break && { seen: runFindingsOf(analysis) }),
+      ...(scenario && scenarioResultOf(summary, runFindingsOf(analysis), scenario.standard !== undefined)),
       record: toLoadedRun(analysis).record,
     };
   }
@@ -138,6 +155,6 @@ function alreadyDeployedError(name: string, subject: string): InputError {
   return fileInputError(
     "name",
     rule,
-    `Run \`orrery destroy ${name}\` if it is no longer needed, or \`orrery study <file> --set name=<another>\`.`,
+    `Run \`orrery destroy ${name}\` if it is no longer needed, or add \`--set name=<another>\`.`,
   );
 }

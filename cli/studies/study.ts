@@ -6,13 +6,16 @@ import {
   type PlannedCombination,
   type RemainingWork,
 } from "../../analysis/study/next-run.ts";
+import { remainingScenarios } from "../../analysis/study/scenario-runs.ts";
 import type { LoadedExperiment } from "../../schema/load.ts";
 import { hasTwins, type LoadedStudy, type StudyPoint } from "../../schema/study/load.ts";
 import { type StudyRecord, settingsText, studyRecordVersion } from "../../schema/study/record.ts";
+import { haltMetricOf } from "../../schema/study/scenario-objectives.ts";
 import { newRunId } from "../stages/request.ts";
 import { formatSeconds } from "../terminal/console.ts";
 import { isFaultStudy, restoreSearch } from "./fault-search.ts";
 import { RecordedRuns, type StudyDependencies } from "./recorded-runs.ts";
+import { scenarioPlanOf } from "./scenario-study.ts";
 import { deploymentKeyOf } from "./stack-runs.ts";
 
 /** Creates the record of a new study. */
@@ -28,6 +31,10 @@ export const newStudyRecord = (study: LoadedStudy, now: Date): StudyRecord => ({
   ...(study.break && { found: [] }),
   ...(study.break?.without && { excludedFaults: study.break.without }),
   ...(study.break?.omitted && { omittedFaults: [...study.break.omitted] }),
+  ...(study.scenarios && {
+    scenarios: study.scenarios.map(({ name, description, skipped }) => ({ name, description, skipped })),
+    haltMetric: haltMetricOf(study.base.experiment),
+  }),
   runs: [],
   current: null,
 });
@@ -39,9 +46,11 @@ const writtenRange = ({ text, from, to, ...range }: NonNullable<LoadedStudy["fin
 });
 
 /** True when the study has nothing left to run. */
-export const isStudyComplete = (study: LoadedStudy, { runs, current }: StudyRecord): boolean =>
-  current === null &&
-  (isFaultStudy(study) ? restoreSearch(study, { runs }).next : nextSettings(planOf(study), runs)) === undefined;
+export function isStudyComplete(study: LoadedStudy, { runs, current }: StudyRecord): boolean {
+  if (current !== null) return false;
+  if (study.scenarios !== undefined) return remainingScenarios(scenarioPlanOf(study), runs).length === 0;
+  return (isFaultStudy(study) ? restoreSearch(study, { runs }).next : nextSettings(planOf(study), runs)) === undefined;
+}
 
 const planOf = (study: LoadedStudy) => ({
   ...study,

@@ -20,6 +20,12 @@ export interface Console {
   readonly terminal: boolean;
 }
 
+/** Returns the colors and the width that standard output supports. `hasColors` respects NO_COLOR. */
+export const terminalFormat = () => ({
+  color: process.stdout.isTTY === true && process.stdout.hasColors(),
+  width: process.stdout.columns ?? 100,
+});
+
 /** @param json Whether to print results as one JSON document */
 export function createConsole(json: boolean): Console {
   const terminal = stderr.isTTY === true && process.env.CI === undefined;

@@ -52,13 +52,13 @@ export const deployedArgumentHelp = "experiment file, or the name of the experim
 /** The argument of commands that read an experiment. */
 export const filesArgument = [
   "<experiment...>",
-  "experiment file, or - for standard input; a Keramik Network and Simulation may be two files",
+  "experiment file, or - for standard input; or two files with the Network and Simulation resources of the Keramik operator",
 ] as const;
 
 /** The `--set` option of commands that read an experiment file. */
 export const setOption = [
   "-s, --set <path=value>",
-  "override a field, such as network.peers=20 (repeatable)",
+  "override a field, such as workload.arrival.rate=50/s (repeatable)",
   parseSetOption,
 ] as const;
 
@@ -87,7 +87,7 @@ export function deploymentCommand(): Command {
 function parseSetOption(text: string, before: Changes = {}): Changes {
   const [, path, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
   if (path === undefined || value === undefined)
-    throw new InvalidArgumentError("Expected path=value, such as network.peers=20.");
+    throw new InvalidArgumentError("Expected path=value, such as workload.arrival.rate=50/s.");
   if (Object.hasOwn(before, path))
     throw new InvalidArgumentError(`${path} is already set to ${before[path]}; set it once.`);
   return { ...before, [path]: value };

@@ -1,5 +1,6 @@
 import { readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
+import { z } from "zod";
 import { type KeyFigure, keyFigures } from "../../analysis/report/headline.ts";
 import { failureNamesOf } from "../../analysis/report/requirements.ts";
 import {
@@ -58,6 +59,7 @@ const listedSummarySchema = summarySchema
     properties: true,
     reasons: true,
   })
+  .extend({ faults: z.array(z.object({ leaderBefore: z.string().nullable(), leaderAfter: z.string().nullable() })) })
   .strip();
 
 /** Lists the contents of a results folder. A file is read again only after it has changed. */

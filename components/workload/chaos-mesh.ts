@@ -117,7 +117,7 @@ const probeContainer = (target: ClusterTarget): k8s.types.input.core.v1.Containe
  * @throws ConfigError if it does not
  */
 function checkChaosMeshSupport(component: string, { network, faults }: Experiment): void {
-  const fix = "Leave it out, or use a cluster that allows Orrery's own agents (docs/network-faults.md).";
+  const fix = "Leave it out, or use a cluster that allows Orrery's own agents (docs/reference/network-faults.md).";
   if (network.links !== undefined) {
     throw new ConfigError(component, "network.links", network.links, "Chaos Mesh has no profiles of links.", fix);
   }

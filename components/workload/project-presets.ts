@@ -40,7 +40,8 @@ const registered = new Set<ChainPreset>();
  */
 export function registerPreset({ definition, driver }: PresetPackage, file: string): void {
   if (registered.has(definition)) return;
-  const refuse = (rule: string) => new InputError([{ at: file, path: "presets", rule, fix: "See docs/presets.md." }]);
+  const refuse = (rule: string) =>
+    new InputError([{ at: file, path: "presets", rule, fix: "See docs/guides/presets.md." }]);
   const { error } = definitionSchema.safeParse(definition);
   if (error !== undefined) throw refuse(`the definition is not a preset:\n${z.prettifyError(error)}`);
   const { name, fields = {}, operations, hasStateRules } = definition;

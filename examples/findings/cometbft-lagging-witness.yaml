@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema/experiment.schema.json
-# A node exits if one of its RPC servers is briefly behind the trusted height when state sync starts. See docs/hunt.md.
+# A node exits if one of its RPC servers is briefly behind the trusted height when state sync starts. See docs/findings/hunt.md.
 schema: orrery/v1
 name: cometbft-lagging-witness
 network:

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema/experiment.schema.json
-# With libp2p, the chain halts after two of four validators have restarted one after the other. See docs/hunt.md.
+# With libp2p, the chain halts after two of four validators have restarted one after the other. See docs/findings/hunt.md.
 schema: orrery/v1
 name: cometbft-libp2p-halt
 network:

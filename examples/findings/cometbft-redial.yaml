@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema/experiment.schema.json
-# A validator that restarts with a new address during a partition stops dialing its persistent peers. See docs/hunt.md.
+# A validator that restarts with a new address during a partition stops dialing its persistent peers. See docs/findings/hunt.md.
 schema: orrery/v1
 name: cometbft-redial
 network:

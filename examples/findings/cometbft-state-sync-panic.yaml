@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../schema/experiment.schema.json
-# With adaptive sync and vote extensions, a node panics when its state sync completes. See docs/hunt.md.
+# With adaptive sync and vote extensions, a node panics when its state sync completes. See docs/findings/hunt.md.
 schema: orrery/v1
 name: cometbft-state-sync-panic
 network:

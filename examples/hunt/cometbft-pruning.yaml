@@ -1,4 +1,4 @@
-# Searches a current CometBFT with its own test application, which has snapshots, pruning and vote extensions. See docs/hunt.md.
+# Searches a current CometBFT with its own test application, which has snapshots, pruning and vote extensions. See docs/findings/hunt.md.
 schema: orrery/study/v1
 experiment: ../cometbft.yaml
 set:
@@ -19,4 +19,4 @@ vary:
   network.env.ADAPTIVE_SYNC: ["true", "false"]
   network.env.PERSIST_INTERVAL: ["1", "5"]
 # The application does not sync its files, so there are no power failures.
-break: { with: [kill, pause, partition, delay, loss], crashPoints: true, for: 1h, recover: 60s }
+faultSearch: { with: [kill, pause, partition, delay, loss], crashPoints: true, for: 1h, recover: 60s }

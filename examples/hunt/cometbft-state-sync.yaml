@@ -1,4 +1,4 @@
-# Searches a current CometBFT with the default transport, pruning, and a validator that rejoins by state sync. See docs/hunt.md.
+# Searches a current CometBFT with the default transport, pruning, and a validator that rejoins by state sync. See docs/findings/hunt.md.
 schema: orrery/study/v1
 experiment: ../cometbft.yaml
 set:
@@ -27,4 +27,4 @@ vary:
   network.env.ADAPTIVE_SYNC: ["true", "false"]
   network.env.PERSIST_INTERVAL: ["1", "5"]
 # Partitions would only find ../findings/cometbft-redial.yaml again.
-break: { with: [kill, pause, delay, loss], crashPoints: true, for: 1h, recover: 60s }
+faultSearch: { with: [kill, pause, delay, loss], crashPoints: true, for: 1h, recover: 60s }

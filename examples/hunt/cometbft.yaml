@@ -1,4 +1,4 @@
-# Searches a current CometBFT for unknown bugs, with libp2p and adaptive sync. See docs/hunt.md.
+# Searches a current CometBFT for unknown bugs, with libp2p and adaptive sync. See docs/findings/hunt.md.
 schema: orrery/study/v1
 experiment: ../cometbft.yaml
 set:
@@ -12,4 +12,4 @@ set:
 vary:
   network.env.CMT_BLOCKSYNC_ADAPTIVE_SYNC: ["true", "false"]
   network.env.CMT_CONSENSUS_TIMEOUT_COMMIT: [300ms, 1s]
-break: { with: [kill, power, pause, partition, start, delay, loss], crashPoints: true, for: 1h, recover: 60s }
+faultSearch: { with: [kill, power, pause, partition, start, delay, loss], crashPoints: true, for: 1h, recover: 60s }

@@ -1,4 +1,4 @@
-# Searches a current etcd for unknown bugs, with frequent snapshots, compaction and defragmentation. See docs/hunt.md.
+# Searches a current etcd for unknown bugs, with frequent snapshots, compaction and defragmentation. See docs/findings/hunt.md.
 schema: orrery/study/v1
 experiment: ../custom.yaml
 set:
@@ -17,4 +17,4 @@ vary:
   network.env.ETCD_COMPACTION_BATCH_LIMIT: ["10", "1000"]
   network.env.ETCD_BACKEND_BATCH_INTERVAL: [100ms, 2s]
 # A member without its data must be removed and added again, so there is no wipe.
-break: { with: [kill, power, pause, partition, delay, loss, clock], crashPoints: true, for: 1h, recover: 20s }
+faultSearch: { with: [kill, power, pause, partition, delay, loss, clock], crashPoints: true, for: 1h, recover: 20s }

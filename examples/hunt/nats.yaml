@@ -1,4 +1,4 @@
-# Searches a current NATS JetStream, which syncs every write, for unknown bugs. See docs/hunt.md.
+# Searches a current NATS JetStream, which syncs every write, for unknown bugs. See docs/findings/hunt.md.
 schema: orrery/study/v1
 experiment: ../known-bugs/nats-6888.yaml
 set:
@@ -11,4 +11,4 @@ set:
   network.memory: 512Mi
 vary:
   workload.parameters.valueSize: [32B, 16Ki] # a stream takes a snapshot after 8 MiB
-break: { with: [kill, power, pause, partition, delay, loss, clock], crashPoints: true, for: 1h, recover: 30s }
+faultSearch: { with: [kill, power, pause, partition, delay, loss, clock], crashPoints: true, for: 1h, recover: 30s }

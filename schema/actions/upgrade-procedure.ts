@@ -1,4 +1,4 @@
-/** The fields of an upgrade that select its pods and decide when each of them switches. See docs/upgrades.md. */
+/** The fields of an upgrade that select its pods and decide when each of them switches. See docs/reference/upgrades.md. */
 
 import { z } from "zod";
 import { crashPointSchema } from "../faults/crash-points.ts";

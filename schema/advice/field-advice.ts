@@ -42,7 +42,7 @@ export function fieldAdvice(
     return { rule, fix: [{ [path]: sample }, `set it on the command line: --set ${path}=${yamlText(sample)}`] };
   }
   if (message === "" && typeof input === "string" && isNumeric(nodes) && /^\d+(\.\d+)?$/.test(input)) {
-    const rule = `${describeValue(input)} is a text.`;
+    const rule = `${describeValue(input)} is a string.`;
     return { rule, fix: { [path]: new SuggestedValue(Number(input), `${input} without quotes`) } };
   }
   if (message !== "") {

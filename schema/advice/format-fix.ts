@@ -6,6 +6,10 @@ import { SuggestedValue, type ValidationFinding } from "./fixes.ts";
 export const yamlText = (value: unknown): string =>
   stringify(value, { collectionStyle: "flow", flowCollectionPadding: false, lineWidth: 0 }).trim();
 
+/** Formats a list as YAML with one line for each item. */
+export const yamlList = (items: readonly object[]): string =>
+  items.length === 0 ? "[]" : items.map((item) => `- ${yamlText(item)}\n`).join("");
+
 /** Converts a finding to a problem by formatting its fix as a sentence: `Write 5s or more, or leave it out.` */
 export function toProblem({ fix, ...finding }: ValidationFinding): Problem {
   if (typeof fix !== "object") return { ...finding, ...(fix === undefined ? {} : { fix }) };

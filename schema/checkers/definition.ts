@@ -65,6 +65,8 @@ export interface RegisteredChecker extends Omit<CheckerDefinition, "violations">
    * its names, as they could before it was added.
    */
   readonly isOptIn?: true;
+  /** Reports show the results of this checker before those of the operations. */
+  readonly isShownFirst?: true;
   /** A run of a fault search is inconclusive if a property of this checker was not checked, unless it is waived. */
   readonly isRequiredBySearch?: true;
   /** Returns the operations that a metric covers. @default the system's `judged` entry for the metric, or all operations */

@@ -1,5 +1,6 @@
 import type { ValidationFinding } from "../advice/fixes.ts";
 import type { Experiment } from "../experiment.ts";
+import type { FaultKind } from "../faults/faults.ts";
 import type { ParsedMetric } from "../objectives/metric-definition.ts";
 import type { Metric } from "../objectives/metrics.ts";
 import type { RunSpec } from "../run/spec.ts";
@@ -26,7 +27,18 @@ export interface ExperimentRules extends RegisteredChecker {
   readonly stall?: {
     /** Returns how long the recorder waits for progress after the load. */
     waitMs(experiment: Experiment, system: AnySystem): number;
+    /** The metric of the longest time without progress. */
+    readonly metric: string;
   };
+  /**
+   * Returns the overrides that the checker needs in a standard scenario, or null if it cannot measure with that kind of
+   * fault. The scenario then drops the objectives on its ratios.
+   */
+  scenarioSettings?(
+    experiment: Experiment,
+    kind: FaultKind | undefined,
+    measureMs: number,
+  ): Readonly<Record<string, string>> | null;
   /** Returns the properties that a run of the fault search waives, because only other faults than these could show them. */
   waivedInSearch?(system: AnySystem, faults: readonly Readonly<Record<string, unknown>>[]): readonly string[];
 }

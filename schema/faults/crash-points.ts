@@ -1,4 +1,4 @@
-/** Crashes that happen at a disk operation instead of a time. See docs/crash-points.md. */
+/** Crashes that happen at a disk operation instead of a time. See docs/reference/crash-points.md. */
 import { z } from "zod";
 import { collectFindings, type ValidationFinding } from "../advice/fixes.ts";
 import { durationSchema } from "../units.ts";

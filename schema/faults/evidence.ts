@@ -169,7 +169,7 @@ export const faultEvidenceSchema = z.strictObject({
       restarts: z.int().optional(),
       /**
        * The time when the fault took effect. For a kill, the pod was gone. For a pause, the member stopped responding.
-       * For a slowdown, the pod status showed the limit. For a membership change, the member was told to join or leave.
+       * For a slowdown, the pod status showed the limit. For a membership change, the member was asked to join or leave.
        * For an upgrade, the member stopped serving.
        */
       goneAtMs: z.number().nullable(),

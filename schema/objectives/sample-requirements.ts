@@ -27,6 +27,9 @@ export function operationsNeeded(percentile: PercentileName): number {
   return percentile === "max" ? 1 : Math.round(minBeyondPercentile / (1 - quantiles[percentile]));
 }
 
+/** The success ratio that each operation needs for a run to pass, unless an objective allows a lower one. */
+export const minSuccessRatio = 0.5;
+
 export const failoverRequirements = {
   /** The minimum number of writes before the fault that gives a usable baseline. */
   writesBefore: 20,

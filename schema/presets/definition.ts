@@ -1,4 +1,4 @@
-/** The definition of a chain preset. See docs/presets.md. */
+/** The definition of a chain preset. See docs/guides/presets.md. */
 import type { z } from "zod";
 import type { ValidationFinding } from "../advice/fixes.ts";
 import type { ChainRequests, chainRequests } from "../systems/custom-chain.ts";
@@ -40,7 +40,7 @@ export interface SecretKey {
 export interface BuiltInPreset<Fields extends z.ZodRawShape = z.ZodRawShape> extends ChainPreset<Fields> {
   /** Returns the request for `final: finalized`. */
   finalizedRequest?(api: ApiLocation): ChainRequests["final"];
-  /** The driver compares whole answers. Correct members may differ in these fields; docs/state.md gives the reasons. */
+  /** The driver compares whole answers. Correct members may differ in these fields; docs/reference/state.md gives the reasons. */
   readonly mayDiffer?: readonly string[];
   /** The driver's connector has a `ledger` with receipts, and these operations transfer its token. */
   readonly tokenOperations?: readonly string[];

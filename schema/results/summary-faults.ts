@@ -30,6 +30,28 @@ const linkOutcome = z.strictObject({
 });
 export type LinkOutcome = z.output<typeof linkOutcome>;
 
+const faultEffect = z
+  .strictObject({
+    lasted_ms: z.number(),
+    /** The number of operations scheduled during the fault, and how many of them failed. */
+    operations: z.int(),
+    failed: z.int(),
+    /**
+     * The longest period in which no operation succeeded, or in which writes were scheduled and none succeeded.
+     * Absent in older summaries.
+     */
+    gap_ms: z.number().optional(),
+    /**
+     * The time until writes acknowledged during the fault were visible on every member. Absent if replication was
+     * not tracked.
+     */
+    replication_ms: replicationPercentilesMs.optional(),
+    /** Like `failover`, but measured from the end of the fault. */
+    recovery: z.strictObject({ state: failoverState, ms: z.number().nullable() }),
+  })
+  .nullable()
+  .optional();
+
 export const faultSummarySchema = faultEvidenceSchema.extend({
   /**
    * The time from the injection to the first write acknowledged after the last failed or delayed write. Null if no
@@ -58,27 +80,9 @@ export const faultSummarySchema = faultEvidenceSchema.extend({
    * The network's behavior from the injection until all links were restored and all members had recovered. Null if
    * that end was not observed, and absent in older summaries.
    */
-  meanwhile: z
-    .strictObject({
-      lasted_ms: z.number(),
-      /** The number of operations scheduled during the fault, and how many of them failed. */
-      operations: z.int(),
-      failed: z.int(),
-      /**
-       * The longest period in which no operation succeeded, or in which writes were scheduled and none succeeded.
-       * Absent in older summaries.
-       */
-      gap_ms: z.number().optional(),
-      /**
-       * The time until writes acknowledged during the fault were visible on every member. Absent if replication was
-       * not tracked.
-       */
-      replication_ms: replicationPercentilesMs.optional(),
-      /** Like `failover`, but measured from the end of the fault. */
-      recovery: z.strictObject({ state: failoverState, ms: z.number().nullable() }),
-    })
-    .nullable()
-    .optional(),
+  during_fault: faultEffect,
+  /** The former name of `during_fault`, and the only one in older summaries. */
+  meanwhile: faultEffect,
   /** The measurements of the affected links, for link faults. */
   measured: z.array(linkOutcome).optional(),
 });

@@ -1,13 +1,11 @@
 import { createHash } from "node:crypto";
 import { basename, dirname, isAbsolute, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { isScalar } from "yaml";
 import { type Path, parseOptions, zodErrorToProblems } from "../advice/zod-issues.ts";
 import { fileInputError, InputError, type Problem } from "../errors.ts";
 import { supportsFault } from "../experiment-problems.ts";
 import type { WrittenFaultKind } from "../faults/faults.ts";
 import { exactDigitsIfRounded, rawNumber } from "../files/exact-numbers.ts";
-import { parseYaml } from "../files/parse-yaml.ts";
 import { withSourceLocation } from "../files/source-positions.ts";
 import { readTextFile } from "../files/text-file.ts";
 import { readDocuments, type YamlDocument } from "../files/yaml-documents.ts";
@@ -24,10 +22,13 @@ import {
   variedFaultChoices,
 } from "./fault-choices.ts";
 import { defaultRecoverMs, type FaultSearchSettings } from "./fault-search.ts";
+import { useFormerNames } from "./former-names.ts";
 import { combinationsOf, type Settings, settingsText } from "./record.ts";
+import { loadScenarioRun, loadScenarios, type Scenario } from "./scenarios.ts";
 import { type SearchRange, searchRange } from "./search-range.ts";
 import { searchedUpgradeOf } from "./searched-upgrade.ts";
-import { type Study, studySchema } from "./study.ts";
+import { maxScale, type Study, studySchema } from "./study.ts";
+import { defaultRepeat, studyError, toYamlValue, validateStudy } from "./study-problems.ts";
 
 /** One combination of the values that vary. */
 export interface StudyPoint {
@@ -56,6 +57,10 @@ export interface LoadedStudy {
   readonly find?: SearchRange | undefined;
   /** The settings and fault choices of a fault search. Absent for other studies. */
   readonly break?: FaultSearchRange | undefined;
+  /** The rows of a report card. Absent for other studies. */
+  readonly scenarios?: readonly Scenario[];
+  /** The lowest factor for the times of the standard scenarios. */
+  readonly scale?: number;
   readonly points: readonly StudyPoint[];
   /** The base experiment, without the varied values. */
   readonly base: LoadedExperiment;
@@ -72,7 +77,8 @@ export interface LoadedStudy {
 export const hasTwins = ({ points }: Pick<LoadedStudy, "points">): boolean =>
   points.some(({ loaded }) => systemOf(loaded.experiment.network).validators?.twins.length);
 
-const maxStudyRuns = 2_000;
+/** Returns true if a study can destroy data, so that it must deploy its own network and remove it afterwards. */
+export const needsOwnNetwork = (study: LoadedStudy): boolean => (study.break ?? study.scenarios) !== undefined;
 
 /**
  * Reads a study and validates every combination of its values.
@@ -87,6 +93,20 @@ export async function loadStudy(
   controlChanges: Changes = {},
 ): Promise<LoadedStudy> {
   const document = await readStudyFile(file);
+  const withWrittenNames = useFormerNames(document);
+  try {
+    return await loadStudyDocument(document, changes, controlChanges);
+  } catch (error) {
+    throw error instanceof InputError ? new InputError(error.problems.map(withWrittenNames)) : error;
+  }
+}
+
+async function loadStudyDocument(
+  document: YamlDocument,
+  changes: Changes,
+  controlChanges: Changes,
+): Promise<LoadedStudy> {
+  const { file } = document;
   const parsed = studySchema.safeParse(withExactValues(document), parseOptions);
   if (!parsed.success) {
     const problems = zodErrorToProblems(parsed.error, writtenJsonSchema(studySchema), document.value);
@@ -110,6 +130,16 @@ export async function loadStudy(
   const experimentWith = (settings: Settings) => load({ ...common, ...changes, ...settings });
   const vary = Object.fromEntries(Object.entries(study.vary).map(([path, values]) => [path, values.map(toYamlValue)]));
   const base = experimentWith({});
+  if (study.scenarios !== undefined) {
+    if (Object.keys(controlChanges).length > 0) validateControl(study, base, base, document);
+    const locate = (list: string) => ({ at: document.locate([list]) ?? file, path: list });
+    const selection = { scenarios: study.scenarios, skip: study.skip ?? [], folder: dirname(file), locate };
+    const scenarios = await loadScenarios(selection, experimentWith, { ...common, ...changes });
+    return withScenarios(
+      { name, seed: study.seed, repeat: study.repeat ?? 1, scale: study.scale ?? 1, base },
+      scenarios,
+    );
+  }
   const points = loadPoints(study.break ? singleValuesOf(vary) : combinationsOf(vary), range, experimentWith, document);
   const control = { ...toSettings(study.break?.control ?? {}), ...controlChanges };
   const hasControl = Object.keys(control).length > 0;
@@ -127,7 +157,7 @@ export async function loadStudy(
   return {
     name,
     seed: study.seed,
-    repeat: study.repeat,
+    repeat: study.repeat ?? defaultRepeat,
     vary,
     ...(range === undefined ? {} : { find: range }),
     ...(faults && { break: faults }),
@@ -136,6 +166,37 @@ export async function loadStudy(
     digest: createHash("sha256").update(identity).digest("hex"),
     experimentWith,
   };
+}
+
+/**
+ * Returns the study of `orrery check`, which runs the standard scenarios on an experiment.
+ *
+ * @throws InputError
+ */
+export async function loadCheck(
+  file: string,
+  changes: Changes,
+  { only = ["standard"], skip = [], scale = 1 }: { only?: readonly string[]; skip?: readonly string[]; scale?: number },
+): Promise<LoadedStudy> {
+  if (scale > maxScale) throw fileInputError("--scale", `${scale} is more than ${maxScale}.`, "Use a lower factor.");
+  const load = await experimentLoader(file);
+  const locate = (list: string) => ({ path: list === "skip" ? "--skip" : "--only" });
+  const loadWith = (settings: Settings) => load({ ...changes, ...settings });
+  const scenarios = await loadScenarios({ scenarios: only, skip, folder: ".", locate }, loadWith, changes);
+  return withScenarios({ name: "check", seed: 1, repeat: 1, scale, base: loadWith({}) }, scenarios);
+}
+
+/** Returns a study that runs these scenarios. It varies the field `scenario`, so its runs can be queried and compared. */
+export function withScenarios(
+  study: Pick<LoadedStudy, "name" | "seed" | "repeat" | "scale" | "base">,
+  scenarios: readonly Scenario[],
+): LoadedStudy {
+  const experimentWith = (settings: Settings) => loadScenarioRun(scenarios, settings);
+  const names = scenarios.flatMap(({ name, skipped }) => (skipped === undefined ? name : []));
+  const points = names.map((scenario) => ({ settings: { scenario }, loaded: experimentWith({ scenario }) }));
+  const identity = JSON.stringify([study.scale, study.repeat, names, points.map(({ loaded }) => loaded.source)]);
+  const digest = createHash("sha256").update(identity).digest("hex");
+  return { ...study, scenarios, vary: { scenario: names }, points, digest, experimentWith };
 }
 
 /** Removes fault kinds from a search. Its digest changes, because a search can only be resumed with the same choices. */
@@ -192,7 +253,7 @@ function validateVariations(
   if (name === undefined) return;
   const rule = `the experiment has no upgrade that this search can vary by ${name}.`;
   const choose = allowed.length === 0 ? "Remove it" : `Choose among ${allowed.join(", ")}`;
-  const fix = `${choose}${name === "crash" && !hasCrashPoints ? ", or set break.crashPoints" : ""}.`;
+  const fix = `${choose}${name === "crash" && !hasCrashPoints ? ", or set crashPoints" : ""}.`;
   throw new InputError([{ path: "break.upgrade", rule, fix }]);
 }
 
@@ -202,10 +263,6 @@ const singleValuesOf = (vary: LoadedStudy["vary"]): Settings[] => [
   ...Object.entries(vary).flatMap(([path, values]) => values.map((value) => ({ [path]: value }))),
 ];
 
-/** The fields that a fault search sets itself, and the sections that contain them. */
-const searchedFields =
-  /^(faults|actions|objectives|observe|recover|prepareFor|stopOnViolation|workload\.phases)\b|^workload$/;
-
 function validateControl(
   study: Study,
   base: LoadedExperiment,
@@ -213,7 +270,7 @@ function validateControl(
   document: YamlDocument,
 ): void {
   if (study.break === undefined)
-    throw studyError(document, [], "only a fault search has a control.", "Add `break:`, or remove --control.");
+    throw studyError(document, [], "only a fault search has a control.", "Add `faultSearch:`, or remove --control.");
   const tested = ({ experiment: { network, workload } }: LoadedExperiment) => ({ network, workload });
   if (isDeepStrictEqual(tested(base), tested(control)) || base.experiment.name !== control.experiment.name) {
     const rule = "the control must change the network or the workload, and keep the name.";
@@ -221,7 +278,7 @@ function validateControl(
   }
 }
 
-const findFix = 'For example: {most: workload.arrival.rate, from: "100/s", to: "20000/s"}.';
+const findFix = 'For example: {maximize: workload.arrival.rate, from: "100/s", to: "20000/s"}.';
 
 async function readStudyFile(file: string): Promise<YamlDocument> {
   const bytes = await readTextFile(file, "examples/study-kv.yaml");
@@ -246,73 +303,8 @@ function withExactValues(document: YamlDocument): unknown {
   return exact(document.value, document.texts);
 }
 
-const studyError = (document: YamlDocument, path: Path, rule: string, fix: string): InputError =>
-  new InputError([withSourceLocation({ segments: path, path: path.join("."), rule, fix }, document.locate)]);
-
-/**
- * Validates the rules that involve several fields of a study.
- *
- * @throws InputError
- */
-function validateStudy({ vary, find, repeat, break: faults }: Study, name: string, document: YamlDocument): void {
-  const paths = Object.keys(vary);
-  if (paths.length === 0 && find === undefined && faults === undefined && document.valueAt(["repeat"]) === undefined) {
-    const fix = "Write `vary:` with the values of a field, `repeat:` with a number of runs, `find:` or `break:`.";
-    throw studyError(document, [], "nothing varies.", fix);
-  }
-  if (faults !== undefined && find !== undefined) {
-    throw studyError(
-      document,
-      ["break"],
-      "a study searches either for faults or for a limit.",
-      "Remove `find` or `break`.",
-    );
-  }
-  const searched = faults && paths.find((path) => searchedFields.test(path));
-  if (searched !== undefined) {
-    throw studyError(document, ["vary", searched], `a fault search sets ${searched} itself.`, "Vary another field.");
-  }
-  if (!/^[a-z]([a-z0-9-]{0,38}[a-z0-9])?$/.test(name)) {
-    const rule = `"${name}" is not a valid name: use 1 to 40 lower-case letters, digits and dashes, starting with a letter.`;
-    throw studyError(document, ["name"], rule, "Set `name:` to a valid name.");
-  }
-  const fixed = [...paths, find?.most].find((path) => path === "name" || path === "schema");
-  if (fixed !== undefined) {
-    throw studyError(document, ["vary"], `all runs of a study share their ${fixed}.`, "Vary another field.");
-  }
-  if (find !== undefined && paths.includes(find.most)) {
-    throw studyError(document, ["find", "most"], `${find.most} is already in \`vary\`.`, "Remove it from `vary`.");
-  }
-  const twice = paths.find((path) => new Set(vary[path]?.map(toYamlValue)).size !== vary[path]?.length);
-  if (twice !== undefined) {
-    throw studyError(
-      document,
-      ["vary", twice],
-      "a value is listed twice.",
-      "List it once; `repeat` sets the number of runs.",
-    );
-  }
-  const runs = Object.values(vary).reduce((count, { length }) => count * length, find?.runs ?? repeat);
-  if (faults === undefined && runs > maxStudyRuns) {
-    throw studyError(
-      document,
-      ["vary"],
-      `this results in ${runs} runs.`,
-      `A study can have at most ${maxStudyRuns} runs: remove some values.`,
-    );
-  }
-}
-
 const toSettings = (values: Readonly<Record<string, unknown>>): Settings =>
   Object.fromEntries(Object.entries(values).map(([path, value]) => [path, toYamlValue(value)]));
-
-/** Formats a value as a YAML string that parses back to the same value. */
-function toYamlValue(value: unknown): string {
-  if (typeof value !== "string") return JSON.stringify(value);
-  const { trees, errors } = parseYaml(value);
-  const read = trees[0]?.contents;
-  return errors.length === 0 && isScalar(read) && read.value === value ? value : JSON.stringify(value);
-}
 
 /**
  * Loads and validates the experiment of every combination. For a limit search, it also validates both ends of the

@@ -33,7 +33,10 @@ const studyRunSchema = z.strictObject({
   violations: z.array(z.string()).optional(),
   /** The number of twins and their share of the voting weight, if the network had any. */
   twins: z.strictObject({ count: z.int(), share: z.number() }).optional(),
-  /** Present for the runs of a fault search. */
+  /** The reason for the verdict, and what the run cannot see. Present for the runs of scenarios. */
+  conclusion: z.string().optional(),
+  blindSpots: z.array(z.string()).optional(),
+  /** Present for the runs of a fault search and of standard scenarios. */
   seen: z.preprocess(withoutFormerName, runFindingsSchema).optional(),
   /** True for a run of a finding against the control. It is not part of what the search tried or found. */
   isControl: z.literal(true).optional(),
@@ -102,10 +105,16 @@ export const studyRecordSchema = z.strictObject({
   excludedFaults: z.array(z.string()).optional(),
   /** The ways in which the search may vary the upgrade. Absent if the experiment has none. */
   upgradeVariations: z.array(z.string()).optional(),
+  /** The rows of a report card. Present only for studies with scenarios. `skipped` is the reason why one does not run. */
+  scenarios: z
+    .array(z.strictObject({ name: z.string(), description: z.string(), skipped: z.string().optional() }))
+    .optional(),
+  /** The metric in which a report card states the longest halt. */
+  haltMetric: z.string().optional(),
   runs: z.array(studyRunSchema),
   /**
    * True if the network existed before the first run, in which case the study does not destroy it. Absent until the
-   * first run.
+   * first run, and after the study has destroyed its network.
    */
   wasDeployed: z.boolean().optional(),
   /** The run in progress. A resumed study recovers the outcome of this run. */

@@ -1,10 +1,9 @@
 import { podSetOf, upgradeActions } from "../actions/upgrade-problems.ts";
-import { type PodSet, selectedOrdinals, validatorsOf } from "../actions/upgrade-procedure.ts";
+import { type PodSet, selectedOrdinals } from "../actions/upgrade-procedure.ts";
 import type { Experiment } from "../experiment.ts";
 import type { BlockEvent } from "../faults/timing.ts";
-import { isQuorum } from "../network/quorum-share.ts";
-import { systemOf } from "../systems/index.ts";
 import { type UpgradeVariationName, upgradeVariations } from "./fault-search.ts";
+import { memberQuorumOf } from "./member-quorum.ts";
 
 /** The upgrade that a fault search varies. */
 export interface SearchedUpgrade {
@@ -42,7 +41,7 @@ export function searchedUpgradeOf(experiment: Experiment, hasCrashPoints: boolea
   const isCoordinated = upgrade.switch !== undefined;
   const isRolling = !isCoordinated && !precedesLoad;
   const subsets = subsetsOf(pods, isCoordinated ? ordinals : selectedOrdinals(undefined, pods)).filter(
-    (subset) => !isCoordinated || (group === undefined && hasQuorum(subset, pods, experiment)),
+    (subset) => !isCoordinated || (group === undefined && memberQuorumOf(experiment.network).includesQuorum(subset)),
   );
   // Every member must have the new version before its rules begin, so nothing may delay such an upgrade.
   const hasDeadline = activatesAt !== undefined;
@@ -73,11 +72,4 @@ function subsetsOf(pods: PodSet, among: readonly number[]): number[][] {
     .map((weight) => selectedOrdinals({ weight }, pods).filter((ordinal) => among.includes(ordinal)))
     .filter(({ length }) => length > 0 && length < among.length);
   return [...new Map(subsets.map((subset) => [subset.join(), subset])).values()];
-}
-
-function hasQuorum(ordinals: readonly number[], pods: PodSet, { network }: Experiment): boolean {
-  const { weights } = validatorsOf(pods);
-  const weightOf = (some: readonly number[]) => some.reduce((sum, ordinal) => sum + (weights[ordinal] ?? 0), 0);
-  const rule = systemOf(network).finality?.(network).quorumRule ?? "over 2/3";
-  return isQuorum(rule, weightOf(ordinals), weightOf([...weights.keys()]));
 }

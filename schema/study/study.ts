@@ -4,6 +4,9 @@ import { faultSearchSchema } from "./fault-search.ts";
 /** The version of the study file format that this program reads. */
 export const studySchemaVersion = "orrery/study/v1";
 
+/** The highest factor for the times of the standard scenarios. */
+export const maxScale = 30;
+
 const path = z.string().min(1);
 const quantity = z.union([z.string(), z.number().positive()]);
 
@@ -58,12 +61,32 @@ export const studySchema = z.strictObject({
       "Search for faults that the network does not survive, and for the shortest experiment that reproduces each failure.",
     examples: [{ with: ["kill", "pause", "partition"], for: "20m" }],
   }),
+  scenarios: z
+    .array(path)
+    .min(1)
+    .max(100)
+    .optional()
+    .meta({
+      description:
+        "Scenarios to run: `standard` for those of `orrery check`, names of single ones, and paths of experiment files.",
+      examples: [["standard", "scenarios/halt.yaml"]],
+    }),
+  skip: z
+    .array(path)
+    .optional()
+    .meta({ description: "Standard scenarios to omit.", examples: [["wipe"]] }),
+  scale: z
+    .int()
+    .min(1)
+    .max(maxScale)
+    .optional()
+    .meta({ description: "Lowest factor for the times of the standard scenarios.", examples: [2] }),
   repeat: z
     .int()
     .min(1)
     .max(100)
-    .default(3)
-    .meta({ description: "Number of valid runs per combination; does not apply to searches." }),
+    .optional()
+    .meta({ description: "Number of valid runs per combination (default: 3) or per scenario (default: 1)." }),
 });
 
 /** A parsed study, with defaults filled in. */

@@ -94,7 +94,7 @@ export const createNetworkSchema = () =>
       chain: createChainSchema().optional(),
       connector: z.string().min(1).optional().meta({
         description:
-          "Source of a JavaScript or TypeScript module that calls members over their own protocol. `connector: !file redis.ts` reads it from a file relative to the experiment. See docs/custom.md for its interface.",
+          "Source of a JavaScript or TypeScript module that calls members over their own protocol. `connector: !file redis.ts` reads it from a file relative to the experiment. See docs/guides/custom.md for its interface.",
       }),
       operations: z
         .record(operationName, operationSchema)
@@ -237,7 +237,7 @@ export const custom = defineSystem({
   finality: ({ chain }) => ({
     depth: typeof chain?.final === "object" && "depth" in chain.final ? chain.final.depth : 0,
     settle: chain?.settle,
-    quorumRule: chain?.quorum,
+    quorumRule: chain?.quorum ?? (chain?.block.entry === undefined ? undefined : "over 1/2"),
     namesValidators: (chain?.block.proposer ?? chain?.block.signers) !== undefined,
     hasEvidence: chain?.block.evidence !== undefined,
     isArchive: chain?.archive,

@@ -18,7 +18,7 @@ interface AgentObjects {
 
 const linkCheckName = "network faults";
 const linkFaultAlternatives =
-  "use another cluster, or remove network.links and link faults. See docs/network-faults.md for their requirements.";
+  "use another cluster, or remove network.links and link faults. See docs/reference/network-faults.md for their requirements.";
 
 /**
  * Checks that the agents for link faults can run in a cluster. Their objects are created in a dry run, so the result

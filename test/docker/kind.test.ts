@@ -28,7 +28,7 @@ const worker = `${cluster}-worker`;
 const worker2 = `${cluster}-worker2`;
 const zones = { [controlPlane]: "a", [worker]: "b", [worker2]: "c" };
 const cometbft = resolve("examples/cometbft.yaml");
-const loadStartText = "drivers have joined";
+const loadStartText = "driver workers have joined";
 
 const fixtureOptions = {
   name: "kind-trial",

@@ -15,7 +15,7 @@ import { describeWithDocker, home } from "./fixture.ts";
 import { buildNodeImage, nodeImage } from "./node-image.ts";
 
 /**
- * These tests cover the installation without root in docs/installation.md: the user has Node.js and Docker, but no
+ * These tests cover the installation without root in docs/getting-started/installation.md: the user has Node.js and Docker, but no
  * compiler. They do not cover the official compiler images or tool downloads, because they use local substitutes.
  */
 describe.runIf(inject("docker").isRoot)("an unprivileged user without compilers", () => {

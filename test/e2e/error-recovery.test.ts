@@ -103,7 +103,7 @@ describe.skipIf(!cluster.available)("error recovery on the local cluster", () =>
   /** Starts `orrery run` and returns when the load has started. */
   const startRun = async (file: string) => {
     const { child, ended: exited, output } = start("run", file, "--results", join(folder, "results"));
-    while (child.exitCode === null && !output.stderr.includes("drivers have joined")) await delay(50);
+    while (child.exitCode === null && !output.stderr.includes("driver workers have joined")) await delay(50);
     await delay(5_000); // Gives the drivers time to produce results.
     return { child, ended: exited, output };
   };

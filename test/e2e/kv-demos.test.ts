@@ -11,7 +11,7 @@ import { orrery, removeStack } from "../support/cli.ts";
 import { cluster } from "../support/cluster.ts";
 import { documentedSessions, replaySession } from "../support/documented-sessions.ts";
 
-/** Runs the demos of docs/kv.md in order on one network. The page provides the commands and their expected output. */
+/** Runs the demos of docs/reference/kv.md in order on one network. The page provides the commands and their expected output. */
 const name = `e2e-demos-${process.pid}`;
 const namespace = `orrery-${name}`;
 const experiment = `schema: orrery/v1
@@ -89,7 +89,7 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
 
   beforeAll(async () => {
     env = cluster.environment();
-    page = await readFile("docs/kv.md", "utf8");
+    page = await readFile("docs/reference/kv.md", "utf8");
     folder = await mkdtemp(join(tmpdir(), "orrery-e2e-"));
     await writeFile(file(), experiment);
     const up = await orrery(["up", file()], env);
@@ -124,7 +124,7 @@ describe.skipIf(!cluster.available)("the demos of the key-value store", () => {
   });
 });
 
-/** Removes the parts of a line of `orrery kv` output that vary between runs of the demos in docs/kv.md. */
+/** Removes the parts of a line of `orrery kv` output that vary between runs of the demos in docs/reference/kv.md. */
 function normalize(line: string): string {
   if (/^(no member is available: kv-|kv-\d: no majority confirmed a leader)/.test(line)) return "no majority answers";
   // The length of a member's log depends on whether the member lagged, and duplicate entries shift later indexes.

@@ -24,3 +24,10 @@ test.each(pages)("%s has no broken relative links", (page) => {
   });
   expect(broken.map(([link]) => link)).toEqual([]);
 });
+
+test("the index of the manual lists every page", () => {
+  const index = readFileSync("docs/README.md", "utf8");
+  const manual = pages.filter((page) => /^docs\/(?!README|decisions\/|reference\/fields\/)/.test(page));
+  expect(manual.length).toBeGreaterThan(40);
+  expect(manual.filter((page) => !index.includes(`(${page.slice("docs/".length)})`))).toEqual([]);
+});

@@ -1,4 +1,4 @@
-/** The part of a chain preset that runs in the drivers and the conductor. See docs/presets.md. */
+/** The part of a chain preset that runs in the drivers and the conductor. See docs/guides/presets.md. */
 import type { Endpoint, RunSpec } from "../../schema/run/spec.ts";
 import type { BlockValidators, ConnectOptions, Connector } from "./connector.ts";
 import type { LedgerConnector } from "./ledger-reader.ts";

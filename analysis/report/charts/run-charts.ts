@@ -4,7 +4,7 @@ import type { BaselineOverlay } from "../../compare/baseline.ts";
 import type { CompleteRun } from "../../measured-run.ts";
 import { type CurvePoint, percentileCurve } from "../../metrics/histogram.ts";
 import { aggregateByStage, type OperationTotals, type TimePoint } from "../../metrics/merge-workers.ts";
-import { hasNewLeader } from "../fault-text.ts";
+import { disruptionTerm, hasNewLeader } from "../fault-text.ts";
 import { formatMs, formatRate, plural } from "../format.ts";
 import { emptyHtml, type Html, html, htmlTable } from "../html/markup.ts";
 import { type Axis, type Band, type Chart, chartFigure, type Mark, type Series, timeAxis } from "./line-chart.ts";
@@ -234,7 +234,7 @@ export function timeAnnotations(
     [marks.length > unplanned.length, { name: "fault injected", color: "var(--bad)", shape: "upright solid" }],
     [hasDash("dashed"), { name: "new leader", color: "var(--ink)", shape: "upright dashed" }],
     [hasDash("dotted"), { name: recoveryLegendLabel(events), color: "var(--good)", shape: "upright dotted" }],
-    [hasBand("var(--failover)"), { name: "failover", color: "var(--failover)", shape: "band" }],
+    [hasBand("var(--failover)"), { name: disruptionTerm(events.faults), color: "var(--failover)", shape: "band" }],
     [hasBand("var(--unmeasured)"), { name: "not judged", color: "var(--unmeasured)", shape: "band" }],
   ];
   return { marks, bands, keys: keys.flatMap(([isShown, key]) => (isShown ? key : [])) };

@@ -135,8 +135,9 @@ export function linkRings(faults: readonly FaultEvidence[], members: readonly En
     { name: "cut", color: "var(--bad)", shape: "dashed" },
     { name: "changed", color: "var(--line-2)", shape: "solid" },
     { name: "unchanged", color: "var(--quiet)", shape: "solid" },
-    { name: "previous leader", color: "var(--line-1)", shape: "swatch" },
   ];
+  if (groups.some(({ fault }) => fault.leaderBefore !== null))
+    keys.push({ name: "previous leader", color: "var(--line-1)", shape: "swatch" });
   const rest = groups.length - maxFaultGroups;
   return html`<div class="head"><h3>The topology during each fault</h3>${legend(keys)}</div>
 <div class="rings">${groups.slice(0, maxFaultGroups).map((group, index) => drawGroup(group, members, `ring-${index + 1}`))}</div>

@@ -104,9 +104,7 @@ export function topologyFigure(all: readonly (MemberIdentity & MemberHistory)[],
   const hit = members.filter(({ hits }) => hits.length > 0);
   const description = [
     `${groups.join(", ")}.`,
-    leader === undefined
-      ? "No leader was observed."
-      : `${leader.pod} ${leader.role === "leader" ? "leads" : "led at the end"}.`,
+    ...(leader === undefined ? [] : [`${leader.pod} ${leader.role === "leader" ? "leads" : "led at the end"}.`]),
     hit.length === 0
       ? "No member fault was injected."
       : members.length > maxListedMembers

@@ -15,10 +15,11 @@ import { versionFigure } from "../charts/versions.ts";
 import { blindSpotsText, conclusion } from "../conclusion.ts";
 import { failureRows } from "../failures.ts";
 import { describeFaults } from "../fault-narrative.ts";
+import { disruptionTerm } from "../fault-text.ts";
 import { formatCount, formatMs, formatRatio, plural, upperFirst } from "../format.ts";
 import { formatKeyFigure, keyFigures, runOriginText, verdictLabels } from "../headline.ts";
 import { firstViolation } from "../requirements.ts";
-import { faultsTable, operationsTable, requirementsTable, type SummaryTable } from "../tables.ts";
+import { faultsTable, operationsTable, orderedCheckers, requirementsTable, type SummaryTable } from "../tables.ts";
 import { renderDocument, renderSection, type Section } from "./document.ts";
 import { linksSection } from "./links-section.ts";
 import { collapseIfLong, emptyHtml, type Html, html, htmlTable, type StatusBadge } from "./markup.ts";
@@ -47,8 +48,11 @@ export function renderReport(
   const points = run === null ? [] : mergeTimeline(run.workers, run.spec.phases.warmupMs);
   const violated = firstViolation(summary)?.checker;
   const evidence = violated && (checkerSection(violated, summary, completeRun) ?? plainSection(violated, summary));
-  const others = (summary.checkers ?? []).filter((result) => result !== violated);
+  const { first, others } = orderedCheckers(summary);
+  const checkerSections = (results: readonly CheckerResult[]) =>
+    results.filter((result) => result !== violated).map((result) => checkerSection(result, summary, completeRun));
   const sections: (Section | null)[] = [
+    ...checkerSections(first),
     failuresSection(summary),
     run && { id: "time", title: "Over time", content: timeFigures(run, summary, points, overlay) },
     run && {
@@ -66,7 +70,7 @@ export function renderReport(
     run && tracesSection(traces, run),
     run && linksSection(summary, run),
     faultsSection(summary),
-    ...others.map((result) => checkerSection(result, summary, completeRun)),
+    ...checkerSections(others),
     pictureSection(pictures),
     validitySection(summary),
     environmentSection(summary, data.experimentSource),
@@ -188,10 +192,11 @@ function faultsSection(summary: Summary): Section | null {
     );
     return collapseIfLong(ordered.length, `events of fault ${position + 1}`, all);
   });
+  const term = disruptionTerm(summary.faults);
   const content = html`${describeFaults(summary).map((story) => html`<p>${story}</p>\n`)}${tableIfNotEmpty(faultsTable(summary))}
 ${duringFaultsTable(summary)}
 ${history}
-<p class="note">Failover is the time from the injection to the first acknowledged write that started after the last failed or late write. Recovery is measured the same way from the end of the fault. Writes to members that a fault cut off from the majority do not count for failover; they do count as disturbed writes.</p>`;
+<p class="note">${upperFirst(term)} is the time from the injection to the first acknowledged write that started after the last failed or late write. Recovery is measured the same way from the end of the fault. Writes to members that a fault cut off from the majority do not count for ${term}; they do count as disturbed writes.</p>`;
   return { id: "faults", title: "Faults", content };
 }
 

@@ -27,27 +27,30 @@ async function fetchNodeFacts(connection: TargetConnection, experiment: Experime
 
 /** Checks for faults that the target cannot support. It runs before a cluster is created or an image is built. */
 export async function earlyFaultChecks(
-  { name, settings }: ChosenTarget,
+  chosen: ChosenTarget,
   running: TargetConnection | undefined,
   experiment: Experiment,
 ): Promise<Check[]> {
   const needsFileSystems = faultsNeed(experiment, "own-file-system");
-  if (running === undefined) {
-    return needsFileSystems && (await targetProgram(name)).hasFolderVolumes ? [folderVolumesCheck(name)] : [];
-  }
+  const hasFolderVolumes = needsFileSystems && (await targetProgram(chosen.name)).hasFolderVolumes;
+  if (running === undefined) return hasFolderVolumes ? [folderVolumesCheck(chosen.name)] : [];
   const checks: Check[] = [];
   if (faultsNeed(experiment, "x86-64")) {
     const kinds = faultKindsOf(experiment);
     const facts = await fetchNodeFacts(running, experiment);
     if (facts.nodes.length > 0) checks.push(...faultChecks(kinds, facts)); // Nodes may still be starting.
   }
-  if (needsFileSystems && (await targetProgram(name)).hasFolderVolumes) {
-    const { storageClass } = await targetTraits(name, settings.options);
-    checks.push(
-      await powerFaultCheck(kubeConfigOf(running), { namespace: namespaceOf(experiment.name), storageClass }),
-    );
-  }
+  if (hasFolderVolumes) checks.push(await fileSystemCheck(chosen, running, experiment));
   return checks;
+}
+
+async function fileSystemCheck(
+  chosen: ChosenTarget,
+  connection: TargetConnection,
+  { name }: Experiment,
+): Promise<Check> {
+  const { storageClass } = await targetTraits(chosen.name, chosen.settings.options);
+  return await powerFaultCheck(kubeConfigOf(connection), { namespace: namespaceOf(name), storageClass });
 }
 
 /**
@@ -123,6 +126,7 @@ export async function unsupportedFaults(
   for (const kind of kinds) {
     const kernel = kindNeeds(kind, "packet-duplication") ? kernels?.duplication : kernels?.queue;
     const checks = kind in linkFaults ? [kernel] : faultChecks([kind], facts);
+    if (kindNeeds(kind, "own-file-system")) checks.push(await fileSystemCheck(chosen, connection, experiment));
     const failed = checks.find((check) => check?.status === "fail");
     if (failed !== undefined) unsupported.set(kind, `${failed.found}; needed: ${failed.needed}`);
   }

@@ -87,17 +87,17 @@ export function createDeploymentPoller(
 
 /** Returns a stateful filter that selects the blockers that have persisted and have not been reported yet. */
 function createBlockerFilter(): (blockers: readonly StartupBlocker[], nowMs: number) => StartupBlocker[] {
-  const known = new Map<string, { readonly sinceMs: number; told: boolean }>();
+  const known = new Map<string, { readonly sinceMs: number; isReported: boolean }>();
   return (blockers, nowMs) => {
     const current = new Map(blockers.map((blocker) => [`${blocker.object} ${blocker.reason}`, blocker]));
-    for (const [key, { told }] of known) {
-      if (!current.has(key) && !told) known.delete(key);
+    for (const [key, { isReported }] of known) {
+      if (!current.has(key) && !isReported) known.delete(key);
     }
     return [...current].flatMap(([key, blocker]) => {
-      const one = known.get(key) ?? { sinceMs: nowMs, told: false };
+      const one = known.get(key) ?? { sinceMs: nowMs, isReported: false };
       known.set(key, one);
-      if (one.told || nowMs - one.sinceMs < reportAfterMs) return [];
-      one.told = true;
+      if (one.isReported || nowMs - one.sinceMs < reportAfterMs) return [];
+      one.isReported = true;
       return [blocker];
     });
   };

@@ -5,40 +5,39 @@ import { writeReports } from "../../../analysis/report/write-reports.ts";
 import { analyse } from "../../../analysis/summary.ts";
 import { isFailingProperty } from "../../../analysis/verdict.ts";
 import type { Summary } from "../../../schema/results/summary.ts";
-import type { Console } from "../../terminal/console.ts";
+import { type Console, terminalFormat } from "../../terminal/console.ts";
 
 export type RunOutcome = Awaited<ReturnType<typeof judgeRun>>;
 
 /**
  * Analyzes a run folder and writes its reports, and its summary if it has none.
  *
- * @returns the `summary` and, as `anew`, the summary that this version computes. They differ only if a previously
+ * @returns the `summary` and, as `recomputed`, the summary that this version computes. They differ only if a previously
  * recorded verdict is kept.
  */
 export async function judgeRun(folder: string, overlay: NamedOverlay | null = null) {
   const analysis = await analyse(folder);
   const { summary, recomputed } = analysis;
-  return { summary, anew: recomputed, analysis, folder, reports: await writeReports(folder, analysis, overlay) };
+  return { summary, recomputed, analysis, folder, reports: await writeReports(folder, analysis, overlay) };
 }
 
 /** Prints a run's verdict and the path of its report. */
 export function printVerdict(outcome: RunOutcome, console: Console): void {
-  const { summary, anew, reports } = outcome;
-  if (anew !== summary) console.warn(changedVerdictWarning(summary, anew));
+  const { summary, recomputed, reports } = outcome;
+  if (recomputed !== summary) console.warn(changedVerdictWarning(summary, recomputed));
   const text = renderSummary(summary, {
-    color: process.stdout.isTTY === true && process.stdout.hasColors(), // `hasColors` respects NO_COLOR.
-    width: process.stdout.columns ?? 100,
+    ...terminalFormat(),
     report: relative(process.cwd(), reports.html),
   });
   console.result(text.trimEnd(), summary);
 }
 
-function changedVerdictWarning({ verdict }: Summary, anew: Summary): string {
+function changedVerdictWarning({ verdict }: Summary, recomputed: Summary): string {
   const [reason] = [
-    ...anew.reasons.map(({ text }) => text),
-    ...(anew.properties ?? []).filter(isFailingProperty).map(({ text }) => text),
-    ...anew.objectives.flatMap(({ reason }) => reason ?? []),
+    ...recomputed.reasons.map(({ text }) => text),
+    ...(recomputed.properties ?? []).filter(isFailingProperty).map(({ text }) => text),
+    ...recomputed.objectives.flatMap(({ reason }) => reason ?? []),
   ];
   const why = reason === undefined ? "" : `: ${reason.replace(/\.$/, "")}`;
-  return `this run keeps its recorded verdict, ${verdict}, although the current version would report ${anew.verdict}${why}. Delete its summary.json to judge it again.`;
+  return `this run keeps its recorded verdict, ${verdict}, although the current version would report ${recomputed.verdict}${why}. Delete its summary.json to judge it again.`;
 }

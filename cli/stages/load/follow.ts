@@ -8,7 +8,7 @@ import type { ConductorClient } from "./conductor-client.ts";
 /**
  * Shows the progress of a run, starting from its deployment.
  *
- * @param onStart Called once all drivers have joined
+ * @param onStart Called once all workers have joined
  * @param stop Cancels the wait; its reason is thrown
  * @returns the run's status once it is complete. If the status reports a problem, the function waits until `stop` is
  * aborted.
@@ -48,7 +48,7 @@ export async function followRun(
         onStart();
         const took = formatSeconds((Date.now() - startedMs) / 1000);
         console.info(
-          `network is ready and ${status.workers.length} drivers have joined, ${took} after pulumi up started`,
+          `network is ready and ${status.workers.length} driver workers have joined, ${took} after pulumi up started`,
         );
       }
       spec ??= await conductor.spec().catch(() => undefined); // If this request fails, the next iteration retries.

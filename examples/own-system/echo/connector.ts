@@ -1,6 +1,6 @@
 import { type ConnectorModule, MemberClient, Members } from "orrery/connector";
 
-/** Connects one worker to members that say back what they are told. */
+/** Connects one worker to members that return each message that they receive. */
 export const connect: ConnectorModule["connect"] = async ({ endpoints }) => {
   const clients = endpoints.map((endpoint) => new MemberClient(endpoint, { probe: "/", connections: 8 }));
   const members = new Members(clients, 0);

@@ -72,7 +72,9 @@ describe("backward compatibility of the public interface", () => {
   beforeAll(async () => {
     commands = await describeCurrent("commands", commandSchema);
     fields = await describeCurrent("summary", fieldsSchema);
-    const pages = ["docs/results.md", "docs/results-reference.md"].map((page) => readFile(page, "utf8"));
+    const pages = ["docs/reference/results.md", "docs/reference/results-reference.md"].map((page) =>
+      readFile(page, "utf8"),
+    );
     columns = (await Promise.all(pages)).flatMap(columnsIn);
   }, 600_000); // The hook starts two processes, which can take minutes on a busy machine.
 

@@ -64,7 +64,7 @@ describe("test:changed", () => {
 
   test.each([
     ["no file", [], []],
-    ["a manual page", ["docs/dht.md"], []],
+    ["a manual page", ["docs/reference/dht.md"], []],
     ["a system's component", ["components/mesh/mesh.ts"], ["mesh"]],
     ["a shared component", ["components/workload/run-spec.ts"], ["first", "faults"]],
     ["a test file", ["test/e2e/dht.test.ts"], ["dht"]],
@@ -89,15 +89,18 @@ describe("test:changed", () => {
     ["loads through the registry of checkers", "checkers/durability/judge.ts", "test/unit/analysis/summary.test.ts"],
     ["reads by its path", "examples/kv.yaml", "test/unit/cli/set-option.test.ts"],
     ["has as a golden file", "test/unit/ci/preview.golden.md", "test/unit/ci/markdown.test.ts"],
-    ["checks as part of the repository", "docs/dht.md", "test/unit/page-links.test.ts"],
+    ["checks as part of the repository", "docs/reference/dht.md", "test/unit/page-links.test.ts"],
   ])("selects a unit test for a file that the test %s", (_, changed, expected) => {
     expect(unitFilesFor(changed)).toContain(expected);
   });
 
-  test.each(["docs/dht.md", "components/mesh/mesh.ts"])("selects no unrelated unit test for %s", (changed) => {
-    expect(unitFilesFor(changed)).not.toContain("test/unit/schema/units.test.ts");
-    expect(unitFilesFor(changed)).not.toEqual([]);
-  });
+  test.each(["docs/reference/dht.md", "components/mesh/mesh.ts"])(
+    "selects no unrelated unit test for %s",
+    (changed) => {
+      expect(unitFilesFor(changed)).not.toContain("test/unit/schema/units.test.ts");
+      expect(unitFilesFor(changed)).not.toEqual([]);
+    },
+  );
 
   test("selects a process test that runs the changed code as a command", () => {
     expect(selectTests(["cli/commands/new.ts"], files).get("process")).toContain("test/process/cli/bad-input.test.ts");

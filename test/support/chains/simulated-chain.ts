@@ -46,6 +46,8 @@ export interface View {
 
 /** A chain whose state is a function of time. Tests replace parts of it to introduce a defect. */
 export interface SimulatedChain {
+  /** The planned measure phase of a run that ended early. */
+  readonly plannedMeasureMs?: number;
   members: number;
   /** The ordinals of the validators that have a twin: an extra member, numbered last, that uses the same identity. */
   twins?: readonly number[];
@@ -227,7 +229,9 @@ export async function judgeSimulated(chain: SimulatedChain, seed = 1) {
     return { transaction, ok: chain.isAcknowledged?.(sentMs) ?? true };
   };
   if (chain.operations) spec.chain.operations = chain.operations;
-  return await judgeRecordings(spec, await recordLoad(spec, clock, reader, chain.workers, send, chain.faults), chain);
+  const recordings = await recordLoad(spec, clock, reader, chain.workers, send, chain.faults);
+  const phases = { ...spec.phases, measureMs: chain.plannedMeasureMs ?? spec.phases.measureMs };
+  return await judgeRecordings({ ...spec, phases }, recordings, chain);
 }
 
 /** Returns the times at which a worker sends a transaction. */

@@ -93,7 +93,7 @@ test("footprintOf counts an init container only if it is a sidecar or requests m
 });
 
 test("an image changes if its own inputs or its base image change", () => {
-  expect(changedImages(["docs/report.png", "nodes/kv/README.md"])).toEqual([]);
+  expect(changedImages(["docs/images/report.png", "nodes/kv/README.md"])).toEqual([]);
   expect(changedImages(["nodes/kv/src/main.rs"])).toEqual([{ name: "kv", because: ["nodes/kv/src/main.rs"] }]);
   const names = changedImages(["images/base.Containerfile"]).map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(["base", "kv", "driver"]));

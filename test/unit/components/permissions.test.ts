@@ -21,7 +21,7 @@ interface Pod {
   readonly serviceAccountName?: string;
 }
 
-/** Returns the permissions of each service account in a graph, formatted like the table in docs/access.md. */
+/** Returns the permissions of each service account in a graph, formatted like the table in docs/reference/access.md. */
 function permissionsIn(graph: readonly RenderedResource[]): string[] {
   const ofKind = (kind: string) => graph.filter(({ inputs }) => inputs.kind === kind).map(({ inputs }) => inputs);
   const bindings = [...ofKind("RoleBinding"), ...ofKind("ClusterRoleBinding")] as unknown as Binding[];
@@ -36,7 +36,7 @@ function permissionsIn(graph: readonly RenderedResource[]): string[] {
   });
 }
 
-test("service accounts have exactly the permissions that docs/access.md lists", async () => {
+test("service accounts have exactly the permissions that docs/reference/access.md lists", async () => {
   const graphOf = async (file: string, changes: Changes, target: Partial<ClusterTarget> = {}) =>
     await sampleGraph((await loadExperiment(`examples/${file}`, changes)).experiment, { run: "sample", target });
   const graphs = [
@@ -57,7 +57,7 @@ test("service accounts have exactly the permissions that docs/access.md lists", 
     const withAccount = pods.filter((pod) => pod.automountServiceAccountToken !== false);
     for (const pod of withAccount) expect(["conductor", "prometheus"]).toContain(pod.serviceAccountName);
   }
-  const page = await readFile("docs/access.md", "utf8");
+  const page = await readFile("docs/reference/access.md", "utf8");
   const rows = [...page.matchAll(/^\| (conductor|prometheus|setup) \| (.*) \| .* \|$/gm)];
   expect([...found].sort()).toEqual(rows.map(([, account, rest]) => `ServiceAccount ${account} | ${rest}`).sort());
 });

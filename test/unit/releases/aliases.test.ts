@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { loadCommand } from "../../../cli/command-list.ts";
 import { command } from "../../../cli/commands/study.ts";
 import { Members } from "../../../library/connector.ts";
 import type { MemberRequest } from "../../../workloads/core/exchange.ts";
@@ -25,4 +26,16 @@ test("the old method names Members.ask and askOnly still work, even in a subclas
     await expect(members.requestMember(2, request, 100)).rejects.toThrow("there is no member 2");
     await members.close();
   }
+});
+
+test.each([
+  ["compare", ["a", "--leave-out-invalid"], { excludeInvalid: true }],
+  ["ui", ["--no-open"], { browser: false }],
+  ["crd", ["--spelling", "seed"], { spelling: "seed" }],
+  ["bisect", ["a", "--good", "a", "--bad", "b", "--most-runs", "9"], { mostRuns: 9 }],
+])("%s accepts %j, which its help no longer lists", async (name, args, options) => {
+  const renamed = await loadCommand(name);
+  expect(renamed.helpInformation()).not.toContain(args.findLast((one) => one.startsWith("--")));
+  await renamed.action(() => undefined).parseAsync(args, { from: "user" });
+  expect(renamed.opts()).toMatchObject(options);
 });

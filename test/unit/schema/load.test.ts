@@ -347,7 +347,7 @@ workload:
     [
       "a quoted number",
       Buffer.from(`${valid}  workers: "2"\n`),
-      /workload\.workers: "2" is a text\. Write 2 without quotes/,
+      /workload\.workers: "2" is a string\. Write 2 without quotes/,
     ],
   ])("rejects %s and suggests a fix", async (_, bytes, message) => {
     const file = join(await createFolder(), "x.yaml");

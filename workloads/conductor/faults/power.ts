@@ -12,7 +12,7 @@ export const cutPower: CrashMethod = async ({ byAgent }, member, pod, onStopped)
   const { volumes } = await hit.release(powerEffectsSchema);
   member.volumes = volumes;
   const volumeResults = volumes.map(
-    ({ name, isCut }) => `${name} ${isCut ? "was" : "was not"} shut down and mounted anew`,
+    ({ name, isCut }) => `${name} ${isCut ? "was" : "was not"} shut down and remounted`,
   );
   return `killed; ${volumeResults.join(", ")}`;
 };
@@ -28,7 +28,7 @@ export const powerFault: FaultHandler = {
   follow: killFault.follow,
   hit: (member) =>
     killFault.hit(member) && member.volumes?.length !== 0 && member.volumes?.every(({ isCut }) => isCut) === true,
-  unverifiedReason: "the volumes were not seen shut down and mounted anew, and the pods replaced",
+  unverifiedReason: "the volumes were not seen shut down and remounted, and the pods replaced",
 };
 
 /**

@@ -56,8 +56,8 @@ test("every validity check has a passing case and a failing or warning case", ()
   expect(cases.filter((one) => one.passes.length === 0 || one.fails.length + one.warns.length === 0)).toEqual([]);
 });
 
-test("docs/invalid.md has a section for each check, and the section contains the check's title", async () => {
-  const sections = (await readFile("docs/invalid.md", "utf8")).split("\n## ");
+test("docs/reference/invalid.md has a section for each check, and the section contains the check's title", async () => {
+  const sections = (await readFile("docs/reference/invalid.md", "utf8")).split("\n## ");
   for (const [check, texts] of Object.entries(checkTexts)) {
     const section = sections.find((one) => one.startsWith(`${check}\n`));
     expect(section).toContain(texts.title);

@@ -55,14 +55,14 @@ describe("the SQL tables", () => {
     ]);
   });
 
-  test("all match their definitions and docs/results-reference.md", async () => {
+  test("all match their definitions and docs/reference/results-reference.md", async () => {
     const { folder } = await createRun();
     const database = await openDatabase(folder);
     for (const [name, { columns }] of Object.entries(sqlTables())) {
       const { rows } = await database.query(`SELECT column_name, column_type FROM (DESCRIBE ${name})`);
       expect(rows, name).toEqual(columns.map((column) => [column.name, column.type]));
     }
-    const text = await readFile("docs/results-reference.md", "utf8");
+    const text = await readFile("docs/reference/results-reference.md", "utf8");
     for (const [name, { columns }] of Object.entries(sqlTables())) {
       expect(text).toContain(`## ${name}`);
       expect(columns.filter((column) => !text.includes(`| \`${column.name}\``))).toEqual([]);

@@ -110,7 +110,7 @@ describe.each(["evm", "cometbft"] as const)("recorded answers for the %s preset"
   });
 
   test("may differ only in fields that the documentation lists", () => {
-    const page = readFileSync("docs/state.md", "utf8");
+    const page = readFileSync("docs/reference/state.md", "utf8");
     expect(
       [...(presetNamed(preset)?.mayDiffer ?? []), "status"].filter((field) => !page.includes(`\`${field}\``)),
     ).toEqual([]);

@@ -1,9 +1,10 @@
 import { writeFile } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { studyText } from "../../../../analysis/study/outcome.ts";
 import { renderStudy } from "../../../../analysis/study/page.ts";
 import type { StudyRunner, StudyStep } from "../../../../cli/studies/recorded-runs.ts";
+import { runOrResumeStudy } from "../../../../cli/studies/run-or-resume.ts";
 import { StackRuns } from "../../../../cli/studies/stack-runs.ts";
 import { isStudyComplete, newStudyRecord, runStudy } from "../../../../cli/studies/study.ts";
 import { StudyRuns } from "../../../../cli/studies/study-runs.ts";
@@ -150,7 +151,10 @@ describe("a run that needs a new network", () => {
       override prepareRun = () => Promise.reject(new Error("run"));
     }
     const session = { console: { warn: () => steps.push("warn") } } as never;
-    const runner = new Stub(loaded, { target: "none" }, "results", session, earlier as StudyRecord);
+    const runner = new Stub(loaded, { target: "none" }, "results", session, {
+      isInherited: earlier?.wasDeployed === false,
+      save: async () => undefined,
+    });
     await runner
       .execute({ run: "next", settings: {}, loaded: loaded.base, needsNewNetwork: true })
       .catch(({ message }) => steps.push(message));
@@ -168,6 +172,23 @@ describe("a run that needs a new network", () => {
     expect(await prepare("examples/study-twins.yaml", true, { wasDeployed: true })).toEqual(rejection);
     expect(await prepare("examples/study-kv.yaml", true)).toEqual(["warn", "run"]);
   });
+});
+
+test("a fault search refuses the user's network, also when the command is repeated", async () => {
+  const wasDeployed = vi.spyOn(StackRuns.prototype, "wasDeployed", "get");
+  vi.spyOn(StackRuns.prototype, "prepareRun").mockImplementation(async () => {
+    wasDeployed.mockReturnValue(true);
+    return {} as never;
+  });
+  onTestFinished(() => void vi.restoreAllMocks());
+  const search = await loadStudy("examples/break-kv.yaml");
+  const options = { target: "none", results: await temporaryFolder() };
+  const console = { info: () => undefined, settle: () => undefined };
+  const session = { console, signals: { command: new AbortController().signal } } as never;
+  for (const _ of ["first", "repeated"]) {
+    wasDeployed.mockReturnValue(undefined);
+    await expect(runOrResumeStudy(search, "break-kv.yaml", options, session)).rejects.toThrow("is already deployed");
+  }
 });
 
 test("starts no further run after an interrupt", async () => {

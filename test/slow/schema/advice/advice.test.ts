@@ -102,8 +102,8 @@ describe("every error message in schema/", () => {
     "presets/requests.ts",
     "quorum-changes.ts",
     "name-conflicts.ts",
-    "study/fault-choices.ts",
-    "study/excluded-faults.ts",
+    "experiment-sources.ts",
+    "schema/study/",
   ];
 
   test("is triggered by an example in mistakes.ts", () => {

@@ -56,3 +56,8 @@ test.each([
   const { metrics } = await judgeHalt([down(...ordinals)], quorum);
   expect(Number(metrics?.quorum_gap) / 1_000).toBeCloseTo(seconds, 0);
 });
+
+test("the part of the measure phase after an early end of the run is no gap", async () => {
+  const { metrics } = await judgeSimulated(plainChain({ plannedMeasureMs: 600_000 }));
+  expect(Math.max(Number(metrics?.finality_gap), Number(metrics?.quorum_gap))).toBeLessThan(10_000);
+});

@@ -71,3 +71,17 @@ test("suggests `orrery study` if a study file is loaded as an experiment", async
 test("treats a quoted value that looks like a YAML alias as a string", async () => {
   await expect(load('vary: {network.replicas: ["*a"]}')).rejects.toThrow(/network.replicas: "\*a" is not a whole/);
 });
+
+test.each([
+  ["faultSearch: {with: [kill], maxConcurrent: 1}", "break: {with: [kill], atOnce: 1}"],
+  ["find: {maximize: workload.workers, from: 1, to: 4}", "find: {most: workload.workers, from: 1, to: 4}"],
+])("%s is the same study under the former names", async (plain, former) => {
+  expect((await load(plain)).digest).toBe((await load(former)).digest);
+});
+
+test("reports a field under the name that the file uses, and refuses both names together", async () => {
+  await expect(load("faultSearch:", "  maxConcurrent: 9")).rejects.toThrow("members.yaml:4 faultSearch.maxConcurrent:");
+  await expect(load("faultSearch: {}", "break: {}")).rejects.toThrow(
+    "members.yaml:4 break: it is another name of faultSearch",
+  );
+});

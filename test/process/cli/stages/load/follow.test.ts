@@ -22,7 +22,7 @@ test("follows a run until it completes, even if the conductor is unavailable at 
   const { signal } = new AbortController();
   const finalStatus = await followRun(conductor, console, () => void messages.push("begun"), signal);
   expect(finalStatus.state).toBe("complete");
-  expect(messages).toEqual(["begun", expect.stringMatching(/drivers have joined/)]);
+  expect(messages).toEqual(["begun", expect.stringMatching(/driver workers have joined/)]);
 });
 
 test("keeps following a run that reports a problem until the caller aborts", async () => {

@@ -223,7 +223,7 @@ test("a power fault counts as applied only if the volumes were shut down and mou
   kubelet.faultsTakeEffect = false;
   expect(await runFault([], "power")).toMatchObject({
     applied: false,
-    reason: "the volumes were not seen shut down and mounted anew, and the pods replaced",
+    reason: "the volumes were not seen shut down and remounted, and the pods replaced",
   });
 });
 

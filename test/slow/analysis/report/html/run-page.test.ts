@@ -92,7 +92,8 @@ describe("the HTML report", () => {
     expect(map).toContain('stroke="var(--bad)"');
     expect(map.match(/<title>kv-\d: \d+ operations answered/g)).toHaveLength(3);
     const withoutFaults = renderReport(await analyseSimulatedRun({ killAtMs: null }));
-    expect(withoutFaults).toContain("No leader was observed. No member fault was injected.");
+    expect(withoutFaults).toContain("No member fault was injected.");
+    expect(withoutFaults).not.toContain("leader");
     expect(withoutFaults).not.toContain("hit, until back");
   });
 

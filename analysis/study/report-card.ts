@@ -1,0 +1,88 @@
+/** The result of a study with scenarios: one verdict for each scenario. */
+import type { Verdict } from "../../schema/results/summary.ts";
+import type { StudyRecord, StudyRun } from "../../schema/study/record.ts";
+import { timingIn } from "../../schema/study/scenarios.ts";
+import { baselineScenario } from "../../schema/study/standard-scenarios.ts";
+import { formatTenths, plural, upperFirst } from "../report/format.ts";
+import type { StatusBadge } from "../report/html/markup.ts";
+import { runsLeft } from "./next-run.ts";
+import { hasBrokenBaseline, runsOfScenario } from "./scenario-runs.ts";
+
+export type ScenarioState = Verdict | "skipped" | "not run";
+
+export interface ReportCardRow {
+  readonly name: string;
+  readonly description: string;
+  readonly state: ScenarioState;
+  /** The sentences that explain the state. */
+  readonly result: string;
+  /** The run that decided the state. */
+  readonly run?: StudyRun;
+}
+
+const badgeStates = { pass: "good", fail: "bad", invalid: "doubt", skipped: "open", "not run": "open" } as const;
+export const scenarioBadge = (state: ScenarioState): StatusBadge => ({ state: badgeStates[state], text: state });
+
+export function reportCardRows(record: StudyRecord): ReportCardRow[] {
+  const { scenarios = [], runs, repeat } = record;
+  return scenarios.map(({ name, description, skipped }): ReportCardRow => {
+    const row = { name, description: upperFirst(description) };
+    if (skipped !== undefined) return { ...row, state: "skipped", result: `${upperFirst(skipped)}.` };
+    const own = runsOfScenario(name, runs);
+    const passed = own.filter(({ verdict }) => verdict === "pass");
+    const failed = own.find(({ verdict }) => verdict === "fail");
+    if (failed === undefined && runsLeft({}, own, repeat) > 0) {
+      const result = hasBrokenBaseline(runs, repeat)
+        ? `The network must pass ${baselineScenario} first.`
+        : "The study stopped before this scenario was complete; run the same command to continue.";
+      return { ...row, state: "not run", result };
+    }
+    const run =
+      failed ?? (passed.length >= repeat ? passed.at(-1) : own.findLast(({ verdict }) => verdict === "invalid"));
+    if (run === undefined) throw new Error(`the scenario ${name} is complete, but has no run`);
+    return { ...row, state: run.verdict, result: resultText(run, own, record), run };
+  });
+}
+
+/** A shorter time without progress is normal between blocks. */
+const shortestReportedHaltMs = 5_000;
+
+function resultText(run: StudyRun, all: readonly StudyRun[], { haltMetric = "" }: StudyRecord): string {
+  const haltMs = run.record.values[haltMetric] ?? 0;
+  const same = all.filter(({ verdict }) => verdict === run.verdict).length;
+  return [
+    upperFirst((run.conclusion ?? "").replace(/^the run failed because /, "")),
+    ...(run.verdict === "pass" && haltMs >= shortestReportedHaltMs ? [`Longest halt: ${formatTenths(haltMs)}.`] : []),
+    ...(all.length > 1 ? [`This was the verdict of ${same} of ${all.length} runs.`] : []),
+  ].join(" ");
+}
+
+/** A failure counts whatever happened to the other scenarios. A pass needs a pass of every scenario that is not skipped. */
+export function reportCardOutcome(record: StudyRecord): Verdict | "inconclusive" {
+  const states = reportCardRows(record).map(({ state }) => state);
+  if (states.includes("fail")) return "fail";
+  if (states.includes("invalid")) return "invalid";
+  return states.includes("not run") ? "inconclusive" : "pass";
+}
+
+/** Counts the scenarios that passed, and names all others. */
+export function reportCardHeadline(record: StudyRecord): string {
+  const rows = reportCardRows(record);
+  const namesOf = (wanted: ScenarioState) => rows.flatMap(({ name, state }) => (state === wanted ? name : []));
+  const labels = { fail: "Failed", invalid: "Invalid", "not run": "Not run", skipped: "Skipped" } as const;
+  const others = Object.entries(labels).flatMap(([state, label]) => {
+    const names = namesOf(state as ScenarioState);
+    return names.length === 0 ? [] : `${label}: ${names.join(", ")}.`;
+  });
+  return [`${namesOf("pass").length} of ${plural(rows.length, "scenario")} passed.`, ...others].join(" ");
+}
+
+/** Returns sentences on the limits of the card: what its runs cannot see, and by how much their times were scaled. */
+export function reportCardNotes({ runs }: StudyRecord): string[] {
+  const blindSpots = [...new Set(runs.flatMap(({ blindSpots = [] }) => blindSpots))];
+  const scale = Math.max(...runs.map(({ settings }) => timingIn(settings).scale));
+  return [
+    ...(blindSpots.length > 0 ? [`These runs cannot see ${blindSpots.join("; ")}.`] : []),
+    ...(scale > 1 ? [`The times of the standard scenarios were multiplied by ${scale}.`] : []),
+  ];
+}

@@ -1,0 +1,93 @@
+/** Chooses the next run of a study with scenarios, and derives a scenario's result from its run. */
+import { faultKinds, faultTraits } from "../../schema/faults/faults.ts";
+import type { Summary } from "../../schema/results/summary.ts";
+import type { RunFindings } from "../../schema/study/fault-search.ts";
+import { matchesSettings, type Settings, type StudyRun } from "../../schema/study/record.ts";
+import type { ScenarioTiming } from "../../schema/study/scenario-settings.ts";
+import { type Scenario, scenarioRunSettings } from "../../schema/study/scenarios.ts";
+import { baselineScenario } from "../../schema/study/standard-scenarios.ts";
+import { conclusion } from "../report/conclusion.ts";
+import { runsLeft } from "./next-run.ts";
+
+/** The parts of a study that decide its next run. */
+export interface ScenarioPlan {
+  readonly scenarios: readonly Scenario[];
+  readonly repeat: number;
+  /** The lowest scale of the standard scenarios. */
+  readonly scale: number;
+  /** The metric of the longest time between final blocks, if the network has blocks. */
+  readonly blockGapMetric: string | undefined;
+}
+
+export const runsOfScenario = (name: string, runs: readonly StudyRun[]): StudyRun[] =>
+  runs.filter(matchesSettings({ scenario: name }));
+
+/** Returns true if the network does not work even without a fault, so that no other standard scenario has a meaning. */
+export function hasBrokenBaseline(runs: readonly StudyRun[], repeat: number): boolean {
+  const own = runsOfScenario(baselineScenario, runs);
+  const isAbandoned = runsLeft({}, own, repeat) === 0 && own.every(({ verdict }) => verdict === "invalid");
+  return isAbandoned || own.some(({ verdict }) => verdict === "fail");
+}
+
+/** Lists the scenarios that still need a run, in order. It depends only on the runs so far, so a study can be resumed. */
+export function remainingScenarios({ scenarios, repeat }: ScenarioPlan, runs: readonly StudyRun[]): Scenario[] {
+  const isBroken = hasBrokenBaseline(runs, repeat);
+  return scenarios.filter(
+    ({ name, skipped, standard }) =>
+      skipped === undefined && !(standard && isBroken) && runsLeft({ scenario: name }, runs, repeat) > 0,
+  );
+}
+
+/** Each started period of this length between two final blocks adds 1 to the scale. */
+const gapPerScaleMs = 5_000;
+const maxMeasuredScale = 12;
+/** The load that follows the recovery of the members, at scale 1. */
+const recoveredLoadMs = 15_000;
+const restartAllowance = { leastMs: 10_000, factor: 1.5 };
+
+/**
+ * Returns the settings of a scenario's next run. Its times follow the network: a fault must span several final blocks,
+ * and the load must outlast the slowest restart so far. Each invalid run of the scenario adds more load after the fault.
+ */
+export function nextRunOf(scenario: Scenario, plan: ScenarioPlan, runs: readonly StudyRun[]): Settings {
+  const { blockGapMetric: metric = "" } = plan;
+  const baseline = runsOfScenario(baselineScenario, runs).find(({ verdict }) => verdict === "pass");
+  const measured = Math.ceil((baseline?.record.values[metric] ?? 0) / gapPerScaleMs);
+  const scale = Math.max(plan.scale, Math.min(measured, maxMeasuredScale));
+  const restartsMs = runs.flatMap(({ seen }) => seen?.faults.map(restartMsOf) ?? []);
+  const allowanceMs = Math.max(restartAllowance.leastMs, ...restartsMs.map((ms) => restartAllowance.factor * ms));
+  const attempts = 1 + runsOfScenario(scenario.name, runs).filter(({ verdict }) => verdict === "invalid").length;
+  const timing: ScenarioTiming = { scale, afterMs: Math.round(attempts * (allowanceMs + recoveredLoadMs * scale)) };
+  return scenarioRunSettings(scenario, timing);
+}
+
+/** Returns how long members took to restart with their data. A member with an empty disk may need much longer. */
+function restartMsOf({ kind, atMs, backMs, downMs = 0 }: RunFindings["faults"][number]): number {
+  const keepsData = faultKinds.some((one) => one === kind && faultTraits[one].erases === "memory");
+  return !keepsData || atMs === null || backMs === null ? 0 : backMs - atMs - downMs;
+}
+
+/** A shorter load after the fault cannot show that the network works again. */
+const leastLoadAfterFaultMs = 5_000;
+
+/**
+ * Returns the fields of a scenario's run in the record. Orrery chooses the times of a standard scenario, so a pass for
+ * which they were too short counts as invalid, and is repeated with more load.
+ */
+export function scenarioResultOf(
+  summary: Summary,
+  seen: RunFindings,
+  isStandard: boolean,
+): Pick<StudyRun, "conclusion" | "blindSpots"> & Partial<Pick<StudyRun, "seen" | "verdict" | "against">> {
+  const result = { conclusion: conclusion(summary), ...(summary.blind_spots && { blindSpots: summary.blind_spots }) };
+  if (!isStandard) return result;
+  const latestMs = (summary.phases?.measure_ms ?? 0) - leastLoadAfterFaultMs;
+  const isConclusive = seen.conclusive && seen.faults.every(({ backMs }) => backMs !== null && backMs <= latestMs);
+  if (summary.verdict !== "pass" || isConclusive) return { ...result, seen };
+  return {
+    seen,
+    verdict: "invalid",
+    against: ["load-after-fault"],
+    conclusion: "the load ended too soon after the fault to show that the network recovers.",
+  };
+}

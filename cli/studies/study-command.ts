@@ -1,0 +1,48 @@
+/** The options and the output that `orrery study` and `orrery check` share. */
+import { relative } from "node:path";
+import { type Command, InvalidArgumentError } from "commander";
+import { studyOutcome, studyText } from "../../analysis/study/outcome.ts";
+import { formatProblem } from "../../schema/errors.ts";
+import { exitCodes } from "../../schema/exit-codes.ts";
+import type { LoadedStudy } from "../../schema/study/load.ts";
+import { type StudyRecord, studyJson } from "../../schema/study/record.ts";
+import { parseDuration } from "../../schema/units.ts";
+import { openInBrowser } from "../terminal/browser.ts";
+import { terminalFormat } from "../terminal/console.ts";
+import { type Session, setOption, targetCommand } from "../terminal/session.ts";
+import { runOrResumeStudy, type StudyOptions } from "./run-or-resume.ts";
+
+export interface StudyCommandOptions extends StudyOptions {
+  readonly open?: boolean;
+}
+
+export const studyCommand = (): Command =>
+  targetCommand()
+    .option(...setOption)
+    .option("-o, --results <folder>", "results folder", "results")
+    .option("--restart", "start from scratch instead of resuming after an interruption")
+    .option("--budget <duration>", "time limit, such as 20m; the same command continues later", parseDurationOption)
+    .option("--open", "open the page in the browser");
+
+function parseDurationOption(text: string): number {
+  const ms = parseDuration(text);
+  if (ms === undefined || ms === 0) throw new InvalidArgumentError("Expected a duration, such as 20m.");
+  return ms;
+}
+
+/** Runs a study, prints its result and sets the exit code. */
+export async function runAndPrintStudy(
+  study: LoadedStudy,
+  file: string,
+  options: StudyCommandOptions,
+  session: Session,
+): Promise<StudyRecord> {
+  for (const warning of study.base.warnings) session.console.warn(formatProblem(warning));
+  const { record, page } = await runOrResumeStudy(study, file, options, session);
+  const outcome = studyOutcome(record);
+  const text = `${studyText(record, terminalFormat())}\n\n${relative(process.cwd(), page)}`;
+  session.console.result(text, { outcome, page, ...studyJson(record) });
+  process.exitCode = exitCodes[outcome];
+  if (options.open === true) openInBrowser(page, session.console);
+  return record;
+}
