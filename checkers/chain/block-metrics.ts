@@ -51,7 +51,7 @@ export function measureBlockTimes(
   const factor = run.settings.depth > 0 ? unusualGapFactors.byDepth : unusualGapFactors.usual;
   return longestMs > Math.max(5_000, factor * usualMs)
     ? [`${terms.noProgress} for ${formatTenths(longestMs)}`]
-    : [`${terms.progress} at least every ${formatTenths(longestMs)}`];
+    : [`the longest interval between ${terms.finalBlocks} was ${formatTenths(longestMs)}`];
 }
 
 /**

@@ -17,7 +17,7 @@ test("the chain comes before the operations in every format", () => {
 
 test("the longest time without a final block is stated", () => {
   expect(page).toContain("longest halt or block interval");
-  expect(renderSummary(summary, { color: false, width: 200 })).toMatch(/block became final (for|at least every) \d/);
+  expect(renderSummary(summary, { color: false, width: 200 })).toMatch(/longest interval between final blocks was \d/);
 });
 
 test("a network without a leader has no failover", async () => {
