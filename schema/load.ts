@@ -20,7 +20,8 @@ import { builtInSystems, type SystemName, systemNames } from "./systems/index.ts
 export interface LoadedExperiment {
   readonly experiment: Experiment;
   /**
-   * The text of the file, merged with the file that it extends and with overrides applied. For a TypeScript experiment, this is YAML generated from the object.
+   * The text of the file, merged with the file that it extends and with overrides applied. For a TypeScript experiment,
+   * this is YAML generated from the object.
    */
   readonly source: string;
   readonly warnings: readonly Problem[];

@@ -49,11 +49,11 @@ const shortestReportedHaltMs = 5_000;
 
 function resultText(run: StudyRun, all: readonly StudyRun[], { haltMetric = "" }: StudyRecord): string {
   const haltMs = run.record.values[haltMetric] ?? 0;
-  const same = all.filter(({ verdict }) => verdict === run.verdict).length;
+  const verdicts = all.map(({ verdict }) => verdict);
   return [
     upperFirst((run.conclusion ?? "").replace(/^the run failed because /, "")),
     ...(run.verdict === "pass" && haltMs >= shortestReportedHaltMs ? [`Longest halt: ${formatTenths(haltMs)}.`] : []),
-    ...(all.length > 1 ? [`This was the verdict of ${same} of ${all.length} runs.`] : []),
+    ...(all.length > 1 ? [`Runs: ${verdicts.join(", ")}.`] : []),
   ].join(" ");
 }
 
@@ -79,7 +79,11 @@ export function reportCardHeadline(record: StudyRecord): string {
 
 /** Returns sentences on the limits of the card: what its runs cannot see, and by how much their times were scaled. */
 export function reportCardNotes({ runs }: StudyRecord): string[] {
-  const blindSpots = [...new Set(runs.flatMap(({ blindSpots = [] }) => blindSpots))];
+  // The run without a fault cannot see recovery, but the card can.
+  const withFaults = runs.filter(({ settings }) => settings.scenario !== baselineScenario);
+  const blindSpots = [
+    ...new Set((withFaults.length > 0 ? withFaults : runs).flatMap(({ blindSpots = [] }) => blindSpots)),
+  ];
   const scale = Math.max(...runs.map(({ settings }) => timingIn(settings).scale));
   return [
     ...(blindSpots.length > 0 ? [`These runs cannot see ${blindSpots.join("; ")}.`] : []),

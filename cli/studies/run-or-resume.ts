@@ -53,7 +53,7 @@ export async function runOrResumeStudy(
         signal: session.signals.command,
       });
     else await (study.scenarios ? runScenarios : runStudy)(study, record, dependencies);
-    // Twins (duplicated members) leave the network damaged too.
+    // Faults that Orrery chooses, and twins (duplicated members), can leave the network damaged.
     const destroys = options.destroy === true || needsOwnNetwork(study) || hasTwins(study);
     await runner.close(destroys, record.wasDeployed === true);
     // If a network of this name exists when the study continues, it is the user's.

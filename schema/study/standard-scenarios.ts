@@ -29,7 +29,10 @@ const durationsMs = { brief: 5_000, outage: 15_000, tolerated: 25_000, long: 40_
 
 type Network = Experiment["network"];
 
-/** Lists the scenarios for a network in the order in which they run. Those that destroy data come last. */
+/**
+ * Lists the scenarios for a network in the order in which they run. Those with an empty disk come early, because the member
+ * must sync everything that the earlier scenarios wrote.
+ */
 export function standardScenarios(network: Network): StandardScenario[] {
   const { weights } = memberQuorumOf(network);
   const { name, target, leavesQuorum } = singleMemberOf(network);
@@ -38,6 +41,7 @@ export function standardScenarios(network: Network): StandardScenario[] {
   return [
     { name: baselineScenario, description: "the load runs without a fault" },
     { name: "restart-one", description: `${name} crashes and restarts`, fault: kill, leavesQuorum, whyFatal: forgets },
+    ...(weights.length > 1 ? emptyDiskScenarios(network) : []),
     {
       name: "long-downtime",
       description: `${name} stays down and then catches up`,
@@ -56,7 +60,7 @@ export function standardScenarios(network: Network): StandardScenario[] {
       forMs: durationsMs.tolerated,
       leavesQuorum,
     },
-    ...(weights.length > 1 ? [...outageScenarios(network), ...emptyDiskScenarios(network)] : []),
+    ...(weights.length > 1 ? outageScenarios(network) : []),
     {
       name: "power-failure",
       description: "all members lose power, and the writes that they have not synced",

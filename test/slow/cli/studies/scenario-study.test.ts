@@ -39,7 +39,7 @@ describe("the standard scenarios", () => {
       metricsOf(cometbft, `${settings.scenario}`).includes("finality_gap"),
     );
     expect(bounded.map(({ settings }) => settings.scenario).join()).toBe(
-      "restart-one,long-downtime,slow-links,minority-partition,clock-skew,wipe,late-start",
+      "restart-one,wipe,late-start,long-downtime,slow-links,minority-partition,clock-skew",
     );
     const { faults, objectives } = experimentOf(cometbft, "minority-partition");
     expect(objectives.find(({ metric }) => metric === "finality_gap")?.max).toBeLessThan(Object(faults[0]).for);
@@ -66,10 +66,10 @@ describe("the standard scenarios", () => {
     expect(skippedIn(three)).toEqual(["wipe", "late-start"]);
     expect(metricsOf(three, "long-downtime")).not.toContain("finality_gap");
     expect(skippedIn(await check("mesh"))).toEqual([
+      "wipe",
       "clock-skew",
       "quorum-loss",
       "restart-all",
-      "wipe",
       "power-failure",
     ]);
   });
@@ -198,7 +198,14 @@ describe("a report card", () => {
     expect(renderStudyMarkdown(record)).toMatch(/\| split \| ❌ fail \|.*\| Members &lt;forked&gt;\. \|/);
     expect(renderStudy(record)).toContain(`${stepOf("split")?.run}/report.html">split</a>`);
     const cases = reportCardSuite(record).cases.filter(({ outcome }) => outcome !== "passed");
-    expect(cases.map(({ name, outcome }) => `${name} ${outcome}`)).toEqual(["split failed", "wipe skipped"]);
+    expect(cases.map(({ name, outcome }) => `${name} ${outcome}`)).toEqual(["wipe skipped", "split failed"]);
+  });
+
+  test("states what the scenarios with faults cannot see", async () => {
+    const { record } = await simulate(cometbft, (name) => ({
+      blindSpots: [name === "no-fault" ? "recovery" : "state"],
+    }));
+    expect(studyText(record)).toContain("These runs cannot see state.");
   });
 
   test("stops if the network fails without a fault", async () => {
@@ -214,7 +221,7 @@ describe("a report card", () => {
     );
     const wipes = steps.filter(({ settings }) => settings.scenario === "wipe");
     expect(wipes.map(({ loaded }) => loaded.experiment.workload.phases.measure)).toEqual([30_000, 55_000, 80_000]);
-    expect(redeployed).toEqual(["split", "wipe", "wipe", "late-start"]);
+    expect(redeployed).toEqual(["wipe", "wipe", "late-start", "split"]);
     expect([studyOutcome(record), studyHeadline(record)]).toEqual([
       "invalid",
       "11 of 12 scenarios passed. Invalid: wipe.",
@@ -230,7 +237,7 @@ describe("a report card", () => {
     expect(reportCardSuite(killed.record).cases.at(-1)?.outcome).toBe("failed");
     expect((await simulate(cometbft, () => undefined, killed.record, 1_000)).steps).toEqual([]);
     const resumed = await simulate(cometbft, () => undefined, killed.record);
-    expect([resumed.steps.length, resumed.redeployed, studyOutcome(resumed.record)]).toEqual([7, ["split"], "pass"]);
+    expect([resumed.steps.length, resumed.redeployed, studyOutcome(resumed.record)]).toEqual([5, ["split"], "pass"]);
   });
 
   test("adapts its times to slow finality and slow restarts", async () => {
@@ -287,7 +294,7 @@ describe("a study file with scenarios", () => {
     const study = await load("scenarios: [five.yaml]\nrepeat: 3");
     const { record } = await simulate(study, (_, attempt) => (attempt === 1 ? { verdict: "fail" } : undefined));
     expect(studyOutcome(record)).toBe("fail");
-    expect(studyText(record)).toContain("1 of 3 runs");
+    expect(studyText(record)).toContain("Runs: pass, fail, pass.");
   });
 
   test.each([
