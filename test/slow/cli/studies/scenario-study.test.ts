@@ -294,7 +294,7 @@ describe("a study file with scenarios", () => {
     const study = await load("scenarios: [five.yaml]\nrepeat: 3");
     const { record } = await simulate(study, (_, attempt) => (attempt === 1 ? { verdict: "fail" } : undefined));
     expect(studyOutcome(record)).toBe("fail");
-    expect(studyText(record)).toContain("Runs: pass, fail, pass.");
+    expect(renderStudyMarkdown(record)).toContain("Runs: pass, fail, pass.");
   });
 
   test.each([
