@@ -32,7 +32,7 @@ export function renderStudy(record: StudyRecord, summaries: ReadonlyMap<string, 
     title: `${record.study}: ${plural(record.runs.length, "run")} of ${record.experiment}`,
     header: html`<header class="verdict ${outcomeClass[studyOutcome(record)]}">
 <p class="origin">A study of ${record.experiment} · ${record.id}</p>
-<h1>${record.study}</h1>
+<h1>${record.scenarios ? `Report card: ${studyOutcome(record)}` : record.study}</h1>
 <p class="lead">${lead}</p>
 </header>`,
     sections: record.found === undefined ? sectionsOf(record) : faultSearchSections(record, summaries, reportUrlOf),
